@@ -218,6 +218,7 @@ export function formatComparison(comparison: NodeComparison | undefined): string
   const status = getDriftStatus(comparison);
   if (status === 'not read') return 'unknown';
   if (status === 'in step') return 'in sync';
+  if (status === 'on trial') return 'in try mode';
   if (status !== 'differs' || comparison.kind !== 'compared') return status;
   if (comparison.drift.differences.length === 0) return 'old form';
   return pluralize(comparison.drift.differences.length, 'difference');

@@ -8,6 +8,7 @@ import { permanentBudgetRemedy } from './disruptions.ts';
 import { listRefusedEvictions } from './evictions.ts';
 import { makeFinding } from './finding.ts';
 import type { BlockedEviction, Finding, KubernetesReport } from './survey.ts';
+import type { KeyedWarning } from './warning-keys.ts';
 
 // A budget that wants all of its pods never allows an eviction. The user may let the drain delete such a pod instead,
 // which stops it just as gracefully. That is an override, with a key for each pod.
@@ -90,12 +91,16 @@ export function listAllStoppablePods(report: KubernetesReport, node: string): re
 export const describeStoppedPod = (pod: string): string =>
   `${pod} is stopped gracefully, although its disruption budget forbids that.`;
 
+/** Whether the warning is the overridden blocker of this pod. */
+export const isAboutStoppedPod = ({ keys }: KeyedWarning, pod: string): boolean =>
+  keys.some(({ id }) => id.endsWith(`/${stopPodKeyPrefix}${pod}`));
+
 export const makeStopPodBlocker = ({ pod, budget, key }: StoppablePod, { name, address }: NodeLabel): Finding => ({
   ...makeFinding(
     'blocked',
     `disruption budget ${budget} never allows the eviction of ${pod} from ${name}; with an override in the plan, the drain stops that pod gracefully instead`,
     permanentBudgetRemedy,
-    { address, key, topics: `budget/${budget}` },
+    { address, key, topics: stopPodKeyPrefix + pod },
   ),
   cause: `disruption budget ${budget} never allows an eviction, so the drain cannot move its pods`,
 });

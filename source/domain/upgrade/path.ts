@@ -111,7 +111,7 @@ export function computeTalosPath(
 
 /** Going back takes one step, on every node that runs a newer version. */
 function computePathBack(from: string, to: string, table: ReleaseTable): TalosPath {
-  const kept = `going back to ${to} does not undo what ${from} has changed in /var, in the firmware or in Kubernetes`;
+  const kept = `a downgrade to ${to} does not undo what ${from} has changed in /var, in the firmware or in Kubernetes`;
   return {
     steps: [{ kind: 'talos', from, to, why: 'target', etcd: getEtcdVersionChange(from, to, table) }],
     problems: [makeWarning('going-back', kept, null)],

@@ -203,7 +203,7 @@ describe('the target', () => {
     const path = pathOf({ talos: ['v1.12.5', 'v1.12.6'], target: 'v1.12.3' });
     expect(path.steps).toEqual([{ kind: 'talos', from: 'v1.12.6', to: 'v1.12.3', why: 'target', etcd: null }]);
     expect(problemsOf(path)).toEqual([
-      'warning: going back to v1.12.3 does not undo what v1.12.6 has changed in /var, in the firmware or in Kubernetes',
+      'warning: a downgrade to v1.12.3 does not undo what v1.12.6 has changed in /var, in the firmware or in Kubernetes',
     ]);
   });
 

@@ -339,7 +339,7 @@ describe('the node table', () => {
     const wide = await table(200);
     expect(wide).toMatch(/DRIFT/);
     expect(wide).toMatch(/ryzen .* 1 difference\b/);
-    expect(wide).toMatch(/m1mac .* on trial\b/);
+    expect(wide).toMatch(/m1mac .* in try mode\b/);
     const notice = 'have config drift';
     expect(wide).not.toContain(notice);
     const narrow = await table(80);

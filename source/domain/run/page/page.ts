@@ -71,6 +71,8 @@ function shortenFailure(
   const isAtRest = isStopped(state) || state.phase === 'ended';
   // A failed step may have drained its node, which is then not "untouched".
   if (mark !== 'faulty') return isAtRest && nodeState.condition === 'untouched' ? `not ${participle}` : null;
+  if (nodeState.condition === 'on trial') return 'in try mode';
+  if (nodeState.condition === 'on trial, without an end') return 'try mode, no timeout';
   const hasFallenBack = nodeState.condition === 'rolled back' && state.step?.action !== 'rollback';
   return hasFallenBack || state.phase === 'confirming' ? getNodeConditionLabel(node, nodeState) : null;
 }

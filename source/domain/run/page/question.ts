@@ -3,8 +3,8 @@ import { type Fact, listTextsOf } from '../../base/frame.ts';
 import { type Interruption, listInterruptions } from '../../forecast/interruptions.ts';
 import { getShownReason, groupInterruptions, isBriefInterruption } from '../../forecast/text.ts';
 import { createAppNamer } from '../../kubernetes/workload.ts';
-import { describeStoppedPod } from '../../preflight/stop-pods.ts';
-import { isWarningSeen } from '../../preflight/warning-keys.ts';
+import { describeStoppedPod, isAboutStoppedPod } from '../../preflight/stop-pods.ts';
+import { isWarningSeen, type KeyedWarning } from '../../preflight/warning-keys.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
 import { describeRunChoice, getChoicePrompt, withoutTalosctl } from '../choices/choices.ts';
 import { endsTalosctlFirst } from '../choices/screen-choices.ts';
@@ -102,12 +102,15 @@ export function listOutageFacts(
 }
 
 function listRiskFacts(
-  { state, checks = [] }: RunPageInput,
+  { state, checks = [], isPlain }: RunPageInput,
   pending: PendingConfirmation,
   { node }: CurrentStep,
 ): readonly Fact[] {
   const { etcdSpare, meanwhile, before } = pending;
-  const all = listKeyedWarnings(pending);
+  const { stoppedPods = [] } = before;
+  // Each of those pods has a line of its own. `--plain` keeps both, because scripts may wait for either.
+  const isRepeated = (warning: KeyedWarning): boolean => stoppedPods.some((pod) => isAboutStoppedPod(warning, pod));
+  const all = listKeyedWarnings(pending).filter((warning) => isPlain || !isRepeated(warning));
   const grave = all.filter(({ keys }) => keys.some(({ id }) => graveChecks.test(id)));
   const unseen = all.filter((one) => !grave.includes(one) && !isWarningSeen(one, state.accepted ?? []));
   const folded = all.length - grave.length - unseen.length;
@@ -126,7 +129,7 @@ function listRiskFacts(
     toWholeFact('risk', 'warning', [
       ...(isQuorumUnknown ? meanwhile : []),
       ...(isQuorumUnknown || isSoleMember ? [] : quorum),
-      ...(before.stoppedPods ?? []).map(describeStoppedPod),
+      ...stoppedPods.map(describeStoppedPod),
       ...[...grave, ...unseen].map(({ text }) => text),
     ]),
     { label: 'checks', mood: 'done', items: counts, isList: true },

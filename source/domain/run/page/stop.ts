@@ -2,7 +2,7 @@ import { formatClockTime } from '../../base/clock-time.ts';
 import { joinFirst } from '../../base/count-text.ts';
 import { type Answer, listTextsOf } from '../../base/frame.ts';
 import { createAppNamer } from '../../kubernetes/workload.ts';
-import type { RunStop } from '../choices/stop-text.ts';
+import { describeStop, type RunStop } from '../choices/stop-text.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { formatOldSystem } from '../machine/installation.ts';
 import { findAbsence } from '../stop/absence.ts';
@@ -10,7 +10,7 @@ import { type StopNote, watchNote } from '../stop/advice.ts';
 import { summarizeCause } from '../stop/cause-briefs.ts';
 import { classifyStop, type Stop } from '../stop/classify.ts';
 import { formatCause } from '../stop/diagnosis.ts';
-import type { StopReason } from '../stop/reasons.ts';
+import { type StopReason, toUnkeyedReasons } from '../stop/reasons.ts';
 import type { NodeCondition, RunState, StopCause } from '../types.ts';
 import { assessMoveBack, assessRollback, type UndoResult } from '../undo/go-back-text.ts';
 import { hasSameCauseAfterRollback } from '../undo/lasting-fault.ts';
@@ -50,12 +50,15 @@ function splitCause(state: RunState, cause: StopCause, headline: Answer): readon
   return [{ ...headline, text: `${opening}: ${brief}.` }, ...(detail === null ? [] : [detail])];
 }
 
+/** The screen says "try mode", as Talos does. Scripts wait for the older words of `--plain`. */
+function describeTryMode({ node: { name }, nodeState: { condition } }: CurrentStep): string | null {
+  if (condition === 'on trial') return `Stopped: ${name} is still in try mode.`;
+  return condition === 'on trial, without an end' ? `Stopped: try mode on ${name} has lost its timeout.` : null;
+}
+
 /** Returns the answer, and what it has left out of the headline. */
-function splitHeadline(
-  input: RunPageInput,
-  { node }: CurrentStep,
-  { headline }: RunStop,
-): readonly [Answer, ...string[]] {
+function splitHeadline(input: RunPageInput, turn: CurrentStep, { headline }: RunStop): readonly [Answer, ...string[]] {
+  const { node } = turn;
   const { state, reported } = input;
   const { kind, lead, isProblem } = classifyStop(state, reported) ?? {};
   const undone = kind === 'went back' ? assessRollback(state, null) : assessMoveBack(state);
@@ -67,6 +70,8 @@ function splitHeadline(
     const text = `${act}, ${isProblem ? 'but a problem remains' : 'and the apps work again'}.`;
     return [{ ...headline, text }, describeVerdict(undone)];
   }
+  const tryMode = kind === 'node failed' && lead === 'run' && !input.isPlain && describeTryMode(turn);
+  if (tryMode) return [{ ...headline, text: tryMode }];
   const cause = lead === 'doctor' ? state.diagnosis?.cause : null;
   if (!cause) return [(kind === 'worse' && lead === 'run' && answerForWorseCluster(input)) || headline];
   return splitCause(state, cause, headline);
@@ -89,6 +94,8 @@ function isSymptom({ key, origin, node }: StopReason, cause: StopCause, { kind }
 /** In these conditions, the headline says what was seen of the node. */
 const evidentConditions: readonly NodeCondition[] = ['rolled back', 'installed, not rebooted'];
 
+const lostTimeoutCause = 'something else was applied, and that stopped the timer';
+
 /** Leaves out the reasons that repeat the headline. The details have them all. */
 function listCauses(input: RunPageInput, { nodeState }: CurrentStep): readonly string[] {
   const stop = classifyStop(input.state, input.reported);
@@ -97,9 +104,12 @@ function listCauses(input: RunPageInput, { nodeState }: CurrentStep): readonly s
   const isEvident = stop.kind === 'node failed' && evidentConditions.includes(nodeState.condition);
   const isRepeated = (reason: StopReason, index: number): boolean =>
     cause ? isSymptom(reason, cause, stop) : isEvident && index > 0 && reason.origin === 'node';
-  return stop.reasons
+  const causes = stop.reasons
     .filter((reason, index) => !isRepeated(reason, index))
     .map((reason) => formatReason(reason, input));
+  const hasLostTimeout = stop.kind === 'node failed' && !cause && nodeState.condition === 'on trial, without an end';
+  // The first cause is the heading of that condition, which repeats the headline.
+  return hasLostTimeout && !input.isPlain ? [lostTimeoutCause, ...causes.slice(1)] : causes;
 }
 
 function buildFaultTopic(input: RunPageInput, turn: CurrentStep, stop: RunStop): PageTopic {
@@ -186,9 +196,22 @@ const buildStartingTopic = (input: RunPageInput, { node: { name } }: CurrentStep
   outlook: watchNote.text,
 });
 
+/**
+ * After a failed preparation, what blocks the run now is the same fault, and comes with its remedy. The details keep
+ * the first error. No check finds a failed snapshot again.
+ */
+function withBlockersAsReasons(state: RunState): RunState | null {
+  const { isPrepared, snapshotProblem, diagnosis } = state;
+  if (isPrepared || snapshotProblem || !diagnosis || diagnosis.cause || diagnosis.blockers.length === 0) return null;
+  return { ...state, reasons: toUnkeyedReasons('check', diagnosis.blockers) };
+}
+
 /** What broke, and what should I do? */
 export function buildStopTopic(input: RunPageInput, turn: CurrentStep, stop: RunStop): PageTopic {
   const absence = findAbsence(input.state, input.reported);
   if (absence === 'missing') return buildMissingTopic(input, turn, stop);
-  return (absence === 'starting' ? buildStartingTopic : buildFaultTopic)(input, turn, stop);
+  if (absence === 'starting') return buildStartingTopic(input, turn, stop);
+  const state = input.isPlain ? null : withBlockersAsReasons(input.state);
+  if (!state) return buildFaultTopic(input, turn, stop);
+  return buildFaultTopic({ ...input, state }, turn, describeStop(state, input.reported) ?? stop);
 }

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Fact, FactLabel, Mood } from '../../../../source/domain/base/frame.ts';
 import { findingNames } from '../../../../source/domain/cluster/status/finding-kinds.ts';
+import { makeStopPodBlocker } from '../../../../source/domain/preflight/stop-pods.ts';
+import { listFindingKeys } from '../../../../source/domain/preflight/warning-keys.ts';
 import { getCurrentStep } from '../../../../source/domain/run/machine/transitions.ts';
 import { toPageChoice } from '../../../../source/domain/run/page/choices.ts';
 import { toWholeFact } from '../../../../source/domain/run/page/facts.ts';
@@ -54,6 +56,20 @@ describe('a question', () => {
     const run = afterFirstNode();
     askWith(run, { etcdSpare: -1, ...toQuestionWarnings([warningOf('quorum/no-spare-member')]) });
     expect(itemsOf(pageOf(run.state()), 'risk')).toEqual(['quorum/no-spare-member']);
+  });
+
+  it('says once that a pod is stopped despite its budget', () => {
+    const warningAbout = (pod: string) => {
+      const blocker = makeStopPodBlocker({ pod, budget: 'shop/web', key: '' }, { name: 'intel', address: 'a' });
+      return { text: blocker.reason, keys: listFindingKeys('drain', blocker) };
+    };
+    const run = afterFirstNode();
+    const { before } = foundAt('', { stoppedPods: ['shop/web-1'] });
+    askWith(run, { etcdSpare: 1, before, ...toQuestionWarnings(['shop/web-1', 'shop/web-2'].map(warningAbout)) });
+    expect(itemsOf(pageOf(run.state()), 'risk')).toEqual([
+      'shop/web-1 is stopped gracefully, although its disruption budget forbids that.',
+      expect.stringContaining('never allows the eviction of shop/web-2'),
+    ]);
   });
 
   it('says that an app restarts only if that may interrupt it', () => {
@@ -165,6 +181,29 @@ describe('a node in progress', () => {
 });
 
 describe('a stop', () => {
+  it('gives the error of a failed pull once, with its remedy', () => {
+    const run = drive();
+    run.send({ type: 'prepared', problems: ['m1mac cannot pull a:1: no such host'], snapshot: null, ticket: 1 });
+    const blockers = ['m1mac cannot pull the image: no such host; check the version'];
+    const state = diagnosed(run.state(), { remedy: 'continue', status: 'blocked', blockers });
+    const countErrors = (page: RunPageData) =>
+      JSON.stringify({ ...page, moreFacts: [] }).match(/no such host/g)?.length;
+    expect(itemsOf(pageOf(state), 'cause')).toEqual(blockers);
+    expect(countErrors(pageOf(state))).toBe(1);
+    expect(itemsOf(pageOf(state, { isPlain: true }), 'cause')).toEqual(['m1mac cannot pull a:1: no such host']);
+  });
+
+  it.each([
+    ['on trial', 'Stopped: m1mac is still in try mode.'],
+    ['on trial, without an end', 'Stopped: try mode on m1mac has lost its timeout.'],
+  ] as const)('says "try mode" for the condition %j, except in --plain', (condition, answer) => {
+    const page = pageOf(failedIn(condition));
+    expect(page.answer.text).toBe(answer);
+    expect(page.nodes[0]?.status).toContain('try mode');
+    expect(itemsOf(page, 'cause').join()).not.toContain('trial');
+    expect(pageOf(failedIn(condition), { isPlain: true }).answer.text).toContain('trial');
+  });
+
   const crashing = (name: string) =>
     failingOn('m1mac', {
       key: name,
