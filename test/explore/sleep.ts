@@ -1,4 +1,5 @@
 import { suspendComputer } from '../helpers/simulation/computer.ts';
+import { postponePaint } from './page/follow.ts';
 import type { Story } from './story.ts';
 import type { StoryClock } from './times.ts';
 
@@ -20,6 +21,7 @@ export class SleepSchedule {
         clearInterval(timer);
         advance();
         this.#wakesAt = Date.now() + whim.seconds * 1000;
+        postponePaint(whim.seconds * 1000);
         suspendComputer(whim.seconds * 1000, whim.on);
       }, tickMs);
     }

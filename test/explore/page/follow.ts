@@ -23,6 +23,11 @@ subscribe(runPageChannel, (message) => {
   else latest = { data, since: Date.now(), isNewAnswer: latest?.data.answer.text !== data.answer.text };
 });
 
+/** Nothing is painted while the computer sleeps, so that time does not count. */
+export function postponePaint(ms: number): void {
+  if (latest && Date.now() - latest.since < paintMs) latest = { ...latest, since: latest.since + ms };
+}
+
 /** Returns a function that reads the last page that a screen has built from now on. */
 export function followRunPage(): (lines: readonly string[]) => BuiltPage | undefined {
   latest = undefined;
