@@ -89,13 +89,23 @@ interface DiagnosedRun {
   readonly begunAt: number;
 }
 
+/** With these, the machine is on, and refuses the talosconfig. */
+const refusalKinds: readonly FindingName[] = ['other-secrets', 'maintenance'];
+
+/** The doctor lists a refusal by the only endpoint as an effect of the lost connection, although it is the cause. */
+const listRefusals = (group: FindingGroup): readonly FindingGroup[] =>
+  group.follows
+    .filter(({ finding }) => refusalKinds.includes(finding.name))
+    .map(({ finding, nodes, addresses }) => ({ ...group, cause: finding, each: [finding], nodes, addresses }));
+
 export function findRootCause(state: RunState, { groups, controlPlanes, begunAt }: DiagnosedRun): StopCause | null {
   const { node, nodeState } = getCurrentStep(state) ?? {};
   // Without its only control plane a cluster cannot be reached, but the run knows where that went.
   const isOnlyWayIn =
     controlPlanes.length === 1 && node?.role === 'controlplane' && nodeState?.condition === 'does not answer';
   const keptDown = listKeptDown(state);
-  const found = groups.find(
+  const candidates = isOnlyWayIn ? [...groups, ...groups.flatMap(listRefusals)] : groups;
+  const found = candidates.find(
     ({ cause, follows, addresses }) =>
       !vagueKinds.includes(cause.name) &&
       (!isOnlyWayIn || addresses.includes(node.address)) &&

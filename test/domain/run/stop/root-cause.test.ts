@@ -109,6 +109,12 @@ describe('findRootCause', () => {
     expect(find(groups, failedIn('does not answer'), 3)?.key).toBe('access');
     expect(find(groups, failedIn('not well'), 1)?.key).toBe('access');
   });
+
+  it.each(['other-secrets', 'maintenance'])('says why the only control plane refuses the talosconfig: %s', (kind) => {
+    const { cause: finding, nodes, addresses } = group(kind, changed);
+    const access = { ...group('access', null), follows: [{ finding, nodes, addresses }] };
+    expect(find([access], failedIn('does not answer'), 1)).toMatchObject({ kind, nodes: ['m1mac'], isUnrelated: true });
+  });
 });
 
 describe('findCrashedPod', () => {
