@@ -178,14 +178,15 @@ export function getChoicesContext(screen: Screen): ChoicesContext | null {
   return { choices, machines, skipped, releases, running, prepared, patches, problems };
 }
 
-const continueHelp = 'The next page shows the files. To change a setting first, select it and press Enter.';
-
-/** The cluster's choices come before those of each machine. */
+/** The cluster's choices come first, followed by those of each machine. */
 export function deployChoiceRows(screen: Screen): readonly DeployChoiceRow[] {
   const input = getChoicesContext(screen);
   if (input === null) return [];
   const settings = input.choices.cluster.isPrepared ? preparedMachineRows(input) : newConfigurationRows(input);
-  return [{ key: continueRowKey, label: 'continue', value: '', help: continueHelp, isHeading: true }, ...settings];
+  return [
+    ...settings,
+    { key: continueRowKey, label: 'continue', value: '', help: 'The next page shows the files.', isHeading: true },
+  ];
 }
 
 export function getSelectedDeployChoice(screen: Screen): DeployChoiceRow | undefined {

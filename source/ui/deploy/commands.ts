@@ -21,7 +21,6 @@ import {
   updatePageView,
 } from '../pages/commands.ts';
 import type { PromptPageAdapter } from '../pages/key-hold.ts';
-import { continueRowKey } from '../pages/task-page.ts';
 import { deployChoiceRows, getChoicesContext } from './choices-page.ts';
 import { getDeploySession } from './deploy-view.ts';
 
@@ -95,7 +94,7 @@ export function openChoicesPage(screen: Screen): void {
       : buildPreparedChoices(machines, prepared, running !== null);
   const choices = isSame ? before : proposed();
   screen.view.setState(({ deploy }) => ({ deploy: { ...deploy, choices } }));
-  openPage(screen, 'deploy-choices', { cursor: continueRowKey });
+  openPage(screen, 'deploy-choices');
 }
 
 /** Returns the key of the next row that needs a change, or null if there is none. */

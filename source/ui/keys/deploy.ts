@@ -35,8 +35,6 @@ const createPageBinding = (page: DeployPageName, binding: Omit<KeyBinding, 'focu
   unavailable: (screen) => findDeployKeyBlocker(screen) ?? binding.unavailable?.(screen) ?? null,
 });
 
-const getContinueLabel = (screen: Screen): string => (hasInvalidChoice(screen) ? 'next problem' : 'continue');
-
 function editSelectedChoice(screen: Screen): void {
   const row = getSelectedDeployChoice(screen);
   if (row?.key === continueRowKey) continueToFilesPage(screen);
@@ -70,8 +68,8 @@ export const deployBindings: readonly KeyBinding[] = [
   createPageBinding('deploy-choices', {
     keys: ['enter', ' '],
     footer: 'change',
-    footerNow: (screen) => (isOnContinueRow(screen, 'deploy-choices') ? getContinueLabel(screen) : 'change'),
-    description: 'change this setting; on the first row, continue',
+    footerNow: (screen) => (isOnContinueRow(screen, 'deploy-choices') ? 'continue' : 'change'),
+    description: 'change this setting; on the last row, continue',
     unavailable: (screen) =>
       isOnContinueRow(screen, 'deploy-choices') ? null : findChoiceBlocker(getSelectedDeployChoice(screen)),
     run: editSelectedChoice,
@@ -80,7 +78,7 @@ export const deployBindings: readonly KeyBinding[] = [
     name: 'continue',
     keys: ['c'],
     footer: 'continue',
-    footerNow: getContinueLabel,
+    footerNow: (screen) => (hasInvalidChoice(screen) ? 'next problem' : 'continue'),
     description: 'show the files that will be written, or the next choice that needs a change',
     run: continueToFilesPage,
   }),

@@ -35,7 +35,7 @@ export const toUntimedStep = (name: string, state: ProgressPhase['state']): Prog
   usualMs: null,
 });
 
-/** Enter changes a setting, so a list of settings has a row on which it continues. */
+/** Enter changes a setting, so a list of settings ends with a row on which it continues. */
 export const continueRowKey = 'continue';
 
 export const isOnContinueRow = (screen: Screen, name: PageName): boolean =>

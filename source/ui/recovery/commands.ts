@@ -23,7 +23,7 @@ import {
   updatePageView,
 } from '../pages/commands.ts';
 import { createTypeAheadGuard } from '../pages/key-hold.ts';
-import { continueRowKey, toKeyChoice } from '../pages/task-page.ts';
+import { toKeyChoice } from '../pages/task-page.ts';
 
 export type RecoveryDraft = NonNullable<RecoveryManagerState['draft']>;
 
@@ -87,8 +87,7 @@ function createDefaultDraft({ sources: { files } }: Screen, task: RecoveryDraft[
 export function openRecoveryPlan(screen: Screen, task: RecoveryDraft['task']): void {
   const { recovery } = screen.sources;
   if (recovery.getState().draft?.task !== task) recovery.setDraft(createDefaultDraft(screen, task));
-  // A backup is ready as it is, but a restore begins with the choice of its snapshot.
-  openPage(screen, 'recovery-plan', task === 'backup' ? { cursor: continueRowKey } : {});
+  openPage(screen, 'recovery-plan');
 }
 
 export function stopRecovery(screen: Screen): void {

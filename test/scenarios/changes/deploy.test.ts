@@ -50,7 +50,7 @@ describe('talos-tui deploy', () => {
     terminal.write('192.168.1.101-103\r');
     await toFolder(terminal);
     // The first machine gets another name.
-    terminal.write('jjjjjj\r\x15ryzen\r');
+    terminal.write('jjjjj\r\x15ryzen\r');
     await terminal.waitFor(/192\.168\.1\.101 +ryzen/);
     await writeFolder(terminal);
     await confirm(terminal, 'ryzen gets its configuration', 'ryzen');

@@ -24,7 +24,6 @@ it('backs up and restores etcd in the UI, only once even if talos-tui is killed 
   const first = lab.view({ ...size, args: ['--nodes', '192.168.1.102'] });
   await first.waitFor(/intel .*healthy[\s\S]*\? help/);
   await step(first, 'b', 'Back up etcd');
-  await step(first, 'g', '▸ save to');
   await step(first, '\r', 'save to:');
   await step(first, '\x15backups/', 'save to: backups/');
   await step(first, '\r', /save to +backups\//);

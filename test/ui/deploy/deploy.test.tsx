@@ -152,14 +152,14 @@ describe('the deploy pages', () => {
     const { press, text } = await openPages({ state: { machines: { [address]: machineOf({ image }) } } });
     await press('c');
     expect(text()).toContain('zfs; lacks amd-ucode; signed for Secure Boot');
-    await press(end, '\r', clear, 'x', '\r');
+    await press(end, 'k', '\r', clear, 'x', '\r');
     expect(text()).toContain('x; the rest of its image is lost');
   });
 
   it('do not add qemu-guest-agent automatically, and warn if it is chosen', async () => {
     const system = { manufacturer: 'QEMU', product: 'Standard PC', version: null, serial: null };
     const { press, text } = await openPages({ state: { machines: { [address]: machineOf({ system }) } } });
-    await press('c', end);
+    await press('c', end, 'k');
     expect(text()).toMatch(/Add\s+qemu-guest-agent\s+only/);
     await press('\r', clear, 'qemu-guest-agent', '\r');
     expect(text()).toContain('qemu-guest-agent; may hold up the boot');
@@ -190,7 +190,7 @@ describe('the deploy pages', () => {
       [other]: { situation: 'foreign', member: null },
     } as const;
     const { press, text } = await openPages({ state: { addresses: [address, other], observations } });
-    await press('c', 'j', 'j', '\r', clear, 'a/b', '\r', 'k');
+    await press('c', 'j', '\r', clear, 'a/b', '\r', 'g');
     expect(text()).toContain(`excluded    not ready: ${other}`);
     expect(text()).toContain('c next problem');
     await press('c');
@@ -214,7 +214,7 @@ describe('the deploy pages', () => {
       state: { files: [{ file: 'cluster.yaml', text: 'new', before: 'old', isPresent: true }] },
       source: { planFiles: async () => true, prepare },
     });
-    await press('\r', '\r', '\r', '\r', '\r');
+    await press('\r', end, '\r', '\r', '\r', '\r');
     expect(text()).toContain('Type replace');
     expect(prepare).not.toHaveBeenCalled();
     await press('replace', '\r');
@@ -235,8 +235,6 @@ describe('the deploy pages', () => {
     expect(empty.text()).toMatch(/what now ─+\n n add addresses/);
     const { press, text } = await openPages({ keys });
     await press('w');
-    expect(text()).toMatch(/what now ─+\n ↵ continue/);
-    await press('j');
     expect(text()).toMatch(/what now ─+\n w continue/);
   });
 

@@ -69,7 +69,7 @@ async function open(cluster: ClusterState = clusterOf(homelabNodes), options: Ap
 describe('the plan', () => {
   it('for a backup offers all options of the CLI command', async () => {
     const { type, lastFrame, begun } = await open();
-    await type('b', 'g', 'j', '\r', '0', '\r');
+    await type('b', 'j', '\r', '0', '\r');
     expect(lastFrame()).toContain('type a number from 1 to 9999');
     await type('\u007f', '7', '\r', 'j', '\r', 'age1abc', '\r', 'j');
     expectFits(lastFrame(), { columns: 80, rows: 24 });
@@ -87,12 +87,11 @@ describe('the plan', () => {
     expect(recovery.getState().draft).toMatchObject({ ageIdentity: null });
   });
 
-  it.each([24, 50])('has its answer in row 2 of %i, and starts a backup on Enter', async (rows) => {
+  it.each([24, 50])('has its answer in row 2 of %i, and starts on Enter in its last row', async (rows) => {
     const { type, lastFrame, begun, done, elapse } = await open(undefined, { rows });
     await type('b');
     expect(lastFrame().split('\n')[1]).toContain('Back up etcd');
-    expect(lastFrame()).toMatch(/what now ─+\n ↵ start/);
-    await type('\r');
+    await type('G', '\r');
     expect(begun).toHaveLength(1);
     await elapse(400);
     await type('\r', escapeKey, '\r', '\r');
