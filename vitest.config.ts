@@ -1,10 +1,9 @@
 import { randomInt } from 'node:crypto';
-import { availableParallelism, tmpdir } from 'node:os';
+import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import storedTimes from './.ci/times.json' with { type: 'json' };
-import { findMemoryFolder } from './test/helpers/memory-folder.ts';
 import { compileCache } from './test/helpers/sandbox.ts';
 
 // The same commit must give the same result. With SEED=random, property tests look for new counterexamples.
@@ -43,17 +42,10 @@ const native = {
   experimental: { viteModuleRunner: false, nodeLoader: false },
   execArgv: [
     ...preloads,
-    '--min-semi-space-size=64',
-    '--max-semi-space-size=64',
-    // Every core is busy, so helper threads only cost.
-    '--single-threaded-gc',
-    // Memory is cheaper than collecting it, and most code is not hot for long enough to pay for optimizing it.
+    // Memory is cheaper than collecting it.
     '--initial-old-space-size=1000',
     // Otherwise the WebAssembly memory of every fourth simulated start would cause a full collection.
     '--external-memory-accounted-in-global-limit',
-    '--no-flush-bytecode',
-    '--invocation-count-for-maglev=2000',
-    '--invocation-count-for-turbofan=30000',
   ],
   // What is loaded is loaded once: most of it is pure, and loading took longer than the tests.
   isolate: false,
@@ -64,23 +56,11 @@ const screens = {
   ...native,
   // Otherwise Ink starts three programs for every frame to find out how large the terminal is.
   env: { ...shared.env, COLUMNS: '80', LINES: '24' },
-  setupFiles: [
-    ...native.setupFiles,
-    'test/helpers/ink-for-commonjs.ts',
-    'test/helpers/keep-ink-caches.ts',
-    'test/helpers/no-owner-stacks.ts',
-    'test/helpers/no-disk-sync.ts',
-  ],
+  setupFiles: [...native.setupFiles, 'test/helpers/ink-for-commonjs.ts', 'test/helpers/no-owner-stacks.ts'],
 };
 
 /** These only compute, so they take many times as long on a busy computer. */
 const computing = { testTimeout: 1_200_000 };
-
-/** Simulated clusters write many small files, and print the same texts again and again. */
-const simulating = {
-  env: { ...screens.env, TMPDIR: findMemoryFolder() ?? tmpdir() },
-  execArgv: [...native.execArgv, '--import=./test/helpers/load-remembering.ts'],
-};
 
 const search = 'test/explore/search.test.ts';
 
@@ -88,7 +68,7 @@ const buildOnce = 'test/helpers/build-once.ts';
 
 const realTime = {
   // A smaller heap makes the start of each child process cheaper.
-  execArgv: [...preloads, '--single-threaded-gc'],
+  execArgv: preloads,
   // They wait most of their time, for clusters and terminals: each core has work for several files.
   maxWorkers: 2 * availableParallelism(),
   maxConcurrency: 2,
@@ -136,7 +116,6 @@ export default defineConfig({
         test: {
           ...screens,
           ...computing,
-          ...simulating,
           name: 'slow',
           include: [named('slow'), ...inFolders('simulated', 'simulator')],
           exclude: [named('e2e'), named('mocked')],
@@ -146,7 +125,7 @@ export default defineConfig({
         test: {
           ...native,
           ...computing,
-          ...simulating,
+          env: screens.env,
           name: 'scenarios',
           include: inFolders('scenarios'),
           globalSetup: [buildOnce, 'test/helpers/simulation/bundles.ts'],

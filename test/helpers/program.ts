@@ -16,17 +16,6 @@ const [command = process.execPath, ...leading] = process.env.TALOS_TUI_COMMAND?.
   programPath,
 ];
 
-/** V8's optimizing compilers do not pay in a short run. Benches, the soak and tests with a shell start it as users do. */
-const isThrifty = Boolean(process.env.VITEST) && !process.env.TALOS_TUI_COMMAND;
-if (isThrifty)
-  leading.unshift(
-    '--no-turbofan',
-    '--no-maglev',
-    '--single-threaded-gc',
-    '--min-semi-space-size=16',
-    `--require=${resolve('test/helpers/keep-speed.cjs')}`,
-  );
-
 /** How a run without a terminal ended. */
 export interface Ended {
   readonly exitCode: number | null;
@@ -77,7 +66,7 @@ export function openProgram(
     // The live view sets a flag of V8, which then rejects and overwrites what plain commands have compiled.
     environment: {
       ...sandbox.environment,
-      ...(!isThrifty && { NODE_COMPILE_CACHE: `${compileCache}-terminal` }),
+      NODE_COMPILE_CACHE: `${compileCache}-terminal`,
       ...options.environment,
     },
   });

@@ -2,7 +2,6 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Plugin } from 'esbuild';
-import { rememberedFunctions } from '../remembered-results.ts';
 
 const dist = path.resolve(import.meta.dirname, '../../../dist');
 const scripts = ['talos-tui', 'supervise-step', 'simulated-talosctl'];
@@ -37,12 +36,6 @@ const publishRunPages = (code: string): string =>
     'function $1(...args) { const page = $1Unwatched(...args); runPageChannel.publish(page); return page; } function $1Unwatched(',
   );
 
-const buildRememberingCode = (code: string): string =>
-  Object.values(rememberedFunctions)
-    .filter((name) => code.includes(`\nfunction ${name}(`))
-    .map((name) => `${name} = rememberResults(${name});`)
-    .join('');
-
 /** Turns each script of the build into a `Bundle`, so that scenarios run the code that users get. */
 export async function setup(): Promise<void> {
   const { build } = await import('esbuild');
@@ -61,10 +54,7 @@ export async function setup(): Promise<void> {
   mkdirSync(path.join(dist, 'test'), { recursive: true });
   for (const { path: file, text } of outputFiles) {
     const channel = `const runPageChannel = require('node:diagnostics_channel').channel('${runPageChannel}');`;
-    const head = `'use strict'; ${channel}\nmodule.exports = async ({ ${globalNames.join(', ')}, require: ownRequire, rememberResults }) => {`;
-    writeFileSync(
-      getBundlePath(path.parse(file).name),
-      `${head}{${buildRememberingCode(text)}\n${publishRunPages(text)}}};\n`,
-    );
+    const head = `'use strict'; ${channel}\nmodule.exports = async ({ ${globalNames.join(', ')}, require: ownRequire }) => {`;
+    writeFileSync(getBundlePath(path.parse(file).name), `${head}{${publishRunPages(text)}}};\n`);
   }
 }

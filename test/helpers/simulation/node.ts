@@ -5,7 +5,6 @@ import os from 'node:os';
 import path from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
-import { rememberResults } from '../remembered-results.ts';
 import { type Bundle, getBundlePath } from './bundles.ts';
 import { spawnChild } from './child-process.ts';
 import { createFileModules, withBlockingMethods } from './files.ts';
@@ -184,5 +183,5 @@ export async function runNode(system: System, owner: SimulatedProcess): Promise<
   const ownGlobal = new Proxy(globals, { get: (own, name) => Reflect.get(name in own ? own : globalThis, name) });
   const bundle: Bundle = realRequire(getBundlePath(path.parse(listArguments(owner)[0] ?? '').name));
   system.changeDirectory(owner.cwd);
-  await bundle({ ...globals, globalThis: ownGlobal, global: ownGlobal, rememberResults });
+  await bundle({ ...globals, globalThis: ownGlobal, global: ownGlobal });
 }
