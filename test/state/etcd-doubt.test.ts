@@ -21,7 +21,7 @@ it('shows the age of an overdue status, until it is read again', () => {
   expect(headerTexts(state)).toContain('etcd ?/3, read 2 min ago');
   expect(describeEtcd(selectEtcd(state), selectEtcdDoubt(state))).toEqual({
     text: '3 of 3 members healthy, as of 2 min ago',
-    severity: 'warning',
+    mood: 'warning',
   });
   expect(selectTalosChecks(state).map(({ summary }) => summary)).toContain('3 healthy, 2 needed, as of 2 min ago');
   expect(headerTexts(readStatus(state, readAt + 130_000))).toContain(current);
