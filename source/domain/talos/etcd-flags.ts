@@ -1,4 +1,5 @@
 import { formatNameList } from '../base/count-text.ts';
+import { etcdFlagsByMinor } from './etcd-flag-table.ts';
 import { compareMinors } from './minor-versions.ts';
 import { hasFeature } from './talos-features.ts';
 
@@ -29,19 +30,19 @@ const alwaysReserved = [
 
 const laterReserved = ['feature-gates', 'listen-client-http-urls', 'tls-min-version', 'watch-progress-notify-interval'];
 
-/** etcd exits on a flag that it does not know. From the flags in the source of 3.5.33, 3.6.14 and 3.7.1. */
-const removedFlags = [
-  { since: '3.6', pattern: /^(enable-v2|experimental-enable-v2v3|proxy(-.+)?)$/ },
-  { since: '3.7', pattern: /^(experimental-.+|discovery(-proxy)?)$/ },
-];
-
 function isReserved(flag: string, talos: string | null): boolean {
   const isLater = hasFeature('etcdFeatureGates', talos) === true;
   return alwaysReserved.includes(flag) || (isLater && laterReserved.includes(flag));
 }
 
-const isRemoved = (flag: string, etcd: string | null): boolean =>
-  etcd !== null && removedFlags.some(({ since, pattern }) => compareMinors(etcd, since) >= 0 && pattern.test(flag));
+/** etcd exits on a flag that it does not know. A minor beyond the table may have new flags, but gets no old one back. */
+function classifyFlag(flag: string, etcd: string | null): 'accepted' | 'removed' | 'unknown' {
+  if (etcd === null) return 'accepted';
+  const upToOwn = [...etcdFlagsByMinor].filter(([minor]) => compareMinors(minor, etcd) <= 0).map(([, flags]) => flags);
+  if (upToOwn.at(-1)?.includes(flag)) return 'accepted';
+  if (upToOwn.some((flags) => flags.includes(flag))) return 'removed';
+  return etcdFlagsByMinor.has(etcd) ? 'unknown' : 'accepted';
+}
 
 const formatFlags = (flags: readonly string[]): string => formatNameList(flags.map((flag) => `--${flag}`));
 
@@ -52,10 +53,12 @@ export function explainRefusedEtcdFlags(
   etcd: string | null,
 ): string | null {
   const reserved = flags.filter((flag) => isReserved(flag, talos));
-  const removed = flags.filter((flag) => !reserved.includes(flag) && isRemoved(flag, etcd));
+  const others = flags.filter((flag) => !reserved.includes(flag));
+  const { removed, unknown } = Object.groupBy(others, (flag) => classifyFlag(flag, etcd));
   const reasons: string[] = [];
   if (reserved.length > 0)
     reasons.push(`${talos ? `Talos ${talos}` : 'Talos'} does not allow ${formatFlags(reserved)}`);
-  if (removed.length > 0) reasons.push(`etcd ${etcd} has removed ${formatFlags(removed)}`);
+  if (removed) reasons.push(`etcd ${etcd} has removed ${formatFlags(removed)}`);
+  if (unknown) reasons.push(`etcd ${etcd} does not know ${formatFlags(unknown)}`);
   return reasons.length === 0 ? null : reasons.join('; ');
 }

@@ -177,7 +177,10 @@ function findEtcdFlagBlocker(documents: ConfigDocuments, { kept, talosVersion, b
     readSetting(documents, 'etcdImage') ? null : bundledEtcd,
   );
   if (refusal === null) return null;
-  return { reason: sanitizeLine(`etcd would not start: ${refusal}`), remedy: "remove that from etcd's extraArgs" };
+  return {
+    reason: sanitizeLine(`etcd would not start: ${refusal}`),
+    remedy: "correct or remove that in etcd's extraArgs",
+  };
 }
 
 /** Returns the reason why the node must not receive these documents, or null if it may. */

@@ -497,6 +497,13 @@ it.each([
   ['v1.14.0', { etcdFlags: ['listen-client-http-urls'], ...pinned('latest').configuration }, 'does not allow'],
   ['v1.13.14', { etcdFlags: ['feature-gates', 'tls-min-version', 'listen-client-http-urls'] }, /^$/],
   ['v1.14.0', { etcdFlags: ['initial-cluster', 'advertise-client-urls', 'quota-backend-bytes'] }, /^$/],
+  ['v1.14.0', { etcdFlags: ['quota-backend-byte'] }, 'etcd 3.7 does not know --quota-backend-byte'],
+  ['v1.13.14', { etcdFlags: ['experimental-memory-lock'] }, 'etcd 3.6 does not know --experimental-memory-lock'],
+  ['v1.13.14', { etcdFlags: ['log-format'], ...pinned('v3.5.21').configuration }, 'etcd 3.5 does not know'],
+  ['v1.14.0', { etcdFlags: ['log-format', 'listen-metrics-urls', 'election-timeout', 'metrics', 'v'] }, /^$/],
+  ['v1.14.0', { etcdFlags: ['a-later-flag'], ...pinned('v3.8.0').configuration }, /^$/],
+  ['v1.14.0', { etcdFlags: ['enable-v2'], ...pinned('v3.8.0').configuration }, 'etcd 3.8 has removed --enable-v2'],
+  ['v1.14.0', { etcdFlags: ['quota-backend-byte'], ...pinned('latest').configuration }, /^$/],
   ['v1.14.0', pinned('v3.5.21').configuration, 'it pins etcd 3.5, and Talos v1.14.0 needs etcd 3.6'],
   ['v1.13.14', pinned('v3.5.21').configuration, /^$/],
 ])('checks that etcd would start on %s with %j', (to, configuration, text) => {

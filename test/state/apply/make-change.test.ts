@@ -148,6 +148,8 @@ it.each([
 it.each([
   ['feature-gates', '', 'v1.14.0', '3.7', 'Talos v1.14.0 does not allow --feature-gates'],
   ['experimental-memory-mlock', '', 'v1.14.0', '3.7', 'etcd 3.7 has removed --experimental-memory-mlock'],
+  ['heartbeat-intervall', '', 'v1.13.3', '3.6', 'etcd 3.6 does not know --heartbeat-intervall'],
+  ['heartbeat-interval', '', 'v1.13.3', '3.6', null],
   ['tls-min-version', '', 'v1.13.3', '3.6', null],
   ['log-level', 'feature-gates: a', 'v1.14.0', '3.7', null],
 ])(

@@ -86,7 +86,7 @@ function listEtcdStartBlockers(input: PlanInput, node: NodePlan, target: string)
       `first pin etcd ${oldestEtcd.etcd}, and reboot the control planes one by one`,
     );
   const refusal = explainRefusedEtcdFlags(etcdFlags, target, version);
-  if (refusal !== null) block(refusal, "remove that from etcd's extraArgs first");
+  if (refusal !== null) block(refusal, "correct or remove that in etcd's extraArgs first");
   return findings;
 }
 
