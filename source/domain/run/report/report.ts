@@ -315,7 +315,9 @@ export function describeNextUpgradeStep(state: RunState): string | null {
 export function describeDowngradeOption({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): readonly string[] {
   const talos = getGoBackCommand({ plan, nodes });
   const hasNewEtcd =
-    plan.step?.etcd && plan.nodes.every(({ role }, at) => role === 'worker' || nodes[at]?.state === 'done');
+    plan.step?.etcd &&
+    plan.controlPlanesStaying === 0 &&
+    plan.nodes.every(({ role }, at) => role === 'worker' || nodes[at]?.state === 'done');
   const etcd = hasNewEtcd ? ['etcd has a new version too, and must be downgraded first. That plan says how.'] : [];
   if (talos) return [`To go back to ${talos.version}, run: ${talos.line}`, ...etcd];
   const { from, to } = getKubeUpgrade(plan.task) ?? {};

@@ -524,8 +524,12 @@ it('needs a downgrade, and no rollback, if a node from an earlier run is to blam
 it('says that going back needs a downgrade of etcd once every control plane has a newer one', () => {
   const { plan, nodes } = stopAfterTwo(failingOn('w1')).state();
   const done = nodes.map((one) => ({ ...one, state: 'done' as const }));
-  const describeWith = (etcd: { from: string; to: string } | null) =>
-    describeDowngradeOption({ plan: { ...plan, step: plan.step && { ...plan.step, etcd } }, nodes: done }).join('\n');
+  const describeWith = (etcd: { from: string; to: string } | null, controlPlanesStaying = 0) =>
+    describeDowngradeOption({
+      plan: { ...plan, controlPlanesStaying, step: plan.step && { ...plan.step, etcd } },
+      nodes: done,
+    }).join('\n');
   expect(describeWith({ from: '3.6', to: '3.7' })).toMatch(/^To go back.*\netcd .* downgraded first/);
+  expect(describeWith({ from: '3.6', to: '3.7' }, 1)).not.toContain('etcd');
   expect(describeWith(null)).not.toContain('etcd');
 });
