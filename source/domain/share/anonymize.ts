@@ -1,6 +1,7 @@
 import { escapePattern } from '../base/escape-pattern.ts';
 import { hasHardwareAddress, isPublicIpv4, isPublicIpv6, parseIpv6Groups } from './addresses.ts';
 import { findPrivateHost, listOwnerNames } from './domains.ts';
+import { findSerialsInNames } from './serial-names.ts';
 import { isSettingPath } from './setting-paths.ts';
 
 // Each value gets the same stand-in wherever it appears. Addresses of one network stay in one network.
@@ -42,14 +43,17 @@ const serialPatterns = [
   // A drive's NVMe name ends in its model and its serial number.
   /\bnqn\.\d{4}[\w.:-]{1,160}: {0,20}([A-Z\d]{8,40})(?![\w-])/g,
   /\b(?:wwn-0x|naa\.|eui\.|scsi-3)([\da-f]{12,64})/gi,
+  // A cloud numbers its servers, and a Node's provider ID is that number as a URL.
+  /\b(?:server|instance|droplet|linode|vm)(?:[ _-]?id\\{0,3}["']?(?: ?[:=] ?| )\\{0,3}["']?| #?)(\d{6,20})(?![\w-]|[.:]\d)/gi,
+  /[a-z]:\/\/(?:bm-)?(\d{6,20})(?![\w-]|\.\w)/gi,
 ];
 
-function replaceSerials(text: string, known: readonly string[]): string {
+function replaceSerials(text: string, known: KnownNames): string {
   const found = serialPatterns.flatMap((pattern) =>
     [...text.matchAll(pattern)].map(([, value = '']) => value.replace(/[.:]+$/, '')),
   );
   // Firmware often has a word in place of a serial number, and a USB controller its PCI address.
-  const serials = [...known, ...found].filter(
+  const serials = [...known.serials, ...findSerialsInNames(known.nodes, known.serials), ...found].filter(
     (one) => one.length >= 5 && /[1-9]|^(?!UNKNOWN|DEFAULT|INVALID)[A-Z]{7,}$/.test(one) && !/^0000:/.test(one),
   );
   const getNumber = createNumbering();
@@ -103,8 +107,8 @@ function replaceIpv6(text: string): string {
 
 const ipv4Pattern = /(?<![\d]|\d\.|\bv)(\d{1,3}(?:\.\d{1,3}){3})(?!\d|\.\d{1,3}\b(?!\d))(\.in-addr\.arpa)?/g;
 
-/** Without such a prefix, four numbers with dashes may as well be a version or a time. */
-const cloudNameAddressPattern = /(?<=\b(?:ip|ec2|host|static)-)\d{1,3}(?:-\d{1,3}){3}(?![\da-z]|-\d)/gi;
+const dashedAddressPattern = /(?<![\da-z]|\b\d{1,20}-)\d{1,3}(?:-\d{1,3}){3}(?![\da-z]|-\d)/gi;
+const cloudPrefixPattern = /\b(?:ip|ec2|host|static)-$/i;
 
 const versionLabelPattern = /(?:version|firmware|\b(?:fw[ _]?)?(?:ver|rev))["']?[ :=(]{1,3}["']?$/i;
 
@@ -113,6 +117,11 @@ const getTextBefore = (text: string, at: number): string => text.slice(Math.max(
 /** No program pads the numbers of an address to two digits. */
 const isVersion = (numbers: string, before: string): boolean =>
   /\b0\d\b/.test(numbers) || versionLabelPattern.test(before);
+
+/** Four numbers with dashes may as well be a version or a time, but those seldom have a number above 59. */
+const isDashedAddress = (numbers: string, before: string): boolean =>
+  cloudPrefixPattern.test(before) ||
+  (numbers.split('-').some((one) => Number(one) > 59) && !isVersion(numbers, before));
 
 function replaceIpv4(text: string, nodes: readonly string[]): string {
   const getNetwork = createNumbering();
@@ -130,12 +139,19 @@ function replaceIpv4(text: string, nodes: readonly string[]): string {
   });
   // Clouds name a machine after its address.
   const inNames = nodes.flatMap((name) => name.match(/(?<![\da-z])\d{1,3}(?:-\d{1,3}){3}(?![\da-z]|-\d)/gi) ?? []);
-  const dashed = [...inNames, ...(text.match(cloudNameAddressPattern) ?? [])];
+  const inText = [...text.matchAll(dashedAddressPattern)].flatMap(({ 0: numbers, index }) =>
+    isDashedAddress(numbers, getTextBefore(text, index)) ? numbers : [],
+  );
+  const dashed = [...inNames, ...inText];
   for (const address of dashed.map((one) => one.replaceAll('-', '.')).filter(isPublicIpv4)) getStandIn(address);
   return replaceAll(replaced, withDashes, String.raw`\d`);
 }
 
 const dottedNamePattern = /(?<![\w-])(?:[\w.+-]{1,64}@)?(?:[a-z\d_][\w-]{0,62}\.){1,12}[a-z][a-z\d-]{1,62}(?![\w-])/gi;
+
+/** After such words, a name such as "smith.sh" is no file. They come from Go's errors, DNS logs and settings. */
+const hostLabelPattern =
+  /(?:\*\.|\b(?:lookup|dial (?:tcp|udp)|valid for|(?:A|AAAA) IN) |(?:host(?:name)?|domain|zone|fqdn|dns_?name|server_?name|\bDNS)s?\\?["']?[:=] ?\[?\\?["']?)$/i;
 
 /** The names of iSCSI and NVMe targets hold a domain backwards. */
 const targetPattern = /^[in]qn\.\d{4}-\d\d\.(.+)/i;
@@ -156,8 +172,9 @@ function replaceDomains(text: string, { nodes, hosts }: KnownNames): string {
   const replaceHost = (found: string, at: number): string => {
     const [name = '', user] = found.split('@').reverse();
     const isInUrl = text.slice(Math.max(0, at - 2), at) === '//' || text[at + found.length] === '/';
-    const host = findPrivateHost(name, user !== undefined || isInUrl);
-    if (!host || (!isInUrl && isSettingPath(found, getTextBefore(text, at)))) return found;
+    const before = getTextBefore(text, at);
+    const host = findPrivateHost(name, user !== undefined || isInUrl || hostLabelPattern.test(before));
+    if (!host || (!isInUrl && isSettingPath(found, before))) return found;
     const [first = ''] = `${host.labels || host.domain}`.split('.');
     const isNode = shortNames.some((short) => first === short || first.endsWith(`-${short}`));
     if (isNode && host.labels === '')
@@ -192,6 +209,6 @@ function replaceDomains(text: string, { nodes, hosts }: KnownNames): string {
 export function anonymize(text: string, known: KnownNames): string {
   // In a URL or a quoted log, an escape would otherwise join the name that follows it.
   const plain = text.replace(/%(?:2F|3A|40|2C)/gi, decodeURIComponent).replace(/\\[nrt](?=\w)/g, '$& ');
-  const withoutHardware = replaceHardwareAddresses(replaceSerials(plain, known.serials), known.nodes);
+  const withoutHardware = replaceHardwareAddresses(replaceSerials(plain, known), known.nodes);
   return replaceDomains(replaceIpv4(replaceIpv6(withoutHardware), known.nodes), known);
 }

@@ -2,7 +2,7 @@ import { getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
 import type { AppPod } from '../../domain/apps/types.ts';
 import { getLastList } from '../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
-import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import { isApplicationFinding } from '../../domain/cluster/status/finding-kinds.ts';
 import { isServiceDown } from '../../domain/cluster/status/health.ts';
@@ -11,6 +11,7 @@ import type { DoctorFinding, EvidenceLog } from '../../domain/doctor/finding.ts'
 import { isFindingAbout } from '../../domain/doctor/pods/applications.ts';
 import { isSafeLogName } from '../../domain/logs/source.ts';
 import { findNamedAgent, type PodSpecFacts } from '../../domain/share/pods.ts';
+import { mayBeNamedAfterSerial } from '../../domain/share/serial-names.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodeVerdict } from '../problems.ts';
 import { selectNodes } from '../selectors.ts';
@@ -181,7 +182,7 @@ function selectShareScope(cluster: ClusterState, read: DoctorState, subject: Sha
 export const sharedLogParts = { service: 'serviceLog', container: 'containerLog' } as const;
 
 const nodeParts = [
-  ...(['kernelLog', 'systemInformation', 'links', 'addresses', 'routes', 'resolvers'] as const),
+  ...(['kernelLog', 'links', 'addresses', 'routes', 'resolvers'] as const),
   ...(['disks', 'systemDisk', 'partitions', 'volumes', 'mounts'] as const),
 ];
 
@@ -190,6 +191,8 @@ function planShareReads({ nodes, peers, logs }: ShareScope): readonly DoctorPart
     some.some(({ address }) => address === node.address);
   return [
     ...nodeParts.map((part): DoctorPartRequest => [part, isOneOf(nodes)]),
+    // Any node may be named in the report, and only its serial number shows whether the name must be hidden.
+    ['systemInformation', (node) => isOneOf(nodes)(node) || mayBeNamedAfterSerial(nodeName(node))],
     ['settings', isOneOf([...nodes, ...peers])],
     ...logs.map((log): DoctorPartRequest => [sharedLogParts[log.kind], isOneOf([log]), log.name]),
   ];

@@ -57,6 +57,17 @@ it.each([
   ['intel.lan and cp1.lan', 'intel.domain1.example and cp1.domain1.example'],
   ['/certs/nas.smith.lan.crt', '/certs/host1.domain1.example.crt'],
   ['nas.smith.home.arpa', 'host1.domain1.example'],
+  [
+    'hcloud://58211234, hrobot://2345678, "server_id":58211234',
+    'hcloud://SERIAL2, hrobot://SERIAL3, "server_id":SERIAL2',
+  ],
+  ['server 58211234 not found, instanceID=7712345', 'server SERIAL2 not found, instanceID=SERIAL3'],
+  ['vps-85-214-7-9, k8s1-91-1-2-3-tls', 'vps-198-18-1-9, k8s1-198-18-2-3-tls'],
+  ['lookup smith.sh: no such host; smith.sh is down', 'lookup domain1.example: no such host; domain1.example is down'],
+  [
+    '"host":"smith.sh" *.horvat.rs "A IN jones.md. udp',
+    '"host":"domain1.example" *.domain2.example "A IN domain3.example. udp',
+  ],
   ['cloud.smith.photography', 'host1.domain1.example'],
 ])('replaces what is private in %s', (text, expected) => {
   expect(hide(text)).toBe(expected);
@@ -75,6 +86,9 @@ it.each([
   '172.31.255.1 100.127.0.1 300.1.2.3 85.1.2.256',
   '4000::1 fd00::ff:1:2 fd00::1:fe00:2 2a01:4f8 2a01::1::2',
   'serial: A123',
+  'server-id=1 server 10.0.0.1:50000 instance id 42 http://10001.invalid-host observer 1234567 server 100000ms server 50000',
+  'backup-2027-01-03-12-30-45-123 T12-30-45-123 12-30-45-59 driver-150-58-03-1 10-244-0-77 pvc-85-214-7-9-1',
+  'host /run/start.sh failed, lookup in setup.py, run.sh:443, *.sh, hostPath: init.sh, zone: metadata.yaml',
   'FWVersion(20.00.07.00), firmware 14.32.10.10, bios 08.37.00.00',
   'machine.network.kubespan.enabled cluster.network.cni.name machine.time.servers machine.sysctls["net.core.rmem_max"]',
   'cluster.etcd.ca.crt machine.install.diskSelector.name VethConfig veth0: peer.name machine.sysctls["kernel.pty.nr"]',
@@ -128,4 +142,12 @@ it.each([
   ['ghcr.io', 'ghcr.io horvat', 'ghcr.io horvat'],
 ])("with the cluster's own host %s, turns %s into %s", (host, text, expected) => {
   expect(anonymize(text, { serials: [], nodes: [], hosts: [host] })).toBe(expected);
+});
+
+it.each([
+  [['talos-pf3abcde9', 'talos-7xk2m93.lan', 'gpu-rtx4090'], 'talos-SERIAL1 talos-SERIAL2 gpu-rtx4090'],
+  [['talos-node01', 'talos-7xk2m93', 'k8snode1'], 'talos-node01 talos-7xk2m93 k8snode1'],
+])('hides the serial number of a silent node only if another is named after its own: %j', (nodes, expected) => {
+  const text = nodes.map((name) => name.split('.')[0]).join(' ');
+  expect(anonymize(text, { serials: ['PF3ABCDE9'], nodes, hosts: [] })).toBe(expected);
 });

@@ -52,6 +52,7 @@ async function buildReport(
   addresses: readonly string[] = [],
   entries: readonly Partial<TimelineEntry>[] = [],
   kernel: readonly string[] = [],
+  bystander = 'ryzen',
 ) {
   const kubelet = {
     id: 'kubelet',
@@ -76,7 +77,7 @@ async function buildReport(
   });
   const cni = troubledApp(-5, [cilium], { key: 'DaemonSet kube-system/cilium', state: 'up', isTroubled: false });
   const cluster = createClusterStore(
-    clusterOf([homelabNode('ryzen'), intel, homelabNode('m1mac')], {
+    clusterOf([homelabNode('ryzen', { hostname: bystander }), intel, homelabNode('m1mac')], {
       apps: ok(new Map([zigbee, cni].map((app) => [app.key, app]))),
     }),
   );
@@ -107,9 +108,11 @@ async function buildReport(
         const own = requests.filter(
           ([part, isRead]) => values[part] && isRead?.(node, { all, read: { address: null, readings: {} } }),
         );
+        const system = { systemInformation: { serial: '7XK2M93' } };
+        const source: typeof values = node.address === homelabNode('ryzen').address ? { ...values, ...system } : values;
         const readings = own.map(([part, , name]) => [
           getPartKey({ part, args: name ? [name] : [] }),
-          { loaded: ok(values[name ?? ''] ?? values[part]), previous: null },
+          { loaded: ok(source[name ?? ''] ?? source[part]), previous: null },
         ]);
         return [
           node.address,
@@ -183,6 +186,13 @@ it('with all parts, quotes every source, and none of the private values that wer
     );
   for (const value of [...privateValues, '\u001b']) expect(text).not.toContain(value);
   expect(text).toContain('\nintel.domain1.example: Lenovo M920q');
+});
+
+it.each([
+  ['talos-7xk2m93', /^talos-SERIAL\d /m],
+  ['talos-node01', /^talos-node01 /m],
+])('hides a serial number in the name of a node that the report is not about: %s', async (name, row) => {
+  expect(await share([], [], [], name)).toMatch(row);
 });
 
 it('is about the node with the problem, or first about the one that was asked for', async () => {
