@@ -1,8 +1,15 @@
 import { isPlainObject, type PlainObject } from '../base/plain-object.ts';
-import { getDocumentValue } from '../drift/configuration-facts.ts';
 import type { ConfigDocument } from '../drift/difference.ts';
 import { nameSetting } from '../talos/setting-advice.ts';
-import { readOldSetting } from '../talos/setting-places.ts';
+import {
+  findUsedPlace,
+  isOldPlace,
+  listNewPlaces,
+  listPlaces,
+  readOldSetting,
+  readPlace,
+} from '../talos/setting-places.ts';
+import type { MachineSetting } from '../talos/setting-table.ts';
 import type { PatchDocument, SharedSettings } from './choices.ts';
 import { buildPatchDocument, supportsAllDocumentKinds } from './patches.ts';
 
@@ -49,24 +56,38 @@ const isEmpty = (fields: PlainObject): boolean => Object.keys(fields).length ===
 
 const controlPlaneTaintKey = 'node-role.kubernetes.io/control-plane';
 
+/** The old form has two names for this, and the first one that is set counts. */
+function allowsWorkloads(documents: readonly ConfigDocument[]): boolean {
+  const used = findUsedPlace(documents, 'scheduling');
+  if (isOldPlace(used)) {
+    const values = listPlaces('scheduling').map((place) => readPlace(documents, place));
+    return values.find((value) => value != null) === true;
+  }
+  const taints = readPlace(documents, used);
+  return !(isPlainObject(taints) && controlPlaneTaintKey in taints);
+}
+
 /** Reads the settings from both forms. They cannot conflict, because Talos rejects a setting that is in both. */
 function readClusterSettings(documents: readonly ConfigDocument[]): ClusterSettings {
-  const old = (...path: readonly string[]): unknown => getDocumentValue(documents, 'v1alpha1', 'cluster', ...path);
-  const found = (kind: string): PlainObject | undefined => documents.find((one) => one.kind === kind)?.value;
-  const { cni: _, ...network } = pickNonDefaults(old('network'));
-  const cni = pickNonDefaults(old('network', 'cni'));
-  const usesFlannel = found('KubeNetworkConfig') === undefined || found('KubeFlannelCNIConfig') !== undefined;
-  const node = found('KubeNodeConfig');
-  const taints = isPlainObject(node?.taints) ? node.taints : {};
+  const findDocument = (setting: MachineSetting): unknown =>
+    listNewPlaces(setting).map(({ kind }) => readPlace(documents, { kind, path: [] }))[0];
+  const readOld = (setting: MachineSetting): PlainObject => pickNonDefaults(readOldSetting(documents, setting));
+  const readBoth = (setting: MachineSetting): PlainObject => ({
+    ...readOld(setting),
+    ...pickNonDefaults(findDocument(setting)),
+  });
+  const { cni: _, ...network } = readBoth('clusterNetwork');
+  const cni = readOld('cni');
+  const usesFlannel = findDocument('clusterNetwork') === undefined || findDocument('cni') !== undefined;
   return {
-    network: { ...network, ...pickNonDefaults(found('KubeNetworkConfig')) },
+    network,
     plugin: typeof cni.name === 'string' ? cni.name : usesFlannel ? 'flannel' : 'none',
     pluginUrls: Array.isArray(cni.urls) ? cni.urls : [],
-    flannel: { ...pickNonDefaults(cni.flannel), ...pickNonDefaults(found('KubeFlannelCNIConfig')) },
-    proxy: { ...pickNonDefaults(old('proxy')), ...pickNonDefaults(found('KubeProxyConfig')) },
-    hasOldArguments: !isEmpty(pickNonDefaults(old('proxy', 'extraArgs'))),
-    dns: { ...pickNonDefaults(old('coreDNS')), ...pickNonDefaults(found('KubeCoreDNSConfig')) },
-    schedules: node === undefined ? old('allowSchedulingOnControlPlanes') === true : !(controlPlaneTaintKey in taints),
+    flannel: { ...pickNonDefaults(cni.flannel), ...pickNonDefaults(findDocument('cni')) },
+    proxy: readBoth('proxy'),
+    hasOldArguments: !isEmpty(readOld('proxyFlags')),
+    dns: readBoth('coreDns'),
+    schedules: allowsWorkloads(documents),
   };
 }
 

@@ -96,3 +96,11 @@ describe.each(['v1.13.3', 'v1.14'])('the settings that a new %s node inherits fr
     expect(extractSharedSettings(later, contract).lost).toEqual(isNew ? [] : ['KubeFlannelCNIConfig backendType']);
   });
 });
+
+it.each([
+  [{ allowSchedulingOnMasters: true }, [{ cluster: { allowSchedulingOnControlPlanes: true } }]],
+  [{ allowSchedulingOnMasters: true, allowSchedulingOnControlPlanes: false }, []],
+  [{ allowSchedulingOnMasters: false }, []],
+])('lets a new control plane run workloads as the others do with %j', (cluster, patches) => {
+  expect(extractSharedSettings([main(cluster)], 'v1.13').controlPlanes).toEqual(patches);
+});
