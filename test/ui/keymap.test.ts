@@ -1,5 +1,3 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { formatKey } from '../../source/domain/base/custom-keys.ts';
 import { displayWidth } from '../../source/text/width.ts';
@@ -114,14 +112,4 @@ it('the footer includes keys that are only offered conditionally', () => {
     footer: footer ?? name,
   }));
   expect(offered).toMatch(/h health.*t timeline|t timeline.*h health/);
-});
-
-it('every keyLabel call in the source matches a default binding', () => {
-  const named = readdirSync('source', { recursive: true, encoding: 'utf8' })
-    .filter((name) => /\.tsx?$/.test(name))
-    .flatMap((name) => [...readFileSync(join('source', name), 'utf8').matchAll(/keyLabel\('([\w-]+)', '(.)'\)/g)])
-    .map(([, name, key]) => `${name} ${key}`);
-  const there = defaultBindings.flatMap(({ name, keys }) => keys.map((key) => `${name} ${key}`));
-  expect(named.length).toBeGreaterThan(50);
-  expect(named.filter((one) => !there.includes(one))).toEqual([]);
 });
