@@ -97,6 +97,11 @@ function expectSameVerdicts(state: ClusterState, read: DoctorState): void {
   const reportTable = formatMarkdownReport(report);
   const isHealthy = selectProblems(state).every(({ subject }) => subject.kind === 'app');
   expect(selectClusterAnswer(state).mood === 'healthy', 'answer').toBe(selectProblems(state).length === 0);
+  for (const { finding, short, text } of selectProblems(state).flatMap((one) => [one, ...one.effects])) {
+    if (!finding) continue;
+    expect(short, 'headline').not.toContain(': ');
+    if (finding.key !== 'access' && finding.name !== 'unknown') expect(text.slice(0, short.length)).toBe(short);
+  }
   // A snapshot has no link to lose.
   if (!state.linkOutage) expect(json.cluster.health, 'JSON').toBe(selectClusterVerdict(state).health);
   expect(once.exitCode === 0, '--once').toBe(isHealthy);

@@ -96,7 +96,8 @@ export interface KnownEtcdMembers {
 export function getKnownEtcdMembers({ etcd }: PlanInput): KnownEtcdMembers | { readonly problem: string } {
   const { members, list } = etcd;
   if (list !== 'read') return { problem: `${noMemberListMessage}; run: ${talosctlLine('etcd', 'members')}` };
-  if (members === null) return { problem: `${describeUnknownEtcd(etcd)}; the status of every member is needed first` };
+  if (members === null)
+    return { problem: `${describeUnknownEtcd(etcd).text}; the status of every member is needed first` };
   const voters = members.filter(({ learner }) => !learner);
   return { members, voters, healthyVoters: voters.filter(({ healthy }) => healthy).length };
 }

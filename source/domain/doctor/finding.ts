@@ -1,6 +1,7 @@
 import { kubectlLine, talosctlLine } from '../base/command-line.ts';
 import type { Failure } from '../base/failure.ts';
 import { getLoadError, type Loaded } from '../base/loaded.ts';
+import type { Sentence } from '../base/sentence.ts';
 import { isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
 import { type FindingName, type FindingTab, findingRulesByName, hasTrait } from '../cluster/status/finding-kinds.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
@@ -111,6 +112,8 @@ interface FindingEvidence {
   readonly evidence?: readonly { readonly label: string; readonly text: string; readonly hasSettings?: true }[];
   /** The first of these logs that has an error is quoted as evidence. The default is the log in `opens`. */
   readonly evidenceLogs?: readonly EvidenceLog[];
+  /** The error of the last request to a machine of which nothing is known but its silence. */
+  readonly silenceError?: string;
   /** The label of a log that was read for this finding and had no errors. */
   readonly cleanLog?: string;
   /** It is a notice only because no reading confirms the log. A run still stops if it is new since the reboot. */
@@ -150,7 +153,11 @@ export interface DoctorFinding
   readonly severity: 'bad' | 'warning' | 'notice';
   /** The text omits the node's name, e.g. "its clock is 2 h behind". */
   readonly text: string;
+  /** The text without its details, if it has any. Whatever replaces the text must replace this too. */
+  readonly short?: string;
 }
+
+export const getShortText = ({ short, text }: Pick<DoctorFinding, 'short' | 'text'>): string => short ?? text;
 
 export const isAlone = (finding: Pick<DoctorFinding, 'name' | 'isAlone'>): boolean =>
   finding.isAlone === true || hasTrait(finding.name, 'alone');
@@ -172,16 +179,22 @@ export const findQuote = ({ evidence }: DoctorFinding, pattern: RegExp) =>
   evidence?.find(({ text }) => pattern.test(text));
 
 /** Unless it says otherwise, a draft is a warning about its check's node, and its key is its name. */
-export type FindingDraft = Pick<DoctorFinding, 'name' | 'text' | 'next'> & Partial<DoctorFinding>;
+export interface FindingDraft extends Partial<Omit<DoctorFinding, 'text' | 'short'>> {
+  readonly name: FindingName;
+  /** Add details with `withDetails`, so that headlines can leave them out. */
+  readonly text: string | Sentence;
+  readonly next: string;
+}
 
 /** What a rule returns: a draft, nothing, or a list of either, nested to any depth. */
 export type Findings = FindingDraft | null | false | readonly Findings[];
 
-export const completeFinding = (draft: FindingDraft, node: string | null = null): DoctorFinding => ({
+export const completeFinding = ({ text, ...draft }: FindingDraft, node: string | null = null): DoctorFinding => ({
   key: draft.name,
   node,
   severity: 'warning',
   ...draft,
+  ...(typeof text === 'string' ? { text } : text),
 });
 
 export function completeFindings(found: Findings, node?: string): readonly DoctorFinding[] {

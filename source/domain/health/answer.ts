@@ -43,7 +43,7 @@ const listNames = (problems: readonly ProblemPart[], kind: 'node' | 'app'): read
 
 function describeCause(first: ClusterProblem, problems: readonly ClusterProblem[]): string {
   const { subject, short, finding } = first;
-  if (subject.kind !== 'node') return short.includes(' ') ? short : first.text;
+  if (subject.kind !== 'node') return short;
   const names = listNames(problems, 'node');
   const who = nameOrCount(names, 'node');
   const verb = names.length === 1 ? 'is' : 'are';

@@ -1,6 +1,5 @@
 import { getWorstHealth, type Health, type HealthReason, type HealthVerdict } from '../cluster/status/health.ts';
 import type { DoctorFinding, Remedy } from '../doctor/finding.ts';
-import { staticPodNames } from '../logs/source.ts';
 
 export type ProblemSubject =
   | { readonly kind: 'node'; readonly address: string; readonly name: string }
@@ -57,12 +56,7 @@ export interface ClusterProblem extends ProblemPart {
 export const formatWithSubject = ({ subject, text }: Pick<ProblemPart, 'subject' | 'text'>): string =>
   'name' in subject ? `${subject.name}: ${text}` : text;
 
-/** Shortens the list of unready static pods. Talos adds the namespace and node to each, which would fill three lines. */
-export function formatHealthReason({ key, text }: HealthReason): string {
-  if (key !== 'condition staticPods') return text;
-  const pods = text.split(', ').map((part) => staticPodNames.find((name) => part.includes(`/${name}-`)));
-  return pods.includes(undefined) ? text : `not ready: ${pods.join(', ')}`;
-}
+export const formatHealthReason = ({ compact, text }: HealthReason): string => compact ?? text;
 
 export const collectSymptoms = (problems: readonly ClusterProblem[]): readonly Symptom[] =>
   problems.flatMap(({ symptoms }) => symptoms).sort((a, b) => a.rank - b.rank);
@@ -81,7 +75,13 @@ export interface NodeVerdict extends HealthVerdict {
 export const toNodeVerdict = (symptoms: readonly Symptom[]): NodeVerdict => ({
   health: getWorstSeverity(symptoms),
   reasons: symptoms.map(({ text }) => text),
-  details: symptoms.map(({ key, short, clause, text }) => ({ key, short, text, ...(clause && { clause }) })),
+  details: symptoms.map(({ key, short, clause, compact, text }) => ({
+    key,
+    short,
+    text,
+    ...(clause && { clause }),
+    ...(compact && { compact }),
+  })),
   ...(symptoms[0]?.causeLabel && { causeLabel: symptoms[0].causeLabel }),
 });
 

@@ -1,10 +1,10 @@
 import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
-import { isKubernetesApiDown, noApiServerMessage } from '../cluster/nodes/api-server.ts';
+import { isKubernetesApiDown, noApiServer } from '../cluster/nodes/api-server.ts';
 import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { getImpliedHealth, hasTrait } from '../cluster/status/finding-kinds.ts';
 import { createHealthReason, type HealthAssessment } from '../cluster/status/health.ts';
 import { listEtcdMemberProblems } from '../doctor/etcd/etcd.ts';
-import type { DoctorFinding } from '../doctor/finding.ts';
+import { type DoctorFinding, getShortText } from '../doctor/finding.ts';
 import { assessEtcdInDetail } from './cluster.ts';
 import type { ProblemPart, ProblemSubject, Symptom } from './problems.ts';
 
@@ -39,7 +39,7 @@ export function toProblemPart(finding: DoctorFinding, sources: SymptomSources): 
     subject: getSubject(finding, sources),
     // A notice is listed only as the cause of a problem.
     severity: health === 'healthy' ? 'degraded' : health,
-    short: text.split(': ', 1).join(''),
+    short: getShortText(finding),
     text,
     finding,
   };
@@ -77,7 +77,7 @@ function listOwnSymptoms(sources: SymptomSources): readonly Draft[] {
   // What is known of etcd and the API servers came from those nodes.
   if (nodes.every(({ own }) => own.health === 'unknown')) return ofNodes;
   const records = nodes.map(({ node }) => node);
-  const ofApi = isKubernetesApiDown(records, etcd) ? [createSymptom('api', 'unhealthy', noApiServerMessage)] : [];
+  const ofApi = isKubernetesApiDown(records, etcd) ? [createSymptom('api', 'unhealthy', noApiServer.text)] : [];
   const all = [...listEtcdSymptoms(etcd), ...ofApi, ...ofNodes];
   if (all.length > 0) return all;
   if (etcd.isPending) return [createSymptom('etcd', 'unknown', 'etcd: still loading')];

@@ -10,6 +10,8 @@ interface StorageIssue {
 }
 
 export interface DataDamage extends StorageIssue {
+  /** The message without its details, if it has any. */
+  readonly short?: string;
   /** The key of a damage that this one may hide, e.g. while a volume is not in use. It has not healed meanwhile. */
   readonly dormantKey?: string;
   /**

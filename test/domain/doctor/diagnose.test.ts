@@ -312,6 +312,29 @@ describe('the doctor', () => {
     expect(reported(examine({ cluster }))[0]).toBe('cluster: x509: unknown authority');
   });
 
+  it("keeps talosctl's own error out of the headline of a lost connection", () => {
+    const error = { kind: 'certificate', message: 'remote error: tls: bad certificate', hint: null } as const;
+    const nodes = homelabNodes.map((node) => ({ ...node, contact: { ...failingContact(3), error } }));
+    expect(examine({ cluster: clusterOf(nodes, { accessFailure: error }) }).groups[0]?.cause).toMatchObject({
+      short: 'the TLS handshake fails',
+      text: error.message,
+    });
+  });
+
+  it('keeps the error of a silent machine apart, unless more is known about it', () => {
+    const error = { kind: 'unavailable', message: 'EOF', hint: null } as const;
+    const nodes = homelabNodes.map((node) =>
+      node.address === addresses.m1mac ? { ...node, contact: { ...failingContact(3), error } } : node,
+    );
+    const findContact = (insecureResponses = {}) =>
+      examine({ cluster: clusterOf(nodes), insecureResponses }).groups.find(({ cause }) => cause.key === 'contact')
+        ?.cause;
+    expect(findContact()).toMatchObject({ short: 'not responding', silenceError: 'EOF' });
+    const explained = findContact({ [addresses.m1mac]: 'configured' });
+    expect(explained?.short).toBe('is on, but does not respond through the endpoint');
+    expect(explained).not.toHaveProperty('silenceError');
+  });
+
   it("corrects a machine's uptime for its clock skew", () => {
     const late = { stage: 'running', ready: true, unmetConditions: [], bootMarker: '2026-11-23T07:00:00Z' };
     const ahead = homelabNode('ryzen', { machineStatus: late }, { clockDifferenceMs: 3 * 3_600_000 });

@@ -1,4 +1,6 @@
 import type { Answer } from '../../base/frame.ts';
+import type { Sentence } from '../../base/sentence.ts';
+import { withDetails } from '../../base/sentence.ts';
 import type { EtcdAlarm } from '../nodes/node.ts';
 import { describeTooFewRead, type EtcdSummary } from './etcd.ts';
 import { describeEtcdDoubt, type EtcdDoubt } from './etcd-doubt.ts';
@@ -92,13 +94,12 @@ function isPartlyRead(etcd: EtcdSummary): boolean {
   return members === null && memberCount !== null && !notAllowed && !isPending && error === null;
 }
 
-export function describeUnknownEtcd(etcd: EtcdSummary): string {
+export function describeUnknownEtcd(etcd: EtcdSummary): Sentence {
   const { notAllowed, isPending, error } = etcd;
-  if (notAllowed) return 'this talosconfig is not allowed to read the etcd status';
-  if (isPending) return 'still reading the etcd status';
+  if (notAllowed) return withDetails('this talosconfig is not allowed to read the etcd status');
+  if (isPending) return withDetails('still reading the etcd status');
   const partly = isPartlyRead(etcd) ? 'not every member is on a known node' : null;
-  const reason = (error ?? etcd.unread)?.message ?? partly;
-  return `the etcd status is unknown${reason === null ? '' : `: ${reason}`}`;
+  return withDetails('the etcd status is unknown', (error ?? etcd.unread)?.message ?? partly);
 }
 
 export const noMemberListMessage = 'the etcd member list is unknown, so there may be more voting members';

@@ -1,5 +1,6 @@
 import type { FailureKind } from '../../base/failure.ts';
 import { getLastValue, type Loaded } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import type { EtcdSummary } from '../etcd/etcd.ts';
 import { type ApiServerProblem, getNodeRole, type NodeRecord } from './node.ts';
 
@@ -34,7 +35,7 @@ const silenceKinds: readonly FailureKind[] = ['refused', 'timeout', 'unavailable
 export const hasApiStoppedResponding = (list: Loaded<unknown>): boolean =>
   list.status === 'stale' && silenceKinds.includes(list.error.kind);
 
-export const noApiServerMessage = 'the Kubernetes API is down: no API server is serving';
+export const noApiServer = withDetails('the Kubernetes API is down', 'no API server is serving');
 
 /** Returns true if every API server is stopped or not serving. One that keeps restarting may still serve at times. */
 export function isKubernetesApiDown(nodes: readonly NodeRecord[], { memberCount }: EtcdSummary): boolean {

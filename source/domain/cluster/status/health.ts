@@ -1,5 +1,8 @@
 import { isClientSideFailure } from '../../base/failure.ts';
 import { getLastList, getLastValue, getLoadError, isNotAllowed } from '../../base/loaded.ts';
+import type { Sentence } from '../../base/sentence.ts';
+import { withDetails } from '../../base/sentence.ts';
+import { staticPodNames } from '../../logs/source.ts';
 import { describeApiServerProblem, getApiServerProblem } from '../nodes/api-server.ts';
 import { isUnresponsive, type NodeRecord, type TalosService } from '../nodes/node.ts';
 import { describeClockSkew } from './clocks.ts';
@@ -14,14 +17,13 @@ export interface HealthVerdict {
 }
 
 /** A reason why something is not healthy. */
-export interface HealthReason {
+export interface HealthReason extends Sentence {
   /** The key, e.g. "service kubelet Failed", stays the same while only the details change. */
   readonly key: string;
-  /** The text without its details, e.g. "kubelet failed". */
-  readonly short: string;
   /** The text's first clause, if Talos continues `short` without a break, e.g. "etcd waiting for time sync". */
   readonly clause?: string;
-  readonly text: string;
+  /** Says all that the text says, in less room. */
+  readonly compact?: string;
 }
 
 /** A verdict whose reasons can be compared over time. */
@@ -32,8 +34,7 @@ export interface HealthAssessment<R extends HealthReason = HealthReason> {
 
 export const createHealthReason = (key: string, short: string, details: string | null = null): HealthReason => ({
   key,
-  short,
-  text: details === null ? short : `${short}: ${details}`,
+  ...withDetails(short, details),
 });
 
 /** Talos joins the links of an error with colons. */
@@ -102,7 +103,7 @@ export function getServiceAtCrash(service: TalosService): TalosService {
   return crash ? { ...service, state: 'Waiting', message: crash.message, changedAt: crash.since } : service;
 }
 
-function toServiceReason(listed: TalosService): HealthReason {
+export function toServiceReason(listed: TalosService): HealthReason {
   const service = getServiceAtCrash(listed);
   const { id, state } = service;
   const key = `service ${id} ${state}`;
@@ -148,6 +149,12 @@ export function listSymptoms(node: NodeRecord): readonly NodeSymptom[] {
   ];
 }
 
+/** Talos adds the namespace and node to each unready static pod, which would fill three lines. */
+function compactStaticPods(reason: string): Pick<HealthReason, 'compact'> {
+  const pods = reason.split(', ').map((part) => staticPodNames.find((name) => part.includes(`/${name}-`)));
+  return pods.includes(undefined) ? {} : { compact: `not ready: ${pods.join(', ')}` };
+}
+
 /** The text is kept short for the node list. */
 function toSymptomReason(symptom: NodeSymptom): HealthReason {
   switch (symptom.kind) {
@@ -158,6 +165,7 @@ function toSymptomReason(symptom: NodeSymptom): HealthReason {
     case 'condition': {
       const { name, reason } = symptom;
       const own = createHealthReason(`condition ${name}`, name, reason);
+      if (name === 'staticPods') return { ...own, ...compactStaticPods(reason) };
       return reason.startsWith(`${name} `) ? { ...own, clause: getFirstClause(reason), text: reason } : own;
     }
     case 'clock':

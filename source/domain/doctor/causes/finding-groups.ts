@@ -1,7 +1,7 @@
 import { nodeName } from '../../cluster/nodes/node.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
-import { type DoctorFinding, getEarliestTime } from '../finding.ts';
+import { type DoctorFinding, getEarliestTime, getShortText } from '../finding.ts';
 import { followErrorToSettings, type SettingSources, withMissingSettingRemedy } from '../leads/error-settings.ts';
 import { type EventSources, withWhatCameBefore } from '../leads/just-before.ts';
 import { findPeerLeads, type Suspect } from '../leads/peer-leads.ts';
@@ -59,9 +59,11 @@ export function mergeFindings(same: MatchingFindings, getNodeName: NodeNameLooku
   if (same.length === 1) return first;
   const runs = new Set(same.flatMap(({ run }) => run ?? []));
   const isOneText = same.every(({ text }) => text === first.text);
+  const mask = (text: string): string => (isOneText ? text : maskNodeName(text, first.node, getNodeName));
   return {
     ...first,
-    text: isOneText ? first.text : maskNodeName(first.text, first.node, getNodeName),
+    text: mask(first.text),
+    short: mask(getShortText(first)),
     since: getEarliestTime(same.map(({ since }) => since)),
     ...(runs.size > 0 && { run: [...runs].join('\n') }),
     evidence: mergeEvidence(same, getNodeName),

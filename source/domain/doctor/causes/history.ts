@@ -2,6 +2,7 @@ import { toCanonicalHost } from '../../base/address.ts';
 import { talosctlLine } from '../../base/command-line.ts';
 import { hourMs, minuteMs } from '../../base/duration.ts';
 import { getLastValue } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { mergeUpgradeReboots, type PastChange } from '../../cluster/history/history.ts';
 import { inferInstallations, type NextBootVersion, predictNextBoot } from '../../cluster/history/installations.ts';
 import { getNodeIdentity } from '../../cluster/nodes/machine.ts';
@@ -60,14 +61,14 @@ export function findChosenStop(diagnosed: DiagnosedNode, changes: readonly PastC
 export function explainChosenStop(
   diagnosed: DiagnosedNode,
   changes: readonly PastChange[],
-): Pick<DoctorFinding, 'text' | 'next' | 'severity' | 'since'> | null {
+): Pick<FindingDraft, 'text' | 'next' | 'severity' | 'since'> | null {
   const stop = findChosenStop(diagnosed, changes);
   if (!stop) return null;
   const common = { severity: 'warning', since: stop.at } as const;
   if (stop.kind === 'shutdown')
     return {
       ...common,
-      text: 'is off: it was shut down with talos-tui',
+      text: withDetails('is off', 'it was shut down with talos-tui'),
       next: 'Switch it on when it is needed again.',
     };
   const step = stop.kind === 'reset' && stop.keepsConfiguration ? 'Switch it on' : 'Install it again';

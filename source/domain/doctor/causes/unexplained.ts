@@ -1,11 +1,12 @@
 import { pluralize } from '../../base/count-text.ts';
 import type { Failure } from '../../base/failure.ts';
 import { getLoadError, type Loaded } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { getEtcdService } from '../../cluster/etcd/bootstrap.ts';
 import type { EtcdSummary } from '../../cluster/etcd/etcd.ts';
 import { describeUnknownEtcd } from '../../cluster/etcd/etcd-text.ts';
 import { computeQuorum } from '../../cluster/etcd/quorum.ts';
-import { hasApiEndpointFailed, isKubernetesApiDown, noApiServerMessage } from '../../cluster/nodes/api-server.ts';
+import { hasApiEndpointFailed, isKubernetesApiDown, noApiServer } from '../../cluster/nodes/api-server.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
 import { assessNodeInDetail, hasServiceFailed, isServiceDown } from '../../cluster/status/health.ts';
 import { listEtcdMemberProblems, lostQuorumFields } from '../etcd/etcd.ts';
@@ -36,7 +37,10 @@ function findUnexplainedOnNode(node: NodeRecord): Findings {
   return {
     name: isUnknown ? 'unknown' : 'unexplained',
     node: node.address,
-    text: reasons.map(({ key, short, text }) => (key === 'contact' ? `${short}: ${text}` : text)).join('; '),
+    text: {
+      short: reasons.map(({ short }) => short).join('; '),
+      text: reasons.map(({ key, short, text }) => (key === 'contact' ? `${short}: ${text}` : text)).join('; '),
+    },
     ...(isUnknown ? { next: tryAgainRemedy } : admitNoCause('Check the events of the node.')),
     opens: isUnknown ? { log: 'machined' } : { tab: 'events' },
   };
@@ -56,10 +60,10 @@ function explainMissingEtcdStatus({ nodes, etcd }: LiveClusterState, controlPlan
   const isLost = voters !== null && down.some(hasServiceFailed) && !computeQuorum(voters, voters - down.length).held;
   const common = { ...lostQuorumFields, concerns: listAddresses(controlPlanes) };
   if (isLost) {
-    const text = `etcd has no quorum: it is down on ${down.length} of ${pluralize(voters, 'control plane')}`;
+    const details = `it is down on ${down.length} of ${pluralize(voters, 'control plane')}`;
     const next =
       'Kubernetes is down until enough members are back. Bring etcd back on those control planes, and do not bootstrap again.';
-    return { ...common, text, next };
+    return { ...common, text: withDetails('etcd has no quorum', details), next };
   }
   return {
     ...common,
@@ -88,7 +92,12 @@ function findUnexplainedInEtcd(
   return {
     name: 'unexplained',
     key: 'etcd:unexplained',
-    text: unreported.map(({ sentence }) => sentence).join('; '),
+    text: {
+      short: unreported
+        .map(({ member, brief, wording }) => `etcd member ${member.name} ${brief ?? wording}`)
+        .join('; '),
+      text: unreported.map(({ sentence }) => sentence).join('; '),
+    },
     ...admitNoCause('Check the members, their disks and the network between them.'),
     opens: { tab: 'etcd' },
   };
@@ -115,7 +124,7 @@ function findApiOutage(view: LiveClusterState, controlPlanes: readonly NodeRecor
     concerns: listAddresses(controlPlanes),
   } as const;
   if (controlPlanes.length > 0 && isKubernetesApiDown(nodes, etcd)) {
-    return { ...common, severity: 'bad', text: noApiServerMessage, ...admitNoCause('Check etcd and the API servers.') };
+    return { ...common, severity: 'bad', text: noApiServer, ...admitNoCause('Check etcd and the API servers.') };
   }
   const error = findEndpointFailure(view);
   if (!error || controlPlanes.every(isUnresponsive)) return [];

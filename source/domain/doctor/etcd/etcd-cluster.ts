@@ -2,6 +2,7 @@ import { toCanonicalHost } from '../../base/address.ts';
 import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { getLastValue } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { hasNoEtcdYet } from '../../cluster/etcd/bootstrap.ts';
 import { type EtcdMember, type EtcdSummary, getFreshEtcdStatus } from '../../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../../cluster/etcd/quorum.ts';
@@ -58,7 +59,7 @@ function checkQuorumWithLogs(controlPlanes: readonly DiagnosedNode[], etcd: Etcd
   const missing = controlPlanes.filter((one) => !running.includes(one));
   const known: FindingDraft = check.findings[0] ?? {
     ...lostQuorumFields,
-    text: 'etcd has no quorum: no member that responds sees a leader',
+    text: withDetails('etcd has no quorum', 'no member that responds sees a leader'),
     next: getLostQuorumRemedy(
       missing.filter(({ node }) => getNodeRole(node) === 'controlplane').map(({ node }) => nodeName(node)),
     ),
@@ -67,7 +68,7 @@ function checkQuorumWithLogs(controlPlanes: readonly DiagnosedNode[], etcd: Etcd
   const finding: FindingDraft = {
     ...known,
     ...getWipedMembersRemedy(missing),
-    ...(alive > 0 && { text: `etcd has no quorum: ${counts}` }),
+    ...(alive > 0 && { text: withDetails('etcd has no quorum', counts) }),
     // A machine that never responded has no known role, and may be the missing member.
     concerns: (missing.length > 0 ? missing : controlPlanes).map(({ node }) => node.address),
   };
@@ -86,7 +87,10 @@ function findSplitClusters(controlPlanes: readonly DiagnosedNode[], members: rea
     name: 'etcd-split',
     key: 'etcd:split',
     severity: 'bad',
-    text: `the control planes run ${sides.length} separate etcd clusters: more than one was bootstrapped`,
+    text: withDetails(
+      `the control planes run ${sides.length} separate etcd clusters`,
+      'more than one was bootstrapped',
+    ),
     next: 'Take a snapshot of each, and find out which one has your workloads. Then wipe the etcd data of the other control planes only, so that they join it.',
     run: sides
       .flatMap(([first]) => first?.node.address ?? [])

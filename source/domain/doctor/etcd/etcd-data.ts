@@ -1,5 +1,6 @@
 import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { getEtcdService, isEtcdWaitingToJoin } from '../../cluster/etcd/bootstrap.ts';
 import { buildEtcdWipeArgs, getFreshEtcdStatus, hasEtcdPartition } from '../../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../../cluster/etcd/quorum.ts';
@@ -113,7 +114,7 @@ export function findEtcdDataProblems(controlPlanes: readonly DiagnosedNode[]): F
       ...buildLogEvidenceFields(diagnosedNode, entry),
       name: 'etcd-data',
       key: 'etcd:damaged',
-      text: 'etcd cannot start: its database is damaged',
+      text: withDetails('etcd cannot start', 'its database is damaged'),
       ...getDamagedDataRemedy(diagnosedNode, isMajorityLeft),
     })),
   ];

@@ -2,6 +2,7 @@ import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLoadError } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { getEtcdService, isAwaitingBootstrap, isEtcdWaitingToJoin } from '../../cluster/etcd/bootstrap.ts';
 import { type EtcdSummary, getFreshEtcdStatus } from '../../cluster/etcd/etcd.ts';
 import type { EtcdMemberView } from '../../cluster/etcd/etcd-members.ts';
@@ -11,6 +12,7 @@ import { hasServiceFailed } from '../../cluster/status/health.ts';
 import { isEtcdStartBlocker } from '../causes/dependence.ts';
 import { tryAgainRemedy } from '../causes/unexplained.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
+import type { Remedy } from '../finding.ts';
 import {
   completeFindings,
   createCheck,
@@ -51,7 +53,7 @@ export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): Doctor
     name: 'bootstrap',
     concerns: controlPlanes.map(({ node }) => node.address),
     severity: 'bad',
-    text: 'etcd has not started on any control plane: a new cluster waits for its bootstrap',
+    text: withDetails('etcd has not started on any control plane', 'a new cluster waits for its bootstrap'),
     next: 'If the cluster is new, run this once, on one control plane. If it had data before, restore a snapshot instead.',
     run: talosctlLine('-n', first.node.address, 'bootstrap'),
     since: since || null,
@@ -66,16 +68,19 @@ export function withoutUntimelyBootstrap(findings: readonly DoctorFinding[]): re
     if (one.name !== 'bootstrap' || !one.concerns?.some((address) => blocked.includes(address))) return one;
     const { run: _, ...rest } = one;
     const next = 'etcd needs its image and the time first. Once it has both, run the doctor again.';
-    return { ...rest, text: 'etcd has not started on any control plane', next, since: null };
+    return { ...rest, ...withDetails('etcd has not started on any control plane'), next, since: null };
   });
 }
 
 /** Explains why a control plane without data cannot join. Its etcd has never run, so there is no log. */
-function getJoinRemedy(diagnosed: DiagnosedNode): Pick<DoctorFinding, 'next'> & Partial<DoctorFinding> {
+function getJoinRemedy(diagnosed: DiagnosedNode): Remedy & Partial<FindingDraft> {
   const { node, member, etcd } = diagnosed;
   const service = getEtcdService(node);
   if (service?.state === 'Waiting' && service.message.includes('etcd spec')) {
-    return { text: 'its etcd cannot start: it is waiting for its address', ...getWaitingServiceRemedy(service, []) };
+    return {
+      text: withDetails('its etcd cannot start', 'it is waiting for its address'),
+      ...getWaitingServiceRemedy(service, []),
+    };
   }
   const all = etcd.list === 'read' ? (etcd.members ?? []) : [];
   const old = all.find(({ id, learner, problem }) => id === member?.id && (learner || problem === 'silent'));
@@ -135,7 +140,7 @@ export const removedMemberKey = 'etcd:removed';
 const describeRemovedMember = (
   { node, now }: DiagnosedNode,
   { wording }: EtcdMemberProblem,
-): Partial<DoctorFinding> => ({
+): Partial<FindingDraft> => ({
   key: removedMemberKey,
   // The list may be older than a member that has only just joined.
   ...(now - (getEtcdService(node)?.changedAt ?? now) > minuteMs && { hasFailed: true }),
@@ -152,14 +157,17 @@ function findMemberProblems(
   const preparing = getPreparingSince(diagnosed);
   const others = etcd.quorum?.held === false ? (etcd.members ?? []).filter(({ healthy }) => !healthy) : [];
   const toFinding = (
-    { wording, ...problem }: EtcdMemberProblem,
+    { wording, brief = wording, ...problem }: EtcdMemberProblem,
     rest: Pick<DoctorFinding, 'key' | 'opens' | 'evidence'>,
-  ): FindingDraft => ({
-    ...problem,
-    ...rest,
-    severity: 'bad',
-    text: problem.name === 'etcd-alarm' ? `etcd ${wording}` : `its etcd member ${wording}`,
-  });
+  ): FindingDraft => {
+    const subject = problem.name === 'etcd-alarm' ? 'etcd' : 'its etcd member';
+    return {
+      ...problem,
+      ...rest,
+      severity: 'bad',
+      text: { text: `${subject} ${wording}`, short: `${subject} ${brief}` },
+    };
+  };
   const own = alarms.filter((alarm) => alarm !== 'CORRUPT' || !isCorruptEverywhere(etcd));
   const raised = own.map((alarm) =>
     toFinding(

@@ -1,6 +1,7 @@
 import { formatBytes } from '../../base/bytes.ts';
 import { talosctlLine } from '../../base/command-line.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import type { EtcdSummary } from '../../cluster/etcd/etcd.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
@@ -81,7 +82,10 @@ export function findEtcdNearQuota(controlPlanes: readonly DiagnosedNode[], { ala
   return {
     name: 'etcd-space',
     key: 'etcd:space',
-    text: `the etcd database of ${nodeName(fullest.node)} is close to its quota: ${formatBytes(fullest.dbBytes)} of ${formatBytes(fullest.quotaBytes)}`,
+    text: withDetails(
+      `the etcd database of ${nodeName(fullest.node)} is close to its quota`,
+      `${formatBytes(fullest.dbBytes)} of ${formatBytes(fullest.quotaBytes)}`,
+    ),
     ...getRemedy(databases),
     concerns: databases.map(({ node }) => node.address),
     evidence: databases.flatMap(({ node }) => describeDatabaseUse(node, nodeName(node))),

@@ -1,11 +1,13 @@
 import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import type { Failure } from '../../base/failure.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { describeTooFewRead, type EtcdMemberCondition, type EtcdSummary } from '../../cluster/etcd/etcd.ts';
 import {
   allCorruptRemedy,
   catchUpRemedy,
   describeEtcd,
+  describeLostQuorum,
   describeUnknownEtcd,
   formatAlarmTarget,
   getAlarmRemedy,
@@ -24,11 +26,11 @@ export function explainUnknownEtcdState(etcd: EtcdSummary): Failure | null {
     message,
     hint,
   });
-  if (notAllowed) return toFailure(describeUnknownEtcd(etcd), 'use a talosconfig with the role os:admin');
-  if (error) return toFailure(describeUnknownEtcd(etcd), error.hint);
+  if (notAllowed) return toFailure(describeUnknownEtcd(etcd).text, 'use a talosconfig with the role os:admin');
+  if (error) return toFailure(describeUnknownEtcd(etcd).text, error.hint);
   if (members === null) {
     return toFailure(
-      describeUnknownEtcd(etcd),
+      describeUnknownEtcd(etcd).text,
       `list every control plane with -n, or omit -n; if the machine of one is permanently gone: ${talosctlLine('etcd', 'remove-member', 'ID')}`,
     );
   }
@@ -151,7 +153,7 @@ export function checkEtcdQuorum(etcd: EtcdSummary): DoctorCheck {
   const error = isReading ? null : explainUnknownEtcdState(etcd);
   const finding: FindingDraft = {
     ...lostQuorumFields,
-    text: `etcd has ${describeEtcd(etcd).text}`,
+    text: withDetails('etcd has no quorum', describeLostQuorum(etcd)),
     next: getLostQuorumRemedy(missing, missing.length === 0 && (etcd.list === 'read' || unhealthy.length > 2)),
     concerns: unhealthy.flatMap(({ address }) => address ?? []),
   };

@@ -125,6 +125,8 @@ export interface Job {
   /** Matches the evidence of findings that follow from the failure, besides those that quote its error. */
   readonly effect?: RegExp;
   readonly text: (target: string) => string;
+  /** Follows the text, after a colon. */
+  readonly details?: string;
   readonly causes?: JobCauses;
   /** The remedy if none of the causes matches. */
   readonly next: string;
@@ -185,7 +187,8 @@ export const jobs: readonly Job[] = [
     hasFailed: (failing) => countDistinct(failing, /\blookup \S*?([\w-]+\.\w+)\.? on/) >= 2,
     explainedBy: ['dns'],
     effect: failedLookupPattern,
-    text: () => 'names do not resolve on the host: its name servers fail',
+    text: () => 'names do not resolve on the host',
+    details: 'its name servers fail',
     next: `Check that the node reaches its name servers and that they serve it, or set others in ${nameSetting('nameservers')}.`,
   },
   {
@@ -218,7 +221,8 @@ export const jobs: readonly Job[] = [
     from: apiServerPattern,
     error: /oidc authenticator: initializing plugin/,
     effect: /\boidc: /,
-    text: () => 'OIDC tokens are not accepted: the API server cannot use their issuer',
+    text: () => 'OIDC tokens are not accepted',
+    details: 'the API server cannot use their issuer',
     next: `Correct the URL or the CA of the issuer in ${nameSetting('authentication')}, and check that the control planes resolve and reach it.`,
   },
   {
@@ -279,7 +283,8 @@ export const jobs: readonly Job[] = [
     name: 'api-access',
     from: apiServerPattern,
     error: /Failed calling webhook, failing closed ([\w.-]+).*x509: /,
-    text: (name) => `the webhook ${name} blocks changes: the API server does not accept its certificate`,
+    text: (name) => `the webhook ${name} blocks changes`,
+    details: 'the API server does not accept its certificate',
     next: 'Renew its certificate, and check the caBundle of its webhook configuration. If cert-manager injects that, check its cainjector.',
   },
 ];

@@ -2,18 +2,12 @@ import { kubectlLine } from '../../base/command-line.ts';
 import { formatNameList, pluralize } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import type { Failure } from '../../base/failure.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
-import {
-  createCheck,
-  type DoctorCheck,
-  type DoctorFinding,
-  type FindingDraft,
-  type Findings,
-  joinQuotes,
-} from '../finding.ts';
+import { createCheck, type DoctorCheck, type DoctorFinding, type Findings, joinQuotes } from '../finding.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
 import { getWorkloadName } from '../pods/system-pods.ts';
 import { findJobCause, kubeletCauses } from './job-causes.ts';
@@ -92,7 +86,10 @@ function findKubeletProblem(tested: TestedTarget, { diagnosedNodes }: TestedClus
     name: 'api-access',
     key: 'job:kubelets:',
     node: own.node.address,
-    text: `kubectl logs and exec fail: the API server cannot call its kubelet${cause ? `, ${cause.reason}` : ''}`,
+    text: withDetails(
+      'kubectl logs and exec fail',
+      `the API server cannot call its kubelet${cause ? `, ${cause.reason}` : ''}`,
+    ),
     next: cause?.next ?? `Check that the Node has the right address: ${nameSetting('nodeIp')}.`,
     causeKey: 'diagnostic:kubelet-csr',
     opens: { log: 'kubelet' },
@@ -105,7 +102,7 @@ const unreachableAdvice =
   'Check its port, any network policy in its namespace, and that the control planes reach the pod network.';
 
 /** @param remove - the command that deletes what names the Service */
-function explainBackend({ service, state }: Backend, remove: string): Pick<FindingDraft, 'text' | 'next' | 'run'> {
+function explainBackend({ service, state }: Backend, remove: string): Pick<DoctorFinding, 'text' | 'next' | 'run'> {
   if (state === 'ready') return { text: `the API server gets no response from ${service}`, next: unreachableAdvice };
   if (state === 'no ready endpoint')
     return { text: `its Service ${service} has no ready pod`, next: 'Bring its pods back, or uninstall it fully.' };
@@ -127,9 +124,10 @@ function findBackendProblem(tested: TestedTarget, { now }: TestedCluster): Findi
   return {
     name: 'api-access',
     key: `job:${isWebhook ? 'webhooks' : 'apis'}:${target.name}`,
-    text: isWebhook
-      ? `the webhook ${target.name} blocks changes: ${text}`
-      : `the aggregated API ${target.name} is down: ${text}`,
+    text: withDetails(
+      isWebhook ? `the webhook ${target.name} blocks changes` : `the aggregated API ${target.name} is down`,
+      text,
+    ),
     ...remedy,
     ...(backend.state !== 'ready' && { since: backend.changedAt }),
     opens: { tab: 'containers' },

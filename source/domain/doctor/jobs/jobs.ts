@@ -2,6 +2,7 @@ import { toCanonicalHost } from '../../base/address.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { getNodeRole, nodeName } from '../../cluster/nodes/node.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
@@ -13,6 +14,7 @@ import {
   type FindingDraft,
   type FindingPass,
   getEarliestTime,
+  getShortText,
 } from '../finding.ts';
 import { memoizeByLogAnd } from '../kernel/kernel-log.ts';
 import { shortenQuote } from '../logs/evidence-line.ts';
@@ -45,12 +47,16 @@ function explainEndpoint(finding: DoctorFinding, endpoint: string, nodes: readon
   if (/^(?:127\.0\.0\.1|localhost)$/.test(host)) return finding;
   if (owner && getNodeRole(owner.node) === 'worker') {
     const next = `Set ${nameSetting('endpoint')} to a control plane, a virtual IP or a load balancer.`;
-    return { ...finding, text: `the cluster endpoint ${endpoint} is a worker, which runs no API server`, next };
+    return {
+      ...finding,
+      ...withDetails(`the cluster endpoint ${endpoint} is a worker, which runs no API server`),
+      next,
+    };
   }
   if (owner && port !== '6443') {
     return {
       ...finding,
-      text: `the cluster endpoint ${host} lacks the port 6443: no API server responds on port ${port}`,
+      ...withDetails(`the cluster endpoint ${host} lacks the port 6443`, `no API server responds on port ${port}`),
       next: `Set ${nameSetting('endpoint')} to https://${host}:6443 on every node, or to the port in ${nameSetting('apiServerPort')}. Then get a new kubeconfig.`,
     };
   }
@@ -164,12 +170,13 @@ function buildJobFinding(job: Job, target: string, failing: readonly FailingLog[
   const quotes = [...Map.groupBy(ranked, ({ component }) => component)].flatMap(([component, [log]]) =>
     log ? { label: component === 'event' ? component : `${component} log`, text: shortenQuote(getLastError(log)) } : [],
   );
+  const reason = cause && first && nameFailedLookup(cause.reason, target, getLastError(first));
   return {
     name: job.name,
     key: `job:${job.id}:${target}`,
     node,
     concerns,
-    text: `${job.text(target)}${cause && first ? `: ${nameFailedLookup(cause.reason, target, getLastError(first))}` : ''}`,
+    text: withDetails(job.text(target), [job.details, reason].filter(Boolean).join(': ')),
     next: cause?.next ?? job.next,
     advises: cause?.advises,
     // Its effects are known by their errors, not by their kinds.
@@ -204,7 +211,8 @@ function withCause(findings: readonly DoctorFinding[], cause: DoctorFinding, eff
     const quotes = only.evidence?.some((one) => one.text.includes(evidence[0]?.text.slice(-100) ?? ''))
       ? []
       : evidence.slice(0, 1);
-    return [...others, { ...only, text, next, advises, concerns, evidence: [...quotes, ...(only.evidence ?? [])] }];
+    const explained = { ...only, text, short: getShortText(cause), next, advises, concerns };
+    return [...others, { ...explained, evidence: [...quotes, ...(only.evidence ?? [])] }];
   }
   return [...others, cause, ...problems.map((one) => ({ causeKey: cause.key, ...one }))];
 }

@@ -1,5 +1,6 @@
 import { formatNameList } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
+import { withDetails } from '../../base/sentence.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
 import { type FindingDraft, type Findings, getEarliestTime } from '../finding.ts';
@@ -77,7 +78,7 @@ function findUnannounced(all: readonly BalancedService[], { speakers, silentPool
   const describe = (key: string, services: readonly BalancedService[], why: string): Omit<FindingDraft, 'next'> => ({
     name: 'load-balancer',
     key: `load-balancer:${key}`,
-    text: `no node announces the address of ${formatServices(services)}: ${why}`,
+    text: withDetails(`no node announces the address of ${formatServices(services)}`, why),
   });
   const silent = own.filter(({ pool }) => silentPools.includes(pool ?? ''));
   return [

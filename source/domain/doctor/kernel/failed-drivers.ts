@@ -1,4 +1,5 @@
 import { getLastList } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { levelNames } from '../../logs/level.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { Findings } from '../finding.ts';
@@ -45,7 +46,10 @@ export const findFailedDrivers = (messages: readonly KernelMessage[], diagnosed:
       key: `driver:${driver}`,
       isAlone: true,
       ...(!isLeftWithoutDriver(failures, diagnosed) && unconfirmedFields),
-      text: `the ${driver} driver could not start its device${firmware.length > 0 ? ': firmware is missing' : ''}`,
+      text: withDetails(
+        `the ${driver} driver could not start its device`,
+        firmware.length > 0 ? 'firmware is missing' : null,
+      ),
       next:
         firmware.length > 0
           ? 'Upgrade to an image with the system extension that has this firmware. If you do not need the device, mute this.'

@@ -1,6 +1,7 @@
 import { talosctlLine } from '../../base/command-line.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { hasFeature } from '../../talos/talos-features.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { FindingDraft, Remedy } from '../finding.ts';
@@ -165,7 +166,7 @@ function assessLastingFailure(
   const [stop] = stopped;
   const shutDown = stop ? ', and its file system has shut down' : '';
   if (dead.length > 0) {
-    const text = `${title} has failed: it stopped responding${shutDown}`;
+    const text = withDetails(`${title} has failed`, `it stopped responding${shutDown}`);
     return { name: 'disk', text, next: diskRemedies.dead, proof: [...dead.slice(0, 1), ...stopped] };
   }
   const error = stop && filterByEvent(open, 'error').find(({ at }) => Math.abs(stop.at - at) < sameFaultWindowMs);

@@ -20,6 +20,8 @@ export interface KernelErrorRule {
   /** The message never explains another problem. */
   readonly isAlone?: true;
   readonly text: (subject: string) => string;
+  /** Follows the text, after a colon. */
+  readonly details?: string;
   readonly next: string;
 }
 
@@ -191,7 +193,8 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     pattern: /nf_conntrack: table full/,
     minutes: 15,
     atBoot: true,
-    text: () => 'drops packets: its connection tracking table is full',
+    text: () => 'drops packets',
+    details: 'its connection tracking table is full',
     next: `Raise net.netfilter.nf_conntrack_max (${nameSetting('sysctls')}, or the conntrack settings of kube-proxy), and find what opens so many connections.`,
   },
   {
@@ -200,7 +203,8 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     pattern: /neighbor table overflow/,
     minutes: 15,
     atBoot: true,
-    text: () => 'drops packets: its neighbour (ARP) table is full',
+    text: () => 'drops packets',
+    details: 'its neighbour (ARP) table is full',
     next: `Raise net.ipv4.neigh.default.gc_thresh2 and gc_thresh3 in ${nameSetting('sysctls')}; for IPv6, those of net.ipv6.`,
   },
   {

@@ -1,4 +1,5 @@
 import { formatNameList } from '../../base/count-text.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { isContainerNode } from '../../cluster/nodes/node.ts';
 import { listSymptoms } from '../../cluster/status/health.ts';
 import { shortenText } from '../../logs/shorten-text.ts';
@@ -63,15 +64,15 @@ const formatProcessNames = (kills: readonly MemoryKill[]): string =>
 
 const textsByLimit = {
   machine: {
-    text: (names: string) => `ran out of memory: the kernel killed ${names}`,
+    describe: (names: string) => withDetails('ran out of memory', `the kernel killed ${names}`),
     next: 'Find what uses the memory, and set memory limits for those pods. If that is not enough, add memory.',
   },
   service: {
-    text: (names: string) => `the kernel killed ${names}: a Talos service reached its memory limit`,
+    describe: (names: string) => withDetails(`the kernel killed ${names}`, 'a Talos service reached its memory limit'),
     next: 'Check what sends the service so much work. A newer Talos release may have a higher limit or a fix.',
   },
   pod: {
-    text: (names: string) => `the kernel killed ${names}: its pod reached its memory limit`,
+    describe: (names: string) => withDetails(`the kernel killed ${names}`, 'its pod reached its memory limit'),
     next: 'Raise the memory limit of that pod, or find out why it needs more. The node itself did not run out.',
   },
 };
@@ -99,7 +100,7 @@ function findKernelOomKills(messages: readonly KernelMessage[], diagnosed: Diagn
     const lately = filterLastMinutes(kills, 30, diagnosed);
     const isCurrent = lately.length > 0;
     if (limit !== 'machine' && countOccurrences(lately) < (isEssential ? 1 : 3)) return [];
-    const { text, next } = textsByLimit[limit];
+    const { describe, next } = textsByLimit[limit];
     const classification = isEssential
       ? ({ name: 'out-of-memory', severity: 'bad' } as const)
       : applicationFindingFields;
@@ -109,7 +110,7 @@ function findKernelOomKills(messages: readonly KernelMessage[], diagnosed: Diagn
       ...markIfOver(kills, diagnosed),
       ...(!isEssential && { killed: describeKilledPods(kills, diagnosed) }),
       key: `out-of-memory:${key}`,
-      text: text(formatProcessNames(kills)),
+      text: describe(formatProcessNames(kills)),
       next,
       ...kernelEvidence(kills, diagnosed),
     };
@@ -180,7 +181,7 @@ function evaluateKnownError(key: string, all: readonly MatchedKernelMessage[], d
     ...(!explains && { isAlone: true }),
     ...(!lingers && markIfOver(all, diagnosed)),
     ...(name === 'network-card' && { link: first.subject }),
-    text: text(first.subject),
+    text: withDetails(text(first.subject), first.rule.details),
     next,
     ...kernelEvidence(getLatestEpisode(all), diagnosed),
   };
@@ -219,7 +220,10 @@ function findMessageStorms(patterns: Iterable<readonly KernelMessage[]>, diagnos
     // The kernel reserves the critical level for real failures, such as a failed RAID disk.
     severity: first.level >= critical ? 'warning' : 'notice',
     isAlone: true,
-    text: `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}: ${shortenText(first.text, maxHeadlineLength)}`,
+    text: withDetails(
+      `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}`,
+      shortenText(first.text, maxHeadlineLength),
+    ),
     next: 'If something does not work, check the device or driver that the message names.',
     ...kernelEvidence(storms.flat(), diagnosed),
   };

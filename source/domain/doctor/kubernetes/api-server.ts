@@ -1,3 +1,4 @@
+import { withDetails } from '../../base/sentence.ts';
 import { describeApiServerProblem, getApiServerProblem } from '../../cluster/nodes/api-server.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { createCheck, type DoctorCheck } from '../finding.ts';
@@ -19,7 +20,7 @@ export function checkApiServer({ node }: Pick<DiagnosedNode, 'node'>): readonly 
     key: apiServerFindingKey,
     node: node.address,
     severity: 'bad',
-    text: describeApiServerProblem(problem).filter(Boolean).join(': '),
+    text: withDetails(...describeApiServerProblem(problem)),
     ...admitNoCause('Check etcd and the memory of the node.'),
   } as const;
   return [createCheck('API server', 'containers -k', finding)];

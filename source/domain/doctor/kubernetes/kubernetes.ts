@@ -3,6 +3,7 @@ import { kubectlLine, talosTuiLine } from '../../base/command-line.ts';
 import { pluralize } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue, getLoadError, type Loaded } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import type { KubernetesMachine } from '../../cluster/inventory/kubernetes-nodes.ts';
 import { type KubernetesNode, type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
 import { getKubernetesVersion } from '../../cluster/nodes/node-facts.ts';
@@ -37,7 +38,7 @@ const hungRequestPattern = /deadline exceeded|Client\.Timeout|use of closed netw
 
 /** A restart only helps if the kubelet is stuck on dead connections while the API server serves other clients. */
 function describeCutOffKubelet(line: string, { object }: NodeContext): Pick<FindingDraft, 'text' | 'next' | 'fix'> {
-  const text = 'not ready in Kubernetes: the kubelet cannot report to the API server';
+  const text = withDetails('not ready in Kubernetes', 'the kubelet cannot report to the API server');
   return object !== undefined && hungRequestPattern.test(line)
     ? {
         text,
@@ -73,7 +74,7 @@ function buildNotReadyFinding(diagnosed: NodeContext): FindingDraft {
   }
   return {
     name: 'cni',
-    text: 'not ready in Kubernetes: there is no network for pods (CNI)',
+    text: withDetails('not ready in Kubernetes', 'there is no network for pods (CNI)'),
     next: 'Install the CNI, e.g. Cilium, if the configuration says `cni: none`. Otherwise check the Flannel pods.',
     ...common,
     evidence: [{ label: 'kubelet', text: cleanLogLine(line) }],
@@ -191,7 +192,7 @@ export function findStaleNodeObjects(
           name: 'two-nodes',
           key: `two-nodes:${object.name}`,
           node: node.address,
-          text: `is in Kubernetes twice: ${object.name} is an earlier name of ${nodeName(node)}`,
+          text: withDetails('is in Kubernetes twice', `${object.name} is an earlier name of ${nodeName(node)}`),
           next: 'Set a fixed host name in its configuration. Then delete the old Node.',
           run: kubectlLine('delete', 'node', object.name),
           fix: { action: 'delete node', name: object.name },

@@ -1,4 +1,6 @@
 import { getLastValue } from '../../base/loaded.ts';
+import type { Sentence } from '../../base/sentence.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { getApiServerProblem } from '../../cluster/nodes/api-server.ts';
 import { componentNames } from '../../cluster/nodes/control-plane-components.ts';
 import { type IdleComponent, isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
@@ -11,9 +13,9 @@ import { admitNoCause } from '../remedies/error-cures.ts';
 
 type ComponentName = IdleComponent['name'];
 
-const lossByComponent: Readonly<Record<ComponentName, string>> = {
-  'kube-scheduler': 'the cluster has no scheduler: no new pod gets a node',
-  'kube-controller-manager': 'the cluster has no controller manager: no pod is created or replaced',
+const lossByComponent: Readonly<Record<ComponentName, Sentence>> = {
+  'kube-scheduler': withDetails('the cluster has no scheduler', 'no new pod gets a node'),
+  'kube-controller-manager': withDetails('the cluster has no controller manager', 'no pod is created or replaced'),
 };
 
 export const noSchedulerKey = 'no-component:kube-scheduler';

@@ -1,5 +1,6 @@
 import { pluralize } from '../../base/count-text.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { getNodeRole, nodeName } from '../../cluster/nodes/node.ts';
 import { getBootTime } from '../../cluster/status/transitions.ts';
 import { parseContainerId, staticPodNames } from '../../logs/source.ts';
@@ -8,6 +9,7 @@ import type { PodFailure } from '../../tabs/pods.ts';
 import { asOfReading, type DiagnosedNode } from '../diagnosed-node.ts';
 import {
   buildNodeCheck,
+  completeFinding,
   completeFindings,
   type DoctorCheck,
   type DoctorFinding,
@@ -76,7 +78,7 @@ function buildStaticPodFinding(
 const noStaticPodsFinding: FindingDraft = {
   name: 'static-pods',
   severity: 'bad',
-  text: 'runs no control plane components: it has no static pods',
+  text: withDetails('runs no control plane components', 'it has no static pods'),
   ...admitNoCause(),
   opens: { log: 'machined' },
   evidenceLogs: [
@@ -109,7 +111,7 @@ function withApiServerPodDetails(
     const hasNone =
       diagnosed.getDetail('pods').status === 'ok' && !containers.some(({ id }) => getControlPlaneComponent(id));
     // Without static pods, there is no API server log to check.
-    return hasNone ? { ...finding, ...noStaticPodsFinding } : finding;
+    return hasNone ? completeFinding({ ...finding, ...noStaticPodsFinding }) : finding;
   }
   const isUp = containers.some((one) => one.isInPod && isServer(one) && isContainerRunning(one));
   const hasCrashed = diagnosed.node.apiServer?.kind !== 'not serving' || !isUp;

@@ -1,5 +1,6 @@
 import { kubectlLine } from '../../base/command-line.ts';
 import { minuteMs } from '../../base/duration.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { type KubernetesMachine, startupTaintPattern } from '../../cluster/inventory/kubernetes-nodes.ts';
 import { isUnresponsive } from '../../cluster/nodes/node.ts';
 import { listSchedulerReasons } from '../../kubernetes/scheduler.ts';
@@ -38,12 +39,12 @@ export const waitsForUnreadyNode = (message: string, machines: readonly Kubernet
 function describeStartupTaint(taint: string): Pick<FindingDraft, 'text' | 'next' | 'causedBy'> {
   return taint === cloudTaint
     ? {
-        text: `takes no pods: the cloud controller has not removed the taint ${taint}`,
+        text: withDetails('takes no pods', `the cloud controller has not removed the taint ${taint}`),
         next: `Check that a cloud controller runs, and that the provider has a server with the name of this node. If you use none, turn off ${nameSetting('cloudProvider')} and remove the taint.`,
         causedBy: ['two-nodes'],
       }
     : {
-        text: `takes no pods: it still has the taint ${taint}`,
+        text: withDetails('takes no pods', `it still has the taint ${taint}`),
         next: 'The agent that the taint names removes it once it is ready. Check that its pod runs on this node.',
         causedBy: ['network-pod', 'cni'],
       };
@@ -69,7 +70,7 @@ export function findBlockingTaint(
   if (!waiting.some((message) => isKeptOff(message, object))) return null;
   return {
     ...common,
-    text: `runs no application, although pods wait: it has the taint ${taints.join(' and ')}`,
+    text: withDetails('runs no application, although pods wait', `it has the taint ${taints.join(' and ')}`),
     next: 'If they may run here, give them a toleration, or remove the taint, also from the machine config. Otherwise make room on the other nodes.',
     run: kubectlLine('taint', 'node', name, ...taints.map((one) => `${one}-`)),
     causedBy: [],

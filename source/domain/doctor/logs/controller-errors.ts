@@ -1,12 +1,14 @@
 import { kubectlLine } from '../../base/command-line.ts';
 import { minuteMs, secondMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { isContainerNode, type NodeRecord } from '../../cluster/nodes/node.ts';
 import { hasServiceFailed, listSymptoms } from '../../cluster/status/health.ts';
 import { getMessageSignature } from '../../logs/pattern-key.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
 import { type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
 import type { FindingDraft, Findings, Remedy } from '../finding.ts';
+import { completeFinding } from '../finding.ts';
 import { findJobCause, type JobCauses } from '../jobs/job-causes.ts';
 import { quoteKernelErrorsBefore } from '../kernel/kernel.ts';
 import { memoizeByLog } from '../kernel/kernel-log.ts';
@@ -81,7 +83,7 @@ function withFailedSetting(finding: FindingDraft, last: TalosMessage, node: Node
     ...cured,
     severity: 'warning',
     mutedAs: 'notice',
-    text: `its ${settings} are not all applied: ${cause?.reason ?? finding.text}`,
+    text: withDetails(`its ${settings} are not all applied`, cause?.reason ?? completeFinding(finding).text),
   };
 }
 
@@ -172,7 +174,9 @@ function buildControllerFinding(
     subject: getMessageSignature(quote),
     // If a controller that prepares Kubernetes crashes, the node is left with old settings and certificates.
     severity: explains && last.text === 'controller failed' ? 'warning' : 'notice',
-    text: `${last.controller} ${verb}${isShort ? `: ${quote}` : verb === 'reports' ? ' an error' : ''}`,
+    text: isShort
+      ? withDetails(`${last.controller} ${verb}`, quote)
+      : `${last.controller} ${verb}${verb === 'reports' ? ' an error' : ''}`,
     ...explainControllerError(last, diagnosed),
     ...(!explains && { isAlone: true }),
     opens: controllerLogLink,
@@ -265,14 +269,14 @@ function findApiAccessProblems(messages: readonly TalosMessage[], diagnosed: Dia
     severity: host === '' ? 'notice' : 'warning',
     ...(host === ''
       ? {
-          text: `Talos' requests to Kubernetes keep failing: ${reason}`,
+          text: withDetails("Talos' requests to Kubernetes keep failing", reason),
           next: /:10250.*tls: internal error/.test(quote)
             ? `The kubelet has no serving certificate. Check that its request is approved: ${kubectlLine('get', 'csr')}`
             : 'Check that the kubelet and the API server are up, and that no firewall blocks ports 10250 and 6443.',
           isAlone: true,
         }
       : {
-          text: `cannot reach the Kubernetes API at ${host}: ${reason}`,
+          text: withDetails(`cannot reach the Kubernetes API at ${host}`, reason),
           endpoint: host,
           next: `Check ${nameSetting('endpoint')} in its machine config, and the DNS name, load balancer or firewall in front of the API servers.`,
         }),

@@ -1,5 +1,6 @@
 import { hourMs, minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { getEtcdService } from '../../cluster/etcd/bootstrap.ts';
 import { isContainerNode } from '../../cluster/nodes/node.ts';
 import { decodeEscapes } from '../../logs/format-fields.ts';
@@ -69,7 +70,7 @@ function findFailedTasks(messages: TalosMessages, diagnosed: DiagnosedNode): Fin
     name: 'task',
     key: `task:${task}`,
     severity: isRunning ? 'warning' : 'bad',
-    text: `${isInstaller ? `the Talos ${operation}` : `the Talos task ${task}`} failed: ${reason}`,
+    text: withDetails(`${isInstaller ? `the Talos ${operation}` : `the Talos task ${task}`} failed`, reason),
     ...admitNoCure(
       isInstaller
         ? `Check the installer image and the disk in ${nameSetting('install')} before you try again.`
@@ -94,7 +95,7 @@ function findFailedRestore(diagnosed: DiagnosedNode): Findings {
     name: 'task',
     key: 'task:restore',
     severity: 'bad',
-    text: `the etcd restore failed: ${cleanTalosError(error).replace(/:$/, '')}`,
+    text: withDetails('the etcd restore failed', cleanTalosError(error).replace(/:$/, '')),
     ...admitNoCure(
       'Keep the snapshot, and restore it again or try another. Do not bootstrap without one: that creates an empty cluster.',
     ),
@@ -133,7 +134,10 @@ function findServicePullFailures(messages: TalosMessages, diagnosed: DiagnosedNo
       name: 'image-pull',
       key: `image:${id}`,
       severity: 'bad',
-      text: `${id} cannot start: its image ${cleanTalosError(parsePulledImage(last) ?? '')} cannot be pulled`,
+      text: withDetails(
+        `${id} cannot start`,
+        `its image ${cleanTalosError(parsePulledImage(last) ?? '')} cannot be pulled`,
+      ),
       next: getPullRemedy(last),
       ...getLogLinkFields(diagnosed),
       since: changedAt,
@@ -162,7 +166,7 @@ function findInstallerPullFailure(messages: TalosMessages, diagnosed: DiagnosedN
     name: 'image-pull',
     key: 'image:installer',
     ...(isBlocked
-      ? { severity: 'bad', text: 'cannot install Talos: the installer image cannot be pulled' }
+      ? { severity: 'bad', text: withDetails('cannot install Talos', 'the installer image cannot be pulled') }
       : { text: 'the installer image of an upgrade could not be pulled', isAlone: true }),
     next: getPullRemedy(last),
     ...getLogLinkFields(diagnosed),
@@ -197,7 +201,7 @@ function findRepeatedErrors(messages: TalosMessages, diagnosed: DiagnosedNode): 
       name: 'controller',
       key: `retry:${kind}`,
       severity: 'notice',
-      text: `Talos keeps logging an error: ${cleanTalosError(streak.last.text)}`,
+      text: withDetails('Talos keeps logging an error', cleanTalosError(streak.last.text)),
       evidence: streak.last.error === '' ? [] : messageToEvidence(streak.last),
       isAlone: true,
       ...getLogLinkFields(diagnosed),

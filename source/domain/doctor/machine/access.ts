@@ -54,6 +54,26 @@ export function checkClientCertificate(
   return createCheck('talosconfig', 'config info', expiryText !== null && finding, { summary });
 }
 
+const totalSilence: Failure = {
+  kind: 'unavailable',
+  message: 'no machine responds',
+  hint: 'Check the endpoint and the network from here, e.g. a VPN, and whether this computer is too busy.',
+};
+
+const summariesByKind: Readonly<Partial<Record<Failure['kind'], string>>> = {
+  'talosctl-missing': 'talosctl cannot be started',
+  'jump-host': 'the jump host cannot be used',
+  'certificate-expired': 'a certificate has expired',
+  certificate: 'the TLS handshake fails',
+};
+
+/** A failure's message may be talosctl's own error, which is no headline. */
+function summarizeFailure(failure: Failure): string {
+  if (failure === totalSilence) return failure.message;
+  if (isComputerBusy(failure)) return 'this computer is too busy';
+  return summariesByKind[failure.kind] ?? 'the cluster cannot be read';
+}
+
 /** Several machines rarely fail at once, so the cause is probably the connection to them. */
 function explainTotalOutage(diagnosedNodes: readonly DiagnosedNode[]): Failure | null {
   const isUnreachable = ({ node, withoutCredentials = 'silent' }: DiagnosedNode): boolean =>
@@ -64,8 +84,7 @@ function explainTotalOutage(diagnosedNodes: readonly DiagnosedNode[]): Failure |
       (withoutCredentials === 'refused' && node.contact.error?.kind === 'timeout'));
   if (diagnosedNodes.length < 2 || !diagnosedNodes.every(isUnreachable)) return null;
   if (diagnosedNodes.some(({ node }) => isComputerBusy(node.contact.error))) return busyComputerFailure;
-  const hint = 'Check the endpoint and the network from here, e.g. a VPN, and whether this computer is too busy.';
-  return { kind: 'unavailable', message: 'no machine responds', hint };
+  return totalSilence;
 }
 
 /** Returns true if each machine's own state explains the certificate error, so the general error is not needed. */
@@ -110,7 +129,7 @@ export function checkClusterAccess(
     name: failure.kind === 'certificate-expired' ? 'talosconfig' : 'access',
     key: 'access',
     severity: 'bad',
-    text: failure.message,
+    text: { short: summarizeFailure(failure), text: failure.message },
     ...(silenceKinds.includes(failure.kind) && !isComputerBusy(failure) && { isSilence: true }),
     next:
       failure.hint ??

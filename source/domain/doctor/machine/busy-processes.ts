@@ -1,5 +1,6 @@
 import { minuteMs } from '../../base/duration.ts';
 import { getLastValue } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { getNodeRole } from '../../cluster/nodes/node.ts';
 import { getBootTime } from '../../cluster/status/transitions.ts';
 import type { Process } from '../../tabs/processes.ts';
@@ -74,7 +75,9 @@ function findBusyProcess(own: DiagnosedNode, name: string, cores: number, peers:
     name: 'cpu',
     key: `cpu:${name}`,
     node: own.node.address,
-    text: `${name} keeps the CPU busy${controller ? `: its controller ${controller} runs in a loop` : ', unlike on the other nodes'}`,
+    text: controller
+      ? withDetails(`${name} keeps the CPU busy`, `its controller ${controller} runs in a loop`)
+      : `${name} keeps the CPU busy, unlike on the other nodes`,
     ...(controller
       ? {
           next: 'This is probably a bug in Talos. Turn off the setting that this controller applies, or try the latest patch release.',

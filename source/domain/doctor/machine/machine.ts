@@ -2,6 +2,7 @@ import { formatGibibytes } from '../../base/bytes.ts';
 import { formatNameList, pluralize } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue, type Loaded } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { isUnresponsive, type NodeRecord, shutdownStages } from '../../cluster/nodes/node.ts';
 import { describeClockSkew } from '../../cluster/status/clocks.ts';
 import { listSymptoms } from '../../cluster/status/health.ts';
@@ -41,7 +42,7 @@ const findingsByInsecureProbe: Partial<
   },
   configured: {
     name: 'other-secrets',
-    text: 'refuses the talosconfig: it has the secrets of another cluster',
+    text: withDetails('refuses the talosconfig', 'it has the secrets of another cluster'),
     next: 'Use the talosconfig of its cluster, or reset the machine and send it a configuration of this one.',
   },
   occupied: {
@@ -67,13 +68,13 @@ function explainLostContact({ node, withoutCredentials }: Pick<DiagnosedNode, 'n
   const isInMaintenance = withoutCredentials ? withoutCredentials === 'answers' : node.isInMaintenance;
   if (isInMaintenance) return findingsByInsecureProbe.answers;
   // No endpoint has forwarded the request, so the machine is not to blame.
-  if (kind === 'endpoint') return { text: `cannot be read: ${message}`, next: hint ?? checkPowerRemedy };
+  if (kind === 'endpoint') return { text: withDetails('cannot be read', message), next: hint ?? checkPowerRemedy };
   if (withoutCredentials !== 'configured') return withoutCredentials && findingsByInsecureProbe[withoutCredentials];
   if (kind === 'certificate')
     return isAddressMissingFromCert(node) ? unlistedAddressFields : findingsByInsecureProbe.configured;
   // The machine correctly demands a certificate when contacted directly, so only the route via the endpoint fails.
   return {
-    text: `is on, but does not respond through the endpoint: ${message}`,
+    text: withDetails('is on, but does not respond through the endpoint', message),
     next: 'Check whether the endpoint reaches its port 50000, and whether this machine or your computer is too busy.',
   };
 }
@@ -81,21 +82,24 @@ function explainLostContact({ node, withoutCredentials }: Pick<DiagnosedNode, 'n
 /** Ignores a single failure, which may be a lost packet. `overrides` replaces fields of the resulting finding. */
 export function checkTalosApiContact(
   diagnosed: Pick<DiagnosedNode, 'node' | 'object' | 'withoutCredentials'>,
-  overrides: Partial<Pick<DoctorFinding, 'text' | 'next' | 'severity' | 'since' | 'evidence'>> = {},
+  overrides: Partial<Pick<FindingDraft, 'text' | 'next' | 'severity' | 'since' | 'evidence'>> = {},
 ): DoctorCheck {
   const { node } = diagnosed;
   const { contact } = node;
   const advice = contact.error?.hint ?? checkPowerRemedy;
+  const error = contact.error?.message ?? 'no response';
+  const explained = explainLostContact(diagnosed);
   const finding: FindingDraft = {
     name: 'not-responding',
     key: 'contact',
     node: node.address,
     severity: 'bad',
-    text: `not responding: ${contact.error?.message ?? 'no response'}`,
+    text: withDetails('not responding', error),
+    ...(!overrides.text && !explained && { silenceError: error }),
     next: diagnosed.object?.ready === true ? `${stillReadyRemedy} ${advice}` : advice,
     since: getUnresponsiveSince(diagnosed),
     ...overrides,
-    ...explainLostContact(diagnosed),
+    ...explained,
   };
   const state = contact.state === 'answering' || contact.state === 'failing' ? 'read' : 'reading';
   return createCheck('Talos API', 'version', isUnresponsive(node) && finding, { state, summary: 'responding' });
@@ -140,7 +144,7 @@ function buildConditionFinding(name: string, reason: string, { object }: NodeCon
   return {
     name: 'condition',
     key: `condition:${name}`,
-    text: `waiting for ${name}: ${reason}`,
+    text: withDetails(`waiting for ${name}`, reason),
     next,
     opens,
     ...(isOnlyTalos && { evidenceLogs: [{ kind: 'service', name: 'kubelet' }] }),
@@ -177,7 +181,7 @@ export const checkMemoryUsage = ({ node, getDetail }: DiagnosedNode): DoctorChec
       isMemoryFull(usedBytes, totalBytes) && {
         name: 'memory',
         severity: 'bad',
-        text: `memory is nearly full: ${formatGibibytes(usedBytes)} of ${formatGibibytes(totalBytes)}`,
+        text: withDetails('memory is nearly full', `${formatGibibytes(usedBytes)} of ${formatGibibytes(totalBytes)}`),
         next: 'Sort the processes by memory to see what uses it.',
         ...explainFullMemory(getLastList(getDetail('processes'))),
       },
@@ -195,7 +199,7 @@ function findRecentOomActions(actions: readonly OomAction[], now: number): Findi
     name: 'out-of-memory',
     severity: recent.some(({ at }) => now - (at ?? 0) < 30 * minuteMs) ? 'warning' : 'notice',
     ...((hasStopped(times, now) || hasBrokenOff(times, now)) && { isOver: true }),
-    text: 'out of memory: Talos killed processes in the last 6 h',
+    text: withDetails('out of memory', 'Talos killed processes in the last 6 h'),
     next: 'Set memory limits for its pods. Talos 1.12 and 1.13 may also do this while the disk is busy: use the latest patch release.',
     since: recent.at(-1)?.at ?? null,
     evidence: [

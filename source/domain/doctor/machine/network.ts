@@ -1,6 +1,7 @@
 import { toCanonicalHost } from '../../base/address.ts';
 import { formatNameList, pluralize } from '../../base/count-text.ts';
 import { getLastList, getLastValue, getLoadError } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { getHostname, getNodeRole, isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
 import { getBootTime, maxBootDurationMs } from '../../cluster/status/transitions.ts';
 import { isLinkUp, isVirtualLink, type NetworkLink, type NetworkRoute } from '../../tabs/network.ts';
@@ -32,7 +33,7 @@ function findNameServerOutage(servers: readonly NameServer[]): Findings {
   return {
     name: 'dns',
     severity: 'bad',
-    text: 'names do not resolve: no name server responds',
+    text: withDetails('names do not resolve', 'no name server responds'),
     next: 'Check that it can reach them, or set others in its configuration.',
     // It has no start time: Talos computes a server's health when asked, and never records it (dns_upstream.go).
     evidence: [{ label: 'asked', text: formatNameList(servers.map(({ address }) => address)) }],
@@ -225,7 +226,10 @@ function findMtuMismatch(links: readonly NetworkLink[]): Findings {
   return {
     name: 'mtu',
     severity: 'notice',
-    text: `large pod packets are fragmented in KubeSpan: ${overlay.name} has an MTU of ${overlay.mtu}, and kubespan ${outer}`,
+    text: withDetails(
+      'large pod packets are fragmented in KubeSpan',
+      `${overlay.name} has an MTU of ${overlay.mtu}, and kubespan ${outer}`,
+    ),
     next: `If large transfers between pods stall, set the MTU of the pod network to ${outer - vxlanOverheadBytes} or less. Talos 1.14 does that for its own Flannel.`,
   };
 }

@@ -1,15 +1,16 @@
 import { minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import type { TalosService } from '../../cluster/nodes/node.ts';
 import type { FindingName } from '../../cluster/status/finding-kinds.ts';
 import { isHealthTimeout } from '../../cluster/status/flaps.ts';
 import {
   countServices,
-  describeServiceProblem,
   formatLastEvent,
   getServiceAtCrash,
   hasServiceFailed,
   isServiceDown,
+  toServiceReason,
 } from '../../cluster/status/health.ts';
 import { explainUnsupportedVerb } from '../../talos/service-verbs.ts';
 import type { NodeContext } from '../diagnosed-node.ts';
@@ -39,8 +40,8 @@ import { getWaitingServiceRemedy } from './service-waits.ts';
 interface StartErrorRule {
   readonly pattern: RegExp;
   readonly name: FindingName;
-  /** This text follows the service's name. */
-  readonly text: string;
+  /** Why the service cannot start. */
+  readonly reason: string;
   readonly next: string;
 }
 
@@ -52,19 +53,19 @@ const startErrorRules: readonly StartErrorRule[] = [
   {
     pattern: /failed to pull|failed to resolve reference/,
     name: 'image-pull',
-    text: 'cannot start: its image cannot be pulled',
+    reason: 'its image cannot be pulled',
     next: imagePullRemedy,
   },
   {
     pattern: /error mounting .*MS_BIND.*no space left on device/,
     name: 'service',
-    text: 'cannot start: the node has too many mounts',
+    reason: 'the node has too many mounts',
     next: 'For a bind mount, this error means that the kernel has reached fs.mount-max. Look for extraMounts with rshared, which multiply at each restart of the kubelet. A reboot clears them.',
   },
   {
     pattern: /no space left on device/,
     name: 'disk-full',
-    text: 'cannot start: no space left on the disk',
+    reason: 'no space left on the disk',
     next: 'Free some space. The disks tab shows what fills it.',
   },
 ];
@@ -126,7 +127,7 @@ function buildExitFinding(service: TalosService, loop: RestartLoop | null): Find
     key: `service:${id}`,
     severity: 'bad',
     hasFailed: true,
-    text: loop ? `${id} is in a restart loop${code ? `: ${code}` : ''}` : `${id} failed: ${exit}`,
+    text: loop ? withDetails(`${id} is in a restart loop`, code) : withDetails(`${id} failed`, exit),
     ...(known ? { next: known.next } : admitNoCure('Talos keeps restarting it.')),
     opens: { log: id },
     evidenceLogs: getLastRunLogs(id, exit, wasKilled),
@@ -184,12 +185,13 @@ function buildDownFinding(service: TalosService, { node, getDetail }: NodeContex
   const known = startErrorRules.find(({ pattern }) => pattern.test(message));
   // After a restart, the last event is the start, and a failing health check adds no new event.
   const health = state === 'Running' ? (getLastValue(getDetail('serviceHistory', id))?.healthError ?? '') : '';
+  const { text, short, clause } = toServiceReason(service);
   return {
     name: known?.name ?? (isExtensionService(id) ? 'extension' : 'service'),
     key: `service:${id}`,
     severity: hasServiceFailed(service) ? 'bad' : 'warning',
     // The whole event is in the evidence.
-    text: known ? `${id} ${known.text}` : describeServiceProblem(service),
+    text: known ? withDetails(`${id} cannot start`, known.reason) : { text, short: clause ?? short },
     ...(known ? { next: known.next } : getDownServiceRemedy(service, getLastList(node.facts.services))),
     opens: getServiceFindingLink(service),
     since: changedAt,
@@ -207,7 +209,7 @@ function buildStopStartFinding({ id }: TalosService, { times, since }: Recurrenc
     key: `service:${id}`,
     severity: 'bad',
     hasFailed: true,
-    text: `${id} is in a restart loop: Talos keeps stopping and starting it`,
+    text: withDetails(`${id} is in a restart loop`, 'Talos keeps stopping and starting it'),
     next: 'Talos restarts a service when its settings change, such as an address, the host name or a certificate. Give the one that keeps changing a fixed value in the machine config.',
     opens: { log: 'controller-runtime' },
     // Reading this log also shows which restarts were requested.

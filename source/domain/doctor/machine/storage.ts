@@ -3,6 +3,7 @@ import { andMore, pluralize } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import type { Failure } from '../../base/failure.ts';
 import { getLastList, getLastValue, getLoadError, type Loaded } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import type { PastChange } from '../../cluster/history/history.ts';
 import {
   type DiskHealth,
@@ -51,7 +52,7 @@ function findDiskFullProblems(fileSystem: FileSystem, getDetail: DiagnosedNode['
     key: `full:${mountPoint}`,
     severity: fullness !== 'full' ? filling : isPodVolume ? 'warning' : 'bad',
     ...((isPodVolume || mountPoint.startsWith(userVolumePrefix)) && { isAlone: true }),
-    text: `${mountPoint} ${words}: ${used} % used, ${freeText}`,
+    text: withDetails(`${mountPoint} ${words}`, `${used} % used, ${freeText}`),
     next: 'Free some space. The usage command shows what fills it.',
     ...(mountPoint === '/var' && explainFullVar(getDetail)),
   };
@@ -118,7 +119,7 @@ function buildVolumeFinding(volume: VolumeStatus, diagnosed: DiagnosedNode): Fin
     name: 'volume',
     key: `volume:${name}`,
     severity: hasFailed ? 'bad' : 'warning',
-    text: `volume ${name} ${hasFailed ? 'has failed' : `is ${phase}`}${error === null ? '' : `: ${error}`}`,
+    text: withDetails(`volume ${name} ${hasFailed ? 'has failed' : `is ${phase}`}`, error),
     next:
       volumeRemedies.find(([pattern]) => pattern.test(error ?? ''))?.[1] ??
       'Check that its disk is there, that the disk selector matches it, and that it has free space.',
@@ -167,7 +168,7 @@ export function checkDiskHealth(diagnosed: DiagnosedNode): DoctorCheck | null {
       key: `smart:${id}`,
       severity: 'bad',
       isAlone: true,
-      text: `${formatDiskLabel(disk)} reports that it is failing (SMART)${message === null ? '' : `: ${message}`}`,
+      text: withDetails(`${formatDiskLabel(disk)} reports that it is failing (SMART)`, message),
       next: 'Back up its data now, then replace the disk.',
       evidence: buildDiskEvidence(disk),
     };
@@ -201,17 +202,18 @@ const maxVolumesListed = 20;
 type SharedFindingFields = Pick<DoctorFinding, 'name' | 'severity' | 'concerns'>;
 
 function damagesToFindings(system: string, damages: readonly DataDamage[], kind: SharedFindingFields): Findings {
-  const findings = damages.map(({ key, message, remedy }): FindingDraft => {
+  const findings = damages.map(({ key, message, short = message, remedy }) => {
     const next = remedy ?? 'check the log of its operator';
     const sentence = `${next.charAt(0).toUpperCase()}${next.slice(1)}.`;
-    return { ...kind, key, text: message, next: sentence, opens: { tab: 'containers' } };
+    return { ...kind, key, text: { text: message, short }, next: sentence, opens: { tab: 'containers' } } as const;
   });
   const [first] = findings;
   if (!first || findings.length <= maxSeparateFindings) return findings;
+  const more = andMore(findings.length - 1, ', ');
   return {
     ...first,
     key: `${system}/${kind.name}/${kind.severity}`,
-    text: `${first.text}${andMore(findings.length - 1, ', ')}`,
+    text: { text: first.text.text + more, short: first.text.short + more },
     evidence: damages.slice(1, maxVolumesListed).map(({ message }) => ({ label: 'also', text: message })),
   };
 }

@@ -3,6 +3,7 @@ import { talosTuiLine } from '../../base/command-line.ts';
 import { pluralize } from '../../base/count-text.ts';
 import { hourMs, minuteMs } from '../../base/duration.ts';
 import { getLastValue } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { isInstallationOnly, type PastChange } from '../../cluster/history/history.ts';
 import { getKubernetesName } from '../../cluster/inventory/kubernetes-nodes.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
@@ -38,7 +39,7 @@ function findFailedBoots({ node, now }: DiagnosedNode, boots: readonly KnownBoot
     key: 'reboots:failed',
     node: node.address,
     ...(isUp ? { severity: 'notice' } : { severity: 'warning', hasFailed: true }),
-    text: `Talos rebooted itself${times > 1 ? ` ${times} times` : ''}: ${last.detail}`,
+    text: withDetails(`Talos rebooted itself${times > 1 ? ` ${times} times` : ''}`, last.detail),
     next: failedBootHint,
     run: talosTuiLine('logs', node.address, '--previous'),
     since: last.at,

@@ -1,6 +1,7 @@
 import type { Application, AppPod, AppRecord } from '../../apps/types.ts';
 import { joinFirst } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import { getAppName, parseWorkloadKey } from '../../kubernetes/workload.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
@@ -38,7 +39,10 @@ const listCrashReasons = ({ pods }: Application): readonly string[] =>
 const toFinding = (app: Application): FindingDraft => ({
   name: 'application',
   key: `application:${app.key}`,
-  text: `${getAppName(app.key)} is ${app.state === 'down' ? 'down' : 'degraded'}: ${app.reason.replace(preemptionPattern, '')}`,
+  text: withDetails(
+    `${getAppName(app.key)} is ${app.state === 'down' ? 'down' : 'degraded'}`,
+    app.reason.replace(preemptionPattern, ''),
+  ),
   ...getPodCure([app.reason, ...listCrashReasons(app)].join('\n'), admitNoCause('Read the logs of its pods.')),
   // The creation of a running pod says nothing about when it failed.
   since:
@@ -66,7 +70,10 @@ export function withKilledPods(
     return {
       ...one,
       pods,
-      text: `${joinFirst(pods, 2)} reached ${pods.length === 1 ? 'its' : 'their'} memory limit: the kernel killed a process`,
+      ...withDetails(
+        `${joinFirst(pods, 2)} reached ${pods.length === 1 ? 'its' : 'their'} memory limit`,
+        'the kernel killed a process',
+      ),
     };
   });
 }

@@ -1,4 +1,5 @@
 import { kubectlLine } from '../../base/command-line.ts';
+import { withDetails } from '../../base/sentence.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import { type Findings, getEarliestTime, type Remedy } from '../finding.ts';
 import { getControlPlaneComponent } from '../kubernetes/static-pods.ts';
@@ -161,7 +162,7 @@ function buildPodGroupFindings(group: readonly StuckPod[], key: string): Finding
     name,
     key: `${name}:${key}`,
     subject: [...new Set(pods.map((one) => getWorkloadName(one.id)))].toSorted().join(),
-    text: `${subject} ${state}${reason && `: ${reason}`}`,
+    text: withDetails(`${subject} ${state}`, reason),
     ...(nodeText !== '' && { podHost: node }),
     pods: pods.map((one) => one.id),
     ...(pods.some(({ message }) => /untolerated taint/.test(message)) && { causedBy: ['node-condition'] }),
@@ -216,7 +217,7 @@ export function findRepeatedWarnings(warnings: readonly PodWarning[], now: numbe
       .join(),
     severity:
       /Fail/.test(reason) && group.some(({ object }) => platformObjectPattern.test(object)) ? 'warning' : 'notice',
-    text: `Kubernetes keeps warning: ${reason}`,
+    text: withDetails('Kubernetes keeps warning', reason),
     ...getPodCure(
       group.map(({ message }) => message).join('\n'),
       admitNoCure('Check the controller that manages these objects.'),

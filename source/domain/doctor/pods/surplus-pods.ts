@@ -2,6 +2,7 @@ import { isDaemonSetApp, listPendingReasons, listSurplusPods } from '../../apps/
 import type { Application, AppRecord } from '../../apps/types.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { getLastList, type Loaded } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import type { KubernetesMachine } from '../../cluster/inventory/kubernetes-nodes.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
@@ -25,7 +26,10 @@ const common = { name: 'application', severity: 'notice' } as const;
 const buildReplicaNotice = ({ key, ready, wanted, since, pods }: Application): FindingDraft => ({
   ...common,
   key: `surplus-replicas:${key}`,
-  text: `${getAppName(key)} runs ${ready} of ${wanted} replicas: they must keep apart, and no node is left`,
+  text: withDetails(
+    `${getAppName(key)} runs ${ready} of ${wanted} replicas`,
+    'they must keep apart, and no node is left',
+  ),
   next: `Lower its replicas to ${ready}, or add a node.`,
   since,
   evidence: [{ label: 'scheduler', text: [...new Set(pods.flatMap(listPendingReasons))].join(', ') }],

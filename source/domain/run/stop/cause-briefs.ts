@@ -75,12 +75,12 @@ interface CauseSummary {
 
 const silenceLabel = getConditionLabel('does not answer');
 
-export function summarizeCause({ kind, key, nodes, text, error }: StopCause): CauseSummary {
+export function summarizeCause({ kind, key, nodes, text, error, silenceError }: StopCause): CauseSummary {
   const names = joinFirst(nodes, 2);
   const where = nodes.length > 0 ? ` on ${names}` : '';
   if (kind === 'not-responding' && nodes.length > 0) {
     const brief = `${names} ${nodes.length > 1 ? 'are' : 'is'} ${silenceLabel}`;
-    return { brief, detail: text.replace(`${silenceLabel}: `, '') };
+    return { brief, detail: silenceError ?? text };
   }
   if (key === removedMemberKey && nodes.length === 1)
     return { brief: `${names} is no longer an etcd member`, detail: null };

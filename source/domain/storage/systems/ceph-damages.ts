@@ -1,4 +1,6 @@
 import { minuteMs } from '../../base/duration.ts';
+import type { Sentence } from '../../base/sentence.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { matchesLabelSelector } from '../../kubernetes/label-selector.ts';
 import type { DataDamage } from '../types.ts';
 import type { CephCluster } from './ceph-objects.ts';
@@ -46,12 +48,17 @@ function parseCheckExtent({ code, message }: CephHealthCheck): number {
   return Math.ceil(Number(part ?? 0));
 }
 
-function buildDegradedDamage({ cluster, title }: CephClusterContext, kind: string, message: string): DataDamage {
+function buildDegradedDamage(
+  { cluster, title }: CephClusterContext,
+  kind: string,
+  { short, text }: Sentence,
+): DataDamage {
   return {
     key: `ceph/${kind}/${cluster.id}`,
     subject: title,
     gravity: 'degraded',
-    message,
+    message: text,
+    short,
     remedy: healthDetailRemedy,
   };
 }
@@ -60,13 +67,13 @@ function listReportedDamages(context: CephClusterContext): readonly DataDamage[]
   const { cluster, title } = context;
   const { checks, health, isExternal } = cluster;
   if (checks.length === 0 && health !== 'HEALTH_OK' && !isExternal)
-    return [buildDegradedDamage(context, health, `${title} reports ${health}`)];
+    return [buildDegradedDamage(context, health, withDetails(`${title} reports ${health}`))];
   return checks.map((check) => {
     const extent = parseCheckExtent(check);
     const gravity = getCheckSeverity(check, cluster);
     const isUrgent = urgentCodePattern.test(check.code) || (gravity === 'notice' && check.severity === 'HEALTH_ERR');
     return {
-      ...buildDegradedDamage(context, check.code, `${title} reports ${check.code}: ${check.message}`),
+      ...buildDegradedDamage(context, check.code, withDetails(`${title} reports ${check.code}`, check.message)),
       gravity,
       ...(gravity === 'notice' && !isUrgent && { remedy: null }),
       ...(extent > 0 && { extent }),
@@ -100,10 +107,12 @@ function explainUnknownState(cluster: CephCluster, now: number): string | null {
 }
 
 function makeUnknownStateDamage({ cluster, title, isOnlyCluster }: CephClusterContext, problem: string): DataDamage {
+  const { short, text } = withDetails(`the state of ${title} is unknown`, problem);
   return {
     key: isOnlyCluster ? 'ceph/unknown' : `ceph/unknown/${cluster.id}`,
     subject: title,
-    message: `the state of ${title} is unknown: ${problem}`,
+    message: text,
+    short,
     remedy: 'check that the Rook operator is running, or run `ceph status` in the Rook toolbox',
     ...(cluster.isExternal ? { gravity: 'notice' } : { gravity: 'degraded', problem }),
   };
@@ -160,6 +169,6 @@ export function findCephDamages(context: CephClusterContext, now: number): reado
   const damages = [...listReportedDamages(context), ...listStoppedOsdDamages(context, true)];
   // Rook's budgets are checked too, because Ceph stops reporting degraded data before it has moved all data back.
   if (cluster.checks.some(({ code }) => code === 'PG_DEGRADED') || !isRecovering(context)) return damages;
-  const message = `${title} is still recovering: Rook lets no other OSD stop yet`;
-  return [...damages, { ...buildDegradedDamage(context, 'recovering', message), isRebuilding: true }];
+  const sentence = withDetails(`${title} is still recovering`, 'Rook lets no other OSD stop yet');
+  return [...damages, { ...buildDegradedDamage(context, 'recovering', sentence), isRebuilding: true }];
 }

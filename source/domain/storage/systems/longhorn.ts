@@ -1,9 +1,12 @@
+import { withDetails } from '../../base/sentence.ts';
 import type { DataCopy, DataDamage, StorageState } from '../types.ts';
 import { type DrainRules, findLonghornHazards } from './longhorn-hazards.ts';
 import { buildLonghornVolumes, type LonghornObjects, type LonghornVolume, longhornLists } from './longhorn-objects.ts';
 import type { CoreObjects, StorageSystem } from './system.ts';
 
-function describeDegradedVolume(volume: LonghornVolume): Pick<DataDamage, 'message' | 'remedy' | 'isRebuilding'> {
+function describeDegradedVolume(
+  volume: LonghornVolume,
+): Pick<DataDamage, 'message' | 'short' | 'remedy' | 'isRebuilding'> {
   const { subject, rebuilds, goodReplicaNodes, wanted, isSharded, isUnschedulable } = volume;
   if (rebuilds.length > 0) {
     return {
@@ -13,9 +16,11 @@ function describeDegradedVolume(volume: LonghornVolume): Pick<DataDamage, 'messa
     };
   }
   const count =
-    isSharded || goodReplicaNodes.length >= wanted ? '' : `: ${goodReplicaNodes.length} of ${wanted} replicas are good`;
+    isSharded || goodReplicaNodes.length >= wanted ? null : `${goodReplicaNodes.length} of ${wanted} replicas are good`;
+  const { short, text } = withDetails(`the Longhorn volume ${subject} is degraded`, count);
   return {
-    message: `the Longhorn volume ${subject} is degraded${count}`,
+    message: text,
+    short,
     remedy: isUnschedulable
       ? 'give Longhorn a node or disk for the missing replica, or lower the replica count of the volume'
       : null,

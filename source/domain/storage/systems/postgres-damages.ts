@@ -1,5 +1,6 @@
 import { kubectlLine } from '../../base/command-line.ts';
 import { formatNameList } from '../../base/count-text.ts';
+import { withDetails } from '../../base/sentence.ts';
 import type { DataDamage } from '../types.ts';
 import type { PostgresDatabase } from './postgres-objects.ts';
 import type { Replication } from './postgres-replication.ts';
@@ -20,12 +21,15 @@ function buildDamage(
   kind: string,
   gravity: DataDamage['gravity'],
   problem: string,
+  details?: string,
 ): DataDamage {
+  const { short, text } = withDetails(`the database ${id} ${problem}`, details);
   return {
     key: `postgres/${kind}/${id}`,
     subject: id,
     gravity,
-    message: `the database ${id} ${problem}`,
+    message: text,
+    short,
     remedy: `run: ${kubectlLine('describe', 'clusters.postgresql.cnpg.io', name, '-n', namespace)}`,
   };
 }
@@ -47,7 +51,7 @@ function findPrimaryDamage(database: PostgresDatabase): DataDamage | null {
   // Until the operator has chosen an instance, its target is "pending".
   const isChosen = phase === failoverPhase && instances.some((one) => one.name === nextPrimary && one.isReady);
   const reason = isChosen ? `it is failing over to ${nextPrimary}` : `${primary} is not ready`;
-  return buildDamage(database, 'no-primary', 'unavailable', `has no primary: ${reason}`);
+  return buildDamage(database, 'no-primary', 'unavailable', 'has no primary', reason);
 }
 
 function findInstanceDamage(database: PostgresDatabase): DataDamage | null {
@@ -69,16 +73,18 @@ function findFenceDamage(database: PostgresDatabase): DataDamage | null {
   const names = listFencedNames(database);
   if (names.length === 0) return null;
   const effect = names.includes(database.primary) ? 'has no primary' : 'lacks a replica';
-  const problem = `${effect}: ${formatNameList(names)} ${names.length === 1 ? 'is' : 'are'} fenced`;
-  return { ...buildDamage(database, 'fenced', 'notice', problem), remedy: liftFenceRemedy, needsUser: true };
+  const details = `${formatNameList(names)} ${names.length === 1 ? 'is' : 'are'} fenced`;
+  return { ...buildDamage(database, 'fenced', 'notice', effect, details), remedy: liftFenceRemedy, needsUser: true };
 }
 
 function findReplicationDamage(database: PostgresDatabase, { stalled, problem }: Replication): DataDamage | null {
   const { id, namespace } = database;
   if (problem !== null) {
+    const { short, text } = withDetails(`the replication of the database ${id} is unchecked`, problem);
     return {
       ...buildDamage(database, 'unchecked', 'notice', ''),
-      message: `the replication of the database ${id} is unchecked: ${problem}`,
+      message: text,
+      short,
       remedy: 'check that its replicas stream, e.g. with the cnpg plugin of kubectl',
       isUnchecked: true,
     };
@@ -86,8 +92,11 @@ function findReplicationDamage(database: PostgresDatabase, { stalled, problem }:
   const [first] = stalled;
   if (!first) return null;
   const names = formatNameList(stalled.map(({ name }) => name));
-  const text = `lacks a replica: ${names} ${stalled.length === 1 ? 'is Ready but does' : 'are Ready but do'} not stream`;
-  const damage = { ...buildDamage(database, 'not-streaming', 'degraded', text), extent: stalled.length };
+  const details = `${names} ${stalled.length === 1 ? 'is Ready but does' : 'are Ready but do'} not stream`;
+  const damage = {
+    ...buildDamage(database, 'not-streaming', 'degraded', 'lacks a replica', details),
+    extent: stalled.length,
+  };
   const lost = stalled.find(({ hasLostWal }) => hasLostWal);
   if (!lost) return { ...damage, remedy: `run: ${kubectlLine('logs', first.name, '-n', namespace)}` };
   return {

@@ -51,6 +51,10 @@ describe('findRootCause', () => {
     expect(find([group('not-responding', changed, { evidence })])).not.toHaveProperty('error');
   });
 
+  it('records why the last request to a silent machine failed', () => {
+    expect(find([group('not-responding', changed, { silenceError: 'EOF' })])?.silenceError).toBe('EOF');
+  });
+
   it.each([
     ['blocks a plan', group('stage', changed), true],
     ['has a guard', group('kubernetes', changed), true],

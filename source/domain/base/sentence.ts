@@ -1,0 +1,12 @@
+/** A statement in two lengths, so that no reader has to cut it. */
+export interface Sentence {
+  /** The text without its details, e.g. "kubelet failed". */
+  readonly short: string;
+  readonly text: string;
+}
+
+/** The details, which often quote another program, follow after a colon. */
+export const withDetails = (short: string, details?: string | null): Sentence => ({
+  short,
+  text: details ? `${short}: ${details}` : short,
+});
