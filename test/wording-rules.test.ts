@@ -38,7 +38,7 @@ it('source/ matches only on messages of other programs, each with a cited origin
 /** Elsewhere, equal texts only save a redraw or a repeated line. */
 const rulesPattern = /^(domain|state\/run)\//;
 
-it('source/ compares two texts only where fixtures/compared-texts.txt gives a reason', () => {
+it('source/ compares or cuts texts only where fixtures/compared-texts.txt gives a reason', () => {
   const listed = readFileSync('test/fixtures/compared-texts.txt', 'utf8')
     .split('\n')
     .filter((line) => line !== '' && !line.startsWith('#'));
@@ -61,6 +61,10 @@ describe('findComparedTexts', () => {
     'row.warnings.includes(text)',
     'one.reason !== other?.reason',
     'message.endsWith(remedy)',
+    "text.split(': ', 1)",
+    'description.split(/[;:,]/)',
+    'text.slice(product.length + 1)',
+    `text.replace(\`\${label}: \`, '')`,
     `reason.startsWith(\`\${name} is \`)`,
     'warnings.some((one) => one === text)',
     'function hasReason(a: string, b: string) { return a.includes(b); }',
@@ -74,6 +78,8 @@ describe('findComparedTexts', () => {
     `key.startsWith(\`\${kind} \`)`,
     'warnings.map((one) => one); nodes.some((one) => one === text)',
     'reason === null',
+    "text.split('\\n')",
+    'text.slice(0, width)',
   ])('ignores %s', (code) => {
     expect(comparisonsIn(code)).toEqual([]);
   });

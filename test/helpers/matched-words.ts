@@ -49,7 +49,7 @@ function parse(sources: object, file: string, code: string): Syntax[] {
 
 /** The names under which this project keeps sentences, also at the end of a longer name (`lastMessage`). */
 const sentenceNames =
-  'message|reason|remedy|hint|text|words|why|problem|sentence|title|summary|detail|note|warning|advice|cure|said|question';
+  'message|reason|remedy|hint|text|words|why|problem|sentence|title|description|summary|detail|note|warning|advice|cure|said|question';
 const holdsSentence = new RegExp(`(^|_)(${sentenceNames})s?$`);
 const searches = /^(startsWith|endsWith|includes|indexOf|lastIndexOf|replace|replaceAll|split|match|matchAll|search)$/;
 
@@ -168,12 +168,20 @@ function listSentenceParameters(node: Syntax): readonly { name: string | undefin
     : [];
 }
 
+/** Splits a sentence at its punctuation, or drops as many characters as another text has. */
+function cutsSentence({ callee, arguments: [first] = [] }: Syntax): boolean {
+  if (!isSentence(callee?.object)) return false;
+  if (callee?.property?.name === 'split')
+    return /[:;,.] |\[[:;,]+\]/.test(first?.regex?.pattern ?? textOf(first) ?? '');
+  return callee?.property?.name === 'slice' && first?.left?.property?.name === 'length' && first.operator === '+';
+}
+
 export interface ComparedText extends MatchedText {
   /** True for `===` and `!==`, which at least survive a rewording of both sides. */
   readonly isEquality: boolean;
 }
 
-/** Finds where code compares a sentence with another, or with a template that has a space. `words` is that code. */
+/** Finds where code cuts a sentence, or compares it with another or with a template that has a space. `words` is that code. */
 export function findComparedTexts(sources: ReadonlyMap<string, string>): readonly ComparedText[] {
   return [...sources].flatMap(([file, code]) => {
     const nodes = parse(sources, file, code);
@@ -188,11 +196,11 @@ export function findComparedTexts(sources: ReadonlyMap<string, string>): readonl
     };
     const isWorded = (node: Syntax | null | undefined): boolean =>
       Boolean(node?.expressions?.length && textOf(node)?.includes(' '));
+    const compares = (node: Syntax): boolean =>
+      Boolean(node.operator || /^(startsWith|endsWith|includes|replace)$/.test(node.callee?.property?.name ?? '')) &&
+      pairsOf(node).some(([subject, other]) => isText(subject) && (isText(other) || isWorded(other)));
     return nodes
-      .filter(
-        ({ operator, callee }) => operator || /^(startsWith|endsWith|includes)$/.test(callee?.property?.name ?? ''),
-      )
-      .filter((node) => pairsOf(node).some(([subject, other]) => isText(subject) && (isText(other) || isWorded(other))))
+      .filter((node) => compares(node) || cutsSentence(node))
       .map(({ start, end, operator }) => ({
         file,
         isEquality: operator !== undefined,

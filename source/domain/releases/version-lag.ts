@@ -108,14 +108,16 @@ export function formatPatchesBehind({ patches, isAtLeast }: VersionLag): string 
 /** A bare "unsupported" would read as if talos-tui could not handle these versions. */
 export const describeEndOfSupport = (minors: string): string => `community support has ended for ${minors}`;
 
-/** Returns e.g. "Talos v1.13.1 was withdrawn and is 13 patches behind v1.13.14", and whether its support has ended. */
-export function describeVersionLag(lag: VersionLag): string {
-  const { product, version, minor, latest, isWithdrawn, isUnsupported } = lag;
+/** Returns e.g. "v1.13.1 was withdrawn and is 13 patches behind v1.13.14", and whether its support has ended. */
+export function describeVersionState(lag: VersionLag): string {
+  const { version, minor, latest, isWithdrawn, isUnsupported } = lag;
   const patches = formatPatchesBehind(lag);
   const facts = [...(isWithdrawn ? ['was withdrawn'] : []), ...(patches ? [`is ${patches} ${latest}`] : [])];
   const support = isUnsupported ? `; ${describeEndOfSupport(minor)}` : '';
-  return `${product} ${version} ${facts.join(' and ') || 'has no known newer patch'}${support}`;
+  return `${version} ${facts.join(' and ') || 'has no known newer patch'}${support}`;
 }
+
+export const describeVersionLag = (lag: VersionLag): string => `${lag.product} ${describeVersionState(lag)}`;
 
 /** Returns e.g. "built-in list of 2026-12-21" or "list of 2026-12-26 from factory.talos.dev". */
 export const describeReleaseListDate = ({ listDate, listSource }: VersionLag): string =>

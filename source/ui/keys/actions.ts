@@ -199,6 +199,7 @@ const actionPageBindings: readonly KeyBinding[] = [
     focus: ['action'],
     footer: null,
     description: 'open the confirmation field; when everything is finished, go back',
+    searchNames: ['open the confirmation field'],
     unavailable: findActionEnterBlocker,
     run: (screen) => (getUnfinishedAction(screen) === null ? closePage(screen) : openActionConfirm(screen)),
   },

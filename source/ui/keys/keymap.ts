@@ -351,6 +351,7 @@ const coreBindings: readonly KeyBinding[] = [
     focus: focusesIncludingTyping,
     footer: null,
     description: 'quit from anywhere; asks first if something is in progress',
+    searchNames: ['quit from anywhere'],
     run: requestQuit,
   },
   {
@@ -358,6 +359,7 @@ const coreBindings: readonly KeyBinding[] = [
     focus: [...focusesIncludingTyping, 'quit'],
     footer: null,
     description: 'suspend; fg in the shell resumes',
+    searchNames: ['suspend'],
     run: (screen) => screen.suspend(),
   },
   {

@@ -34,9 +34,7 @@ export const ClusterAnswer = memo(function ClusterAnswer({ columns, run }: Clust
       </Text>
     );
   }
-  const usual: Answer = work
-    ? { mood: 'planned', text: work.slice(plannedOutageGlyph.length + 1) + (loss ? `; ${loss}` : '') }
-    : own;
-  const answer = work && ofApps ? { ...ofApps, aside: work } : usual;
+  const usual: Answer = work ? { mood: 'planned', text: work + (loss ? `; ${loss}` : '') } : own;
+  const answer = work && ofApps ? { ...ofApps, aside: `${plannedOutageGlyph} ${work}` } : usual;
   return <AnswerRow answer={{ ...answer, text: truncate(answer.text, columns - 4) }} columns={columns} />;
 });

@@ -106,7 +106,7 @@ export function describeOnlyPlannedOutages(state: ClusterState, outages: readonl
   // A run watches the storage itself. A machine may stay off for weeks, and must not hide other problems for so long.
   if (!isOnlyPlanned || (!first?.isInProgress && selectOtherHealthReasons(state).length > 0)) return null;
   const isSingle = first?.isInProgress || first?.isOutside || outages.length === 1;
-  return `${plannedOutageGlyph} ${progress ?? (isSingle ? first?.text : `${outages.length} nodes taken down`)}`;
+  return progress ?? (first && isSingle ? first.text : `${outages.length} nodes taken down`);
 }
 
 /** Returns a notice that replaces the read errors while the user has taken down the only control plane. */

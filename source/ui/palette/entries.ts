@@ -12,6 +12,7 @@ import { sortByUsage } from '../help/key-order.ts';
 import { closeAllPages, closePage, getPageViewState } from '../pages/commands.ts';
 import { closeFullScreenLog, openNodeScreen, showTab } from '../tabs/commands.ts';
 import { getTabKey } from '../tabs/tab-bar.ts';
+import { shortenDescription } from '../text/shorten-description.ts';
 import { withK9sEntries } from './k9s-entries.ts';
 import { getBindingSearchNames, getTabSearchNames } from './names.ts';
 import { findRoute } from './routes.ts';
@@ -106,9 +107,12 @@ const getKeyLocation = (binding: KeyBinding, target: KeyboardFocus) => ({
   key: getBindingKeyLabel(binding),
 });
 
+/** With the key and its words, a hint fits a terminal of 80 columns. */
+const maxHintColumns = 60;
+
 /** Returns e.g. "press f to defragment this member", preceded by any step that must come first. */
 function formatKeyHint(screen: Screen, binding: KeyBinding, target: KeyboardFocus): string {
-  const [short = ''] = binding.description.split(/[;:,]/);
+  const short = shortenDescription(binding.description, null, maxHintColumns);
   const isOnPage = binding.focus.includes(getFocusBelowPalette(screen));
   const first = findRoute(screen, target)?.first ?? 'open its page';
   return isOnPage

@@ -21,7 +21,6 @@ export const getTabSearchNames = (tab: TabName): PaletteEntryNames => searchName
 /** A binding without `searchNames` is found by its footer label and its name in config.json. */
 export function getBindingSearchNames({ searchNames, name, footer, description }: KeyBinding): PaletteEntryNames {
   if (searchNames) return searchNames;
-  const [brief = description] = description.split(/[;:,]/);
-  const own = name?.replace(/^run-/, '').replaceAll('-', ' ') ?? footer ?? brief;
+  const own = name?.replace(/^run-/, '').replaceAll('-', ' ') ?? footer ?? description;
   return [own, ...[name, footer].flatMap((word) => word ?? [])];
 }

@@ -1,4 +1,4 @@
-import { displayWidth, fitToWidth } from '../../text/width.ts';
+import { fitToWidth } from '../../text/width.ts';
 import { capitalize } from '../actions/action-view.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
@@ -30,12 +30,8 @@ const columnWidths = { mark: 3, name: 26, keys: 10 };
 function entryLine({ names: [name], keys, description, blocker, there, line }: PaletteEntry, columns: number): Line {
   const page = there ? `${there.page.replace(/.*: /, '')}: ` : '';
   const textWidth = Math.max(1, columns - columnWidths.mark - columnWidths.name - columnWidths.keys - 4);
-  const textWithBlocker = `${description.split(/[;:,]/)[0]} – ${blocker}`;
   // The reason why the entry is unavailable is left out if it does not fit, because the details also show it.
-  const text =
-    blocker !== null && displayWidth(textWithBlocker) <= textWidth
-      ? textWithBlocker
-      : shortenDescription(description, null, textWidth);
+  const text = shortenDescription(description, blocker, textWidth);
   return [
     span(` ${page}`, 'dim'),
     span(`${fitToWidth(name, Math.max(1, columnWidths.name - page.length))} `, blocker === null ? 'plain' : 'dim'),

@@ -11,8 +11,8 @@ import {
 import { formatConfigNewCommand, formatExpiredCertRemedy } from '../../domain/talos/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodes } from '../../state/selectors.ts';
-import type { TonedText } from '../format.ts';
 import type { DetailLine, SheetRow, SheetSection } from '../sheet.ts';
+import type { SecuritySection, SecurityStatus } from './security-machine.ts';
 import {
   badStatusText,
   goodStatusText,
@@ -51,7 +51,7 @@ function connectionItem({ roles, context }: ClusterState): SecurityItem {
   };
 }
 
-function describeRoles(roles: readonly string[] | null): TonedText {
+function describeRoles(roles: readonly string[] | null): SecurityStatus {
   if (roles === null) return unknownStatusText('unknown');
   return roles.length === 0
     ? warningStatusText('none; Talos refuses almost every request')
@@ -77,7 +77,7 @@ function roleItem(cluster: ClusterState): SecurityItem {
   };
 }
 
-function describeCertificate(notAfter: number | null, now: number): TonedText {
+function describeCertificate(notAfter: number | null, now: number): SecurityStatus {
   if (notAfter === null) return unknownStatusText('expiry unknown');
   if (notAfter <= now) return badStatusText(`expired on ${formatUtcDateTime(notAfter)}`);
   const soon = describeExpiry(notAfter, now);
@@ -137,7 +137,7 @@ function nodeCertificatesItem(node: NodeRecord): SecurityItem {
 }
 
 /** Shows how talos-tui authenticates, and when its certificate expires. */
-export function accessSection({ cluster, node, now }: TabInput): SheetSection {
+export function accessSection({ cluster, node, now }: TabInput): SecuritySection {
   return {
     key: 'access',
     title: 'Access',

@@ -10,7 +10,8 @@ import {
   type VolumeEncryption,
 } from '../../domain/tabs/security.ts';
 import { isAtLeastMinor } from '../../domain/talos/minor-versions.ts';
-import { describeLoadedValue, explainMissingValue, type TonedText } from '../format.ts';
+import type { TonedText } from '../format.ts';
+import { describeLoadedValue, explainMissingValue } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
 import { getPartRequestKey, type PartRequest, partRequest } from './part-requests.ts';
 import type { TabInput } from './tab.ts';
@@ -21,13 +22,26 @@ export const securityColumns: readonly SheetColumn[] = [
   { title: 'READ FROM', dropOrder: 1 },
 ];
 
+export interface SecurityStatus extends TonedText {
+  readonly glyph?: string;
+}
+
 export interface SecurityItem {
   readonly what: string;
-  readonly status: TonedText;
+  readonly status: SecurityStatus;
   /** The source of the value: talosctl arguments, "talosconfig", or null if the value is not read. */
   readonly from: string | null;
   /** The details explain what the item means and what to do about it. */
   readonly details: readonly DetailLine[];
+}
+
+interface SecurityRow extends SheetRow {
+  /** Only a problem has one. */
+  readonly note?: DetailLine;
+}
+
+export interface SecuritySection extends SheetSection {
+  readonly rows: readonly SecurityRow[];
 }
 
 const readFromDetail = (from: string, { address }: NodeRecord): DetailLine => ({
@@ -36,15 +50,16 @@ const readFromDetail = (from: string, { address }: NodeRecord): DetailLine => ({
   kind: 'value',
 });
 
-export function securityItemRow(
-  { what, status: { text, tone }, from, details }: SecurityItem,
-  node: NodeRecord,
-): SheetRow {
+export function securityItemRow({ what, status, from, details }: SecurityItem, node: NodeRecord): SecurityRow {
+  const { glyph, tone } = status;
+  const text = glyph ? `${glyph} ${status.text}` : status.text;
+  const isProblem = tone === 'warning' || tone === 'blocked';
   const toneProps = tone === undefined ? {} : { tone };
   return {
     key: `line:${what}`,
     cells: [what, text, from ?? '–'],
     ...toneProps,
+    ...(isProblem && { note: { label: null, text: `${glyph} ${what}: ${status.text}`, tone } }),
     details: () => [
       { label: 'state', text, ...toneProps },
       ...details,
@@ -56,10 +71,10 @@ export function securityItemRow(
 export const meaningDetail = (text: string): DetailLine => ({ label: 'means', text });
 export const remedyDetail = (text: string): DetailLine => ({ label: 'what to do', text });
 
-export const goodStatusText = (text: string): TonedText => ({ text: `✔ ${text}`, tone: 'passed' });
-export const warningStatusText = (text: string): TonedText => ({ text: `▲ ${text}`, tone: 'warning' });
-export const badStatusText = (text: string): TonedText => ({ text: `✖ ${text}`, tone: 'blocked' });
-export const unknownStatusText = (text: string): TonedText => ({ text: `– ${text}`, tone: 'dim' });
+export const goodStatusText = (text: string): SecurityStatus => ({ glyph: '✔', text, tone: 'passed' });
+export const warningStatusText = (text: string): SecurityStatus => ({ glyph: '▲', text, tone: 'warning' });
+export const badStatusText = (text: string): SecurityStatus => ({ glyph: '✖', text, tone: 'blocked' });
+export const unknownStatusText = (text: string): SecurityStatus => ({ glyph: '–', text, tone: 'dim' });
 
 const securityStateCommand = 'get securitystate';
 
@@ -80,8 +95,8 @@ const getNodeTalosVersion = ({ facts }: NodeRecord): string | null => getLastVal
 function describeVersionedField<K extends keyof typeof minTalosVersionByField>(
   { state, talosVersion }: VersionedSecurityState,
   field: K,
-  words: (value: NonNullable<SecurityState[K]>) => TonedText,
-): TonedText {
+  words: (value: NonNullable<SecurityState[K]>) => SecurityStatus,
+): SecurityStatus {
   const value = state[field];
   if (value !== null) return words(value);
   const since = minTalosVersionByField[field];
@@ -174,7 +189,7 @@ function securityStateItems(security: VersionedSecurityState): readonly Security
   ];
 }
 
-function describeKernelArguments({ weakening, lockdown }: KernelSecurityArgs): TonedText {
+function describeKernelArguments({ weakening, lockdown }: KernelSecurityArgs): SecurityStatus {
   const locked = lockdown === null ? '' : `, lockdown=${lockdown}`;
   return weakening.length === 0
     ? goodStatusText(`none that weaken security${locked}`)
@@ -197,7 +212,7 @@ function kernelArgumentsItem(loaded: Loaded<KernelSecurityArgs>, node: NodeRecor
 }
 
 /** `part` names the reading that holds the kernel arguments, which depends on the Talos version. */
-export function bootAndKernelSection(input: TabInput, { part }: PartRequest): SheetSection {
+export function bootAndKernelSection(input: TabInput, { part }: PartRequest): SecuritySection {
   const { read, node } = input;
   const state = getSecurityState(input);
   const isFile = part === 'kernelProtectionFile';
@@ -240,7 +255,7 @@ const descriptionByKeyKind: Readonly<Record<string, string>> = {
   tpm: 'kept in the machine’s TPM, which releases it only to a trusted boot',
 };
 
-function describeEncryption({ provider, keys, failedKeys, isReady }: VolumeEncryption): TonedText {
+function describeEncryption({ provider, keys, failedKeys, isReady }: VolumeEncryption): SecurityStatus {
   if (provider === null)
     return isReady ? { text: 'not encrypted' } : unknownStatusText('unknown, because the volume is not ready');
   const text = `encrypted: ${[provider, ...keys].join(', ')}`;
@@ -276,7 +291,7 @@ export const getVolumeEncryptions = ({ read }: TabInput): readonly VolumeEncrypt
   getLastValue(read('encryption').loaded) ?? getLastValue(read('mountEncryption').loaded);
 
 /** `part` names the reading that holds the volumes, which depends on the Talos version. */
-export function diskEncryptionSection(input: TabInput, { part }: PartRequest): SheetSection {
+export function diskEncryptionSection(input: TabInput, { part }: PartRequest): SecuritySection {
   const from = part === 'encryption' ? 'get volumestatus' : 'get mounts';
   const volumes = (getVolumeEncryptions(input) ?? []).toSorted((a, b) => getVolumeSortRank(a) - getVolumeSortRank(b));
   return {

@@ -2,10 +2,11 @@ import { pluralize } from '../../domain/base/count-text.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { type ReleaseNotice, shouldShowNotice } from '../../domain/releases/notices.ts';
+import { describeReleaseListDate, describeVersionState } from '../../domain/releases/version-lag.ts';
 import { hasFeature } from '../../domain/talos/talos-features.ts';
 import { getNodeReleaseNotices } from '../../state/release-notices.ts';
 import { upgradeCommandText, upgradeKeyHint } from '../releases.ts';
-import type { DetailLine, SheetSection } from '../sheet.ts';
+import type { SheetSection } from '../sheet.ts';
 import { type PartRequest, partRequest } from './part-requests.ts';
 import { accessSection, getPermissionsByCommand, rolesSection } from './security-access.ts';
 import {
@@ -21,6 +22,7 @@ import {
   securityColumns,
   securityItemRow,
   volumeEncryptionPart,
+  warningStatusText,
 } from './security-machine.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 
@@ -50,12 +52,12 @@ function summaryText(input: TabInput): string {
 
 /** A release never gets a check mark, because even the latest patch is not known to be secure. */
 function releaseItem(notice: ReleaseNotice): SecurityItem {
-  const { product, text } = notice;
-  const state = text.slice(product.length + 1);
+  const { product } = notice;
+  const state = `${describeVersionState(notice)} (${describeReleaseListDate(notice)})`;
   const next = `${upgradeKeyHint()}, or run: ${upgradeCommandText(notice)}`;
   return {
     what: product,
-    status: shouldShowNotice(notice) ? { text: `▲ ${state}`, tone: 'warning' } : { text: `– ${state}` },
+    status: shouldShowNotice(notice) ? warningStatusText(state) : { glyph: '–', text: state },
     from: product === 'Talos' ? 'version' : null,
     details: shouldShowNotice(notice) ? [remedyDetail(next)] : [],
   };
@@ -67,16 +69,6 @@ function releasesSections({ cluster, node }: TabInput): readonly SheetSection[] 
     ? []
     : [{ key: 'releases', title: 'Releases', columns: securityColumns, rows, from: [], none: '' }];
 }
-
-/** Repeats the problems as notes, so that they appear above all sections. */
-const problemNotes = (sections: readonly SheetSection[]): readonly DetailLine[] =>
-  sections.flatMap(({ rows }) =>
-    rows.flatMap(({ cells: [what, text], tone }) =>
-      tone === 'warning' || tone === 'blocked'
-        ? [{ label: null, text: `${text?.slice(0, 1)} ${what}: ${text?.slice(2)}`, tone }]
-        : [],
-    ),
-  );
 
 export const securityTab: TabDefinition = {
   everyMs: 60_000,
@@ -95,7 +87,8 @@ export const securityTab: TabDefinition = {
     return {
       summary: summaryText(input),
       sections: [...releasesSections(input), ...statusSections, rolesSection(input.cluster)],
-      notes: problemNotes(statusSections),
+      // The problems are repeated, so that they appear above all sections.
+      notes: statusSections.flatMap(({ rows }) => rows.flatMap(({ note }) => note ?? [])),
     };
   },
   json(input) {

@@ -47,7 +47,7 @@ async function watchCluster(app: string, changes: readonly PastChange[] = []) {
 
 it('asks nothing of a cluster without a controller, even while a node is upgraded by hand', async () => {
   const { server, show, cluster } = await watchCluster('web');
-  expect(await show({ stage: 'upgrading' })).toBe('◆ intel is being upgraded');
+  expect(await show({ stage: 'upgrading' })).toBe('intel is being upgraded');
   await show({ upgraded: 0 });
   await vi.advanceTimersByTimeAsync(600_000);
   expect([server.reads, cluster.getState().outsideUpgrade, vi.getTimerCount()]).toEqual([0, null, 0]);
@@ -70,9 +70,9 @@ it('reads an idle controller twice a minute, and changes nothing in the store', 
 it('reads at once after a cordon, and keeps the plan while the API is away with the node', async () => {
   const { server, show, cluster } = await watchCluster('tuppr');
   server.tuppr = tupprAt({ current: ['intel'] });
-  expect(await show({ isCordoned: true })).toBe('◆ tuppr is upgrading intel, 1 of 3');
+  expect(await show({ isCordoned: true })).toBe('tuppr is upgrading intel, 1 of 3');
   server.isDown = true;
-  expect(await show({ isCordoned: true, silent: 0 })).toBe('◆ tuppr is upgrading intel, 1 of 3');
+  expect(await show({ isCordoned: true, silent: 0 })).toBe('tuppr is upgrading intel, 1 of 3');
   expect(selectProblems(cluster.getState()).map(({ excuse }) => excuse)).toEqual(['planned']);
   await vi.advanceTimersByTimeAsync(16 * 60_000);
   expect(cluster.getState().outsideUpgrade).toBeNull();

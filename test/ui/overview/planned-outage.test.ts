@@ -66,7 +66,7 @@ describe('during a planned reboot of the only control plane', () => {
     ['it boots, and the workers have not been read again', [bootingFor(1), cutOff('intel'), cutOff('m1mac')]],
     ['it boots, and a worker is NotReady', [bootingFor(1), notReady, worker('m1mac')]],
   ])('neither the header nor the doctor raises an alarm if %s', (_, nodes) => {
-    expect(headerText(cluster(nodes), reboot)).toBe('◆ rebooting ryzen');
+    expect(headerText(cluster(nodes), reboot)).toBe('rebooting ryzen');
     expect(diagnose(cluster(nodes), [command])).toMatchObject({ problems: [], starting: ['ryzen'] });
   });
 
@@ -101,7 +101,7 @@ describe('during a planned reboot of one of three control planes', () => {
   const reboot = { address: addresses.intel, activity: 'rebooting', text: 'rebooting intel', isInProgress: true };
 
   it.each([
-    ['names the reboot if etcd has no alarm', [], '◆ rebooting intel'],
+    ['names the reboot if etcd has no alarm', [], 'rebooting intel'],
     ['raises an alarm if etcd is out of space', [{ memberId: memberId('ryzen'), alarm: 'NOSPACE' }], null],
   ])('the header %s', (_, alarms, text) => {
     const nodes = [member('ryzen', { alarms }), silentMember('intel', 60_000), member('m1mac', { alarms })];
@@ -116,8 +116,8 @@ describe('a machine that stays down', () => {
     clusterOf(homelabNodes.with(1, intel), { pastChanges: [change] });
 
   it.each([
-    ['shutdown', '◆ intel was shut down', 'is off: it was shut down with talos-tui'],
-    ['reset', '◆ intel was reset', 'was reset with talos-tui'],
+    ['shutdown', 'intel was shut down', 'is off: it was shut down with talos-tui'],
+    ['reset', 'intel was reset', 'was reset with talos-tui'],
   ])('is named without an alarm after a %s', (command, header, finding) => {
     expect(headerText(withIntel(ours(command)), null)).toBe(header);
     const { groups } = diagnose(withIntel(ours(command)), [ours(command)]);
@@ -144,7 +144,7 @@ describe('a machine that stays down', () => {
   });
 
   it.each([
-    [0.5, '◆ intel was shut down'],
+    [0.5, 'intel was shut down'],
     [3, null],
   ])('%d min after its shutdown, a machine whose last stage is still shown gives %s', (minutes, text) => {
     const machineStatus = {

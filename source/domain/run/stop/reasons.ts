@@ -43,14 +43,13 @@ export const listReasonTexts = (all: readonly BareReason[]): readonly string[] =
 
 export const joinReasons = (all: readonly BareReason[]): string => listReasonTexts(all).join('; ');
 
-const isRepeated = (reason: StopReason, earlier: StopReason): boolean =>
-  reason.key === null ? reason.text === earlier.text : reason.key === earlier.key;
-
 /** Leaves out what an earlier list has already said. */
 export const mergeReasons = (...lists: readonly (readonly StopReason[])[]): readonly StopReason[] =>
   lists.flatMap((list, index) => {
-    const known = lists.slice(0, index).flat();
-    return list.filter((reason) => !known.some((earlier) => isRepeated(reason, earlier)));
+    const earlier = lists.slice(0, index).flat();
+    const keys = new Set(earlier.map(({ key }) => key));
+    const texts = new Set(listReasonTexts(earlier));
+    return list.filter(({ key, text }) => (key === null ? !texts.has(text) : !keys.has(key)));
   });
 
 /** Differences that share a cause are one reason. */
