@@ -1,6 +1,8 @@
 // The names that secrets go by: in messages, arguments, fields and file names.
 
-export const passwordNameSource = 'pass(?:w(?:or)?d|phrase)|(?<![a-z])(?:pass(?!: \\d\\b)|psk)|(?<=[_;])pwd';
+/** "pass" also ends words such as "bypass", so it counts only on its own or after these. */
+const passPrefixSource = 'require|store|key|user|admin|root|db';
+export const passwordNameSource = String.raw`pass(?:w(?:or)?d|phrase)|(?<![a-z])(?:(?:${passPrefixSource})?pass(?!: \d\b)|psk|masterauth)|(?<=[_;])pwd`;
 const keyNameSource =
   '(?:api|auth|access|account|private|secret|client|encryption|license|master|setup|shared|signing)[ _-]?key';
 export const secretNameSource = `token|secret|credentials?|(?<![a-z])auth|authorization|${keyNameSource}`;

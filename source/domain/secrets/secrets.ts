@@ -26,8 +26,11 @@ const secretPatterns: readonly RegExp[] = [
   /(:)(?<=(?:^|[\s"'=(])[\w.-]{1,60}:)[^\s"/:@]{1,200}(?=@(?:tcp\(|[a-z][\w-]{0,60}[.:/](?<!sha\d{3}:)|\d{1,3}\.\d))/g,
   /(:)(?<=(?:^|[\s"'=(])[\w.-]{1,60}:)[^\s"]{1,200}(?=@(?:tcp|unix)\()/g,
   // These clients take a password after a short flag. Any other's counts if it looks random.
-  /(\b(?:redis|valkey|keydb)-cli\b[^"\n]{0,200}? -a ['"]?|\bsshpass -p ?['"]?|\b(?:mysql|mariadb)[\w-]{0,8} [^"\n]{0,200}?(?<= )-p['"]?)[^\s"'\\]+/g,
+  /(\b(?:redis|valkey|keydb)-cli\b[^"\n]{0,200}? -a ['"]?|\bsshpass -p ?['"]?|\bmongo[a-z]{0,8} [^"\n]{0,200}?(?<= )-p ['"]?|\b(?:mysql|mariadb)[\w-]{0,8} [^"\n]{0,200}?(?<= )-p['"]?)[^\s"'\\]+/g,
   /( -[apPw] ['"]?)(?=[^\s"'/]{0,60}[a-z][A-Z\d])(?=[^\s"'/]{0,60}[A-Z])[\w!@#%^*+.~-]{8,200}(?![^\s"'\\])/g,
+  /(\b(?:(?:create|alter) user|grant)\b.{0,200}? identified (?:with \w{1,40} )?by (?:password )?\\{0,7}["']?)(?!\[hidden|password )[^\s"'\\;]+/gi,
+  // Matches a password's hash, as in /etc/shadow or an htpasswd file.
+  /()(?<![\w$])\$(?:[156y]|2[aby]|apr1|argon2[a-z]{1,2})\$[\w./$=,+-]{20,}/g,
   /(\/bot)\d{6,12}:[\w-]{20,}/g,
   /( -(?:u|-user) [a-z][\w.@-]{0,60}:)[^\s"'\\]+/g,
   /((?:[?&]|&amp;|\\u0026)[\w.%[\]-]{0,60}?(?:token|secret|passw|key|auth|credential|sig|hmac)[\w.%[\]-]{0,60}=)[^\s"'&\\]+/gi,
@@ -62,7 +65,7 @@ const quoteSource = String.raw`\\{0,7}["']`;
 const secretNamePattern = new RegExp(
   `(?<name>(?<password>${passwordNameSource})|${secretNameSource}|(?<vague>key|signature|session))` +
     String.raw`(?:[_-]?(?:\d|data|value|string|base|hash|id)|_(?!file|path|dir|name|ref|url|type|ttl|expir)[a-z\d]{1,12}(?==))?` +
-    `(?<separator> ?= ?|%3D|>|(?:${quoteSource}[ \\]]?)?: {0,8}(?:[|>]-? )?|${quoteSource}, ?(?=${quoteSource})| (?:is )?)` +
+    `(?<separator> ?= ?|%3D|>|(?:${quoteSource}[ \\]]?)?: {0,8}(?:[|>]-? )?|${quoteSource}, ?(?=${quoteSource})|[ \\t]{2,40}|\\t| (?:is |[0-9] (?=\\S))?)` +
     String.raw`(?:\[(?!hidden\]))?(?<opening>${quoteSource})?`,
   'gi',
 );
@@ -71,7 +74,7 @@ const maxInspectedChars = 120;
 const unquotedValuePattern = new RegExp(String.raw`(?:(?![&;,][\w.-]{1,40}[=:]|</)${unquotedCharSource})*`, 'y');
 /** A value may be hidden already: by us, or with the mark of `tabs/secrets.ts`. */
 const nonSecretValuePattern =
-  /^(?:$|\[hidden|●●●(?:$| hidden)|[{<]|(?:bearer|basic|token) \[hidden|(?:true|false|null|nil|none|bearer|basic|\*+)$)/i;
+  /^(?:$|\[hidden|●●●(?:$| hidden)|[{<]|(?:bearer|basic|token) \[hidden|(?:true|false|yes|no|null|nil|none|bearer|basic|\*+)$)/i;
 const pathOrObjectPattern = /^(?:\/[a-z]+\/[a-z\d_./-]+|[a-z-]+\/[a-z][a-z\d]*[.-][a-z\d.-]+)$/;
 /** These words start an error message, as in "invalid token: expired". */
 const errorWordPattern =
@@ -120,40 +123,49 @@ interface SecretCandidate {
 
 /** After a vague name, only an environment variable or random-looking text is secret. Hex may be a public key ID. */
 function isSecretAfterVagueName({ name, before, separator, value }: SecretCandidate): boolean {
-  if (separator === ' ') return hasRandomWord(value, 14) && /[^\da-f:]/.test(value);
+  if (separator.trim() === '') return hasRandomWord(value, 14) && /[^\da-f:]/.test(value);
   if (separator === '=' && /^key$/i.test(name) && before.endsWith('_')) return true;
   const isLikeName = /[./-]/.test(value) && !/[A-Z]/.test(value);
   return hasRandomWord(value, isLikeName ? 14 : 8) || /^[A-Z]{10,}$/.test(value);
 }
 
 /** A colon may just separate the parts of an error message, but rarely does after a name like `client_secret`. */
-function isSecretAfterColon({ name, isPassword, isQuoted, value, before, after }: SecretCandidate): boolean {
+function isSecretAfterColon(candidate: SecretCandidate): boolean {
+  const { isPassword, isQuoted, value, after } = candidate;
   if (isQuoted) return true;
   if (errorWordPattern.test(value)) return false;
-  const isField = /[_-]|[a-z][A-Z]/.test(before.slice(-1) + name);
   const isSentence = /^[A-Z]?[a-z'-]{1,20}(?::| (?![\w-]+[:=]))|^[a-z]+(?:ed|ing)\b/.test(after);
-  return isPassword || isField || !isSentence;
+  return isPassword || isFieldName(candidate) || !isSentence;
 }
 
 /** These follow "password" in a sentence, as in "password mismatch" or "password for bob". */
 const proseWordPattern =
-  /^(?:[a-z]+(?:ed|ing|tion)|again|auth|before|but|change|check|does|failure|fields?|files?|first|format|found|from|given|hash|here|input|instead|later|length|login|manager|mismatch|only|policy|prompt|reset|secret|sent|shown|that|timeout|used|username|when|which|will|with|without)$/i;
+  /^(?:[a-z]+(?:ed|ing|tion)|again|auth|before|but|change|check|does|failure|fields?|files?|first|format|found|from|given|hash|here|input|instead|later|length|login|manager|mismatch|only|policy|prompt|reset|secret|sent|shown|that|username|when|which|will|with|without)$/i;
+
+/** Tells "auth_pass" and "clientSecret" from the words of a sentence. */
+const isFieldName = ({ name, before }: SecretCandidate): boolean => /[_-]|[a-z][A-Z]/.test(before.slice(-1) + name);
 
 /** A setting such as "neighbor 192.0.2.1 password WORD" ends with its value, or names an account just before. */
-function isPasswordSetting({ separator, value, before, after }: SecretCandidate): boolean {
-  if (separator !== ' ' || !/^[a-z\d][^\s`]{3}/i.test(value)) return false;
+function isPasswordSetting(candidate: SecretCandidate): boolean {
+  const { name, separator, value, before, after } = candidate;
+  // On their own, these are also in sentences such as "second pass complete".
+  if (/^(?:pass|passwd|psk)$/i.test(name) && !isFieldName(candidate)) return false;
+  if (separator === ' is ' || !/^[a-z\d][^\s`]{3}/i.test(value)) return false;
   if (errorWordPattern.test(value) || proseWordPattern.test(value)) return false;
-  const endsStatement = /^;?(?:$|\\*["'\n]|\\+n)/.test(after.slice(value.length));
+  const endsStatement = /^;?[ \t\r]*(?:$|\n|\\*["'](?!\w)|\\+[nr])/.test(after.slice(value.length));
   return endsStatement || /\b(?:user(?:name)?|login|neighbor) \S+ $/i.test(before);
 }
 
 /** Decides on a word after a space: a flag's value is secret, but in prose, "secret" precedes an object's name. */
 function isSecretNextWord(candidate: SecretCandidate): boolean {
   const { name, isPassword, separator, isQuoted, value, before } = candidate;
-  if (/(?:^|[\s"'])--?(?:\w[\w-]*)?$/.test(before)) return !value.startsWith('-');
-  if (separator.includes(',') || name.toLowerCase() === 'secret') return false;
+  // In a usage text, a flag's description follows after a gap.
+  if (/(?:^|[\s"'])--?(?:\w[\w-]*)?$/.test(before)) return !value.startsWith('-') && !/^\s\s|\t/.test(separator);
+  if (name.toLowerCase() === 'secret') return false;
+  // A list may hold a program's arguments, or only the names of fields.
+  if (separator.includes(',')) return isPassword && hasRandomWord(value, 6);
   if (!isPassword) return hasRandomWord(value, 10);
-  return isQuoted || hasRandomWord(value, 6) || (/^pass(?:word|phrase)$/i.test(name) && isPasswordSetting(candidate));
+  return isQuoted || hasRandomWord(value, 6) || isPasswordSetting(candidate);
 }
 
 function isFollowedBySecret(text: string, match: RegExpExecArray): boolean {
@@ -192,8 +204,8 @@ function hideNamedValues(text: string): string {
 
 /** Every secret with a name or a format has one of these, and most lines have none. As one pattern, they are far slower. */
 const cluePatterns = [
-  /pass|pwd|psk|token|secret|credential|auth|key|signature|session|bearer|basic|cookie|hooks|\\u0026/i,
-  /[@?&…]|-u(?:ser)? | -[apPw]|\/bot\d|-BEGIN|LS0t|A[KS]IA|\.[a-z\d]{16}/,
+  /pass|pwd|psk|token|secret|credential|auth|key|signature|session|bearer|basic|cookie|hooks|identified|\\u0026/i,
+  /[@?&…$]|-u(?:ser)? | -[apPw]|\/bot\d|-BEGIN|LS0t|A[KS]IA|\.[a-z\d]{16}/,
   new RegExp(tokenPrefixSource),
 ];
 const hasClue = (text: string): boolean => cluePatterns.some((pattern) => pattern.test(text));
