@@ -10,6 +10,8 @@ const setupPattern =
 const programPattern = /^(source|bin|scripts)\//;
 const wholeProgramTestPattern = /^test\/((scenarios|e2e|real)\/|(terminal|simulator)\/.*\.e2e\.)/;
 
+const toSnapshotOwner = (file: string): string => file.replace(/__snapshots__\/(.+)\.snap$/, '$1');
+
 /** What a test that reads this file has in its code. */
 function listMentions(file: string): readonly string[] {
   const [top = ''] = file.split('/');
@@ -35,7 +37,7 @@ export function listAffectedTests(changed: readonly string[], code: ReadonlyMap<
     const readers = [...code].filter(
       ([file, text]) => !file.startsWith('source/') && mentions.some((one) => text.includes(one)),
     );
-    const users = new Set([...files, ...readers.map(([file]) => file)]);
+    const users = new Set([...files.map(toSnapshotOwner), ...readers.map(([file]) => file)]);
     for (const user of users) for (const { file } of importers.get(user) ?? []) users.add(file);
     return users;
   }

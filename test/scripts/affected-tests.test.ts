@@ -18,6 +18,7 @@ it.each([
   ['source/types.ts', ['layers'], ['e2e/view']],
   ['test/fixtures/version.json', ['e2e/view'], []],
   ['test/page.test.ts', ['page'], []],
+  ['test/__snapshots__/page.test.ts.snap', ['page'], []],
   ['docs/logs.md', ['manual'], []],
   ['package-lock.json', ['typed', 'page', 'layers', 'manual', 'e2e/view'], []],
   ['LICENSE', [], []],
