@@ -8,6 +8,11 @@ import type { Sandbox } from './sandbox.ts';
 
 /** A jump host on this machine: an OpenSSH server of the test's own, on a loopback port, with keys of its own. */
 export interface JumpServer {
+  /**
+   * The server waits, as it does for a push approval, because its `Banner FOLDER/banner` is a pipe. It would refuse an
+   * AuthorizedKeysCommand in a user namespace, where no program belongs to root.
+   */
+  delayFirstLogin(seconds: number): void;
   /** What ssh connects to. */
   readonly destination: string;
   /** Puts an `ssh` into the sandbox's PATH that knows the server, and no other: the machine's own settings do not matter. */
@@ -206,6 +211,11 @@ export async function openJumpServer(ownSettings: readonly string[] = []): Promi
     // The first line for a setting counts.
     force: (command) => writeFileSync(at('sshd_config'), `ForceCommand ${command}\n${readFileSync(at('sshd_config'))}`),
     onlyForward: () => appendFileSync(at('sshd_config'), 'MaxSessions 0\n'),
+    delayFirstLogin(seconds) {
+      execFileSync('mkfifo', [at('banner')]);
+      const release = 'sleep "$1"; exec 3<>"$0"; rm "$0"';
+      spawn('sh', ['-c', release, at('banner'), String(seconds)], { stdio: 'ignore' }).unref();
+    },
     refuseKeys: () => writeFileSync(at('authorized'), ''),
     close() {
       own.stop();

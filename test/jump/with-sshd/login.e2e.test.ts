@@ -1,4 +1,3 @@
-import { userInfo } from 'node:os';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { JumpHostSettings } from '../../../source/config/settings.ts';
 import { withOwnLogin } from '../../../source/jump/jump-host.ts';
@@ -41,11 +40,12 @@ describe.skipIf(whyNoJumpServer !== null)(`logins to a jump host ${whyNoJumpServ
   });
 
   it('a login may take longer than any timeout, at the host or at a hop', async () => {
-    // The server waits for this command, as it does for a push approval. Only the first login of each server is slow.
-    const approve = 'AuthorizedKeysCommand /bin/sh -c "mkdir $0.slow && sleep 17; cat $0" FOLDER/authorized';
-    const slow = ['AuthorizedKeysFile none', approve, `AuthorizedKeysCommandUser ${userInfo().username}`];
     const logins = [];
-    for (const destination of ['jump', 'one-hop']) logins.push((await openLink(destination, slow)).link.open(true));
+    for (const destination of ['jump', 'one-hop']) {
+      const { jump, link } = await openLink(destination, ['Banner FOLDER/banner']);
+      jump.delayFirstLogin(17);
+      logins.push(link.open(true));
+    }
     expect(await Promise.all(logins)).toMatchObject([{ kind: 'up' }, { kind: 'up' }]);
   });
 
