@@ -7,7 +7,7 @@ import { toAppPart } from '../domain/health/list-problems.ts';
 import type { ClusterState } from './cluster.ts';
 import { describeLinkLoss, selectLinkLoss } from './link-loss.ts';
 import { selectProblems, selectSymptoms } from './problems.ts';
-import { countReadyApps } from './ready-counts.ts';
+import { countReadyApps, findHealthyDataAge } from './ready-counts.ts';
 import { memoizeStable, selectClusterDataAge, selectEtcd } from './selectors.ts';
 
 /** Null while the link works. Otherwise it comes before any page's own answer, because that rests on old data. */
@@ -45,7 +45,7 @@ export const selectClusterAnswer = memoizeStable(
         selectEtcd(state).quorum?.held === false &&
         selectSymptoms(state, 'etcd').some(({ severity }) => severity === 'unhealthy'),
       limit: findLimit(state),
-      age: selectClusterDataAge(state),
+      age: selectClusterDataAge(state) ?? findHealthyDataAge(state),
       fullCheck: state.round?.fullCheck ?? null,
       isConfirming: Boolean(state.round?.suspected.size),
       nodeCount: state.nodes.ids.length,

@@ -1,9 +1,10 @@
 import { listTroubledApps } from '../domain/apps/summary.ts';
 import type { AppRecord } from '../domain/apps/types.ts';
+import { formatStaleAge } from '../domain/base/age.ts';
 import { getLastValue } from '../domain/base/loaded.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectVerdictLookup } from './problems.ts';
-import { memoize, selectEtcd, selectEtcdDoubt } from './selectors.ts';
+import { memoize, selectEtcd, selectEtcdDoubt, selectStaleNodeAges } from './selectors.ts';
 
 /** Null stands for unknown. */
 export interface ReadyCount {
@@ -13,10 +14,20 @@ export interface ReadyCount {
 
 const unknownCount: ReadyCount = { ready: null, total: null };
 
+/** The age of the oldest data on which a node counts as healthy, if that is stale, as after a sleep. */
+export function findHealthyDataAge(state: ClusterState): string | null {
+  const getVerdict = selectVerdictLookup(state);
+  const times = Object.keys(selectStaleNodeAges(state))
+    .filter((address) => address in state.nodes.byId && getVerdict(address).health === 'healthy')
+    .flatMap((address) => state.answeredAt[address] ?? []);
+  return times.length === 0 ? null : formatStaleAge(Math.min(...times), state.clock);
+}
+
 export function countReadyNodes(state: ClusterState): ReadyCount {
   const getVerdict = selectVerdictLookup(state);
   const healths = state.nodes.ids.map((address) => getVerdict(address).health);
-  const isUnknown = state.linkOutage || healths.every((health) => health === 'unknown');
+  const isUnknown =
+    state.linkOutage || findHealthyDataAge(state) !== null || healths.every((health) => health === 'unknown');
   const ready = healths.filter((health) => health === 'healthy').length;
   return { ready: isUnknown ? null : ready, total: healths.length || null };
 }

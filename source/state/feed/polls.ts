@@ -267,7 +267,7 @@ export function createPollTasks(options: PollTaskOptions): readonly PollTask[] {
 
 const clockTickIntervalMs = 60_000;
 /** Checks are frequent, because after a system suspend the stale data looks current until the next check. */
-const suspendCheckIntervalMs = 5000;
+const suspendCheckIntervalMs = 1000;
 /** If a check runs this late, the machine was suspended. */
 const suspendThresholdMs = 30_000;
 

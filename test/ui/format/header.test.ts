@@ -78,9 +78,9 @@ describe('the header', () => {
   it('gives warnings priority on a narrow terminal', () => {
     const { late } = states;
     expect(textOf(late as ClusterState, 80)).toBe(
-      'homelab | read-only | data 5 min old | ready: | nodes 3/3 | apps ? | etcd 3/3',
+      'homelab | read-only | data 5 min old | ready: | nodes ?/3 | apps ? | etcd 3/3',
     );
-    expect(textOf(late as ClusterState, 60)).toBe('homelab | data 5 min old | nodes 3/3 | apps ? | etcd 3/3');
+    expect(textOf(late as ClusterState, 60)).toBe('homelab | data 5 min old | nodes ?/3 | apps ? | etcd 3/3');
   });
 
   it.each([
