@@ -10,10 +10,13 @@ interface QuestionExpiry {
   readonly endIfExpired: () => boolean;
 }
 
+/** Timers may stand still while the computer sleeps, so the clock is read this often. */
+const checkIntervalMs = 1000;
+
 export function createQuestionExpiry({ tools, tasks, state, dispatch }: EffectContext): QuestionExpiry {
   const { now, limits } = tools;
   const limit = limits.question;
-  let asked: { readonly ticket: number; readonly at: number } | null = null;
+  let asked: { readonly ticket: number; readonly endAt: number } | null = null;
   const isConfirming = ({ phase, ticket }: RunState): boolean => phase === 'confirming' && asked?.ticket === ticket;
 
   function end(): void {
@@ -24,19 +27,20 @@ export function createQuestionExpiry({ tools, tasks, state, dispatch }: EffectCo
 
   return {
     begin(ticket) {
-      asked = { ticket, at: now() };
+      const endAt = now() + limit;
+      asked = { ticket, endAt };
       tasks.begin(
         'question age',
         (run) => run.phase === 'confirming' && run.ticket === ticket,
         async (signal) => {
-          await abortableDelay(limit, signal);
+          while (now() < endAt && !signal.aborted)
+            await abortableDelay(Math.min(checkIntervalMs, endAt - now()), signal);
           if (!signal.aborted && isConfirming(state())) end();
         },
       );
     },
     endIfExpired() {
-      // Timers stop while the computer is suspended, so the clock is checked as well.
-      if (asked === null || !isConfirming(state()) || now() - asked.at < limit) return false;
+      if (asked === null || !isConfirming(state()) || now() < asked.endAt) return false;
       end();
       return true;
     },

@@ -281,6 +281,17 @@ describe('a run', () => {
     expect(stateOf(runner).phase).toBe('paused');
   });
 
+  it.each([
+    [11, 'paused'],
+    [9, 'confirming'],
+  ])('soon after a sleep of %i min at a prompt, the run is %s', async (minutes, phase) => {
+    const runner = begun();
+    await until(runner, 'confirming');
+    vi.setSystemTime(Date.now() + minutes * minute);
+    await pass(2 * second);
+    expect(stateOf(runner).phase).toBe(phase);
+  });
+
   it('recovers if the state of an already handed-over step is temporarily unreadable', async () => {
     lab.world.onHandOver = () => {
       throw Object.assign(new Error('EEXIST'), { code: 'EEXIST' });
