@@ -73,7 +73,7 @@ export function getDownFact(input: RunPageInput): Fact {
 
 export function getLiveRiskFact({ live }: RunPageInput): Fact {
   const etcd = describeEtcdSpare(live?.etcdSpare);
-  const items = [...etcd, ...(live?.lostLink ? [live.lostLink.text] : (live?.risks ?? []))];
+  const items = [...etcd, ...(live?.risks ?? [])];
   return { label: 'risk', mood: 'warning', items, keep: Math.min(items.length, etcd.length + 1) };
 }
 

@@ -193,28 +193,31 @@ const withLostLink = ({ answer, title, facts }: PageTopic, link: Answer): PageTo
   facts: [toWholeFact('now', 'unknown', [`last known: ${answer.text}`]), ...facts],
 });
 
+/** A run at rest keeps its answer, because that rests on no reading. */
+const withLinkRisk = (topic: PageTopic, { live }: RunPageInput): PageTopic => ({
+  ...topic,
+  facts: [...topic.facts, toWholeFact('risk', 'warning', live?.lostLink ? [live.lostLink.text] : [])],
+});
+
 function buildTopic(
   input: RunPageInput,
   { stop, headline, row }: RunOverview,
   parts: Pick<RunPageData, 'nodes' | 'steps'>,
   now: number,
 ): PageTopic {
-  const { state, pendingChoice } = input;
+  const { state, pendingChoice, live } = input;
   const turn = getCurrentStep(state);
-  if (state.phase === 'ended' || !turn) return buildEndTopic(input, headline?.mood ?? 'plain');
+  if (state.phase === 'ended' || !turn) return withLinkRisk(buildEndTopic(input, headline?.mood ?? 'plain'), input);
   if (input.problem) {
     const answer = { mood: 'failure', text: 'The run cannot continue, because it cannot be recorded.' } as const;
-    return { answer, title: 'what happened', facts: [getDownFact(input), getLiveRiskFact(input)] };
+    return withLinkRisk({ answer, title: 'what happened', facts: [getDownFact(input), getLiveRiskFact(input)] }, input);
   }
   if (pendingChoice) return buildChoiceTopic(input, pendingChoice);
-  if (stop) return buildStopTopic(input, turn, stop);
+  if (stop) return withLinkRisk(buildStopTopic(input, turn, stop), input);
   if (state.phase === 'confirming' && state.pendingConfirmation)
     return buildQuestionTopic(input, state.pendingConfirmation, turn);
-  const { live } = input;
-  // The answer names a lost link, so the risks need not.
-  const known = live?.lostLink ? { ...input, live: { ...live, lostLink: null } } : input;
   const topic =
-    state.phase === 'working' ? buildWorkingTopic(known, turn, parts, now) : buildWaitingTopic(known, turn, row, now);
+    state.phase === 'working' ? buildWorkingTopic(input, turn, parts, now) : buildWaitingTopic(input, turn, row, now);
   return live?.lostLink ? withLostLink(topic, live.lostLink) : topic;
 }
 

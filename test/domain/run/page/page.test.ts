@@ -415,6 +415,14 @@ it('answers with a lost link, and calls the step the last known one', () => {
   expect(itemsOf(page, 'risk')).toEqual([]);
 });
 
+it('keeps the answer of a stop while the link is lost, and lists that as a risk', () => {
+  const state = stopAtGate(afterFirstNode(), failingOn('m1mac')).state();
+  const lostLink = { mood: 'failure', text: 'bastion refuses the connection' } as const;
+  const page = pageOf(state, seeing(null, { lostLink }));
+  expect(page.answer).toEqual(pageOf(state).answer);
+  expect(itemsOf(page, 'risk')).toEqual([lostLink.text]);
+});
+
 describe('whether the node responds', () => {
   const silent = buildObservation({ member: null });
   const milestones = { address: '', answeredAt: 0, downAt: 1000, bootedAt: null, runningAt: null, verifiedAt: null };
