@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest';
+import { createHomelabScenario } from '../../../source/simulator/practice/practice.ts';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
+import { pass } from '../../helpers/computer.ts';
+import { driveRun } from '../../helpers/run-driver.ts';
 import { openRunPractice } from '../../helpers/run-practice.ts';
 
 const held = /admin@laptop is changing .*, and holds the cluster's lease/;
@@ -37,4 +40,17 @@ it('a dry run of a reboot is blocked while another computer has the lease', asyn
     exitCode: 1,
     stdout: expect.stringMatching(held),
   });
+});
+
+it('an upgrade that waits for the lease says so if the only control plane dies, and only then', async () => {
+  const run = await driveRun({ scenario: { nodes: createHomelabScenario(Date.now()).nodes.slice(0, 1) } });
+  await run.begin();
+  await run.asked('ryzen');
+  run.lab.fault('lease-held');
+  await run.confirm('ryzen');
+  await pass(20_000);
+  expect(run.terminal.text()).toMatch(/Waiting for another run before ryzen\..*▸ ryzen +next/s);
+  run.lab.fault('node-down:ryzen');
+  await run.sees(/ryzen is not healthy, and another run holds the lease\..*ryzen +✖ not responding/s);
+  await run.sees('unless admin@laptop is changing ryzen, check its console');
 });

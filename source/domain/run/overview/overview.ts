@@ -8,6 +8,7 @@ import { describeStop, type RunStop } from '../choices/stop-text.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getActionParticiple, getRunUnit } from '../kinds.ts';
 import { countUnaskedSteps } from '../machine/confirmation.ts';
+import { isAwaitingLease } from '../machine/lease.ts';
 import type { NodeMilestoneTimes } from '../machine/node-steps.ts';
 import type { ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep, hasRunSucceeded, isAwaitingRollback } from '../machine/transitions.ts';
@@ -112,7 +113,9 @@ function findFault(
 ): string | null {
   const hasStarted = Boolean(state.nodes[at ?? -1]?.starts);
   const hasDisturbedRun = state.pauseWanted?.some((reason) => reason.node === node.name);
-  const live = ((stop || hasDisturbedRun || state.phase === 'ended') && nodeProblems?.get(node.address)) || null;
+  // No fault stops a run that waits for the lease, so only its row shows it.
+  const isShown = stop || hasDisturbedRun || isAwaitingLease(state) || state.phase === 'ended';
+  const live = (isShown && nodeProblems?.get(node.address)) || null;
   if (!hasStarted) return live;
   if (mark === 'done') return describeNodeFault(state, node) ?? live;
   if (at === state.at && hasSameCauseAfterRollback(state)) return 'rolled back, and still fails';

@@ -8,6 +8,7 @@ import { describeDrainDelay, filterSlowEvictions } from '../choices/choice-text.
 import { getAwaitedBlockers, listDistinctRemedies } from '../drain/storage-wait.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getActionParticiple, isDownAfterTask } from '../kinds.ts';
+import { formatLeaseOwner } from '../machine/lease.ts';
 import { isAwaitingStorage, isInFinalCheck } from '../machine/transitions.ts';
 import { describeMissingNode } from '../recheck/missing-node.ts';
 import { listTalosctlErrors } from '../stop/classify.ts';
@@ -236,14 +237,27 @@ function answerBetweenSteps(state: RunState, { node: { name } }: CurrentStep): A
   return answerAsPlanned(`Checking the cluster before ${name}.`);
 }
 
+/** The lease of a dead cluster cannot be read, and counts until it expires. So the fault must lead. */
+function describeFaultDuringLease({ state, nodeProblems }: RunPageInput): { answer: Answer; advice: string } | null {
+  const unwell = new Set(state.plan.nodes.flatMap(({ name, address }) => (nodeProblems?.has(address) ? name : [])));
+  if (!state.awaitedLease || unwell.size === 0) return null;
+  const names = joinFirst([...unwell], 2);
+  const [verb, consoles] = unwell.size > 1 ? ['are', 'their consoles'] : ['is', 'its console'];
+  return {
+    answer: { mood: 'warning', text: `${names} ${verb} not healthy, and another run holds the lease.` },
+    advice: `unless ${formatLeaseOwner(state.awaitedLease)} is changing ${names}, check ${consoles}`,
+  };
+}
+
 /** What does the run do while no node is in progress? */
 export function buildWaitingTopic(input: RunPageInput, turn: CurrentStep, row: string | null, now: number): PageTopic {
   const { state, activity, turns } = input;
   const since = turns[state.at]?.startedAt ?? turns[state.at - 1]?.endedAt;
   const awaited = getAwaitedBlockers(state);
   const isAsked = !row && !state.row && !isInFinalCheck(state) && !isMovingBack(state);
+  const fault = describeFaultDuringLease(input);
   return {
-    answer: answerBetweenSteps(state, turn),
+    answer: fault?.answer ?? answerBetweenSteps(state, turn),
     title: since && isAwaitingStorage(state) ? `for ${formatDuration(now - since)} so far` : 'meanwhile',
     facts: [
       { label: 'failing', mood: 'warning', items: state.finalProblems ?? [], keep: 1 },
@@ -251,7 +265,7 @@ export function buildWaitingTopic(input: RunPageInput, turn: CurrentStep, row: s
       ...listWaitFacts(input, awaited.length > 0 && !activity ? [summarizeBlockers(awaited)] : []),
       getDownFact(input),
       getLiveRiskFact(input),
-      { label: 'what to do', mood: 'plain', items: listDistinctRemedies(awaited), keep: 1 },
+      { label: 'what to do', mood: 'plain', items: fault ? [fault.advice] : listDistinctRemedies(awaited), keep: 1 },
       {
         label: 'then',
         mood: 'plain',
