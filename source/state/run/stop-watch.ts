@@ -15,7 +15,7 @@ import {
   weighRemedies,
   withRelapse,
 } from '../../domain/run/stop/recommendation.ts';
-import { isGoingOn, isUndoing, listRemedies } from '../../domain/run/stop/remedies.ts';
+import { isGoingOn, isUndoing, listRemedies, listRetryBlockers } from '../../domain/run/stop/remedies.ts';
 import type { OfferedChoice, RunState, StopDiagnosis } from '../../domain/run/types.ts';
 import { listStoppingDifferences, planMoveBack } from '../../domain/run/undo/move-back.ts';
 import { explainError } from '../../text/file-text.ts';
@@ -58,6 +58,8 @@ async function findBlockers(
     const [isCordoned] = await handlers.readCordons([node], signal);
     return isCordoned === null ? ['the Kubernetes API cannot be reached'] : [];
   }
+  const faults = choice === 'retry' ? listRetryBlockers(stopped) : [];
+  if (faults.length > 0) return faults;
   const event =
     choice === 'continue' ? { type: 'continued' as const } : toChosenEvent(stopped, node?.address ?? '', choice);
   const { state: next } = advanceRun(stopped, event);

@@ -10,7 +10,7 @@ import { forecastMoveBack, isGoingBackUnfinished, listFaults, needsDowngrade } f
 import { getGoBackCommand } from '../undo/go-back-text.ts';
 import { isUnread, listBlamedNodes, listStoppingDifferences } from '../undo/move-back.ts';
 import { isEmptied, listEmptied, needsInstallation } from '../undo/undo-state.ts';
-import { hasRebooted } from '../verify/health.ts';
+import { hasRebooted, listHealthProblems } from '../verify/health.ts';
 import { isStoppedAsUntried } from '../verify/tried.ts';
 import { isApiLost } from './root-cause.ts';
 
@@ -132,6 +132,18 @@ export function listBudgetBlockers(
   return (isFinishing || isDrainedFirst ? refused : [])
     .filter(({ hasStandby }) => !hasStandby)
     .map(({ pod, budget }) => `the disruption budget ${budget} does not allow ${pod} to stop`);
+}
+
+/**
+ * The checks of a new configuration only warn of an unhealthy node, because it may be the repair. But a node that is
+ * unhealthy after it has reverted has another fault, and would not be verified.
+ */
+export function listRetryBlockers(state: RunState): readonly string[] {
+  const { node, nodeState } = getCurrentStep(state) ?? {};
+  if (!node || nodeState?.condition !== 'reverted' || !nodeState.before || !nodeState.observation) return [];
+  const isMember = node.role === 'controlplane';
+  const problems = listHealthProblems(nodeState.before, { isMember }, nodeState.observation);
+  return problems.length === 0 ? [] : [`${node.name} is not healthy: ${problems.join(', ')}`];
 }
 
 /** The open choices that may help. Ending the run is one only if no other is. */

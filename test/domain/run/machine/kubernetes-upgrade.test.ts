@@ -9,7 +9,7 @@ import { describeRunPhase, getRunConfirmationText } from '../../../../source/dom
 import { withWarnings } from '../../../../source/domain/run/recheck/question-warnings.ts';
 import { buildRunReport, describeNextUpgradeStep } from '../../../../source/domain/run/report/report.ts';
 import { formatReportMarkdown } from '../../../../source/domain/run/report/report-markdown.ts';
-import { listRemedies } from '../../../../source/domain/run/stop/remedies.ts';
+import { listRemedies, listRetryBlockers } from '../../../../source/domain/run/stop/remedies.ts';
 import type { RunTask } from '../../../../source/domain/run/types.ts';
 import type { KubernetesPart } from '../../../../source/domain/upgrade-k8s/pods.ts';
 import { ours, startedAt } from '../../../commands/upgrade/plain/plain-lab.ts';
@@ -91,6 +91,18 @@ describe('a new Kubernetes image on trial', () => {
     run.see({ ...has('old', 'old'), lacks: missing });
     expect(run.state().nodes[0]?.reasons[0]).toContain(reason);
     expect(listRemedies(run.state(), { cause: null }, null)).toEqual(remedies);
+  });
+
+  it.each([
+    [[], []],
+    [['etcd'], [expect.stringContaining('service etcd is not healthy')]],
+  ])('may be tried again after it has reverted, unless services are down: %j', (servicesDown, blockers) => {
+    const run = applied('kube-apiserver');
+    const { address = '' } = run.state().plan.nodes[0] ?? {};
+    run.send({ type: 'trial over', address, ticket: run.state().step?.ticket ?? -1 });
+    run.see({ ...has('old', 'old'), servicesDown });
+    expect(run.state().nodes[0]?.condition).toBe('reverted');
+    expect(listRetryBlockers(run.state())).toEqual(blockers);
   });
 
   it.each([
