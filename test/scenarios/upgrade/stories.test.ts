@@ -219,6 +219,27 @@ it('says that the status of a member cannot be read, if its response is cut shor
   expect(transcript).toContain('ryzen has a status that cannot be read, so etcd');
 });
 
+it.each([
+  ['cuts its responses short', 'cannot be read'],
+  ['dies', 'not responding'],
+] as const)('labels a node that %s in its reboot "%s"', async (kind, label) => {
+  const { transcript } = await play({
+    ...{ leftOut: ['ryzen', 'm1mac'], user: 'aborts', faults: [lasting(kind, 'intel', [1, 'reboot', 1])] },
+    whims: [{ does: 'stop waiting', time: [1, 'reboot', 75] }],
+  });
+  expect(transcript).toContain(`Leaves intel as it is (${label})`);
+  expect(transcript.includes('for intel to respond')).toBe(kind === 'dies');
+});
+
+it('recommends no retry of a missed image while the etcd of its node is down', async () => {
+  const { choices, transcript } = await play({
+    ...{ task: 'Kubernetes upgrade', faults: [lasting('does not join etcd', 'intel', [1, 'verification', 3])] },
+    ...{ whims: [{ does: 'is killed', time: [1, 'drain', 0] }], awayS: 300 },
+  });
+  expect(transcript).toMatch(/Fix what blocks the run: intel is not healthy: .*etcd/);
+  expect(choices).toEqual(['abort']);
+});
+
 it('counts the crashes on a node that was skipped after its upgrade', async () => {
   const { transcript } = await play({
     controlPlanes: 1,

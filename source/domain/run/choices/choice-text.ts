@@ -7,7 +7,7 @@ import { getRunUnit, infoByAction, stepDefinitionByKind } from '../kinds.ts';
 import { isBeforeReboot } from '../machine/installation.ts';
 import type { PendingEviction, ProgressStepName, ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
-import { getConditionLabel } from '../overview/condition-text.ts';
+import { getNodeConditionLabel } from '../overview/condition-text.ts';
 import { describeRunLeftovers, describeStepLeftovers, isRunDrainingNode } from '../recheck/leftovers.ts';
 import type { RunState } from '../types.ts';
 
@@ -117,7 +117,7 @@ export function describeSkip(state: RunState, { node, nodeState }: CurrentStep):
   const leaves =
     nodeState.starts === 0 || (nodeState.condition === 'untouched' && left === '')
       ? `Leaves ${node.name} as it is`
-      : `Leaves ${node.name} as it is (${getConditionLabel(nodeState.condition)})${left === '' ? '' : `: ${left}`}`;
+      : `Leaves ${node.name} as it is (${getNodeConditionLabel(node, nodeState)})${left === '' ? '' : `: ${left}`}`;
   const next = plan.nodes[at + 1];
   if (!next) return `${leaves}, and the run ends: it is the last ${getRunUnit(plan.nodes)}.`;
   if (next.address === node.address) return `${leaves}; its next step waits until you continue.`;

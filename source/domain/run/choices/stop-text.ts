@@ -19,7 +19,7 @@ import { assessMoveBack, assessRollback, describeUselessRollback } from '../undo
 import { hasSameCauseAfterRollback } from '../undo/lasting-fault.ts';
 import { hasJustMovedBack, isUnread, listBlamedNodes, listStoppingDifferences } from '../undo/move-back.ts';
 import { describeBlame, formatBlamedNodes } from '../undo/move-back-text.ts';
-import { hasRebooted } from '../verify/health.ts';
+import { hasRebooted, mayBeUp } from '../verify/health.ts';
 import { adviseOnUntried, isStoppedAsUntried } from '../verify/tried.ts';
 
 /** Why a run waits for the user. */
@@ -109,7 +109,7 @@ function describeFailedNode(state: RunState, { node, nodeState, task }: CurrentS
     'perhaps installed': `it is unknown whether ${name} has installed ${toVersion}`,
     'left cordoned': `${name} is back, but still cordoned`,
     'on its way': `${step} is not finished`,
-    'does not answer': `${name} is not responding`,
+    'does not answer': `${name} ${mayBeUp(nodeState.observation) ? 'cannot be read' : 'is not responding'}`,
     'rolled back':
       fromVersion === toVersion ? `${name} is back on its old image` : `${name} runs ${fromVersion}, not ${toVersion}`,
     'not well': isBackOnOldVersion(node, nodeState)

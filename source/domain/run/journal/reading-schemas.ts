@@ -163,6 +163,8 @@ export const observationSchema = z.object({
   through: z.string().optional(),
   /** The node could not be asked, so it may well be up. */
   isCertificateExpired: z.literal(true).optional(),
+  /** The node responds, but only with errors or broken output. */
+  isUnreadable: z.literal(true).optional(),
   version: nullableSchemas.text,
   bootId: nullableSchemas.text,
   bootMarker: nullableSchemas.text,

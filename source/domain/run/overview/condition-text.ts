@@ -8,7 +8,7 @@ import { getTaskAt } from '../machine/transitions.ts';
 import type { NodeCondition, RunNodeState, RunPlanNode, RunState, RunTask } from '../types.ts';
 import { isBlameElsewhere } from '../undo/move-back.ts';
 import { formatBlamedNodes } from '../undo/move-back-text.ts';
-import { getOtherBootVersion, hasRebooted } from '../verify/health.ts';
+import { getOtherBootVersion, hasRebooted, mayBeUp } from '../verify/health.ts';
 
 export interface ConditionText {
   readonly heading: string;
@@ -86,7 +86,7 @@ const describerByCondition: Readonly<Record<NodeCondition, ConditionDescriber>> 
   'left cordoned': () => ['Left cordoned.', 'No new pod starts on it.'],
   'on its way': (_node, { action }) => [`In progress: the ${infoByAction[action].noun} is not finished yet.`],
   'does not answer': (_node, { observation }) =>
-    observation?.isCertificateExpired
+    mayBeUp(observation)
       ? ['Unknown: it cannot be read.', 'It may be up.']
       : ['Not responding.', 'It may still be booting. If it stays away, check its console.'],
   'rolled back': describeRolledBack,
@@ -183,6 +183,7 @@ export const isBackOnOldVersion = (
 
 /** Labels a node's condition. "degraded" alone would hide that a rollback has worked. */
 export function getNodeConditionLabel(node: RunPlanNode, own: RunNodeState): string {
+  if (own.condition === 'does not answer' && mayBeUp(own.observation)) return 'cannot be read';
   const label = getConditionLabel(own.condition);
   if (own.condition === 'rolled back' && getOtherBootVersion(own.observation) !== null)
     return 'old version, for this boot only';

@@ -67,7 +67,8 @@ function answerForStep(input: RunPageInput, turn: CurrentStep, step: PageStep | 
   const doing = describeStep(state, turn, step);
   if (turn.nodeState.observation?.isCertificateExpired)
     return { mood: 'warning', text: `${name} cannot be read, because a certificate has expired.` };
-  if (adviseOnSilence(input, now) !== null) return { mood: 'warning', text: `${name} has not come back yet.` };
+  const lateness = turn.nodeState.observation?.isUnreadable ? 'responds, but cannot be read' : 'has not come back yet';
+  if (adviseOnSilence(input, now) !== null) return { mood: 'warning', text: `${name} ${lateness}.` };
   if (isLeftUnfinished(state, step))
     return {
       mood: 'warning',
@@ -146,7 +147,7 @@ function listNodeWaits(
   const { observation, condition } = turn.nodeState;
   const isDue = isLeftUnfinished(state, step) || step?.name === 'verify' || (step?.name === 'start' && step.isLate);
   if (!isDownAfterTask(turn.task)) {
-    if (isCurrentNodeSilent(input)) return describeSilence(input, turn, step, now);
+    if (isCurrentNodeSilent(input) && !observation?.isUnreadable) return describeSilence(input, turn, step, now);
     if (observation?.answers === false || (isDue && condition === 'does not answer'))
       return [`for a full reading of ${turn.node.name}`];
   }

@@ -22,6 +22,7 @@ export function describeMissingNode(state: RunState, times: SilenceTimes | null,
   if (isDownAfterTask(turn.task) || now - since < usualSilenceMs) return null;
   if (turn.nodeState.observation.isCertificateExpired)
     return 'it may be up, but a certificate has expired; check the talosconfig and the clocks';
+  if (turn.nodeState.observation.isUnreadable) return 'it responds, so check that talosctl can read it';
   // The user has chosen to wait again.
   if (now - since > maxNodeSilenceMs) return 'check its console';
   return `check its console; the run gives up after ${formatDuration(maxNodeSilenceMs)} without a response`;

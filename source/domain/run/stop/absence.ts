@@ -2,7 +2,7 @@ import { infoByAction, isDownAfterTask } from '../kinds.ts';
 import type { ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import type { RunState } from '../types.ts';
-import { hasRebooted, isSuccessfulExit } from '../verify/health.ts';
+import { hasRebooted, isSuccessfulExit, mayBeUp } from '../verify/health.ts';
 
 /** Whether the node went silent after its reboot had begun, so that talosctl can do nothing more to it. */
 export function isSilentSinceReboot(state: RunState, reported: ReportedProgress | null): boolean {
@@ -10,7 +10,7 @@ export function isSilentSinceReboot(state: RunState, reported: ReportedProgress 
   const { step } = state;
   if (!turn || !step || !infoByAction[step.action].takesDown || isDownAfterTask(turn.task)) return false;
   const { condition, observation } = turn.nodeState;
-  if (condition !== 'does not answer' || observation?.isCertificateExpired) return false;
+  if (condition !== 'does not answer' || mayBeUp(observation)) return false;
   if (step.action === 'rollback') return isSuccessfulExit(step.end);
   const hasBegun = (name: string) => reported?.steps.some((row) => row.name === name && row.state !== 'waiting');
   return Boolean(hasBegun('down') && !hasBegun('services'));

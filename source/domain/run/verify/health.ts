@@ -154,8 +154,13 @@ export function listCordonProblems(before: StateBeforeStep, { cordoned }: NodeOb
   return [before.cordoned === false ? 'still cordoned' : 'cordoned; unknown whether it was before'];
 }
 
+/** Nothing was read from the node, but that does not mean that it is down. */
+export const mayBeUp = (observation: NodeObservation | null | undefined): boolean =>
+  Boolean(observation?.isCertificateExpired || observation?.isUnreadable);
+
 /** The endpoint is named because the route through it may be all that is failing. */
-export function createNoResponseVerdict({ through, isCertificateExpired }: NodeObservation): StepVerdict {
+export function createNoResponseVerdict({ through, isCertificateExpired, isUnreadable }: NodeObservation): StepVerdict {
+  if (isUnreadable) return createPendingVerdict('does not answer', ['it responds, but its status cannot be read']);
   if (isCertificateExpired)
     return createPendingVerdict('does not answer', ['it cannot be read, because a certificate has expired']);
   return createPendingVerdict('does not answer', [

@@ -59,6 +59,10 @@ function explainSilence(
   return toCanonicalHost(endpoint) === toCanonicalHost(address) ? {} : { through: endpoint };
 }
 
+/** Any error that is left here has come from the node. */
+const explainNoFacts = (error: NodeFailure | undefined): Pick<NodeObservation, 'isUnreadable'> =>
+  error ? { isUnreadable: true } : {};
+
 /** Once is enough, because the feed then retries the node itself. */
 function reportNewSilence(
   { cluster, feed }: HandlerOptions,
@@ -139,5 +143,6 @@ export async function observeRunNode(
   const current = await readObservedFacts(options, { run, address, isMember, machineStatus, last, isWaiting }, slowVia);
   memory.last = signal.aborted ? undefined : current;
   const observation = buildObservation(current.facts);
+  if (!observation.answers) return { ...observation, ...explainNoFacts(error) };
   return { ...observation, ...(await readBootState(options, run, address, observation, slowVia)) };
 }
