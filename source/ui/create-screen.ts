@@ -376,7 +376,7 @@ export function createScreen(options: ScreenOptions): Screen {
     notice,
     now,
     later,
-    shouldDropKey: () => guard.drops() || questions.drops(),
+    shouldDropKey: (key) => guard.drops(key) || questions.drops(),
     pageControls: (page) => pageDefinitionsByName[page],
     showNote: (note) => view.setState({ note }),
     layout,

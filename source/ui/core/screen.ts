@@ -247,7 +247,7 @@ export interface Screen {
   /** Runs a callback once after a delay, and returns a function that cancels it. */
   later(ms: number, callback: () => void): () => void;
   /** A key or paste must be dropped if it may have been typed before the user could read a prompt. */
-  shouldDropKey(): boolean;
+  shouldDropKey(key?: KeyName): boolean;
   pageControls(page: PageName): PageControls;
   /** Shows the result of a key in the footer until the next key press. */
   showNote(note: string): void;

@@ -1,5 +1,6 @@
 import { isRunChoice } from '../../domain/run/choices/choices.ts';
 import { canChoose } from '../../domain/run/choices/screen-choices.ts';
+import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
 import { toRunFacts } from '../../state/run/run-summary.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { createActionPromptAdapter } from '../actions/action-view.ts';
@@ -8,8 +9,10 @@ import { isWizardPage } from '../core/page-names.ts';
 import { initialPageViewState, type PageField, type RunPageState } from '../core/page-states.ts';
 import type { RunSource } from '../core/screen.ts';
 import { getFocus, type ViewState, type ViewStore } from '../core/view-state.ts';
+import type { KeyName } from '../input/keys.ts';
 import { createTypeAheadGuard, type PromptPageAdapter } from '../pages/key-hold.ts';
 import { getRunPageName, hasRun } from '../pages/run-view.ts';
+import { createLateAnswerFilter } from './late-answer.ts';
 
 export interface PromptGuardOptions {
   readonly view: ViewStore;
@@ -28,7 +31,7 @@ export interface PromptGuard {
   /** Call this after every change to the view, the run or an action. */
   sync(): void;
   /** Returns true if the current key must be dropped. Each dropped key restarts the waiting time. */
-  drops(): boolean;
+  drops(key?: KeyName): boolean;
 }
 
 function getVisiblePromptTicket(state: ViewState, view: RunView): number | null {
@@ -49,7 +52,12 @@ function isWizardIdle({ pages, pageViews }: ViewState): boolean {
 }
 
 /** Adapts the run page to the interface that `createTypeAheadGuard` needs. */
-function runPromptAdapter(view: ViewStore, run: Pick<RunSource, 'getState'>, openField: () => void): PromptPageAdapter {
+function runPromptAdapter(
+  view: ViewStore,
+  run: Pick<RunSource, 'getState'>,
+  openField: () => void,
+  onDropped: (field: PageField) => void,
+): PromptPageAdapter {
   const getRunView = (): RunPageState => view.getState().upgrade.run;
 
   return {
@@ -61,18 +69,35 @@ function runPromptAdapter(view: ViewStore, run: Pick<RunSource, 'getState'>, ope
     },
     isHere: () => ['run', 'report'].includes(getFocus(view.getState())),
     change: (asked) => view.setState(({ upgrade }) => ({ upgrade: { ...upgrade, run: { ...upgrade.run, ...asked } } })),
-    dropField: () =>
-      view.setState(({ pageViews }) => ({
+    dropField() {
+      const { pageViews } = view.getState();
+      if (pageViews.run?.field) onDropped(pageViews.run.field);
+      view.setState({
         note: 'too late to confirm: the run has moved on',
         pageViews: { ...pageViews, run: initialPageViewState },
-      })),
+      });
+    },
     openField,
   };
 }
 
 export function createPromptGuard({ view, run, actions, later, onFound, openField }: PromptGuardOptions): PromptGuard {
+  const lateAnswer = createLateAnswerFilter(later);
+  let lastWord = '';
+
+  function expectLateAnswer({ kind, state }: PageField): void {
+    if (!isRunChoice(kind)) lateAnswer.expect(lastWord.slice(state.text.length));
+  }
+
+  function noteQuestion(runView: RunView): void {
+    const question = runView.kind === 'ours' ? getRunConfirmationText(runView.run.state) : null;
+    if (!question) return;
+    lastWord = question.word;
+    lateAnswer.forget();
+  }
+
   const silences = [
-    createTypeAheadGuard(runPromptAdapter(view, run, openField.run), later),
+    createTypeAheadGuard(runPromptAdapter(view, run, openField.run, expectLateAnswer), later),
     createTypeAheadGuard(createActionPromptAdapter(view, actions, openField.action), later),
   ];
   let hadRun = hasRun(run.getState());
@@ -91,6 +116,7 @@ export function createPromptGuard({ view, run, actions, later, onFound, openFiel
 
   function settle(runView: RunView): void {
     for (const silence of silences) silence.settle();
+    noteQuestion(runView);
     settleReport(runView);
     const hasRunAppeared = hasRun(runView) && !hadRun;
     hadRun = hasRun(runView);
@@ -111,6 +137,9 @@ export function createPromptGuard({ view, run, actions, later, onFound, openFiel
         isSettling = false;
       }
     },
-    drops: () => silences.some((silence) => silence.drops()),
+    drops(key) {
+      const isLate = key !== undefined && lateAnswer.drops(key);
+      return silences.some((silence) => silence.drops()) || isLate;
+    },
   };
 }

@@ -24,6 +24,7 @@ export async function openRunPage(
     /** What the page has told the run. */
     listAsked: () => run.asked.filter((one) => one !== 'open'),
     getState: () => getRunProgress(run.getState())?.state,
+    show: (next: RunState) => run.store.setState({ kind: 'ours', run: progressOf(next, patch) }, true),
     getField: () => app.screen.view.getState().pageViews.run?.field?.kind,
     async type(text: string): Promise<void> {
       for (const key of [...text, '\r']) await app.press(key);
