@@ -62,11 +62,17 @@ export class User {
     // The field of a choice takes only its word.
     if (page.question && (page.question.isOfChoice || run?.phase !== 'confirming'))
       return { kind: 'confirms', word: page.question.word };
+    if (this.#isTakenAback(moment)) return undefined;
     if (this.#hasGivenUp) return this.#press('ends the run', 'abort');
     const act = this.#pressAnyKey(moment) ?? this.#followWhim(moment);
     if (act) return act;
     if (page.question) return this.#isHesitating() ? undefined : { kind: 'confirms', word: page.question.word };
     return isStopped(run) ? this.#decideAtStop(moment) : undefined;
+  }
+
+  /** Nobody presses a key in the moment in which their question vanishes, so talos-tui drops such a key. */
+  #isTakenAback({ page }: Moment): boolean {
+    return page.news.some((line) => line.includes('too late to confirm'));
   }
 
   #isHesitating(): boolean {
