@@ -10,8 +10,10 @@ function measureOutages({ moments, actions, getTruth }: StoryRecord, id: string)
     if (to - from <= precisionMs) return to;
     return isDownAt(middle) === isDown ? findChange(from, middle, isDown) : findChange(middle, to, isDown);
   }
-  const evictions = actions.filter((one) => 'evictedPod' in one && one.evictedPod.startsWith(`${id}-`));
-  const samples = [...moments.map(({ truth }) => truth), ...evictions.map(({ at }) => getTruth(at + 1))]
+  const causes = actions.filter(
+    (one) => 'fault' in one || ('evictedPod' in one && one.evictedPod.startsWith(`${id}-`)),
+  );
+  const samples = [...moments.map(({ truth }) => truth), ...causes.map(({ at }) => getTruth(at + 1))]
     .map(({ at, readyPods }) => ({ at, isDown: readyPods.get(id) === 0 }))
     .toSorted((a, b) => a.at - b.at);
   const changes = samples.flatMap(({ at, isDown }, index) => {
