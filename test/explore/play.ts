@@ -8,6 +8,7 @@ import { claimRules } from './claims.ts';
 import { openCluster, openTruth } from './cluster.ts';
 import { commandRules } from './commands.ts';
 import { type Command, type Console, openConsole, type Page } from './consoles.ts';
+import { downRules } from './down.ts';
 import { drainRules } from './drain.ts';
 import { FaultSchedule } from './fault-schedule.ts';
 import { getFaultKind } from './faults.ts';
@@ -291,6 +292,7 @@ const rules = {
   ...verificationRules,
   ...truthRules,
   ...fieldRules,
+  ...downRules,
   ...factRules,
   ...inSightRules,
   ...claimRules,

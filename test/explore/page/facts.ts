@@ -38,37 +38,6 @@ const hasSubtleFault = (record: StoryRecord, { at }: Look): boolean =>
   );
 
 export const factRules: Rules = {
-  *'down: an application that is named has no ready pod'(record) {
-    for (const look of listFreshLooks(record, lagsS.apps).filter(isAboutNow))
-      for (const { id } of listNamedApps(look, 'down')) {
-        const wasDown = listOutages(record, id).some(
-          ({ from, to }) => from <= look.at && to >= look.at - lagsS.apps * 1000,
-        );
-        // Kubernetes calls the pods of a dead node ready for a while.
-        const isStranded = look.truth.nodes.some((node) => !isWell(node) && node.applications.includes(toBareName(id)));
-        yield failIf(!wasDown && !isStranded, look.at, id);
-      }
-  },
-
-  *'down: an application without a ready pod is named, or the page says that it cannot know'(record) {
-    for (const look of listFreshLooks(record, lagsS.run).filter(isAboutNow))
-      for (const id of look.truth.readyPods.keys()) {
-        if (wasTrue(record, look.at, lagsS.run, ({ readyPods }) => readyPods.get(id) !== 0)) continue;
-        const said = listItems(look, 'down').join(', ');
-        yield failIf(!said.includes(toBareName(id)) && !said.includes('unknown'), look.at, `${id}; down: ${said}`);
-      }
-  },
-
-  *'down and restarts: a question names only applications of its node, and those that are down'(record) {
-    for (const look of listLooks(record).filter((one) => isQuestion(one) && one.faults.length === 0))
-      for (const { id } of [...listNamedApps(look, 'down'), ...listNamedApps(look, 'restarts')]) {
-        if (listOutages(record, id).some(({ from, to }) => from <= look.at && to >= look.at - lagsS.apps * 1000))
-          continue;
-        const hasIt = isNode(look.current, (node) => node.applications.includes(toBareName(id)));
-        yield failIf(!wasTrue(record, look.at, lagsS.run, hasIt), look.at, id);
-      }
-  },
-
   *'failing: an application that is named is down, or has had a pod on a broken node'(record) {
     for (const look of listLooks(record))
       for (const { id } of listNamedApps(look, 'failing')) {

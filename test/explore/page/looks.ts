@@ -23,10 +23,11 @@ export const listLooks = ({ moments }: StoryRecord): readonly Look[] =>
   });
 
 /** A resumed run first shows what its journal knows, and so does one that cannot read. */
+export const isFreshAt = (record: StoryRecord, at: number, lagS: number): boolean =>
+  listAround(record, at, lagS).every((one) => !isInterrupted(one) && one.truth.canReachTalos);
+
 export const listFreshLooks = (record: StoryRecord, lagS: number): readonly Look[] =>
-  listLooks(record).filter(({ at }) =>
-    listAround(record, at, lagS).every((one) => !isInterrupted(one) && one.truth.canReachTalos),
-  );
+  listLooks(record).filter(({ at }) => isFreshAt(record, at, lagS));
 
 /** The moments of the last seconds, and the one before them. */
 function listAround(record: StoryRecord, at: number, seconds: number): readonly Moment[] {
@@ -47,14 +48,14 @@ export const listItems = ({ data }: Look, label: FactLabel): readonly string[] =
 
 export const toBareName = (id: string): string => id.slice(id.indexOf('/') + 1);
 
-/** The story's applications that a fact names. */
-export const listNamedApps = (look: Look, label: FactLabel) =>
-  listItems(look, label).flatMap((item) => {
-    const id = [...look.truth.readyPods.keys()].find(
-      (one) => toBareName(one) === toBareName(item.split(/[ ,]/)[0] ?? ''),
-    );
+/** The story's applications that these items of a fact name. */
+export const findNamedApps = (truth: Truth, items: readonly string[]) =>
+  items.flatMap((item) => {
+    const id = [...truth.readyPods.keys()].find((one) => toBareName(one) === toBareName(item.split(/[ ,]/)[0] ?? ''));
     return id ? { id, item } : [];
   });
+
+export const listNamedApps = (look: Look, label: FactLabel) => findNamedApps(look.truth, listItems(look, label));
 
 export const getBegunAt = ({ moments }: StoryRecord, look: Look): number =>
   Number(moments.find(({ run }) => hasSamePlan(run, look.run))?.at);

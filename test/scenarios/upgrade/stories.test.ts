@@ -185,6 +185,37 @@ it('shows the cause of a stop at 80×24, and the rules object to false and hidde
   expect(listBroken(({ lines }) => ({ lines: lines.slice(0, 6) }))).toMatch(/^an outage.*^a risk.*^the cause/ms);
 });
 
+it('says in --plain what is down, and the rules object to false and missing lines', async () => {
+  const { record } = await play({
+    applications: ['web', 'postgres'],
+    leftOut: ['ryzen', 'm1mac'],
+    slowPart: 'reboots',
+  });
+  const listBroken = (change: (line: string) => string): readonly string[] =>
+    findViolations({
+      ...record,
+      moments: record.moments.map((one) => ({ ...one, page: { ...one.page, news: one.page.news.map(change) } })),
+    }).map(({ rule }) => rule);
+  expect(listBroken((line) => line.replace(/^down: postgres, until/, 'down: web, postgres, until'))).toEqual([
+    'down in --plain: an application that is named has no ready pod',
+  ]);
+  for (const lie of ['down: no app', ''])
+    expect(listBroken((line) => (/^down: postgres(,|$)/.test(line) ? lie : line))).toEqual([
+      'down in --plain: an application without a ready pod is named, or that is called unknown',
+    ]);
+  expect(judgeStory(record).counts).toHaveProperty([
+    'down in --plain: a question names only applications of its node, and those that are down',
+  ]);
+});
+
+it('measures an outage that a fault causes between two looks', async () => {
+  const { record } = await play({
+    ...{ applications: ['web', 'immich', 'grafana'], workers: 1, user: 'aborts' },
+    faults: [lasting('dies', 'm1mac', [1, 'question', 0])],
+  });
+  expect(listOutages(record, 'monitoring/grafana')).toHaveLength(1);
+});
+
 it('does not blame etcd for a node that hangs in its reboot', async () => {
   const { transcript } = await play({
     faults: [lasting('hangs in a reboot of its own', 'intel', [1, 'verification', 0])],
