@@ -26,7 +26,8 @@ export function assessEtcdInDetail(etcd: EtcdSummary): HealthAssessment<EtcdHeal
   ];
   if (!etcd.quorum.held) return { health: 'unhealthy', reasons };
   if (reasons.length === 0) return { health: 'healthy', reasons };
-  const isOnlySlow =
-    !etcd.alarms?.length && etcd.members.every(({ healthy, isSlow, learner }) => (healthy || isSlow) && !learner);
-  return { health: isOnlySlow ? 'unknown' : 'degraded', reasons };
+  const isOnlyUnread = etcd.members.every(
+    ({ healthy, isSlow, isOutdated, learner }) => (healthy || isSlow || isOutdated) && !learner,
+  );
+  return { health: isOnlyUnread && !etcd.alarms?.length ? 'unknown' : 'degraded', reasons };
 }

@@ -306,7 +306,8 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
       learner: status?.learner ?? member.learner,
       healthy: diagnosis.reason === null,
       ...diagnosis,
-      ...(diagnosis.problem === 'lagging' && getStatusReadTime(node) < latestRead && { isOutdated: true }),
+      ...(diagnosis.problem === 'lagging' &&
+        getStatusReadTime(node) < latestRead && { reason: 'has an outdated status', isOutdated: true }),
       ...(node &&
         isMemberSlow(node) && {
           reason: isStatusUnreadable(node) ? 'has a status that cannot be read' : 'is slow to respond',

@@ -38,6 +38,13 @@ describe('the condition of an etcd member', () => {
     });
   });
 
+  it('does not say that it lags if its status is older than the others', () => {
+    const old = { status: 'ok', value: { ...etcdStatusOf('m1mac'), raftTerm: 6 }, at: readAt - 60_000 } as const;
+    const nodes = [...others, homelabNode('m1mac', { etcdStatus: old })];
+    expect(conditionOf(nodes, 'm1mac')).toMatchObject({ healthy: false, reason: 'has an outdated status' });
+    expect(assessEtcdInDetail(summarizeEtcd(nodes, ok(homelabMembers))).health).toBe('unknown');
+  });
+
   it('is unhealthy if its status request times out', () => {
     const stale = {
       status: 'stale',
