@@ -42,7 +42,7 @@ it('says why an action is not available, and stays open', async () => {
   const app = await renderApp(clusterOf([]), { columns: 120, rows: 40 });
   await app.press(':');
   await app.press('plan an upgrade');
-  expect(app.lastFrame()).toContain('– no nodes found yet');
+  expect(app.lastFrame()).toContain('(not now: no nodes found yet)');
   await app.press('\r');
   expect(focus(app)).toBe('palette');
   expect(app.lastFrame()).toMatch(/: plan an upgrade.* no nodes found yet/);
@@ -348,7 +348,7 @@ it('points to the actions page when an action’s key was rebound to something e
   const { screen } = await renderApp(clusterOf(homelabNodes), { keys: { sort: 'o' } });
   lead(screen, 'etcd');
   lead(screen, 'cordon');
-  expect(screen.view.getState().note).toBe('press a to cordon the node');
+  expect(screen.view.getState().note).toBe('press a to cordon the node, or undo that; asks first');
 });
 
 /** These only answer a question, which names its keys. */
