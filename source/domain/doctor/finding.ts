@@ -112,8 +112,8 @@ interface FindingEvidence {
   readonly evidence?: readonly { readonly label: string; readonly text: string; readonly hasSettings?: true }[];
   /** The first of these logs that has an error is quoted as evidence. The default is the log in `opens`. */
   readonly evidenceLogs?: readonly EvidenceLog[];
-  /** The error of the last request to a machine of which nothing is known but its silence. */
-  readonly silenceError?: string;
+  /** All that its text adds to its kind, such as the error of a silent machine. A stop names the kind in its own words. */
+  readonly kindDetails?: string;
   /** The label of a log that was read for this finding and had no errors. */
   readonly cleanLog?: string;
   /** It is a notice only because no reading confirms the log. A run still stops if it is new since the reboot. */

@@ -329,10 +329,10 @@ describe('the doctor', () => {
     const findContact = (insecureResponses = {}) =>
       examine({ cluster: clusterOf(nodes), insecureResponses }).groups.find(({ cause }) => cause.key === 'contact')
         ?.cause;
-    expect(findContact()).toMatchObject({ short: 'not responding', silenceError: 'EOF' });
+    expect(findContact()).toMatchObject({ short: 'not responding', kindDetails: 'EOF' });
     const explained = findContact({ [addresses.m1mac]: 'configured' });
     expect(explained?.short).toBe('is on, but does not respond through the endpoint');
-    expect(explained).not.toHaveProperty('silenceError');
+    expect(explained).not.toHaveProperty('kindDetails');
   });
 
   it("corrects a machine's uptime for its clock skew", () => {

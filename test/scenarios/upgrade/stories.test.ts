@@ -306,3 +306,13 @@ it.each<[string, Partial<Story>]>([
   });
   expect(judgeStory(record).counts[rule], transcript).toBeGreaterThan(0);
 });
+
+it('says on a small screen how many members are left when etcd loses its quorum', async () => {
+  const { transcript } = await play({
+    output: 'screen',
+    isSmall: true,
+    leftOut: ['m1mac'],
+    faults: [{ kind: 'loses its quorum', node: null, time: [0, 'question', 0], course: 'lasts', seconds: 0 }],
+  });
+  expect(transcript).toMatch(/cause +1 of 3 running, 2 needed/);
+});

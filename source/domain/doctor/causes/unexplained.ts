@@ -1,7 +1,6 @@
 import { pluralize } from '../../base/count-text.ts';
 import type { Failure } from '../../base/failure.ts';
 import { getLoadError, type Loaded } from '../../base/loaded.ts';
-import { withDetails } from '../../base/sentence.ts';
 import { getEtcdService } from '../../cluster/etcd/bootstrap.ts';
 import type { EtcdSummary } from '../../cluster/etcd/etcd.ts';
 import { describeUnknownEtcd } from '../../cluster/etcd/etcd-text.ts';
@@ -9,7 +8,7 @@ import { computeQuorum } from '../../cluster/etcd/quorum.ts';
 import { hasApiEndpointFailed, isKubernetesApiDown, noApiServer } from '../../cluster/nodes/api-server.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
 import { assessNodeInDetail, hasServiceFailed, isServiceDown } from '../../cluster/status/health.ts';
-import { listEtcdMemberProblems, lostQuorumFields } from '../etcd/etcd.ts';
+import { describeNoQuorum, listEtcdMemberProblems, lostQuorumFields } from '../etcd/etcd.ts';
 import { completeFindings, type DoctorFinding, type Findings } from '../finding.ts';
 import { admitNoCause } from '../remedies/error-cures.ts';
 
@@ -63,7 +62,7 @@ function explainMissingEtcdStatus({ nodes, etcd }: LiveClusterState, controlPlan
     const details = `it is down on ${down.length} of ${pluralize(voters, 'control plane')}`;
     const next =
       'Kubernetes is down until enough members are back. Bring etcd back on those control planes, and do not bootstrap again.';
-    return { ...common, text: withDetails('etcd has no quorum', details), next };
+    return { ...common, ...describeNoQuorum(details), next };
   }
   return {
     ...common,

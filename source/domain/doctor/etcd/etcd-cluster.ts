@@ -17,7 +17,13 @@ import {
   type Findings,
 } from '../finding.ts';
 import { listKnownHosts } from '../machine/compare-nodes.ts';
-import { checkClusterAlarms, checkEtcdQuorum, getLostQuorumRemedy, lostQuorumFields } from './etcd.ts';
+import {
+  checkClusterAlarms,
+  checkEtcdQuorum,
+  describeNoQuorum,
+  getLostQuorumRemedy,
+  lostQuorumFields,
+} from './etcd.ts';
 import { findEtcdDataProblems } from './etcd-data.ts';
 import { getEtcdLogEntries, getEtcdLogTime, padMemberId } from './etcd-log.ts';
 import { findEtcdPeerProblems } from './etcd-peers.ts';
@@ -59,7 +65,7 @@ function checkQuorumWithLogs(controlPlanes: readonly DiagnosedNode[], etcd: Etcd
   const missing = controlPlanes.filter((one) => !running.includes(one));
   const known: FindingDraft = check.findings[0] ?? {
     ...lostQuorumFields,
-    text: withDetails('etcd has no quorum', 'no member that responds sees a leader'),
+    ...describeNoQuorum('no member that responds sees a leader'),
     next: getLostQuorumRemedy(
       missing.filter(({ node }) => getNodeRole(node) === 'controlplane').map(({ node }) => nodeName(node)),
     ),
@@ -68,7 +74,7 @@ function checkQuorumWithLogs(controlPlanes: readonly DiagnosedNode[], etcd: Etcd
   const finding: FindingDraft = {
     ...known,
     ...getWipedMembersRemedy(missing),
-    ...(alive > 0 && { text: withDetails('etcd has no quorum', counts) }),
+    ...(alive > 0 && describeNoQuorum(counts)),
     // A machine that never responded has no known role, and may be the missing member.
     concerns: (missing.length > 0 ? missing : controlPlanes).map(({ node }) => node.address),
   };

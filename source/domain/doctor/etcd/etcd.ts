@@ -145,6 +145,11 @@ export const lostQuorumFields = {
   severity: 'bad',
 } as const;
 
+export const describeNoQuorum = (details: string | null): Pick<FindingDraft, 'text' | 'kindDetails'> => ({
+  text: withDetails('etcd has no quorum', details),
+  ...(details && { kindDetails: details }),
+});
+
 export function checkEtcdQuorum(etcd: EtcdSummary): DoctorCheck {
   const { members, quorum } = etcd;
   const unhealthy = (members ?? []).filter(({ healthy }) => !healthy);
@@ -153,7 +158,7 @@ export function checkEtcdQuorum(etcd: EtcdSummary): DoctorCheck {
   const error = isReading ? null : explainUnknownEtcdState(etcd);
   const finding: FindingDraft = {
     ...lostQuorumFields,
-    text: withDetails('etcd has no quorum', describeLostQuorum(etcd)),
+    ...describeNoQuorum(describeLostQuorum(etcd)),
     next: getLostQuorumRemedy(missing, missing.length === 0 && (etcd.list === 'read' || unhealthy.length > 2)),
     concerns: unhealthy.flatMap(({ address }) => address ?? []),
   };

@@ -95,7 +95,7 @@ export function checkTalosApiContact(
     node: node.address,
     severity: 'bad',
     text: withDetails('not responding', error),
-    ...(!overrides.text && !explained && { silenceError: error }),
+    ...(!overrides.text && !explained && { kindDetails: error }),
     next: diagnosed.object?.ready === true ? `${stillReadyRemedy} ${advice}` : advice,
     since: getUnresponsiveSince(diagnosed),
     ...overrides,

@@ -13,8 +13,8 @@ const causeSchema = z.object({
   text: z.string(),
   /** What a log or an event says about it. */
   error: z.string().optional(),
-  /** Why the last request to a silent machine failed. Its text says no more than that. */
-  silenceError: z.string().optional(),
+  /** All that its text adds to its kind, if that is known. */
+  kindDetails: z.string().optional(),
   cure: z.string(),
   commands: textsSchema,
   /** Undoing the run's change cannot help. */

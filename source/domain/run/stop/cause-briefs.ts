@@ -75,12 +75,12 @@ interface CauseSummary {
 
 const silenceLabel = getConditionLabel('does not answer');
 
-export function summarizeCause({ kind, key, nodes, text, error, silenceError }: StopCause): CauseSummary {
+export function summarizeCause({ kind, key, nodes, text, error, kindDetails }: StopCause): CauseSummary {
   const names = joinFirst(nodes, 2);
   const where = nodes.length > 0 ? ` on ${names}` : '';
   if (kind === 'not-responding' && nodes.length > 0) {
     const brief = `${names} ${nodes.length > 1 ? 'are' : 'is'} ${silenceLabel}`;
-    return { brief, detail: silenceError ?? text };
+    return { brief, detail: kindDetails ?? text };
   }
   if (key === removedMemberKey && nodes.length === 1)
     return { brief: `${names} is no longer an etcd member`, detail: null };
@@ -89,5 +89,5 @@ export function summarizeCause({ kind, key, nodes, text, error, silenceError }: 
     return { brief: `${service} is not healthy${where}`, detail: error ? null : text };
   // Older journals do not record the kind.
   const brief = Object.entries(briefsByKind).find(([name]) => name === kind)?.[1] ?? 'a health check fails';
-  return { brief: brief + where, detail: kind === 'etcd-quorum' ? null : text };
+  return { brief: brief + where, detail: kindDetails ?? text };
 }

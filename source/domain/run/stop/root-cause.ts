@@ -72,7 +72,7 @@ function toStopCause({ cause, each, nodes, addresses }: FindingGroup, state: Run
     nodes,
     text: hideSecrets(text),
     ...(quote && { error: hideSecrets(`${quote.label}: ${quote.text}`) }),
-    ...(cause.silenceError && { silenceError: hideSecrets(cause.silenceError) }),
+    ...(cause.kindDetails && { kindDetails: hideSecrets(cause.kindDetails) }),
     cure: next,
     commands: run?.split('\n') ?? [],
     isUnrelated: isElsewhere || unrelatedKinds.includes(name) || needsNewData || cause.isShutdown === true,

@@ -237,7 +237,7 @@ describe('a stop', () => {
   });
 
   it('keeps a raw error out of the answer, however short it is', () => {
-    const cause = causeOn('m1mac', { kind: 'not-responding', text: 'not responding: EOF', silenceError: 'EOF' });
+    const cause = causeOn('m1mac', { kind: 'not-responding', text: 'not responding: EOF', kindDetails: 'EOF' });
     const page = pageOf(diagnosed(stopAtGate(afterFirstNode(), crashing('web')).state(), { cause }));
     expect(page.answer.text).toBe('Stopped: m1mac is not responding.');
     expect(itemsOf(page, 'cause')[0]).toBe('EOF');

@@ -52,7 +52,7 @@ describe('findRootCause', () => {
   });
 
   it('records why the last request to a silent machine failed', () => {
-    expect(find([group('not-responding', changed, { silenceError: 'EOF' })])?.silenceError).toBe('EOF');
+    expect(find([group('not-responding', changed, { kindDetails: 'EOF' })])?.kindDetails).toBe('EOF');
   });
 
   it.each([
