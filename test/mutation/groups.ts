@@ -46,6 +46,7 @@ export const mutationGroups = [
   ),
   group('cordon', ['domain/run/drain/own-cordon'], ['domain/run/drain/own-cordon']),
   group('news', ['domain/changes/news'], ['domain/changes/news']),
+  group('secrets in messages', ['domain/secrets/secrets'], ['domain/secrets/secrets'], 80),
   group(
     'Lease',
     ['domain/run/machine/lease', 'state/change-gate', 'state/run/lease-keeper'],

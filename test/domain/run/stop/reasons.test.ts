@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
+import type { Difference } from '../../../../source/domain/judge/findings.ts';
 import { eventSchema } from '../../../../source/domain/run/journal/event-schema.ts';
 import {
   listReasonTexts,
   mergeReasons,
+  toJudgeReasons,
   toReasons,
   toUnkeyedReasons,
 } from '../../../../source/domain/run/stop/reasons.ts';
@@ -27,4 +29,11 @@ it('does not take the sentence of an older journal for a key', () => {
     type: 'disturbed',
     reasons: [{ key: null, node: null, text: 'quorum' }],
   });
+});
+
+it('makes one reason of the differences that share a cause', () => {
+  const differ = (key: string, cause?: string) =>
+    ({ key, node: 'intel', subject: { kind: 'hardware' }, text: `${key} is lost`, cause }) as unknown as Difference;
+  const reasons = toJudgeReasons([differ('gpu', 'driver'), differ('render', 'driver'), differ('nic'), differ('disk')]);
+  expect(reasons.map(({ key }) => key)).toEqual(['gpu intel', 'nic intel', 'disk intel']);
 });
