@@ -52,6 +52,20 @@ const lateStringWidth: Plugin = {
   },
 };
 
+/** marked takes 50 ms to load, and only a run's report needs it. */
+const lateMarked: Plugin = {
+  name: 'late-marked',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^marked$/ }, ({ path, namespace }) =>
+      namespace === 'late-marked' ? undefined : { path, namespace: 'late-marked' },
+    );
+    onLoad({ filter: /.*/, namespace: 'late-marked' }, () => ({
+      resolveDir: import.meta.dirname,
+      contents: "export const lexer = (text) => require('marked').lexer(text);",
+    }));
+  },
+};
+
 /** V8 keeps the text of all code in memory, and each name in it once more. Our own names stay, for the traces of --debug. */
 const shortLibraryNames: Plugin = {
   name: 'short-library-names',
@@ -81,7 +95,15 @@ const options = {
   banner: {
     js: "import { createRequire as createRequireOfBundle } from 'node:module';const require = createRequireOfBundle(import.meta.url);",
   },
-  plugins: [withoutDevtools, requiredBuiltins, lateStringWidth, keptTexts, keptCleanTexts, shortLibraryNames],
+  plugins: [
+    withoutDevtools,
+    requiredBuiltins,
+    lateStringWidth,
+    lateMarked,
+    keptTexts,
+    keptCleanTexts,
+    shortLibraryNames,
+  ],
 } satisfies BuildOptions;
 
 // Executables and packages for a release stay.

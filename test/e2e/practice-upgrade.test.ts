@@ -43,6 +43,9 @@ it('upgrades each node of a practice cluster once it is confirmed, and leaves no
   await run.confirm('ryzen');
   await run.confirm('y');
   await run.sees('✔ Complete: 2 of 2 nodes upgraded to v1.13.3');
+  await run.sees('the report has a patch');
+  run.key('\r');
+  await run.sees('· Outcome: complete, 2 of 2 nodes upgraded and verified');
 
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
   expectRestored(terminal);

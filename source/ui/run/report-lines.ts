@@ -1,4 +1,4 @@
-import { Lexer, type MarkedToken, type Token, type Tokens } from 'marked';
+import { lexer, type MarkedToken, type Token, type Tokens } from 'marked';
 import { columnGap, formatCell, layoutColumns } from '../text/columns.ts';
 import { dimFlagsAndHashes } from '../text/command-lines.ts';
 import { blankLine, type Line, toLine, wrapHanging } from '../text/lines.ts';
@@ -54,7 +54,7 @@ const isShown = (block: MarkedToken): boolean =>
   block.type !== 'space' && !(block.type === 'heading' && block.depth === 1);
 
 function renderReport(markdown: string, columns: number): readonly Line[] {
-  const blocks = (Lexer.lex(markdown) as MarkedToken[]).filter(isShown);
+  const blocks = (lexer(markdown) as MarkedToken[]).filter(isShown);
   return blocks
     .flatMap((block, index) => {
       const staysWithNext = block.type === 'heading' && blocks[index + 1]?.type !== 'heading';
