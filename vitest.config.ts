@@ -21,8 +21,6 @@ const inFolders = (...folders: string[]): string[] => folders.map((folder) => `t
 
 const shared = {
   deps: { interopDefault: false },
-  // Each project would otherwise transform the same sources again.
-  fsModuleCache: true,
   // Times are shown in the local zone: frames must not depend on the machine's.
   // Programs that tests start find there what Node has compiled before.
   env: { TZ: 'UTC', NODE_COMPILE_CACHE: compileCache, ...withoutProxy },
