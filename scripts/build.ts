@@ -31,40 +31,34 @@ const requiredBuiltins: Plugin = {
   },
 };
 
+/** Replaces a package with code that requires it on first use. */
+function loadLate(name: string, contents: string): Plugin {
+  const late = `late-${name}`;
+  return {
+    name: late,
+    setup({ onResolve, onLoad }) {
+      onResolve({ filter: new RegExp(`^${name}$`) }, ({ path, namespace }) =>
+        namespace === late ? undefined : { path, namespace: late },
+      );
+      onLoad({ filter: /.*/, namespace: late }, () => ({ resolveDir: import.meta.dirname, contents }));
+    },
+  };
+}
+
 /**
  * string-width and `Intl.Segmenter` take 100 ms to load, and what the screen shows at first does not need them: they are
  * loaded with the first text that does.
  */
-const lateStringWidth: Plugin = {
-  name: 'late-string-width',
-  setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^string-width$/ }, ({ path, namespace }) =>
-      namespace === 'late' ? undefined : { path, namespace: 'late' },
-    );
-    onLoad({ filter: /.*/, namespace: 'late' }, () => ({
-      resolveDir: import.meta.dirname,
-      contents: `
-        import { tryMeasureWidth } from '../source/text/plain.ts';
-        let whole;
-        export default (text, options) =>
-          tryMeasureWidth(text, options) ?? (whole ??= require('string-width').default)(text, options);`,
-    }));
-  },
-};
+const lateStringWidth = loadLate(
+  'string-width',
+  `import { tryMeasureWidth } from '../source/text/plain.ts';
+  let whole;
+  export default (text, options) =>
+    tryMeasureWidth(text, options) ?? (whole ??= require('string-width').default)(text, options);`,
+);
 
 /** marked takes 50 ms to load, and only a run's report needs it. */
-const lateMarked: Plugin = {
-  name: 'late-marked',
-  setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^marked$/ }, ({ path, namespace }) =>
-      namespace === 'late-marked' ? undefined : { path, namespace: 'late-marked' },
-    );
-    onLoad({ filter: /.*/, namespace: 'late-marked' }, () => ({
-      resolveDir: import.meta.dirname,
-      contents: "export const lexer = (text) => require('marked').lexer(text);",
-    }));
-  },
-};
+const lateMarked = loadLate('marked', "export const lexer = (text) => require('marked').lexer(text);");
 
 /** V8 keeps the text of all code in memory, and each name in it once more. Our own names stay, for the traces of --debug. */
 const shortLibraryNames: Plugin = {
