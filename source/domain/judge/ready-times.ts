@@ -42,15 +42,15 @@ export function findSteadySince(
 
 /**
  * Since when the pods on these nodes count as watched.
- * @param drainedAt - when the step's drain began, or null if it has none
+ * @param notBefore - when the step's drain began or last evicted a replaced pod, or null if it has no drain
  */
 export function findWatchedSince(
   reading: WorkloadReading,
   nodes: readonly string[],
-  drainedAt: number | null,
+  notBefore: number | null,
   now: number,
 ): number {
   const names = new Set<string | null>(nodes);
   const pods = [...reading.workloads.values()].flatMap((one) => one.pods).filter(({ node }) => names.has(node));
-  return Math.max(drainedAt ?? now, findLastReadyAt(pods, reading, now));
+  return Math.max(notBefore ?? now, findLastReadyAt(pods, reading, now));
 }

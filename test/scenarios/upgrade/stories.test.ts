@@ -19,6 +19,11 @@ it("upgrades a whole cluster with 1.14's documents without a stop, although one 
   expect(report).toMatch(/^# .*, complete$/m);
 });
 
+it('watches a successor without a readiness probe for the full time after its old pod has left', async () => {
+  const { record } = await play({ applications: ['navidrome'], leftOut: ['m1mac'] });
+  expect(judgeStory(record).counts['the old pod leaves before its successor on the new version is watched']).toBe(1);
+});
+
 it('blames the node that has died, not the version, and goes on once it is repaired', async () => {
   const { transcript, choices, report } = await play({
     user: 'repairs',

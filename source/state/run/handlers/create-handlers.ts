@@ -90,6 +90,17 @@ async function describeManifestsLeft(
   return manifestsReminderLines(older, selectNodes(cluster.getState().nodes).map(getKubernetesVersion));
 }
 
+function drainWithHelpers(
+  { options, comparer, images }: { options: HandlerOptions; comparer: Comparer; images: RunImagePuller },
+  ...[run, node, progress, signal]: Parameters<EffectHandlers['drain']>
+): Promise<string | null> {
+  const onRetired = () => comparer.restartPodWatch(run);
+  const awaitImages = () =>
+    images.wait(withCurrentAddresses(run, selectNodes(options.cluster.getState().nodes)), { ...progress, signal });
+  comparer.restartPodWatch(run);
+  return drainRunNode(options, run, node, { ...progress, awaitImages, onRetired }, signal);
+}
+
 /** Creates the handlers that act through talosctl, the Kubernetes API and the gate command. */
 export function createEffectHandlers(
   overrides: Omit<HandlerOptions, 'runGate'> & Partial<Pick<HandlerOptions, 'runGate'>>,
@@ -160,11 +171,7 @@ export function createEffectHandlers(
     changedPaths: (node) => changedPaths(currentNode(node)),
     configurationFor: (node) => options.configurations.textFor(currentNode(node).address),
     ...createObserveHandlers(options, { watch, comparer, early }),
-    drain(run, node, progress, signal) {
-      comparer.noteDrain(run);
-      const awaitImages = () => images.wait(now(run), { ...progress, signal });
-      return drainRunNode(options, run, currentNode(node), { ...progress, awaitImages }, signal);
-    },
+    drain: (run, node, ...rest) => drainWithHelpers({ options, comparer, images }, run, currentNode(node), ...rest),
     setCordon: (node, ...rest) => setCordon(options, currentNode(node), ...rest),
     gate: (...rest) => waitForGate(options, ...rest),
     hasStorage: () => getFreshStorageReadings(options.surveyStore.getState()).length > 0,

@@ -159,7 +159,7 @@ describe('a comparison', () => {
     const inStep = (ticket: number) => ({ ...afterFirst(), step: stepOf({ ticket }) });
     const getAgeMs = async (ticket: number) =>
       Date.now() - Number((await comparer.compare(inStep(ticket), 'drained', true, signal)).watchedSince);
-    comparer.noteDrain(inStep(1));
+    comparer.restartPodWatch(inStep(1));
     vi.advanceTimersByTime(40_000);
     expect([await getAgeMs(1), await getAgeMs(2)]).toEqual([40_000, 0]);
   });
