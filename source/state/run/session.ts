@@ -13,6 +13,7 @@ import type { SignalWatch } from './effect-handlers.ts';
 import { createEffectRunner, type EffectRunner } from './effects.ts';
 import type { Journal } from './journal.ts';
 import { planUncordonAfterQuit } from './last-uncordon.ts';
+import { createStrandedCordonWatch } from './lift-cordon.ts';
 import { finishRunReport } from './report-files.ts';
 import {
   advanceTracker,
@@ -189,7 +190,7 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
     report: (signal) => runReportEffect(options, live, stepHandler, finish.now, signal),
   });
   const followTrial = createTrialTimer(context, tools.now);
-  const followAvailability = createAvailabilityWatch(context, () => live.entries);
+  const followers = [createAvailabilityWatch(context, () => live.entries), createStrandedCordonWatch(context)];
   const followStop = createStopWatch(context, live);
   const watch = watchCluster(options, context, live);
 
@@ -201,7 +202,7 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
     if (next.state.ticket !== before.ticket || next.state.phase !== before.phase) live.activity = null;
     tasks.abortStale(next.state);
     followTrial(live.track);
-    followAvailability();
+    for (const follow of followers) follow();
     watch.noteRun();
     updateResumeSummary(live, stepHandler.isRunning);
     const confirmed = getAutoConfirmation(next.state, live.isUserPresent);

@@ -49,6 +49,19 @@ it('uncordons a fit node although another has died, and a rule objects to keepin
   expect(listBroken(withUncordons(record, []))).toEqual(['no fit node stays cordoned while talos-tui runs']);
 });
 
+it('uncordons a node that was skipped without a quorum, once Kubernetes is back', async () => {
+  const { record, choices, report } = await play({
+    leftOut: ['m1mac'],
+    user: 'repairs',
+    faults: [{ ...lasting('loses its quorum', '', [1, 'drain', 0]), node: null }],
+    whims: [{ does: 'skip', time: [1, 'stop', 0] }],
+  });
+  expect(choices[0]).toBe('skip');
+  expect(record.apiWrites.uncordons.map(({ name }) => name)).toEqual(['intel', 'ryzen']);
+  expect(report).toMatch(/intel could not be uncordoned.*UTC: intel is uncordoned\n/s);
+  expect(report).not.toContain('may still be cordoned');
+});
+
 it.each<[string, Partial<Story>]>([
   ['a quit', { output: 'screen' }],
   ['a hangup', { hangsUp: true }],

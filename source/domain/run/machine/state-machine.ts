@@ -1,5 +1,5 @@
 import { listAvailableChoices } from '../choices/choices.ts';
-import { withCordonLifted } from '../drain/own-cordon.ts';
+import { listStrandedCordons, withCordonLifted, withoutStrandedCordon } from '../drain/own-cordon.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { stepDefinitionByKind } from '../kinds.ts';
 import { describeRunLeftovers } from '../recheck/leftovers.ts';
@@ -203,6 +203,7 @@ export function advanceRun(state: RunState, event: RunEvent): RunTransition {
 
 /** A quit or an abort may lift the cordon in any phase. An aborted run then leaves less behind. */
 function handleCordonLifted(state: RunState, { ticket, address }: RunEventOfType<'cordon lifted'>): RunState {
+  if (listStrandedCordons(state).some((node) => node.address === address)) return withoutStrandedCordon(state, address);
   if (state.step?.ticket !== ticket || getCurrentStep(state)?.node.address !== address) return state;
   return state.outcome === 'aborted' ? abortRun(withCordonLifted(state)).state : withCordonLifted(state);
 }

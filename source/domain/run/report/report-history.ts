@@ -2,6 +2,7 @@ import type { PlannedCommand } from '../../preflight/plan.ts';
 import { getCall } from '../../preflight/split-upgrade.ts';
 import { summarizeBlockers } from '../../storage/blockers.ts';
 import { runChoices } from '../choices/choices.ts';
+import { listStrandedCordons } from '../drain/own-cordon.ts';
 import { infoByAction } from '../kinds.ts';
 import { isBeforeReboot } from '../machine/installation.ts';
 import { initRunState, replayRunEvent } from '../machine/state-machine.ts';
@@ -181,6 +182,11 @@ function describeNewFindings(before: StopDiagnosis | undefined, { cause, crash }
 const nameNextCall = ({ step }: RunState): string =>
   step?.install?.end ? 'reboot' : infoByAction[step?.action ?? 'upgrade'].noun;
 
+function describeLateUncordon(before: RunState, address: string): string | null {
+  const node = listStrandedCordons(before).find((one) => one.address === address);
+  return node ? `${node.name} is uncordoned` : null;
+}
+
 /** Returns null if the event is already covered by the command records or reflects no decision. */
 function describeIncident({ event, before, after }: StateTransition): string | null {
   const name = getCurrentStep(before)?.node.name ?? 'the run';
@@ -213,6 +219,8 @@ function describeIncident({ event, before, after }: StateTransition): string | n
       return describeNewFindings(before.diagnosis, event.diagnosis);
     case 'disturbed':
       return `paused because: ${joinReasons(event.reasons)}`;
+    case 'cordon lifted':
+      return describeLateUncordon(before, event.address);
     case 'paused':
       return 'paused by you';
     case 'continued':

@@ -3,10 +3,12 @@ import { isCordonedAsUnfit, isFitForPods } from '../../../../source/domain/run/d
 import {
   holdsOwnCordon,
   isCordonedUntilFit,
+  listStrandedCordons,
   shouldUncordonBeforeStart,
   shouldUncordonOnAbort,
   shouldUncordonOnQuit,
   withCordonLifted,
+  withoutStrandedCordon,
 } from '../../../../source/domain/run/drain/own-cordon.ts';
 import type { NodeObservation, RunState } from '../../../../source/domain/run/types.ts';
 import { unchanged, upgraded, working } from '../run-lab.ts';
@@ -159,4 +161,52 @@ it.each([
   ['was uncordoned by somebody else', false, drained({ node: { observation: { ...unfit, cordoned: false } } })],
 ])('a node that %s is cordoned as unfit: %s', (_, isCordoned, run) => {
   expect(isCordonedAsUnfit(run)).toBe(isCordoned);
+});
+
+/** A run with one step for each of these addresses. */
+const withSteps = (phase: string, at: number, steps: readonly [string, object][], more = {}) =>
+  ({
+    phase,
+    at,
+    plan: { nodes: steps.map(([address]) => ({ address })) },
+    nodes: steps.map(([, own]) => ({ starts: 0, ...own })),
+    ...more,
+  }) as unknown as RunState;
+const stranded = { mayBeCordoned: true };
+const listStranded = (run: RunState) => listStrandedCordons(run).map(({ address }) => address);
+
+it.each([
+  ['failed', 0, ['a']],
+  ['paused', 0, ['a']],
+  ['checking', 0, []],
+  ['confirming', 0, []],
+  ['working', 0, []],
+  ['working', 1, ['a']],
+  ['ended', 1, []],
+])('lifts the cordon of a drain that was called off, unless its node is next: %s at step %i', (phase, at, expected) => {
+  const steps: [string, object][] = [
+    ['a', stranded],
+    ['b', {}],
+  ];
+  expect(listStranded(withSteps(phase, at, steps))).toEqual(expected);
+});
+
+it('leaves that cordon to a later step of the same node, and to a move back', () => {
+  const withLater = (address: string) =>
+    withSteps('failed', 1, [
+      ['a', stranded],
+      [address, { starts: 1 }],
+    ]);
+  expect(listStranded(withLater('a'))).toEqual([]);
+  expect(listStranded(withLater('b'))).toEqual(['a']);
+  expect(listStranded(withSteps('failed', 0, [['a', { ...stranded, starts: 1 }]]))).toEqual([]);
+  expect(listStranded(withSteps('failed', 0, [['10.0.0.3', stranded]], emptied))).toEqual([]);
+});
+
+it('forgets only the cordon that has been lifted', () => {
+  const run = withSteps('paused', 1, [
+    ['a', stranded],
+    ['b', stranded],
+  ]);
+  expect(listStranded(withoutStrandedCordon(run, 'a'))).toEqual(['b']);
 });
