@@ -76,6 +76,50 @@ describe('one fault is one problem', () => {
     expect(list(full, { apps: [app('db', 'intel')] })).toHaveLength(2);
   });
 
+  describe('on a node that runs out of memory', () => {
+    const killedAt = 3_600_000;
+    const chains = [chainOf('out-of-memory', { node: intel, since: killedAt })];
+    const killed = (more = {}) => ({
+      id: 'apps/db-0',
+      node: 'intel',
+      problem: 'CrashLoopBackOff',
+      warnings: [],
+      crash: { at: killedAt - 300_000, exitCode: 137, container: 'db' },
+      ...more,
+    });
+    const exitedWith = (reason: string, memoryLimitBytes: number | null) => ({
+      failing: { name: 'db', exit: { code: 137, reason }, memoryLimitBytes },
+    });
+    const countProblems = (pods: readonly object[], more = {}, sources = {}) =>
+      list(healthy, { chains, apps: [app('db', 'intel', { pods: pods as never, ...more })], ...sources }).length;
+
+    it('takes a killed application for an effect, also between two kills', () => {
+      expect(countProblems([killed()])).toBe(1);
+      expect(countProblems([killed(exitedWith('OOMKilled', null))])).toBe(1);
+      expect(countProblems([killed(exitedWith('Error', 1e9))])).toBe(1);
+      expect(countProblems([killed({ problem: null })], { state: 'up', trouble: 'between crashes' })).toBe(1);
+    });
+
+    it.each([
+      ['exits by itself', [killed({ crash: { at: killedAt, exitCode: 1, container: 'db' } })]],
+      ['was killed long before', [killed({ crash: { at: killedAt - 600_000, exitCode: 137, container: 'db' } })]],
+      ['hits its own limit', [killed(exitedWith('OOMKilled', 1e9))]],
+      ['is also killed on another node', [killed(), killed({ node: 'ryzen' })]],
+      ['has never run', [killed({ crash: null })]],
+      ['has no pod', []],
+    ])('lists an application apart if it %s', (_name, pods) => {
+      expect(countProblems(pods)).toBe(2);
+    });
+
+    it.each([
+      ['another node', chainOf('out-of-memory', { node: ryzen, since: killedAt })],
+      ['another fault', chainOf('kernel', { node: intel, since: killedAt })],
+      ['an unknown time', chainOf('out-of-memory', { node: intel })],
+    ])('does not blame a kill on %s', (_name, chain) => {
+      expect(countProblems([killed()], {}, { chains: [chain] })).toBe(2);
+    });
+  });
+
   it('keeps two failed services apart', () => {
     const state = withIntel(homelabNode('intel', { services: [failed('ext-a'), failed('ext-b')] }));
     expect(list(state).map(({ symptoms }) => symptoms.map(({ short }) => short))).toEqual([

@@ -12,7 +12,7 @@ import { type DoctorFinding, isPermanentFailure, listEvidence } from '../doctor/
 import { isGoingDown } from '../doctor/machine/machine.ts';
 import { explainApp } from '../doctor/pods/app-cause.ts';
 import type { AppFacts } from '../doctor/pods/app-facts.ts';
-import { findPressureFinding, isFindingAbout } from '../doctor/pods/applications.ts';
+import { findPressureFinding, isFindingAbout, isKilledForMemory } from '../doctor/pods/applications.ts';
 import { getAppName } from '../kubernetes/workload.ts';
 import { causeLabels } from './cause-labels.ts';
 import { type FailedCheck, toFailingChecksProblem } from './failing-checks.ts';
@@ -90,7 +90,9 @@ function isHostOf(app: Application, address: string | null, { nodes }: ProblemSo
 }
 
 const explainsApp = (finding: DoctorFinding, app: Application, sources: ProblemSources): boolean =>
-  isFindingAbout(finding, app) || (kindsThatStopPods.includes(finding.name) && isHostOf(app, finding.node, sources));
+  isFindingAbout(finding, app) ||
+  ((kindsThatStopPods.includes(finding.name) || isKilledForMemory(app, finding)) &&
+    isHostOf(app, finding.node, sources));
 
 export const toAppPart = ({ key, state, trouble, reason, blame }: Application): ProblemPart => ({
   ...createHealthReason(`app ${key}`, appTroubleLabels[trouble ?? state], reason || null),

@@ -11,6 +11,7 @@ import { completeFindings, type FindingDraft, withRemedy } from '../finding.ts';
 import { admitNoCause, getPressureCure } from '../remedies/error-cures.ts';
 import { explainApp } from './app-cause.ts';
 import { type AppFacts, findFailingPod } from './app-facts.ts';
+import { sigkillExitCode } from './pod-failure.ts';
 import { withoutPreemption } from './start-causes.ts';
 
 const listFailingPods = ({ pods }: Application): readonly AppPod[] => pods.filter(({ problem }) => problem !== null);
@@ -39,6 +40,22 @@ export function findPressureFinding(app: Application, findings: readonly DoctorF
   const pressures = findings.flatMap(({ pressure }) => pressure ?? []);
   const pressure = findPressureOn(app, pressures);
   return pressure && findings.find((finding) => finding.pressure === pressure);
+}
+
+/** The finding may be dated by the latest kill, while a pod that was killed earlier still waits for its restart. */
+const maxKillLeadMs = 10 * minuteMs;
+
+/** Whether the application fails only because its pods were killed while the node where it fails ran out of memory. */
+export function isKilledForMemory(app: Application, { name, since }: DoctorFinding): boolean {
+  if (name !== 'out-of-memory' || since == null) return false;
+  const isKilled = ({ node, crash, failing }: AppPod): boolean => {
+    const hasHitOwnLimit = failing?.exit?.reason === 'OOMKilled' && failing.memoryLimitBytes !== null;
+    return (
+      node === app.node && crash?.exitCode === sigkillExitCode && crash.at > since - maxKillLeadMs && !hasHitOwnLimit
+    );
+  };
+  const first = findFailingPod(app);
+  return first !== undefined && [first, ...listFailingPods(app)].every(isKilled);
 }
 
 /** An application whose pods were all evicted has none by which to recognise its finding. */

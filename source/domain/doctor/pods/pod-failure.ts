@@ -82,7 +82,7 @@ function listPodEvidenceLogs(pod: PodFailure, containers: readonly Container[]):
 }
 
 /** This is 128 plus the signal number. */
-const sigkillExitCode = 137;
+export const sigkillExitCode = 137;
 
 /** Returns a text such as "exit code 1, 9 restarts". */
 export function describeLastExit({ lastExit, restarts, memoryLimitBytes }: PodFailure): string {
