@@ -39,9 +39,13 @@ const maxKnownKinds = 20;
 
 function namesFailure(content: string): boolean {
   const text = content.slice(0, maxSearchedLength);
+  // This runs for every line, and a single character is much faster to find than a pattern.
+  const isNamed =
+    failurePattern.test(text) ||
+    (text.includes('E') && exceptionNamePattern.test(text)) ||
+    (!text.includes(' ') && nodePlacePattern.test(text));
   // The client chooses the words in an access log.
-  if (text.includes(' HTTP/')) return false;
-  return failurePattern.test(text) || exceptionNamePattern.test(text) || nodePlacePattern.test(text);
+  return isNamed && !text.includes(' HTTP/');
 }
 
 /** Lines that start with the same word are of one kind. */

@@ -11,18 +11,20 @@ interface CriPrefix extends ParsedTime {
   readonly isPartial: boolean;
 }
 
+const streamAndTagsPattern = / std(?:out|err) [FP](?::[^ ]*)?(?: |$)/y;
+
 /** Returns null if the runtime did not write this line. */
 export function parseCriPrefix(text: string): CriPrefix | null {
   const stamp = parseIsoTime(text, 0);
   if (stamp === null) return null;
-  const isStderr = !text.startsWith(' stdout ', stamp.end);
-  if (isStderr && !text.startsWith(' stderr ', stamp.end)) return null;
-  const tagAt = stamp.end + ' stdout '.length;
-  const tag = text[tagAt];
-  const separator = text[tagAt + 1] ?? ' ';
-  if ((tag !== 'F' && tag !== 'P') || (separator !== ' ' && separator !== ':')) return null;
-  const end = text.indexOf(' ', tagAt) + 1 || text.length;
-  return { time: stamp.time, end, isStderr, isPartial: tag === 'P' };
+  streamAndTagsPattern.lastIndex = stamp.end;
+  if (!streamAndTagsPattern.test(text)) return null;
+  return {
+    time: stamp.time,
+    end: streamAndTagsPattern.lastIndex,
+    isStderr: text[stamp.end + ' std'.length] === 'e',
+    isPartial: text[stamp.end + ' stdout '.length] === 'P',
+  };
 }
 
 export const stripCriPrefix = (text: string): string => text.slice(parseCriPrefix(text)?.end ?? 0);

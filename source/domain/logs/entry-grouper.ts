@@ -82,13 +82,18 @@ class StreamGrouper {
   place(line: number, shape: LineShape): LinePlacement {
     if (shape.isRecord) return this.#placeRecord(line, shape);
     if (this.#entry && line - this.#entry.last > maxLinesBetween) this.#entry = null;
-    while (line - (this.#loose[0]?.line ?? line) > maxLinesBetween) this.#loose.shift();
+    if (this.#loose.length > 2 * maxLinesBetween) this.#dropOldLines(line);
     const placement = this.#continue(line, shape) ?? this.#startTrace(line, shape);
     if (placement) return placement;
     if (shape.statedLevel !== noLevel) return this.#open(line, shape, 'logged', shape.statedLevel);
     this.#loose.push({ line, content: shape.content });
     const mayBeAdopted = this.#entry !== null && !nodePlacePattern.test(shape.content);
     return { head: line, level: noLevel, adopted: noLines, kind: mayBeAdopted ? 'loose' : 'first' };
+  }
+
+  /** Only a trace that starts can need this, because an open entry ends before its loose lines are old. */
+  #dropOldLines(line: number): void {
+    this.#loose = this.#loose.filter((loose) => line - loose.line <= maxLinesBetween);
   }
 
   #placeRecord(line: number, shape: LineShape): LinePlacement {
@@ -111,6 +116,7 @@ class StreamGrouper {
   #startTrace(line: number, shape: LineShape): LinePlacement | null {
     const { content, statedLevel } = shape;
     if (!traceCluePattern.test(content)) return null;
+    this.#dropOldLines(line);
     if (goPanicPattern.test(content)) return this.#open(line, shape, 'thrown', fatalLevel);
     // Python ends this line with a colon, and prints the traceback below it.
     if (uncaughtPattern.test(content)) return this.#open(line, shape, content.endsWith(':') ? 'logged' : 'thrown');

@@ -104,7 +104,8 @@ const recordLevelPattern = /"record":\{.*?"(?:error_severity|level)":"(\w+)"/;
 
 /** CloudNativePG logs every line of PostgreSQL and PgBouncer as info, with the message "record" and the line inside. */
 export function parseRecordLevel(text: string): LogLevel {
-  if (text.charCodeAt(0) !== 0x7b || !text.includes('record":{')) return noLevel;
+  // This runs for every line, and a single character is much faster to find than a word.
+  if (text.charCodeAt(0) !== 0x7b || !text.includes('{', 1) || !text.includes('record":{')) return noLevel;
   return parseLogLevel(recordLevelPattern.exec(text)?.[1] ?? '');
 }
 

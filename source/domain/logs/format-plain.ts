@@ -78,8 +78,9 @@ function findLevelAfterPrefix(text: string, from: number): LogLevel {
     const level = match ? parseLogLevel(match[1] ?? match[2] ?? match[3] ?? '') : noLevel;
     if (level !== noLevel) return level;
     prefixFieldPattern.lastIndex = at;
-    const [skipped] = prefixFieldPattern.exec(text) ?? [];
-    if (skipped === undefined) break;
+    if (!prefixFieldPattern.test(text)) break;
+    if (text[at] !== '[') continue;
+    const skipped = text.slice(at, prefixFieldPattern.lastIndex);
     // The level may share its brackets with the time, as in `[10:00:00 ERR]`.
     const inner = parseLogLevel(/^\[\d[\dTZ:.,+ -]* ([A-Z]{3,8})\b/.exec(skipped)?.[1] ?? '');
     if (inner !== noLevel) return inner;

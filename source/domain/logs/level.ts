@@ -46,7 +46,12 @@ const levelByKeyword: Readonly<Record<string, LogLevel>> = {
 
 const levelLookup = new Map(Object.entries(levelByKeyword));
 
+/** Most lines start with some other word, which this tells apart much faster than a lookup of the word. */
+const toInitialAndLength = (word: string): number => (word.charCodeAt(0) | 0x20) * 256 + word.length;
+const initialsAndLengths = new Set([...levelLookup.keys()].map(toInitialAndLength));
+
 /** Accepts the level names of log libraries and the kernel in any case, and returns 0 for other words. */
 export function parseLogLevel(word: string): LogLevel {
-  return levelLookup.get(word.toLowerCase()) ?? noLevel;
+  if (word === '' || !initialsAndLengths.has(toInitialAndLength(word))) return noLevel;
+  return levelLookup.get(word) ?? levelLookup.get(word.toLowerCase()) ?? noLevel;
 }

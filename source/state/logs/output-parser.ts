@@ -14,8 +14,6 @@ const carriageReturnByte = 13;
 const nodePrefixSeparator = ': ';
 
 const nonPrintablePattern = /[^\x20-\x7e]/;
-/** This is faster than a search for any other character. */
-const printableLinesPattern = /^[\x20-\x7e\n]*/;
 
 /**
  * Receives one sanitised line. `node` is an index into the process's nodes. `bytes[from, to)` holds `text` as UTF-8,
@@ -58,6 +56,15 @@ function createPartialLineBuffer() {
   };
 }
 
+/** This loop is faster than a regular expression. */
+function hasOnlyPrintableLines(bytes: Uint8Array): boolean {
+  for (let at = 0; at < bytes.length; at++) {
+    const byte = bytes[at] as number;
+    if (byte > 0x7e || (byte < 0x20 && byte !== lineFeedByte)) return false;
+  }
+  return true;
+}
+
 /** Finds which node a line belongs to, and where its text starts after talosctl's prefix. */
 function createNodePrefixMatcher(nodes: readonly string[]) {
   const prefixes = nodes.map((node) => `${node}${nodePrefixSeparator}`);
@@ -66,7 +73,8 @@ function createNodePrefixMatcher(nodes: readonly string[]) {
 
   function ownPrefix(text: string, from: number): number {
     const same = prefixes[last] ?? '';
-    if (text.startsWith(same, from)) return same.length;
+    // This runs for every line, and is faster than `startsWith`.
+    if (text.slice(from, from + same.length) === same) return same.length;
     const other = prefixes.findIndex((prefix) => text.startsWith(prefix, from));
     if (other < 0) return 0;
     last = other;
@@ -204,7 +212,7 @@ export function createOutputParser(nodes: readonly string[], onLine: LineHandler
       let from = completePartialLine(chunk);
       if (from >= chunk.length) return;
       const latin1 = chunk.toString('latin1');
-      const isPlain = printableLinesPattern.exec(latin1)?.[0].length === latin1.length;
+      const isPlain = hasOnlyPrintableLines(chunk);
       for (let end = latin1.indexOf('\n', from); end >= 0; end = latin1.indexOf('\n', from)) {
         const to = end > from && chunk[end - 1] === carriageReturnByte ? end - 1 : end;
         emitLine(chunk, latin1, from, to, isPlain);
