@@ -93,11 +93,23 @@ describe('one fault is one problem', () => {
     const countProblems = (pods: readonly object[], more = {}, sources = {}) =>
       list(healthy, { chains, apps: [app('db', 'intel', { pods: pods as never, ...more })], ...sources }).length;
 
-    it('takes a killed application for an effect, also between two kills', () => {
+    it('takes a killed application for an effect', () => {
       expect(countProblems([killed()])).toBe(1);
       expect(countProblems([killed(exitedWith('OOMKilled', null))])).toBe(1);
       expect(countProblems([killed(exitedWith('Error', 1e9))])).toBe(1);
-      expect(countProblems([killed({ problem: null })], { state: 'up', trouble: 'between crashes' })).toBe(1);
+    });
+
+    it('goes by the recorded exit code between two kills', () => {
+      const pods = [
+        killed({ id: 'apps/db-1', node: 'ryzen', problem: null, crash: null }),
+        killed({ problem: null, crash: null }),
+      ];
+      const killedWith = (exitCode: number) => ({
+        ...{ state: 'up', trouble: 'between crashes' },
+        failures: [{ at: killedAt, pod: 'apps/db-0', node: 'intel', crash: 'exit', exitCode }],
+      });
+      expect(countProblems(pods, killedWith(137))).toBe(1);
+      expect(countProblems(pods, killedWith(1))).toBe(2);
     });
 
     it.each([

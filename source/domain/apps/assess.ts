@@ -44,15 +44,18 @@ export function noteFailure(
   const { id, node, crash, restarts } = pod;
   const add = (one: Omit<RecordedFailure, 'pod' | 'node'>) => [...all, { ...one, pod: id, node }].slice(-maxKeptPerApp);
   if (before?.uid !== pod.uid) {
-    return crash ? add({ at: crash.at, crash: crash.reason, readyMs: 0 }) : all;
+    return crash ? add({ at: crash.at, crash: crash.reason, exitCode: crash.exitCode, readyMs: 0 }) : all;
   }
   const reason = crash && isNewCrash(before, crash, restarts) ? crash.reason : null;
+  const exitCode = reason === null ? undefined : crash?.exitCode;
   if (before.problem === null)
-    return reason || pod.problem ? add({ at: now, crash: reason, readyMs: now - (before.changedAt ?? now) }) : all;
+    return reason || pod.problem
+      ? add({ at: now, crash: reason, exitCode, readyMs: now - (before.changedAt ?? now) })
+      : all;
   if (reason === null) return all;
   const last = all.findLast((one) => one.pod === id);
-  if (last?.crash !== null) return add({ at: now, crash: reason, readyMs: 0 });
-  return all.map((one) => (one === last ? { ...one, crash: reason } : one));
+  if (last?.crash !== null) return add({ at: now, crash: reason, exitCode, readyMs: 0 });
+  return all.map((one) => (one === last ? { ...one, crash: reason, exitCode } : one));
 }
 
 /** What began before we looked is dated by its pods. */

@@ -160,6 +160,7 @@ export interface RecordedFailure {
   readonly node: string;
   /** Null if it has only become unready. */
   readonly crash: string | null;
+  readonly exitCode?: number | undefined;
   /** How long it had been ready. */
   readonly readyMs: number;
 }

@@ -48,14 +48,18 @@ const maxKillLeadMs = 10 * minuteMs;
 /** Whether the application fails only because its pods were killed while the node where it fails ran out of memory. */
 export function isKilledForMemory(app: Application, { name, since }: DoctorFinding): boolean {
   if (name !== 'out-of-memory' || since == null) return false;
-  const isKilled = ({ node, crash, failing }: AppPod): boolean => {
+  // Talos kills the sandbox too, and a pod that runs again then looks as if it had been rebooted.
+  const findRecorded = (id: string) => app.failures.findLast(({ pod, crash }) => pod === id && crash !== null);
+  const isKilled = ({ id, node, crash, failing }: AppPod): boolean => {
+    const last = crash ?? findRecorded(id);
     const hasHitOwnLimit = failing?.exit?.reason === 'OOMKilled' && failing.memoryLimitBytes !== null;
     return (
-      node === app.node && crash?.exitCode === sigkillExitCode && crash.at > since - maxKillLeadMs && !hasHitOwnLimit
+      node === app.node && last?.exitCode === sigkillExitCode && last.at > since - maxKillLeadMs && !hasHitOwnLimit
     );
   };
-  const first = findFailingPod(app);
-  return first !== undefined && [first, ...listFailingPods(app)].every(isKilled);
+  const isBetweenCrashes = app.trouble === 'between crashes';
+  const pods = isBetweenCrashes ? app.pods.filter(({ id }) => id === app.failures.at(-1)?.pod) : listFailingPods(app);
+  return pods.length > 0 && pods.every(isKilled);
 }
 
 /** An application whose pods were all evicted has none by which to recognise its finding. */
