@@ -73,7 +73,8 @@ export interface KnownLog {
   readonly boot: NamedBoot | null;
   /** Only `boot` says that the lines before the gap belong to it. */
   readonly hasGap: boolean;
-  readonly addedCount: number;
+  /** How many lines the last read has added. It is null until a read has continued the log. */
+  readonly addedCount: number | null;
   readonly needsDmesg: boolean;
 }
 
@@ -160,7 +161,7 @@ function restartLog(
     value: listKeptLines(kept),
     boot,
     hasGap: earlier !== undefined && (earlier.hasGap || !overlaps),
-    addedCount: 0,
+    addedCount: null,
     needsDmesg: isSameBoot && before.needsDmesg,
   };
   return { known, value: isFleet ? listKeptLines(detailed) : known.value };

@@ -98,6 +98,14 @@ const mergeConcurrent = (readings: readonly Reading<LogText>[]): Reading<LogText
   durationMs: Math.max(0, ...readings.map(({ durationMs }) => durationMs)),
 });
 
+/** A log is expected to grow as it did before its last read. Where that is unknown, it grows like the other nodes' logs. */
+function chooseTail(known: ReadonlyMap<string, KnownLog>, nodes: readonly string[]): number {
+  const counts = [...known.values()].flatMap(({ addedCount }) => addedCount ?? []).sort((a, b) => a - b);
+  const median = counts[Math.floor(counts.length / 2)] ?? 0;
+  const mostAdded = Math.max(0, ...nodes.map((node) => known.get(node)?.addedCount ?? median));
+  return Math.min(tailSizes.first, tailSizes.min + 2 * mostAdded);
+}
+
 /** Remembers what the rules can use of each node's main logs, so that a read only has to fetch the new lines. */
 export interface LogMemory {
   setBoot(node: string, boot: string | null): void;
@@ -126,8 +134,7 @@ export function createLogMemory(call: ReadFunction): LogMemory {
         const log = known.get(node);
         return { node, boot, isContinued: !needsAll && Boolean(log?.end) && log?.boot === boot };
       });
-      const mostAdded = Math.max(0, ...nodes.map((node) => known.get(node)?.addedCount ?? 0));
-      const tail = Math.min(tailSizes.first, tailSizes.min + 2 * mostAdded);
+      const tail = chooseTail(known, nodes);
       const groups = Map.groupBy(requests, ({ node, isContinued }): LogExtent => {
         if (isContinued && !known.get(node)?.needsDmesg) return tail;
         return name === 'kernel' ? 'dmesg' : tailSizes.first;

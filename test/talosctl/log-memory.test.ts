@@ -55,6 +55,7 @@ function createLab(name: string, { nodeCount = 1, ringLines = 5000, hasKernelTai
   }
   nameBoot();
   return {
+    nodes,
     state,
     calls,
     nameBoot,
@@ -63,9 +64,9 @@ function createLab(name: string, { nodeCount = 1, ringLines = 5000, hasKernelTai
       state.now += lines.length * gapMs;
       state.ring = [...state.ring, ...dated].slice(-ringLines);
     },
-    async read(via = round) {
+    async read(via = round, some = nodes) {
       calls.length = 0;
-      return (await memory.read(name, nodes, via)).values.get('10.0.0.1') ?? [];
+      return (await memory.read(name, some, via)).values.get('10.0.0.1') ?? [];
     },
   };
 }
@@ -100,6 +101,17 @@ describe('the kernel’s log', () => {
     await lab.read();
     await lab.read();
     expect(lab.calls).toEqual(['logs kernel --tail 50 from 6', 'dmesg from 6']);
+  });
+
+  it('takes a longer tail from the next nodes, once the first have shown how much a round adds', async () => {
+    const lab = createLab('kernel', { nodeCount: 4 });
+    lab.write(repeat(20, podLink));
+    await lab.read();
+    lab.write(repeat(100, podLink));
+    await lab.read(round, lab.nodes.slice(0, 2));
+    expect(lab.calls).toEqual(['logs kernel --tail 50 from 2', 'dmesg from 2']);
+    await lab.read(round, lab.nodes.slice(2));
+    expect(lab.calls).toEqual(['logs kernel --tail 250 from 2']);
   });
 
   it('keeps a lasting fault through floods, until the node reboots', async () => {
