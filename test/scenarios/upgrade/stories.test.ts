@@ -40,6 +40,16 @@ it('names the kubelet that fails with the new version, and leads back to the old
   expect(choices.slice(-2)).toEqual(['rollback', 'abort']);
 });
 
+it('recommends no rollback for an etcd learner, and goes on once it has a vote', async () => {
+  const { choices, report } = await play({
+    user: 'repairs',
+    leftOut: ['ryzen', 'm1mac'],
+    faults: [lasting('becomes an etcd learner', 'intel', [1, 'installation', 1])],
+  });
+  expect(choices).toEqual(['watch']);
+  expect(report).toMatch(/^# .*, complete$/m);
+});
+
 it('stops soon for pods that crash on the new node, and keeps their error for the report', async () => {
   const faults = [lasting('crashes applications with the new version', 'intel')];
   const { choices, report } = await play({ faults });

@@ -105,6 +105,8 @@ function getJoinRemedy(diagnosed: DiagnosedNode): Remedy & Partial<FindingDraft>
   };
 }
 
+export const learnerKey = 'etcd:learner';
+
 function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): FindingDraft {
   const { node, now } = diagnosed;
   // A member is a learner from the moment its etcd starts.
@@ -112,7 +114,7 @@ function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): Findi
   const isLate = startedAt !== null && now - startedAt > joinTimeoutMs;
   return {
     name: 'etcd-join',
-    key: since === null ? 'etcd:learner' : 'etcd:member',
+    key: since === null ? learnerKey : 'etcd:member',
     severity: isLate && since !== null ? 'bad' : 'warning',
     text: since === null ? `its etcd member ${learnerProblem.wording}, without a vote` : 'its etcd is not a member yet',
     next: isLate

@@ -2,7 +2,7 @@ import type { AppPod, AppRecord } from '../../apps/types.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { type FindingName, findingRulesByName, hasTrait } from '../../cluster/status/finding-kinds.ts';
 import type { FindingGroup } from '../../doctor/causes/finding-groups.ts';
-import { removedMemberKey } from '../../doctor/etcd/etcd-member.ts';
+import { learnerKey, removedMemberKey } from '../../doctor/etcd/etcd-member.ts';
 import type { DoctorFinding } from '../../doctor/finding.ts';
 import type { Difference } from '../../judge/findings.ts';
 import { toSubject } from '../../judge/signals.ts';
@@ -65,7 +65,8 @@ function toStopCause({ cause, each, nodes, addresses }: FindingGroup, state: Run
   // The most telling evidence comes first. Unlike the group's, a finding's own has no guesses among it.
   const quote = isSilent ? undefined : each[0]?.evidence?.find((one) => !text.includes(one.text));
   const isElsewhere = name === 'api-down' ? isApiLost(state, cause.concerns ?? []) : hasUnchangedNode(state, addresses);
-  const needsNewData = fix?.action === 'wipe' || cause.key === removedMemberKey;
+  // A rollback changes neither the node's data nor etcd's list of members.
+  const outlastsRollback = fix?.action === 'wipe' || [removedMemberKey, learnerKey].includes(cause.key);
   return {
     key: cause.key,
     kind: name,
@@ -75,7 +76,7 @@ function toStopCause({ cause, each, nodes, addresses }: FindingGroup, state: Run
     ...(cause.kindDetails && { kindDetails: hideSecrets(cause.kindDetails) }),
     cure: next,
     commands: run?.split('\n') ?? [],
-    isUnrelated: isElsewhere || unrelatedKinds.includes(name) || needsNewData || cause.isShutdown === true,
+    isUnrelated: isElsewhere || unrelatedKinds.includes(name) || outlastsRollback || cause.isShutdown === true,
   };
 }
 

@@ -79,6 +79,8 @@ describe('findRootCause', () => {
     ['is on both', { ...group('cni', changed), addresses: [changed.address, untouched.address] }, true],
     ['is that a changed node is silent', group('not-responding', changed), true],
     ['is a removed etcd member', group('etcd-member', changed, { key: 'etcd:removed' }), true],
+    ['is an etcd learner', group('etcd-join', changed, { key: 'etcd:learner' }), true],
+    ['is an etcd that has not joined', group('etcd-join', changed, { key: 'etcd:member' }), false],
     ['is a shutdown', group('stage', changed, { isShutdown: true }), true],
     ['needs a wipe', group('cni', changed, { fix: { action: 'wipe' } }), true],
   ])('knows whether going back can help if the cause %s', (_, one, isUnrelated) => {
