@@ -4,10 +4,17 @@ import { type DrainRules, findLonghornHazards } from './longhorn-hazards.ts';
 import { buildLonghornVolumes, type LonghornObjects, type LonghornVolume, longhornLists } from './longhorn-objects.ts';
 import type { CoreObjects, StorageSystem } from './system.ts';
 
+/** Names the node of the last good replica, because that node must stay up. */
+function describeGoodReplicas({ goodReplicaNodes: nodes, wanted, isSharded }: LonghornVolume): string | null {
+  if (isSharded || nodes.length >= wanted) return null;
+  const count = `${nodes.length} of ${wanted} replicas`;
+  return nodes.length === 1 ? `${count} is good, on ${nodes[0]}` : `${count} are good`;
+}
+
 function describeDegradedVolume(
   volume: LonghornVolume,
 ): Pick<DataDamage, 'message' | 'short' | 'remedy' | 'isRebuilding'> {
-  const { subject, rebuilds, goodReplicaNodes, wanted, isSharded, isUnschedulable } = volume;
+  const { subject, rebuilds, isUnschedulable } = volume;
   if (rebuilds.length > 0) {
     return {
       message: `Longhorn is rebuilding ${subject}, ${Math.min(...rebuilds)} %`,
@@ -15,9 +22,7 @@ function describeDegradedVolume(
       isRebuilding: true,
     };
   }
-  const count =
-    isSharded || goodReplicaNodes.length >= wanted ? null : `${goodReplicaNodes.length} of ${wanted} replicas are good`;
-  const { short, text } = withDetails(`the Longhorn volume ${subject} is degraded`, count);
+  const { short, text } = withDetails(`the Longhorn volume ${subject} is degraded`, describeGoodReplicas(volume));
   return {
     message: text,
     short,

@@ -69,6 +69,15 @@ describe('volume damage', () => {
     expect(damagesIn(stateOf(installed, longhornVolume(parts)))).toEqual(expected);
   });
 
+  it.each<[VolumeParts, string]>([
+    [twoOfThree, '2 of 3 replicas are good'],
+    [{ good: ['intel'], failed: ['ryzen', 'm1mac'] }, '1 of 3 replicas is good, on intel'],
+  ])('counts the good replicas, and names the node of the last one: %j', (parts, count) => {
+    expect(stateOf(installed, longhornVolume(parts)).damages).toMatchObject([
+      { message: `the Longhorn volume media/photos is degraded: ${count}` },
+    ]);
+  });
+
   it('shows the slowest rebuild, and keeps its key while it changes', () => {
     const [worse] = stateOf(
       installed,
