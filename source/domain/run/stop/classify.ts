@@ -188,7 +188,9 @@ export const isPassingAgain = ({ remedy, status }: StopDiagnosis): boolean =>
 
 function getLead(state: RunState, { nodeState: { starts, condition } }: CurrentStep, isProblem: boolean): Stop['lead'] {
   const { diagnosis = pendingDiagnosis, reasons } = state;
-  if (!diagnosis.cause) return isPassingAgain(diagnosis) && starts === 0 ? 'recovery' : 'run';
+  const wasOnlyHeldUp =
+    starts === 0 || (condition === 'untouched' && reasons.some(({ origin }) => origin === 'cluster'));
+  if (!diagnosis.cause) return isPassingAgain(diagnosis) && wasOnlyHeldUp ? 'recovery' : 'run';
   const isExplained = starts > 0 && reasons.length === 0 && explainedConditions.includes(condition);
   return isProblem && !isExplained ? 'doctor' : 'run';
 }

@@ -89,6 +89,17 @@ describe('the text of a diagnosed stop', () => {
     expect(stopOf(untouched).headline.mood).toBe('failure');
   });
 
+  it('says that the run can go on after another node has interrupted a step that changed nothing', () => {
+    const { reasons } = disturbed();
+    expect(stopOf({ ...untouched, reasons })).toMatchObject({
+      brief: 'the run can go on',
+      causes: [],
+      notes: [{ label: 'now', text: 'Why it stopped: ryzen stopped responding' }],
+    });
+    expect(stopOf({ ...untouched, reasons: byCheck('quorum') }).headline.mood).toBe('failure');
+    expect(stopOf({ ...failedIn('installed, not rebooted'), reasons }).headline.mood).toBe('failure');
+  });
+
   it('says that it is looking for the cause, except in a pause of the user', () => {
     expect(textOf(disturbed()).notes).toEqual([{ label: 'now', text: 'Looking for the cause…' }]);
     const run = afterFirstNode();
