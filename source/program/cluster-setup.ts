@@ -1,5 +1,4 @@
-import { accessSync, constants, existsSync } from 'node:fs';
-import path from 'node:path';
+import { existsSync } from 'node:fs';
 import {
   formatSearchedLocation,
   getDefaultTalosconfigPath,
@@ -15,6 +14,7 @@ import type { Failure } from '../domain/base/failure.ts';
 import type { ClusterMeters } from '../domain/meters/meters.ts';
 import type { Downloader } from '../state/releases/read-lists.ts';
 import type { TalosctlExecutable } from '../talosctl/commands.ts';
+import { getSearchedPathsIfMissing, isInstalled } from '../talosctl/find-program.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { PracticeFaults } from '../ui/core/screen.ts';
 import { configureCommandLines } from './command-lines.ts';
@@ -24,25 +24,6 @@ import type { ResolvedSettings } from './machine-names.ts';
 import type { DemoChoice, ProgramOptions } from './program-options.ts';
 import { readRememberedCluster } from './remembered-file.ts';
 import { openLocalTransport, type Transport, withOmniSignIn } from './transport.ts';
-
-function isExecutable(file: string): boolean {
-  try {
-    accessSync(file, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-/** Looks the program up as execvp would. Returns null if it can be started, or else the paths that were searched. */
-export function getSearchedPathsIfMissing(file: string, searchPath: string | undefined): readonly string[] | null {
-  if (file.includes('/')) return isExecutable(file) ? null : [file];
-  const places = (searchPath ?? '')
-    .split(path.delimiter)
-    .filter(Boolean)
-    .map((folder) => path.join(folder, file));
-  return places.some(isExecutable) ? null : places;
-}
 
 /** Gives access to the other clusters in the same talosconfig. */
 export interface OtherContexts {
@@ -139,7 +120,6 @@ async function resolveRealCluster(
 ): Promise<ClusterSetup> {
   const { flags } = options;
   const newTalosconfig = options.createsTalosconfig && getExplicitTalosconfigPath(places, flags.talosconfig);
-  const isInstalled = (file: string): boolean => getSearchedPathsIfMissing(file, process.env.PATH) === null;
   const {
     settings: typed,
     transport: byJump,

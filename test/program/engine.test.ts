@@ -4,12 +4,12 @@ import path from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Settings } from '../../source/config/settings.ts';
 import { getLastValue } from '../../source/domain/base/loaded.ts';
-import { getSearchedPathsIfMissing } from '../../source/program/cluster-setup.ts';
 import { startEngine, waitForAllNodesRead } from '../../source/program/engine.ts';
 import type { Transport } from '../../source/program/transport.ts';
 import { createFleetScenario } from '../../source/simulator/cluster/clusters.ts';
 import type { Scenario } from '../../source/simulator/cluster/scenario.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
+import { getSearchedPathsIfMissing } from '../../source/talosctl/find-program.ts';
 import { standardPoll } from '../helpers/feed-lab.ts';
 import { simulatedRunner } from '../helpers/simulated-runner.ts';
 

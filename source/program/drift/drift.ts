@@ -21,8 +21,9 @@ import { createDriftReader, type DriftReader } from '../../state/drift/drift-rea
 import { createNodeConfigReader } from '../../state/drift/kept-configs.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { runLocalProgram } from '../../talosctl/child-process.ts';
+import { isInstalled } from '../../talosctl/find-program.ts';
 import type { DriftSource } from '../../ui/core/data-sources.ts';
-import { type ClusterSetup, getSearchedPathsIfMissing } from '../cluster-setup.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
 import { createDriftSource } from './drift-source.ts';
 
@@ -45,7 +46,7 @@ export function buildFolderOptions(
     talosctl: program,
     run: runLocalProgram,
     isWanted: isInteractive,
-    isInstalled: (file) => getSearchedPathsIfMissing(file, process.env.PATH) === null,
+    isInstalled,
   };
 }
 
