@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { existsSync, type FSWatcher, rmSync, watch } from 'node:fs';
 import path from 'node:path';
+import { isInstalled } from '../talosctl/find-program.ts';
 import { refusedSessionPattern, type SshFailureCause } from './failures.ts';
 import {
   buildControlArgs,
@@ -44,10 +45,21 @@ const keepAliveIntervalMs = 3000;
 const exitGraceMs = 500;
 const maxStderrLength = 8192;
 
+/**
+ * An ssh that may prompt cannot leave the terminal's session. It must outlive a hangup, because a run then stays to
+ * uncordon its node, and nobody can log in again. Node cannot start a program with a signal ignored, and the nohup of
+ * macOS fails without a console.
+ */
+function spawnInteractiveSsh(args: readonly string[]) {
+  // The shell's exit code for a missing ssh would look like the jump host's.
+  if (!isInstalled('ssh')) return spawn('ssh', args);
+  return spawn('/bin/sh', ['-c', 'trap "" HUP; exec ssh "$@"', 'ssh', ...args]);
+}
+
 function spawnMaster(sshTarget: SshTarget, isInteractive: boolean, args: readonly string[]) {
   // A killed ssh leaves its socket behind, and the next one would then not share its connection.
   for (const file of [sshTarget.controlPath, getMasterLogPath(sshTarget)]) rmSync(file, { force: true });
-  return isInteractive ? spawn('ssh', args) : spawnUnattendedSsh(sshTarget, args);
+  return isInteractive ? spawnInteractiveSsh(args) : spawnUnattendedSsh(sshTarget, args);
 }
 
 /**

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { createActionReader } from '../../../source/simulator/practice/practice-folder.ts';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
 import { eventually, until } from '../../helpers/computer.ts';
 import { closeJumpLabs, openJumpLab, passphrase, secondPromptPattern, typePassphrase } from '../../helpers/jump-lab.ts';
@@ -74,6 +75,31 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('a change through a jump ho
     expect(run.terminal.raw()).not.toContain(passphrase);
     await expectNothingRuns(lab);
     expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
+    await eventually(() => expect(jump.left()).toEqual([]));
+  });
+
+  it.each([
+    ['without a passphrase', false],
+    ['with a passphrase', true],
+  ])('uncordons the node after its reboot if the terminal hangs up, for a key %s', async (_, hasPassphrase) => {
+    const { jump, lab, open } = await openJumpLab({ talosctl: '1.13.9' });
+    if (hasPassphrase) jump.protectKey(passphrase);
+    const run = drive(lab, open(...upgrade));
+    if (hasPassphrase) await typePassphrase(run.terminal);
+    await run.begin();
+    const goOn = lab.talosctl.hold('reboot');
+    await run.confirm('intel');
+    await until(() => lab.talosctl.calls().some((call) => /(^| )reboot /.test(call)));
+    run.terminal.hangUp();
+    // A shell passes the signal on to the whole job, which includes ssh.
+    process.kill(-run.terminal.pid, 'SIGHUP');
+    goOn();
+    expect(await run.terminal.waitForExit()).toEqual({ exitCode: 129, signal: 0 });
+    expect(createActionReader(lab.practice.directory)().slice(-2)).toMatchObject([
+      { node: intel, reboot: 'well' },
+      { node: intel, clear: 'cordoned' },
+    ]);
+    await expectNothingRuns(lab);
     await eventually(() => expect(jump.left()).toEqual([]));
   });
 

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
 import { eventually, isRunning, until } from '../../helpers/computer.ts';
@@ -83,6 +83,12 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('the live view through a ju
     // The server notices the dead connection.
     jump.stop();
     await eventually(() => expect(jump.left()).toEqual([]));
+  });
+
+  it('says so if ssh is missing', async () => {
+    const { lab, open } = await openJumpLab();
+    rmSync(`${lab.sandbox.environment.PATH}/ssh`);
+    await open().waitFor(/ssh cannot be started on this machine/);
   });
 
   it('lends the terminal to ssh for a passphrase: at the start, for another context and after a lost link', async () => {
