@@ -41,7 +41,7 @@ function sendToGuard(line: string): void {
 
 /**
  * Makes the child's process group end when we do, even if we are killed. Call the returned function once the child has
- * exited.
+ * exited. A kill -9 between the child's start and this call leaves the child running.
  */
 export function killGroupOnExit(pid: number | undefined): () => void {
   if (pid === undefined) return () => {};
