@@ -256,7 +256,12 @@ const notifySchema = z.strictObject({
     .default(true)
     .describe('Notify when a problem has lasted for more than a few seconds, and when it is over.'),
   questions: z.boolean().default(true).describe('Notify when an upgrade or another run waits for your answer.'),
-  pause: buildSecondsSchema(0, secondsPerDay, 60, 'Minimum seconds between health notifications.'),
+  pause: buildSecondsSchema(
+    0,
+    secondsPerDay,
+    60,
+    'Minimum seconds between health notifications. A risk to quorum or data does not wait.',
+  ),
 });
 
 const doctorSchema = z.strictObject({

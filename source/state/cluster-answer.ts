@@ -2,15 +2,16 @@ import { getCurrentApps, isAppMuted, listTroubledApps } from '../domain/apps/sum
 import { keyLabel } from '../domain/base/custom-keys.ts';
 import type { Answer } from '../domain/base/frame.ts';
 import { getLoadError } from '../domain/base/loaded.ts';
-import { type AnswerSources, answerForApps, answerForCluster } from '../domain/health/answer.ts';
+import { answerForApps, answerForCluster } from '../domain/health/answer.ts';
+import type { HealthyAnswerSources } from '../domain/health/healthy-answer.ts';
 import { toAppPart } from '../domain/health/list-problems.ts';
 import type { ClusterProblem } from '../domain/health/problems.ts';
 import { getAppName } from '../domain/kubernetes/workload.ts';
 import type { ClusterState } from './cluster.ts';
 import { describeLinkLoss, selectLinkLoss } from './link-loss.ts';
-import { selectProblems, selectSymptoms } from './problems.ts';
+import { selectProblems } from './problems.ts';
 import { countReadyApps, findHealthyDataAge } from './ready-counts.ts';
-import { memoizeStable, selectClusterDataAge, selectEtcd } from './selectors.ts';
+import { memoizeStable, selectClusterDataAge } from './selectors.ts';
 
 /** Null while the link works. Otherwise it comes before any page's own answer, because that rests on old data. */
 export const selectLinkAnswer = memoizeStable((state: ClusterState): Answer | null => {
@@ -24,7 +25,7 @@ export const selectLinkAnswer = memoizeStable((state: ClusterState): Answer | nu
   return { ...answer, text: `${answer.text}: press ${keyLabel('refresh', 'r')} to log in` };
 });
 
-function findLimit(state: ClusterState): AnswerSources['limit'] {
+function findLimit(state: ClusterState): HealthyAnswerSources['limit'] {
   const error = getLoadError(state.kubernetesNodes);
   if (error && error.kind !== 'permission') return state.apps?.status === 'ok' ? 'no node list' : 'no kubernetes';
   const { ready, total } = countReadyApps(state);
@@ -54,9 +55,6 @@ export const selectClusterAnswer = memoizeStable(
     selectLinkAnswer(state) ??
     answerForCluster({
       problems: selectShownProblems(state),
-      hasLostQuorum:
-        selectEtcd(state).quorum?.held === false &&
-        selectSymptoms(state, 'etcd').some(({ severity }) => severity === 'unhealthy'),
       limit: findLimit(state),
       age: selectClusterDataAge(state) ?? findHealthyDataAge(state),
       fullCheck: state.round?.fullCheck ?? null,

@@ -3,7 +3,6 @@ import type { AppRecord } from '../domain/apps/types.ts';
 import { fullAllowance, type ReadAllowance } from '../domain/base/allowance.ts';
 import type { Failure } from '../domain/base/failure.ts';
 import { type Loaded, loadingState } from '../domain/base/loaded.ts';
-import type { IncidentRecord } from '../domain/changes/incidents.ts';
 import type { EtcdMember } from '../domain/cluster/etcd/etcd.ts';
 import type { PastChange } from '../domain/cluster/history/history.ts';
 import type { Route } from '../domain/cluster/inventory/endpoint-failure.ts';
@@ -23,6 +22,7 @@ import type { WantedVersions } from '../domain/drift/drift-state.ts';
 import type { FailedCheck } from '../domain/health/failing-checks.ts';
 import type { FullCheck } from '../domain/health/healthy-answer.ts';
 import type { UnfinishedRun } from '../domain/health/unfinished-run.ts';
+import type { IncidentRecord } from '../domain/incidents/incidents.ts';
 import type { ClusterMeters } from '../domain/meters/meters.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import type { PodReport } from '../domain/tabs/pods.ts';
@@ -106,6 +106,8 @@ export interface ClusterState {
   /** The entries of `doctor.muted`. */
   readonly muted?: readonly string[];
   readonly incidents?: IncidentRecord | undefined;
+  /** Why `notify.command` failed the last time that it ran, if it did. */
+  readonly notifyFailure?: string | undefined;
   /** Undefined until the doctor's first round has read something. */
   readonly round?: RoundResult;
   /** The changes that were made with this program, oldest first. Only the live view and `--once` have them. */

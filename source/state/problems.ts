@@ -3,8 +3,6 @@ import type { Application, AppRecord } from '../domain/apps/types.ts';
 import { toCanonicalHost } from '../domain/base/address.ts';
 import { getLastList, getLoadError, loadingState } from '../domain/base/loaded.ts';
 import type { Mute } from '../domain/base/mutes.ts';
-import { applyIncidentRecord, listMutesInForce } from '../domain/changes/muting.ts';
-import type { OutageDates } from '../domain/changes/problem-parts.ts';
 import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
 import { isUnresponsive } from '../domain/cluster/nodes/node.ts';
 import { assessNodeInDetail, type HealthVerdict } from '../domain/cluster/status/health.ts';
@@ -23,6 +21,8 @@ import {
 } from '../domain/health/problems.ts';
 import { describeUnknownStorage } from '../domain/health/storage-checks.ts';
 import { toRunProblem } from '../domain/health/unfinished-run.ts';
+import { applyIncidentRecord, listMutesInForce } from '../domain/incidents/muting.ts';
+import type { OutageDates } from '../domain/incidents/problem-parts.ts';
 import { listUnreadStorage } from '../domain/storage/blockers.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectLiveProblems, selectReportedDiagnosis, selectUnavailableData } from './findings.ts';

@@ -24,10 +24,8 @@ export interface InkTerminal
   setTheme(name: ThemeName): void;
   nextTheme(): ThemeName;
   readonly setTitle: WindowTitle['set'];
-  /** Returns the time of the last key press in ms since the epoch, or 0 before the first. */
+  /** Returns the time of the last key press on the monotonic clock, or 0 before the first. */
   readonly keyPressedAt: () => number;
-  /** Calls back once, after the next key press has been handled. */
-  readonly onceKeyPressed: (callback: () => void) => void;
 }
 
 export interface InkTerminalOptions {
@@ -50,7 +48,6 @@ export function openInkTerminal(options: InkTerminalOptions): InkTerminal {
   const paintRate = createPaintThrottle({ framesPerSecond, roundTripMs: queries.roundTripMs });
   let isSynchronized = false;
   let keyPressedAt = 0;
-  let keyCallbacks: readonly (() => void)[] = [];
   let background = guessBackgroundFromEnv(environment);
   let themeName: ThemeName = 'auto';
   const currentTheme = () => resolveTheme(themeName, background, environment);
@@ -78,9 +75,7 @@ export function openInkTerminal(options: InkTerminalOptions): InkTerminal {
     },
     onUsed() {
       painter.keyPressed();
-      keyPressedAt = Date.now();
-      for (const callback of keyCallbacks) setImmediate(callback);
-      keyCallbacks = [];
+      keyPressedAt = performance.now();
     },
   });
   const painter = createPainter({
@@ -111,9 +106,6 @@ export function openInkTerminal(options: InkTerminalOptions): InkTerminal {
     leave: painter.leave,
     paintIntervalMs: paintRate.intervalMs,
     keyPressedAt: () => keyPressedAt,
-    onceKeyPressed: (callback) => {
-      keyCallbacks = [...keyCallbacks, callback];
-    },
     setTheme,
     nextTheme() {
       const next = themeNames[(themeNames.indexOf(themeName) + 1) % themeNames.length] ?? 'auto';

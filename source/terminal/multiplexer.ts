@@ -19,3 +19,6 @@ export function detectMultiplexer({ TERM = '', TMUX, STY }: EnvironmentVariables
   if (TMUX || TERM.startsWith('tmux') || reportedType === tmuxTerminalType) return 'tmux';
   return STY || TERM.startsWith('screen') ? 'screen' : null;
 }
+
+export const isInMultiplexer = (environment: EnvironmentVariables): boolean =>
+  detectMultiplexer(environment) !== null || Boolean(environment.ZELLIJ);

@@ -1,10 +1,10 @@
 import { sanitizeLine } from '../text/sanitize.ts';
 import { isBasicConsole, wrapForGnuScreen } from './clipboard.ts';
-import { detectMultiplexer } from './multiplexer.ts';
+import { detectMultiplexer, isInMultiplexer } from './multiplexer.ts';
 import type { EnvironmentVariables } from './theme.ts';
 
 /** Terminals differ in which of these escape sequences they support for desktop notifications. */
-type NotificationProtocol = 'osc9' | 'osc777' | 'osc99';
+export type NotificationProtocol = 'osc9' | 'osc777' | 'osc99';
 
 const osc777TermPattern = /^(?:foot|wezterm|xterm-ghostty)/;
 
@@ -13,8 +13,8 @@ const osc777TermPattern = /^(?:foot|wezterm|xterm-ghostty)/;
  * KITTY_WINDOW_ID and KONSOLE_VERSION prove nothing, because any terminal that is started from there inherits them.
  */
 export function detectNotificationProtocol(environment: EnvironmentVariables): NotificationProtocol | null {
-  const { TERM = '', TERM_PROGRAM, LC_TERMINAL, ZELLIJ } = environment;
-  if (detectMultiplexer(environment) !== null || ZELLIJ) return null;
+  const { TERM = '', TERM_PROGRAM, LC_TERMINAL } = environment;
+  if (isInMultiplexer(environment)) return null;
   if (TERM === 'xterm-kitty') return 'osc99';
   if (osc777TermPattern.test(TERM) || TERM_PROGRAM === 'WezTerm') return 'osc777';
   // SSH usually passes on LC_TERMINAL, but not TERM_PROGRAM.

@@ -18,8 +18,7 @@ import { ClusterAnswer } from './overview/answer-row.tsx';
 import { countIncidentRows } from './overview/incident-lines.ts';
 import { useIncident } from './overview/incident-pane.tsx';
 import { selectMutedIncidents } from './overview/muted-row.ts';
-import { useNamedProblems } from './overview/named-problems.ts';
-import { minRowsForAnswer, Overview } from './overview/overview.tsx';
+import { Overview } from './overview/overview.tsx';
 import { ErrorBoundary } from './overview/panes.tsx';
 import { fitNoteLines, noticeLines } from './overview/table-note.ts';
 import { Page } from './router/page-view.tsx';
@@ -104,9 +103,6 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
   const layout = useLayout(screen, columns, rows, lines.length);
   const hasTable = useView(isOverviewFocused) && layout.table > 0;
   const hasAnswer = !hasTable && layout.page + layout.notice < rows - 2;
-  const incident = useIncident(screen);
-  const explained = hasTable && layout.incident ? incident?.problem.key : undefined;
-  useNamedProblems(screen, hasTable ? layout.table >= minRowsForAnswer : hasAnswer, explained);
 
   useEffect(() => onSuspender(suspendTerminal), [onSuspender, suspendTerminal]);
   useInput((input, key) => {

@@ -16,7 +16,6 @@ import { selectNodeNameLookup, selectNodes } from '../state/selectors.ts';
 import { tryOpenActionConfirm } from './actions/commands.ts';
 import { pruneNodeMarks } from './actions/marks.ts';
 import { certificateExpiryNotice, withRenewKeyHint } from './certificate/certificate-page.ts';
-import { createAttention } from './core/attention.ts';
 import type { PageSources } from './core/data-sources.ts';
 import { deployPageNames, hasOwnAnswer, isShowingPage } from './core/page-names.ts';
 import type {
@@ -345,9 +344,8 @@ export function createScreen(options: ScreenOptions): Screen {
   const health = createHealthReaders(options, view, selectedId, () => problems.isUserSelection());
   const isFailureExplained = () => size().rows >= minRowsForIncident && health.incident()?.accessFailure !== undefined;
   const notice = deploy ? () => null : createNoticeReader(options, view, isFailureExplained);
-  const attention = createAttention(now);
   const layout = createLayoutReader({ cluster, view, size, notice, ...health });
-  const problems = createProblemFollower(view, cluster.getState, { ...health, selectedId, attention, now, later });
+  const problems = createProblemFollower(view, cluster.getState, { ...health, selectedId, now, later });
   cluster.subscribe(problems.follow);
   const syncLogs = createLogSync({
     view,
@@ -372,7 +370,7 @@ export function createScreen(options: ScreenOptions): Screen {
 
   const screen: Screen = {
     view,
-    attention,
+    noteKeyPress: problems.noteKeyPress,
     faults,
     deploy,
     shownIds,

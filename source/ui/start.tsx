@@ -234,7 +234,7 @@ function repaintAllCells(terminal: InkTerminal): void {
   terminal.repaint();
 }
 
-export interface ScreenHandle extends Pick<Screen, 'showNote'>, Pick<Screen['attention'], 'seenAt'> {
+export interface ScreenHandle {
   /** Closes the screen. The engine keeps running. */
   readonly close: () => Promise<void>;
   /** Returns the part of the view to restore at the next start. */
@@ -318,8 +318,6 @@ export function startScreen(options: StartScreenOptions): ScreenHandle {
   setTimeout(() => isOpen && reopenPage(screen, { page, node }, cluster.subscribe), firstFrameDelayMs);
 
   return {
-    showNote: screen.showNote,
-    seenAt: screen.attention.seenAt,
     view: () => toRememberedView(screen.view.getState()),
     async close() {
       isOpen = false;

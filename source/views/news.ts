@@ -1,41 +1,70 @@
 import { formatNameList } from '../domain/base/count-text.ts';
-import type { News } from '../domain/changes/news.ts';
-import { getSubjectName, hasSameSubject } from '../domain/changes/problem-parts.ts';
-import type { ClusterProblem } from '../domain/health/problems.ts';
+import { describeNames, describeProblems } from '../domain/health/describe-problems.ts';
+import type { ClusterProblem, ProblemSubject } from '../domain/health/problems.ts';
+import type { News } from '../domain/incidents/news.ts';
+import { getSubjectId, getSubjectName, hasSameSubject } from '../domain/incidents/problem-parts.ts';
+import type { Message } from '../state/incidents/send-news.ts';
+
+/** A lock screen shows about 110 characters, and the cluster's name comes first. */
+const maxSentenceLength = 90;
 
 /** The end of one problem makes its subject healthy only if it has no other. */
 export function getNewsLabel({ kind, problem }: News, problems: readonly ClusterProblem[]) {
-  if (kind === 'began') return problem.severity;
+  if (kind !== 'end') return problem.severity;
   const parts = problems.flatMap((one) => [one, ...one.effects, ...one.symptoms]);
   const hasOthers = parts.some((one) => problem.subject.kind === 'cluster' || hasSameSubject(one, problem));
   return hasOthers ? 'resolved' : 'healthy';
 }
 
-const labelsWorstFirst = ['unhealthy', 'degraded', 'unknown', 'resolved', 'healthy'] as const;
+const toProblems = (news: readonly News[]): readonly ClusterProblem[] => news.map(({ problem }) => problem);
 
-/** A machine that shuts down loses its etcd member first, but its own status says more. */
-const getShortText = ({ finding, symptoms, short }: ClusterProblem): string =>
-  (finding?.name === 'etcd-member' && symptoms.find(({ key }) => key.startsWith('stage'))?.short) || short;
-
-function describeGroup(label: (typeof labelsWorstFirst)[number], problems: readonly ClusterProblem[]): string {
-  const listNames = (some: readonly ClusterProblem[]) => [...new Set(some.map(getSubjectName))];
-  const names = listNames(problems);
-  const count = names.length > 4 ? `${names.length} ` : '';
-  if (label === 'healthy') return `${count}healthy again: ${formatNameList(names)}`;
-  const byText = Map.groupBy(problems, getShortText);
-  const parts = [...byText].map(([short, own]) => `${formatNameList(listNames(own))} (${short})`);
-  return `${count}${label}: ${parts.join(', ')}`;
+function describeAlarms(alarms: readonly News[]): string {
+  const prefix = alarms.every(({ kind }) => kind === 'update') ? 'Update: ' : '';
+  const sentence = `${prefix}${describeProblems(toProblems(alarms), maxSentenceLength)}.`;
+  const flapping = toProblems(alarms.filter(({ kind }) => kind === 'flapping'));
+  if (flapping.length === 0) return sentence;
+  const who = alarms.length === 1 ? 'It is' : describeNames(flapping, 'is', 'are');
+  return `${sentence} ${who} flapping; no more messages until that is steady.`;
 }
 
-/** Returns one line, e.g. "unhealthy: intel (not responding); healthy again: ryzen, m1mac". It quotes no logs. */
-export function describeNews(news: readonly News[], problems: readonly ClusterProblem[]): string {
-  const byLabel = Map.groupBy(news, (one) => getNewsLabel(one, problems));
-  const groups = labelsWorstFirst.flatMap((label) => {
-    const own = byLabel.get(label)?.map(({ problem }) => problem);
-    return own ? describeGroup(label, own) : [];
-  });
-  const down = news.flatMap(({ kind, problem }) =>
-    kind === 'began' && problem.subject.kind !== 'app' ? problem.takesDown.apps : [],
-  );
-  return [...groups, ...(down.length > 0 ? [`down: ${formatNameList(down)}`] : [])].join('; ');
+function describeEnds(ends: readonly News[], { problems, open }: Message): readonly string[] {
+  const sentences: string[] = [];
+  const ofCluster = ends.filter(({ problem }) => problem.subject.kind !== 'link');
+  if (ofCluster.length < ends.length) sentences.push('The cluster responds again.');
+  const isHealthy = (end: News): boolean =>
+    getNewsLabel(end, problems) === 'healthy' && !open.some((subject) => hasSameSubject({ subject }, end.problem));
+  const healthy = toProblems(ofCluster.filter(isHealthy));
+  const [only] = healthy.length === 1 ? healthy : [];
+  if (healthy.length > 0)
+    sentences.push(`${describeNames(healthy, 'is', 'are')} healthy again${only ? ` (was: ${only.short})` : ''}.`);
+  const resolved = toProblems(ofCluster.filter((end) => !isHealthy(end)));
+  if (resolved.length > 0) sentences.push(`Resolved: “${describeProblems(resolved, maxSentenceLength)}”.`);
+  return sentences;
+}
+
+/** A subject may be open without a problem on the list, while it is starting, flapping or not read. */
+function describeRest({ news, problems, open }: Message): string | null {
+  const told = toProblems(news.filter(({ kind }) => kind !== 'end'));
+  const alarms = problems.filter(({ key, excuse }) => excuse === null && !told.some((other) => other.key === key));
+  const listedIds = new Set([...told, ...alarms].flatMap((problem) => [problem, ...problem.effects]).map(getSubjectId));
+  const toName = (subject: ProblemSubject): string => getSubjectName({ subject });
+  const unsure = open.filter((subject) => !listedIds.has(getSubjectId({ subject }))).map(toName);
+  const sentences: string[] = [];
+  if (alarms.length > 0) sentences.push(`Still open: ${describeProblems(alarms, maxSentenceLength)}.`);
+  if (unsure.length > 0) sentences.push(`No all-clear yet for ${formatNameList(unsure)}.`);
+  if (sentences.length > 0) return sentences.join(' ');
+  return told.length === 0 ? 'No alarm is left.' : null;
+}
+
+/** Bad news comes first, in the words of row 2. Good news says what is left. It quotes no logs. */
+export function describeMessage(message: Message): string {
+  const alarms = message.news.filter(({ kind }) => kind !== 'end');
+  const ends = message.news.filter(({ kind }) => kind === 'end');
+  if (ends.length === 0) return describeAlarms(alarms);
+  const sentences = [
+    alarms.length > 0 && describeAlarms(alarms),
+    ...describeEnds(ends, message),
+    describeRest(message),
+  ];
+  return sentences.filter(Boolean).join(' ');
 }

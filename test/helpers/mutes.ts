@@ -1,7 +1,7 @@
 import type { Fault } from '../../source/domain/base/mutes.ts';
-import { emptyIncidentRecord, type IncidentRecord } from '../../source/domain/changes/incidents.ts';
-import { muteFaultAlways } from '../../source/domain/changes/muting.ts';
 import { type DoctorFinding, toFindingFault } from '../../source/domain/doctor/finding.ts';
+import { emptyIncidentRecord, type IncidentRecord } from '../../source/domain/incidents/incidents.ts';
+import { muteFaultAlways } from '../../source/domain/incidents/muting.ts';
 
 const muting = (faults: readonly Fault[]): IncidentRecord => ({
   ...emptyIncidentRecord,

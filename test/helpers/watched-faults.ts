@@ -167,11 +167,13 @@ async function beginFault(name: FaultName, nodeCount: number) {
 
 export function testWatchedFaults(nodeCount: number): void {
   it.each(faultsToHearOf)(
-    `with ${nodeCount} nodes, notifies of %s once within six minutes, and of its end`,
+    `with ${nodeCount} nodes, notifies of %s within six minutes, and of its end`,
     async (name) => {
       const { practice, watch, pass, notifications, doctor } = await beginFault(name, nodeCount);
       const begun = await watch(sixMinutes);
-      expect(begun.notifications).toEqual([expect.not.stringContaining('healthy again')]);
+      const [alarm, ...updates] = begun.notifications;
+      expect(alarm).toMatch(/^(?!.*(?:healthy again|Update|flapping))/);
+      expect(updates).toEqual(updates.slice(0, 1).map(() => expect.stringContaining(': Update: ')));
       expect(begun.lines, '--plain').not.toEqual([]);
       expectSameVerdicts(begun.state, doctor.store.getState());
       expectNextStep(name, begun.state);
@@ -183,7 +185,7 @@ export function testWatchedFaults(nodeCount: number): void {
       for (let waited = 0; waited < sixMinutes && notifications.length === 0; waited += 10_000) await pass(10_000);
       const ended = await watch(30_000);
       const isOver = !lastingFaults.includes(name);
-      expect(ended.notifications).toEqual(isOver ? [expect.stringContaining('healthy again')] : []);
+      expect(ended.notifications).toEqual(isOver ? [expect.stringMatching(/ again.* No alarm is left/)] : []);
       expect(ended.lines.length > 0, '--plain').toBe(isOver);
       expectSameVerdicts(ended.state, doctor.store.getState());
       expectSameTimeline(ended.state, ended.ongoing);

@@ -49,8 +49,8 @@ export const mutationGroups = [
   group('cordon', ['domain/run/drain/{own-cordon,fitness}'], ['domain/run/drain/{own-cordon,network-agents}']),
   group(
     'news',
-    ['domain/changes/{news,incidents,muting,problem-parts}'],
-    ['domain/changes/*', 'state/changes/incident-keeper'],
+    ['domain/incidents/{decide-message,news,incidents,moved-nodes,muting,problem-parts}'],
+    ['domain/incidents/*', 'state/incidents/incident-keeper'],
     80,
   ),
   group('secrets in messages', ['domain/secrets/secrets'], ['domain/secrets/secrets'], 80),

@@ -40,7 +40,7 @@ async function startSessionNotifications(
   const { startNotifying } = await import('../shared/notify.ts');
   let typedAt = 0;
   process.stdin.on('data', () => {
-    typedAt = Date.now();
+    typedAt = performance.now();
   });
   startNotifying(
     {

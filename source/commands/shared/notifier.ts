@@ -1,7 +1,15 @@
+import { basename } from 'node:path';
 import type { NotifySettings } from '../../config/settings.ts';
+import { hashText } from '../../domain/base/hash.ts';
 import type { ProgramRunner } from '../../talosctl/child-process.ts';
+import { isBasicConsole } from '../../terminal/clipboard.ts';
 import { buildNotifierCommand, findDesktopNotifier, isPopupCommand } from '../../terminal/desktop-notifier.ts';
-import { buildNotificationSequence, detectNotificationProtocol } from '../../terminal/notification.ts';
+import { isInMultiplexer } from '../../terminal/multiplexer.ts';
+import {
+  buildNotificationSequence,
+  detectNotificationProtocol,
+  type NotificationProtocol,
+} from '../../terminal/notification.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { truncate } from '../../text/width.ts';
 
@@ -15,21 +23,23 @@ export interface NotifierOptions {
   /** The working directory of the notification command. */
   readonly folder: string;
   readonly signal: AbortSignal;
-  /** Called with a message the first time that the command fails. */
-  readonly onFailure: (text: string) => void;
-}
-
-/** A text may become a command's argument, so it must start with a letter and contain no secrets. */
-interface Notifier {
-  notify(text: string): Promise<void>;
-  /** Resolves to a message that says how the text was sent, and what failed. */
-  test(text: string): Promise<string>;
 }
 
 interface Delivery {
   readonly channel: string;
   readonly problem: string | null;
 }
+
+/** One way to reach the user, with a log of its own. */
+export interface Receiver {
+  readonly kind: 'command' | 'desktop' | 'terminal';
+  /** Names its log. Views with the same ID reach the same place, unless that is their terminal. */
+  readonly id: string;
+  /** The text may become a command's argument, so it must start with a letter and contain no secrets. */
+  send(text: string, attempt: Attempt): Promise<readonly Delivery[]>;
+}
+
+type Attempt = 'first' | 'retry' | 'test';
 
 /** Most desktops cut off notifications that are longer than this many columns. */
 const maxNotificationWidth = 240;
@@ -53,47 +63,101 @@ async function runNotifyProgram(
   return exitCode === 0 ? null : `exit code ${exitCode}`;
 }
 
-async function runUserCommand(options: NotifierOptions, text: string): Promise<Delivery | null> {
-  if (options.settings.command === null) return null;
-  const [file = '', ...words] = options.settings.command;
-  const args = words.map((word) => word.replaceAll('{text}', () => text));
-  return { channel: 'notify.command', problem: await runNotifyProgram(options, [file, ...args], text) };
-}
+const fitText = (text: string): string => truncate(sanitizeLine(text), maxNotificationWidth);
 
-async function showPopup(options: NotifierOptions, text: string, isTest: boolean): Promise<Delivery | null> {
-  const { settings, environment, platform, write } = options;
-  if (settings.desktop === 'off' || write === null) return null;
-  const protocol = settings.desktop === 'auto' ? detectNotificationProtocol(environment) : settings.desktop;
-  if (protocol !== null) {
-    const sequence = buildNotificationSequence(text, protocol, environment, isTest);
-    if (sequence === null) return null;
-    write(sequence);
-    return { channel: `the terminal (${protocol})`, problem: null };
-  }
-  const notifier = findDesktopNotifier(environment, platform);
-  if (notifier === null) return null;
-  return { channel: notifier, problem: await runNotifyProgram(options, buildNotifierCommand(notifier, text), text) };
-}
-
-function ringIfNeeded({ settings, write, signal }: NotifierOptions, popup: Delivery | null): Delivery | null {
-  const isPopupMissing = settings.desktop !== 'off' && (popup === null || popup.problem !== null);
-  const shouldRing = settings.bell ?? isPopupMissing;
-  if (!shouldRing || write === null || signal.aborted) return null;
+function ring({ write, signal }: NotifierOptions): readonly Delivery[] {
+  if (write === null || signal.aborted) return [];
   write('\x07');
-  return { channel: 'the bell', problem: null };
+  return [{ channel: 'the bell', problem: null }];
 }
 
-async function deliver(options: NotifierOptions, fullText: string, isTest: boolean) {
-  const { desktop, command } = options.settings;
-  const text = truncate(sanitizeLine(fullText), maxNotificationWidth);
-  const commandResult = runUserCommand(options, text);
-  const hasOwnPopup = desktop === 'auto' && command !== null && isPopupCommand(command);
-  const popup = hasOwnPopup ? null : await showPopup(options, text, isTest);
-  const bell = ringIfNeeded(options, hasOwnPopup ? await commandResult : popup);
-  return { popup, bell, command: await commandResult };
+/** @param needsFallback - it is the only popup, so the bell rings if it fails */
+function createProgramReceiver(
+  options: NotifierOptions,
+  { kind, id, channel }: Pick<Receiver, 'kind' | 'id'> & Pick<Delivery, 'channel'>,
+  buildCommand: (text: string) => readonly string[],
+  needsFallback: boolean,
+): Receiver {
+  return {
+    kind,
+    id,
+    async send(fullText, attempt) {
+      const text = fitText(fullText);
+      const problem = await runNotifyProgram(options, buildCommand(text), text);
+      const shouldRing = problem !== null && needsFallback && attempt !== 'retry';
+      return [{ channel, problem }, ...(shouldRing ? ring(options) : [])];
+    },
+  };
 }
 
-const describeFailedDelivery = ({ channel, problem }: Delivery): string => `${channel} failed: ${problem}`;
+function createCommandReceiver(options: NotifierOptions, command: readonly string[], needsFallback: boolean): Receiver {
+  const [file = '', ...words] = command;
+  const buildCommand = (text: string) => [file, ...words.map((word) => word.replaceAll('{text}', () => text))];
+  // The command may contain a webhook's secret, so only a short hash of it is stored.
+  const id = `command ${hashText(command.join(' ')).toString(16)}`;
+  return createProgramReceiver(
+    options,
+    { kind: 'command', id, channel: 'notify.command' },
+    buildCommand,
+    needsFallback,
+  );
+}
+
+/** Nothing confirms what is written to a terminal, and only this view's user gets it. */
+function createTerminalReceiver(
+  options: NotifierOptions,
+  protocol: NotificationProtocol | null,
+  shouldRing: boolean,
+): Receiver {
+  return {
+    kind: 'terminal',
+    id: 'terminal',
+    async send(text, attempt) {
+      const { environment, write } = options;
+      const deliveries: Delivery[] = [];
+      const sequence = protocol && buildNotificationSequence(fitText(text), protocol, environment, attempt === 'test');
+      if (sequence) {
+        write?.(sequence);
+        deliveries.push({ channel: `the terminal (${protocol})`, problem: null });
+      }
+      return shouldRing ? [...deliveries, ...ring(options)] : deliveries;
+    },
+  };
+}
+
+/** Chooses at most one way to show a popup. */
+function findPopup({ settings: { desktop, command }, environment, platform, write }: NotifierOptions) {
+  if (desktop === 'off' || write === null) return null;
+  if (desktop === 'auto' && command !== null && isPopupCommand(command))
+    return { program: command[0], isCommand: true };
+  const protocol = desktop === 'auto' ? detectNotificationProtocol(environment) : desktop;
+  if (protocol !== null) return isBasicConsole(environment.TERM ?? '') ? null : { protocol };
+  const notifier = findDesktopNotifier(environment, platform);
+  return notifier && { program: notifier, notifier };
+}
+
+/** Returns none if the settings and the terminal allow no notification. */
+export function listReceivers(options: NotifierOptions): readonly Receiver[] {
+  const { settings, environment, write } = options;
+  const popup = findPopup(options);
+  // A multiplexer may be attached from another computer, and osascript shows nothing until macOS allows it.
+  const isPopupSure = popup !== null && !isInMultiplexer(environment) && basename(popup.program ?? '') !== 'osascript';
+  const shouldRing = write !== null && (settings.bell ?? (settings.desktop !== 'off' && !isPopupSure));
+  const needsFallback = settings.bell === null && isPopupSure;
+  const receivers: Receiver[] = [];
+  const notifier = popup?.notifier;
+  if (notifier) {
+    const name = { kind: 'desktop', id: 'desktop', channel: notifier } as const;
+    receivers.push(createProgramReceiver(options, name, (text) => buildNotifierCommand(notifier, text), needsFallback));
+  }
+  if (shouldRing || popup?.protocol)
+    receivers.push(createTerminalReceiver(options, popup?.protocol ?? null, shouldRing));
+  if (settings.command !== null)
+    receivers.push(createCommandReceiver(options, settings.command, needsFallback && popup?.isCommand === true));
+  return receivers;
+}
+
+export const describeFailedDelivery = ({ channel, problem }: Delivery): string => `${channel} failed: ${problem}`;
 
 function describeDeliveries(deliveries: readonly Delivery[]): string {
   if (deliveries.length === 0) return 'nothing sent; check "notify" in config.json';
@@ -103,23 +167,8 @@ function describeDeliveries(deliveries: readonly Delivery[]): string {
   return [outcome, ...failures].join('; ');
 }
 
-export function canNotify({ settings, write }: Pick<NotifierOptions, 'settings' | 'write'>): boolean {
-  if (settings.command !== null) return true;
-  return write !== null && (settings.desktop !== 'off' || settings.bell === true);
-}
-
-export function createNotifier(options: NotifierOptions): Notifier {
-  let hasFailed = false;
-  return {
-    async notify(text) {
-      const { command } = await deliver(options, text, false);
-      if (!command?.problem || hasFailed || options.signal.aborted) return;
-      hasFailed = true;
-      options.onFailure(describeFailedDelivery(command));
-    },
-    async test(text) {
-      const { popup, bell, command } = await deliver(options, text, true);
-      return describeDeliveries([popup, bell, command].filter((delivery) => delivery !== null));
-    },
-  };
+/** Resolves to a message that says how the text was sent, and what failed. */
+export async function sendTest(receivers: readonly Receiver[], text: string): Promise<string> {
+  const deliveries = await Promise.all(receivers.map((receiver) => receiver.send(text, 'test')));
+  return describeDeliveries(deliveries.flat());
 }

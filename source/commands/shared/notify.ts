@@ -1,93 +1,84 @@
 import type { NotifySettings } from '../../config/settings.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
-import type { News } from '../../domain/changes/news.ts';
-import type { IncidentKeeper } from '../../state/changes/incident-keeper.ts';
-import { type ReportDecision, reportNews } from '../../state/changes/report-news.ts';
-import { remindOfUnansweredQuestions } from '../../state/changes/report-questions.ts';
-import { trackUserChanges, type UserChangeTrackerOptions } from '../../state/changes/user-changes.ts';
+import { toNotificationTiming } from '../../domain/incidents/decide-message.ts';
+import { openOwnLog, openSharedLog } from '../../state/incidents/delivery-logs.ts';
+import type { IncidentKeeper } from '../../state/incidents/incident-keeper.ts';
+import { type OwnWorkOptions, trackOwnWork } from '../../state/incidents/own-work.ts';
+import { sendNews } from '../../state/incidents/send-news.ts';
+import { remindOfUnansweredQuestions } from '../../state/incidents/send-questions.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { runLocalProgram } from '../../talosctl/child-process.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
-import { describeNews } from '../../views/news.ts';
-import { canNotify, createNotifier, type NotifierOptions } from './notifier.ts';
+import { describeMessage } from '../../views/news.ts';
+import { describeFailedDelivery, listReceivers, type NotifierOptions, type Receiver, sendTest } from './notifier.ts';
 
-export interface StartNotifyingOptions
-  extends Pick<NotifierOptions, 'write' | 'onFailure'>,
-    Omit<UserChangeTrackerOptions, 'now'> {
+export interface StartNotifyingOptions extends Pick<NotifierOptions, 'write'>, Omit<OwnWorkOptions, 'now'> {
   readonly settings: NotifySettings;
   readonly isPractice: boolean;
   readonly cluster: ClusterStore;
   readonly incidents: IncidentKeeper;
-  /** Returns when the user last pressed a key while the problem with this key was on the screen, or 0. */
-  readonly seenAt?: (key: string) => number;
-  /** Returns when the user last typed something, in ms since the epoch, or 0 if they never have. */
+  /** Returns when the user last typed something, on the monotonic clock. */
   readonly typedAt: () => number;
+  /** Called when the command begins to fail. The screen reads that from the cluster's state instead. */
+  readonly onFailure?: (text: string) => void;
 }
 
-/** A user who has typed within this time is assumed to be looking at the screen. */
-export const userIdleTimeoutMs = 15_000;
-/** A health change is reported only after it has lasted this long, so that a brief service restart is ignored. */
-const minHealthChangeAgeMs = 15_000;
-/** Changes are batched, because nodes that go down together are noticed within seconds of each other. */
-const healthBatchWindowMs = 5000;
+/** A user who has typed within this time is assumed to see a run's question. */
+const userIdleTimeoutMs = 15_000;
 
-function decideReport(
-  { at, problem }: News,
-  own: ReturnType<typeof trackUserChanges>,
-  seenAt: number,
-  idleMs: number,
-): ReportDecision {
-  const { subject, takesDown } = problem;
-  const address = subject.kind === 'node' ? subject.address : null;
-  // No work of the user's is meant to make data unavailable.
-  const decision = takesDown.data.length > 0 ? null : own.decideReport(address);
-  if (decision) return decision;
-  if (seenAt > at) return 'drop';
-  return idleMs < userIdleTimeoutMs ? 'wait' : 'tell';
+function noteCommandResult({ cluster, onFailure }: StartNotifyingOptions, notifyFailure: string | undefined): void {
+  if (notifyFailure === cluster.getState().notifyFailure) return;
+  cluster.setState({ notifyFailure });
+  if (notifyFailure !== undefined) onFailure?.(notifyFailure);
 }
 
-/** Sends notifications while the user is away, until the program ends. Returns a function that sends a test. */
+/** Sends notifications until the program ends. Returns a function that sends a test. */
 export function startNotifying(options: StartNotifyingOptions, shutdown: Shutdown): () => Promise<string> {
-  const { settings, cluster, run, actions, typedAt, write, onFailure } = options;
+  const { settings, cluster, incidents, run, actions, typedAt, write } = options;
   const abortController = new AbortController();
-  const notifier = createNotifier({
+  const { signal } = abortController;
+  const receivers = listReceivers({
     settings,
     environment: process.env,
     platform: process.platform,
     write,
     run: runLocalProgram,
     folder: process.cwd(),
-    signal: abortController.signal,
-    onFailure,
+    signal,
   });
-  const withClusterName = (text: string): string => {
+
+  function withClusterName(text: string): string {
     const { clusterName, context } = cluster.getState();
     return `${options.isPractice ? 'PRACTICE ' : ''}Talos ${getLastValue(clusterName) ?? context}: ${text}`;
-  };
-  const notifyAboutCluster = (text: string): void => void notifier.notify(withClusterName(text));
-  const sendTest = () => notifier.test(withClusterName('this is a test notification'));
-  // A silent process must not record an incident as reported, or another view would stay silent too.
-  if (!canNotify(options)) return sendTest;
-  const startedAt = Date.now();
-  const getIdleMs = (): number => Date.now() - Math.max(startedAt, typedAt());
-  const stops: (() => void)[] = [() => abortController.abort()];
-  if (settings.questions && run)
-    stops.push(
-      remindOfUnansweredQuestions({ run, awayMs: getIdleMs, timeoutMs: userIdleTimeoutMs, notify: notifyAboutCluster }),
-    );
-  if (settings.health) {
-    const own = trackUserChanges({ run, actions, now: Date.now });
-    const stopChanges = reportNews({
-      incidents: options.incidents,
-      audience: 'owner',
-      steadyMs: minHealthChangeAgeMs,
-      gatherMs: healthBatchWindowMs,
-      pauseMs: settings.pause,
-      decideReport: (news) => decideReport(news, own, options.seenAt?.(news.problem.key) ?? 0, getIdleMs()),
-      notify: (news, problems) => notifyAboutCluster(describeNews(news, problems)),
+  }
+
+  async function deliver(receiver: Receiver, text: string, isRetry: boolean): Promise<boolean> {
+    const deliveries = await receiver.send(withClusterName(text), isRetry ? 'retry' : 'first');
+    const failed = deliveries.find(({ problem }) => problem !== null);
+    if (receiver.kind === 'command' && !signal.aborted)
+      noteCommandResult(options, failed && describeFailedDelivery(failed));
+    return !failed;
+  }
+
+  const startedAt = performance.now();
+  const awayMs = (): number => performance.now() - Math.max(startedAt, typedAt());
+  const ownWork = trackOwnWork({ run, actions, now: () => performance.now() });
+  const stops: (() => void)[] = [() => abortController.abort(), ownWork.stop];
+  for (const receiver of receivers) {
+    const send = (text: string, isRetry: boolean) => deliver(receiver, text, isRetry);
+    if (settings.questions && run)
+      stops.push(remindOfUnansweredQuestions({ run, awayMs, timeoutMs: userIdleTimeoutMs, send }));
+    if (!settings.health) continue;
+    const openLog = receiver.kind === 'terminal' ? openOwnLog : openSharedLog;
+    const stop = sendNews({
+      incidents,
+      log: openLog(incidents, receiver.id),
+      timing: toNotificationTiming(settings.pause),
+      findOwnWork: ownWork.find,
+      send: (message) => send(describeMessage(message), message.isRetry),
     });
-    stops.push(own.stop, stopChanges);
+    stops.push(stop);
   }
   for (const stop of stops) shutdown.onCleanUp('screen', stop);
-  return sendTest;
+  return () => sendTest(receivers, withClusterName('this is a test notification'));
 }

@@ -27,13 +27,12 @@ interface NotificationContext extends Pick<StartNotifyingOptions, 'run' | 'actio
   readonly shutdown: Shutdown;
 }
 
-/** Notifies the user while they are away. Resolves to a function that sends a test. */
+/** Starts the notifications. Resolves to a function that sends a test. */
 async function startNotifications(
-  { keyPressedAt, onceKeyPressed }: InkTerminal,
-  { showNote, seenAt }: ScreenHandle,
+  { keyPressedAt }: InkTerminal,
   { setup, engine, shutdown, run, actions }: NotificationContext,
 ): Promise<() => Promise<string>> {
-  const { userIdleTimeoutMs, startNotifying } = await import('../shared/notify.ts');
+  const { startNotifying } = await import('../shared/notify.ts');
   const options: StartNotifyingOptions = {
     settings: setup.settings.notify,
     isPractice: setup.faults !== null,
@@ -41,14 +40,8 @@ async function startNotifications(
     incidents: engine.incidents,
     run,
     actions,
-    seenAt,
     typedAt: keyPressedAt,
     write: (sequence) => process.stdout.write(sequence),
-    onFailure(text) {
-      // A user who is away would miss the message, so it waits for the next key press.
-      if (Date.now() - keyPressedAt() < userIdleTimeoutMs) showNote(text);
-      else onceKeyPressed(() => showNote(text));
-    },
   };
   return startNotifying(options, shutdown);
 }
@@ -247,7 +240,7 @@ async function showCluster(
   engine.beforeStop(() => saveViewState(engine, setup, remembered.nodes, screen.view()));
   shutdown.onCleanUp('screen', screen.close);
   const { run } = upgrade;
-  const notifying = startNotifications(viewTerminal.terminal, screen, {
+  const notifying = startNotifications(viewTerminal.terminal, {
     setup,
     engine,
     run,

@@ -10,6 +10,9 @@ export interface Fault {
 export const isWorseFault = (a: Pick<Fault, 'level'>, b: Pick<Fault, 'level'>): boolean =>
   faultLevels.indexOf(a.level) > faultLevels.indexOf(b.level);
 
+export const getWorstLevel = (faults: readonly Pick<Fault, 'level'>[]): Fault['level'] =>
+  faultLevels.findLast((level) => faults.some((fault) => fault.level === level)) ?? 'notice';
+
 export const includesFault = (known: readonly Fault[], fault: Fault): boolean =>
   known.some((other) => other.key === fault.key && !isWorseFault(fault, other));
 

@@ -11,7 +11,7 @@ import { findFailingPod } from '../doctor/pods/app-facts.ts';
 import { isFindingAbout } from '../doctor/pods/applications.ts';
 import { isNetworkWorkload } from '../doctor/pods/system-pods.ts';
 import { createAppNamer, getAppName } from '../kubernetes/workload.ts';
-import { listDownAppNames } from './answer.ts';
+import { listDownAppNames } from './describe-problems.ts';
 import { listEvidenceFacts } from './incident-facts.ts';
 import { findFindingLog, findPodLog, type IncidentLog } from './incident-log.ts';
 import { toAppPart } from './list-problems.ts';

@@ -18,7 +18,6 @@ import type { PaletteEntryNames } from '../../views/view.ts';
 import { productionBadgeText } from '../format/header.ts';
 import type { LayoutWithInput } from '../format/layout.ts';
 import type { KeyName } from '../input/keys.ts';
-import type { Attention } from './attention.ts';
 import type { PageDataSource, PageSources } from './data-sources.ts';
 import type { LogPickerEntry, LogReader, LogWindowSize } from './log-view.ts';
 import type { PageName } from './page-names.ts';
@@ -216,7 +215,7 @@ export interface PageControls {
 /** Holds everything that key handlers can use. Commands and views reach the program only through this. */
 export interface Screen {
   readonly view: ViewStore;
-  readonly attention: Attention;
+  noteKeyPress(): void;
   /** Null on a real cluster. */
   readonly faults: PracticeFaults | null;
   /** This deployment is shown instead of a cluster. It is null in the live view. */

@@ -189,7 +189,7 @@ const escapeThenKeyPattern = /^(?:ctrl\+)?alt\+(?![OP[\]\\]$)/;
  * @param isAlone - false if the key arrived together with others
  */
 export function handleKey(key: KeyName, screen: Screen, isAlone = true): void {
-  screen.attention.noteKeyPress();
+  screen.noteKeyPress();
   if (!alwaysActiveKeys.includes(key) && screen.shouldDropKey(key)) return;
   if (screen.view.getState().note !== null) screen.view.setState({ note: null });
   const field = getActiveField(screen);

@@ -1,8 +1,8 @@
 import { formatTimeSince } from '../../domain/base/age.ts';
 import type { Mute } from '../../domain/base/mutes.ts';
-import { toListedFault } from '../../domain/changes/problem-parts.ts';
 import { listHeadlineProblems } from '../../domain/health/answer.ts';
 import type { ClusterProblem } from '../../domain/health/problems.ts';
+import { toListedFault } from '../../domain/incidents/problem-parts.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectProblems } from '../../state/problems.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';

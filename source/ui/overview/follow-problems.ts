@@ -52,6 +52,7 @@ const listAlarmKeys = (state: ClusterState): readonly string[] =>
 
 interface ProblemFollower {
   isUserSelection(): boolean;
+  noteKeyPress(): void;
   /** Call this after every change to the cluster state. */
   follow(): void;
   /** Returns the log to show instead of the selected node's log, or null. */
@@ -65,18 +66,13 @@ interface ProblemFollower {
 export function createProblemFollower(
   view: ViewStore,
   cluster: () => ClusterState,
-  {
-    incident,
-    selectedId,
-    attention,
-    now,
-    later,
-  }: Pick<Screen, 'incident' | 'selectedId' | 'attention' | 'now' | 'later'>,
+  { incident, selectedId, now, later }: Pick<Screen, 'incident' | 'selectedId' | 'now' | 'later'>,
 ): ProblemFollower {
   let peerLog: LogSource | null = null;
   let incidentLog: LogSource | null = null;
   let followed: string | null = null;
   let hasUserSelected = false;
+  let keyPressedAt = 0;
   /** When the user selected a node, and the problems that have lasted since then. */
   let choice = { at: 0, known: new Set<string>() };
   let cancelRetry = (): void => {};
@@ -95,7 +91,7 @@ export function createProblemFollower(
   function follow(): void {
     cancelRetry();
     if ((hasUserSelected && !hasNewAlarm()) || isUserBusy(view.getState())) return;
-    const idleMs = Math.abs(now() - Math.max(attention.pressedAt(), choice.at));
+    const idleMs = Math.abs(now() - Math.max(keyPressedAt, choice.at));
     const waitMs = (hasUserSelected ? minIdleMs.chosen : minIdleMs.automatic) - idleMs;
     if (waitMs > 0) {
       cancelRetry = later(waitMs, follow);
@@ -128,6 +124,9 @@ export function createProblemFollower(
 
   return {
     follow,
+    noteKeyPress() {
+      keyPressedAt = now();
+    },
     isUserSelection: () => hasUserSelected,
     otherLog() {
       const { pane, service, log, shownLog } = view.getState();

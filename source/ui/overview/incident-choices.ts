@@ -1,9 +1,9 @@
 import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { KeyChoice } from '../../domain/base/frame.ts';
-import { findMuteBlocker } from '../../domain/changes/muting.ts';
 import type { FindingFix } from '../../domain/doctor/finding.ts';
 import type { IncidentApp, IncidentSummary } from '../../domain/health/incident.ts';
+import { findMuteBlocker } from '../../domain/incidents/muting.ts';
 import { parseWorkloadKey } from '../../domain/kubernetes/workload.ts';
 import { findTextToCopy } from './incident-keys.ts';
 

@@ -25,7 +25,7 @@ interface OverviewProps {
 }
 
 /** With fewer rows, the answer would leave none for a node. */
-export const minRowsForAnswer = 4;
+const minRowsForAnswer = 4;
 
 /** The card explains a muted problem, a slow response, old data and paused graphs. */
 function isCalmAt(state: ClusterState, address: string | null): boolean {

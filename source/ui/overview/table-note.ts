@@ -55,6 +55,7 @@ export function pickTableNote(
   if (outageText !== null) return outageText;
   const failure = state.accessFailure ?? state.reloadFailure;
   if (failure) return `${errorGlyph} ${failure.message}${failure.hint ? ` → ${failure.hint}` : ''}`;
+  if (state.notifyFailure) return `${errorGlyph} ${state.notifyFailure} → check it in config.json`;
   if (state.unfinishedRun?.kind === 'driven')
     return `${plannedOutageGlyph} another talos-tui runs ${state.unfinishedRun.task}; ${keyLabel('upgrade', 'u')} shows it`;
   return warnings[0] ? `! ${warnings[0]}` : tipNotice(state);

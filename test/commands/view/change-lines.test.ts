@@ -1,32 +1,26 @@
 import { expect, it } from 'vitest';
 import { newsLines, nodeChangeLines, problemLines } from '../../../source/commands/view/plain/change-lines.ts';
-import { compareNodes } from '../../../source/domain/changes/node-changes.ts';
-import { describeNews } from '../../../source/views/news.ts';
+import { compareNodes } from '../../../source/domain/cluster/inventory/node-changes.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 import { problemOn } from '../../helpers/problems.ts';
 
 const at = Date.parse('2026-11-23T18:41:30Z');
 const problem = problemOn('intel', 'dns', { takesDown: { apps: ['shop/db'], data: [] } });
 
+const rest = { at, isUrgent: false, change: {} };
+
 it.each([
-  [
-    'began',
-    [problem],
-    'intel: degraded since 18:41: dns: its error; down: shop/db',
-    'degraded: intel (dns); down: shop/db',
-  ],
-  ['ended', [problemOn('ryzen', 'clock')], 'intel: healthy since 18:41', 'healthy again: intel'],
-  ['ended', [problemOn('intel', 'clock')], 'intel: resolved since 18:41: dns', 'resolved: intel (dns)'],
-] as const)('words a problem that %s', (kind, left, line, notification) => {
-  expect(newsLines([{ kind, problem, at }], left)).toEqual([line]);
-  expect(describeNews([{ kind, problem, at }], left)).toBe(notification);
+  ['alarm', [problem], 'intel: degraded since 18:41: dns: its error; down: shop/db'],
+  ['end', [problemOn('ryzen', 'clock')], 'intel: healthy since 18:41'],
+  ['end', [problemOn('intel', 'clock')], 'intel: resolved since 18:41: dns'],
+] as const)('words a problem’s %s', (kind, left, line) => {
+  expect(newsLines([{ ...rest, kind, problem }], left)).toEqual([line]);
 });
 
 it('groups many changes of the same kind into one line', () => {
   const names = Array.from({ length: 40 }, (_, index) => `w${index + 1}`);
-  const news = names.map((name) => ({ kind: 'began', problem: problemOn(name, 'dns'), at }) as const);
+  const news = names.map((name) => ({ ...rest, kind: 'alarm', problem: problemOn(name, 'dns') }) as const);
   expect(newsLines(news, [])).toEqual([`${names.slice(0, 30).join(', ')} and 10 more: degraded since 18:41: dns`]);
-  expect(describeNews(news, [])).toBe('40 degraded: w1, w2, w3 and 37 more (dns)');
 });
 
 it('the summary says why a problem is no alarm', () => {

@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest';
-import { type AnswerSources, answerForCluster } from '../../../source/domain/health/answer.ts';
+import { answerForCluster } from '../../../source/domain/health/answer.ts';
+import type { HealthyAnswerSources } from '../../../source/domain/health/healthy-answer.ts';
 import type { ClusterProblem } from '../../../source/domain/health/problems.ts';
 import { selectProblems } from '../../../source/state/problems.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode } from '../../helpers/nodes.ts';
+import { problemOn } from '../../helpers/problems.ts';
 
 const state = clusterOf([
   homelabNode('ryzen'),
@@ -13,9 +15,12 @@ const state = clusterOf([
 const [down = expect.unreachable()] = selectProblems(state);
 const taking = (...apps: string[]): ClusterProblem => ({ ...down, takesDown: { apps, data: [] } });
 const on = (name: string): ClusterProblem => ({ ...down, subject: { kind: 'node', address: name, name } });
+const noQuorum = problemOn('', 'etcd-quorum', { subject: { kind: 'etcd' }, short: 'etcd has no quorum' });
+const clock = problemOn('intel', 'clock', { short: 'its clock is 2 h behind, and its time server does not respond' });
+const disk = problemOn('ryzen', 'disk-full', { short: '/var is 100 % full' });
+const others = ['memory', 'dns', 'route'] as const;
 const calm = {
   problems: [],
-  hasLostQuorum: false,
   limit: null,
   age: null,
   fullCheck: { at: 0, unread: [], spared: [], forbidden: [] },
@@ -24,7 +29,7 @@ const calm = {
   now: 0,
 };
 
-it.each<[string, string, Partial<AnswerSources>]>([
+it.each<[string, string, Partial<HealthyAnswerSources>]>([
   ['Everything is healthy.', 'healthy', {}],
   ['The nodes are healthy, but Kubernetes is not reached.', 'healthy', { limit: 'no kubernetes' }],
   ['The nodes were healthy 5 min ago.', 'unknown', { age: '5 min' }],
@@ -32,7 +37,14 @@ it.each<[string, string, Partial<AnswerSources>]>([
   ['intel is not responding.', 'failure', { problems: [down] }],
   ['intel is not responding, and jellyfin is down.', 'failure', { problems: [taking('media/jellyfin')] }],
   ['intel is not responding, and a/db and b/db are down.', 'failure', { problems: [taking('a/db', 'b/db')] }],
-  ['intel is not responding, and etcd has no quorum.', 'failure', { problems: [taking('a/db')], hasLostQuorum: true }],
+  ['etcd has no quorum; intel is not responding, and db is down.', 'failure', { problems: [taking('a/db'), noQuorum] }],
+  ['intel is not responding; ryzen: /var is 100 % full.', 'failure', { problems: [down, disk] }],
+  ['intel: clock problem; ryzen: low disk space.', 'warning', { problems: [clock, disk] }],
+  [
+    'intel: clock problem; ryzen: low disk space; m1mac: memory; 2 more problems.',
+    'warning',
+    { problems: [clock, disk, ...others.map((name) => problemOn('m1mac', name))] },
+  ],
   ['a and b are not responding.', 'failure', { problems: ['a', 'b'].map(on) }],
   ['3 nodes are not responding.', 'failure', { problems: ['a', 'b', 'c'].map(on) }],
 ])('answers: %s', (text, mood, sources) => {

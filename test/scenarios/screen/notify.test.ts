@@ -33,18 +33,22 @@ it('a node going down triggers one terminal notification and one notify.command 
   const terminal = await loseNode(lab, { bell: true, desktop: 'osc9', command: ['notify-me', '{text}'] });
   await pass(10 * 60_000);
   const count = (text: string, part: string): number => text.split(part).length - 1;
-  expect(reported).toEqual(['Talos homelab: unhealthy: m1mac (not responding)']);
+  expect(reported).toEqual(['Talos homelab: m1mac is not responding.']);
   for (const line of reported) {
     await terminal.waitFor((one) => count(one.raw(), `\x1b]9;${line}\x07\x07`) === 1);
   }
   await quit(terminal);
 });
 
-it('a notify.command failure is shown when the user returns', async () => {
-  const terminal = await loseNode(openLab(), { bell: true, command: ['no-such-program'] });
-  await terminal.waitFor((one) => one.raw().includes('\x07'));
-  terminal.write('j');
-  await terminal.waitFor(/notify\.command failed: no-such-program cannot be started: ENOENT/);
+it('a failing notify.command is shown without a key, and is tried again until it works', async () => {
+  const lab = openLab();
+  const calls: string[] = [];
+  installProgram(lab.sandbox, 'notify-me', ({ args }) => (calls.push(...args) > 3 ? 0 : 22));
+  const terminal = await loseNode(lab, { command: ['notify-me', '{text}'] });
+  await terminal.waitFor('notify.command failed: exit code 22');
+  await pass(10 * 60_000);
+  expect(calls).toEqual(new Array(4).fill('Talos homelab: m1mac is not responding.'));
+  expect(terminal.screen()).not.toContain('exit code 22');
   await quit(terminal);
 });
 

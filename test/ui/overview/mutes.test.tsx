@@ -2,11 +2,14 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { listCustomKeyErrors } from '../../../source/config/custom-keys.ts';
 import { dayMs } from '../../../source/domain/base/duration.ts';
 import { getLastList } from '../../../source/domain/base/loaded.ts';
-import { emptyIncidentRecord, type IncidentRecord, trackIncidents } from '../../../source/domain/changes/incidents.ts';
-import { type MuteRequest, withMute, withoutMutes } from '../../../source/domain/changes/muting.ts';
-import { observeProblems } from '../../../source/state/changes/observe-problems.ts';
+import {
+  emptyIncidentRecord,
+  type IncidentRecord,
+  trackIncidents,
+} from '../../../source/domain/incidents/incidents.ts';
+import { type MuteRequest, withMute, withoutMutes } from '../../../source/domain/incidents/muting.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { selectProblems } from '../../../source/state/problems.ts';
+import { observeProblems } from '../../../source/state/incidents/observe-problems.ts';
 import { type AppFrameOptions, renderApp } from '../../helpers/app.tsx';
 import { appPod, crashLoop, openRecorder } from '../../helpers/apps.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -159,25 +162,10 @@ describe('a new incident', () => {
     expect(app.screen.incident()?.problem.subject).toMatchObject({ name: 'intel' });
   });
 
-  it('shows above the log, and is seen only by a key that follows its frame', async () => {
-    const key = selectProblems(oldFault)[0]?.key ?? '';
+  it('shows above the full-screen log', async () => {
     const app = await open(healthy);
     await app.type('l', 'f');
     app.show(oldFault);
     await expect.poll(app.answer).toContain('intel: kubelet');
-    await app.type('G');
-    expect(app.screen.attention.seenAt(key)).toBe(0);
-    await app.elapse(2000);
-    await app.type('G');
-    expect(app.screen.attention.seenAt(key)).toBe(readAt + 2000);
-  });
-
-  it('is not seen while row 2 only says that its node needs attention', async () => {
-    const state = withFailedKubelets('intel', 'm1mac');
-    const app = await open(state);
-    await app.type('l', 'f');
-    await app.elapse(2000);
-    await app.type('G');
-    expect(selectProblems(state).map(({ key }) => app.screen.attention.seenAt(key))).toEqual([0, 0]);
   });
 });

@@ -1,9 +1,9 @@
 import { formatClockTime, formatDayAndTime } from '../../../domain/base/clock-time.ts';
 import { joinFirst } from '../../../domain/base/count-text.ts';
-import type { News } from '../../../domain/changes/news.ts';
-import type { NodeChange } from '../../../domain/changes/node-changes.ts';
-import { getSubjectName, hasSameSubject } from '../../../domain/changes/problem-parts.ts';
+import type { NodeChange } from '../../../domain/cluster/inventory/node-changes.ts';
 import { type ClusterProblem, formatWithSubject } from '../../../domain/health/problems.ts';
+import type { News } from '../../../domain/incidents/news.ts';
+import { getSubjectName, hasSameSubject } from '../../../domain/incidents/problem-parts.ts';
 import { getNewsLabel } from '../../../views/news.ts';
 
 interface SubjectMessage {
@@ -43,7 +43,7 @@ export const newsLines = (news: readonly News[], problems: readonly ClusterProbl
   mergeIdenticalMessages(
     news.map((one) => {
       const label = getNewsLabel(one, problems);
-      const isShort = one.kind === 'ended' || news.length > maxDetailedLines;
+      const isShort = one.kind === 'end' || news.length > maxDetailedLines;
       const reason = label === 'healthy' ? '' : `: ${describeProblem(one.problem, isShort)}`;
       return {
         name: getSubjectName(one.problem),

@@ -1,26 +1,26 @@
-import { compareNodes } from '../../../domain/changes/node-changes.ts';
-import type { IncidentKeeper } from '../../../state/changes/incident-keeper.ts';
-import { reportNews } from '../../../state/changes/report-news.ts';
+import { compareNodes } from '../../../domain/cluster/inventory/node-changes.ts';
+import { plainTiming } from '../../../domain/incidents/decide-message.ts';
+import { openOwnLog } from '../../../state/incidents/delivery-logs.ts';
+import type { IncidentKeeper } from '../../../state/incidents/incident-keeper.ts';
+import { sendNews } from '../../../state/incidents/send-news.ts';
 import { selectNodes } from '../../../state/selectors.ts';
 import type { ClusterStore } from '../../../state/store.ts';
 import { newsLines, nodeChangeLines } from './change-lines.ts';
-
-/** A change is printed once it has lasted this long. Notifications wait longer, because they interrupt the user. */
-const minChangeAgeMs = 5000;
-const changeBatchWindowMs = 1000;
 
 type LinePrinter = (lines: readonly string[]) => void;
 
 /** Prints when a problem begins or ends. Returns a function that stops this. */
 export const printNews = (incidents: IncidentKeeper, print: LinePrinter): (() => void) =>
-  reportNews({
+  sendNews({
     incidents,
-    audience: 'reader',
-    steadyMs: minChangeAgeMs,
-    gatherMs: changeBatchWindowMs,
-    pauseMs: 0,
-    decideReport: () => 'tell',
-    notify: (news, problems) => print(newsLines(news, problems)),
+    log: openOwnLog(incidents, null),
+    knowsPresent: true,
+    timing: plainTiming,
+    findOwnWork: () => null,
+    async send({ news, problems }) {
+      print(newsLines(news, problems));
+      return true;
+    },
   });
 
 /** Prints new versions, cordons, and nodes that come or go. Returns a function that stops this. */
@@ -35,7 +35,7 @@ export function printNodeChanges(cluster: ClusterStore, print: LinePrinter): () 
     if (result.changes.length > 0) print(nodeChangeLines(result.changes, Date.now()));
   }
   const unsubscribe = cluster.subscribe((now, before) => {
-    if (now.nodes !== before.nodes) timer ??= setTimeout(compare, minChangeAgeMs);
+    if (now.nodes !== before.nodes) timer ??= setTimeout(compare, plainTiming.waitsMs.alarm);
   });
   return () => {
     unsubscribe();

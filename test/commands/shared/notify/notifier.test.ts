@@ -1,12 +1,11 @@
 import { expect, it } from 'vitest';
-import { canNotify, createNotifier, type NotifierOptions } from '../../../../source/commands/shared/notifier.ts';
+import { listReceivers, type NotifierOptions, sendTest } from '../../../../source/commands/shared/notifier.ts';
 import type { LocalProgram } from '../../../../source/talosctl/child-process.ts';
 
 function openLab(settings: Partial<NotifierOptions['settings']>, exitCode = 0, options: Partial<NotifierOptions> = {}) {
   const written: string[] = [];
   const calls: LocalProgram[] = [];
-  const failures: string[] = [];
-  const notifier = createNotifier({
+  const receivers = listReceivers({
     settings: { bell: null, desktop: 'off', command: null, ...settings },
     environment: { TERM: 'xterm' },
     platform: 'linux',
@@ -17,10 +16,11 @@ function openLab(settings: Partial<NotifierOptions['settings']>, exitCode = 0, o
     },
     folder: '/',
     signal: new AbortController().signal,
-    onFailure: (words) => failures.push(words),
     ...options,
   });
-  return { ...notifier, written, calls, failures };
+  const notify = (text: string, attempt: 'first' | 'retry' = 'first') =>
+    Promise.all(receivers.map((receiver) => receiver.send(text, attempt)));
+  return { receivers, notify, test: (text: string) => sendTest(receivers, text), written, calls };
 }
 
 it('rings the bell and sends a desktop notification through the terminal', async () => {
@@ -44,11 +44,15 @@ it('passes the text to the command verbatim', async () => {
   ]);
 });
 
-it('reports a failing command once, without its output', async () => {
-  const { notify, failures } = openLab({ command: ['false'] }, 1);
-  await notify('Talos a: x');
-  await notify('Talos a: y');
-  expect(failures).toEqual(['notify.command failed: exit code 1']);
+it('reports a failing command without its output', async () => {
+  const { notify } = openLab({ command: ['false'] }, 1);
+  expect(await notify('Talos a: x')).toEqual([[{ channel: 'notify.command', problem: 'exit code 1' }]]);
+});
+
+it('gives each command a log of its own, whose name hides the command', () => {
+  const getId = (url: string) => openLab({ command: ['curl', url] }).receivers[0]?.id;
+  expect(getId('https://example.com/a')).toMatch(/^command [0-9a-f]{1,8}$/);
+  expect(getId('https://example.com/a')).not.toBe(getId('https://example.com/b'));
 });
 
 const gnome = { TERM: 'xterm-256color', DISPLAY: ':0' };
@@ -57,7 +61,17 @@ const bell = '\x07';
 
 it.each([
   ['a local desktop', {}, gnome, 0, ['notify-send'], [], 'sent through notify-send'],
-  ['local tmux', {}, { ...kitty, TMUX: 'x' }, 0, ['notify-send'], [], 'sent through notify-send'],
+  ['local tmux', {}, { ...kitty, TMUX: 'x' }, 0, ['notify-send'], [bell], 'sent through notify-send and the bell'],
+  ['Zellij', {}, { ...gnome, ZELLIJ: '0' }, 0, ['notify-send'], [bell], 'sent through notify-send and the bell'],
+  [
+    'tmux without the bell',
+    { bell: false },
+    { ...gnome, TMUX: 'x' },
+    0,
+    ['notify-send'],
+    [],
+    'sent through notify-send',
+  ],
   ['kitty', {}, kitty, 0, [], ['\x1b]99;i=talos-tui:o=always;x\x07'], 'sent through the terminal (osc99)'],
   ['ssh -X', {}, { ...gnome, SSH_TTY: 'x' }, 0, [], [bell], 'sent through the bell'],
   ['a console', {}, { TERM: 'linux' }, 0, [], [bell], 'sent through the bell'],
@@ -71,7 +85,7 @@ it.each([
     { command: ['curl'] },
     gnome,
     0,
-    ['curl', 'notify-send'],
+    ['notify-send', 'curl'],
     [],
     'sent through notify-send and notify.command',
   ],
@@ -109,12 +123,25 @@ it('keeps the text out of the AppleScript', async () => {
   expect(lab.calls[0]?.arguments.filter((word) => word.includes('beep'))).toEqual(['a" & beep']);
 });
 
-it('knows when it can reach nobody', () => {
-  const settings = { bell: null, desktop: 'auto', command: null } as const;
-  const write = () => {};
-  expect(canNotify({ settings, write })).toBe(true);
-  expect(canNotify({ settings, write: null })).toBe(false);
-  expect(canNotify({ settings: { ...settings, command: ['curl'] }, write: null })).toBe(true);
-  expect(canNotify({ settings: { ...settings, desktop: 'off' }, write })).toBe(false);
-  expect(canNotify({ settings: { ...settings, desktop: 'off', bell: true }, write })).toBe(true);
+it('rings as well with osascript, which may show nothing without failing', async () => {
+  const lab = openLab({ desktop: 'auto' }, 0, { platform: 'darwin' });
+  expect(await lab.test('x')).toBe('sent through osascript and the bell');
+});
+
+it('rings for a popup that fails, but not when it fails again', async () => {
+  const lab = openLab({ desktop: 'auto' }, 1, { environment: gnome });
+  await lab.notify('x');
+  await lab.notify('x', 'retry');
+  expect(lab.written).toEqual([bell]);
+});
+
+it.each([
+  [{ desktop: 'auto' }, true, ['terminal']],
+  [{ desktop: 'auto' }, false, []],
+  [{ desktop: 'auto', command: ['curl'] }, false, ['command']],
+  [{ desktop: 'off' }, true, []],
+  [{ desktop: 'off', bell: true }, true, ['terminal']],
+] as const)('with %j and a terminal = %s, the receivers are %j', (settings, hasTerminal, kinds) => {
+  const { receivers } = openLab(settings, 0, hasTerminal ? {} : { write: null });
+  expect(receivers.map(({ kind }) => kind)).toEqual(kinds);
 });

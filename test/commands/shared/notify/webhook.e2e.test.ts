@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
-import { createNotifier } from '../../../../source/commands/shared/notifier.ts';
+import { listReceivers, sendTest } from '../../../../source/commands/shared/notifier.ts';
 import { runLocalProgram } from '../../../../source/talosctl/child-process.ts';
 
 it.each([
@@ -20,7 +20,7 @@ it.each([
   const { port } = server.address() as AddressInfo;
   const [example = ''] = /^\{ "notify".*"curl".*$/m.exec(readFileSync('docs/screen.md', 'utf8')) ?? [];
   const { command } = JSON.parse(example.replace(/https?:\/\/[^/]+/, `http://127.0.0.1:${port}`)).notify;
-  const notifier = createNotifier({
+  const receivers = listReceivers({
     settings: { bell: null, desktop: 'off', command },
     environment: {},
     platform: process.platform,
@@ -28,8 +28,7 @@ it.each([
     run: (program) => runLocalProgram({ ...program, environment: { no_proxy: '127.0.0.1' } }),
     folder: '.',
     signal: new AbortController().signal,
-    onFailure: expect.unreachable,
   });
-  expect(await notifier.test('Talos homelab: "a" & b’s $HOME')).toBe(note);
+  expect(await sendTest(receivers, 'Talos homelab: "a" & b’s $HOME')).toBe(note);
   expect(requests).toEqual(['POST /homelab Talos homelab: "a" & b’s $HOME']);
 });

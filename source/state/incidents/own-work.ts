@@ -1,17 +1,17 @@
 import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import type { ActionState } from '../../domain/actions/types.ts';
+import type { OwnWork } from '../../domain/incidents/decide-message.ts';
 import { isDownAfterTask } from '../../domain/run/kinds.ts';
 import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import type { DataSource } from '../data-source.ts';
 import type { RunView } from '../run/run-view.ts';
-import type { ReportDecision } from './report-news.ts';
 
-export interface UserChangeTrackerOptions {
+export interface OwnWorkOptions {
   /** Null if runs are not available. */
   readonly run: DataSource<RunView> | null;
   /** Null if actions are not available. */
   readonly actions: DataSource<ActionState | null> | null;
-  /** Returns the time in ms since the epoch. */
+  /** Returns the time on the monotonic clock. */
   readonly now: () => number;
 }
 
@@ -38,11 +38,8 @@ function listActionOperations(state: ActionState | null): readonly NodeOperation
   return [step.address, step.about].flatMap((address) => (address === null ? [] : [[address, false]]));
 }
 
-/**
- * Tracks the changes that the user caused here, such as reboots, upgrades and service restarts. The returned function
- * takes a node's address, or null for anything else, and returns null if the user did not cause the change.
- */
-export function trackUserChanges({ run, actions, now }: UserChangeTrackerOptions) {
+/** Tracks the user's work here, such as reboots, upgrades and service restarts. */
+export function trackOwnWork({ run, actions, now }: OwnWorkOptions) {
   const affected = new Map<string, AffectedNode>();
   const update = (): void => {
     const current = new Map([
@@ -59,12 +56,13 @@ export function trackUserChanges({ run, actions, now }: UserChangeTrackerOptions
 
   const isRecent = ({ endedAt }: AffectedNode): boolean => endedAt === null || now() - endedAt < recoveryGraceMs;
   return {
-    decideReport(address: string | null): Exclude<ReportDecision, 'tell'> | null {
+    /** Takes a node's address, or null for any node. */
+    find(address: string | null): OwnWork | null {
       const own =
         address === null ? [...affected.values()] : [affected.get(address)].filter((one) => one !== undefined);
       const recent = own.filter(isRecent);
       if (recent.length === 0) return null;
-      return recent.some(({ staysDown }) => staysDown) ? 'drop' : 'wait';
+      return recent.some(({ staysDown }) => staysDown) ? 'lasting' : 'passing';
     },
     stop(): void {
       for (const end of unsubscribe) end?.();

@@ -1,7 +1,7 @@
 import { dayMs, minuteMs } from '../base/duration.ts';
-import { type Fault, includesFault, listMutesOf, type Mute } from '../base/mutes.ts';
+import { type Fault, getWorstLevel, includesFault, listMutesOf, type Mute } from '../base/mutes.ts';
 import { type ClusterProblem, formatWithSubject } from '../health/problems.ts';
-import { type IncidentRecord, mapRecordedFaults, type RecordedFault } from './incidents.ts';
+import { type IncidentRecord, mapRecordedFaults, type RecordedFault, withEachFault } from './incidents.ts';
 import {
   datingToleranceMs,
   getOutageDate,
@@ -74,15 +74,10 @@ export const withMute = (record: IncidentRecord, mute: Mute): IncidentRecord => 
 
 /** Whoever unmutes a fault knows of it. */
 export function withoutMutes(record: IncidentRecord, keys: readonly string[]): IncidentRecord {
-  const recorded = mapRecordedFaults(record);
-  const known = record.mutes
-    .filter(({ key }) => keys.includes(key))
-    .flatMap(({ faults }) => faults)
-    .flatMap(({ key, level }) => {
-      const fault = recorded.get(key);
-      return fault?.goneAt === null ? { key, level, seenAt: fault.seenAt } : [];
-    });
-  return { ...record, told: [...known, ...record.told], mutes: record.mutes.filter(({ key }) => !keys.includes(key)) };
+  const unmuted = record.mutes.filter(({ key }) => keys.includes(key)).flatMap(({ faults }) => faults);
+  const markKnown = (fault: RecordedFault): RecordedFault =>
+    unmuted.some(({ key }) => key === fault.key) ? { ...fault, knownLevel: getWorstLevel(unmuted) } : fault;
+  return { ...withEachFault(record, markKnown), mutes: record.mutes.filter(({ key }) => !keys.includes(key)) };
 }
 
 /** What a machine reports of itself stays in its row. */

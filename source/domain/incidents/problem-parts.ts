@@ -1,6 +1,5 @@
 import { minuteMs } from '../base/duration.ts';
 import type { Fault } from '../base/mutes.ts';
-import { hasTrait } from '../cluster/status/finding-kinds.ts';
 import { toFindingFault } from '../doctor/finding.ts';
 import type { ClusterProblem, ProblemPart } from '../health/problems.ts';
 
@@ -29,9 +28,6 @@ export const getSubjectId = ({ subject }: HasSubject): string =>
   subject.kind === 'node' ? subject.address : getSubjectName({ subject });
 
 export const hasSameSubject = (a: HasSubject, b: HasSubject): boolean => getSubjectId(a) === getSubjectId(b);
-
-/** Nodes and Kubernetes report these at once. Anything else is found by a check, minutes later. */
-export const isStatus = ({ finding }: ProblemPart): boolean => !finding || hasTrait(finding.name, 'self-reported');
 
 export function toListedFault(part: ProblemPart): ListedFault {
   const { key, finding, severity } = part;

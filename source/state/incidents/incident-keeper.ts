@@ -1,33 +1,45 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { ClusterProblem } from '../../domain/health/problems.ts';
 import {
   emptyIncidentRecord,
+  type Incident,
   type IncidentRecord,
   isIncident,
   mapRecordedFaults,
   type ProblemObservation,
   trackIncidents,
   withoutEndedMutes,
-} from '../../domain/changes/incidents.ts';
-import { type MuteRequest, withMute, withoutMutes } from '../../domain/changes/muting.ts';
-import { listProblemFaults } from '../../domain/changes/problem-parts.ts';
+} from '../../domain/incidents/incidents.ts';
+import { followMovedNodes } from '../../domain/incidents/moved-nodes.ts';
+import { type MuteRequest, withMute, withoutMutes } from '../../domain/incidents/muting.ts';
+import { listProblemFaults } from '../../domain/incidents/problem-parts.ts';
 import { explainError } from '../../text/file-text.ts';
 import type { ClusterState } from '../cluster.ts';
 import { abortableDelay } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';
 import type { IncidentFile } from './incident-file.ts';
-import { observeProblems } from './observe-problems.ts';
+import { observeProblems, selectNodeListing } from './observe-problems.ts';
 
 /** The rules are too slow for every response of a large cluster. */
 const observeDelayMs = 500;
 /** Nothing announces that another talos-tui has changed the record. */
 const pollIntervalMs = 5000;
-/** A change holds the lock for milliseconds. A process that holds it for longer is stopped or gone. */
-const lockWait = { maxMs: 3000, retryMs: 100 };
-/** A longer pause between two polls was a sleep. */
-const minSleepMs = 3 * pollIntervalMs;
+/** A change holds its lock for milliseconds, and a message for seconds. A process that takes longer is stopped. */
+const maxLockWaitsMs = { change: 3000, message: 15_000 };
+const lockRetryMs = 100;
 
 type RecordChange = (record: IncidentRecord) => IncidentRecord;
 type Listener = (seen: ProblemObservation) => void;
+
+const isLink = ({ subject }: ClusterProblem): boolean => subject.kind === 'link';
+
+function releaseQuietly(unlock: () => void): void {
+  try {
+    unlock();
+  } catch {
+    // Others take a lock that is not released after a while.
+  }
+}
 
 /** Keeps a cluster's incidents in its store and on disk, where all views and commands on this computer share them. */
 export class IncidentKeeper {
@@ -35,43 +47,52 @@ export class IncidentKeeper {
   readonly #file: IncidentFile;
   readonly #view: { readonly listedAt: Map<string, number>; readonly hasFixedNodes: boolean };
   readonly #listeners = new Set<Listener>();
+  /** Since when each lock has been another process's, on the monotonic clock. */
+  readonly #lockedSince = new Map<string | undefined, number>();
+  /** A lost link is no fault of the cluster, so no other view hears of it. */
+  #linkRecord = emptyIncidentRecord;
   #stop: (() => void) | null = null;
-  #lockedSince: number | null = null;
   #saveProblem: string | null = null;
-  #updatedAt = Date.now();
-  #wokeAt = 0;
 
   constructor(cluster: ClusterStore, file: IncidentFile, hasFixedNodes: boolean) {
     this.#cluster = cluster;
     this.#file = file;
     this.#view = { listedAt: new Map(), hasFixedNodes };
-    this.#reload();
+    this.reload();
   }
 
   get record(): IncidentRecord {
     return this.#cluster.getState().incidents ?? emptyIncidentRecord;
   }
 
-  /** When the computer last woke from a sleep, or 0. */
-  get wokeAt(): number {
-    return this.#wokeAt;
+  get linkIncidents(): readonly Incident[] {
+    return this.#linkRecord.incidents;
   }
 
   #show(incidents: IncidentRecord): void {
     if (!isDeepStrictEqual(incidents, this.record)) this.#cluster.setState({ incidents });
   }
 
-  #reload(): void {
+  /** Takes in what other processes have changed. */
+  reload(): void {
     const stored = this.#file.readIfChanged();
     if (stored) this.#show(withoutEndedMutes(stored, Date.now()));
   }
 
-  /** Returns null if the lock is worth waiting for. Without a lock, two views may tell the same news. */
-  #lock(): (() => void) | null {
+  /**
+   * Locks the record, or the right to send to a receiver. Returns null if the lock is worth waiting for. Without a
+   * lock, two views may send the same message.
+   */
+  lock(receiver?: string): (() => void) | null {
     try {
-      const unlock = this.#file.lock();
-      this.#lockedSince = unlock ? null : (this.#lockedSince ?? Date.now());
-      if (this.#lockedSince === null || Date.now() - this.#lockedSince < lockWait.maxMs) return unlock;
+      const unlock = this.#file.lock(receiver);
+      if (unlock) {
+        this.#lockedSince.delete(receiver);
+        return () => releaseQuietly(unlock);
+      }
+      const since = this.#lockedSince.get(receiver) ?? performance.now();
+      this.#lockedSince.set(receiver, since);
+      if (performance.now() - since < maxLockWaitsMs[receiver === undefined ? 'change' : 'message']) return null;
     } catch {
       // The write then fails too, and says why.
     }
@@ -83,18 +104,17 @@ export class IncidentKeeper {
    * cannot be saved lasts as long as this process.
    */
   change(apply: RecordChange): boolean {
-    const unlock = this.#lock();
+    const unlock = this.lock();
     if (!unlock) return false;
-    this.#reload();
+    this.reload();
     const record = apply(this.record);
     this.#saveProblem = null;
-    for (const step of [() => this.#file.write(record), unlock]) {
-      try {
-        step();
-      } catch (error) {
-        this.#saveProblem ??= explainError(error);
-      }
+    try {
+      this.#file.write(record);
+    } catch (error) {
+      this.#saveProblem = explainError(error);
     }
+    unlock();
     this.#show(record);
     return true;
   }
@@ -104,16 +124,25 @@ export class IncidentKeeper {
     return observeProblems(isSame ? state : { ...state, incidents }, at, this.#view);
   }
 
+  #track(state: ClusterState, before: IncidentRecord, at: number): IncidentRecord {
+    const listing = selectNodeListing(state);
+    const moved = followMovedNodes(before, listing);
+    const record = isDeepStrictEqual(moved, before) ? before : moved;
+    const seen = this.#observe(state, record, at);
+    const problems = seen.problems.filter((problem) => !isLink(problem));
+    return followMovedNodes(trackIncidents(record, { ...seen, problems }), listing);
+  }
+
   /** Records the problems of this state, and tells the listeners. */
   update(state?: ClusterState): void {
     const at = Date.now();
-    if (at - this.#updatedAt > minSleepMs) this.#wokeAt = at;
-    this.#updatedAt = at;
-    this.#reload();
-    const observe = () => this.#observe(state ?? this.#cluster.getState(), this.record, at);
-    const track: RecordChange = (record) => trackIncidents(record, observe());
+    this.reload();
+    const getState = (): ClusterState => state ?? this.#cluster.getState();
+    const track: RecordChange = (record) => this.#track(getState(), record, at);
     if (!isDeepStrictEqual(track(this.record), this.record) && !this.change(track)) return;
-    const seen = observe();
+    const seen = this.#observe(getState(), this.record, at);
+    const links = seen.problems.filter(isLink).map((problem) => ({ ...problem, effects: [], symptoms: [] }));
+    this.#linkRecord = trackIncidents(this.#linkRecord, { ...seen, problems: links });
     const { listedAt } = this.#view;
     const recorded = mapRecordedFaults(this.record);
     for (const key of listedAt.keys()) if (!recorded.has(key)) listedAt.delete(key);
@@ -123,18 +152,17 @@ export class IncidentKeeper {
 
   /** A record that cannot be written has missed the ends of its faults, so only its permanent mutes still count. */
   #forgetIfOutdated(): void {
-    const { incidents, mutes } = this.record;
+    const { incidents, mutes, nodeNames } = this.record;
     if (incidents.length === 0) return;
     this.change((record) => record);
     if (this.#saveProblem !== null)
-      this.#show({ ...emptyIncidentRecord, mutes: mutes.filter(({ isAlways }) => isAlways) });
+      this.#show({ ...emptyIncidentRecord, nodeNames, mutes: mutes.filter(({ isAlways }) => isAlways) });
   }
 
   /** Follows the cluster's problems until `stop`. */
   keepUpdated(): void {
     if (this.#stop) return;
     this.#forgetIfOutdated();
-    this.#updatedAt = Date.now();
     let observeTimer: NodeJS.Timeout | undefined;
     const pollTimer = setInterval(() => this.update(), pollIntervalMs);
     const unsubscribe = this.#cluster.subscribe(() => {
@@ -158,20 +186,20 @@ export class IncidentKeeper {
     return () => this.#listeners.delete(listener);
   }
 
-  async #changeSoon(apply: RecordChange): Promise<string | null> {
-    while (!this.change(apply)) await abortableDelay(lockWait.retryMs);
+  /** Resolves with the reason why the change lasts only until this process ends, or with null. */
+  async changeSoon(apply: RecordChange): Promise<string | null> {
+    while (!this.change(apply)) await abortableDelay(lockRetryMs);
     return this.#saveProblem;
   }
 
-  /** Resolves with the reason why the mute lasts only until this process ends, or with null. */
   readonly mute = (request: MuteRequest): Promise<string | null> =>
-    this.#changeSoon((record) => {
+    this.changeSoon((record) => {
       const at = Date.now();
-      return withMute(trackIncidents(record, this.#observe(this.#cluster.getState(), record, at)), { ...request, at });
+      return withMute(this.#track(this.#cluster.getState(), record, at), { ...request, at });
     });
 
   readonly unmute = (keys: readonly string[]): Promise<string | null> =>
-    this.#changeSoon((record) => withoutMutes(record, keys));
+    this.changeSoon((record) => withoutMutes(record, keys));
 
   stop(): void {
     this.#stop?.();

@@ -1,3 +1,4 @@
+import { getRetryDelayMs } from '../../domain/incidents/decide-message.ts';
 import { getPendingQuestion } from '../../domain/run/recheck/while-away.ts';
 import type { RunView } from '../run/run-view.ts';
 
@@ -6,19 +7,22 @@ interface QuestionReminderOptions {
   readonly awayMs: () => number;
   /** The user is notified after being away for this long. */
   readonly timeoutMs: number;
-  readonly notify: (text: string) => void;
+  /** Resolves with whether the receiver got it. */
+  readonly send: (text: string, isRetry: boolean) => Promise<boolean>;
 }
 
-/** Notifies the user once for each unanswered question of a run. Returns a function that stops this. */
-export function remindOfUnansweredQuestions({ run, awayMs, timeoutMs, notify }: QuestionReminderOptions): () => void {
+/** Sends each unanswered question of a run until it is delivered. Returns a function that stops this. */
+export function remindOfUnansweredQuestions({ run, awayMs, timeoutMs, send }: QuestionReminderOptions): () => void {
   let currentKey: string | null = null;
   let timer: NodeJS.Timeout | undefined;
 
-  const wait = (text: string, ms: number): void => {
-    timer = setTimeout(() => {
+  const wait = (text: string, ms: number, failureCount = 0): void => {
+    const key = currentKey;
+    timer = setTimeout(async () => {
       const remainingMs = timeoutMs - awayMs();
-      if (remainingMs <= 0) notify(text);
-      else wait(text, remainingMs);
+      if (remainingMs > 0) return wait(text, remainingMs, failureCount);
+      const isDelivered = await send(text, failureCount > 0);
+      if (!isDelivered && key === currentKey) wait(text, getRetryDelayMs(failureCount + 1), failureCount + 1);
     }, ms);
   };
 
@@ -37,6 +41,7 @@ export function remindOfUnansweredQuestions({ run, awayMs, timeoutMs, notify }: 
   const unsubscribe = run.subscribe(checkRun);
   return () => {
     unsubscribe();
+    currentKey = null;
     clearTimeout(timer);
   };
 }

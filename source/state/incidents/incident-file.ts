@@ -3,11 +3,11 @@ import path from 'node:path';
 import * as z from 'zod';
 import type { ReadingName } from '../../domain/base/freshness.ts';
 import { hashText } from '../../domain/base/hash.ts';
-import { faultLevels, type Mute } from '../../domain/base/mutes.ts';
-import { emptyIncidentRecord, type IncidentRecord } from '../../domain/changes/incidents.ts';
-import { muteFaultAlways } from '../../domain/changes/muting.ts';
+import { faultLevels, getWorstLevel, type Mute } from '../../domain/base/mutes.ts';
 import { findingNames } from '../../domain/cluster/status/finding-kinds.ts';
 import { toFindingFault } from '../../domain/doctor/finding.ts';
+import { emptyIncidentRecord, type IncidentRecord, type RecordedFault } from '../../domain/incidents/incidents.ts';
+import { muteFaultAlways } from '../../domain/incidents/muting.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { makePrivateFolderSync, tryReadJson, writeTextAtomically } from '../../run-step/durable-files.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -24,7 +24,7 @@ const subjectSchema = z.union([
   z.object({ kind: z.enum(['etcd', 'storage', 'link', 'cluster']) }),
 ]);
 
-const recordedFaultSchema = faultSchema.extend({
+const firstFaultSchema = faultSchema.extend({
   subject: subjectSchema,
   short: lineSchema,
   finding: z
@@ -44,22 +44,68 @@ const recordedFaultSchema = faultSchema.extend({
   isEtcdLoss: z.boolean(),
 });
 
-const fileSchema = z
-  .object({
-    version: z.literal(1),
-    incidents: z.array(z.object({ subject: subjectSchema, faults: z.array(recordedFaultSchema) })),
-    told: z.array(faultSchema.extend({ seenAt: z.number() })),
-    mutes: z.array(
-      z.object({
-        key: z.string(),
-        text: lineSchema,
-        at: z.number(),
-        isAlways: z.boolean(),
-        faults: z.array(faultSchema),
-      }),
-    ),
-  })
-  .transform(({ version: _version, ...record }): IncidentRecord => record);
+const muteSchema = z.object({
+  key: z.string(),
+  text: lineSchema,
+  at: z.number(),
+  isAlways: z.boolean(),
+  faults: z.array(faultSchema),
+});
+
+const firstVersionSchema = z.object({
+  version: z.literal(1),
+  incidents: z.array(z.object({ subject: subjectSchema, faults: z.array(firstFaultSchema) })),
+  told: z.array(faultSchema.extend({ seenAt: z.number() })),
+  mutes: z.array(muteSchema),
+});
+
+/** Version 1 had one log for all receivers. It also stored a lost link, which now stays in its view. */
+function migrateFirstVersion({ incidents, told, mutes }: z.infer<typeof firstVersionSchema>): IncidentRecord {
+  const migrated = incidents.flatMap(({ subject, faults: all }) => {
+    const faults = all.filter((fault) => fault.subject.kind !== 'link');
+    const known = told.filter(({ key, seenAt }) =>
+      faults.some((fault) => fault.key === key && fault.seenAt === seenAt),
+    );
+    const migrate = (fault: (typeof faults)[number]): RecordedFault => ({
+      ...fault,
+      id: `${fault.key} ${fault.seenAt}`,
+      occurrence: 1,
+      isFlapping: false,
+      knownLevel: known.some(({ key }) => key === fault.key) ? getWorstLevel(known) : null,
+    });
+    if (subject.kind !== 'link') return { subject, faults: faults.map(migrate) };
+    return faults.map((fault) => ({ subject: fault.subject, faults: [migrate(fault)] }));
+  });
+  return { ...emptyIncidentRecord, incidents: migrated, mutes };
+}
+
+const occurrenceFields = { id: z.string(), occurrence: z.number(), isFlapping: z.boolean() };
+
+const recordedFaultSchema = firstFaultSchema.extend({
+  ...occurrenceFields,
+  knownLevel: z.enum(faultLevels).nullable(),
+});
+
+const logSchema = z.object({
+  delivered: z.array(z.object({ ...occurrenceFields, level: z.enum(faultLevels), isEffect: z.boolean() })),
+  missed: z.array(z.string()),
+  messageCount: z.number(),
+});
+
+const version = 2;
+
+const fileSchema = z.union([
+  z
+    .object({
+      version: z.literal(version),
+      incidents: z.array(z.object({ subject: subjectSchema, faults: z.array(recordedFaultSchema) })),
+      logs: z.record(z.string(), logSchema),
+      mutes: z.array(muteSchema),
+      nodeNames: z.record(z.string(), lineSchema),
+    })
+    .transform(({ version: _version, ...record }): IncidentRecord => record),
+  firstVersionSchema.transform(migrateFirstVersion),
+]);
 
 function parseJson(text: string): unknown {
   try {
@@ -92,8 +138,12 @@ export interface IncidentFile {
   readonly readIfChanged: () => IncidentRecord | null;
   /** @throws any file system error */
   readonly write: (record: IncidentRecord) => void;
-  /** Returns a function that unlocks it, or null while another process has it. @throws any file system error */
-  readonly lock: () => (() => void) | null;
+  /**
+   * Locks the record, or the right to send to a receiver. Returns a function that unlocks it, or null while another
+   * process has it.
+   * @throws any file system error
+   */
+  readonly lock: (receiver?: string) => (() => void) | null;
 }
 
 export function openIncidentFile(
@@ -128,13 +178,13 @@ export function openIncidentFile(
       return fileSchema.safeParse(parseJson(text.trim())).data ?? emptyIncidentRecord;
     },
     write(record) {
-      const text = `${JSON.stringify({ version: 1, ...record })}\n`;
+      const text = `${JSON.stringify({ version, ...record })}\n`;
       makePrivateFolderSync(folder);
       writeTextAtomically(file, text);
       lastText = text;
     },
-    lock() {
-      const lock = lockCluster(folder, name, Date.now());
+    lock(receiver) {
+      const lock = lockCluster(folder, receiver === undefined ? name : `${name} ${receiver}`, Date.now());
       return lock.kind === 'ours' ? lock.release : null;
     },
   };

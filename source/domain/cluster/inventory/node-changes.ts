@@ -1,6 +1,6 @@
-import { getLastValue } from '../base/loaded.ts';
-import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
-import { getTalosVersion } from '../cluster/nodes/node-facts.ts';
+import { getLastValue } from '../../base/loaded.ts';
+import { type NodeRecord, nodeName } from '../nodes/node.ts';
+import { getTalosVersion } from '../nodes/node-facts.ts';
 
 /** What can change about a node without being a problem. Null means that it was never read. */
 export interface KnownNode {

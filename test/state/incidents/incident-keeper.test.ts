@@ -1,4 +1,5 @@
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { ok, readAt } from '../../helpers/nodes.ts';
@@ -9,91 +10,91 @@ const silence = 'intel contact';
 const [ryzen, intel, m1mac] = homelabNodes;
 const hourMs = 3_600_000;
 
-function begin(fault: LabFault) {
+async function begin(fault: LabFault) {
   const lab = openViewsLab();
   const view = lab.openView();
   lab.faults.add(fault);
-  expect(lab.pass(30)).toEqual([`+${fault}`]);
+  expect(await lab.pass(30)).toEqual([`+${fault}`]);
   return { ...lab, view };
 }
 
-describe('a fault that was told', () => {
-  it('is kept in a private file, which is not written while nothing changes', () => {
-    const { file, pass } = begin(kubelet);
+describe('a fault that was delivered', () => {
+  it('is kept in a private file, which is not written while nothing changes', async () => {
+    const { file, pass } = await begin(kubelet);
     const { mode, mtimeMs } = statSync(file);
-    pass(600);
+    await pass(600);
     expect(mode & 0o777).toBe(0o600);
     expect(statSync(file).mtimeMs).toBe(mtimeMs);
   });
 
-  it('is no news at the next start, and keeps its date', () => {
-    const { view, openView, pass } = begin(silence);
+  it('is no news at the next start, and keeps its date', async () => {
+    const { view, openView, pass } = await begin(silence);
     const since = view.find(silence)?.knownSince;
     view.close();
-    pass(86_400);
+    await pass(86_400);
     const next = openView();
-    expect(pass(120)).toEqual([]);
+    expect(await pass(120)).toEqual([]);
     expect(next.find(silence)?.knownSince).toBe(since ?? expect.unreachable());
   });
 
-  it('is not over at the next start until everything has been checked', () => {
-    const { view, openView, pass, faults } = begin(kubelet);
+  it('is not over at the next start until everything has been checked', async () => {
+    const { view, openView, pass, faults } = await begin(kubelet);
     view.close();
     faults.clear();
     const next = openView();
-    vi.advanceTimersByTime(300_000);
-    expect(next.keeper.record.told).toHaveLength(1);
-    expect(pass(30)).toEqual(['-intel']);
+    await vi.advanceTimersByTimeAsync(300_000);
+    expect(next.keeper.record.logs.phone?.delivered).toHaveLength(1);
+    expect(await pass(45)).toEqual([`-${kubelet}`]);
   });
 
-  it('is left alone by a view of other nodes', () => {
-    const { view, openView, pass } = begin(kubelet);
+  it('is left alone by a view of other nodes', async () => {
+    const { view, openView, pass } = await begin(kubelet);
     view.close();
     const partial = openView({ state: { nodes: clusterOf([ryzen, m1mac]).nodes }, hasFixedNodes: true });
-    pass(900);
+    await pass(900);
     partial.close();
     openView();
-    expect(pass(60)).not.toContain(`+${kubelet}`);
+    expect(await pass(60)).not.toContain(`+${kubelet}`);
   });
 
   it.each(['', '{"version":1,"incidents":3}', '\0\0\0'])(
     'is told again, although muted, if the file holds %j',
     async (text) => {
-      const { view, file, pass } = begin(kubelet);
+      const { view, file, pass } = await begin(kubelet);
       await view.mute(kubelet, true);
       writeFileSync(file, text);
-      expect(pass(30)).toEqual([`+${kubelet}`]);
-      expect(JSON.parse(readFileSync(file, 'utf8')).version).toBe(1);
+      expect(await pass(30)).toEqual([`+${kubelet}`]);
+      expect(JSON.parse(readFileSync(file, 'utf8')).version).toBe(2);
     },
   );
 
   it('is told once at each start if the file cannot be written', async () => {
-    const { view, openView, pass } = begin(kubelet);
+    const { view, openView, pass } = await begin(kubelet);
     await view.mute(kubelet);
     view.close();
     const next = openView({ file: { write: () => expect.unreachable('disk full') } });
-    expect(pass(600)).toEqual([`+${kubelet}`]);
+    expect(await pass(600)).toEqual([`+${kubelet}`]);
     expect(await next.mute(kubelet)).toContain('disk full');
     expect(next.find(kubelet)?.excuse).toBe('muted');
   });
 
-  it('gives way to a later one, unless it has cost an etcd member', () => {
-    const { view, faults, pass } = begin(silence);
+  it('gives way to a later one, unless it has cost an etcd member', async () => {
+    const { view, faults, pass } = await begin(silence);
     faults.add('ryzen service:trustd');
-    pass(300);
+    await pass(300);
     faults.add('m1mac service:kubelet');
-    pass(1);
+    await pass(1);
     expect(view.find('ryzen service:trustd')?.isOld).toBe(true);
     expect(view.find('m1mac service:kubelet')).not.toHaveProperty('isOld');
     expect(view.find(silence)).not.toHaveProperty('isOld');
   });
 });
 
-it('tells a fault although a stopped process holds the lock', () => {
+it('tells a fault although a stopped process holds the lock', async () => {
   const { openView, faults, pass } = openViewsLab();
   openView({ file: { lock: () => null } });
   faults.add(kubelet);
-  expect(pass(40)).toEqual([`+${kubelet}`]);
+  expect(await pass(45)).toEqual([`+${kubelet}`]);
 });
 
 describe('a mute', () => {
@@ -102,23 +103,23 @@ describe('a mute', () => {
     [kubelet, true, []],
     [silence, false, [`+${silence}`]],
   ] as const)('of %s with always = %s lets the next occurrence tell %j', async (fault, isAlways, expected) => {
-    const { view, faults, pass } = begin(fault);
+    const { view, faults, pass } = await begin(fault);
     await view.mute(fault, isAlways);
     expect(view.find(fault)?.excuse).toBe('muted');
-    pass(10);
+    await pass(10);
     faults.clear();
-    expect(pass(60)).toEqual([]);
+    expect(await pass(60)).toEqual([]);
     faults.add(fault);
-    expect(pass(30)).toEqual(expected);
+    expect(await pass(30)).toEqual(expected);
   });
 
   it('reaches another view, which can take it back without a notification', async () => {
-    const { view, openView, pass } = begin(kubelet);
+    const { view, openView, pass } = await begin(kubelet);
     const second = openView();
     await view.mute(kubelet);
-    pass(6);
+    await pass(6);
     await second.keeper.unmute(second.find(kubelet)?.mutedBy ?? expect.unreachable());
-    expect(pass(60)).toEqual([]);
+    expect(await pass(60)).toEqual([]);
     expect(view.find(kubelet)?.excuse).toBeNull();
   });
 
@@ -130,11 +131,11 @@ describe('a mute', () => {
   ])(
     'of a control plane holds at the next start only for its own outage: Kubernetes dates %s',
     async (_, changedAt, hours, expected) => {
-      const { view, openView, pass } = begin(silence);
+      const { view, openView, pass } = await begin(silence);
       await view.mute(silence);
-      pass(10);
+      await pass(10);
       view.close();
-      pass(7200);
+      await pass(7200);
       const machines = homelabNodes.map(({ address }, index) => ({
         name: ['ryzen', 'intel', 'm1mac'][index] ?? '',
         role: 'controlplane' as const,
@@ -143,11 +144,11 @@ describe('a mute', () => {
         changedAt,
       }));
       openView({ state: { kubernetesNodes: ok(machines), clock: readAt + hours * hourMs } });
-      expect(pass(60).filter((line) => line.includes('intel'))).toEqual(expected);
+      expect((await pass(60)).filter((line) => line.includes('intel'))).toEqual(expected);
     },
   );
 
-  it('of an earlier version lasts for good, but hides no lost member', () => {
+  it('of an earlier version lasts for good, but hides no lost member', async () => {
     const { folder, openView, faults, pass } = openViewsLab();
     const findings = [
       JSON.stringify(['service', 'service:kubelet', '', 'bad', ryzen.address]),
@@ -159,11 +160,39 @@ describe('a mute', () => {
     writeFileSync(`${folder}/muted/lab.json`, JSON.stringify({ findings }));
     const view = openView();
     faults.add('ryzen service:kubelet').add(silence);
-    expect(pass(30)).toEqual([`+${silence}`]);
+    expect(await pass(30)).toEqual([`+${silence}`]);
     expect(view.keeper.record.mutes.at(-1)).toMatchObject({
       key: 'app Deployment apps/web',
       text: 'apps/web',
       isAlways: true,
     });
+  });
+});
+
+describe('a file of version 1', () => {
+  async function openRecorded() {
+    const lab = openViewsLab();
+    const text = readFileSync('test/fixtures/incidents-1.json', 'utf8').replaceAll('192.168.77.', '192.168.1.');
+    vi.setSystemTime(JSON.parse(text).mutes[0].at + hourMs);
+    mkdirSync(dirname(lab.file));
+    writeFileSync(lab.file, text);
+    lab.faults.add(silence).add('m1mac service:kubelet');
+    return { ...lab, view: lab.openView({ receivers: ['phone', 'bell'] }) };
+  }
+
+  it('repeats no alarm to any receiver, and keeps its mute', async () => {
+    const { pass, heard, view } = await openRecorded();
+    expect(await pass(600)).toEqual([]);
+    expect(heard.bell).toEqual([]);
+    expect(view.find('m1mac service:kubelet')?.excuse).toBe('muted');
+  });
+
+  it('lets every receiver hear of the end', async () => {
+    const { pass, heard, faults, view } = await openRecorded();
+    await pass(60);
+    view.cluster.setState({ apps: ok(new Map()) });
+    faults.delete(silence);
+    expect(await pass(60)).toEqual([`-${silence}`]);
+    expect(heard.bell).toEqual([`-${silence}`]);
   });
 });

@@ -3,7 +3,7 @@ import { createStore } from 'zustand/vanilla';
 import type { ActionState } from '../../../source/domain/actions/types.ts';
 import { initRunState } from '../../../source/domain/run/machine/state-machine.ts';
 import type { RunState, RunTask } from '../../../source/domain/run/types.ts';
-import { trackUserChanges } from '../../../source/state/changes/user-changes.ts';
+import { trackOwnWork } from '../../../source/state/incidents/own-work.ts';
 import { fakeRun, homelabPlan, progressOf } from '../../helpers/runs.ts';
 
 const m1mac = '192.168.1.103';
@@ -12,7 +12,7 @@ const intel = '192.168.1.102';
 function openLab(task: RunTask = { kind: 'upgrade' }) {
   const { store } = fakeRun();
   const clock = { now: 0 };
-  const own = trackUserChanges({ run: store, actions: null, now: () => clock.now });
+  const own = trackOwnWork({ run: store, actions: null, now: () => clock.now });
   const { state } = initRunState({ ...homelabPlan, task });
   const [first, ...others] = state.nodes;
   if (!first) throw new Error('the plan has no node');
@@ -22,26 +22,26 @@ function openLab(task: RunTask = { kind: 'upgrade' }) {
 }
 
 describe('a user action on a node', () => {
-  it('defers change reports for that node and etcd until a minute after it ends', () => {
+  it('counts for that node and the cluster until a minute after it ends', () => {
     const { own, clock, started, show } = openLab();
-    expect(own.decideReport(m1mac)).toBeNull();
+    expect(own.find(m1mac)).toBeNull();
     show(started);
     clock.now = 600_000;
-    expect([m1mac, null, intel].map(own.decideReport)).toEqual(['wait', 'wait', null]);
+    expect([m1mac, null, intel].map(own.find)).toEqual(['passing', 'passing', null]);
     show({ ...started, at: 1 });
     clock.now += 59_000;
-    expect(own.decideReport(m1mac)).toBe('wait');
+    expect(own.find(m1mac)).toBe('passing');
     clock.now += 1000;
-    expect([m1mac, null].map(own.decideReport)).toEqual([null, null]);
+    expect([m1mac, null].map(own.find)).toEqual([null, null]);
   });
 
-  it('drops those change reports if it is a shutdown', () => {
+  it('is lasting if it is a shutdown', () => {
     const { own, started, show } = openLab({ kind: 'shutdown', force: false, overrides: [] });
     show(started);
-    expect([m1mac, null, intel].map(own.decideReport)).toEqual(['drop', 'drop', null]);
+    expect([m1mac, null, intel].map(own.find)).toEqual(['lasting', 'lasting', null]);
   });
 
-  it('also defers change reports if it is a service restart', () => {
+  it('may be a service restart', () => {
     const state = {
       plan: { steps: [{ address: intel, about: null }] },
       at: 0,
@@ -49,8 +49,8 @@ describe('a user action on a node', () => {
       isOver: false,
     } as unknown as ActionState;
     const actions = createStore<ActionState | null>()(() => null);
-    const own = trackUserChanges({ run: fakeRun().store, actions, now: () => 0 });
+    const own = trackOwnWork({ run: fakeRun().store, actions, now: () => 0 });
     actions.setState(state, true);
-    expect(own.decideReport(intel)).toBe('wait');
+    expect(own.find(intel)).toBe('passing');
   });
 });

@@ -1,4 +1,4 @@
-import { dayMs, hourMs, minuteMs, secondMs } from '../base/duration.ts';
+import { dayMs, minuteMs, secondMs } from '../base/duration.ts';
 import type { ReadingName } from '../base/freshness.ts';
 import { type Fault, isWorseFault, type Mute } from '../base/mutes.ts';
 import { type FindingName, hasTrait } from '../cluster/status/finding-kinds.ts';
@@ -18,6 +18,10 @@ import {
 // The record of a cluster's incidents. All times are in ms since the epoch.
 
 export interface RecordedFault extends Fault {
+  /** It stays the same when the fault returns, or its node gets another address. */
+  readonly id: string;
+  /** Counts how often it has begun. */
+  readonly occurrence: number;
   /** An effect may be about another subject than its incident. */
   readonly subject: ProblemSubject;
   readonly short: string;
@@ -28,18 +32,22 @@ export interface RecordedFault extends Fault {
   } | null;
   /** Its beginning, from the cluster if that knows an earlier one than `seenAt`. */
   readonly since: number;
-  /** When it was first seen. This tells one occurrence from the next. */
+  /** When this occurrence was first seen. */
   readonly seenAt: number;
   /** When it was first seen at its present level, or at a worse one. */
   readonly worseAt: number;
   /** When it last came onto a list of problems. */
   readonly listedAt: number;
   readonly goneAt: number | null;
-  /** It has ended only once it has been gone for this long, because it has returned before or is likely to. */
+  /** It has ended only once it has been gone for this long, because it has returned before. */
   readonly calmMs: number;
   /** If it returns within this time, it is flapping. */
   readonly flapMs: number;
+  /** It has returned, and has not been steady since. */
+  readonly isFlapping: boolean;
   readonly isEtcdLoss: boolean;
+  /** The user knows of this occurrence up to this level, so no receiver needs a message. */
+  readonly knownLevel: Fault['level'] | null;
 }
 
 /** All that is wrong with one node, one application, or one part of the cluster. */
@@ -48,16 +56,31 @@ export interface Incident {
   readonly faults: readonly RecordedFault[];
 }
 
-export interface ToldFault extends Fault, Pick<RecordedFault, 'seenAt'> {}
+/** A fault as a delivered message gave it. */
+export interface DeliveredFault extends Pick<RecordedFault, 'id' | 'occurrence' | 'level' | 'isFlapping'> {
+  readonly isEffect: boolean;
+}
+
+/** What one receiver knows. */
+export interface DeliveryLog {
+  readonly delivered: readonly DeliveredFault[];
+  /** The IDs of the faults whose message is overdue. Their end is news, although their beginning never arrived. */
+  readonly missed: readonly string[];
+  readonly messageCount: number;
+}
+
+export const emptyDeliveryLog: DeliveryLog = { delivered: [], missed: [], messageCount: 0 };
 
 export interface IncidentRecord {
   readonly incidents: readonly Incident[];
-  /** What the user was notified of, or has seen. */
-  readonly told: readonly ToldFault[];
+  /** By the ID of the receiver. */
+  readonly logs: Readonly<Record<string, DeliveryLog>>;
   readonly mutes: readonly Mute[];
+  /** The host names of the nodes that have a fault or a mute, by address. */
+  readonly nodeNames: Readonly<Record<string, string>>;
 }
 
-export const emptyIncidentRecord: IncidentRecord = { incidents: [], told: [], mutes: [] };
+export const emptyIncidentRecord: IncidentRecord = { incidents: [], logs: {}, mutes: [], nodeNames: {} };
 
 /** Why a fault is not listed. `dismissed` means that nobody looks for it any more, e.g. on a node that was removed. */
 export type Absence = 'over' | 'unread' | 'dismissed';
@@ -73,14 +96,36 @@ export interface ProblemObservation {
 /** A shorter fault is a blip, such as a service's restart. So is a shorter pause in a fault. */
 export const minFaultMs = 15 * secondMs;
 /** Kubernetes takes minutes to give up the pods of a broken node, and a check to find a cause. */
-export const spreadMs = 10 * minuteMs;
-const flapWindowsMs = { usual: 10 * minuteMs, recurring: dayMs };
+const spreadMs = 10 * minuteMs;
+const flapWindowsMs = { usual: 20 * minuteMs, recurring: dayMs };
+/** A flapping fault is steady after this time, or after twice its longest pause. */
+const minCalmMs = 10 * minuteMs;
 
-export const getEndTime = ({ goneAt, calmMs }: RecordedFault, steadyMs = minFaultMs): number =>
-  goneAt === null ? Number.POSITIVE_INFINITY : goneAt + Math.max(steadyMs, calmMs);
+const getEndTime = ({ goneAt, calmMs }: RecordedFault): number =>
+  goneAt === null ? Number.POSITIVE_INFINITY : goneAt + Math.max(minFaultMs, calmMs);
 
-export const mapRecordedFaults = ({ incidents }: IncidentRecord): ReadonlyMap<string, RecordedFault> =>
-  new Map(incidents.flatMap(({ faults }) => faults).map((fault) => [fault.key, fault]));
+export const listRecordedFaults = ({ incidents }: Pick<IncidentRecord, 'incidents'>): readonly RecordedFault[] =>
+  incidents.flatMap(({ faults }) => faults);
+
+export const mapRecordedFaults = (record: Pick<IncidentRecord, 'incidents'>): ReadonlyMap<string, RecordedFault> =>
+  new Map(listRecordedFaults(record).map((fault) => [fault.key, fault]));
+
+export const withEachFault = (record: IncidentRecord, change: (fault: RecordedFault) => RecordedFault) => ({
+  ...record,
+  incidents: record.incidents.map((incident) => ({ ...incident, faults: incident.faults.map(change) })),
+});
+
+/** Keeps the entries of those faults that pass the test. */
+export const filterLog = (log: DeliveryLog, isKept: (id: string) => boolean): DeliveryLog => ({
+  ...log,
+  delivered: log.delivered.filter(({ id }) => isKept(id)),
+  missed: log.missed.filter(isKept),
+});
+
+export const listLoggedIds = ({ delivered, missed }: DeliveryLog): readonly string[] => [
+  ...delivered.map(({ id }) => id),
+  ...missed,
+];
 
 /** Planned, starting and unconfirmed problems are none. A muted one is followed, so that its mute can end. */
 export const isIncident = ({ excuse, mutedBy }: ClusterProblem): boolean => excuse === null || mutedBy !== undefined;
@@ -88,13 +133,14 @@ export const isIncident = ({ excuse, mutedBy }: ClusterProblem): boolean => excu
 const isRecurring = (part: ProblemPart): boolean =>
   part.finding ? hasTrait(part.finding.name, 'incident') : part.isRecurring === true;
 
-function getCalmMs(before: RecordedFault | undefined, { finding }: ProblemPart, at: number): number {
-  // A card that has hung once and was reset is not repaired.
-  const minMs = finding?.name === 'network-card' ? hourMs : 0;
-  if (!before) return minMs;
-  const { goneAt, seenAt, calmMs, flapMs } = before;
-  if (goneAt === null || goneAt - seenAt < minFaultMs) return calmMs;
-  return at - goneAt >= flapMs ? minMs : Math.max(calmMs, Math.min(2 * (at - goneAt), flapMs));
+/** Judges a fault that is listed now by its last pause. */
+function assessFlapping(before: RecordedFault | undefined, at: number): Pick<RecordedFault, 'calmMs' | 'isFlapping'> {
+  if (!before || at - (before.goneAt ?? at) >= before.flapMs) return { calmMs: 0, isFlapping: false };
+  const { goneAt, seenAt, listedAt, calmMs, flapMs, isFlapping } = before;
+  if (goneAt === null) return { calmMs, isFlapping: isFlapping && at - listedAt < calmMs };
+  const pauseMs = at - goneAt;
+  if (pauseMs < minFaultMs || goneAt - seenAt < minFaultMs) return { calmMs, isFlapping };
+  return { calmMs: Math.max(calmMs, minCalmMs, Math.min(2 * pauseMs, flapMs)), isFlapping: true };
 }
 
 function isSameOccurrence(before: RecordedFault, fault: ListedFault, { at, outageDates }: ProblemObservation): boolean {
@@ -112,7 +158,7 @@ function markListed(
   const { at } = seen;
   const { key, level, part, isEtcdLoss } = fault;
   const { subject, short, finding } = part;
-  const calmMs = getCalmMs(before, part, at);
+  const flapping = assessFlapping(before, at);
   const since = Math.min(at, dated ?? at);
   if (before && isSameOccurrence(before, fault, seen)) {
     return {
@@ -123,10 +169,12 @@ function markListed(
       worseAt: isWorseFault(fault, before) ? at : before.worseAt,
       listedAt: before.goneAt === null ? before.listedAt : at,
       goneAt: null,
-      calmMs,
+      ...flapping,
     };
   }
   return {
+    id: before?.id ?? `${key} ${at}`,
+    occurrence: (before?.occurrence ?? 0) + 1,
     key,
     level,
     subject,
@@ -137,9 +185,10 @@ function markListed(
     worseAt: at,
     listedAt: at,
     goneAt: null,
-    calmMs,
+    ...flapping,
     flapMs: isRecurring(part) ? flapWindowsMs.recurring : flapWindowsMs.usual,
     isEtcdLoss,
+    knownLevel: null,
   };
 }
 
@@ -187,7 +236,7 @@ function fileProblem(
   function file(listed: ListedFault, dated: number | null): FiledFault {
     const known = before.get(listed.key);
     const fault = markListed(known?.fault, listed, dated, seen);
-    return { fault, subject: known?.fault.seenAt === fault.seenAt ? known.subject : problem.subject };
+    return { fault, subject: known?.fault.occurrence === fault.occurrence ? known.subject : problem.subject };
   }
   const [first, ...effects] = listProblemFaults(problem);
   const cause = file(first, problem.since);
@@ -196,24 +245,44 @@ function fileProblem(
   return [cause, ...filed.map((effect) => (isRecent(effect) ? { ...effect, subject: cause.subject } : effect))];
 }
 
+/** After the clock was set back, a time in the future would hold up the fault's end. */
+function withoutFutureTimes(fault: RecordedFault, at: number): RecordedFault {
+  const { since, seenAt, worseAt, listedAt, goneAt } = fault;
+  const jumpMs = Math.max(worseAt, listedAt, goneAt ?? 0) - at;
+  if (jumpMs <= 0) return fault;
+  return {
+    ...fault,
+    since: since - jumpMs,
+    seenAt: seenAt - jumpMs,
+    worseAt: worseAt - jumpMs,
+    listedAt: listedAt - jumpMs,
+    goneAt: goneAt === null ? null : goneAt - jumpMs,
+  };
+}
+
 /** Brings the record up to date with one view's list of problems. */
 export function trackIncidents(record: IncidentRecord, seen: ProblemObservation): IncidentRecord {
-  const before = new Map(
-    record.incidents.flatMap(({ subject, faults }) => faults.map((fault) => [fault.key, { subject, fault }] as const)),
-  );
+  const before = new Map<string, FiledFault>();
+  for (const { subject, faults } of record.incidents)
+    for (const fault of faults) before.set(fault.key, { subject, fault: withoutFutureTimes(fault, seen.at) });
   const listed = seen.problems.filter(isIncident).flatMap((problem) => fileProblem(problem, before, seen));
   const filed = new Map<string, FiledFault>();
   const listedKeys = new Set(listed.map(({ fault }) => fault.key));
   for (const [key, entry] of before)
     filed.set(key, listedKeys.has(key) ? entry : { ...entry, fault: markUnlisted(entry.fault, seen) });
   for (const entry of listed) filed.set(entry.fault.key, entry);
-  // A fault that has ended is kept while it may flap, and for a week if its end has yet to be told.
-  const toldKeys = new Set(record.told.map(({ key }) => key));
+  // A fault that has ended is kept while it may flap, and for a day if a receiver has yet to hear of its end.
+  const loggedIds = new Set(Object.values(record.logs).flatMap(listLoggedIds));
   const kept = [...filed.values()].filter(
-    ({ fault }) => seen.at < getEndTime(fault) + (toldKeys.has(fault.key) ? 7 * dayMs : fault.flapMs),
+    ({ fault }) => seen.at < getEndTime(fault) + (loggedIds.has(fault.id) ? dayMs : fault.flapMs),
   );
   const incidents = [...Map.groupBy(kept, getSubjectId).values()].flatMap((entries) =>
     entries[0] ? { subject: entries[0].subject, faults: entries.map(({ fault }) => fault) } : [],
   );
-  return { ...withoutEndedMutes(record, seen.at), incidents };
+  const keptIds = new Set(kept.map(({ fault }) => fault.id));
+  const logs = Object.entries(record.logs).map(([receiver, log]) => [
+    receiver,
+    filterLog(log, (id) => keptIds.has(id)),
+  ]);
+  return { ...withoutEndedMutes(record, seen.at), incidents, logs: Object.fromEntries(logs) };
 }

@@ -3,14 +3,17 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { onTestFinished, vi } from 'vitest';
 import { getLastList } from '../../../source/domain/base/loaded.ts';
-import { muteProblem } from '../../../source/domain/changes/muting.ts';
-import { getSubjectName } from '../../../source/domain/changes/problem-parts.ts';
-import { type IncidentFile, openIncidentFile } from '../../../source/state/changes/incident-file.ts';
-import { IncidentKeeper } from '../../../source/state/changes/incident-keeper.ts';
-import { reportNews } from '../../../source/state/changes/report-news.ts';
+import { toNotificationTiming } from '../../../source/domain/incidents/decide-message.ts';
+import { muteProblem } from '../../../source/domain/incidents/muting.ts';
+import type { News } from '../../../source/domain/incidents/news.ts';
+import { getSubjectName } from '../../../source/domain/incidents/problem-parts.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { initialDoctorState } from '../../../source/state/doctor/doctor.ts';
 import { toDoctorReadings } from '../../../source/state/doctor/select-diagnosis.ts';
+import { openOwnLog, openSharedLog } from '../../../source/state/incidents/delivery-logs.ts';
+import { type IncidentFile, openIncidentFile } from '../../../source/state/incidents/incident-file.ts';
+import { IncidentKeeper } from '../../../source/state/incidents/incident-keeper.ts';
+import { sendNews } from '../../../source/state/incidents/send-news.ts';
 import { selectProblems } from '../../../source/state/problems.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -30,8 +33,12 @@ function buildNode(name: NodeName, faults: ReadonlySet<string>) {
   return homelabNode(name, { services }, faults.has(`${name} contact`) ? { contact: failingContact(2) } : {});
 }
 
+/** An end has only the key of its fault, which is the node's address and the key of its finding. */
+const describeNews = ({ kind, problem }: News): string =>
+  [`${kind === 'end' ? '-' : '+'}${getSubjectName(problem)}`, ...problem.key.split(' ').slice(1)].join(' ');
+
 /** Live views of one cluster, which share a state directory. */
-export function openViewsLab() {
+export function openViewsLab({ pauseMs = 0 } = {}) {
   vi.useFakeTimers({ now: readAt });
   const folder = mkdtempSync(path.join(tmpdir(), 'incidents-'));
   onTestFinished(() => {
@@ -39,15 +46,17 @@ export function openViewsLab() {
     rmSync(folder, { recursive: true });
   });
   const faults = new Set<LabFault>();
-  /** E.g. "+intel contact" and "-intel". */
-  const told: string[] = [];
+  /** E.g. "+intel contact" and "-intel contact", by receiver. */
+  const heard = { phone: [] as string[], bell: [] as string[] };
+  const broken = new Set<keyof typeof heard>();
   const refreshers = new Set<() => void>();
   const read = () => clusterOf(nodeNames.map((name) => buildNode(name, faults)));
 
   function openView({
     file = {} as Partial<IncidentFile>,
-    state = {} as Partial<ClusterState>,
+    state = {} as { -readonly [Key in keyof ClusterState]?: ClusterState[Key] },
     hasFixedNodes = false,
+    receivers = ['phone'] as readonly (keyof typeof heard)[],
   } = {}) {
     const cluster = createClusterStore({ ...read(), ...state });
     const keeper = new IncidentKeeper(
@@ -66,16 +75,19 @@ export function openViewsLab() {
       };
       cluster.setState({ nodes: read().nodes, round, ...state });
     }
-    const stop = reportNews({
-      ...{ incidents: keeper, audience: 'owner', steadyMs: 15_000, gatherMs: 5000, pauseMs: 0 },
-      decideReport: () => 'tell',
-      notify: (news) =>
-        told.push(
-          ...news.map(({ kind, problem }) =>
-            kind === 'began' ? `+${getSubjectName(problem)} ${problem.finding?.key}` : `-${getSubjectName(problem)}`,
-          ),
-        ),
-    });
+    const stops = receivers.map((receiver) =>
+      sendNews({
+        incidents: keeper,
+        log: (receiver === 'phone' ? openSharedLog : openOwnLog)(keeper, receiver),
+        timing: toNotificationTiming(pauseMs),
+        findOwnWork: () => null,
+        async send({ news }) {
+          if (broken.has(receiver)) return false;
+          heard[receiver].push(...news.map(describeNews));
+          return true;
+        },
+      }),
+    );
     refreshers.add(refresh);
     const find = (fault: LabFault) =>
       selectProblems(cluster.getState()).find(
@@ -83,6 +95,8 @@ export function openViewsLab() {
       );
     return {
       keeper,
+      cluster,
+      state,
       find,
       async mute(fault: LabFault, isAlways = false) {
         const problem = find(fault);
@@ -90,18 +104,18 @@ export function openViewsLab() {
       },
       close() {
         refreshers.delete(refresh);
-        stop();
+        for (const stop of stops) stop();
         keeper.stop();
       },
     };
   }
 
-  /** Every view reads the cluster. Returns what was told within this time. */
-  function pass(seconds: number): string[] {
+  /** Every view reads the cluster. Returns what the phone got within this time. */
+  async function pass(seconds: number): Promise<string[]> {
     for (const refresh of refreshers) refresh();
-    vi.advanceTimersByTime(seconds * 1000);
-    return told.splice(0);
+    await vi.advanceTimersByTimeAsync(seconds * 1000);
+    return heard.phone.splice(0);
   }
 
-  return { folder, file: path.join(folder, 'incidents', 'lab.json'), faults, openView, pass };
+  return { folder, file: path.join(folder, 'incidents', 'lab.json'), faults, broken, heard, openView, pass };
 }

@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { initRunState } from '../../../source/domain/run/machine/state-machine.ts';
 import type { RunPhase, RunState } from '../../../source/domain/run/types.ts';
-import { remindOfUnansweredQuestions } from '../../../source/state/changes/report-questions.ts';
+import { remindOfUnansweredQuestions } from '../../../source/state/incidents/send-questions.ts';
 import { fakeRun, homelabPlan, progressOf } from '../../helpers/runs.ts';
 
 beforeEach(() => vi.useFakeTimers({ now: 1_000_000 }));
 afterEach(() => vi.useRealTimers());
 
-function openLab() {
+function openLab(failureCount = 0) {
   const { store } = fakeRun();
   const reported: string[] = [];
   let typedAt = 0;
@@ -15,7 +15,7 @@ function openLab() {
     run: store,
     awayMs: () => Date.now() - typedAt,
     timeoutMs: 10_000,
-    notify: (words) => reported.push(words),
+    send: async (text) => reported.push(text) > failureCount,
   });
   const { state } = initRunState(homelabPlan);
   return {
@@ -57,4 +57,22 @@ it('notifies once the user stops typing without finishing the answer', () => {
   type();
   vi.advanceTimersByTime(10_000);
   expect(reported).toEqual(['upgrade of m1mac failed; choose what to do next']);
+});
+
+it('tries again with growing pauses until the question is delivered', async () => {
+  const { show, told } = openLab(2);
+  show('failed');
+  await vi.advanceTimersByTimeAsync(39_000);
+  expect(told).toHaveLength(2);
+  await vi.advanceTimersByTimeAsync(600_000);
+  expect(told).toHaveLength(3);
+});
+
+it('gives up a question that was answered meanwhile', async () => {
+  const { show, told } = openLab(9);
+  show('failed');
+  await vi.advanceTimersByTimeAsync(11_000);
+  show('working');
+  await vi.advanceTimersByTimeAsync(600_000);
+  expect(told).toHaveLength(1);
 });

@@ -1,14 +1,18 @@
 import { getCurrentApps } from '../../domain/apps/summary.ts';
+import { isClientSideFailure } from '../../domain/base/failure.ts';
 import type { ReadingName } from '../../domain/base/freshness.ts';
 import { getLastValue, isNotAllowed, type Loaded } from '../../domain/base/loaded.ts';
-import type { Absence, ProblemObservation, RecordedFault } from '../../domain/changes/incidents.ts';
-import { failureThreshold, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { failureThreshold, getHostname, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { failingChecksKey } from '../../domain/health/failing-checks.ts';
+import { noProblemDetails } from '../../domain/health/list-problems.ts';
 import type { ClusterProblem } from '../../domain/health/problems.ts';
+import type { Absence, ProblemObservation, RecordedFault } from '../../domain/incidents/incidents.ts';
+import type { NodeListing } from '../../domain/incidents/moved-nodes.ts';
 import { getStorageReadProblem } from '../../domain/storage/blockers.ts';
 import type { ClusterState } from '../cluster.ts';
+import { selectShownProblems } from '../cluster-answer.ts';
 import { selectOutageDates, selectProblems } from '../problems.ts';
-import { selectEtcd, selectNodes } from '../selectors.ts';
+import { memoize, selectEtcd, selectNodes } from '../selectors.ts';
 
 const isNodeHealthKnown = ({ contact, facts }: NodeRecord): boolean =>
   contact.failures >= failureThreshold ||
@@ -25,7 +29,7 @@ export function isHealthKnown(state: ClusterState): boolean {
 
 /** Whether what showed the problem can be read now. */
 function isRead(state: ClusterState, { key, subject, finding }: RecordedFault): boolean {
-  const { storage, nodes, moved } = state;
+  const { storage, nodes } = state;
   // A new session needs several rounds to list them again.
   if (key === failingChecksKey) return state.round?.failedChecks.length === 0;
   const id = finding?.id;
@@ -36,7 +40,7 @@ function isRead(state: ClusterState, { key, subject, finding }: RecordedFault): 
   if (subject.kind === 'storage' && finding)
     return storage?.status === 'ok' && storage.value.every((system) => getStorageReadProblem(system) === null);
   if (subject.kind !== 'node') return true;
-  const node = nodes.byId[moved[subject.address] ?? subject.address];
+  const node = nodes.byId[subject.address];
   return node?.contact.state === 'answering' && hasReadingFor(state, node, finding?.readings ?? []);
 }
 
@@ -45,27 +49,41 @@ function hasReadingFor({ round }: ClusterState, node: NodeRecord, readings: read
   return !getDetail || readings.length === 0 || readings.some((name) => getDetail(name).status !== 'failed');
 }
 
-const isRemoved = ({ nodes, moved }: ClusterState, { subject }: RecordedFault): boolean =>
-  subject.kind === 'node' && !nodes.byId[moved[subject.address] ?? subject.address];
+const isRemoved = ({ nodes }: ClusterState, { subject }: RecordedFault): boolean =>
+  subject.kind === 'node' && !nodes.byId[subject.address];
+
+const selectNodeNames = memoize(
+  (nodes: ClusterState['nodes']) =>
+    new Map(selectNodes(nodes).map((node) => [node.address, node.sharesName ? null : getHostname(node)])),
+);
+
+export const selectNodeListing = ({ nodes, moved }: ClusterState): NodeListing => ({
+  names: selectNodeNames(nodes),
+  moved,
+});
+
+function describeLostLink({ linkOutage, accessFailure }: ClusterState, cause: ClusterProblem | undefined): string {
+  if (linkOutage?.jumpFailure) return 'the connection to the jump host is lost';
+  if (cause && accessFailure && accessFailure.kind !== 'endpoint' && isClientSideFailure(accessFailure))
+    return cause.text;
+  return 'no node responds. We cannot tell a power cut from a fault of this computer’s network';
+}
 
 /** While nothing can be read, that is the only problem, whatever its reason is at the moment. */
 function selectLostLink(state: ClusterState): ClusterProblem | null {
   if (!state.linkOutage && state.accessFailure === null) return null;
   const problems = selectProblems(state);
-  const first =
-    problems.find(({ finding }) => finding?.name === 'access' || finding?.name === 'talosconfig') ?? problems[0];
-  if (!first) return null;
-  const isPlanned = !first.finding && problems.some(({ excuse }) => excuse === 'planned');
+  const cause = problems.find(({ finding }) => finding?.name === 'access' || finding?.name === 'talosconfig');
+  const text = describeLostLink(state, cause);
+  const isPlanned = cause ? cause.excuse === 'planned' : problems.some(({ excuse }) => excuse === 'planned');
   return {
-    ...first,
+    ...noProblemDetails,
     key: 'link',
     subject: { kind: 'link' },
-    severity: state.linkOutage ? 'unknown' : first.severity,
-    short: first.text,
-    effects: [],
-    symptoms: [],
-    takesDown: { apps: [], data: [] },
-    excuse: isPlanned ? 'planned' : first.excuse,
+    severity: 'unknown',
+    short: text,
+    text,
+    excuse: isPlanned ? 'planned' : null,
   };
 }
 
@@ -77,18 +95,21 @@ export interface Viewpoint {
   readonly hasFixedNodes: boolean;
 }
 
+function explainAbsence(state: ClusterState, fault: RecordedFault, view: Viewpoint): Absence {
+  if (fault.subject.kind === 'link') return 'over';
+  // Another view may have found it, or an earlier session, with a check that this view has yet to run.
+  const checkedAt = Math.max(view.listedAt.get(fault.key) ?? 0, state.round?.fullCheck?.at ?? 0);
+  if (checkedAt < fault.listedAt) return 'unread';
+  if (isRemoved(state, fault)) return view.hasFixedNodes ? 'unread' : 'dismissed';
+  if (fault.finding && state.muted?.includes(fault.finding.name)) return 'dismissed';
+  return isRead(state, fault) ? 'over' : 'unread';
+}
+
 /** Gives the list of problems, and says why a recorded fault is missing from it. */
 export function observeProblems(state: ClusterState, at: number, view: Viewpoint): ProblemObservation {
   const link = selectLostLink(state);
   const outageDates = selectOutageDates(state);
   if (link) return { at, problems: [link], outageDates, explainAbsence: () => 'unread' };
-  function explainAbsence(fault: RecordedFault): Absence {
-    // Another view may have found it, or an earlier session, with a check that this view has yet to run.
-    const checkedAt = Math.max(view.listedAt.get(fault.key) ?? 0, state.round?.fullCheck?.at ?? 0);
-    if (checkedAt < fault.listedAt) return 'unread';
-    if (isRemoved(state, fault)) return view.hasFixedNodes ? 'unread' : 'dismissed';
-    if (fault.finding && state.muted?.includes(fault.finding.name)) return 'dismissed';
-    return isRead(state, fault) ? 'over' : 'unread';
-  }
-  return { at, problems: selectProblems(state), outageDates, explainAbsence };
+  const problems = selectShownProblems(state);
+  return { at, problems, outageDates, explainAbsence: (fault) => explainAbsence(state, fault, view) };
 }
