@@ -8,7 +8,14 @@ export interface SshFailure extends Failure {
 }
 
 /** These causes of a closed connection are known without reading ssh's output. */
-export type SshFailureCause = 'not-started' | 'no-commands' | 'no-space' | 'silent' | 'login-refused' | 'dropped';
+export type SshFailureCause =
+  | 'not-started'
+  | 'no-commands'
+  | 'no-space'
+  | 'silent'
+  | 'login-refused'
+  | 'cancelled'
+  | 'dropped';
 
 /** This code always means that ssh itself failed, because remote programs never exit with it (scripts.ts). */
 export const sshFailureExitCode = 255;
@@ -70,6 +77,12 @@ const sshFailureRules: readonly SshFailureRule[] = [
     cause: 'not-started',
     message: 'cannot be reached: ssh cannot be started on this machine',
     hint: (destination) => `install the OpenSSH client and check that \`ssh ${destination}\` works`,
+    isRetryable: false,
+  },
+  {
+    cause: 'cancelled',
+    message: 'needs a login, which was cancelled',
+    hint: () => null,
     isRetryable: false,
   },
   {

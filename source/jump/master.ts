@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { existsSync, type FSWatcher, rmSync, watch } from 'node:fs';
 import path from 'node:path';
-import { isInstalled } from '../talosctl/find-program.ts';
 import { refusedSessionPattern, type SshFailureCause } from './failures.ts';
+import { type SshLogin, startInteractiveLogin } from './interactive.ts';
 import {
   buildControlArgs,
   buildForwardOnlyArgs,
@@ -45,21 +45,11 @@ const keepAliveIntervalMs = 3000;
 const exitGraceMs = 500;
 const maxStderrLength = 8192;
 
-/**
- * An ssh that may prompt cannot leave the terminal's session. It must outlive a hangup, because a run then stays to
- * uncordon its node, and nobody can log in again. Node cannot start a program with a signal ignored, and the nohup of
- * macOS fails without a console.
- */
-function spawnInteractiveSsh(args: readonly string[]) {
-  // The shell's exit code for a missing ssh would look like the jump host's.
-  if (!isInstalled('ssh')) return spawn('ssh', args);
-  return spawn('/bin/sh', ['-c', 'trap "" HUP; exec ssh "$@"', 'ssh', ...args]);
-}
-
-function spawnMaster(sshTarget: SshTarget, isInteractive: boolean, args: readonly string[]) {
+function startLogin(sshTarget: SshTarget, isInteractive: boolean, args: readonly string[]): SshLogin {
   // A killed ssh leaves its socket behind, and the next one would then not share its connection.
   for (const file of [sshTarget.controlPath, getMasterLogPath(sshTarget)]) rmSync(file, { force: true });
-  return isInteractive ? spawnInteractiveSsh(args) : spawnUnattendedSsh(sshTarget, args);
+  if (isInteractive) return startInteractiveLogin(args);
+  return { ssh: spawnUnattendedSsh(sshTarget, args), markDone() {}, isCancelled: () => false };
 }
 
 /**
@@ -72,7 +62,7 @@ export function startSshMaster(
   isInteractive: boolean,
   { onAnswer, onEnd }: MasterEvents,
 ): SshMaster {
-  const ssh = spawnMaster(sshTarget, isInteractive, [
+  const { ssh, markDone, isCancelled } = startLogin(sshTarget, isInteractive, [
     ...buildMasterArgs(sshTarget, isInteractive),
     buildFolderKeeperCommand(folder),
   ]);
@@ -92,6 +82,7 @@ export function startSshMaster(
     const lines = (line + chunk).split('\n');
     line = lines.pop() ?? '';
     isConnected ||= lines.length > 0;
+    if (isConnected) markDone();
     hasStarted ||= lines.some((one) => one.endsWith(outputStartMarker));
     last = lines.at(-1) ?? last;
     if (lines.includes('look')) onAnswer();
@@ -107,16 +98,16 @@ export function startSshMaster(
   ssh.on('error', () => {
     if (ssh.pid === undefined) onEnd('', 'not-started');
   });
+  function reportExit(code: number | null): void {
+    // When ssh itself fails, it exits with 255 or is killed by a signal.
+    const isRefused = !hasStarted && code !== null && code !== 255;
+    if (isCancelled()) onEnd('', 'cancelled');
+    else if (isRefused) onEnd(line || last || sshOutput.trim(), 'no-commands');
+    else if (!hasStarted) onEnd(readMasterLog(sshTarget) || sshOutput, null);
+    else onEnd(getOutputAfterMarker(sshOutput), code === noSpaceExitCode ? 'no-space' : 'dropped');
+  }
   // The output of ssh may arrive after its `exit` event.
-  ssh.on('exit', (code) =>
-    setImmediate(() => {
-      // When ssh itself fails, it exits with 255 or is killed by a signal.
-      const isRefused = !hasStarted && code !== null && code !== 255;
-      if (isRefused) onEnd(line || last || sshOutput.trim(), 'no-commands');
-      else if (!hasStarted) onEnd(readMasterLog(sshTarget) || sshOutput, null);
-      else onEnd(getOutputAfterMarker(sshOutput), code === noSpaceExitCode ? 'no-space' : 'dropped');
-    }),
-  );
+  ssh.on('exit', (code) => setImmediate(reportExit, code));
   return {
     isTimed: true,
     ping: () => void ssh.stdin.write('look\n'),
@@ -146,7 +137,7 @@ export const isCommandRefused = (sshOutput: string, cause: SshFailureCause | nul
  * login, and exits a minute after its last use, even if talos-tui is gone.
  */
 export function startForwardMaster(sshTarget: SshTarget, isInteractive: boolean, events: MasterEvents): SshMaster {
-  const ssh = spawnMaster(sshTarget, isInteractive, buildForwardOnlyArgs(sshTarget, isInteractive));
+  const { ssh, isCancelled } = startLogin(sshTarget, isInteractive, buildForwardOnlyArgs(sshTarget, isInteractive));
   ssh.stdin.destroy();
   ssh.stdout.destroy();
   let sshOutput = '';
@@ -177,6 +168,7 @@ export function startForwardMaster(sshTarget: SshTarget, isInteractive: boolean,
   ssh.on('error', () => end('', 'not-started'));
   ssh.on('close', (code) => {
     if (isOver) return;
+    if (code !== 0 && isCancelled()) return end('', 'cancelled');
     if (code !== 0) return end(sshOutput + readMasterLog(sshTarget));
     watcher = watch(path.dirname(sshTarget.controlPath), checkSocket);
     events.onAnswer();

@@ -12,9 +12,10 @@ export const secondPromptPattern = /Logging in to jump again.*\s+Enter passphras
 /** A practice cluster behind a real jump host. `open` and `run` go through it. Unless it is new, it may get the talosconfig. */
 export async function openJumpLab({
   isNew = false,
+  serverSettings = [],
   ...options
-}: RunPracticeOptions & { readonly isNew?: boolean } = {}) {
-  const jump = await openJumpServer();
+}: RunPracticeOptions & { readonly isNew?: boolean; readonly serverSettings?: readonly string[] } = {}) {
+  const jump = await openJumpServer(serverSettings);
   const lab = await openRunPractice(options);
   jump.install(lab.sandbox);
   const state = `${lab.sandbox.environment.XDG_STATE_HOME}/talos-tui`;

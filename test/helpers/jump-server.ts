@@ -15,6 +15,8 @@ export interface JumpServer {
   delayFirstLogin(seconds: number): void;
   /** What ssh connects to. */
   readonly destination: string;
+  /** Every ssh that connects to it has this path among its arguments. */
+  readonly sshConfigPath: string;
   /** Puts an `ssh` into the sandbox's PATH that knows the server, and no other: the machine's own settings do not matter. */
   install(sandbox: Sandbox): void;
   /** What talos-tui has in /tmp there, which is this machine's; other tests have theirs. */
@@ -33,6 +35,8 @@ export interface JumpServer {
   freeze(): void;
   /** The server shows another host key from now on. */
   replaceHostKey(): void;
+  /** The user's ssh no longer knows the server's key. */
+  forgetHostKey(): void;
   /** The user's key wants a passphrase from now on. */
   protectKey(passphrase: string): void;
   /** From the next `start` on, the shell there has words for whoever logs in, on both outputs. */
@@ -170,6 +174,7 @@ export async function openJumpServer(ownSettings: readonly string[] = []): Promi
 
   const own: JumpServer = {
     destination: 'jump',
+    sshConfigPath: at('ssh_config'),
     install(sandbox) {
       const lines = [`echo "$*" >>'${at('asked')}'`, `exec /usr/bin/ssh -F ${at('ssh_config')} "$@"`];
       sandbox.put('bin/ssh', `#!/bin/sh\n${lines.join('\n')}\n`, 0o755);
@@ -203,6 +208,7 @@ export async function openJumpServer(ownSettings: readonly string[] = []): Promi
       kill(pids);
     },
     replaceHostKey: () => makeKey(at('host')),
+    forgetHostKey: () => writeFileSync(at('known'), ''),
     protectKey: (passphrase) => {
       execFileSync('ssh-keygen', ['-q', '-p', '-P', '', '-N', passphrase, '-f', at('user')]);
     },

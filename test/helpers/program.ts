@@ -107,3 +107,14 @@ function threadsOf(pid: number): readonly string[] {
     return [];
   }
 }
+
+/** Runs the program in a shell that keeps the terminal afterwards, and prints "exited with CODE". */
+export function openInShell(sandbox: Sandbox, args: readonly string[]): Terminal {
+  const script = 'trap : INT QUIT; ulimit -c 0; "$@"; code=$?; echo; echo "exited with $code"; read line';
+  return openTerminal({
+    command: '/bin/sh',
+    args: ['-c', script, 'sh', command, ...leading, ...args],
+    cwd: sandbox.workingDirectory,
+    environment: sandbox.environment,
+  });
+}

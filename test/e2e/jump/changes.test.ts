@@ -103,6 +103,33 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('a change through a jump ho
     await eventually(() => expect(jump.left()).toEqual([]));
   });
 
+  it.each([
+    ['remote', 'jump'],
+    ['forward', 'jump'],
+    ['remote', 'one-hop'],
+  ])('uncordons the node after Ctrl+C, in %s mode through %s with a passphrase', async (mode, destination) => {
+    const { jump, lab } = await openJumpLab({ talosctl: '1.13.9' });
+    jump.protectKey(passphrase);
+    const run = drive(lab, lab.open([...upgrade, '--jump', destination, '--jump-mode', mode]));
+    await typePassphrase(run.terminal);
+    if (destination === 'one-hop') await typePassphrase(run.terminal, /Enter passphrase.*Enter passphrase/s);
+    await run.begin();
+    const goOn = lab.talosctl.hold('reboot');
+    await run.confirm('intel');
+    await until(() => lab.talosctl.calls().some((call) => /(^| )reboot /.test(call)));
+    // Outside raw mode, as with --plain, the terminal sends this to the whole job.
+    process.kill(-run.terminal.pid, 'SIGINT');
+    await run.terminal.waitFor('Press Ctrl+C to leave now.');
+    goOn();
+    expect(await run.terminal.waitForExit()).toEqual({ exitCode: 130, signal: 0 });
+    expect(createActionReader(lab.practice.directory)().slice(-2)).toMatchObject([
+      { node: intel, reboot: 'well' },
+      { node: intel, clear: 'cordoned' },
+    ]);
+    await expectNothingRuns(lab);
+    await eventually(() => expect(jump.isUsed()).toBe(false));
+  });
+
   it('goes back to the version from before an upgrade', async () => {
     const { lab, open } = await openJumpLab();
     for (const [to, end] of [
