@@ -22,7 +22,7 @@ import '../../source/kubernetes/probes/job-targets.ts';
 import '../../source/kubernetes/probes/readyz.ts';
 
 /** Returns a response in place of talosctl's, or null to let the call through. */
-type Interceptor = (call: RunnerCall) => CallResult | null;
+type Interceptor = (call: RunnerCall) => CallResult | Promise<CallResult> | null;
 
 export const labStartTime = Date.UTC(2026, 11, 21, 12);
 

@@ -5,7 +5,24 @@ import type { DoctorFinding } from './finding.ts';
 type PartsByKind = Partial<Record<FindingName, readonly ReadingName[]>>;
 
 /** No reboot causes these, neither the machine's own nor that of another. */
-const partsByMachineFault: PartsByKind = {
+const machineFaults: readonly FindingName[] = [
+  'disk-full',
+  'etcd-space',
+  'dns',
+  'volume',
+  'link',
+  'bond',
+  'disk',
+  'file-system',
+  'hardware',
+  'network-card',
+  'kernel',
+  'driver',
+  'out-of-memory',
+];
+
+/** For findings that do not name their readings, and do not come from the kernel's log. */
+const partsByKind: PartsByKind = {
   'disk-full': ['mounts'],
   'etcd-space': ['processes'],
   dns: ['nameServers'],
@@ -13,16 +30,7 @@ const partsByMachineFault: PartsByKind = {
   link: ['links', 'wantedLinks'],
   bond: ['links'],
   disk: ['diskHealth'],
-  'file-system': ['kernelLog'],
-  hardware: ['kernelLog'],
-  'network-card': ['kernelLog'],
-  kernel: ['kernelLog'],
-  driver: ['kernelLog'],
   'out-of-memory': ['memoryActions'],
-};
-
-const partsByKind: PartsByKind = {
-  ...partsByMachineFault,
   'etcd-slow': ['etcdLog'],
   'virtual-ip': ['addresses'],
   kubespan: ['kubeSpanPeers'],
@@ -38,8 +46,11 @@ const partsByKind: PartsByKind = {
   cpu: ['processes'],
 };
 
-/** The readings that usually show whether a finding still holds. Other kinds need a whole examination. */
-export const listDecidingParts = ({ name, command }: DoctorFinding): readonly ReadingName[] =>
-  command === 'dmesg' && name in partsByMachineFault ? ['kernelLog'] : (partsByKind[name] ?? []);
+export const isMachineFault = ({ name }: DoctorFinding): boolean => machineFaults.includes(name);
 
-export const isMachineFault = ({ name }: DoctorFinding): boolean => name in partsByMachineFault;
+/** The readings that show whether a finding still holds. Without any, it needs a whole examination. */
+export function listDecidingParts(finding: DoctorFinding): readonly ReadingName[] {
+  if (finding.restsOn) return finding.restsOn;
+  if (finding.command === 'dmesg' && isMachineFault(finding)) return ['kernelLog'];
+  return partsByKind[finding.name] ?? [];
+}

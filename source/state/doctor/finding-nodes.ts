@@ -34,6 +34,17 @@ export function planRereads(state: ClusterState, findings: readonly DoctorFindin
   ]);
 }
 
+/** Findings that rest on the same readings share a turn, in which all of those are read. */
+export function planRereadTurn(
+  state: ClusterState,
+  findings: readonly DoctorFinding[],
+  turn: number,
+): readonly DoctorPartRequest[] {
+  const decidable = findings.filter((finding) => listDecidingParts(finding).length > 0);
+  const groups = [...Map.groupBy(decidable, (finding) => listDecidingParts(finding).join()).values()];
+  return planRereads(state, groups[turn % groups.length] ?? []);
+}
+
 /** Whether its absence means that the finding is over. */
 export function isFindingRead(state: ClusterState, read: DoctorState, finding: DoctorFinding): boolean {
   const node = state.nodes.byId[finding.node ?? ''];

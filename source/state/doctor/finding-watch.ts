@@ -25,6 +25,7 @@ import {
   isOnStrugglingNode,
   mayComeFromReboot,
   planRereads,
+  planRereadTurn,
   selectNodesToExamine,
 } from './finding-nodes.ts';
 import type { BackgroundPace } from './part-reader.ts';
@@ -226,7 +227,7 @@ export class FindingWatch {
     return this.#doctor.readParts(requests, this.#stopped.signal, { pace });
   }
 
-  /** A problem should end soon after its repair, so one of the round's calls each minute goes to the open ones. */
+  /** A problem should end soon after its repair, so each minute the evidence of an open one is read again. */
   async #keepRereading(pace: BackgroundPace): Promise<void> {
     const { signal } = this.#stopped;
     let election = selectElection(this.#cluster.getState());
@@ -238,10 +239,7 @@ export class FindingWatch {
       if (alarms.some(({ finding }) => isClusterProblem(finding) && !isMachineFault(finding)))
         await this.#doctor.readWarnings(signal);
       const causes = alarms.flatMap(({ finding, causeId }) => (getFindingId(finding) === causeId ? finding : []));
-      const requests = planRereads(this.#cluster.getState(), causes);
-      const due = [...rebootRequests];
-      const next = requests[turn % requests.length];
-      if (next) due.push(next);
+      const due = [...rebootRequests, ...planRereadTurn(this.#cluster.getState(), causes, turn)];
       const before = election;
       election = selectElection(this.#cluster.getState());
       if (before !== '' && election !== before) due.unshift(['etcdLog', isControlPlane]);

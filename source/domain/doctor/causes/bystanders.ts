@@ -9,7 +9,7 @@ import { findMainLink } from '../machine/compare-nodes.ts';
 // Findings that explain nothing else: what is over, and what is wrong with a link that the node does not rely on.
 
 /** Longer than the kubelet's longest back-off, so that a crash loop is never over between two crashes. */
-const minQuietMs = 10 * minuteMs;
+export const minQuietMs = 10 * minuteMs;
 
 /** Whether something has stopped happening. @param times - when it happened, oldest first, by the clock of `now` */
 export function hasStopped(times: readonly number[], now: number): boolean {

@@ -15,6 +15,8 @@ export interface KernelErrorRule {
   readonly recoveryPattern?: RegExp;
   /** The damage may last, so on an unhealthy machine the message stays relevant for a day. */
   readonly lingers?: true;
+  /** A reset cures it only for a while. Once it has come back, it is a problem until an hour passes without it. */
+  readonly comesBack?: true;
   /** The message also counts during the boot. */
   readonly atBoot?: true;
   /** The message never explains another problem. */
@@ -35,6 +37,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     key: 'hang',
     pattern: /: (?<=(\S+): )Detected (?:Hardware|Tx) Unit Hang/,
     problemTimes: 2,
+    comesBack: true,
     atBoot: true,
     text: (link) => `network card ${link} hangs`,
     next: 'Turn off its segmentation offloads (TSO and GSO) with an EthernetConfig document. If it still hangs, turn off its power saving (EEE, ASPM).',
@@ -45,6 +48,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     pattern:
       /NETDEV WATCHDOG: (\S+) \(|: (?<=(\S+): )(?:NETDEV WATCHDOG|Reset adapter|PCIe link lost|T[Xx] timeout|tx_timeout)/,
     problemTimes: 2,
+    comesBack: true,
     atBoot: true,
     text: (link) => `network card ${link} stops sending`,
     next: `Turn off its offloads and power saving (EEE, ASPM), and check its firmware. ${kernelRegressionRemedy}`,

@@ -1,11 +1,12 @@
 import { formatNameList } from '../../base/count-text.ts';
+import { minuteMs } from '../../base/duration.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { isContainerNode } from '../../cluster/nodes/node.ts';
 import { listSymptoms } from '../../cluster/status/health.ts';
 import { shortenText } from '../../logs/shorten-text.ts';
-import { hasStopped } from '../causes/bystanders.ts';
+import { hasStopped, minQuietMs } from '../causes/bystanders.ts';
 import { asOfReading, type DiagnosedNode } from '../diagnosed-node.ts';
-import { buildNodeCheck, type DoctorCheck, type FindingDraft, type Findings } from '../finding.ts';
+import { buildNodeCheck, type DoctorCheck, type DoctorFinding, type FindingDraft, type Findings } from '../finding.ts';
 import { isHarmlessMessage } from '../logs/harmless-messages.ts';
 import { isGoingDown } from '../machine/machine.ts';
 import { findFailedDrivers } from './failed-drivers.ts';
@@ -163,23 +164,44 @@ const classifyMessages = memoizeByLog((messages: readonly KernelMessage[]) => {
 /** A machine that is going down stops its services on purpose. */
 const hasSymptoms = ({ node }: DiagnosedNode): boolean => listSymptoms(node).length > 0 && !isGoingDown(node);
 
+/** Whether it was frequent enough to be a problem, and has come back after a pause of less than an hour. */
+function keepsComingBack(all: readonly KernelMessage[], rule: KernelErrorRule, diagnosed: DiagnosedNode): boolean {
+  const { comesBack, problemTimes = 1, minutes = 30 } = rule;
+  if (!comesBack || filterLastMinutes(all, maxIncidentAgeMinutes, diagnosed).length === 0) return false;
+  const pausesMs = all.map(({ at }, index) => at - (all[index - 1]?.at ?? -Infinity));
+  const start = pausesMs.findLastIndex((pauseMs) => pauseMs > maxIncidentAgeMinutes * minuteMs);
+  if (!pausesMs.slice(start + 1).some((pauseMs) => pauseMs > minQuietMs)) return false;
+  const series = all.slice(start);
+  const listFrom = (from: number) => series.filter(({ at }) => at >= from && at - from <= minutes * minuteMs);
+  return series.some(({ at }) => countOccurrences(listFrom(at)) >= problemTimes);
+}
+
+function getSeverity(explainsSymptoms: boolean, isProblem: boolean): DoctorFinding['severity'] {
+  if (explainsSymptoms) return 'bad';
+  return isProblem ? 'warning' : 'notice';
+}
+
 function evaluateKnownError(key: string, all: readonly MatchedKernelMessage[], diagnosed: DiagnosedNode): Findings {
   const [first] = all;
   if (!first) return [];
   const { name, times = 1, problemTimes = times, minutes = 30, lingers, isAlone, text, next } = first.rule;
   const isUnhealthy = hasSymptoms(diagnosed);
   const recent = filterLastMinutes(all, lingers && isUnhealthy ? 24 * 60 : minutes, diagnosed);
-  if (countOccurrences(recent) < times) return [];
+  const isRecurring = keepsComingBack(all, first.rule, diagnosed);
+  if (countOccurrences(recent) < times && !isRecurring) return [];
   const isCurrent = filterLastMinutes(all, maxIncidentAgeMinutes, diagnosed).length > 0;
-  const explains = !isAlone && isCurrent;
+  const overMark = markIfOver(all, diagnosed);
+  // Between two failures, it stays a problem but causes no other.
+  const isPausing = isRecurring && overMark !== false;
+  const explains = !isAlone && isCurrent && !isPausing;
   const isBroken = isCurrent && countOccurrences(filterLastMinutes(all, minutes, diagnosed)) >= problemTimes;
   return {
     name,
     key: `kernel:${key}`,
-    severity: explains && isUnhealthy ? 'bad' : isBroken ? 'warning' : 'notice',
+    severity: getSeverity(explains && isUnhealthy, isBroken || isRecurring),
     ...(first.rule.key === 'oops' && { cannotBeMuted: true }),
     ...(!explains && { isAlone: true }),
-    ...(!lingers && markIfOver(all, diagnosed)),
+    ...(!lingers && !isRecurring && overMark),
     ...(name === 'network-card' && { link: first.subject }),
     text: withDetails(text(first.subject), first.rule.details),
     next,

@@ -150,6 +150,17 @@ describe('kernel log findings', () => {
     expect([gravityOf(times - 1), gravityOf(times), gravityOf(1, kubeletDown)]).toEqual(['notice', 'warning', 'bad']);
   });
 
+  it.each([
+    ['twice in a row, a quarter of an hour ago', [16, 15], 'notice'],
+    ['again after a pause', [70, 69, 50], 'warning'],
+    ['again after a pause, but not in the last hour', [90, 89, 61], undefined],
+    ['only once every 45 minutes', [95, 50, 5], 'notice'],
+    ['twice some hours ago, and once now', [300, 280, 5], 'notice'],
+  ])('weighs a card that hung %s', (_, minutesAgo, severity) => {
+    const log = minutesAgo.map((ago) => line('err', ago, 'e1000e 0000:00:1f.6 eno1: Detected Hardware Unit Hang:'));
+    expect(findingsIn(log)[0]?.cause.severity).toBe(severity);
+  });
+
   it('a dead system disk is reported as the cause of failed services, with log lines as evidence', () => {
     const dead = 'nvme nvme0: Disabling device after reset failure: -19';
     const log = [
