@@ -65,7 +65,17 @@ export function describeFailingApps(worst: ProblemPart, apps: readonly ProblemPa
   return `${describeNames(alike, 'is', 'are')} ${worst.short}${rest}`;
 }
 
-function describeNodes(group: Group<ClusterProblem>, isBrief: boolean): string {
+/** A label replaces a text that is too long, or that does not fit all nodes of the group. */
+function findBetterLabel(group: Group<ClusterProblem>, isBrief: boolean): string | null {
+  const [{ short, finding }] = group;
+  const label = (finding && causeLabels[finding.name]) ?? null;
+  const isAlike = groupBy(group, (problem) => problem.short).length === 1;
+  if (!isAlike || (group.length > 1 && finding?.beginsWithVerb)) return label;
+  return isBrief && label && label.length < short.length ? label : null;
+}
+
+/** @param before - the group of the clause before, whose node need not be named again */
+function describeNodes(group: Group<ClusterProblem>, isBrief: boolean, before: readonly ClusterProblem[]): string {
   const [{ short, finding, excuse, severity }] = group;
   const names = listNames(group, 'node');
   const who = nameOrCount(names, 'node');
@@ -76,11 +86,10 @@ function describeNodes(group: Group<ClusterProblem>, isBrief: boolean): string {
   if (finding?.name === 'cni') return `${describeNames(group, 'has', 'have')} no pod network`;
   if (severity === 'unknown' && names.length > 1) return `the health of ${who} is unknown`;
   if (isBrief && finding?.name === 'extension') return `an extension is not running on ${who}`;
-  const isAlike = groupBy(group, (problem) => problem.short).length === 1;
-  const label = finding && causeLabels[finding.name];
-  const isLabelBetter = isBrief || !isAlike || (names.length > 1 && finding?.beginsWithVerb);
-  if (label && isLabelBetter && label.length < short.length) return `${who}: ${label}`;
-  return finding?.beginsWithVerb && names.length === 1 ? `${who} ${short}` : `${who}: ${short}`;
+  const isNamed = names.length === 1 && listNames(before, 'node').join() === who;
+  const label = findBetterLabel(group, isBrief);
+  if (!label && finding?.beginsWithVerb && names.length === 1) return `${who} ${short}`;
+  return isNamed ? (label ?? short) : `${who}: ${label ?? short}`;
 }
 
 /** Returns e.g. "postgres is down: its volume is full", if the problem hits one application for a known reason. */
@@ -91,9 +100,9 @@ function describeAppAndCause([problem, ...others]: Group<ClusterProblem>): strin
   return `${describeFailingApps(app, [app])}: ${problem.appCause}`;
 }
 
-function describeGroup(group: Group<ClusterProblem>, isBrief: boolean): string {
+function describeGroup(group: Group<ClusterProblem>, isBrief: boolean, before: readonly ClusterProblem[] = []): string {
   const [{ subject, short }] = group;
-  if (subject.kind === 'node') return describeNodes(group, isBrief);
+  if (subject.kind === 'node') return describeNodes(group, isBrief, before);
   return subject.kind === 'app' ? `${describeNames(group, 'is', 'are')} ${short}` : short;
 }
 
@@ -108,8 +117,9 @@ const isQuorumOrDataLost = ({ finding }: ClusterProblem): boolean =>
 
 /** Says what broke and what that costs, in as many words as it takes. */
 function describeInFull(groups: readonly Group<ClusterProblem>[]): string {
-  const clauses = groups.map((group) => {
-    const cause = describeGroup(group, false);
+  const clauses = groups.map((group, index) => {
+    const before = groups[index - 1] ?? [];
+    const cause = describeGroup(group, false, describeLoss(before) ? [] : before);
     const loss = group[0].subject.kind === 'app' ? null : describeLoss(group);
     return describeAppAndCause(group) ?? (loss ? `${cause}, and ${loss}` : cause);
   });
@@ -121,7 +131,8 @@ function listClauses(groups: readonly Group<ClusterProblem>[], isBrief: boolean)
   const loss = describeLoss(groups.flat());
   const isInLoss = ([{ subject, takesDown, isSinceUpgrade }]: Group<ClusterProblem>): boolean =>
     subject.kind === 'app' && takesDown.apps.length > 0 && !isSinceUpgrade;
-  const clauses = groups.filter((group) => !isInLoss(group)).map((group) => describeGroup(group, isBrief));
+  const named = groups.filter((group) => !isInLoss(group));
+  const clauses = named.map((group, index) => describeGroup(group, isBrief, named[index - 1]));
   const isLossNamed = groups.every((group) => group[0].subject.kind === 'app' && !isInLoss(group));
   if (!loss || isLossNamed) return clauses;
   return clauses.toSpliced(groups.filter(([first]) => isQuorumOrDataLost(first)).length, 0, loss);

@@ -45,7 +45,7 @@ const maxOwnWorkMs = 10 * minuteMs;
 /** A fault whose message is this late is reported even if it has ended by then. */
 const overdueMs = minuteMs;
 
-export const getRetryDelayMs = (failureCount: number): number =>
+export const getResendDelayMs = (failureCount: number): number =>
   Math.min(10 * secondMs * 2 ** (failureCount - 1), 10 * minuteMs);
 
 interface Wait {
@@ -173,6 +173,6 @@ export function afterAttempt(
     return { waits, pausedUntil, messageCount: (state.messageCount ?? 0) + 1, failure: null };
   }
   const count = isRetry ? (state.failure?.count ?? 0) + 1 : 1;
-  const failure = { count, retryAt: now + getRetryDelayMs(count), ids: new Set(message.flatMap(listIds)) };
+  const failure = { count, retryAt: now + getResendDelayMs(count), ids: new Set(message.flatMap(listIds)) };
   return { ...state, pausedUntil: isRetry ? state.pausedUntil : pausedUntil, failure };
 }

@@ -3,7 +3,7 @@ import { type DeliveryLog, emptyDeliveryLog, filterLog, listRecordedFaults } fro
 import type { IncidentKeeper } from './incident-keeper.ts';
 
 /** Where one receiver's log is kept. */
-export interface LogStore {
+export interface DeliveryLogStore {
   read(): DeliveryLog;
   change(apply: (log: DeliveryLog) => DeliveryLog): Promise<unknown>;
   /** Returns a function that unlocks it, or null while another view is sending to this receiver. */
@@ -22,7 +22,7 @@ function createIdTest(incidents: IncidentKeeper['linkIncidents']): (id: string) 
 }
 
 /** For a receiver that all views on this computer share. Only the entries about a lost link stay in this view. */
-export function openSharedLog(keeper: IncidentKeeper, receiver: string): LogStore {
+export function openSharedLog(keeper: IncidentKeeper, receiver: string): DeliveryLogStore {
   let ofLink = emptyDeliveryLog;
   const withLink = (log: DeliveryLog): DeliveryLog => ({
     ...log,
@@ -49,7 +49,7 @@ export function openSharedLog(keeper: IncidentKeeper, receiver: string): LogStor
  * For a receiver that only this view has, such as its terminal.
  * @param savedAs - the view begins with the log that the last one saved under this ID, so that a restart repeats nothing
  */
-export function openOwnLog(keeper: IncidentKeeper, savedAs: string | null): LogStore {
+export function openOwnLog(keeper: IncidentKeeper, savedAs: string | null): DeliveryLogStore {
   let log = (savedAs !== null && keeper.record.logs[savedAs]) || emptyDeliveryLog;
   return {
     read: () => log,

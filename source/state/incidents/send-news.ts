@@ -9,7 +9,7 @@ import {
 } from '../../domain/incidents/decide-message.ts';
 import type { DeliveryLog, ProblemObservation } from '../../domain/incidents/incidents.ts';
 import { applyLogChanges, listNews, listOpenSubjects, type News } from '../../domain/incidents/news.ts';
-import type { LogStore } from './delivery-logs.ts';
+import type { DeliveryLogStore } from './delivery-logs.ts';
 import type { IncidentKeeper } from './incident-keeper.ts';
 
 export interface Message {
@@ -22,7 +22,7 @@ export interface Message {
 
 export interface NewsSenderOptions extends Pick<DecisionInput, 'timing' | 'findOwnWork'> {
   readonly incidents: IncidentKeeper;
-  readonly log: LogStore;
+  readonly log: DeliveryLogStore;
   /** The receiver has been shown the present problems. */
   readonly knowsPresent?: boolean;
   /** Resolves with whether the receiver got it. */

@@ -1,4 +1,4 @@
-import { getRetryDelayMs } from '../../domain/incidents/decide-message.ts';
+import { getResendDelayMs } from '../../domain/incidents/decide-message.ts';
 import { getPendingQuestion } from '../../domain/run/recheck/while-away.ts';
 import type { RunView } from '../run/run-view.ts';
 
@@ -22,7 +22,7 @@ export function remindOfUnansweredQuestions({ run, awayMs, timeoutMs, send }: Qu
       const remainingMs = timeoutMs - awayMs();
       if (remainingMs > 0) return wait(text, remainingMs, failureCount);
       const isDelivered = await send(text, failureCount > 0);
-      if (!isDelivered && key === currentKey) wait(text, getRetryDelayMs(failureCount + 1), failureCount + 1);
+      if (!isDelivered && key === currentKey) wait(text, getResendDelayMs(failureCount + 1), failureCount + 1);
     }, ms);
   };
 

@@ -41,9 +41,14 @@ it.each<[string, string, Partial<HealthyAnswerSources>]>([
   ['intel is not responding; ryzen: /var is 100 % full.', 'failure', { problems: [down, disk] }],
   ['intel: clock problem; ryzen: low disk space.', 'warning', { problems: [clock, disk] }],
   [
-    'intel: clock problem; ryzen: low disk space; m1mac: memory; 2 more problems.',
+    'intel: clock problem; ryzen: low disk space; m1mac: memory; dns; route.',
     'warning',
     { problems: [clock, disk, ...others.map((name) => problemOn('m1mac', name))] },
+  ],
+  [
+    'intel: clock problem; ryzen: low disk space; 3 more problems.',
+    'warning',
+    { problems: [clock, disk, ...others.map((name) => problemOn(`worker-with-${name}`, name))] },
   ],
   ['a and b are not responding.', 'failure', { problems: ['a', 'b'].map(on) }],
   ['3 nodes are not responding.', 'failure', { problems: ['a', 'b', 'c'].map(on) }],

@@ -54,7 +54,7 @@ it('gives each unhealthy service its own row', async () => {
     rows: 24,
   });
   expect(lastFrame()).toMatch(
-    /^ ▲ ryzen: etcd failed\.[\s\S]*\n +last event +exit code 1 *\n +also +ryzen: kubelet failed: exit code 1/m,
+    /^ ▲ ryzen: etcd failed; kubelet failed\.[\s\S]*\n +last event +exit code 1 *\n +also +ryzen: kubelet failed: exit code 1/m,
   );
 });
 
@@ -90,7 +90,7 @@ describe('a node that a run has taken down', () => {
 
   it('does not hide a problem of another node', async () => {
     const frame = await open(homelab(away('intel'), failed('ryzen', 'kubelet')), runViews.working);
-    expect(frame).toMatch(/nodes 1\/3.*\n ✖ intel and ryzen need attention/);
+    expect(frame).toMatch(/nodes 1\/3.*\n ✖ intel is not responding; ryzen: kubelet failed/);
   });
 
   it('is shown as not responding while no step is running', async () => {
