@@ -7,6 +7,8 @@ import type { Message } from '../state/incidents/send-news.ts';
 
 /** A lock screen shows about 110 characters, and the cluster's name comes first. */
 const maxSentenceLength = 90;
+/** What is left matters more than what was wrong. */
+const maxPastLength = 40;
 
 /** The end of one problem makes its subject healthy only if it has no other. */
 export function getNewsLabel({ kind, problem }: News, problems: readonly ClusterProblem[]) {
@@ -34,9 +36,9 @@ function describeEnds(ends: readonly News[], { problems, open }: Message): reado
   const isHealthy = (end: News): boolean =>
     getNewsLabel(end, problems) === 'healthy' && !open.some((subject) => hasSameSubject({ subject }, end.problem));
   const healthy = toProblems(ofCluster.filter(isHealthy));
-  const [only] = healthy.length === 1 ? healthy : [];
-  if (healthy.length > 0)
-    sentences.push(`${describeNames(healthy, 'is', 'are')} healthy again${only ? ` (was: ${only.short})` : ''}.`);
+  const [first] = healthy;
+  const was = first && healthy.length === 1 && first.short.length <= maxPastLength ? ` (was: ${first.short})` : '';
+  if (healthy.length > 0) sentences.push(`${describeNames(healthy, 'is', 'are')} healthy again${was}.`);
   const resolved = toProblems(ofCluster.filter((end) => !isHealthy(end)));
   if (resolved.length > 0) sentences.push(`Resolved: “${describeProblems(resolved, maxSentenceLength)}”.`);
   return sentences;

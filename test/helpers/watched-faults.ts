@@ -173,7 +173,9 @@ export function testWatchedFaults(nodeCount: number): void {
       const begun = await watch(sixMinutes);
       const [alarm, ...updates] = begun.notifications;
       expect(alarm).toMatch(/^(?!.*(?:healthy again|Update|flapping))/);
-      expect(updates).toEqual(updates.slice(0, 1).map(() => expect.stringContaining(': Update: ')));
+      // Half answers hit one node after another, and each is a subject of its own.
+      const second = expect.stringContaining(name === 'half' ? 'health unknown' : ': Update: ');
+      expect(updates).toEqual(updates.length === 0 ? [] : [second]);
       expect(begun.lines, '--plain').not.toEqual([]);
       expectSameVerdicts(begun.state, doctor.store.getState());
       expectNextStep(name, begun.state);

@@ -84,8 +84,8 @@ function describeNodes(group: Group<ClusterProblem>, isBrief: boolean, before: r
   if (finding?.name === 'not-responding') return `${whoIs} not responding`;
   if (finding?.name === 'maintenance') return `${whoIs} in maintenance mode`;
   if (finding?.name === 'cni') return `${describeNames(group, 'has', 'have')} no pod network`;
-  if (severity === 'unknown' && names.length > 1) return `the health of ${who} is unknown`;
-  if (isBrief && finding?.name === 'extension') return `an extension is not running on ${who}`;
+  if (severity === 'unknown' && names.length > 1) return `${who}: health unknown`;
+  if (isBrief && finding?.name === 'extension') return `${who}: an extension is not running`;
   const isNamed = names.length === 1 && listNames(before, 'node').join() === who;
   const label = findBetterLabel(group, isBrief);
   if (!label && finding?.beginsWithVerb && names.length === 1) return `${who} ${short}`;

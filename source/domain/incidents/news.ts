@@ -96,6 +96,8 @@ function findAlarm(problem: ClusterProblem, knowledge: Knowledge): News | null {
   const kind = known.length > 0 ? 'update' : 'alarm';
   // The message replaces what earlier ones said about faults of this subject that are gone.
   const replaced = known.filter(({ goneAt, isFlapping }) => goneAt !== null && !isFlapping);
+  // What was taken for a cause may have turned out to be an effect.
+  const covered = known.filter((fault) => !harms.includes(fault) && effects.some(({ key }) => key === fault.key));
   return {
     kind: isCalledFlapping ? 'flapping' : kind,
     problem: { ...problem, knownSince: cause.since },
@@ -104,7 +106,7 @@ function findAlarm(problem: ClusterProblem, knowledge: Knowledge): News | null {
       newHarms.some(({ isEtcdLoss }) => isEtcdLoss) ||
       (isCauseNew && (cause.isEtcdLoss || problem.takesDown.data.length > 0)),
     change: {
-      delivered: [causeEntry, ...harms.map((harm) => toEntry(harm, harm.level, true))],
+      delivered: [causeEntry, ...[...harms, ...covered].map((effect) => toEntry(effect, effect.level, true))],
       removed: replaced.map(({ id }) => id),
     },
   };

@@ -88,6 +88,10 @@ describe('one fault', () => {
     ]);
   });
 
+  it('gets no all-clear for what has turned out to be an effect, while the cause lasts', () => {
+    expect(play([30, [service]], [90, [causing(disk, service)]], [300, [disk]])).toHaveLength(3);
+  });
+
   it('gets no all-clear for what an update has replaced', () => {
     expect(play([30, [notReady]], [120, [down]])).toEqual([
       '20 alarm kubernetes',

@@ -18,7 +18,9 @@ describe('a fleet of 500 nodes', () => {
   it('keeps the selection when sorted and filtered', async () => {
     const lab = openLab({ scenario: createFleetScenario(500, Date.now()), faults });
     const terminal = lab.view({ columns: 150, rows: 40 });
-    await terminal.waitFor(/^ fleet .* nodes 497\/500 .*\n ✖ 3 nodes need attention/m);
+    await terminal.waitFor(
+      /^ fleet .* nodes 497\/500 .*\n ✖ worker-404 is not responding; worker-117: kubelet failed; 1 more/m,
+    );
     // The worst node is selected, until the user selects one.
     await terminal.waitFor(() => selectedNode(terminal) === 'worker-404');
     terminal.write('gjjj');
