@@ -5,12 +5,7 @@ import { findEtcdMemberId } from '../etcd/etcd.ts';
 import { getNodeIdentity } from '../nodes/machine.ts';
 import { createNodeRecord, failureThreshold, type NodeRecord, type NodeRole, type NodeSource } from '../nodes/node.ts';
 import { type AddressHints, rankAddresses } from './choose-address.ts';
-import {
-  getKubernetesName,
-  isDiscoveryPartial,
-  listKubernetesOnlyNodes,
-  type MembershipLists,
-} from './kubernetes-nodes.ts';
+import { getKubernetesName, listKubernetesOnlyNodes, type MembershipLists } from './kubernetes-nodes.ts';
 
 export interface NodeInventory {
   readonly ids: readonly string[];
@@ -156,14 +151,8 @@ function reuseIfUnchanged(before: NodeRecord | undefined, now: NodeRecord): Node
 }
 
 /** Returns true if a listed machine should update or add a row. */
-function shouldMerge(
-  row: NodeRecord | undefined,
-  listed: ListedMachine,
-  { fixed, isPartial }: { readonly fixed: boolean; readonly isPartial: boolean },
-): boolean {
-  if (!row && (fixed || listed.addresses.length === 0)) return false;
-  return isPartial || canMatchNode(row, listed);
-}
+const shouldMerge = (row: NodeRecord | undefined, { addresses }: ListedMachine, fixed: boolean): boolean =>
+  row !== undefined || (!fixed && addresses.length > 0);
 
 /** A machine has left if it came only from the lists, is no longer in any of them and does not respond. */
 function hasLeftCluster(
@@ -174,15 +163,10 @@ function hasLeftCluster(
 ): boolean {
   const onlyListed = node.sources.every((source) => membershipSources.includes(source));
   if (!onlyListed || node.contact.failures < failureThreshold || !lists.members) return false;
-  return !listed.some((entry) => canMatchNode(node, entry) && isSameMachine(node, entry, lists, hints));
+  return !listed.some((entry) => isSameMachine(node, entry, lists, hints));
 }
 
 const membershipSources: readonly NodeSource[] = ['members', 'etcd', 'kubernetes'];
-
-/** Kubernetes entries only match rows that came from Kubernetes, as a Node object can outlive its machine. */
-function canMatchNode(node: NodeRecord | undefined, { source }: ListedMachine): boolean {
-  return source !== 'kubernetes' || (node?.sources.includes('kubernetes') ?? false);
-}
 
 export function isNamedByUser({ sources }: NodeRecord): boolean {
   return sources.includes('configuration') || sources.includes('talosconfig');
@@ -274,12 +258,11 @@ export function mergeInventory(nodes: NodeInventory, lists: MembershipLists, fix
   const nodeIndex = createNodeIndex(records, lists, hints);
   const aliases = new Set<number>();
   const announcedNow = new Set<number>();
-  const isPartial = isDiscoveryPartial(lists);
   for (const entry of listed) {
     const [found, ...others] = nodeIndex.find(entry);
     const [address] = entry.addresses;
     const row = found === undefined ? undefined : records[found];
-    if (!shouldMerge(row, entry, { fixed, isPartial })) continue;
+    if (!shouldMerge(row, entry, fixed)) continue;
     const index = found ?? records.length;
     const node = withListedData(row ?? createNodeRecord(address ?? '', []), entry, !announcedNow.has(index));
     announcedNow.add(index);

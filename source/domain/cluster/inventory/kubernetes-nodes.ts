@@ -65,7 +65,10 @@ export interface MembershipLists {
   readonly kubernetes?: readonly KubernetesMachine[] | null;
 }
 
-/** Returns the Node objects of machines that are in neither discovery nor etcd. */
+/**
+ * Returns the Node objects of machines that are in neither discovery nor etcd. Discovery may be off or partial, and
+ * forgets a machine that has been off for 30 minutes.
+ */
 export function listKubernetesOnlyNodes({
   kubernetes,
   members,
@@ -77,16 +80,9 @@ export function listKubernetesOnlyNodes({
     ...(etcdMembers ?? []).flatMap(({ hostname, hosts }) => [hostname, ...hosts].map(toCanonicalHost)),
   ]);
   return kubernetes.filter(
-    ({ name, addresses }) => ![name, ...addresses].some((one) => listed.has(toCanonicalHost(one))),
+    ({ name, addresses, isVirtual }) =>
+      !isVirtual && ![name, ...addresses].some((one) => listed.has(toCanonicalHost(one))),
   );
-}
-
-/**
- * Returns true if discovery is off or lists only some machines. If discovery is complete, a Node that only Kubernetes
- * lists belongs to a machine that has left, since Node objects stay until somebody deletes them.
- */
-export function isDiscoveryPartial(lists: MembershipLists): boolean {
-  return (lists.members ?? []).length === 0 || listKubernetesOnlyNodes(lists).some(({ ready }) => ready);
 }
 
 export function isSameKubernetesNode(node: NodeRecord, { name, addresses }: KubernetesMachine): boolean {

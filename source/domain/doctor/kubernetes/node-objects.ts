@@ -62,7 +62,7 @@ export function findSilentKubelets(
   });
 }
 
-/** Finds NotReady Nodes that have no listed machine. Discovery forgets a dead machine after 30 minutes. */
+/** Finds NotReady Nodes that cannot have a row of their own, e.g. because they have no address. */
 export function findLostNodes(
   machines: readonly KubernetesMachine[],
   diagnosedNodes: readonly DiagnosedNode[],

@@ -248,13 +248,24 @@ describe('the nodes that only Kubernetes lists', () => {
     expect(added({ members: [], etcdMembers: null, kubernetes })).toEqual([]);
   });
 
-  it('are not added for the leftover Node object of a removed machine', () => {
+  it('include a dead machine that discovery has forgotten, until its Node is deleted', () => {
     const kubernetes = [machine('worker-1', '10.0.0.9', false)];
     const lists = { members, etcdMembers: homelabMembers, kubernetes };
-    expect(added(lists)).toEqual([]);
+    expect(added(lists)).toEqual(['10.0.0.9 kubernetes']);
+    expect(mergeInventory(known, lists, true).ids).toEqual(known.ids);
     const left = { ...createNodeRecord('10.0.0.9', ['members']), contact: failingContact(9) };
     const nodes = nodesOf(homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac'), left);
-    expect(added(lists, nodes)).toEqual([]);
+    expect(added(lists, nodes)).toEqual(['10.0.0.9 members+kubernetes']);
+    expect(added({ ...lists, kubernetes: [] }, nodes)).toEqual([]);
+  });
+
+  it.each([
+    ['has no address', { addresses: [] }],
+    ['has no machine behind it', { isVirtual: true }],
+    ['has left its address to another machine', { addresses: ['192.168.1.101'] }],
+  ] as const)('exclude a Node that %s', (_, fields) => {
+    const kubernetes = [{ ...worker, ready: false, ...fields }];
+    expect(mergeInventory(known, { members, etcdMembers: null, kubernetes }, false).ids).toEqual(known.ids);
   });
 
   it('stay while they do not answer, until Kubernetes forgets them', () => {
