@@ -1,5 +1,6 @@
 import { getCurrentApps, isAppMuted, listTroubledApps } from '../domain/apps/summary.ts';
 import { keyLabel } from '../domain/base/custom-keys.ts';
+import { isComputerBusy } from '../domain/base/failure.ts';
 import type { Answer } from '../domain/base/frame.ts';
 import { getLoadError } from '../domain/base/loaded.ts';
 import { answerForApps, answerForCluster } from '../domain/health/answer.ts';
@@ -13,13 +14,17 @@ import { selectProblems } from './problems.ts';
 import { countReadyApps, findHealthyDataAge } from './ready-counts.ts';
 import { memoizeStable, selectClusterDataAge } from './selectors.ts';
 
+/** The two look the same from here. With the age of the data beside it, this fits 80 columns. */
+const silenceText = 'No node responds. A power cut, or this computer’s network?';
+
 /** Null while the link works. Otherwise it comes before any page's own answer, because that rests on old data. */
 export const selectLinkAnswer = memoizeStable((state: ClusterState): Answer | null => {
   const loss = selectLinkLoss(state);
   if (!loss) return null;
   const link = state.jump?.state;
   const answer = { mood: 'failure', text: describeLinkLoss(loss) } as const;
-  if (!link || link.kind === 'up') return { ...answer, aside: loss.reason.message };
+  if (!link || link.kind === 'up')
+    return { ...answer, text: silenceText, ...(loss.age !== null && { aside: `data ${loss.age} old` }) };
   if (link.kind !== 'lost') return { ...answer, aside: 'reconnecting' };
   if (link.retryInSeconds !== null) return { ...answer, aside: `retrying in ${link.retryInSeconds} s` };
   return { ...answer, text: `${answer.text}: press ${keyLabel('refresh', 'r')} to log in` };
@@ -49,10 +54,17 @@ export const selectAppsAnswer = memoizeStable((state: ClusterState) =>
   answerForApps(listTroubledApps(state).map(toAppPart)),
 );
 
+/** No endpoint can be reached, but the link is not lost yet, or has never worked. */
+function answerForSilence({ accessFailure }: ClusterState): Answer | null {
+  const isSilent = accessFailure?.kind === 'timeout' || accessFailure?.kind === 'no-route';
+  return isSilent && !isComputerBusy(accessFailure) ? { mood: 'failure', text: silenceText } : null;
+}
+
 /** Row 2 of the live view. It keeps its identity while its words stay the same. */
 export const selectClusterAnswer = memoizeStable(
   (state: ClusterState): Answer =>
     selectLinkAnswer(state) ??
+    answerForSilence(state) ??
     answerForCluster({
       problems: selectShownProblems(state),
       limit: findLimit(state),

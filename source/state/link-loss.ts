@@ -1,5 +1,6 @@
 import { formatOutageAge } from '../domain/base/age.ts';
 import type { Failure } from '../domain/base/failure.ts';
+import { isSilentFailure } from '../domain/cluster/inventory/endpoint-failure.ts';
 import type { ClusterState } from './cluster.ts';
 
 /** Nothing gets through, so every value is old, and nothing is known to be healthy. */
@@ -10,7 +11,14 @@ export interface LinkLoss {
   readonly age: string | null;
 }
 
-const silenceReason = { message: 'no endpoint responds', hint: 'check your network' };
+const silenceReason = {
+  message: 'no endpoint responds',
+  hint: 'check this computer’s network and VPN, then the cluster’s power',
+};
+
+/** Every endpoint has failed without a response, even if not yet for long enough to call the link lost. */
+export const isLinkDown = ({ linkOutage, accessFailure }: ClusterState): boolean =>
+  linkOutage !== undefined || (accessFailure !== null && isSilentFailure(accessFailure));
 
 /** Every screen takes the state of the link from here. A loss lasts through all attempts to reconnect. */
 export function selectLinkLoss({ linkOutage, answeredAt }: ClusterState): LinkLoss | null {

@@ -8,23 +8,29 @@ import {
   isUpAndRunning,
   type NodeRecord,
 } from '../../domain/cluster/nodes/node.ts';
-import { isConnectionTimeout, isNoResponseError, isUnreachableError, type Reading } from '../../talosctl/reading.ts';
+import {
+  isConnectionTimeout,
+  isNoResponseError,
+  isUnreachableError,
+  type NodeFailure,
+  type Reading,
+} from '../../talosctl/reading.ts';
 import { getPartCommand } from '../../talosctl/readings/table.ts';
 import type { ReadPriority } from '../../talosctl/runner.ts';
 import { type BatchCandidate, type BatchReading, maxNodesPerCall, planBatches, readInBatches } from '../batches.ts';
 import { defaultCallTimeoutMs } from '../call-limits.ts';
 import type { ClusterState } from '../cluster.ts';
 import { createStartTimer } from '../pause.ts';
-import { type ClusterStore, updateStore } from '../store.ts';
+import { updateStore } from '../store.ts';
 import { applyInventory, applyReading } from '../updates.ts';
 import type { FactReader } from './arrivals.ts';
 import type { LatencyTracker } from './batch-pace.ts';
+import { attributeFailure, type BlameOptions } from './blame.ts';
 import type { FailoverChannel } from './channel.ts';
 import type { ContactTracker } from './contacts.ts';
 import type { RollCall } from './roll-call.ts';
 
-export interface FactReaderOptions {
-  readonly store: ClusterStore;
+export interface FactReaderOptions extends BlameOptions {
   readonly channel: FailoverChannel;
   readonly contacts: ContactTracker;
   readonly rollCall: RollCall;
@@ -62,17 +68,32 @@ const getBatchTimeoutMs = (nodes: readonly NodeRecord[], fact: FactName, slowMs:
     ? Math.min(defaultCallTimeoutMs, 2 * slowMs)
     : defaultCallTimeoutMs;
 
+/** These errors outlast an outage, and must not count against the nodes once they respond again. */
+function withLinkBlamed(
+  options: BlameOptions,
+  errors: ReadonlyMap<string, NodeFailure>,
+): ReadonlyMap<string, NodeFailure> {
+  const blamed = new Map(errors);
+  for (const [address, error] of errors) {
+    const node = options.store.getState().nodes.byId[address];
+    const attributed = node && !error.isFromNode ? attributeFailure(options, node, error) : null;
+    if (attributed?.isCutOff) blamed.set(address, attributed.error);
+  }
+  return blamed;
+}
+
 function storeReading<K extends FactName>(
-  { store, contacts, fixedNodes, onBoot, replayEvents }: FactReaderOptions,
+  options: FactReaderOptions,
   fact: K,
   { values, errors: all }: BatchReading<FactValues[K]>,
   requestedAt: number,
 ): void {
+  const { store, contacts, fixedNodes, onBoot, replayEvents } = options;
   // A read that we dropped says nothing about its nodes.
   const errors = new Map([...all].filter(([, { kind }]) => kind !== 'cancelled'));
   const before = store.getState().nodes.byId;
   updateStore(store, (state) => {
-    const next = applyReading(state, fact, values, errors, Date.now());
+    const next = applyReading(state, fact, values, withLinkBlamed(options, errors), Date.now());
     if (fact === 'services' || fact === 'machineStatus') return replayEvents(next, requestedAt);
     return fact === 'identity' ? applyInventory(next, fixedNodes) : next;
   });

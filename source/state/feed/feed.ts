@@ -5,6 +5,7 @@ import { getBootMarker, isUpAndRunning } from '../../domain/cluster/nodes/node.t
 import { usualPatienceMs } from '../../domain/cluster/nodes/node-facts.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { ClusterState } from '../cluster.ts';
+import { isLinkDown } from '../link-loss.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { applyClusterList } from '../updates.ts';
@@ -129,12 +130,14 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
       chooseSharedEndpoint(store.getState(), endpoints.listWorking(), nodes, client.pace.listRecentCalls()),
     onOutput: () => link.noteOutput(),
     onAnswer(reading) {
-      link.noteResponse(reading);
+      const wasDown = isLinkDown(store.getState());
+      const isUp = link.noteResponse(reading);
       budget.update();
+      if (!isUp) return;
       updateStore(store, (state) => withPatience(withWorkingEndpoint(state, endpoints.current()), client));
-      // Any response means that the outage is over, so the nodes whose retries were paused are probed again.
-      const parked = contacts.takeParked();
-      if (parked.length > 0) void rollCall.call(parked);
+      // The outage is over, so the nodes that it cut off, or whose retries were paused, are probed again.
+      const unasked = new Set([...contacts.takeParked(), ...(wasDown ? listCutOffNodes(store.getState()) : [])]);
+      if (unasked.size > 0) void rollCall.call([...unasked]);
     },
     onFailure: (failure, tried) => updateStore(store, (state) => withEndpointFailure(state, failure, tried)),
   });
@@ -155,11 +158,12 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     // Results from a node's old address no longer count.
     onFound: readAgain,
   });
-  const contacts = createContactTracker({ ...common, prober, random, onLost: finder.lost });
+  const contacts = createContactTracker({ ...common, prober, link, random, onLost: finder.lost });
   const rollCall = createRollCall({ ...common, contacts });
   const facts = createFactReader({
     ...common,
     contacts,
+    link,
     rollCall,
     replayEvents: (state, since) => reactions.replay(state, since),
     onBoot: readAgain,
@@ -228,6 +232,10 @@ function saveMemberList(
 
 function listUnprobedNodes({ nodes }: ClusterState): readonly string[] {
   return nodes.ids.filter((id) => nodes.byId[id]?.contact.state === 'unasked');
+}
+
+function listCutOffNodes({ nodes }: ClusterState): readonly string[] {
+  return nodes.ids.filter((id) => nodes.byId[id]?.contact.isCutOff);
 }
 
 function withEndpointFailure(state: ClusterState, failure: Failure, tried: readonly string[]): ClusterState {

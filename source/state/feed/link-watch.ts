@@ -1,10 +1,12 @@
 import { toCanonicalHost } from '../../domain/base/address.ts';
-import type { FailureKind } from '../../domain/base/failure.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
+import { isSilentFailure } from '../../domain/cluster/inventory/endpoint-failure.ts';
 import { findSoleControlPlane } from '../../domain/cluster/status/planned-outage.ts';
 import type { ReadPace } from '../../talosctl/read-pace.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import type { ClusterState, LinkOutage } from '../cluster.ts';
+import { isLinkDown } from '../link-loss.ts';
+import { abortableDelay } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { findEndpointNode } from './balancer.ts';
@@ -18,7 +20,15 @@ import type { FailoverChannel } from './channel.ts';
 /** Records in the store that nothing gets through: the jump host is lost, or every endpoint is silent. */
 export interface LinkWatch {
   start(): void;
-  noteResponse(reading: Reading<unknown>): void;
+  /** Returns false if the link is down, and this reading does not show that it is back. */
+  noteResponse(reading: Reading<unknown>): boolean;
+  /** Whether the link is up, and something has come over it since this time on the monotonic clock. */
+  hasWorkedSince(time: number): boolean;
+  /** Asks the endpoints, and resolves to whether anything responds in time. Concurrent callers share the requests. */
+  test(): Promise<boolean>;
+  getPendingTest(): Promise<boolean> | undefined;
+  /** Whether the silence of a node counts only while something else responds. */
+  needsProof(): boolean;
   /** A stream's output or a run's own read shows that the link works. It ends no outage, as most values stay old. */
   noteOutput(): void;
   setRunActive(isActive: boolean): void;
@@ -32,17 +42,28 @@ interface LinkWatchOptions {
 }
 
 const checkIntervalMs = 1000;
+const secondProbeDelayMs = 700;
 const ageStepMs = 10_000;
 /** Silence is counted in timeouts of a read, which are 5 s on a quick cluster and grow with the latency. */
 const timeoutsBeforeProbe = 3;
 const timeoutsBeforeLoss = 5;
-/** Any other failure, such as a refused connection, either came over the link or never used it. */
-const silentFailureKinds: readonly FailureKind[] = ['timeout', 'no-route', 'unavailable', 'name'];
 
-/** A handshake that timed out reads the same whether talosctl or the endpoint reports it. */
-const hasCrossedLink = ({ values, errors }: Reading<unknown>): boolean =>
-  values.size > 0 ||
-  [...errors.values()].some(({ isFromNode, kind }) => isFromNode || kind === 'refused' || kind === 'no-route');
+/** talosctl makes up timeouts and broken connections itself, in the same words as an endpoint that relays them. */
+export function hasCrossedLink({ values, errors, endpointAnswered, endpointFailure }: Reading<unknown>): boolean {
+  if (values.size > 0) return true;
+  if (!endpointAnswered || endpointFailure) return false;
+  return [...errors.values()].some(
+    (error) => error.kind === 'refused' || error.kind === 'no-route' || (error.isFromNode && !isSilentFailure(error)),
+  );
+}
+
+/** A call that has failed in part may have printed the rest long before it ended, so it only vouches for its start. */
+const getResponseTime = ({ errors, durationMs }: Reading<unknown>): number =>
+  performance.now() - (errors.size > 0 ? durationMs : 0);
+
+/** Nothing else could respond in its place. */
+const hasOnlyOneMachine = (state: ClusterState): boolean =>
+  state.nodes.ids.length === 1 && state.endpoints.every((endpoint) => findEndpointNode(state, endpoint));
 
 /** Nothing can respond while the only control plane reboots, and it may go down before it has said so. */
 function isSilenceExpected({ nodes }: ClusterState, isRunActive: boolean): boolean {
@@ -51,18 +72,34 @@ function isSilenceExpected({ nodes }: ClusterState, isRunActive: boolean): boole
   return isRunActive || getLastValue(only.facts.machineStatus)?.stage !== 'running';
 }
 
-/** One dead endpoint is no lost link, so all are asked. The channel reports any response. */
-function probeEndpoints({ store, channel, pace }: LinkWatchOptions): void {
+/** The channel reports any response. */
+function probeEndpoints(
+  { store, channel, pace }: LinkWatchOptions,
+  endpoints: readonly string[],
+  signal: AbortSignal,
+): void {
   const state = store.getState();
   const timeoutMs = timeoutsBeforeProbe * pace.patienceMs();
   const byLastResponse = state.nodes.ids.toSorted((a, b) => (state.answeredAt[b] ?? 0) - (state.answeredAt[a] ?? 0));
-  for (const endpoint of state.endpoints) {
+  for (const endpoint of endpoints) {
     const own = findEndpointNode(state, endpoint);
     // An endpoint that is no listed node is either a machine that `--nodes` left out, or a load balancer.
     const addresses = own ? [own.address] : [toCanonicalHost(endpoint), ...byLastResponse.slice(0, 1)];
     for (const address of addresses)
-      void channel.readFact('version', [address], { endpoint, timeoutMs, priority: 'guard' });
+      void channel.readFact('version', [address], { endpoint, timeoutMs, signal, priority: 'guard' });
   }
+}
+
+/** One dead endpoint is no lost link, so the others are asked too, unless the first responds quickly. */
+async function probeEndpointsInTurn(options: LinkWatchOptions, signal: AbortSignal): Promise<void> {
+  const state = options.store.getState();
+  const first = state.endpoints.find((endpoint) => findEndpointNode(state, endpoint)?.contact.state === 'answering');
+  if (first !== undefined) {
+    probeEndpoints(options, [first], signal);
+    await abortableDelay(secondProbeDelayMs, signal);
+  }
+  const others = state.endpoints.filter((endpoint) => endpoint !== first);
+  if (!signal.aborted) probeEndpoints(options, others, signal);
 }
 
 export function createLinkWatch(options: LinkWatchOptions): LinkWatch {
@@ -70,16 +107,36 @@ export function createLinkWatch(options: LinkWatchOptions): LinkWatch {
   /** These times are on the monotonic clock. */
   let heardAt: number | null = null;
   let probedAt: number | null = null;
+  let downAt: number | null = null;
+  let pendingTest: { readonly startedAt: number; readonly result: PromiseWithResolvers<boolean> } | null = null;
   let isRunActive = false;
+  const stopped = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   let unsubscribe = (): void => {};
 
   const setOutage = (linkOutage: LinkOutage | undefined): void =>
     updateStore(store, (state) => (state.linkOutage === linkOutage ? state : { ...state, linkOutage }));
 
-  function noteOutput(): void {
-    heardAt = performance.now();
-    probedAt = null;
+  function noteOutput(at = performance.now()): void {
+    if (heardAt !== null && at < heardAt) return;
+    heardAt = at;
+    if (probedAt !== null && at >= probedAt) probedAt = null;
+    if (pendingTest && at >= pendingTest.startedAt) pendingTest.result.resolve(true);
+  }
+
+  function test(): Promise<boolean> {
+    if (pendingTest) return pendingTest.result.promise;
+    const result = Promise.withResolvers<boolean>();
+    const ended = new AbortController();
+    const deadline = setTimeout(() => result.resolve(false), pace.patienceMs());
+    pendingTest = { startedAt: performance.now(), result };
+    void result.promise.then(() => {
+      pendingTest = null;
+      clearTimeout(deadline);
+      ended.abort();
+    });
+    void probeEndpointsInTurn(options, ended.signal);
+    return result.promise;
   }
 
   function followJumpHost({ jump, linkOutage }: ClusterState): void {
@@ -91,12 +148,12 @@ export function createLinkWatch(options: LinkWatchOptions): LinkWatch {
     }
   }
 
-  function checkSilence({ accessFailure }: ClusterState, since: number): void {
+  function checkSilence({ accessFailure, endpoints }: ClusterState, since: number): void {
     const now = performance.now();
     const patienceMs = pace.patienceMs();
     if (now - since < timeoutsBeforeProbe * patienceMs) return;
     const isLost = accessFailure
-      ? silentFailureKinds.includes(accessFailure.kind)
+      ? isSilentFailure(accessFailure)
       : probedAt !== null && now - probedAt >= patienceMs && now - since >= timeoutsBeforeLoss * patienceMs;
     if (isLost) setOutage({ jumpFailure: null, checkedAt: Date.now() });
     if (accessFailure || probedAt !== null) return;
@@ -104,7 +161,7 @@ export function createLinkWatch(options: LinkWatchOptions): LinkWatch {
     const overdueMs = pace.overdueMs({ command: [], nodes: [] });
     if (!pace.listRecentCalls().some(({ at, isStream }) => !isStream && at > since && now - at >= overdueMs)) return;
     probedAt = now;
-    probeEndpoints(options);
+    probeEndpoints(options, endpoints, stopped.signal);
   }
 
   function check(): void {
@@ -118,13 +175,27 @@ export function createLinkWatch(options: LinkWatchOptions): LinkWatch {
   return {
     start() {
       timer = setInterval(check, checkIntervalMs);
-      unsubscribe = store.subscribe(() => followJumpHost(store.getState()));
+      unsubscribe = store.subscribe(() => {
+        followJumpHost(store.getState());
+        downAt = isLinkDown(store.getState()) ? (downAt ?? performance.now()) : null;
+      });
     },
-    noteOutput,
+    noteOutput: () => noteOutput(),
     noteResponse(reading) {
-      if (!hasCrossedLink(reading)) return;
-      noteOutput();
+      if (!hasCrossedLink(reading)) return downAt === null;
+      const at = getResponseTime(reading);
+      noteOutput(at);
+      if (downAt !== null && at < downAt) return false;
       if (!store.getState().linkOutage?.jumpFailure) setOutage(undefined);
+      return true;
+    },
+    hasWorkedSince: (time) => downAt === null && heardAt !== null && heardAt >= time,
+    test,
+    getPendingTest: () => pendingTest?.result.promise,
+    needsProof() {
+      const state = store.getState();
+      if (timer === undefined || stopped.signal.aborted) return false;
+      return state.linkOutage !== undefined || !(isSilenceExpected(state, isRunActive) || hasOnlyOneMachine(state));
     },
     setRunActive(isActive) {
       isRunActive = isActive;
@@ -132,6 +203,8 @@ export function createLinkWatch(options: LinkWatchOptions): LinkWatch {
     stop() {
       clearInterval(timer);
       unsubscribe();
+      stopped.abort();
+      pendingTest?.result.resolve(false);
     },
   };
 }

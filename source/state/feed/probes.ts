@@ -176,7 +176,7 @@ export function getRetryDelayMs(
 const runNodeRetryMs = 20_000;
 
 /** Schedules new requests to nodes that did not respond. */
-interface RetryScheduler {
+export interface RetryScheduler {
   /** Retries this node after a delay that grows with its number of failures. */
   later(address: string, failures: number, isRestarting: boolean): void;
   /** Returns the nodes whose retries are paused while one node is retried on behalf of all. */

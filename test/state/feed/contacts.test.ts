@@ -18,6 +18,7 @@ it.each([
     ...{
       pace: { slowRequestMs: () => 1000, recordResponse() {} },
       arrivals: { add, expect() {}, settle() {} },
+      link: { needsProof: () => false },
       random: () => 0,
       overdueMs: () => 1000,
       onLost() {},

@@ -73,7 +73,10 @@ describe('a direct link', () => {
     await pass(30);
     expect(header()).toMatch(/✖ link lost \| etcd( \?\/3|: not responding).* \| ○ unknown$/);
     await pass(120);
-    expect(selectLinkAnswer(lab.state())?.text).toMatch(/^link lost, data 2 min old/);
+    expect(selectLinkAnswer(lab.state())).toMatchObject({
+      text: 'No node responds. A power cut, or this computer’s network?',
+      aside: 'data 2 min old',
+    });
     getDelayMs = () => 50;
     await pass(90);
     expect(header()).toMatch(/● healthy$/);

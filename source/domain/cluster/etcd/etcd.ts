@@ -245,9 +245,14 @@ function resolveMembers(
   return members.size > 0 ? [...members.values()] : null;
 }
 
-/** A member behind an unreachable jump host may still be healthy. */
-const getJumpHostFailure = (node: NodeRecord | undefined): Failure | null =>
-  node && isUnresponsive(node) && node.contact.error?.kind === 'jump-host' ? node.contact.error : null;
+/** A member may still be healthy if the jump host or our link was lost when it was last asked. */
+function getLinkFailure(node: NodeRecord | undefined): Failure | null {
+  if (!node) return null;
+  const { error, isCutOff } = node.contact;
+  if (isUnresponsive(node)) return isCutOff || error?.kind === 'jump-host' ? error : null;
+  const statusError = getLoadError(node.facts.etcdStatus);
+  return statusError?.kind === 'endpoint' || statusError?.kind === 'jump-host' ? statusError : null;
+}
 
 const getStatusReadTime = (node?: NodeRecord): number =>
   node?.facts.etcdStatus.status === 'ok' ? node.facts.etcdStatus.at : 0;
@@ -290,7 +295,7 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
     const unread = findUnreadMember(nodes);
     return { ...unknown, ...(unread && { unread }) };
   }
-  const cutOff = members.map(({ id }) => getJumpHostFailure(nodesByMember.get(id))).find(Boolean);
+  const cutOff = members.map(({ id }) => getLinkFailure(nodesByMember.get(id))).find(Boolean);
   if (cutOff) return { ...unknown, error: cutOff };
 
   const highest = getHighestProgress(statuses);

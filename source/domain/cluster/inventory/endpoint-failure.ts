@@ -13,6 +13,12 @@ const perEndpointFailureKinds: readonly FailureKind[] = [
   'certificate',
 ];
 
+/** Any other failure, such as a refused connection, either came over the link or never used it. */
+const silentFailureKinds: readonly FailureKind[] = ['timeout', 'no-route', 'unavailable', 'name'];
+
+/** Returns true for a failure that a lost link can cause just as well as a dead machine. */
+export const isSilentFailure = ({ kind }: Pick<Failure, 'kind'>): boolean => silentFailureKinds.includes(kind);
+
 const kubernetesPortPattern = /:6443\/*$/;
 /**
  * A load balancer forwards calls to a control plane, which may not be able to reach the balancer's address as a node.

@@ -150,6 +150,8 @@ export interface ContactStatus {
   readonly since: number | null;
   /** Set if a plan counts the node as failing only because a request is still pending. */
   readonly isPending?: true;
+  /** Set if nothing else responded either when it last failed, so the node may be fine. Only a live view sets it. */
+  readonly isCutOff?: true;
 }
 
 /** A node is unreachable after this many consecutive failures. A single one may be a lost packet. */

@@ -190,7 +190,9 @@ function listReadErrorReasons({ contact, facts }: NodeRecord): HealthReason[] {
   });
 }
 
-function assessUnresponsiveNode({ contact: { error }, isInMaintenance }: NodeRecord): HealthAssessment {
+function assessUnresponsiveNode({ contact: { error, isCutOff }, isInMaintenance }: NodeRecord): HealthAssessment {
+  if (isCutOff && error)
+    return { health: 'unknown', reasons: [{ key: 'contact', short: 'cannot be read', text: error.message }] };
   const reason = isInMaintenance
     ? { short: 'maintenance mode', text: 'is in maintenance mode, and waits for a configuration' }
     : { short: 'not responding', text: error?.message ?? 'is not responding' };
