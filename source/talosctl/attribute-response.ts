@@ -40,6 +40,7 @@ function findUnansweredNodes(
   report: ErrorReport,
   response: CallResult,
   requested: readonly string[],
+  endpoint: string,
   fan: 'proxied' | 'sequential',
 ): ReadonlySet<string> {
   if (response.failure || report.hasVersionCheckFailed) return new Set(requested);
@@ -52,7 +53,8 @@ function findUnansweredNodes(
     // An error without a node may affect any of them, and `get` stops if the first node is down.
     if (!node || (fan === 'sequential' && node === requested[0])) return new Set(requested);
     // A proxied call only warns of single nodes. If it fails without output, the node was its endpoint.
-    if (fan === 'proxied' && response.stdout === '') return new Set(requested);
+    const isEndpoint = fan === 'proxied' || failure.dialled === toCanonicalHost(endpoint);
+    if (isEndpoint && response.stdout === '') return new Set(requested);
     named.add(node);
   }
   return named;
@@ -136,7 +138,7 @@ export function splitResponseByNode<T>(
   now: number,
 ): PerNodeResponse<T> {
   const report = parseErrorReport(response.stderr);
-  const silent = findUnansweredNodes(report, response, requested, reader.fanOut);
+  const silent = findUnansweredNodes(report, response, requested, endpoint, reader.fanOut);
   const parsed = reader.parse(response.stdout, requested, (node) => !silent.has(node), now);
   const missing = requested.filter((node) => !parsed.values.has(node));
   // The endpoint is not to blame for errors that it relayed, or that affect only some of the nodes.
