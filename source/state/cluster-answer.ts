@@ -9,13 +9,10 @@ import { toAppPart } from '../domain/health/list-problems.ts';
 import type { ClusterProblem } from '../domain/health/problems.ts';
 import { getAppName } from '../domain/kubernetes/workload.ts';
 import type { ClusterState } from './cluster.ts';
-import { describeLinkLoss, selectLinkLoss } from './link-loss.ts';
+import { describeLinkLoss, selectLinkLoss, silenceText } from './link-loss.ts';
 import { selectProblems } from './problems.ts';
 import { countReadyApps, findHealthyDataAge } from './ready-counts.ts';
 import { memoizeStable, selectClusterDataAge } from './selectors.ts';
-
-/** The two look the same from here. With the age of the data beside it, this fits 80 columns. */
-const silenceText = 'No node responds. A power cut, or this computer’s network?';
 
 /** Null while the link works. Otherwise it comes before any page's own answer, because that rests on old data. */
 export const selectLinkAnswer = memoizeStable((state: ClusterState): Answer | null => {

@@ -11,6 +11,9 @@ export interface LinkLoss {
   readonly age: string | null;
 }
 
+/** The two look the same from here. With the age of the data beside it, this fits 80 columns. */
+export const silenceText = 'No node responds. A power cut, or this computer’s network?';
+
 const silenceReason = {
   message: 'no endpoint responds',
   hint: 'check this computer’s network and VPN, then the cluster’s power',

@@ -20,9 +20,15 @@ export function getNewsLabel({ kind, problem }: News, problems: readonly Cluster
 
 const toProblems = (news: readonly News[]): readonly ClusterProblem[] => news.map(({ problem }) => problem);
 
+/** The text of a lost link is a question. */
+function describeInSentence(problems: readonly ClusterProblem[]): string {
+  const text = describeProblems(problems, maxSentenceLength);
+  return text.endsWith('?') ? text : `${text}.`;
+}
+
 function describeAlarms(alarms: readonly News[]): string {
   const prefix = alarms.every(({ kind }) => kind === 'update') ? 'Update: ' : '';
-  const sentence = `${prefix}${describeProblems(toProblems(alarms), maxSentenceLength)}.`;
+  const sentence = prefix + describeInSentence(toProblems(alarms));
   const flapping = toProblems(alarms.filter(({ kind }) => kind === 'flapping'));
   if (flapping.length === 0) return sentence;
   const who = alarms.length === 1 ? 'It is' : describeNames(flapping, 'is', 'are');
@@ -52,7 +58,7 @@ function describeRest({ news, problems, open }: Message): string | null {
   const toName = (subject: ProblemSubject): string => getSubjectName({ subject });
   const unsure = open.filter((subject) => !listedIds.has(getSubjectId({ subject }))).map(toName);
   const sentences: string[] = [];
-  if (alarms.length > 0) sentences.push(`Still open: ${describeProblems(alarms, maxSentenceLength)}.`);
+  if (alarms.length > 0) sentences.push(`Still open: ${describeInSentence(alarms)}`);
   if (unsure.length > 0) sentences.push(`No all-clear yet for ${formatNameList(unsure)}.`);
   if (sentences.length > 0) return sentences.join(' ');
   return told.length === 0 ? 'No alarm is left.' : null;

@@ -11,6 +11,7 @@ import type { NodeListing } from '../../domain/incidents/moved-nodes.ts';
 import { getStorageReadProblem } from '../../domain/storage/blockers.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectShownProblems } from '../cluster-answer.ts';
+import { silenceText } from '../link-loss.ts';
 import { selectOutageDates, selectProblems } from '../problems.ts';
 import { memoize, selectEtcd, selectNodes } from '../selectors.ts';
 
@@ -52,6 +53,10 @@ function hasReadingFor({ round }: ClusterState, node: NodeRecord, readings: read
 const isRemoved = ({ nodes }: ClusterState, { subject }: RecordedFault): boolean =>
   subject.kind === 'node' && !nodes.byId[subject.address];
 
+/** A node that discovery has forgotten has a row only once Kubernetes has listed it. */
+const mayListMoreNodes = ({ kubernetesNodes, isKubernetesLost }: ClusterState): boolean =>
+  kubernetesNodes.status === 'loading' || isKubernetesLost === true;
+
 const selectNodeNames = memoize(
   (nodes: ClusterState['nodes']) =>
     new Map(selectNodes(nodes).map((node) => [node.address, node.sharesName ? null : getHostname(node)])),
@@ -66,7 +71,7 @@ function describeLostLink({ linkOutage, accessFailure }: ClusterState, cause: Cl
   if (linkOutage?.jumpFailure) return 'the connection to the jump host is lost';
   if (cause && accessFailure && accessFailure.kind !== 'endpoint' && isClientSideFailure(accessFailure))
     return cause.text;
-  return 'no node responds. We cannot tell a power cut from a fault of this computer’s network';
+  return silenceText;
 }
 
 /** While nothing can be read, that is the only problem, whatever its reason is at the moment. */
@@ -100,7 +105,7 @@ function explainAbsence(state: ClusterState, fault: RecordedFault, view: Viewpoi
   // Another view may have found it, or an earlier session, with a check that this view has yet to run.
   const checkedAt = Math.max(view.listedAt.get(fault.key) ?? 0, state.round?.fullCheck?.at ?? 0);
   if (checkedAt < fault.listedAt) return 'unread';
-  if (isRemoved(state, fault)) return view.hasFixedNodes ? 'unread' : 'dismissed';
+  if (isRemoved(state, fault)) return view.hasFixedNodes || mayListMoreNodes(state) ? 'unread' : 'dismissed';
   if (fault.finding && state.muted?.includes(fault.finding.name)) return 'dismissed';
   return isRead(state, fault) ? 'over' : 'unread';
 }
