@@ -1,13 +1,13 @@
+import { answerForApps, answerForCluster } from '../domain/answer/answer.ts';
+import type { HealthyAnswerSources } from '../domain/answer/healthy-answer.ts';
 import { getCurrentApps, isAppMuted, listTroubledApps } from '../domain/apps/summary.ts';
 import { keyLabel } from '../domain/base/custom-keys.ts';
 import { isComputerBusy } from '../domain/base/failure.ts';
 import type { Answer } from '../domain/base/frame.ts';
 import { getLoadError } from '../domain/base/loaded.ts';
-import { answerForApps, answerForCluster } from '../domain/health/answer.ts';
-import type { HealthyAnswerSources } from '../domain/health/healthy-answer.ts';
-import { toAppPart } from '../domain/health/list-problems.ts';
-import type { ClusterProblem } from '../domain/health/problems.ts';
 import { getAppName } from '../domain/kubernetes/workload.ts';
+import { toAppPart } from '../domain/problems/list-problems.ts';
+import type { ClusterProblem } from '../domain/problems/problems.ts';
 import type { ClusterState } from './cluster.ts';
 import { describeLinkLoss, selectLinkLoss, silenceText } from './link-loss.ts';
 import { selectProblems } from './problems.ts';

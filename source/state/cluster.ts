@@ -1,3 +1,4 @@
+import type { FullCheck } from '../domain/answer/healthy-answer.ts';
 import type { AppCheck } from '../domain/apps/app-checks.ts';
 import type { AppRecord } from '../domain/apps/types.ts';
 import { fullAllowance, type ReadAllowance } from '../domain/base/allowance.ts';
@@ -19,11 +20,10 @@ import type { DiagnosedCluster } from '../domain/doctor/diagnose.ts';
 import type { DiagnosedNode } from '../domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import type { WantedVersions } from '../domain/drift/drift-state.ts';
-import type { FailedCheck } from '../domain/health/failing-checks.ts';
-import type { FullCheck } from '../domain/health/healthy-answer.ts';
-import type { UnfinishedRun } from '../domain/health/unfinished-run.ts';
 import type { IncidentRecord } from '../domain/incidents/incidents.ts';
 import type { ClusterMeters } from '../domain/meters/meters.ts';
+import type { FailedCheck } from '../domain/problems/failing-checks.ts';
+import type { UnfinishedRun } from '../domain/problems/unfinished-run.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import type { PodReport } from '../domain/tabs/pods.ts';
 import type { ReleaseTable } from '../domain/talos/releases.ts';
@@ -104,7 +104,7 @@ export interface ClusterState {
   /** The known releases. Commands that show no release notice leave this undefined. */
   readonly releases?: ReleaseTable;
   /** The entries of `doctor.muted`. */
-  readonly muted?: readonly string[];
+  readonly mutedKinds?: readonly string[];
   readonly incidents?: IncidentRecord | undefined;
   /** Why `notify.command` failed the last time that it ran, if it did. */
   readonly notifyFailure?: string | undefined;

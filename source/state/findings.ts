@@ -112,7 +112,7 @@ let cached: { readonly from: readonly unknown[]; readonly diagnosis: LiveDiagnos
 /** Runs the rules on what the nodes and Kubernetes report, without the doctor's readings. */
 export const selectReportedDiagnosis = memoize((state: ClusterState): LiveDiagnosis => {
   // The result is cached: the rules are slow with many nodes, and most state changes are only load and timing data.
-  const { etcdMembers, kubernetesNodes, storage, accessFailure, certificateNotAfter, clock, muted } = state;
+  const { etcdMembers, kubernetesNodes, storage, accessFailure, certificateNotAfter, clock, mutedKinds } = state;
   const nodes = selectNodes(state.nodes).map(toProblemCacheKey);
   const from = [
     nodes,
@@ -123,14 +123,16 @@ export const selectReportedDiagnosis = memoize((state: ClusterState): LiveDiagno
     accessFailure,
     certificateNotAfter,
     clock,
-    muted,
+    mutedKinds,
     state.lastRun,
     state.outsideUpgrade,
     listCorePodWarnings(state),
     selectLeftPods(state),
   ];
   const diagnosis =
-    cached && isDeepStrictEqual(cached.from, from) ? cached.diagnosis : findProblems(toDoctorInput(state), muted ?? []);
+    cached && isDeepStrictEqual(cached.from, from)
+      ? cached.diagnosis
+      : findProblems(toDoctorInput(state), mutedKinds ?? []);
   cached = { from, diagnosis };
   return diagnosis;
 });
@@ -146,7 +148,7 @@ let cachedFull: { readonly from: readonly unknown[]; readonly diagnosis: Diagnos
 export function selectFullDiagnosis(state: ClusterState, readings: DoctorReadings): Diagnosis {
   const from = [readings, selectReportedDiagnosis(state), selectAllTroubledApps(state)];
   if (!cachedFull?.from.every((input, index) => input === from[index]))
-    cachedFull = { from, diagnosis: diagnoseCluster(toFullDoctorInput(state, readings), state.muted ?? []) };
+    cachedFull = { from, diagnosis: diagnoseCluster(toFullDoctorInput(state, readings), state.mutedKinds ?? []) };
   return cachedFull.diagnosis;
 }
 

@@ -8,7 +8,10 @@ import { isUnresponsive } from '../domain/cluster/nodes/node.ts';
 import { assessNodeInDetail, type HealthVerdict } from '../domain/cluster/status/health.ts';
 import { getBootTime } from '../domain/cluster/status/transitions.ts';
 import { toAppFacts } from '../domain/doctor/pods/app-facts.ts';
-import { listProblems, type ProblemSources } from '../domain/health/list-problems.ts';
+import { describeUnknownStorage } from '../domain/health/storage-checks.ts';
+import { applyIncidentRecord, listMutesInForce } from '../domain/incidents/muting.ts';
+import type { OutageDates } from '../domain/incidents/problem-parts.ts';
+import { listProblems, type ProblemSources } from '../domain/problems/list-problems.ts';
 import {
   type ClusterProblem,
   collectSymptoms,
@@ -18,11 +21,8 @@ import {
   type Symptom,
   toClusterVerdict,
   toNodeVerdict,
-} from '../domain/health/problems.ts';
-import { describeUnknownStorage } from '../domain/health/storage-checks.ts';
-import { toRunProblem } from '../domain/health/unfinished-run.ts';
-import { applyIncidentRecord, listMutesInForce } from '../domain/incidents/muting.ts';
-import type { OutageDates } from '../domain/incidents/problem-parts.ts';
+} from '../domain/problems/problems.ts';
+import { toRunProblem } from '../domain/problems/unfinished-run.ts';
 import { listUnreadStorage } from '../domain/storage/blockers.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectLiveProblems, selectReportedDiagnosis, selectUnavailableData } from './findings.ts';

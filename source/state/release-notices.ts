@@ -7,10 +7,12 @@ import type { ClusterState } from './cluster.ts';
 import { selectKubernetesVersions, selectTalosVersions } from './selectors.ts';
 
 function buildNotices(
-  { releases, clock, muted = [] }: ClusterState,
+  { releases, clock, mutedKinds = [] }: ClusterState,
   running: Parameters<typeof listClusterVersionLags>[0],
 ): readonly ReleaseNotice[] {
-  return releases ? listClusterVersionLags(running, releases, clock).map((one) => buildReleaseNotice(one, muted)) : [];
+  return releases
+    ? listClusterVersionLags(running, releases, clock).map((one) => buildReleaseNotice(one, mutedKinds))
+    : [];
 }
 
 let noticeCache: { readonly from: readonly unknown[]; readonly notices: readonly ReleaseNotice[] } | null = null;
@@ -22,7 +24,7 @@ export function selectReleaseNotices(state: ClusterState): readonly ReleaseNotic
     kubernetes: selectKubernetesVersions(state.nodes),
   };
   // The result is cached because the header calls this on every change, and the release list is long.
-  const inputs = [running, state.releases, state.clock, state.muted];
+  const inputs = [running, state.releases, state.clock, state.mutedKinds];
   if (!noticeCache || !isDeepStrictEqual(noticeCache.from, inputs))
     noticeCache = { from: inputs, notices: buildNotices(state, running) };
   return noticeCache.notices;

@@ -15,9 +15,9 @@ import { LogLinePage } from './logs/log-line.tsx';
 import { LogPickerPage } from './logs/log-sources.tsx';
 import { isLogInBackground } from './logs/warnings-view.ts';
 import { ClusterAnswer } from './overview/answer-row.tsx';
-import { countIncidentRows } from './overview/incident-lines.ts';
-import { useIncident } from './overview/incident-pane.tsx';
-import { selectMutedIncidents } from './overview/muted-row.ts';
+import { countExplanationRows } from './overview/explanation-lines.ts';
+import { useExplanation } from './overview/explanation-pane.tsx';
+import { selectMutedProblems } from './overview/muted-row.ts';
 import { Overview } from './overview/overview.tsx';
 import { ErrorBoundary } from './overview/panes.tsx';
 import { fitNoteLines, noticeLines } from './overview/table-note.ts';
@@ -72,12 +72,12 @@ function useLayout(screen: Screen, columns: number, rows: number, noticeLines: n
   const isTyping = useView((view) => view.filterField !== null);
   const nodes = useCluster((state) => countDesiredTableRows(state, { filter, sort }, isTyping));
   const hasOnlyGauges = useCluster((state) => !hasGraphHistory(selectMeters(state)));
-  const incident = useIncident(screen);
+  const explanation = useExplanation(screen);
   const hasAnswerAbove = useCluster(() => screen.hasAnswerAbove());
-  const hasMuted = useCluster((state) => selectMutedIncidents(state).length > 0);
+  const hasMuted = useCluster((state) => selectMutedProblems(state).length > 0);
   return layoutScreen({
     hasMuted,
-    incidentRows: countIncidentRows(incident, columns),
+    explanationRows: countExplanationRows(explanation, columns),
     hasAnswerAbove,
     hasOnlyGauges,
     columns,

@@ -41,7 +41,7 @@ import {
   getDialogTextHeight,
   type LayoutWithInput,
   layoutScreen,
-  minRowsForIncident,
+  minRowsForExplanation,
   type ScreenLayoutInput,
 } from './format/layout.ts';
 import { countDesiredTableRows, selectNodeAddresses, selectVisibleNodes } from './format/node-rows.ts';
@@ -54,11 +54,11 @@ import { createLogReader } from './logs/reader.ts';
 import { createLogSync } from './logs/sync-followed-logs.ts';
 import { isLogInBackground } from './logs/warnings-view.ts';
 import { buildLogPaneLayout, getLogWindowSize } from './logs/window.ts';
+import { countExplanationRows } from './overview/explanation-lines.ts';
 import { createProblemFollower } from './overview/follow-problems.ts';
-import { countIncidentRows } from './overview/incident-lines.ts';
-import { selectMutedIncidents } from './overview/muted-row.ts';
+import { selectMutedProblems } from './overview/muted-row.ts';
 import { getSoleControlPlaneNotice, listPlannedOutages, selectRunOutage } from './overview/planned-outage.ts';
-import { selectIncident } from './overview/select-incident.ts';
+import { selectExplanation } from './overview/select-explanation.ts';
 import { isErrorNotice, listPendingBootNotices, noticeLines, pickTableNote } from './overview/table-note.ts';
 import { openPage } from './pages/commands.ts';
 import { createTypeAheadGuard } from './pages/key-hold.ts';
@@ -166,7 +166,7 @@ function countDialogLines(screen: Screen, columns: number): number {
 
 interface LayoutReaderOptions
   extends Pick<ScreenOptions, 'cluster' | 'size'>,
-    Pick<Screen, 'incident' | 'hasAnswerAbove'> {
+    Pick<Screen, 'explanation' | 'hasAnswerAbove'> {
   readonly view: ViewStore;
   readonly notice: (state: ClusterState) => string | null;
 }
@@ -176,7 +176,7 @@ function createLayoutReader({
   size,
   view,
   notice,
-  incident,
+  explanation,
   hasAnswerAbove,
 }: LayoutReaderOptions): () => LayoutWithInput {
   return () => {
@@ -190,8 +190,8 @@ function createLayoutReader({
       nodes: countDesiredTableRows(state, { filter, sort }, filterField !== null),
       tableShare,
       pane,
-      incidentRows: countIncidentRows(incident(), columns),
-      hasMuted: selectMutedIncidents(state).length > 0,
+      explanationRows: countExplanationRows(explanation(), columns),
+      hasMuted: selectMutedProblems(state).length > 0,
       hasAnswerAbove: hasAnswerAbove(),
       isLogFull: log.isFull,
       hasOnlyGauges: !hasGraphHistory(selectMeters(state)),
@@ -300,23 +300,23 @@ function createHealthReaders(
   view: ViewStore,
   selectedId: Screen['selectedId'],
   isUserSelection: () => boolean,
-): Pick<Screen, 'incident' | 'hasAnswerAbove'> {
-  function incident() {
+): Pick<Screen, 'explanation' | 'hasAnswerAbove'> {
+  function explanation() {
     // A restore stops etcd on purpose.
     if (getRestoreNotice(sources.recovery.getState().session)) return null;
     const state = cluster.getState();
     const planned = listPlannedOutages(state, selectRunOutage(upgrade.run.getState()));
-    return selectIncident(state, selectedId(), planned, isUserSelection());
+    return selectExplanation(state, selectedId(), planned, isUserSelection());
   }
   function hasAnswerAbove(): boolean {
     const focus = getFocus(view.getState());
     // The log's own answer is only about its lines.
-    if (focus === 'logs') return incident() !== null && !incident()?.accessFailure;
+    if (focus === 'logs') return explanation() !== null && !explanation()?.accessFailure;
     if (deploy || hasOwnAnswer(focus)) return false;
     const state = cluster.getState();
-    return isShowingPage(focus) || Boolean(state.accessFailure ?? selectLinkLoss(state) ?? incident());
+    return isShowingPage(focus) || Boolean(state.accessFailure ?? selectLinkLoss(state) ?? explanation());
   }
-  return { incident, hasAnswerAbove };
+  return { explanation, hasAnswerAbove };
 }
 
 function pickTerminalActions(options: ScreenOptions) {
@@ -342,7 +342,8 @@ export function createScreen(options: ScreenOptions): Screen {
 
   const selectedId = () => selectedNode()?.address ?? null;
   const health = createHealthReaders(options, view, selectedId, () => problems.isUserSelection());
-  const isFailureExplained = () => size().rows >= minRowsForIncident && health.incident()?.accessFailure !== undefined;
+  const isFailureExplained = () =>
+    size().rows >= minRowsForExplanation && health.explanation()?.accessFailure !== undefined;
   const notice = deploy ? () => null : createNoticeReader(options, view, isFailureExplained);
   const layout = createLayoutReader({ cluster, view, size, notice, ...health });
   const problems = createProblemFollower(view, cluster.getState, { ...health, selectedId, now, later });

@@ -1,8 +1,8 @@
+import { describeNames, describeProblems } from '../domain/answer/describe-problems.ts';
 import { formatNameList } from '../domain/base/count-text.ts';
-import { describeNames, describeProblems } from '../domain/health/describe-problems.ts';
-import type { ClusterProblem, ProblemSubject } from '../domain/health/problems.ts';
 import type { News } from '../domain/incidents/news.ts';
 import { getSubjectId, getSubjectName, hasSameSubject } from '../domain/incidents/problem-parts.ts';
+import type { ClusterProblem, ProblemSubject } from '../domain/problems/problems.ts';
 import type { Message } from '../state/incidents/send-news.ts';
 
 /** A lock screen shows about 110 characters, and the cluster's name comes first. */

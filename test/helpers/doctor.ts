@@ -93,7 +93,7 @@ export function doctorInput({
     insecureResponses,
     changes,
     kubernetesRollback,
-    muted,
+    mutedKinds: muted,
     readAt,
   };
   return { cluster: incidents ? { ...cluster, incidents } : cluster, viewState: state };

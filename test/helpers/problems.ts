@@ -1,5 +1,5 @@
 import type { FindingName } from '../../source/domain/cluster/status/finding-kinds.ts';
-import type { ClusterProblem } from '../../source/domain/health/problems.ts';
+import type { ClusterProblem } from '../../source/domain/problems/problems.ts';
 
 /** A problem whose texts are the name of its kind. */
 export const problemOn = (node: string, name: FindingName, more: Partial<ClusterProblem> = {}): ClusterProblem => ({

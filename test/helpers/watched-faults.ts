@@ -19,8 +19,8 @@ import type { JsonSnapshot } from '../../source/state/json-snapshot.ts';
 import { selectClusterVerdict, selectNodeVerdict, selectProblems } from '../../source/state/problems.ts';
 import type { Shutdown } from '../../source/terminal/shutdown.ts';
 import { healthGlyphs } from '../../source/ui/format/cells.ts';
-import { listIncidentChoices } from '../../source/ui/overview/incident-choices.ts';
-import { selectIncident } from '../../source/ui/overview/select-incident.ts';
+import { listExplanationChoices } from '../../source/ui/overview/explanation-choices.ts';
+import { selectExplanation } from '../../source/ui/overview/select-explanation.ts';
 import { buildSharedReport } from '../../source/views/share/report.ts';
 import { labStartTime, openEngineLab } from './engine-lab.ts';
 import { dormantFaults, faultsToHearOf, harmlessFaults, lastingFaults, repairsByFault } from './fault-expectations.ts';
@@ -147,9 +147,9 @@ function expectSameTimeline(state: ClusterState, ongoing: readonly TimelineEntry
 
 /** A scenario carries out each repair in `repairsByFault`. */
 function expectNextStep(name: FaultName, state: ClusterState): void {
-  const incident = selectIncident(state, null, []) ?? expect.unreachable('no fault screen');
-  expect(incident.problem.remedy?.next, 'next step').toMatch(/\b(?!No )[A-Z][a-z]+ [^.]{8,}/);
-  const choices = listIncidentChoices(incident, { fixKey: 'f', muteKey: 'm', getNodeName: () => 'm1mac' });
+  const explanation = selectExplanation(state, null, []) ?? expect.unreachable('no fault screen');
+  expect(explanation.problem.remedy?.next, 'next step').toMatch(/\b(?!No )[A-Z][a-z]+ [^.]{8,}/);
+  const choices = listExplanationChoices(explanation, { fixKey: 'f', muteKey: 'm', getNodeName: () => 'm1mac' });
   const repair = choices.find(({ key, isRecommended }) => key === 'f' && isRecommended);
   expect(repair?.goal, 'recommended repair').toBe(repairsByFault[name]?.[0]?.goal);
 }

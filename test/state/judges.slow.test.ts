@@ -165,7 +165,7 @@ function examined(faultOf: Partial<Record<Name, Fault>>, state: Partial<ClusterS
     cluster: clusterOf(nodes, state),
     read,
     insecureResponses,
-    muted: state.muted ?? [],
+    muted: state.mutedKinds ?? [],
   });
   return { cluster: withFreshReadings(cluster, viewState), reported: cluster, viewState, faultOf };
 }
@@ -321,7 +321,7 @@ describe('the header and the exit code of the doctor', () => {
   const extension = { kind: null, facts: failed('ext-iscsid') };
 
   it('ignore a muted problem, which is counted', () => {
-    const now = examined({ intel: extension }, { muted: ['extension'] });
+    const now = examined({ intel: extension }, { mutedKinds: ['extension'] });
     expect(verdicts(now)).toEqual(['● healthy, 1 muted', 0]);
     expect(selectClusterVerdict(now.cluster)).toEqual({ health: 'healthy', reasons: [] });
   });
@@ -329,7 +329,7 @@ describe('the header and the exit code of the doctor', () => {
   it('report another problem beside a muted one', () => {
     const now = examined(
       { intel: extension, m1mac: { kind: null, facts: failed('kubelet') } },
-      { muted: ['extension'] },
+      { mutedKinds: ['extension'] },
     );
     expect(verdicts(now)).toEqual(['▲ 2 degraded', 1]);
   });
@@ -342,7 +342,7 @@ describe('the header and the exit code of the doctor', () => {
         etcdStatus: { ...etcdStatusOf(name), learner: true },
       }),
     };
-    const now = examined({ intel: extension, m1mac: joining }, { muted: ['extension'] });
+    const now = examined({ intel: extension, m1mac: joining }, { mutedKinds: ['extension'] });
     expect(selectFindings(now.cluster)).toEqual([]);
     expect(selectClusterVerdict(now.cluster).health).toBe('degraded');
   });

@@ -4,7 +4,7 @@ import type { Application } from '../../source/domain/apps/types.ts';
 import { loadingState } from '../../source/domain/base/loaded.ts';
 import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import { completeFinding, type FindingDraft } from '../../source/domain/doctor/finding.ts';
-import { listProblems, type ProblemSources } from '../../source/domain/health/list-problems.ts';
+import { listProblems, type ProblemSources } from '../../source/domain/problems/list-problems.ts';
 import {
   selectClusterVerdict,
   selectNodeVerdict,
@@ -201,7 +201,7 @@ describe('excuses', () => {
   });
 
   it('leaves a muted problem in its row only', () => {
-    const state = { ...crashed, muted: ['service'] };
+    const state = { ...crashed, mutedKinds: ['service'] };
     expect([selectNodeVerdict(state, intel).health, selectClusterVerdict(state).health]).toEqual([
       'degraded',
       'healthy',

@@ -5,7 +5,7 @@ import { loadingState, withError } from '../../source/domain/base/loaded.ts';
 import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import type { StorageReading } from '../../source/domain/storage/types.ts';
 import { selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
-import { selectIncident } from '../../source/ui/overview/select-incident.ts';
+import { selectExplanation } from '../../source/ui/overview/select-explanation.ts';
 import { doctorReport, doctorView } from '../../source/views/doctor.ts';
 import { stateOf } from '../domain/storage/systems/lab.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
@@ -106,8 +106,10 @@ describe('the live view and snapshots', () => {
   const cluster = withStorage(longhornWith(degraded, faulted));
 
   it('name unavailable data first, unless it is muted', () => {
-    expect(selectIncident(cluster, null, [])?.problem.text).toContain(faulted.message);
-    expect(selectIncident({ ...cluster, muted: ['data-unavailable'] }, null, [])?.problem.text).toBe(degraded.message);
+    expect(selectExplanation(cluster, null, [])?.problem.text).toContain(faulted.message);
+    expect(selectExplanation({ ...cluster, mutedKinds: ['data-unavailable'] }, null, [])?.problem.text).toBe(
+      degraded.message,
+    );
     expect(doctorView.isWanted?.(cluster)).toBe(true);
     const { text } = buildNodesTableOutput(cluster, readAt);
     expect(text).toContain(faulted.message);
@@ -125,7 +127,7 @@ describe('the live view and snapshots', () => {
     expect(healthOf(withStorage(unreadable))).toEqual(['unknown', 1, 1]);
     for (const state of [
       withStorage(longhornWith({ ...degraded, isRebuilding: true })),
-      { ...cluster, muted: ['data-unavailable', 'data-degraded'] },
+      { ...cluster, mutedKinds: ['data-unavailable', 'data-degraded'] },
     ]) {
       expect(healthOf(state)).toEqual(['healthy', 0, 0]);
     }

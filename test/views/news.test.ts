@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { ClusterProblem } from '../../source/domain/health/problems.ts';
 import type { News } from '../../source/domain/incidents/news.ts';
+import type { ClusterProblem } from '../../source/domain/problems/problems.ts';
 import { describeMessage } from '../../source/views/news.ts';
 import { problemOn } from '../helpers/problems.ts';
 

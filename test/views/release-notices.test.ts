@@ -17,7 +17,7 @@ import { tabInput } from '../helpers/tabs.tsx';
 
 const behind = clusterOf(homelabNodes, { releases });
 const withdrawn = { ...behind, releases: { ...releases, withdrawn: ['v1.13.1'] } };
-const muted = { ...withdrawn, muted: ['behind', 'withdrawn', 'unsupported'] };
+const muted = { ...withdrawn, mutedKinds: ['behind', 'withdrawn', 'unsupported'] };
 const sentence = 'v1.13.1 was withdrawn and is at least 8 patches behind v1.13.9 (built-in list of 2026-08-31)';
 
 const placed = (state: ClusterState, columns: number, isPractice = false) =>
@@ -59,7 +59,7 @@ describe('the header', () => {
   });
 
   it('still shows a withdrawal if only "behind" is muted', () => {
-    expect(talosIn({ ...withdrawn, muted: ['behind'] }, 80)).toContain('withdrawn');
+    expect(talosIn({ ...withdrawn, mutedKinds: ['behind'] }, 80)).toContain('withdrawn');
     expect(talosIn(muted, 200)).toBe('Talos v1.13.1');
   });
 
@@ -97,7 +97,7 @@ describe('a withdrawn release', () => {
   });
 
   it('is reported with the most important notice that is not muted', () => {
-    const { text } = buildReportText(doctorReport, inputOf({ ...withdrawn, muted: ['withdrawn'] }));
+    const { text } = buildReportText(doctorReport, inputOf({ ...withdrawn, mutedKinds: ['withdrawn'] }));
     expect(text).toContain('notice: Talos v1.13.1 is at least 8 patches behind; run: talos-tui upgrade\n');
   });
 

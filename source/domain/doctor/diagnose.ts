@@ -352,7 +352,7 @@ function splitMutedFindings(
 }
 
 /** Finds the problems, without log evidence and without grouping them across nodes. */
-export function findProblems(cluster: DiagnosedCluster, muted: readonly string[]) {
+export function findProblems(cluster: DiagnosedCluster, mutedKinds: readonly string[]) {
   const { starting, left } = collectCurrentFindings(
     cluster,
     collectFindings(runClusterChecks(cluster)).map(withServiceCure),
@@ -360,7 +360,7 @@ export function findProblems(cluster: DiagnosedCluster, muted: readonly string[]
   const { open, hidden } = splitMutedFindings(
     left.map((one) => withUsedPlaces(one, cluster.diagnosedNodes)),
     cluster,
-    muted,
+    mutedKinds,
   );
   return { problems: open.filter(includesProblem), starting, muted: hidden.filter(isProblemFinding) };
 }
@@ -368,10 +368,10 @@ export function findProblems(cluster: DiagnosedCluster, muted: readonly string[]
 /** Each needs the configuration of a node. */
 const maxCausesToFollow = 5;
 
-/** Returns the cluster's problems, causes first. `muted` has the kinds that config.json mutes. */
+/** Returns the cluster's problems, causes first. */
 export function diagnoseCluster(
   cluster: DiagnosedCluster,
-  muted: readonly string[],
+  mutedKinds: readonly string[],
   mutes?: readonly Mute[],
 ): Diagnosis {
   const checks = withLogEvidence(runClusterChecks(cluster), cluster.diagnosedNodes);
@@ -382,7 +382,7 @@ export function diagnoseCluster(
   const { starting, left: current } = collectCurrentFindings(cluster, all);
   const advised = withFittingRemedies(withTellingNotices(current, cluster.diagnosedNodes), cluster.diagnosedNodes);
   const left = advised.map((one) => withUsedPlaces(one, cluster.diagnosedNodes));
-  const { open, hidden } = splitMutedFindings(left, cluster, muted, mutes);
+  const { open, hidden } = splitMutedFindings(left, cluster, mutedKinds, mutes);
   const notices = open.flatMap((one) => (includesProblem(one) ? [] : [one.cause, ...one.follows]));
   const chains = open.filter(includesProblem);
   const suspects = findSuspects([...chains.map(({ cause }) => cause), ...notices], left, cluster.diagnosedNodes);

@@ -4,7 +4,7 @@ import { type Fault, isWorseFault, type Mute } from '../base/mutes.ts';
 import { type FindingName, hasTrait } from '../cluster/status/finding-kinds.ts';
 import { getFindingId } from '../doctor/confirmation.ts';
 import { listDecidingParts } from '../doctor/deciding-parts.ts';
-import type { ClusterProblem, ProblemPart, ProblemSubject } from '../health/problems.ts';
+import type { ClusterProblem, ProblemPart, ProblemSubject } from '../problems/problems.ts';
 import {
   datingToleranceMs,
   getOutageDate,
@@ -131,7 +131,7 @@ export const listLoggedIds = ({ delivered, missed }: DeliveryLog): readonly stri
 export const isIncident = ({ excuse, mutedBy }: ClusterProblem): boolean => excuse === null || mutedBy !== undefined;
 
 const isRecurring = (part: ProblemPart): boolean =>
-  part.finding ? hasTrait(part.finding.name, 'incident') : part.isRecurring === true;
+  part.finding ? hasTrait(part.finding.name, 'one-off') : part.isRecurring === true;
 
 /** Judges a fault that is listed now by its last pause. */
 function assessFlapping(before: RecordedFault | undefined, at: number): Pick<RecordedFault, 'calmMs' | 'isFlapping'> {

@@ -1,5 +1,5 @@
 import type { Fault } from '../base/mutes.ts';
-import type { ProblemSubject } from '../health/problems.ts';
+import type { ProblemSubject } from '../problems/problems.ts';
 import { type IncidentRecord, listRecordedFaults, type RecordedFault } from './incidents.ts';
 
 // A node's faults and mutes have its address in their keys. When the address changes, they follow the node.

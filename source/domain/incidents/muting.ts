@@ -1,6 +1,6 @@
 import { dayMs, minuteMs } from '../base/duration.ts';
 import { type Fault, getWorstLevel, includesFault, listMutesOf, type Mute } from '../base/mutes.ts';
-import { type ClusterProblem, formatWithSubject } from '../health/problems.ts';
+import { type ClusterProblem, formatWithSubject } from '../problems/problems.ts';
 import { type IncidentRecord, mapRecordedFaults, type RecordedFault, withEachFault } from './incidents.ts';
 import {
   datingToleranceMs,

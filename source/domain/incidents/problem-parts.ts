@@ -1,7 +1,7 @@
 import { minuteMs } from '../base/duration.ts';
 import type { Fault } from '../base/mutes.ts';
 import { toFindingFault } from '../doctor/finding.ts';
-import type { ClusterProblem, ProblemPart } from '../health/problems.ts';
+import type { ClusterProblem, ProblemPart } from '../problems/problems.ts';
 
 /** A problem's cause or one of its effects. Incidents and mutes remember these. */
 export interface ListedFault extends Fault {

@@ -11,7 +11,7 @@ import {
 } from './occurrences.ts';
 import type { SavedSignals } from './record.ts';
 import { type SignalKind, type SignalSeries, signalKinds } from './signals.ts';
-import { getLast, isThrottled, listIncidents, type StreakSources, sortOccurrences, weighStreaks } from './streaks.ts';
+import { getLast, isThrottled, listBursts, type StreakSources, sortOccurrences, weighStreaks } from './streaks.ts';
 
 // One rule for all signals: what is new or much more frequent on the new nodes, and goes on, stops the run. While it
 // may go on, the run waits. What has ended, or does no harm, is a note.
@@ -135,7 +135,7 @@ function judgeSignature(all: Occurrences, scope: Scope): readonly RunFinding[] {
   const together = [...Map.groupBy(suspects, (found) => getLast(found).series.kind).values()]
     .filter((same) => same.length >= minSubjects)
     .map((same) => sortOccurrences(same.flat()))
-    .filter((found) => listIncidents(found).length >= minSubjects && !createUsualCheck(all, scope)(found))
+    .filter((found) => listBursts(found).length >= minSubjects && !createUsualCheck(all, scope)(found))
     .filter((found) => weighStreaks(found, scope, minSubjects).stops);
   return [...together.map((found) => toFinding(found, all, { verdict: 'stop' }, scope)), ...each];
 }

@@ -15,8 +15,8 @@ const limitsByKind: Readonly<Partial<Record<SignalKind, { readonly times: number
 
 /** A streak that begins this soon after a reboot or an outage may be part of the start, and counts only if it lasts. */
 const startMs = 2 * minuteMs;
-/** Occurrences this close together are one incident. */
-const sameIncidentMs = 5 * secondMs;
+/** Occurrences this close together are one burst. */
+const sameBurstMs = 5 * secondMs;
 /** A longer pause ends a streak, unless a back-off explains it. Kubernetes retries most things sooner. */
 const maxPauseMs = 150 * secondMs;
 const waitsMs = { min: 15 * secondMs, single: minuteMs, max: 5 * minuteMs, maxBackOff: 6 * minuteMs };
@@ -37,18 +37,17 @@ export const getLast = (all: readonly RunOccurrence[]): RunOccurrence => all.at(
 export const sortOccurrences = (all: readonly RunOccurrence[]): readonly RunOccurrence[] =>
   all.toSorted((a, b) => a.at - b.at);
 
-export function listIncidents(all: readonly RunOccurrence[]): readonly RunOccurrence[] {
-  const incidents: RunOccurrence[] = [];
-  for (const one of all)
-    if (one.at - (incidents.at(-1)?.at ?? Number.NEGATIVE_INFINITY) >= sameIncidentMs) incidents.push(one);
-  return incidents;
+export function listBursts(all: readonly RunOccurrence[]): readonly RunOccurrence[] {
+  const bursts: RunOccurrence[] = [];
+  for (const one of all) if (one.at - (bursts.at(-1)?.at ?? Number.NEGATIVE_INFINITY) >= sameBurstMs) bursts.push(one);
+  return bursts;
 }
 
 /** Twice the longest recent gap allows for a back-off. It is 0 if nothing has repeated. */
 function getRhythmMs(streak: Streak): number {
-  const incidents = listIncidents(streak).slice(-4);
-  const gapsMs = incidents.slice(1).map(({ at }, index) => at - Number(incidents[index]?.at));
-  return gapsMs.length === 0 ? 0 : Math.min(waitsMs.maxBackOff, 2 * Math.max(...gapsMs) + sameIncidentMs);
+  const bursts = listBursts(streak).slice(-4);
+  const gapsMs = bursts.slice(1).map(({ at }, index) => at - Number(bursts[index]?.at));
+  return gapsMs.length === 0 ? 0 : Math.min(waitsMs.maxBackOff, 2 * Math.max(...gapsMs) + sameBurstMs);
 }
 
 function listStreaks(all: readonly RunOccurrence[], { isHeldBack }: StreakSources): readonly Streak[] {
@@ -126,7 +125,7 @@ const minStormPods = 30;
 /** Whether a container has crashed again after a long back-off, although all that it needs has been back for a while. */
 function isDeepInBackOff(streak: Streak): boolean {
   const { at, calmFrom, series } = getLast(streak);
-  const [before] = listIncidents(streak).slice(-2);
+  const [before] = listBursts(streak).slice(-2);
   const neverRuns = series.kind === 'crash' && Number(series.uptimeMs) < minUptimeMs;
   return neverRuns && at - Number(before?.at) >= longBackOffMs && at - calmFrom >= minuteMs;
 }
@@ -193,7 +192,7 @@ export function weighStreaks(
     .map((streak) => ({ streak, dueAt: getDueAt(streak, context) }))
     .filter(({ streak, dueAt }) => context.getReadAt(getLast(streak)) < dueAt);
   const times = listTimes(streaks, kind);
-  const count = kind === 'failed' ? sumOccurrences(times) : listIncidents(times).length;
+  const count = kind === 'failed' ? sumOccurrences(times) : listBursts(times).length;
   const meanGapMs = (Number(times.at(-1)?.at) - Number(times[0]?.at)) / Math.max(1, count - 1);
   const isPattern =
     count >= (minTimes ?? limit.times) &&

@@ -252,7 +252,7 @@ export function draftAbsenceEntry(absence: MachineAbsence, context: TimelineCont
   );
 }
 
-/** Merges the repeated stops of one machine into a single incident. */
+/** Merges the repeated stops of one machine into a single entry. */
 export function mergeBootLoopEntries(drafts: readonly EntryDraft[]): readonly EntryDraft[] {
   const stops = drafts.filter(({ series }) => series?.name === 'stopped');
   const seriesByKey = new Map(stops.map(({ key, series }) => [key, series]));

@@ -8,16 +8,16 @@ import { findAbsences, isPlannedAbsence } from './absences.ts';
 import { draftCommandEntries, draftMachineEntries, draftMemberEntries, findLeaderChanges } from './change-entries.ts';
 import { createInstantEntry, type EntryDraft, mergeDraftSeries, type TimelineContext, toEntryNodes } from './drafts.ts';
 import {
-  foldIntoIncidents,
+  foldIntoEntries,
   foldIntoSoleControlPlaneAbsences,
   getEntryEnd,
-  isDuringIncident,
-  isNearIncidentStartOrEnd,
-  isOnIncidentNode,
+  isDuringEntry,
+  isNearStartOrEnd,
+  isOnEntryNode,
   isOutageExplainedBy,
   isSeparateServiceFailure,
   recoveryGraceMs,
-} from './incidents.ts';
+} from './fold-entries.ts';
 import type { KnownBoot } from './known-boots.ts';
 import {
   filterByKind,
@@ -195,7 +195,7 @@ export function findUnexpectedBoots(input: TimelineInput): ReadonlyMap<string, r
   return new Map(input.nodes.map((node) => [node.address, findBoots(node)]));
 }
 
-/** Returns one entry for each incident or change of the last 30 days, oldest first. */
+/** Returns one entry for each fault or change of the last 30 days, oldest first. */
 export function buildTimelineEntries(input: TimelineInput): readonly TimelineEntry[] {
   const { notes, nodes, changes, now } = input;
   const context = createTimelineContext(input);
@@ -204,8 +204,8 @@ export function buildTimelineEntries(input: TimelineInput): readonly TimelineEnt
   const draftForMachines = (what: ProblemPeriodKind) =>
     machines.flatMap((machine) => draftPeriodEntries(what, machine, context));
   const draftForCluster = (what: ProblemPeriodKind) => draftPeriodEntries(what, { machine: null, notes }, context);
-  const isOwnPart = (part: EntryDraft, incident: EntryDraft) =>
-    isOnIncidentNode(part, incident) && isDuringIncident(part, incident, now);
+  const isOwnPart = (part: EntryDraft, parent: EntryDraft) =>
+    isOnEntryNode(part, parent) && isDuringEntry(part, parent, now);
   // A configuration change keeps its own entry, because the entry for its reboot does not mention it.
   const covered = new Set(absences.flatMap(({ ours }) => ours).filter(({ kind }) => kind !== 'configure'));
   const commands = draftCommandEntries(
@@ -220,7 +220,7 @@ export function buildTimelineEntries(input: TimelineInput): readonly TimelineEnt
     nodes,
     now,
   );
-  const [withOwn, unexplained] = foldIntoIncidents(
+  const [withOwn, unexplained] = foldIntoEntries(
     withEffects,
     [
       ...draftForMachines('service'),
@@ -228,32 +228,32 @@ export function buildTimelineEntries(input: TimelineInput): readonly TimelineEnt
       ...rest.filter(({ kind }) => kind === 'problem'),
       ...draftForMachines('app'),
     ],
-    // A problem that starts after the machine is back is a new incident, as problems caused by a boot are never noted.
-    (part, incident) =>
-      isOwnPart(part, incident) &&
-      !isSeparateServiceFailure(part, incident, now) &&
-      (part.kind !== 'problem' || part.at <= getEntryEnd(incident, now)),
+    // A problem that starts after the machine is back is an entry of its own, as problems caused by a boot are never noted.
+    (part, parent) =>
+      isOwnPart(part, parent) &&
+      !isSeparateServiceFailure(part, parent, now) &&
+      (part.kind !== 'problem' || part.at <= getEntryEnd(parent, now)),
   );
-  const [ordered, left] = foldIntoIncidents(commands, unexplained, isOwnPart);
-  const [services, members] = foldIntoIncidents(
+  const [ordered, left] = foldIntoEntries(commands, unexplained, isOwnPart);
+  const [services, members] = foldIntoEntries(
     left.filter(({ kind }) => kind === 'service'),
     left.filter(({ kind }) => kind === 'etcd'),
     isOwnPart,
   );
-  const [quorums, lone] = foldIntoIncidents(
+  const [quorums, lone] = foldIntoEntries(
     rest.filter(({ kind }) => kind === 'etcd'),
     members,
-    (part, incident) => isDuringIncident(part, incident, now),
+    (part, parent) => isDuringEntry(part, parent, now),
   );
-  const [incidents, others] = foldIntoIncidents(
+  const [parents, others] = foldIntoEntries(
     [...withOwn, ...quorums],
     [...draftLeaderEntries(notes, context), ...draftForCluster('unreachable')],
-    (part, incident) =>
-      part.kind === 'outage' ? isOutageExplainedBy(part, incident, now) : isNearIncidentStartOrEnd(part, incident, now),
+    (part, parent) =>
+      part.kind === 'outage' ? isOutageExplainedBy(part, parent, now) : isNearStartOrEnd(part, parent, now),
   );
 
   return mergeDraftSeries([
-    ...mergeBootLoopEntries(incidents),
+    ...mergeBootLoopEntries(parents),
     ...others,
     ...ordered,
     ...services,

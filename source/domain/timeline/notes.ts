@@ -6,7 +6,7 @@ import type { MemoryKill, PastBoot } from './types.ts';
 
 // The timeline stores observations, never conclusions (`domain/timeline/notes.ts`). Each program atomically replaces
 // its own file and reads the others', so there is no lock. `buildTimelineEntries` merges these notes and the audit
-// log into incidents. Nothing is polled for it. The files are kept by cluster CA, for 30 days and up to about 4 MB.
+// log into entries. Nothing is polled for it. The files are kept by cluster CA, for 30 days and up to about 4 MB.
 // Its page and command are one view (`views/timeline`); the pane is `ui/timeline/pane-lines.ts`.
 
 /** Identifies a machine as it was known when a note was made. */

@@ -31,7 +31,7 @@ export function findEarliestPossibleStart(spans: readonly WatchedSpan[], at: num
   return last && last.until < at ? { notBefore: last.until } : {};
 }
 
-/** Combines the periods that make up one incident. */
+/** Combines the periods that make up one entry. */
 export interface MergedPeriod extends NoteOfKind<'spell'> {
   readonly parts: readonly NoteOfKind<'spell'>[];
   /** Counts how often the condition started. */

@@ -40,7 +40,7 @@ export type TimelineEntryKind =
   | 'snapshot'
   | 'unwatched';
 
-/** Describes one incident or change, with everything that belongs to it. Times are in ms since the epoch. */
+/** Describes one fault or change, with everything that belongs to it. Times are in ms since the epoch. */
 export interface TimelineEntry {
   /** The key is unique, and stable from one reading to the next. */
   readonly key: string;
@@ -61,7 +61,7 @@ export interface TimelineEntry {
   readonly details: readonly string[];
   /** Points to the relevant log of the first node. `isBeforeBoot` selects the last lines before the boot at `at`. */
   readonly log?: { readonly id: string; readonly at: number; readonly isBeforeBoot: boolean };
-  /** When the last event began, if the entry stands for a series of incidents. */
+  /** When the last event began, if the entry stands for a series of them. */
   readonly lastAt?: number;
 }
 

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { findSimilarName } from '../../config/names.ts';
 import { joinFirst } from '../../domain/base/count-text.ts';
 import { homelabApplications } from '../../simulator/applications/homelab.ts';
-import { withOvernightIncidents } from '../../simulator/cluster/clusters.ts';
+import { withOvernightFaults } from '../../simulator/cluster/clusters.ts';
 import type { SimulatedKubernetesApi } from '../../simulator/kubernetes/kubernetes-api.ts';
 import {
   createAgedScenario,
@@ -53,7 +53,7 @@ const createFullHomelab = (now: number): Scenario => ({
 });
 
 const scenarioBuilders = {
-  homelab: (now: number): Scenario => withOvernightIncidents(createFullHomelab(now)),
+  homelab: (now: number): Scenario => withOvernightFaults(createFullHomelab(now)),
   storage: (now: number): Scenario => ({ ...createFullHomelab(now), storage: true }),
   fleet: createFleetWithFaults,
   aged: createAgedScenario,

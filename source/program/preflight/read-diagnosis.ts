@@ -42,14 +42,14 @@ export function createDiagnosisReader(
     readWarnings: (signal) => listPodWarnings(options, { signal, timeoutMs: kubernetesTimeoutMs }),
     readChanges: () => readChangeHistory(options, cluster.getState()),
     readRollback: async () => null,
-    muted: [],
+    mutedKinds: [],
     now: Date.now,
   });
   return (signal) => diagnose(doctor, cluster, signal);
 }
 
 async function diagnose(doctor: DoctorController, cluster: ClusterStore, signal: AbortSignal) {
-  doctor.store.setState({ muted: cluster.getState().muted ?? [] });
+  doctor.store.setState({ mutedKinds: cluster.getState().mutedKinds ?? [] });
   await runWithTimeout(stretchDeadline(cluster, diagnosisTimeoutMs), signal, async (until) => {
     // The roles and versions decide what is read from each node.
     await waitUntilFullyRead(cluster, diagnosisTimeoutMs, ({ nodes }) => {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { getLastValue } from '../../domain/base/loaded.ts';
-import type { UnfinishedRun } from '../../domain/health/unfinished-run.ts';
+import type { UnfinishedRun } from '../../domain/problems/unfinished-run.ts';
 import { createOpenJournalLister, inspectOpenJournal, type OpenJournal } from '../../state/run/open-runs.ts';
 import type { RunDriver } from '../../state/run/run-driver.ts';
 import type { Engine } from '../engine.ts';

@@ -189,8 +189,8 @@ function createFleetNode(index: number, now: number): SimulatedNode {
   };
 }
 
-/** Adds last night's incidents: the node intel was down for four minutes, and m1mac had an out-of-memory kill. */
-export function withOvernightIncidents(scenario: Scenario): Scenario {
+/** Adds last night's faults: the node intel was down for four minutes, and m1mac had an out-of-memory kill. */
+export function withOvernightFaults(scenario: Scenario): Scenario {
   const { startedAt, nodes } = scenario;
   const back = startedAt - 5 * hourMs;
   const changes = ({ hostname, bootedAt }: SimulatedNode): Partial<SimulatedNode> => {

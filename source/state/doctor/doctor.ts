@@ -91,7 +91,7 @@ export interface DoctorOptions extends PartSources, SilentMachineReaders {
   readonly readClaims?: ClaimReader;
   /** Also reads the configurations that give leads. A plan needs none. */
   readonly comparesPeers?: boolean;
-  readonly muted: readonly string[];
+  readonly mutedKinds: readonly string[];
 }
 
 /** After this timeout, the doctor reads only the nodes that respond. */
@@ -106,7 +106,7 @@ export const initialDoctorState: DoctorState = {
   changes: [],
   kubernetesRollback: null,
   stops: new Map(),
-  muted: [],
+  mutedKinds: [],
   readAt: null,
 };
 
@@ -274,7 +274,7 @@ async function examine(examination: Examination): Promise<void> {
 export function createDoctor(options: DoctorOptions): DoctorController {
   const store = createStore<DoctorState>()(() => ({
     ...initialDoctorState,
-    muted: options.muted,
+    mutedKinds: options.mutedKinds,
     ...(options.testJobs && { jobTests: { kind: 'pending' } }),
     ...(options.testPodNetwork && { podNetwork: { kind: 'pending' } }),
   }));

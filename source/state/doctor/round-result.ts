@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { FullCheck } from '../../domain/answer/healthy-answer.ts';
 import { isUnresponsive, isUpAndRunning } from '../../domain/cluster/nodes/node.ts';
 import { assessNodeInDetail } from '../../domain/cluster/status/health.ts';
 import {
@@ -8,11 +9,10 @@ import {
   type TrackedFindings,
 } from '../../domain/doctor/confirmation.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
-import { countFailedChecks, type FailedCheck, withoutWorkingChecks } from '../../domain/health/failing-checks.ts';
-import type { FullCheck } from '../../domain/health/healthy-answer.ts';
 import { toDiskMeter } from '../../domain/meters/gauges.ts';
 import { emptyMeters, getNodeMeters } from '../../domain/meters/meters.ts';
 import { withGauges } from '../../domain/meters/record.ts';
+import { countFailedChecks, type FailedCheck, withoutWorkingChecks } from '../../domain/problems/failing-checks.ts';
 import type { ClusterState, DoctorReadings } from '../cluster.ts';
 import { selectFullDiagnosis } from '../findings.ts';
 import { selectNodeNameLookup, selectNodes } from '../selectors.ts';

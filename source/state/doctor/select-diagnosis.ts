@@ -55,7 +55,7 @@ export interface DoctorState extends Partial<Pick<AppFacts, 'claims' | 'crashErr
   readonly machineEvents?: ReadonlyMap<string, readonly NotedEvent[]>;
   readonly folderSettings?: ReadonlyMap<string, readonly NamedSetting[]>;
   /** The kinds of findings that config.json mutes. */
-  readonly muted: readonly string[];
+  readonly mutedKinds: readonly string[];
   /** When a command began its burst of reads. */
   readonly ownLoadSince?: number;
   /** The addresses of the nodes that the last complete read has spared, because they struggled. */
@@ -67,7 +67,15 @@ export interface DoctorState extends Partial<Pick<AppFacts, 'claims' | 'crashErr
 export type DoctorStore = StoreApi<DoctorState>;
 
 export const toDoctorReadings = memoize((state: DoctorState): DoctorReadings => {
-  const { nodes, insecureResponses, ownLoadSince, muted: _muted, spared: _spared, readAt: _readAt, ...read } = state;
+  const {
+    nodes,
+    insecureResponses,
+    ownLoadSince,
+    mutedKinds: _mutedKinds,
+    spared: _spared,
+    readAt: _readAt,
+    ...read
+  } = state;
   return {
     ...read,
     getNodeDetails(node) {
@@ -87,7 +95,7 @@ export const selectDiagnosedNodes = (cluster: ClusterState, read: DoctorState): 
 
 const memoizedDiagnosis = memoize((cluster: ClusterState) =>
   memoize((read: DoctorState) =>
-    diagnoseCluster(toFullDoctorInput(cluster, toDoctorReadings(read)), read.muted, selectMutesInForce(cluster)),
+    diagnoseCluster(toFullDoctorInput(cluster, toDoctorReadings(read)), read.mutedKinds, selectMutesInForce(cluster)),
   ),
 );
 

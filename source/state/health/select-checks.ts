@@ -1,7 +1,7 @@
 import { formatRemedyClause } from '../../domain/doctor/finding.ts';
-import { formatWithSubject } from '../../domain/health/problems.ts';
 import { checkTalosHealth } from '../../domain/health/talos-checks.ts';
 import { createHealthCheck, type HealthCheck, healthFinding } from '../../domain/health/types.ts';
+import { formatWithSubject } from '../../domain/problems/problems.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectSymptoms } from '../problems.ts';
 import { memoizeStable, selectEtcd, selectEtcdDoubt, selectNodes } from '../selectors.ts';

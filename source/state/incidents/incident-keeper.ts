@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { ClusterProblem } from '../../domain/health/problems.ts';
 import {
   emptyIncidentRecord,
   type Incident,
@@ -13,6 +12,7 @@ import {
 import { followMovedNodes } from '../../domain/incidents/moved-nodes.ts';
 import { type MuteRequest, withMute, withoutMutes } from '../../domain/incidents/muting.ts';
 import { listProblemFaults } from '../../domain/incidents/problem-parts.ts';
+import type { ClusterProblem } from '../../domain/problems/problems.ts';
 import { explainError } from '../../text/file-text.ts';
 import type { ClusterState } from '../cluster.ts';
 import { abortableDelay } from '../pause.ts';

@@ -3,11 +3,11 @@ import { isClientSideFailure } from '../../domain/base/failure.ts';
 import type { ReadingName } from '../../domain/base/freshness.ts';
 import { getLastValue, isNotAllowed, type Loaded } from '../../domain/base/loaded.ts';
 import { failureThreshold, getHostname, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
-import { failingChecksKey } from '../../domain/health/failing-checks.ts';
-import { noProblemDetails } from '../../domain/health/list-problems.ts';
-import type { ClusterProblem } from '../../domain/health/problems.ts';
 import type { Absence, ProblemObservation, RecordedFault } from '../../domain/incidents/incidents.ts';
 import type { NodeListing } from '../../domain/incidents/moved-nodes.ts';
+import { failingChecksKey } from '../../domain/problems/failing-checks.ts';
+import { noProblemDetails } from '../../domain/problems/list-problems.ts';
+import type { ClusterProblem } from '../../domain/problems/problems.ts';
 import { getStorageReadProblem } from '../../domain/storage/blockers.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectShownProblems } from '../cluster-answer.ts';
@@ -106,7 +106,7 @@ function explainAbsence(state: ClusterState, fault: RecordedFault, view: Viewpoi
   const checkedAt = Math.max(view.listedAt.get(fault.key) ?? 0, state.round?.fullCheck?.at ?? 0);
   if (checkedAt < fault.listedAt) return 'unread';
   if (isRemoved(state, fault)) return view.hasFixedNodes || mayListMoreNodes(state) ? 'unread' : 'dismissed';
-  if (fault.finding && state.muted?.includes(fault.finding.name)) return 'dismissed';
+  if (fault.finding && state.mutedKinds?.includes(fault.finding.name)) return 'dismissed';
   return isRead(state, fault) ? 'over' : 'unread';
 }
 

@@ -1,4 +1,3 @@
-import type { ClusterProblem, ProblemSubject } from '../../domain/health/problems.ts';
 import {
   afterAttempt,
   type Decision,
@@ -9,6 +8,7 @@ import {
 } from '../../domain/incidents/decide-message.ts';
 import type { DeliveryLog, ProblemObservation } from '../../domain/incidents/incidents.ts';
 import { applyLogChanges, listNews, listOpenSubjects, type News } from '../../domain/incidents/news.ts';
+import type { ClusterProblem, ProblemSubject } from '../../domain/problems/problems.ts';
 import type { DeliveryLogStore } from './delivery-logs.ts';
 import type { IncidentKeeper } from './incident-keeper.ts';
 

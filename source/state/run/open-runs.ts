@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import type { RunInstallation } from '../../domain/cluster/history/pending-boots.ts';
-import type { UnfinishedRun } from '../../domain/health/unfinished-run.ts';
+import type { UnfinishedRun } from '../../domain/problems/unfinished-run.ts';
 import { holdsOwnCordon } from '../../domain/run/drain/own-cordon.ts';
 import { describeRunTask } from '../../domain/run/kinds.ts';
 import { isBeforeReboot } from '../../domain/run/machine/installation.ts';

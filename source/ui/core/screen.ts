@@ -1,9 +1,9 @@
+import type { Explanation } from '../../domain/answer/explanation.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import type { Route } from '../../domain/cluster/inventory/endpoint-failure.ts';
 import type { TalosService } from '../../domain/cluster/nodes/node.ts';
 import type { ClusterToJoin, PreparedMachine } from '../../domain/deploy/choices.ts';
 import type { MachinePatchFile } from '../../domain/deploy/machine.ts';
-import type { IncidentSummary } from '../../domain/health/incident.ts';
 import type { ListedContainer } from '../../domain/logs/source.ts';
 import type { PlannedCommand, UpgradeChoices, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
@@ -242,7 +242,7 @@ export interface Screen {
   /** Returns the notice to show below the nodes, or null if there is none. */
   notice(state: ClusterState): string | null;
   /** Returns the fault that the live view explains, or null if there is none. */
-  incident(): IncidentSummary | null;
+  explanation(): Explanation | null;
   /** Returns true if the cluster's answer stands above whatever hides the table. */
   hasAnswerAbove(): boolean;
   /** Returns the current time in ms since the epoch. */

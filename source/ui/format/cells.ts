@@ -15,8 +15,8 @@ import {
 import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
 import { countServices, type Health } from '../../domain/cluster/status/health.ts';
 import { type DriftState, formatComparison, type NodeComparison } from '../../domain/drift/drift-state.ts';
-import type { NodeVerdict } from '../../domain/health/problems.ts';
 import type { NodeLabel } from '../../domain/preflight/answers.ts';
+import type { NodeVerdict } from '../../domain/problems/problems.ts';
 import type { VerdictLookup } from '../../state/problems.ts';
 import { memoize } from '../../state/selectors.ts';
 import { truncateMiddle } from '../../text/width.ts';

@@ -21,7 +21,7 @@ export interface ScreenLayoutInput {
   /** The graphs have too few values yet. */
   readonly hasOnlyGauges?: boolean;
   /** The rows that "what happened" and "what now" need in full. */
-  readonly incidentRows?: number;
+  readonly explanationRows?: number;
   readonly hasMuted?: boolean;
   readonly hasAnswerAbove?: boolean;
 }
@@ -35,8 +35,8 @@ export interface ScreenLayout {
   /** This includes the answer, the heading, and the notice line below the table. */
   readonly table: number;
   /** "What happened" and "what now". */
-  readonly incident?: number;
-  /** The row that the muted incidents share. */
+  readonly explanation?: number;
+  /** The row that the muted problems share. */
   readonly muted?: number;
   /** The strip that shows the graphs of several nodes side by side. */
   readonly graphs: number;
@@ -152,31 +152,31 @@ function getMaxNoticeLines(rows: number): number {
 }
 
 const minLogHeight = 3;
-const minIncidentHeight = 5;
+const minExplanationHeight = 5;
 /** A long table shrinks to leave a fault this many rows. */
-const usefulIncidentHeight = 10;
-const minTableHeightAboveIncident = 7;
+const usefulExplanationHeight = 10;
+const minTableHeightAboveExplanation = 7;
 /** With this many rows, a fault always has room, unless the user has enlarged the table. */
-export const minRowsForIncident = 2 + minTableHeightAboveIncident + minIncidentHeight + minLogHeight;
+export const minRowsForExplanation = 2 + minTableHeightAboveExplanation + minExplanationHeight + minLogHeight;
 
 /** Returns null if there is no fault or no room for it, or if the user works in another pane. */
-function layoutIncident(lines: number, usualTable: number, needs: ScreenLayoutInput): Partial<ScreenLayout> | null {
-  const { incidentRows = 0, pane, columns, tableShare } = needs;
-  if (incidentRows === 0 || pane !== 'table') return null;
-  const maxTable = Math.max(minTableHeightAboveIncident, lines - minLogHeight - usefulIncidentHeight);
+function layoutExplanation(lines: number, usualTable: number, needs: ScreenLayoutInput): Partial<ScreenLayout> | null {
+  const { explanationRows = 0, pane, columns, tableShare } = needs;
+  if (explanationRows === 0 || pane !== 'table') return null;
+  const maxTable = Math.max(minTableHeightAboveExplanation, lines - minLogHeight - usefulExplanationHeight);
   const table = tableShare === defaultTableSharePercent ? Math.min(usualTable, maxTable) : usualTable;
   const room = lines - table - minLogHeight;
-  if (room < minIncidentHeight) return null;
-  const incident = Math.min(incidentRows, room);
-  const rest = lines - table - incident;
+  if (room < minExplanationHeight) return null;
+  const explanation = Math.min(explanationRows, room);
+  const rest = lines - table - explanation;
   const half = Math.floor(rest / 2);
-  if (half < smallCardHeight) return { table, incident, log: rest };
+  if (half < smallCardHeight) return { table, explanation, log: rest };
   if (columns >= minColumnsForSidePane) {
     const card = Math.min(maxCardHeight, Math.max(half, rest - backgroundLogHeight));
-    return { table, incident, card, side: Math.round(columns * sidePaneWidthRatio), log: rest - card };
+    return { table, explanation, card, side: Math.round(columns * sidePaneWidthRatio), log: rest - card };
   }
   const timeline = getStackedTimelineHeight(smallCardHeight, rest - smallCardHeight, needs);
-  return { table, incident, card: smallCardHeight + timeline, timeline, log: rest - smallCardHeight - timeline };
+  return { table, explanation, card: smallCardHeight + timeline, timeline, log: rest - smallCardHeight - timeline };
 }
 
 /**
@@ -197,8 +197,8 @@ function divideScreen(needs: ScreenLayoutInput): ScreenLayout {
     return { ...emptyLayout, table: lines - card, card };
   }
   const table = getTableHeight(lines, needs) + Math.max(0, notice - 1);
-  const withIncident = layoutIncident(lines, table, needs);
-  if (withIncident) return { ...emptyLayout, ...withIncident };
+  const withExplanation = layoutExplanation(lines, table, needs);
+  if (withExplanation) return { ...emptyLayout, ...withExplanation };
   const graphs = getGraphStripHeight(lines - table, needs);
   const card = withoutBlankRows(getGrownCardHeight(lines - table - graphs, graphs > 0, needs), table, needs);
   const side = card > 0 && columns >= minColumnsForSidePane ? Math.round(columns * sidePaneWidthRatio) : 0;
@@ -217,13 +217,13 @@ function divideScreen(needs: ScreenLayoutInput): ScreenLayout {
   };
 }
 
-/** The row of muted incidents comes out of the log, or else out of a fault's rows. */
+/** The row of muted problems comes out of the log, or else out of a fault's rows. */
 export function layoutScreen(needs: ScreenLayoutInput): ScreenLayout {
   const layout = divideScreen(needs);
-  const { table, log, incident = 0 } = layout;
+  const { table, log, explanation = 0 } = layout;
   if (!needs.hasMuted || table === 0) return layout;
   if (log > minLogHeight) return { ...layout, muted: 1, log: log - 1 };
-  return incident > minIncidentHeight ? { ...layout, muted: 1, incident: incident - 1 } : layout;
+  return explanation > minExplanationHeight ? { ...layout, muted: 1, explanation: explanation - 1 } : layout;
 }
 
 /** Returns the next larger or smaller share. Shrinking starts from the height that the table actually uses. */

@@ -5,7 +5,7 @@ import type { NodeInventory } from '../../domain/cluster/inventory/inventory.ts'
 import { getBootMarker, getHostname, getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
 import { getHealthSeverity } from '../../domain/cluster/status/health.ts';
-import type { NodeVerdict } from '../../domain/health/problems.ts';
+import type { NodeVerdict } from '../../domain/problems/problems.ts';
 import { compareVersions } from '../../domain/talos/versions.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectVerdictLookup, type VerdictLookup } from '../../state/problems.ts';

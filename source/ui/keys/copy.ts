@@ -11,7 +11,7 @@ import { tabPages } from '../core/page-names.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import type { KeyboardFocus } from '../core/view-state.ts';
 import { getSelectedSettingValue } from '../kubeconfig/kubeconfig-page.ts';
-import { findTextToCopy } from '../overview/incident-keys.ts';
+import { findTextToCopy } from '../overview/explanation-keys.ts';
 import { getSelectedFault } from '../rehearsal/fault-picker-state.ts';
 import { getSelectedSupportValue } from '../support/support-page.ts';
 import { getSelectedFilePath } from '../tabs/files-bindings.ts';
@@ -36,8 +36,11 @@ function selectedTabRowText(screen: Screen): string {
 }
 
 function selectedTableText(screen: Screen): string {
-  const incident = screen.layout().incident && screen.view.getState().marked.length === 0 ? screen.incident() : null;
-  return (incident && findTextToCopy(incident)?.text) ?? getTargetAddresses(screen).map(screen.nodeName).join('\n');
+  const explanation =
+    screen.layout().explanation && screen.view.getState().marked.length === 0 ? screen.explanation() : null;
+  return (
+    (explanation && findTextToCopy(explanation)?.text) ?? getTargetAddresses(screen).map(screen.nodeName).join('\n')
+  );
 }
 
 function selectedTargetText(screen: Screen): string {

@@ -17,7 +17,7 @@ import { isTextKey, type KeyName } from '../input/keys.ts';
 import { createTextField } from '../input/text-field.ts';
 import { updateLogView } from '../logs/commands.ts';
 import { openLogPicker } from '../logs/sources-commands.ts';
-import { fixProblemBinding } from '../overview/incident-keys.ts';
+import { fixProblemBinding } from '../overview/explanation-keys.ts';
 import { sharedPageBindings, toggleFullDetails } from '../pages/commands.ts';
 import { getActiveRunNode, getRunProgress } from '../pages/run-view.ts';
 import { openPalette } from '../palette/palette-page.ts';

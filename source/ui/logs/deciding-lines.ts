@@ -1,6 +1,6 @@
+import type { ExplanationLog } from '../../domain/answer/explanation-log.ts';
 import { cleanLogLine, type EvidenceEntry, parseEvidenceEntries } from '../../domain/doctor/logs/evidence-line.ts';
 import { findKeyErrorLines } from '../../domain/doctor/logs/log-errors.ts';
-import type { IncidentLog } from '../../domain/health/incident-log.ts';
 import { levelLetters, warningLevel } from '../../domain/logs/level.ts';
 import type { LogRing } from '../../domain/logs/ring.ts';
 import { formatShortLogTime } from '../../domain/logs/times.ts';
@@ -42,7 +42,7 @@ function findQuotedLine(ring: LogRing, quotes: readonly string[]): number | null
 /** Returns null if no line stands out. */
 export function findDecidingEntries(
   ring: LogRing,
-  { hasExited, quotes, title }: IncidentLog,
+  { hasExited, quotes, title }: ExplanationLog,
   now: number,
 ): DecidingEntries | null {
   const quoted = hasExited || quotes.length === 0 ? null : findQuotedLine(ring, quotes);

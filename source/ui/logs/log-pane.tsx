@@ -1,6 +1,6 @@
 import { Box, Text } from 'ink';
 import { memo, type ReactElement, useMemo } from 'react';
-import type { IncidentLog } from '../../domain/health/incident-log.ts';
+import type { ExplanationLog } from '../../domain/answer/explanation-log.ts';
 import { warningLevel } from '../../domain/logs/level.ts';
 import type { LinePosition } from '../../domain/logs/order.ts';
 import type { PatternTable } from '../../domain/logs/pattern-table.ts';
@@ -161,21 +161,21 @@ const minPaneRows = { withTitle: 2, withProblem: 3 };
 interface LogPaneProps extends PaneProps {
   /** The column of the divider between the two panes above this one. */
   readonly joint?: number | undefined;
-  readonly incidentLog?: IncidentLog | null;
+  readonly explanationLog?: ExplanationLog | null;
 }
 
 /** Returns null unless the pane shows this log, and a line in it decides the problem. */
-function useDecidingEntries(log: IncidentLog | null | undefined, { sources }: LogState): DecidingEntries | null {
+function useDecidingEntries(log: ExplanationLog | null | undefined, { sources }: LogState): DecidingEntries | null {
   const { archive } = useLogReader();
-  const incidentLog = useView(isLogUntouched) ? log : null;
+  const explanationLog = useView(isLogUntouched) ? log : null;
   const clock = useCluster((state) => state.clock);
   const isShown =
-    incidentLog && sources.some(({ source }) => getLogSourceKey(source) === getLogSourceKey(incidentLog.source));
-  const ring = isShown ? archive.ring(incidentLog.source) : null;
+    explanationLog && sources.some(({ source }) => getLogSourceKey(source) === getLogSourceKey(explanationLog.source));
+  const ring = isShown ? archive.ring(explanationLog.source) : null;
   const end = ring?.next;
   return useMemo(
-    () => (ring && incidentLog && end !== undefined ? findDecidingEntries(ring, incidentLog, clock) : null),
-    [ring, end, incidentLog, clock],
+    () => (ring && explanationLog && end !== undefined ? findDecidingEntries(ring, explanationLog, clock) : null),
+    [ring, end, explanationLog, clock],
   );
 }
 
@@ -185,7 +185,7 @@ export const LogPane = memo(function LogPane({
   rows,
   focused,
   joint,
-  incidentLog,
+  explanationLog,
 }: LogPaneProps): ReactElement {
   const reader = useLogReader();
   const log = useLogState();
@@ -196,7 +196,7 @@ export const LogPane = memo(function LogPane({
       ({ source }) => source.kind === 'container' || isServiceBrokenOnNode(nodes.byId[source.address], source.name),
     ),
   );
-  const deciding = useDecidingEntries(incidentLog, log);
+  const deciding = useDecidingEntries(explanationLog, log);
   const isWarningsOnly = isUntouched && !isBroken && !deciding && log.sources.length > 0;
   const view = useMemo(
     () => ({ ...chosen, isFull: chosen.isFull && focused, ...(isWarningsOnly && { level: warningLevel }) }),

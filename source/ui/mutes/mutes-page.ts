@@ -1,8 +1,8 @@
+import { listHeadlineProblems } from '../../domain/answer/answer.ts';
 import { formatTimeSince } from '../../domain/base/age.ts';
 import type { Mute } from '../../domain/base/mutes.ts';
-import { listHeadlineProblems } from '../../domain/health/answer.ts';
-import type { ClusterProblem } from '../../domain/health/problems.ts';
 import { toListedFault } from '../../domain/incidents/problem-parts.ts';
+import type { ClusterProblem } from '../../domain/problems/problems.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectProblems } from '../../state/problems.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -39,8 +39,8 @@ function buildMutesContent(screen: Screen, columns: number): PageContent {
   const mutes = listMutes(state);
   const selected = getSelectedMute(screen);
   const head = [toLine(' Muted problems', 'bold')];
-  if (state.muted?.length)
-    head.push(...wrapHanging(' ', `config.json mutes: ${state.muted.join(', ')}`, columns, 'dim'));
+  if (state.mutedKinds?.length)
+    head.push(...wrapHanging(' ', `config.json mutes: ${state.mutedKinds.join(', ')}`, columns, 'dim'));
   if (selected) head.push(toLine(`   ${formatColumns('HOW LONG', 'MUTED')}PROBLEM`, 'dim'));
   const details = selected ? explainMute(selected, state) : ['Nothing was muted on the screen.'];
   return {
@@ -61,7 +61,7 @@ function buildMutesContent(screen: Screen, columns: number): PageContent {
 function findShownProblem(screen: Screen): ClusterProblem | undefined {
   const view = screen.view.getState();
   const place = getFocus({ ...view, dialog: 'none', pages: view.pages.filter((page) => page !== 'palette') });
-  if (place === 'table') return screen.incident()?.problem;
+  if (place === 'table') return screen.explanation()?.problem;
   const problems = selectProblems(screen.cluster());
   const address = getOpenNodeAddress(screen);
   const ofNode = problems.filter(({ subject }) => subject.kind === 'node' && subject.address === address);

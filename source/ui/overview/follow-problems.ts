@@ -1,8 +1,8 @@
 import { getLastList } from '../../domain/base/loaded.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { getHealthSeverity } from '../../domain/cluster/status/health.ts';
-import { collectSymptoms, toNodeVerdict } from '../../domain/health/problems.ts';
 import { createServiceLogSource, type LogSource } from '../../domain/logs/source.ts';
+import { collectSymptoms, toNodeVerdict } from '../../domain/problems/problems.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectProblems } from '../../state/problems.ts';
 import type { Screen } from '../core/screen.ts';
@@ -66,10 +66,10 @@ interface ProblemFollower {
 export function createProblemFollower(
   view: ViewStore,
   cluster: () => ClusterState,
-  { incident, selectedId, now, later }: Pick<Screen, 'incident' | 'selectedId' | 'now' | 'later'>,
+  { explanation, selectedId, now, later }: Pick<Screen, 'explanation' | 'selectedId' | 'now' | 'later'>,
 ): ProblemFollower {
   let peerLog: LogSource | null = null;
-  let incidentLog: LogSource | null = null;
+  let explanationLog: LogSource | null = null;
   let followed: string | null = null;
   let hasUserSelected = false;
   let keyPressedAt = 0;
@@ -109,14 +109,15 @@ export function createProblemFollower(
   function selectWorstNode(): void {
     const viewState = view.getState();
     const shown = selectVisibleNodes(cluster(), viewState);
-    const host = incident()?.host;
+    const host = explanation()?.host;
     const worst = findWorstNode(cluster(), shown, viewState.selected) ?? shown.find(({ address }) => address === host);
     peerLog = null;
     if (!worst) return;
     // If the node's own log is already open, its last lines before the outage are more useful than a peer's etcd log.
     const hasOwnLog = viewState.shownLog?.address === worst.address;
     if (!hasOwnLog) peerLog = findPeerEtcdLog(worst, shown);
-    const shownLog = peerLog || incidentLog?.address === worst.address ? null : findBrokenServiceLog(worst, viewState);
+    const shownLog =
+      peerLog || explanationLog?.address === worst.address ? null : findBrokenServiceLog(worst, viewState);
     if (followed === worst.address && shownLog === null) return;
     followed = worst.address;
     view.setState({ selected: followed, ...(shownLog && { shownLog }) });
@@ -133,8 +134,8 @@ export function createProblemFollower(
       if (pane === 'services' || service !== null) return null;
       // A log that the user is reading stays.
       const isChosen = hasUserSelected && shownLog?.address === selectedId();
-      if (pane === 'table' && !log.pause && !isChosen) incidentLog = incident()?.log?.source ?? null;
-      if (incidentLog?.address === selectedId()) return incidentLog;
+      if (pane === 'table' && !log.pause && !isChosen) explanationLog = explanation()?.log?.source ?? null;
+      if (explanationLog?.address === selectedId()) return explanationLog;
       return hasUserSelected ? null : peerLog;
     },
   };

@@ -1,5 +1,5 @@
+import { describeLoss } from '../../domain/answer/describe-problems.ts';
 import type { Answer } from '../../domain/base/frame.ts';
-import { describeLoss } from '../../domain/health/describe-problems.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectAppsAnswer, selectClusterAnswer, selectShownProblems } from '../../state/cluster-answer.ts';
 import { memoizeStable } from '../../state/selectors.ts';

@@ -1,5 +1,5 @@
 import { formatTimeSince } from '../../domain/base/age.ts';
-import { formatWithSubject } from '../../domain/health/problems.ts';
+import { formatWithSubject } from '../../domain/problems/problems.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectProblems } from '../../state/problems.ts';
 import { memoizeStable } from '../../state/selectors.ts';
@@ -8,12 +8,12 @@ import { displayWidth, padEnd, truncate } from '../../text/width.ts';
 import { factIndent } from '../text/frame-lines.ts';
 import { type Line, span } from '../text/lines.ts';
 
-interface MutedIncident {
+interface MutedProblem {
   readonly text: string;
   readonly age: string;
 }
 
-export const selectMutedIncidents = memoizeStable((state: ClusterState): readonly MutedIncident[] =>
+export const selectMutedProblems = memoizeStable((state: ClusterState): readonly MutedProblem[] =>
   selectProblems(state)
     .filter(({ mutedBy }) => mutedBy)
     .map(({ subject, short, knownSince, since }) => ({
@@ -23,9 +23,9 @@ export const selectMutedIncidents = memoizeStable((state: ClusterState): readonl
 );
 
 /** Counts those that do not fit. The first one is cut if need be, but keeps its age. */
-function fitIncidents(incidents: readonly MutedIncident[], width: number): string {
-  const countRest = (shown: number): string => (shown < incidents.length ? `, +${incidents.length - shown}` : '');
-  const texts = incidents.map(
+function fitProblems(problems: readonly MutedProblem[], width: number): string {
+  const countRest = (shown: number): string => (shown < problems.length ? `, +${problems.length - shown}` : '');
+  const texts = problems.map(
     ({ text, age }) => `${truncate(text, width - ` (${age})${countRest(1)}`.length)} (${age})`,
   );
   const join = (count: number): string => texts.slice(0, count).join(', ') + countRest(count);
@@ -34,8 +34,8 @@ function fitIncidents(incidents: readonly MutedIncident[], width: number): strin
   return join(count);
 }
 
-export function mutedLine(incidents: readonly MutedIncident[], key: string | null, columns: number): Line {
+export function mutedLine(problems: readonly MutedProblem[], key: string | null, columns: number): Line {
   const lead = ` ${key ?? ' '} `;
   const label = padEnd('muted ', factIndent - displayWidth(lead));
-  return [span(lead, 'accent'), span(label + fitIncidents(incidents, columns - displayWidth(lead + label) - 1), 'dim')];
+  return [span(lead, 'accent'), span(label + fitProblems(problems, columns - displayWidth(lead + label) - 1), 'dim')];
 }

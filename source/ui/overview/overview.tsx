@@ -9,9 +9,9 @@ import { useCluster, useView } from '../core/stores.tsx';
 import { minCardRowsForPods, type ScreenLayout } from '../format/layout.ts';
 import { findBoundKey } from '../mutes/commands.ts';
 import { ClusterAnswer } from './answer-row.tsx';
-import { planIncidentFix } from './incident-keys.ts';
-import { IncidentPane, useIncident } from './incident-pane.tsx';
-import { mutedLine, selectMutedIncidents } from './muted-row.ts';
+import { planExplainedFix } from './explanation-keys.ts';
+import { ExplanationPane, useExplanation } from './explanation-pane.tsx';
+import { mutedLine, selectMutedProblems } from './muted-row.ts';
 import { NodeTable } from './node-table.tsx';
 import { dividePanes } from './pane-heights.ts';
 import { DetailPanes, ErrorBoundary } from './panes.tsx';
@@ -37,9 +37,9 @@ function isCalmAt(state: ClusterState, address: string | null): boolean {
 /** The main screen shows the answer, the node table, a fault or the cluster's rows, and the selected node's log. */
 export function Overview({ screen, columns, layout, notice }: OverviewProps): ReactElement {
   const planned = usePlannedOutages(screen.upgrade.run);
-  const incident = useIncident(screen);
-  const muted = useCluster(selectMutedIncidents);
-  const subject = layout.incident ? incident?.problem.subject : undefined;
+  const explanation = useExplanation(screen);
+  const muted = useCluster(selectMutedProblems);
+  const subject = layout.explanation ? explanation?.problem.subject : undefined;
   const isCalm = () => planned.length === 0 && isCalmAt(screen.cluster(), screen.selectedId());
   useView(isCalm);
   const hasServices = useView((view) => view.pane === 'services');
@@ -61,15 +61,15 @@ export function Overview({ screen, columns, layout, notice }: OverviewProps): Re
           graphRows={layout.graphs}
         />
       )}
-      {incident && layout.incident ? (
+      {explanation && layout.explanation ? (
         <ErrorBoundary pane="the fault">
-          <IncidentPane
-            incident={incident}
-            fixKey={typeof planIncidentFix(screen) === 'string' ? null : findBoundKey(screen, 'fix-problem', 'table')}
+          <ExplanationPane
+            explanation={explanation}
+            fixKey={typeof planExplainedFix(screen) === 'string' ? null : findBoundKey(screen, 'fix-problem', 'table')}
             getNodeName={screen.nodeName}
             muteKey={findBoundKey(screen, 'mute-problem', 'table')}
             columns={columns}
-            rows={layout.incident}
+            rows={layout.explanation}
           />
         </ErrorBoundary>
       ) : null}
@@ -80,7 +80,7 @@ export function Overview({ screen, columns, layout, notice }: OverviewProps): Re
         columns={columns}
         planned={planned}
         sources={screen.sources}
-        incidentLog={incident?.log ?? null}
+        explanationLog={explanation?.log ?? null}
         explained={subject?.kind === 'node' ? subject.address : null}
       />
     </>

@@ -1,6 +1,6 @@
 import { Box, Text } from 'ink';
 import { Component, type ReactElement, type ReactNode } from 'react';
-import type { IncidentLog } from '../../domain/health/incident-log.ts';
+import type { ExplanationLog } from '../../domain/answer/explanation-log.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { PageSources } from '../core/data-sources.ts';
 import { useView } from '../core/stores.tsx';
@@ -44,7 +44,7 @@ interface DetailPanesProps {
   readonly heights: PaneHeights;
   readonly sources: PageSources;
   readonly explained: string | null;
-  readonly incidentLog: IncidentLog | null;
+  readonly explanationLog: ExplanationLog | null;
 }
 
 function VerticalDivider({ rows }: { readonly rows: number }): ReactElement {
@@ -76,7 +76,7 @@ export function DetailPanes({
   heights,
   sources,
   explained,
-  incidentLog,
+  explanationLog,
 }: DetailPanesProps): ReactElement {
   const { graphs, card, side, log } = layout;
   const pane = useView((view) => view.pane);
@@ -115,7 +115,7 @@ export function DetailPanes({
             columns={columns}
             rows={log - Number(hasNote)}
             focused={pane === 'log'}
-            incidentLog={incidentLog}
+            explanationLog={explanationLog}
             joint={side === 0 ? undefined : left}
           />
           {hasNote ? <Box height={1} /> : null}

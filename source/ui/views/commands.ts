@@ -26,10 +26,10 @@ export function openView(screen: Screen, name: ViewName): void {
 
 /** Goes to the pod that "what now" names. */
 function selectFailingPod(screen: Screen): void {
-  const lead = screen.incident()?.lead;
+  const lead = screen.explanation()?.lead;
   if (!lead?.isCause) return;
   // The row of an application that fails by itself has its reason and all its logs.
-  const pod = screen.incident()?.problem.subject.kind === 'app' ? undefined : lead.pod;
+  const pod = screen.explanation()?.problem.subject.kind === 'app' ? undefined : lead.pod;
   if (pod) screen.sources.apps.setState({ opened: lead.app.key });
   updatePageView(screen, 'apps', { cursor: pod?.id ?? lead.app.key });
 }

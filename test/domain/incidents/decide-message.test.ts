@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { ClusterProblem } from '../../../source/domain/health/problems.ts';
 import {
   afterAttempt,
   decideMessage,
@@ -15,6 +14,7 @@ import {
   trackIncidents,
 } from '../../../source/domain/incidents/incidents.ts';
 import { applyLogChanges } from '../../../source/domain/incidents/news.ts';
+import type { ClusterProblem } from '../../../source/domain/problems/problems.ts';
 import { problemOn } from '../../helpers/problems.ts';
 
 const disk = problemOn('intel', 'disk-full');

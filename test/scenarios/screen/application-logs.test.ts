@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { hourMs } from '../../../source/domain/base/duration.ts';
 import { homelabApplications } from '../../../source/simulator/applications/homelab.ts';
-import { withOvernightIncidents } from '../../../source/simulator/cluster/clusters.ts';
+import { withOvernightFaults } from '../../../source/simulator/cluster/clusters.ts';
 import { createHomelabScenario } from '../../../source/simulator/cluster/scenario.ts';
 import { startKubernetesApi } from '../../../source/simulator/kubernetes/kubernetes-api.ts';
 import { openLab } from '../../helpers/lab.ts';
 import type { Terminal } from '../../helpers/pty.ts';
 
 async function openHomelab(...faults: string[]) {
-  const scenario = withOvernightIncidents({
+  const scenario = withOvernightFaults({
     ...createHomelabScenario(Date.now()),
     applications: homelabApplications,
     hasVaryingLoad: true,

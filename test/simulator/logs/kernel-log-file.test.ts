@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { parseBoots } from '../../../source/domain/timeline/boots.ts';
-import { createAgedScenario, withOvernightIncidents } from '../../../source/simulator/cluster/clusters.ts';
+import { createAgedScenario, withOvernightFaults } from '../../../source/simulator/cluster/clusters.ts';
 import { createHomelabScenario } from '../../../source/simulator/cluster/scenario.ts';
 import { simulate, start } from '../../helpers/simulate.ts';
 
-const scenario = { ...withOvernightIncidents(createHomelabScenario(start)), hasVaryingLoad: true };
+const scenario = { ...withOvernightFaults(createHomelabScenario(start)), hasVaryingLoad: true };
 const minute = 60_000;
 
 async function bootsOf(node: string, options: Parameters<typeof simulate>[1] = {}) {

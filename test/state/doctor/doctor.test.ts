@@ -27,7 +27,7 @@ const silentMachines: Omit<DoctorOptions, 'cluster'> = {
   readWarnings: async () => [],
   readChanges: () => [],
   readRollback: async () => null,
-  muted: [],
+  mutedKinds: [],
   now: () => readAt,
 };
 

@@ -107,7 +107,7 @@ it('reports each unavailable volume, which does not recover by being unreadable'
 });
 
 it.each([
-  ['is muted in config.json', { muted: ['not-responding'] }],
+  ['is muted in config.json', { mutedKinds: ['not-responding'] }],
   ['has left the cluster', { nodes: clusterOf([ryzen, m1mac]).nodes }],
 ])('does not call a node recovered that %s', async (_, change) => {
   const { openView, faults, pass } = openViewsLab();

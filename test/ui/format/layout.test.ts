@@ -30,7 +30,7 @@ describe('the layout', () => {
           columns: fc.integer({ min: 1, max: 300 }),
           rows: fc.integer({ min: 3, max: 100 }),
           noticeLines: fc.integer({ min: 0, max: 5 }),
-          incidentRows: fc.oneof(fc.constant(0), fc.integer({ min: 4, max: 25 })),
+          explanationRows: fc.oneof(fc.constant(0), fc.integer({ min: 4, max: 25 })),
           nodes: fc.integer({ min: 0, max: 600 }),
           tableShare: fc.integer({ min: 10, max: 90 }),
           pane: fc.constantFrom(...panesInTabOrder),
@@ -38,10 +38,10 @@ describe('the layout', () => {
           isLogInBackground: fc.boolean(),
         }),
         (some) => {
-          const { notice, page, table, graphs, card, log, incident = 0 } = layoutScreen(some);
+          const { notice, page, table, graphs, card, log, explanation = 0 } = layoutScreen(some);
           expect(2 + notice + page).toBe(some.rows);
           // Without a table, the notice is above the pane.
-          expect(table + incident + graphs + card + log).toBe(table === 0 ? page : page + notice);
+          expect(table + explanation + graphs + card + log).toBe(table === 0 ? page : page + notice);
           expect(Math.min(table, card, log)).toBeGreaterThanOrEqual(0);
           // The pane with the focus is always to be seen.
           expect({ table, services: card, log }[some.pane]).toBeGreaterThan(0);

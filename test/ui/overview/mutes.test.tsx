@@ -159,7 +159,7 @@ describe('a new incident', () => {
     await app.type('k');
     await app.elapse(60_000);
     app.show({ ...newFault });
-    expect(app.screen.incident()?.problem.subject).toMatchObject({ name: 'intel' });
+    expect(app.screen.explanation()?.problem.subject).toMatchObject({ name: 'intel' });
   });
 
   it('shows above the full-screen log', async () => {

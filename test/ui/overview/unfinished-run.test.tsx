@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import { getLastValue } from '../../../source/domain/base/loaded.ts';
-import type { AbandonedRun, UnfinishedRun } from '../../../source/domain/health/unfinished-run.ts';
+import type { AbandonedRun, UnfinishedRun } from '../../../source/domain/problems/unfinished-run.ts';
 import { selectClusterVerdict, selectProblems } from '../../../source/state/problems.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf } from '../../helpers/cluster.ts';

@@ -1,9 +1,9 @@
 import { formatClockTime, formatDayAndTime } from '../../../domain/base/clock-time.ts';
 import { joinFirst } from '../../../domain/base/count-text.ts';
 import type { NodeChange } from '../../../domain/cluster/inventory/node-changes.ts';
-import { type ClusterProblem, formatWithSubject } from '../../../domain/health/problems.ts';
 import type { News } from '../../../domain/incidents/news.ts';
 import { getSubjectName, hasSameSubject } from '../../../domain/incidents/problem-parts.ts';
+import { type ClusterProblem, formatWithSubject } from '../../../domain/problems/problems.ts';
 import { getNewsLabel } from '../../../views/news.ts';
 
 interface SubjectMessage {

@@ -33,7 +33,7 @@ type FindingTrait =
   /** Clusters often run with this problem for a long time, so it is listed last unless it causes others. */
   | 'lasting'
   /** A machine usually survives it, so it only explains problems that started at about the same time. */
-  | 'incident'
+  | 'one-off'
   /** Its start time is reliable. Others may be dated from a log that has lost its oldest lines. */
   | 'dated'
   /** It is reported for another node or the cluster, but is about the machines in its `concerns`. */
@@ -97,11 +97,11 @@ const rulesByName = {
     causes: [...accessCauses, 'stuck', 'etcd-leftover'],
   }),
   reboots: defineKind('degraded', 'warn', 'ignore', 'pause', { traits: ['lasting'] }),
-  hardware: defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['incident', 'logged once'] }),
+  hardware: defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['one-off', 'logged once'] }),
   disk: defineKind('unhealthy', 'warn', 'stop', 'ignore', { tab: 'disks' }),
   'file-system': defineKind('unhealthy', 'warn', 'stop', 'ignore', { causes: ['disk'] }),
   'image-damaged': defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: diskCauses, tab: 'containers' }),
-  'network-card': defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['incident'], tab: 'network' }),
+  'network-card': defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['one-off'], tab: 'network' }),
   'address-overlap': defineKind('degraded', 'warn', 'ignore', 'ignore'),
   route: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     causes: ladder.link,
@@ -134,10 +134,10 @@ const rulesByName = {
     traits: ['lasting'],
     tab: 'network',
   }),
-  'out-of-memory': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['incident'], tab: 'processes' }),
+  'out-of-memory': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['one-off'], tab: 'processes' }),
   memory: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['out-of-memory'], tab: 'processes' }),
   kernel: defineKind('degraded', 'warn', 'stop', 'ignore', {
-    traits: ['incident', 'logged once'],
+    traits: ['one-off', 'logged once'],
     causes: [...hardwareCauses, 'out-of-memory'],
   }),
   task: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: [...diskCauses, 'disk-full'] }),

@@ -39,7 +39,7 @@ export const markUnseenStarts: FindingPass = (findings, nodes) => {
 
 /** An earlier effect shows that the cause's time is not its start. Pods may have failed earlier on their own. */
 export const withoutRefutedStart = (cause: DoctorFinding, effects: readonly DoctorFinding[]): DoctorFinding =>
-  !hasTrait(cause.name, 'incident') && effects.some((one) => !one.pods && beganBefore(one, cause))
+  !hasTrait(cause.name, 'one-off') && effects.some((one) => !one.pods && beganBefore(one, cause))
     ? { ...cause, since: null }
     : cause;
 

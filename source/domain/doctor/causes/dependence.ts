@@ -72,7 +72,7 @@ function fitsEvidence(effect: DoctorFinding, cause: DoctorFinding): boolean {
   if (pattern?.test(joinQuotes(effect))) return true;
   if (effect.key.startsWith('job:')) return networkSettingKinds.includes(cause.name);
   // What is wrong with Talos or Kubernetes themselves shows in too many ways to tell by the error.
-  if (!pattern) return !hasTrait(cause.name, 'incident') || !hasOwnError(effect);
+  if (!pattern) return !hasTrait(cause.name, 'one-off') || !hasOwnError(effect);
   if (hasOwnError(effect)) return false;
   if (cause.name === 'dns') return effect.name === 'image-pull' || effect.key === 'clock:sync';
   const mayHaveOwnCause = isAboutPods(effect) || (isPermanentFailure(effect) && !crashingKinds.includes(cause.name));
@@ -153,14 +153,14 @@ function isNeeded(effect: DoctorFinding, cause: DoctorFinding): boolean {
   return isNeededOnNode(effect, cause);
 }
 
-/** A cause begins before its effect. A machine usually survives an incident, so that explains only what began soon after. */
+/** A cause begins before its effect. A machine usually survives a one-off fault, so that explains only what began soon after. */
 export function fitsInTime(effect: DoctorFinding, cause: DoctorFinding): boolean {
   if (cause.since == null || effect.since == null || effect.name === 'volume') return true;
   const lead = effect.since - cause.since;
   // A process that is killed repeatedly started failing long before the latest kill.
   if (cause.name === 'out-of-memory' && effect.evidenceLogs?.some(({ wasKilled }) => wasKilled)) return lead < hourMs;
   if (beganBefore(effect, cause) && !cause.mayBeOlder) return false;
-  return cause.severity === 'bad' || !hasTrait(cause.name, 'incident') || Math.abs(lead) < hourMs;
+  return cause.severity === 'bad' || !hasTrait(cause.name, 'one-off') || Math.abs(lead) < hourMs;
 }
 
 /** @param cause - of a kind that lies below the effect's */

@@ -17,7 +17,7 @@ import {
   filterLastMinutes,
   type KernelMessage,
   kernelEvidence,
-  maxIncidentAgeMinutes,
+  maxErrorAgeMinutes,
   memoizeByLog,
   parseKernelMessages,
 } from './kernel-log.ts';
@@ -217,7 +217,7 @@ function assessTransientErrors(
 const isOutOfUse = (disk: IdentifiedDisk, all: readonly DiskMessage[], diagnosed: DiagnosedNode): boolean =>
   disk.use !== 'system' &&
   !disk.isMounted &&
-  filterLastMinutes(all, maxIncidentAgeMinutes, diagnosed).length === 0 &&
+  filterLastMinutes(all, maxErrorAgeMinutes, diagnosed).length === 0 &&
   getLastList(diagnosed.getDetail('mounts')).some(({ place }) => place === '/var');
 
 function findLocalDiskProblem(

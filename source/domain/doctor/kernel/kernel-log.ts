@@ -62,7 +62,7 @@ export const parseKernelMessages = memoizeByLog((lines: readonly string[]): read
 });
 
 /** An older line is worth a notice, but is no problem unless something shows that it still holds. */
-export const maxIncidentAgeMinutes = 60;
+export const maxErrorAgeMinutes = 60;
 
 export function filterLastMinutes<T extends KernelMessage>(
   messages: readonly T[],
@@ -86,7 +86,7 @@ export function listKernelMessagesBefore(
 
 const episodeGapMs = 6 * hourMs;
 
-/** Returns the messages since the last long gap, so that an incident last month does not set the start time. */
+/** Returns the messages since the last long gap, so that an error last month does not set the start time. */
 export function getLatestEpisode(messages: readonly KernelMessage[]): readonly KernelMessage[] {
   const start = messages.findLastIndex(({ at }, index) => at - (messages[index - 1]?.at ?? at) > episodeGapMs);
   return messages.slice(Math.max(0, start));

@@ -20,7 +20,7 @@ import {
   type KernelMessage,
   kernelEvidence,
   listKernelMessagesBefore,
-  maxIncidentAgeMinutes,
+  maxErrorAgeMinutes,
   memoizeByLog,
   parseKernelMessages,
 } from './kernel-log.ts';
@@ -167,9 +167,9 @@ const hasSymptoms = ({ node }: DiagnosedNode): boolean => listSymptoms(node).len
 /** Whether it was frequent enough to be a problem, and has come back after a pause of less than an hour. */
 function keepsComingBack(all: readonly KernelMessage[], rule: KernelErrorRule, diagnosed: DiagnosedNode): boolean {
   const { comesBack, problemTimes = 1, minutes = 30 } = rule;
-  if (!comesBack || filterLastMinutes(all, maxIncidentAgeMinutes, diagnosed).length === 0) return false;
+  if (!comesBack || filterLastMinutes(all, maxErrorAgeMinutes, diagnosed).length === 0) return false;
   const pausesMs = all.map(({ at }, index) => at - (all[index - 1]?.at ?? -Infinity));
-  const start = pausesMs.findLastIndex((pauseMs) => pauseMs > maxIncidentAgeMinutes * minuteMs);
+  const start = pausesMs.findLastIndex((pauseMs) => pauseMs > maxErrorAgeMinutes * minuteMs);
   if (!pausesMs.slice(start + 1).some((pauseMs) => pauseMs > minQuietMs)) return false;
   const series = all.slice(start);
   const listFrom = (from: number) => series.filter(({ at }) => at >= from && at - from <= minutes * minuteMs);
@@ -189,7 +189,7 @@ function evaluateKnownError(key: string, all: readonly MatchedKernelMessage[], d
   const recent = filterLastMinutes(all, lingers && isUnhealthy ? 24 * 60 : minutes, diagnosed);
   const isRecurring = keepsComingBack(all, first.rule, diagnosed);
   if (countOccurrences(recent) < times && !isRecurring) return [];
-  const isCurrent = filterLastMinutes(all, maxIncidentAgeMinutes, diagnosed).length > 0;
+  const isCurrent = filterLastMinutes(all, maxErrorAgeMinutes, diagnosed).length > 0;
   const overMark = markIfOver(all, diagnosed);
   // Between two failures, it stays a problem but causes no other.
   const isPausing = isRecurring && overMark !== false;
@@ -212,7 +212,7 @@ function evaluateKnownError(key: string, all: readonly MatchedKernelMessage[], d
 /** Checks whether a message is too severe or too frequent to be noise, whatever its text. */
 function isMessageStorm(same: readonly KernelMessage[], diagnosed: DiagnosedNode): boolean {
   const level = same.at(-1)?.level ?? 0;
-  if (level >= critical) return filterLastMinutes(same, maxIncidentAgeMinutes, diagnosed).length > 0;
+  if (level >= critical) return filterLastMinutes(same, maxErrorAgeMinutes, diagnosed).length > 0;
   if (filterLastMinutes(same, 10, diagnosed).length === 0) return false;
   const recent = filterLastMinutes(same, 30, diagnosed);
   if (level === error) return countOccurrences(recent) >= (hasSymptoms(diagnosed) ? 3 : 5) || recent.length >= 50;

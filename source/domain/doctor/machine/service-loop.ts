@@ -26,7 +26,7 @@ export interface RestartLoop {
 
 /** Two exits can be bad luck, e.g. while the runtime starts. */
 const minLoopExits = 3;
-/** Exits that are further apart than this are separate incidents. */
+/** Exits that are further apart than this are unrelated. */
 const maxExitGapMs = 30 * minuteMs;
 
 /** A loop has ended if the service then stayed up this many times as long as it does now. */

@@ -60,7 +60,7 @@ export interface StepTimes {
   readonly endedAt: number | null;
 }
 
-export interface RunIncident {
+export interface RunInterruption {
   readonly at: number;
   readonly words: string;
 }
@@ -69,7 +69,7 @@ export interface RunHistory {
   readonly commands: readonly CommandRecord[];
   /** The index is that of the step in the plan. */
   readonly turns: readonly StepTimes[];
-  readonly incidents: readonly RunIncident[];
+  readonly incidents: readonly RunInterruption[];
   /** Each sentence names something that the user chose not to wait for. */
   readonly overrides: readonly string[];
 }
@@ -188,7 +188,7 @@ function describeLateUncordon(before: RunState, address: string): string | null 
 }
 
 /** Returns null if the event is already covered by the command records or reflects no decision. */
-function describeIncident({ event, before, after }: StateTransition): string | null {
+function describeInterruption({ event, before, after }: StateTransition): string | null {
   const name = getCurrentStep(before)?.node.name ?? 'the run';
   switch (event.type) {
     case 'prepared':
@@ -247,7 +247,7 @@ export function buildRunHistory(plan: RunPlan, entries: readonly TimedEvent[]): 
     turns: plan.nodes.map((_, index) => getStepTimes(transitions, index)),
     overrides: transitions.flatMap(describeOverrides),
     incidents: transitions.flatMap((transition) => {
-      const text = describeIncident(transition);
+      const text = describeInterruption(transition);
       return text === null ? [] : [{ at: transition.at, words: text }];
     }),
   };

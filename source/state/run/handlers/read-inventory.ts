@@ -171,7 +171,7 @@ export function createSourcesLookup(
       server: servers.get(address) ?? null,
       modules: getModules(parts.get(address) ?? emptyTabsState),
       configuredModules: listConfiguredModules(options, target),
-      muted: state.muted ?? [],
+      muted: state.mutedKinds ?? [],
       mutes: state.incidents?.mutes,
     };
   };

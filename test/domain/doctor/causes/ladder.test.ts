@@ -79,9 +79,9 @@ it('shows a problem in the row of its node, until it ends or is muted', () => {
     selectNodes(state.nodes)
       .map((node) => selectNodeVerdict(state, node.address).health)
       .join();
-  expect([shown, { ...shown, muted: ['node-condition'] }, { ...shown, kubernetesNodes: ok([]) }].map(listRows)).toEqual(
-    ['degraded,healthy,healthy', 'healthy,healthy,healthy', 'healthy,healthy,healthy'],
-  );
+  expect(
+    [shown, { ...shown, mutedKinds: ['node-condition'] }, { ...shown, kubernetesNodes: ok([]) }].map(listRows),
+  ).toEqual(['degraded,healthy,healthy', 'healthy,healthy,healthy', 'healthy,healthy,healthy']);
 });
 
 it('reports an application that is down without any event, and what its pods share', () => {

@@ -6,7 +6,7 @@ import {
   type FailedCheck,
   toFailingChecksProblem,
   withoutWorkingChecks,
-} from '../../../source/domain/health/failing-checks.ts';
+} from '../../../source/domain/problems/failing-checks.ts';
 
 const minute = 60_000;
 const node = '192.168.1.102';

@@ -1,8 +1,8 @@
 import { afterEach, expect, it } from 'vitest';
+import { buildExplanation } from '../../../source/domain/answer/explanation.ts';
 import { getLastList } from '../../../source/domain/base/loaded.ts';
 import { completeFinding } from '../../../source/domain/doctor/finding.ts';
-import { buildIncident } from '../../../source/domain/health/incident.ts';
-import type { ClusterProblem } from '../../../source/domain/health/problems.ts';
+import type { ClusterProblem } from '../../../source/domain/problems/problems.ts';
 import { selectProblems } from '../../../source/state/problems.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { appPod, crashLoop, openRecorder } from '../../helpers/apps.ts';
@@ -71,7 +71,7 @@ it('leads to the pod of the CNI on the node that has no pod network', () => {
       .values(),
   ];
   const finding = completeFinding({ name: 'cni', text: '', next: '' }, addresses.intel);
-  expect(buildIncident({ ...sources, apps, problems: [{ ...problem, finding }] })?.lead?.pod?.id).toBe(
+  expect(buildExplanation({ ...sources, apps, problems: [{ ...problem, finding }] })?.lead?.pod?.id).toBe(
     'apps/flannel-2',
   );
 });
@@ -82,7 +82,7 @@ it('explains the problem of the selected node, and lists the others', () => {
     key: 'ryzen',
     subject: { kind: 'node', address: addresses.ryzen, name: 'ryzen' },
   };
-  const incident = buildIncident({ ...sources, problems: [problem, other], selected: addresses.ryzen });
+  const incident = buildExplanation({ ...sources, problems: [problem, other], selected: addresses.ryzen });
   expect(incident?.problem).toBe(other);
   expect(incident?.facts.find(({ label }) => label === 'also')?.items).toEqual([expect.stringMatching(/^intel: /)]);
 });
@@ -90,12 +90,12 @@ it('explains the problem of the selected node, and lists the others', () => {
 it('counts the members that are left, because row 2 already reports the lost quorum', () => {
   const finding = completeFinding({ name: 'etcd-quorum', text: 'etcd has no quorum: 1 of 3 running', next: '' }, null);
   const problems = [{ ...problem, text: finding.text, finding }];
-  const incident = buildIncident({ ...sources, problems, membersLeft: '1 of 3 running' });
+  const incident = buildExplanation({ ...sources, problems, membersLeft: '1 of 3 running' });
   expect(incident?.facts.find(({ label }) => label === 'members')?.items).toEqual(['1 of 3 running']);
 });
 
 it.each(['planned', 'starting', 'muted'] as const)('does not give the screen to a %s problem', (excuse) => {
-  expect(buildIncident({ ...sources, problems: [{ ...problem, excuse }] })).toBeNull();
+  expect(buildExplanation({ ...sources, problems: [{ ...problem, excuse }] })).toBeNull();
 });
 
 it('claims in the cluster’s rows only what was read', async () => {

@@ -3,8 +3,8 @@ import {
   answerWithoutAlarm,
   type FullCheck,
   type HealthyAnswerSources,
-} from '../../../source/domain/health/healthy-answer.ts';
-import type { ClusterProblem } from '../../../source/domain/health/problems.ts';
+} from '../../../source/domain/answer/healthy-answer.ts';
+import type { ClusterProblem } from '../../../source/domain/problems/problems.ts';
 
 const minute = 60_000;
 const now = 1000 * minute;

@@ -2,7 +2,7 @@ import { formatExactTimeSince } from '../base/age.ts';
 import { pluralize } from '../base/count-text.ts';
 import { minuteMs, secondMs } from '../base/duration.ts';
 import type { Answer } from '../base/frame.ts';
-import type { ClusterProblem } from './problems.ts';
+import type { ClusterProblem } from '../problems/problems.ts';
 
 /** The last round that went through all nodes. */
 export interface FullCheck {

@@ -1,7 +1,7 @@
 import { pluralize } from '../base/count-text.ts';
 import { createAppNamer } from '../kubernetes/workload.ts';
-import { causeLabels } from './cause-labels.ts';
-import type { ClusterProblem, ProblemPart } from './problems.ts';
+import { causeLabels } from '../problems/cause-labels.ts';
+import type { ClusterProblem, ProblemPart } from '../problems/problems.ts';
 
 // One sentence for a list of problems. Row 2, the window's title and notifications all use it.
 

@@ -1,8 +1,8 @@
 import { formatDayAndTime } from '../base/clock-time.ts';
 import type { Answer } from '../base/frame.ts';
+import type { ClusterProblem, ProblemPart } from '../problems/problems.ts';
 import { describeFailingApps, describeLoss, describeProblems } from './describe-problems.ts';
 import { answerWithoutAlarm, type HealthyAnswerSources } from './healthy-answer.ts';
-import type { ClusterProblem, ProblemPart } from './problems.ts';
 
 const moodsBySeverity = { unhealthy: 'failure', degraded: 'warning', unknown: 'unknown' } as const;
 /** Row 2 has room for this much at 80 columns. */

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { answerForCluster } from '../../../source/domain/health/answer.ts';
-import type { HealthyAnswerSources } from '../../../source/domain/health/healthy-answer.ts';
-import type { ClusterProblem } from '../../../source/domain/health/problems.ts';
+import { answerForCluster } from '../../../source/domain/answer/answer.ts';
+import type { HealthyAnswerSources } from '../../../source/domain/answer/healthy-answer.ts';
+import type { ClusterProblem } from '../../../source/domain/problems/problems.ts';
 import { selectProblems } from '../../../source/state/problems.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode } from '../../helpers/nodes.ts';

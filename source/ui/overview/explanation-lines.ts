@@ -1,17 +1,17 @@
+import type { Explanation } from '../../domain/answer/explanation.ts';
 import { andMore } from '../../domain/base/count-text.ts';
 import { listRemedyCommands } from '../../domain/doctor/finding.ts';
-import type { IncidentSummary } from '../../domain/health/incident.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { factLines, keyChoiceLines, sectionLine } from '../text/frame-lines.ts';
 import { blankLine, type Line, type Tone, toLine, wrapToRows } from '../text/lines.ts';
-import { type ChoiceKeys, listIncidentChoices } from './incident-choices.ts';
+import { type ChoiceKeys, listExplanationChoices } from './explanation-choices.ts';
 
 /** A problem has no remedy until the doctor's rules have seen it. */
 const pendingAdvice = 'Its cause is being examined.';
 
 /** A repair shows its own command before it runs. */
 function commandLines(
-  { problem: { remedy } }: IncidentSummary,
+  { problem: { remedy } }: Explanation,
   { fixKey }: ChoiceKeys,
   columns: number,
   rows: number,
@@ -34,21 +34,26 @@ const minRowsForCommand = 5;
 const maxBlankRows = 2;
 
 /** Rows go to one choice, the command, a row for each fact, the remedy, the rest of the facts, and the other choices. */
-export function incidentLines(
-  incident: IncidentSummary,
+export function explanationLines(
+  explanation: Explanation,
   keys: ChoiceKeys,
   columns: number,
   rows = Infinity,
 ): readonly Line[] {
-  const choices = listIncidentChoices(incident, keys);
+  const choices = listExplanationChoices(explanation, keys);
   const firstChoices = (count: number) => keyChoiceLines(choices.slice(0, count), columns);
-  const { remedy: advice, subject } = incident.problem;
-  const isAllShown = rows === Infinity || rows >= incidentLines(incident, keys, columns).length - maxBlankRows;
-  const command = commandLines(incident, keys, columns, isAllShown ? maxCommandRows : Number(rows > minRowsForCommand));
+  const { remedy: advice, subject } = explanation.problem;
+  const isAllShown = rows === Infinity || rows >= explanationLines(explanation, keys, columns).length - maxBlankRows;
+  const command = commandLines(
+    explanation,
+    keys,
+    columns,
+    isAllShown ? maxCommandRows : Number(rows > minRowsForCommand),
+  );
   const room = rows - 2 - command.length;
   const next = advice?.next ?? (subject.kind === 'run' ? '' : pendingAdvice);
   const remedyRows = Math.min(minRemedyRows, textLines(next, columns, Infinity).length);
-  const facts = incident.facts.slice(0, Math.max(1, room - firstChoices(1).length - remedyRows));
+  const facts = explanation.facts.slice(0, Math.max(1, room - firstChoices(1).length - remedyRows));
   const remedy = textLines(next, columns, room - facts.length - firstChoices(1).length);
   const happened = factLines(facts, columns, Math.min(maxFactRows, room - remedy.length - firstChoices(1).length));
   const left = room - remedy.length - happened.length;
@@ -60,5 +65,5 @@ export function incidentLines(
 
 const usualKeys: ChoiceKeys = { fixKey: 'f', muteKey: 'm', getNodeName: () => '' };
 
-export const countIncidentRows = (incident: IncidentSummary | null, columns: number): number =>
-  incident ? incidentLines(incident, usualKeys, columns).length : 0;
+export const countExplanationRows = (explanation: Explanation | null, columns: number): number =>
+  explanation ? explanationLines(explanation, usualKeys, columns).length : 0;

@@ -12,7 +12,7 @@ import {
 } from '../logs/source.ts';
 
 /** The log that shows why a problem has happened. */
-export interface IncidentLog {
+export interface ExplanationLog {
   readonly source: LogSource;
   /** The process has exited, so the reason is near the end. */
   readonly hasExited: boolean;
@@ -53,7 +53,7 @@ function findLogName({ name, opens, command }: DoctorFinding): string | null {
   return controllerKinds.includes(name) ? 'controller-runtime' : null;
 }
 
-export function findFindingLog(finding: DoctorFinding): IncidentLog | null {
+export function findFindingLog(finding: DoctorFinding): ExplanationLog | null {
   const address = getMainNode(finding);
   if (!address) return null;
   const quotes = [finding.text, ...(finding.evidence ?? []).map(({ text }) => text)];
@@ -70,7 +70,7 @@ export function findFindingLog(finding: DoctorFinding): IncidentLog | null {
 }
 
 /** A container that has never started has no log. Talos finds one that has ended only by its hash. */
-export function findPodLog(pod: AppPod, host: string): IncidentLog | null {
+export function findPodLog(pod: AppPod, host: string): ExplanationLog | null {
   const { name } = splitPodId(pod);
   const crashed = `${pod.id}:${pod.crash?.container}`;
   if (pod.crash && hasContainerHash(crashed) && isSafeLogName(crashed)) {

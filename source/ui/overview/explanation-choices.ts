@@ -1,11 +1,11 @@
+import type { Explanation, LeadApp } from '../../domain/answer/explanation.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { KeyChoice } from '../../domain/base/frame.ts';
 import type { FindingFix } from '../../domain/doctor/finding.ts';
-import type { IncidentApp, IncidentSummary } from '../../domain/health/incident.ts';
 import { findMuteBlocker } from '../../domain/incidents/muting.ts';
 import { parseWorkloadKey } from '../../domain/kubernetes/workload.ts';
-import { findTextToCopy } from './incident-keys.ts';
+import { findTextToCopy } from './explanation-keys.ts';
 
 export interface ChoiceKeys {
   /** Null if the repair is not allowed now. Like the next, it is also null if the user has given that key away. */
@@ -56,14 +56,14 @@ function describeFix(
 /** These lose data, or help only with the right image, so the user must weigh them. */
 const unrecommendedActions: readonly FindingFix['action'][] = ['wipe', 'force reboot', 'upgrade'];
 
-function listRepairChoices(incident: IncidentSummary, keys: ChoiceKeys): readonly KeyChoice[] {
-  const { fix, isCauseUnknown } = incident.problem.remedy ?? {};
+function listRepairChoices(explanation: Explanation, keys: ChoiceKeys): readonly KeyChoice[] {
+  const { fix, isCauseUnknown } = explanation.problem.remedy ?? {};
   if (!fix || keys.fixKey === null) return [];
-  const [goal, cost] = describeFix(fix, incident.host ? keys.getNodeName(incident.host) : '', keys);
+  const [goal, cost] = describeFix(fix, explanation.host ? keys.getNodeName(explanation.host) : '', keys);
   return [toChoice(keys.fixKey, goal, cost, !isCauseUnknown && !unrecommendedActions.includes(fix.action))];
 }
 
-function toAppChoice({ app, isCause }: IncidentApp): KeyChoice {
+function toAppChoice({ app, isCause }: LeadApp): KeyChoice {
   const goal = isCause ? `look at ${parseWorkloadKey(app.key).name}` : 'see the failing apps';
   return toChoice(keyLabel('apps', 'p'), goal, isCause ? 'its pods, events and logs' : '');
 }
@@ -74,24 +74,24 @@ function toRunChoice(nodeToUncordon: string | undefined): KeyChoice {
   return toChoice(key, `uncordon ${nodeToUncordon}`, 'opens the run, which checks it first', true);
 }
 
-function listAccessChoices({ accessFailure }: IncidentSummary): readonly KeyChoice[] {
+function listAccessChoices({ accessFailure }: Explanation): readonly KeyChoice[] {
   const retry = toChoice(keyLabel('refresh', 'r'), 'try again now');
   if (accessFailure?.kind !== 'certificate-expired') return [retry];
   return [toChoice(keyLabel('renew-certificate', 'N'), 'create a new one', 'needs the cluster’s secrets', true), retry];
 }
 
 /** Talos' community cannot help with the user's own application. */
-const needsHelp = ({ problem: { remedy }, lead }: IncidentSummary): boolean =>
+const needsHelp = ({ problem: { remedy }, lead }: Explanation): boolean =>
   (remedy === null || remedy.isCauseUnknown === true) && !lead?.isCause;
 
 /** The most useful comes first. */
-export function listIncidentChoices(incident: IncidentSummary, keys: ChoiceKeys): readonly KeyChoice[] {
-  const { problem, lead, hasUnfinishedRun, nodeToUncordon, isQuorumLost } = incident;
-  if (incident.accessFailure) return listAccessChoices(incident);
+export function listExplanationChoices(explanation: Explanation, keys: ChoiceKeys): readonly KeyChoice[] {
+  const { problem, lead, hasUnfinishedRun, nodeToUncordon, isQuorumLost } = explanation;
+  if (explanation.accessFailure) return listAccessChoices(explanation);
   if (problem.subject.kind === 'run') return [toRunChoice(nodeToUncordon)];
-  const repairs = listRepairChoices(incident, keys);
+  const repairs = listRepairChoices(explanation, keys);
   const choices = nodeToUncordon ? [toRunChoice(nodeToUncordon), ...repairs] : [...repairs];
-  const toCopy = findTextToCopy(incident);
+  const toCopy = findTextToCopy(explanation);
   if (toCopy && repairs.length === 0) choices.push(toChoice(keyLabel('copy', 'y'), `copy the ${toCopy.kind}`));
   if (lead?.isCause) choices.push(toAppChoice(lead));
   if (isQuorumLost)
@@ -100,7 +100,7 @@ export function listIncidentChoices(incident: IncidentSummary, keys: ChoiceKeys)
   if (keys.muteKey !== null && findMuteBlocker(problem, false) === null)
     choices.push(toChoice(keys.muteKey, 'mute', 'until it ends or gets worse'));
   if (lead && !lead.isCause) choices.push(toAppChoice(lead));
-  if (needsHelp(incident))
+  if (needsHelp(explanation))
     choices.push(toChoice(keyLabel('share', 'H'), 'ask for help', 'writes a report that you can paste'));
   return choices.map((choice, index) => (index === 0 ? choice : { ...choice, isRecommended: false }));
 }

@@ -11,13 +11,13 @@ import { findFailingPod } from '../doctor/pods/app-facts.ts';
 import { isFindingAbout } from '../doctor/pods/applications.ts';
 import { isNetworkWorkload } from '../doctor/pods/system-pods.ts';
 import { createAppNamer, getAppName } from '../kubernetes/workload.ts';
+import { toAppPart } from '../problems/list-problems.ts';
+import { type ClusterProblem, formatWithSubject } from '../problems/problems.ts';
 import { listDownAppNames } from './describe-problems.ts';
-import { listEvidenceFacts } from './incident-facts.ts';
-import { findFindingLog, findPodLog, type IncidentLog } from './incident-log.ts';
-import { toAppPart } from './list-problems.ts';
-import { type ClusterProblem, formatWithSubject } from './problems.ts';
+import { listEvidenceFacts } from './explanation-facts.ts';
+import { type ExplanationLog, findFindingLog, findPodLog } from './explanation-log.ts';
 
-export interface IncidentSources {
+export interface ExplanationSources {
   /** The worst first. */
   readonly problems: readonly ClusterProblem[];
   /** The address of the selected node, whose problem is explained if it has one. */
@@ -38,7 +38,7 @@ export interface IncidentSources {
 type AccessFailure = Pick<Failure, 'message' | 'hint'> & Partial<Pick<Failure, 'kind'>>;
 
 /** The application to look at first. */
-export interface IncidentApp {
+export interface LeadApp {
   readonly app: Application;
   readonly pod: AppPod | undefined;
   /** False if it only suffers from the problem. */
@@ -46,11 +46,11 @@ export interface IncidentApp {
 }
 
 /** One problem in full, and what all of them cost. */
-export interface IncidentSummary {
+export interface Explanation {
   readonly problem: ClusterProblem;
   readonly facts: readonly Fact<string>[];
-  readonly lead: IncidentApp | null;
-  readonly log: IncidentLog | null;
+  readonly lead: LeadApp | null;
+  readonly log: ExplanationLog | null;
   /** Set if nothing can be read from here. */
   readonly accessFailure?: AccessFailure;
   /** The address of the node that it is mainly about. */
@@ -67,10 +67,7 @@ function isAlarm({ excuse, severity, subject }: ClusterProblem): boolean {
   return excuse === null || excuse === 'unconfirmed';
 }
 
-function findLead(
-  { key, subject, finding, effects }: ClusterProblem,
-  apps: readonly Application[],
-): IncidentApp | null {
+function findLead({ key, subject, finding, effects }: ClusterProblem, apps: readonly Application[]): LeadApp | null {
   const keys = new Set([key, ...effects.map((effect) => effect.key)]);
   const affected = apps.filter((app) => keys.has(toAppPart(app).key));
   const isOnNode = (pod: AppPod): boolean => subject.kind === 'node' && pod.node === subject.name;
@@ -134,13 +131,13 @@ function listDegradedApps(apps: readonly Application[]): readonly string[] {
     .map(({ key, ready, wanted }) => getName(getAppName(key)) + (ready < wanted ? ` ${ready}/${wanted}` : ''));
 }
 
-const isNodeInDoubt = (name: string | undefined, { problems, apps }: IncidentSources): boolean =>
+const isNodeInDoubt = (name: string | undefined, { problems, apps }: ExplanationSources): boolean =>
   problems.some(({ subject }) => subject.kind === 'node' && subject.name === name) ||
   apps.some(({ key, node }) => isNetworkWorkload(key) && node === name);
 
 function pickProblem(
   problems: readonly ClusterProblem[],
-  { selected, isUserSelection }: IncidentSources,
+  { selected, isUserSelection }: ExplanationSources,
 ): ClusterProblem | undefined {
   const isSelected = ({ subject }: ClusterProblem): boolean => subject.kind === 'node' && subject.address === selected;
   const recent = problems.filter(({ isOld }) => !isOld);
@@ -151,7 +148,7 @@ function pickProblem(
 function describeProblem(
   problem: ClusterProblem,
   isOnly: boolean,
-  { membersLeft, headline }: IncidentSources,
+  { membersLeft, headline }: ExplanationSources,
 ): readonly Fact<string>[] {
   if (isLostQuorum(problem) && membersLeft !== null) return [{ label: 'members', mood: 'plain', items: [membersLeft] }];
   return listEvidenceFacts(problem, headline.length <= maxHeadlineLength ? headline : '', isOnly);
@@ -159,9 +156,9 @@ function describeProblem(
 
 function locateProblem(
   { finding, subject }: ClusterProblem,
-  culprit: IncidentApp | null,
-  { hosts }: IncidentSources,
-): Pick<IncidentSummary, 'host' | 'log'> {
+  culprit: LeadApp | null,
+  { hosts }: ExplanationSources,
+): Pick<Explanation, 'host' | 'log'> {
   const podHost = culprit ? hosts?.get(culprit.pod?.node ?? culprit.app.node) : undefined;
   const podLog = culprit?.pod && podHost ? findPodLog(culprit.pod, podHost) : null;
   if (!finding) return { host: subject.kind === 'node' ? subject.address : podHost, log: podLog };
@@ -169,7 +166,7 @@ function locateProblem(
 }
 
 /** Nothing can be read from here, so all other problems are old. */
-export function buildAccessIncident(problem: ClusterProblem, accessFailure: AccessFailure): IncidentSummary {
+export function buildAccessExplanation(problem: ClusterProblem, accessFailure: AccessFailure): Explanation {
   const { message, hint, kind } = accessFailure;
   return {
     problem: { ...problem, remedy: { next: hint ? toSentence(hint) : getNetworkAdvice(kind) } },
@@ -181,7 +178,7 @@ export function buildAccessIncident(problem: ClusterProblem, accessFailure: Acce
 }
 
 /** Returns null if nothing needs the user. */
-export function buildIncident(sources: IncidentSources): IncidentSummary | null {
+export function buildExplanation(sources: ExplanationSources): Explanation | null {
   const { problems: all, apps, quorum } = sources;
   const problems = all.filter(isAlarm);
   const problem = pickProblem(problems, sources);

@@ -2,7 +2,7 @@ import type { Fact } from '../base/frame.ts';
 import { isSaidBy } from '../base/sentence.ts';
 import type { FindingName } from '../cluster/status/finding-kinds.ts';
 import { type FindingEvidenceItem, getDetails } from '../doctor/finding.ts';
-import { type ClusterProblem, formatHealthReason, formatWithSubject } from './problems.ts';
+import { type ClusterProblem, formatHealthReason, formatWithSubject } from '../problems/problems.ts';
 
 // The rows of "what happened" that describe the problem itself.
 

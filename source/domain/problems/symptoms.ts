@@ -5,7 +5,7 @@ import { getImpliedHealth, hasTrait } from '../cluster/status/finding-kinds.ts';
 import { createHealthReason, type HealthAssessment } from '../cluster/status/health.ts';
 import { listEtcdMemberProblems } from '../doctor/etcd/etcd.ts';
 import { type DoctorFinding, getShortText, toFindingFault } from '../doctor/finding.ts';
-import { assessEtcdInDetail } from './cluster.ts';
+import { assessEtcdInDetail } from '../health/cluster.ts';
 import type { ProblemPart, ProblemSubject, Symptom } from './problems.ts';
 
 export interface SymptomSources {
