@@ -6,8 +6,9 @@ import { isComputerBusy } from '../domain/base/failure.ts';
 import type { Answer } from '../domain/base/frame.ts';
 import { getLoadError } from '../domain/base/loaded.ts';
 import { getAppName } from '../domain/kubernetes/workload.ts';
-import { toAppPart } from '../domain/problems/list-problems.ts';
+import { toAppPart } from '../domain/problems/app-problems.ts';
 import type { ClusterProblem } from '../domain/problems/problems.ts';
+import { describeStoppedRun } from '../domain/problems/unfinished-run.ts';
 import type { ClusterState } from './cluster.ts';
 import { describeLinkLoss, selectLinkLoss, silenceText } from './link-loss.ts';
 import { selectProblems } from './problems.ts';
@@ -66,6 +67,7 @@ export const selectClusterAnswer = memoizeStable(
       problems: selectShownProblems(state),
       limit: findLimit(state),
       age: selectClusterDataAge(state) ?? findHealthyDataAge(state),
+      stoppedRun: describeStoppedRun(state.unfinishedRun),
       fullCheck: state.round?.fullCheck ?? null,
       roles: state.roles,
       isConfirming: Boolean(state.round?.suspected.size),

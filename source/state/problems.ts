@@ -64,7 +64,7 @@ function selectRunProblem(state: ClusterState): ClusterProblem | null {
 }
 
 export function toProblemSources(state: ClusterState): ProblemSources {
-  const { starting, muted } = selectReportedDiagnosis(state);
+  const { starting, mutedChains } = selectReportedDiagnosis(state);
   const loss = selectLinkLoss(state);
   return {
     nodes: selectOwnReports(state.nodes),
@@ -73,7 +73,7 @@ export function toProblemSources(state: ClusterState): ProblemSources {
     unavailableData: selectUnavailableData(state),
     unreadStorage: selectUnreadStorageReasons(state),
     chains: selectLiveProblems(state),
-    muted,
+    mutedChains,
     planned: selectPlannedAddresses(state),
     starting: new Set(starting.map(({ address }) => address)),
     apps: selectFailingApps(state),
@@ -149,9 +149,9 @@ export const selectExcuse = memoize((state: ClusterState): { kind: 'starting' | 
     problems.every(({ severity }) => severity === 'unknown')
   )
     return null;
-  const { starting, muted } = selectReportedDiagnosis(state);
+  const { starting, mutedChains } = selectReportedDiagnosis(state);
   const count = starting.filter(({ address }) => selectNodeVerdict(state, address).health !== 'healthy').length;
   if (count > 0) return { kind: 'starting', count };
-  const mutedCount = muted.length + problems.filter(({ mutedBy }) => mutedBy).length;
+  const mutedCount = mutedChains.length + problems.filter(({ mutedBy }) => mutedBy).length;
   return problems.some(({ excuse }) => excuse === 'muted') ? { kind: 'muted', count: mutedCount } : null;
 });

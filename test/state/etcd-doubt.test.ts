@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { describeEtcd } from '../../source/domain/cluster/etcd/etcd-text.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
-import { selectTalosChecks } from '../../source/state/health/select-checks.ts';
+import { selectHealthChecks } from '../../source/state/health/select-checks.ts';
 import { selectEtcd, selectEtcdDoubt } from '../../source/state/selectors.ts';
 import { applyReading } from '../../source/state/updates.ts';
 import { headerTexts, selectHeader } from '../../source/ui/format/header.ts';
@@ -23,7 +23,7 @@ it('shows the age of an overdue status, until it is read again', () => {
     text: '3 of 3 members healthy, as of 2 min ago',
     mood: 'warning',
   });
-  expect(selectTalosChecks(state).map(({ summary }) => summary)).toContain('3 healthy, 2 needed, as of 2 min ago');
+  expect(selectHealthChecks(state).map(({ summary }) => summary)).toContain('3 healthy, 2 needed, as of 2 min ago');
   expect(headerTexts(readStatus(state, readAt + 130_000))).toContain(current);
 });
 

@@ -24,7 +24,7 @@ import type { ClusterState } from '../../source/state/cluster.ts';
 import { withFreshReadings } from '../../source/state/doctor/round-result.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
 import { selectFindings, selectLiveProblems } from '../../source/state/findings.ts';
-import { listOtherProblemChecks, selectTalosChecks } from '../../source/state/health/select-checks.ts';
+import { selectHealthChecks } from '../../source/state/health/select-checks.ts';
 import { selectClusterVerdict, selectProblems } from '../../source/state/problems.ts';
 import { getMemberCondition } from '../../source/state/run/handlers/etcd-members.ts';
 import { selectEtcd, selectNodes } from '../../source/state/selectors.ts';
@@ -258,7 +258,7 @@ function expectNamed(now: Examined, name: Name, problem: DoctorFinding): void {
     getHealthSeverity(getImpliedHealth(problem)),
   );
   expect(header.reasons.join(), 'header').toContain(name);
-  const checks = [...selectTalosChecks(cluster), ...listOtherProblemChecks(cluster)];
+  const checks = selectHealthChecks(cluster);
   expect(checks.flatMap(({ findings }) => findings.map(({ reason }) => reason)).join(), 'health').toContain(name);
   expect(tabOf(now, name), 'diagnostics').toContain(`"id":"${problem.key}"`);
 

@@ -173,7 +173,8 @@ describe('one fault is one problem', () => {
 
 describe('excuses', () => {
   const planned = new Set([intel]);
-  const hidden = { chains: [], muted: [finding('service', { node: intel })] };
+  const hidden = { chains: [], mutedChains: [chainOf('service', { node: intel, key: 'service:kubelet' })] };
+  const otherHidden = { chains: [], mutedChains: [chainOf('service', { node: intel, key: 'service:trustd' })] };
   const loading = clusterOf([
     homelabNode('ryzen', { services: loadingState }),
     homelabNode('intel', { services: [failed('kubelet')] }),
@@ -193,11 +194,19 @@ describe('excuses', () => {
     ['an outside upgrade', silent, { chains: [], planned }, 'planned'],
     ['a symptom without a finding', crashed, { chains: [] }, 'unconfirmed'],
     ['a mute', crashed, hidden, 'muted'],
-    ['a start beside a mute', crashed, { ...hidden, starting: planned }, 'starting'],
-    ['a mute while the API servers load', crashed, { ...hidden, isCheckingApi: true }, 'unconfirmed'],
-    ['a mute while a node loads', loading, hidden, 'unconfirmed'],
+    ['a start beside the mute of another service', crashed, { ...otherHidden, starting: planned }, 'starting'],
+    [
+      'a mute on another node',
+      crashed,
+      { chains: [], mutedChains: [chainOf('service', { node: ryzen })] },
+      'unconfirmed',
+    ],
   ])('%s', (_, state, more, excuse) => {
     expect(list(state, more)[0]?.excuse).toBe(excuse);
+  });
+
+  it('does not take a node that is still loading for muted', () => {
+    expect(list(loading, hidden).map(({ excuse }) => excuse)).toEqual(['muted', 'unconfirmed']);
   });
 
   it('leaves a muted problem in its row only', () => {
@@ -216,6 +225,11 @@ describe('an etcd member', () => {
     expect(selectProblems(learning)).toHaveLength(1);
   });
 
+  it('marks its row if its database is nearly full', () => {
+    const [problem] = list(healthy, { chains: [chainOf('etcd-space', { concerns: [intel] })] });
+    expect(problem?.symptoms).toMatchObject([{ origin: 'rule' }, { address: intel, short: 'etcd nearly full' }]);
+  });
+
   it('is not shown as one after its removal', () => {
     const etcdMembers = ok(homelabMembers.filter(({ hostname }) => hostname !== 'intel'));
     const { text } = buildNodesTableOutput({ ...healthy, etcdMembers }, readAt);
@@ -226,7 +240,7 @@ describe('an etcd member', () => {
 describe('what a symptom belongs to', () => {
   const on = (name: FindingDraft['name']) => chainOf(name, { node: intel });
   const noApi = clusterOf(homelabNodes.map((one) => ({ ...one, apiServer: { kind: 'stopped', exitCode: 1 } })));
-  const muteOn = (node: string) => [finding('service', { node })];
+  const muteOn = (node: string) => [chainOf('service', { node, key: 'service:kubelet' })];
   const unavailableData = [{ key: 'a', message: 'a' }];
   it.each([
     [
@@ -238,9 +252,16 @@ describe('what a symptom belongs to', () => {
     ['api', 'api-down', noApi, { chains: [chainOf('etcd-slow'), chainOf('api-down')] }],
     ['etcd', 'etcd-quorum', learning, { chains: [chainOf('storage'), chainOf('etcd-quorum')] }],
     ['etcd', 'etcd-data', learning, { chains: [on('clock'), on('etcd-data')] }],
+    ['etcd', undefined, learning, { chains: [chainOf('etcd-space')] }],
+    [
+      'node',
+      'service',
+      crashed,
+      { chains: [on('clock'), chainOf('service', { node: intel, key: 'service:kubelet' })] },
+    ],
     ['node', 'unknown', crashed, { chains: [on('memory'), on('unknown')] }],
-    ['node', 'stage', crashed, { chains: [on('stage')], muted: muteOn(ryzen) }],
-    ['node', undefined, crashed, { chains: [on('stage')], muted: muteOn(intel) }],
+    ['node', 'stage', crashed, { chains: [on('stage')], mutedChains: muteOn(ryzen) }],
+    ['node', undefined, crashed, { chains: [on('stage')], mutedChains: muteOn(intel) }],
     ['node', undefined, crashed, { chains: [chainOf('etcd-slow')] }],
     ['unread', undefined, healthy, { chains: [chainOf('etcd-slow')], unreadStorage: ['?'] }],
   ])('%s: %s', (origin, name, state, more) => {

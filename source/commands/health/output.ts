@@ -65,6 +65,8 @@ export interface HealthOutcome {
   readonly context: string;
   /** True if at least one node has responded. */
   readonly isAnswered: boolean;
+  /** What only the doctor reads. */
+  readonly notChecked: readonly string[];
   readonly talos: readonly HealthCheck[];
   /** Null if `talosctl health` was skipped. */
   readonly talosctl: {
@@ -104,6 +106,12 @@ export function healthSummary({ talos, talosctl }: HealthOutcome): string {
 
 /** The fields are listed in docs/dev/json.md. */
 export function formatHealthJson(outcome: HealthOutcome): string {
-  const { cluster, context, talos, talosctl } = outcome;
-  return formatJson({ cluster: { name: cluster, context }, verdict: getOverallState(outcome), talos, talosctl });
+  const { cluster, context, notChecked, talos, talosctl } = outcome;
+  return formatJson({
+    cluster: { name: cluster, context },
+    verdict: getOverallState(outcome),
+    notChecked,
+    talos,
+    talosctl,
+  });
 }

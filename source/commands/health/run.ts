@@ -1,17 +1,18 @@
 import { getLastValue } from '../../domain/base/loaded.ts';
-import { checkStorageHealth } from '../../domain/health/storage-checks.ts';
 import { evaluateHealthSteps } from '../../domain/health/talosctl-steps.ts';
 import type { HealthCheck } from '../../domain/health/types.ts';
 import type { Engine } from '../../program/engine.ts';
 import { openHealthCheck } from '../../program/health/health.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { listOtherProblemChecks, selectTalosChecks } from '../../state/health/select-checks.ts';
-import { selectSymptoms } from '../../state/problems.ts';
-import { selectNodeNameLookup, selectNodes, selectStorage } from '../../state/selectors.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import { selectHealthChecks } from '../../state/health/select-checks.ts';
+import { listUncheckedParts } from '../../state/json-snapshot.ts';
+import { selectNodeNameLookup, selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { loadCommandSetup, openStdoutPrinter, printWarning, runAndExit, type StdoutPrinter } from '../shared/print.ts';
-import { isAnyNodeResponding, readClusterOnce } from '../shared/read-cluster.ts';
+import { isAnyNodeResponding } from '../shared/read-cluster.ts';
+import { describeUnchecked, readSnapshot } from '../shared/read-snapshot.ts';
 import { formatHealthCheck, formatHealthJson, type HealthOutcome, healthExitCode, healthSummary } from './output.ts';
 
 type TalosctlHealthResult = NonNullable<HealthOutcome['talosctl']>;
@@ -44,24 +45,27 @@ async function runTalosctlHealth(
 
 interface HealthCheckOptions {
   readonly engine: Engine;
+  readonly state: ClusterState;
   readonly talosOnly: boolean;
   /** Prints lines as they become available. It is null for JSON, which is printed once at the end. */
   readonly print: ((lines: readonly string[]) => void) | null;
 }
 
 /** Runs the Talos checks, then `talosctl health`. Each check is printed as soon as its result is known. */
-async function runHealthChecks({ engine, talosOnly, print: printLines }: HealthCheckOptions): Promise<HealthOutcome> {
-  const state = engine.store.getState();
+async function runHealthChecks(options: HealthCheckOptions): Promise<HealthOutcome> {
+  const { engine, state, talosOnly, print: printLines } = options;
   const nameOf = selectNodeNameLookup(state);
-  const isMuted = selectSymptoms(state, 'data').length === 0;
-  const talos = [
-    ...selectTalosChecks(state),
-    ...checkStorageHealth(selectStorage(state), isMuted),
-    ...listOtherProblemChecks(state),
-  ];
+  const talos = selectHealthChecks(state);
   const cluster = getLastValue(state.clusterName) ?? state.context;
   printLines?.([`Talos checks of ${cluster}`, ...talos.flatMap((one) => formatHealthCheck(one, nameOf))]);
-  const outcome = { cluster, context: state.context, isAnswered: isAnyNodeResponding(state), talos, talosctl: null };
+  const outcome = {
+    cluster,
+    context: state.context,
+    isAnswered: isAnyNodeResponding(state),
+    notChecked: listUncheckedParts(state),
+    talos,
+    talosctl: null,
+  };
   if (talosOnly) return outcome;
   printLines?.(['', 'talosctl health (waits up to a minute if something is unhealthy)']);
   const talosctl = await runTalosctlHealth(engine, (one) => printLines?.(formatHealthCheck(one, nameOf)));
@@ -100,13 +104,13 @@ export async function runHealthCommand(program: ProgramOptions, talosOnly: boole
   await runAndExit(async () => {
     if (missing) return exitCodes.nothingRead;
     const printer = createLinePrinter(openStdoutPrinter(shutdown), shutdown);
-    const engine = await readClusterOnce({ ...setup, readsStorage: true }, shutdown);
-    await engine.apiServers.read();
-    await engine.storage.whenRead();
+    const { engine, state } = await readSnapshot(setup, shutdown);
     if (!talosOnly && program.json && process.stderr.isTTY)
       printWarning('talosctl health waits up to a minute if something is unhealthy');
-    const outcome = await runHealthChecks({ engine, talosOnly, print: program.json ? null : printer.print });
-    printer.print(program.json ? [formatHealthJson(outcome).trimEnd()] : ['', healthSummary(outcome)]);
+    const outcome = await runHealthChecks({ engine, state, talosOnly, print: program.json ? null : printer.print });
+    printer.print(
+      program.json ? [formatHealthJson(outcome).trimEnd()] : ['', describeUnchecked(state), healthSummary(outcome)],
+    );
     await printer.done();
     return healthExitCode(outcome);
   }, shutdown);

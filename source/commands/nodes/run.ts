@@ -1,5 +1,4 @@
 import { appGlyphs, formatAppTrouble, listTroubledApps } from '../../domain/apps/summary.ts';
-import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { limitLines } from '../../domain/base/count-text.ts';
 import type { Failure } from '../../domain/base/failure.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
@@ -9,15 +8,9 @@ import { describeUnknownStorage } from '../../domain/health/storage-checks.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { formatWithSubject } from '../../domain/problems/problems.ts';
 import { clusterStateFromSettings } from '../../program/engine.ts';
-import { withChangeHistory } from '../../program/history.ts';
-import { markMaintenanceModeOnce } from '../../program/maintenance-mode.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { readUpgrades } from '../../program/timeline/timeline.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { withFreshReadings } from '../../state/doctor/round-result.ts';
-import { readDisksAndNameServers } from '../../state/doctor/snapshot.ts';
-import { outwaitHealthTimeouts } from '../../state/health/outwait-timeouts.ts';
-import { buildJsonSnapshot, hasNoNodeData, listUncheckedParts } from '../../state/json-snapshot.ts';
+import { buildJsonSnapshot, hasNoNodeData } from '../../state/json-snapshot.ts';
 import { selectPendingBoots } from '../../state/pending-boots.ts';
 import { selectSymptoms, selectVerdictLookup } from '../../state/problems.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
@@ -37,9 +30,7 @@ import { columnSeparatorText, sizeColumnsToContent } from '../../ui/format/colum
 import { headerTexts } from '../../ui/format/header.ts';
 import { duePatchLines } from '../../views/releases.ts';
 import { type CommandOutput, loadCommandSetup, openStdoutPrinter } from '../shared/print.ts';
-import { readClusterOnce } from '../shared/read-cluster.ts';
-
-const uncheckedLabels: Readonly<Record<string, string>> = { disks: 'disk health', DNS: 'DNS lookups' };
+import { describeUnchecked, readSnapshot } from '../shared/read-snapshot.ts';
 
 /** The table shows the average since boot, because current usage needs two readings 30 s apart. */
 const cpuColumnTitle = 'CPU SINCE BOOT';
@@ -98,8 +89,6 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
   ];
   const due = duePatchLines(selectReleaseNotices(state));
   const exitCode = getExitCode(state, now);
-  const parts = listUncheckedParts(state).map((part) => uncheckedLabels[part] ?? part);
-  const unchecked = `not checked: ${parts.join(', ')}; run: ${talosTuiLine('doctor')}`;
   const lines = [
     headerTexts(state).join(' · '),
     '',
@@ -109,7 +98,7 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
     ...(data.length > 0 ? ['', ...data] : []),
     ...(incomplete === null ? [] : ['', `The node list may be incomplete: ${incomplete}.`]),
     ...(state.accessFailure?.hint ? [`→ ${state.accessFailure.hint}`] : []),
-    ...(exitCode === exitCodes.nothingRead ? [] : ['', unchecked]),
+    ...(exitCode === exitCodes.nothingRead ? [] : ['', describeUnchecked(state)]),
     ...(due.length > 0 ? ['', ...due] : []),
   ];
   return { text: `${lines.join('\n')}\n`, exitCode };
@@ -128,21 +117,9 @@ function markTalosctlMissing(state: ClusterState, { kind, message, hint }: Failu
  */
 export async function printNodesOnce(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
   const { setup, missing } = await loadCommandSetup(program, shutdown);
-  const read = async (): Promise<ClusterState> => {
-    const engine = await readClusterOnce({ ...setup, showsHealth: true }, shutdown);
-    const { store: cluster, client, feed } = engine;
-    const readings = readDisksAndNameServers({ cluster, client, readFromNodes: feed.readFromNodes, now: Date.now });
-    await engine.apiServers.read();
-    await engine.storage.whenRead();
-    // The storage is read only if Kubernetes has responded.
-    if (engine.store.getState().storage?.status === 'ok') await engine.apps.read();
-    await readUpgrades(engine, setup);
-    await outwaitHealthTimeouts(engine);
-    await markMaintenanceModeOnce(engine, setup);
-    const read = await readings;
-    return withFreshReadings(withChangeHistory(setup, engine.store.getState()), read);
-  };
-  const state = missing ? markTalosctlMissing(clusterStateFromSettings(setup.settings), missing) : await read();
+  const state = missing
+    ? markTalosctlMissing(clusterStateFromSettings(setup.settings), missing)
+    : (await readSnapshot(setup, shutdown)).state;
   const { text, exitCode } = (program.json ? buildNodesJsonOutput : buildNodesTableOutput)(state, Date.now());
   await openStdoutPrinter(shutdown)(text);
   shutdown.begin({ kind: 'quit', exitCode, message: null });

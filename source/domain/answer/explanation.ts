@@ -11,7 +11,7 @@ import { findFailingPod } from '../doctor/pods/app-facts.ts';
 import { isFindingAbout } from '../doctor/pods/applications.ts';
 import { isNetworkWorkload } from '../doctor/pods/system-pods.ts';
 import { createAppNamer, getAppName } from '../kubernetes/workload.ts';
-import { toAppPart } from '../problems/list-problems.ts';
+import { toAppPart } from '../problems/app-problems.ts';
 import { type ClusterProblem, formatWithSubject } from '../problems/problems.ts';
 import { listDownAppNames } from './describe-problems.ts';
 import { listEvidenceFacts } from './explanation-facts.ts';

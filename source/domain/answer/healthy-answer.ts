@@ -22,6 +22,8 @@ export interface HealthyAnswerSources {
   readonly limit: 'no kubernetes' | 'no node list' | 'apps unseen' | 'apps down' | null;
   /** The age of the data, if it is late. */
   readonly age: string | null;
+  /** Says which run has stopped, if one has. */
+  readonly stoppedRun?: string | null;
   readonly fullCheck: FullCheck | null;
   /** The roles of the talosconfig, such as `os:reader`, if they are known. */
   readonly roles?: readonly string[] | null;
@@ -74,7 +76,8 @@ function describeHealth({ problems, limit }: HealthyAnswerSources, isComplete: b
 
 /** Claims no more than was read. */
 export function answerWithoutAlarm(sources: HealthyAnswerSources): Answer {
-  const { problems, age } = sources;
+  const { problems, age, stoppedRun } = sources;
+  if (stoppedRun) return { mood: 'warning', text: stoppedRun };
   if (age !== null) return { mood: 'unknown', text: `The nodes were healthy ${age} ago.` };
   const coverage = describeCoverage(sources);
   const aside = problems.length > 0 ? `${problems.length} muted · ${coverage.text}` : coverage.text;

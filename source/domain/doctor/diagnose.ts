@@ -348,6 +348,10 @@ function splitMutedFindings(
   return {
     open: [...groupByRootCause(kept), ...problemChains.filter((one) => !accepted.includes(one))],
     hidden: [...findings.filter(isHidden), ...accepted.map(({ cause }) => cause)],
+    hiddenChains: accepted.map(({ cause, follows }) => ({
+      cause,
+      follows: follows.filter((one) => !kept.includes(one)),
+    })),
   };
 }
 
@@ -357,12 +361,12 @@ export function findProblems(cluster: DiagnosedCluster, mutedKinds: readonly str
     cluster,
     collectFindings(runClusterChecks(cluster)).map(withServiceCure),
   );
-  const { open, hidden } = splitMutedFindings(
+  const { open, hiddenChains } = splitMutedFindings(
     left.map((one) => withUsedPlaces(one, cluster.diagnosedNodes)),
     cluster,
     mutedKinds,
   );
-  return { problems: open.filter(includesProblem), starting, muted: hidden.filter(isProblemFinding) };
+  return { problems: open.filter(includesProblem), starting, mutedChains: hiddenChains.filter(includesProblem) };
 }
 
 /** Each needs the configuration of a node. */

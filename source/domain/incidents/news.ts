@@ -1,6 +1,6 @@
 import { type Fault, getWorstLevel, isFaultMuted, isWorseFault } from '../base/mutes.ts';
-import { noProblemDetails } from '../problems/list-problems.ts';
 import type { ClusterProblem, ProblemSubject } from '../problems/problems.ts';
+import { noProblemDetails } from '../problems/problems.ts';
 import {
   type DeliveredFault,
   type DeliveryLog,

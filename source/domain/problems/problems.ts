@@ -1,4 +1,5 @@
 import type { Fault } from '../base/mutes.ts';
+import type { FindingName } from '../cluster/status/finding-kinds.ts';
 import { getWorstHealth, type Health, type HealthReason, type HealthVerdict } from '../cluster/status/health.ts';
 import type { DoctorFinding, Remedy } from '../doctor/finding.ts';
 
@@ -27,12 +28,14 @@ export interface ProblemPart extends HealthReason {
 /** One way in which a problem shows: a reason in a row, a card or a snapshot. */
 export interface Symptom extends ProblemPart {
   /**
-   * A `node`, `etcd` and the `api` servers report about themselves, and a `member` repeats etcd's report in its node's
-   * row. `data` is unavailable, a `rule` is one of the doctor's, and `unread` storage is unknown.
+   * A `node`, `etcd` and the `api` servers report about themselves, and a `member` repeats a problem of etcd in its
+   * node's row. `data` is unavailable, a `rule` is one of the doctor's, and `unread` storage is unknown.
    */
   readonly origin: 'etcd' | 'api' | 'node' | 'member' | 'data' | 'rule' | 'unread';
   /** The address of the node that it is about, also for an etcd member. */
   readonly address: string | null;
+  /** The kind of the doctor's finding about the same thing, if `findingKey` does not name that. */
+  readonly findingName?: FindingName;
   /** Its place among the reasons of the cluster. */
   readonly rank: number;
   /** Names its cause in a few words, if that is on the same node. */
@@ -63,6 +66,16 @@ export interface ClusterProblem extends ProblemPart {
   /** The keys of the mutes that hide it. This is unset if config.json does. */
   readonly mutedBy?: readonly string[];
 }
+
+export const noProblemDetails = {
+  since: null,
+  evidence: [],
+  remedy: null,
+  effects: [],
+  symptoms: [],
+  takesDown: { apps: [], data: [] },
+  excuse: null,
+} as const;
 
 /** Returns e.g. "intel: memory is nearly full". */
 export const formatWithSubject = ({ subject, text }: Pick<ProblemPart, 'subject' | 'text'>): string =>

@@ -6,6 +6,7 @@ import { createHealthReason, type HealthAssessment } from '../cluster/status/hea
 import { listEtcdMemberProblems } from '../doctor/etcd/etcd.ts';
 import { type DoctorFinding, getShortText, toFindingFault } from '../doctor/finding.ts';
 import { assessEtcdInDetail } from '../health/cluster.ts';
+import { causeLabels } from './cause-labels.ts';
 import type { ProblemPart, ProblemSubject, Symptom } from './problems.ts';
 
 export interface SymptomSources {
@@ -24,11 +25,16 @@ export function toNodeSubject(address: string, { nodes }: SymptomSources): Probl
   return { kind: 'node', address, name: node ? nodeName(node) : address };
 }
 
-function getSubject({ name, key, node }: DoctorFinding, sources: SymptomSources): ProblemSubject {
+/** This includes a finding about one member, whose subject is its node. */
+export const isEtcdFinding = ({ name, isAboutEtcd }: DoctorFinding): boolean =>
+  isAboutEtcd === true || name === 'bootstrap' || name.startsWith('etcd-');
+
+function getSubject(finding: DoctorFinding, sources: SymptomSources): ProblemSubject {
+  const { name, node } = finding;
   if (node !== null) return toNodeSubject(node, sources);
   if (name === 'access') return { kind: 'link' };
   if (name === 'storage' || name.startsWith('data-')) return { kind: 'storage' };
-  return { kind: name === 'bootstrap' || name.startsWith('etcd-') || key.startsWith('etcd:') ? 'etcd' : 'cluster' };
+  return { kind: isEtcdFinding(finding) ? 'etcd' : 'cluster' };
 }
 
 export function toProblemPart(finding: DoctorFinding, sources: SymptomSources): ProblemPart {
@@ -53,15 +59,21 @@ const createSymptom = (origin: Symptom['origin'], severity: Symptom['severity'],
   severity,
 });
 
+const toDataSymptom = ({ key, message }: SymptomSources['unavailableData'][number]): Draft => ({
+  ...createSymptom('data', 'unhealthy', message),
+  key,
+  findingKey: key,
+  findingName: 'data-unavailable',
+});
+
 function listEtcdSymptoms(etcd: EtcdSummary): readonly Draft[] {
   const { health, reasons } = assessEtcdInDetail(etcd);
   if (health === 'healthy') return [];
-  const addresses = new Map(listEtcdMemberProblems(etcd).map(({ reason, member }) => [reason.key, member.address]));
-  return reasons.map(({ key, sentence }) => ({
-    ...createSymptom('etcd', health, sentence),
-    key,
-    address: addresses.get(key) ?? null,
-  }));
+  const ofMembers = new Map(listEtcdMemberProblems(etcd).map((problem) => [problem.reason.key, problem]));
+  return reasons.map(({ key, sentence }) => {
+    const { member, name = 'etcd-quorum' } = ofMembers.get(key) ?? {};
+    return { ...createSymptom('etcd', health, sentence), key, address: member?.address ?? null, findingName: name };
+  });
 }
 
 /** Lists what the nodes, etcd and the API servers say about themselves. */
@@ -77,7 +89,8 @@ function listOwnSymptoms(sources: SymptomSources): readonly Draft[] {
   // What is known of etcd and the API servers came from those nodes.
   if (nodes.every(({ own }) => own.health === 'unknown')) return ofNodes;
   const records = nodes.map(({ node }) => node);
-  const ofApi = isKubernetesApiDown(records, etcd) ? [createSymptom('api', 'unhealthy', noApiServer.text)] : [];
+  const apiDown: Draft = { ...createSymptom('api', 'unhealthy', noApiServer.text), findingName: 'api-down' };
+  const ofApi = isKubernetesApiDown(records, etcd) ? [apiDown] : [];
   const all = [...listEtcdSymptoms(etcd), ...ofApi, ...ofNodes];
   if (all.length > 0) return all;
   if (etcd.isPending) return [createSymptom('etcd', 'unknown', 'etcd: still loading')];
@@ -90,18 +103,29 @@ function listMemberSymptoms(sources: SymptomSources): readonly Draft[] {
   if (etcd.isPending) return [];
   const severity = assessEtcdInDetail(etcd).health === 'unknown' ? 'unknown' : 'degraded';
   return listEtcdMemberProblems(etcd).flatMap(
-    ({ member: { id, address }, wording, brief = wording, reason: { key } }) => {
+    ({ name, member: { id, address }, wording, brief = wording, reason: { key } }) => {
       const isOutdated = etcd.members?.some((one) => one.id === id && one.isOutdated);
       if (address === null || isOutdated || nodes.get(address)?.own.health !== 'healthy') return [];
       return {
         ...createSymptom('member', severity, `etcd ${wording}`),
         short: `etcd ${brief}`,
         key,
+        findingName: name,
         address,
         subject: toNodeSubject(address, sources),
       };
     },
   );
+}
+
+/** Repeats a problem of the cluster in the rows of the nodes that have it. */
+function listRowMarks(finding: DoctorFinding, sources: SymptomSources): readonly Draft[] {
+  if (!hasTrait(finding.name, 'marks rows')) return [];
+  const part = toProblemPart(finding, sources);
+  const short = causeLabels[finding.name] ?? part.short;
+  return (finding.concerns ?? []).map((address) => {
+    return { ...part, short, text: short, subject: toNodeSubject(address, sources), address, origin: 'member' };
+  });
 }
 
 export const isSelfReported = ({ origin }: Pick<Symptom, 'origin'>): boolean =>
@@ -122,9 +146,10 @@ export function listClusterSymptoms(findings: readonly DoctorFinding[], sources:
   });
   return [
     ...own,
-    ...sources.unavailableData.map(({ key, message }) => ({ ...createSymptom('data', 'unhealthy', message), key })),
+    ...sources.unavailableData.map(toDataSymptom),
     ...ofRules,
     ...listMemberSymptoms(sources),
+    ...findings.flatMap((finding) => listRowMarks(finding, sources)),
     ...sources.unreadStorage.map((text) => createSymptom('unread', 'unknown', text)),
   ].map((one, rank) => ({ ...one, rank }));
 }

@@ -1,5 +1,6 @@
 import { joinFirst } from '../base/count-text.ts';
 import { getLastValue } from '../base/loaded.ts';
+import { toSentence } from '../base/sentence.ts';
 import type { PendingBoot, RunInstallation } from '../cluster/history/pending-boots.ts';
 import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import type { ClusterProblem } from './problems.ts';
@@ -21,8 +22,15 @@ export interface AbandonedRun {
   readonly runningCommand: string | null;
 }
 
-/** A run that has not ended, and that this process does not drive. */
-export type UnfinishedRun = AbandonedRun | { readonly kind: 'driven'; readonly task: string };
+/** A run that this process drives (`own`), or another one. */
+interface DrivenRun {
+  readonly kind: 'own' | 'driven';
+  readonly task: string;
+  /** It has failed or is paused, and goes on only if the user says so. */
+  readonly isStopped: boolean;
+}
+
+export type UnfinishedRun = AbandonedRun | DrivenRun;
 
 function describeNode(node: NodeRecord, { drained }: AbandonedRun, boots: readonly PendingBoot[]): string | null {
   const name = nodeName(node);
@@ -42,6 +50,9 @@ function findNodeToUncordon({ heldCordon }: AbandonedRun, nodes: readonly NodeRe
   const isHealthy = machine?.stage === 'running' && machine.ready && kubernetes?.ready;
   return isHealthy && kubernetes.cordoned ? nodeName(node) : null;
 }
+
+export const describeStoppedRun = (run: UnfinishedRun | undefined): string | null =>
+  run && run.kind !== 'abandoned' && run.isStopped ? toSentence(`${run.task} has stopped`) : null;
 
 const maxLeftoversInText = 3;
 

@@ -1,7 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import type { UnfinishedRun } from '../../domain/problems/unfinished-run.ts';
-import { createOpenJournalLister, inspectOpenJournal, type OpenJournal } from '../../state/run/open-runs.ts';
+import {
+  createOpenJournalLister,
+  inspectOpenJournal,
+  type OpenJournal,
+  toDrivenRun,
+} from '../../state/run/open-runs.ts';
 import type { RunDriver } from '../../state/run/run-driver.ts';
 import type { Engine } from '../engine.ts';
 import { loadClusterIdIntoSurvey } from './unfinished-run.ts';
@@ -31,7 +36,7 @@ export function watchUnfinishedRun(
 
   function find(): UnfinishedRun | undefined {
     const view = runner?.getState();
-    if (view?.kind === 'ours' && view.run.state.phase !== 'ended') return undefined;
+    if (view?.kind === 'ours' && view.run.state.phase !== 'ended') return toDrivenRun('own', view.run.state);
     const journals = listOpenJournals();
     // Another cluster may have had the same name, so the name only says that the ID is worth a request.
     if (getClusterId() === null && journals.some(hasOurName)) void requestId();

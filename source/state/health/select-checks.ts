@@ -1,13 +1,14 @@
 import { formatRemedyClause } from '../../domain/doctor/finding.ts';
+import { checkStorageHealth } from '../../domain/health/storage-checks.ts';
 import { checkTalosHealth } from '../../domain/health/talos-checks.ts';
-import { createHealthCheck, type HealthCheck, healthFinding } from '../../domain/health/types.ts';
-import { formatWithSubject } from '../../domain/problems/problems.ts';
+import { createHealthCheck, type HealthCheck, type HealthFinding, healthFinding } from '../../domain/health/types.ts';
+import { formatWithSubject, type ProblemPart } from '../../domain/problems/problems.ts';
 import type { ClusterState } from '../cluster.ts';
-import { selectSymptoms } from '../problems.ts';
-import { memoizeStable, selectEtcd, selectEtcdDoubt, selectNodes } from '../selectors.ts';
+import { selectClusterVerdict, selectSymptoms } from '../problems.ts';
+import { memoizeStable, selectEtcd, selectEtcdDoubt, selectNodes, selectStorage } from '../selectors.ts';
 
 /** Evaluates the health checks that Talos would report, using the current data. */
-export const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] = memoizeStable((state) =>
+const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] = memoizeStable((state) =>
   checkTalosHealth({
     now: state.clock,
     nodes: selectNodes(state.nodes),
@@ -18,11 +19,27 @@ export const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] 
   }),
 );
 
-/** Returns a check only if there is a problem that no other check reports. */
-export function listOtherProblemChecks(state: ClusterState): readonly HealthCheck[] {
-  const findings = selectSymptoms(state, 'rule').map((one) =>
-    healthFinding('failed', formatWithSubject(one), null, one.finding ? formatRemedyClause(one.finding) : null),
+const toFailure = (part: ProblemPart): HealthFinding =>
+  healthFinding('failed', formatWithSubject(part), null, part.finding ? formatRemedyClause(part.finding) : null);
+
+function asMuted(check: HealthCheck): HealthCheck {
+  if (check.state !== 'failed') return check;
+  const findings = check.findings.map((finding) =>
+    finding.state === 'failed' ? { ...finding, state: 'warning' as const } : finding,
   );
+  return { ...check, state: 'warning', findings };
+}
+
+/** The checks only sort the details. The list of problems decides whether any of them fails, as it does for `--once`. */
+export function selectHealthChecks(state: ClusterState): readonly HealthCheck[] {
+  const isDataMuted = selectSymptoms(state, 'data').length === 0;
+  const checks = [...selectTalosChecks(state), ...checkStorageHealth(selectStorage(state), isDataMuted)];
+  const { health, reasons } = selectClusterVerdict(state);
+  if (health === 'healthy') return checks.map(asMuted);
+  const others = selectSymptoms(state, 'rule').map(toFailure);
+  const isShown = others.length > 0 || checks.some((check) => check.state === 'failed');
+  const findings = isShown ? others : reasons.map((reason) => healthFinding('failed', reason));
+  if (findings.length === 0) return checks;
   const titles = { id: 'problems', title: 'nothing else is wrong', passed: '' };
-  return findings.length === 0 ? [] : [createHealthCheck({ ...titles, findings, reading: null })];
+  return [...checks, createHealthCheck({ ...titles, findings, reading: null })];
 }

@@ -6,8 +6,8 @@ import { failureThreshold, getHostname, type NodeRecord } from '../../domain/clu
 import type { Absence, ProblemObservation, RecordedFault } from '../../domain/incidents/incidents.ts';
 import type { NodeListing } from '../../domain/incidents/moved-nodes.ts';
 import { failingChecksKey } from '../../domain/problems/failing-checks.ts';
-import { noProblemDetails } from '../../domain/problems/list-problems.ts';
 import type { ClusterProblem } from '../../domain/problems/problems.ts';
+import { noProblemDetails } from '../../domain/problems/problems.ts';
 import { getStorageReadProblem } from '../../domain/storage/blockers.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectShownProblems } from '../cluster-answer.ts';

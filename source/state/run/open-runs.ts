@@ -77,15 +77,20 @@ function listDrainedNodes(state: RunState): readonly string[] {
   return [...nodes.map(({ address }) => address), ...listEmptied(state)];
 }
 
+export const toDrivenRun = (kind: 'own' | 'driven', { plan, phase }: RunState): UnfinishedRun => ({
+  kind,
+  task: sanitizeLine(describeRunTask(plan)),
+  isStopped: phase === 'failed' || phase === 'paused',
+});
+
 /** For a run that this process does not drive. */
 export function inspectOpenJournal(stateFolder: string, journal: OpenJournal): UnfinishedRun {
   const { plan } = journal.state;
-  const task = sanitizeLine(describeRunTask(plan));
-  if (isKnownToBeLocked(stateFolder, plan.clusterId)) return { kind: 'driven', task };
+  if (isKnownToBeLocked(stateFolder, plan.clusterId)) return toDrivenRun('driven', journal.state);
   const drained = listDrainedNodes(journal.state);
   return {
     kind: 'abandoned',
-    task,
+    task: sanitizeLine(describeRunTask(plan)),
     since: journal.lastEventAt,
     addresses: [...plan.nodes.map(({ address }) => address), ...drained],
     drained,

@@ -10,7 +10,7 @@ import { findNodesByName } from '../../../source/commands/shared/read-cluster.ts
 import { buildReportJson, buildReportText } from '../../../source/commands/views/run.ts';
 import { loadingState } from '../../../source/domain/base/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
-import { selectTalosChecks } from '../../../source/state/health/select-checks.ts';
+import { selectHealthChecks } from '../../../source/state/health/select-checks.ts';
 import { selectNodeNameLookup } from '../../../source/state/selectors.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { servicesReport } from '../../../source/views/tabs/services-tab.ts';
@@ -90,8 +90,9 @@ describe('findNodesByName', () => {
 describe('health', () => {
   const { degraded } = states;
   if (!degraded) throw new Error('no state');
-  const talos = selectTalosChecks(degraded);
+  const talos = selectHealthChecks(degraded);
   const outcome: HealthOutcome = {
+    notChecked: [],
     cluster: 'homelab',
     context: 'home',
     isAnswered: true,
@@ -121,7 +122,7 @@ describe('health', () => {
     expect(healthSummary(outcome)).toBe('2 failed, 7 passed');
   });
 
-  const well = selectTalosChecks(clusterOf(homelabNodes));
+  const well = selectHealthChecks(clusterOf(homelabNodes));
   const error = { kind: 'unavailable', message: 'nobody', hint: null } as const;
   it.each([
     ['passed', { ...outcome, talos: well }, 0],

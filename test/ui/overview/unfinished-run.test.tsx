@@ -56,7 +56,7 @@ it.each([
 });
 
 it('raises no alarm for a run that another talos-tui drives', async () => {
-  const state = stateWith({ kind: 'driven', task });
+  const state = stateWith({ kind: 'driven', isStopped: false, task });
   expect(selectProblems(state)).toEqual([]);
   expect((await renderApp(state, small)).lastFrame()).toContain(`another talos-tui runs ${task}; u shows it`);
 });

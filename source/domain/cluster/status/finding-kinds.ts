@@ -38,6 +38,8 @@ type FindingTrait =
   | 'dated'
   /** It is reported for another node or the cluster, but is about the machines in its `concerns`. */
   | 'indirect'
+  /** It is reported once for the cluster, but is a problem of each node in its `concerns`, so it marks their rows. */
+  | 'marks rows'
   /** As an effect, it only repeats that something else is down. */
   | 'echo'
   /** A machine's or etcd's own status shows it too, and rows prefer those words. */
@@ -178,7 +180,10 @@ const rulesByName = {
   'etcd-slow': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     causes: [...hardwareCauses, 'disk-full', 'memory'],
   }),
-  'etcd-space': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['alone', 'lasting'], tab: 'etcd' }),
+  'etcd-space': defineKind('degraded', 'ignore', 'ignore', 'ignore', {
+    traits: ['alone', 'lasting', 'marks rows'],
+    tab: 'etcd',
+  }),
   'etcd-alarm': defineKind('degraded', 'guard', 'ignore', 'ignore', { tab: 'etcd' }),
   'etcd-join': defineKind('degraded', 'guard', 'wait', 'ignore', {
     causes: [...below('kubelet'), ...etcdFaultCauses, 'bootstrap', 'etcd-quorum', 'etcd-join'],

@@ -19,6 +19,8 @@ export interface HealthVerdict {
 export interface HealthReason extends Sentence {
   /** The key, e.g. "service kubelet Failed", stays the same while only the details change. */
   readonly key: string;
+  /** The key of the doctor's finding about the same thing, on the same node. */
+  readonly findingKey?: string;
   /** The text's first clause, if Talos continues `short` without a break, e.g. "etcd waiting for time sync". */
   readonly clause?: string;
   /** Says all that the text says, in less room. */
@@ -155,6 +157,23 @@ function compactStaticPods(reason: string): Pick<HealthReason, 'compact'> {
   return pods.includes(undefined) ? {} : { compact: `not ready: ${pods.join(', ')}` };
 }
 
+export const apiServerFindingKey = 'static-pod:kube-apiserver';
+
+function getFindingKey(symptom: NodeSymptom): string {
+  switch (symptom.kind) {
+    case 'service':
+      return `service:${symptom.service.id}`;
+    case 'condition':
+      return `condition:${symptom.name}`;
+    case 'clock':
+      return 'clock:off';
+    case 'not ready':
+      return 'stage';
+    default:
+      return symptom.kind;
+  }
+}
+
 /** The text is kept short for the node list. */
 function toSymptomReason(symptom: NodeSymptom): HealthReason {
   switch (symptom.kind) {
@@ -198,7 +217,7 @@ function assessUnresponsiveNode({ contact: { error, isCutOff }, isInMaintenance 
     : { short: 'not responding', text: error?.message ?? 'is not responding' };
   return {
     health: error !== null && isClientSideFailure(error) ? 'unknown' : 'unhealthy',
-    reasons: [{ key: 'contact', ...reason }],
+    reasons: [{ key: 'contact', findingKey: 'contact', ...reason }],
   };
 }
 
@@ -217,9 +236,15 @@ export function assessNodeInDetail(node: NodeRecord): HealthAssessment {
   }
   const problem = getApiServerProblem(node);
   // All problems share one key, because a server in a crash loop alternates between them.
-  const apiReasons = problem ? [createHealthReason('api server', ...describeApiServerProblem(problem))] : [];
+  const apiReasons = problem
+    ? [{ ...createHealthReason('api server', ...describeApiServerProblem(problem)), findingKey: apiServerFindingKey }]
+    : [];
   const isUnread = problem?.kind === 'unread';
-  const degraded = [...listSymptoms(node).map(toSymptomReason), ...(isUnread ? [] : apiReasons)];
+  const own = listSymptoms(node).map((symptom) => ({
+    ...toSymptomReason(symptom),
+    findingKey: getFindingKey(symptom),
+  }));
+  const degraded = [...own, ...(isUnread ? [] : apiReasons)];
   const unread = [...listReadErrorReasons(node), ...(isUnread ? apiReasons : [])];
   const health = degraded.length > 0 ? 'degraded' : unread.length > 0 ? 'unknown' : 'healthy';
   return { health, reasons: [...degraded, ...unread] };

@@ -68,6 +68,7 @@ function explainMissingEtcdStatus({ nodes, etcd }: LiveClusterState, controlPlan
     ...common,
     name: 'unknown',
     key: 'etcd:unknown',
+    isAboutEtcd: true,
     text: etcd.error ? 'no etcd member reports its status' : describeUnknownEtcd(etcd),
     evidence: etcd.error ? [{ label: 'error', text: etcd.error.message }] : [],
     next: 'etcd may have lost its quorum. Check the etcd service on each control plane.',
@@ -91,6 +92,7 @@ function findUnexplainedInEtcd(
   return {
     name: 'unexplained',
     key: 'etcd:unexplained',
+    isAboutEtcd: true,
     text: {
       short: unreported
         .map(({ member, brief, wording }) => `etcd member ${member.name} ${brief ?? wording}`)

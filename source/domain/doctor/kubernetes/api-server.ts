@@ -1,11 +1,9 @@
 import { withDetails } from '../../base/sentence.ts';
 import { describeApiServerProblem, getApiServerProblem } from '../../cluster/nodes/api-server.ts';
+import { apiServerFindingKey } from '../../cluster/status/health.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { createCheck, type DoctorCheck } from '../finding.ts';
 import { admitNoCause } from '../remedies/error-cures.ts';
-
-/** This equals the key of the static pod's finding, which this more detailed finding replaces. */
-export const apiServerFindingKey = 'static-pod:kube-apiserver';
 
 /** Reports an API server problem that the live view has detected. Returns no check if there is none. */
 export function checkApiServer({ node }: Pick<DiagnosedNode, 'node'>): readonly DoctorCheck[] {

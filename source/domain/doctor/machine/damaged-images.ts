@@ -1,6 +1,7 @@
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { getKubernetesName } from '../../cluster/inventory/kubernetes-nodes.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
+import { apiServerFindingKey } from '../../cluster/status/health.ts';
 import { parseContainerId } from '../../logs/source.ts';
 import { type Container, isContainerRunning } from '../../tabs/containers.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
@@ -12,7 +13,6 @@ import {
   type Remedy,
   withRemedy,
 } from '../finding.ts';
-import { apiServerFindingKey } from '../kubernetes/api-server.ts';
 import { getControlPlaneComponent } from '../kubernetes/static-pods.ts';
 import { getWorkloadName } from '../pods/system-pods.ts';
 import { getWipeRemedy } from '../remedies/wipe-remedy.ts';

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { ApiServerProblem } from '../../../../source/domain/cluster/nodes/node.ts';
 import { type ApiServerReadings, detectApiServerProblem } from '../../../../source/domain/health/assess-api-server.ts';
 import type { Container, StaticPod } from '../../../../source/domain/tabs/containers.ts';
-import { selectTalosChecks } from '../../../../source/state/health/select-checks.ts';
+import { selectHealthChecks } from '../../../../source/state/health/select-checks.ts';
 import { buildJsonSnapshot } from '../../../../source/state/json-snapshot.ts';
 import { createTalosClient } from '../../../../source/talosctl/client.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
@@ -94,7 +94,7 @@ describe('health', () => {
       health: 'degraded',
       reasons: ['intel: API server restarting: exit code 255'],
     });
-    expect(selectTalosChecks(clusterWith(...problems)).filter(({ state }) => state === 'failed')).toMatchObject([
+    expect(selectHealthChecks(clusterWith(...problems)).filter(({ state }) => state === 'failed')).toMatchObject([
       { id: 'api-servers' },
     ]);
   });

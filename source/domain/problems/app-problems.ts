@@ -1,0 +1,110 @@
+import { appTroubleLabels, toAppFault } from '../apps/summary.ts';
+import type { Application } from '../apps/types.ts';
+import { getLastList } from '../base/loaded.ts';
+import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
+import { type FindingName, isProblemFinding } from '../cluster/status/finding-kinds.ts';
+import { createHealthReason } from '../cluster/status/health.ts';
+import { blameUpgrade, type UpgradeSources } from '../doctor/causes/upgrades.ts';
+import type { DoctorFinding } from '../doctor/finding.ts';
+import { isGoingDown } from '../doctor/machine/machine.ts';
+import { explainApp } from '../doctor/pods/app-cause.ts';
+import type { AppFacts } from '../doctor/pods/app-facts.ts';
+import { findPressureFinding, isFindingAbout, isKilledForMemory } from '../doctor/pods/applications.ts';
+import { getAppName } from '../kubernetes/workload.ts';
+import { type ClusterProblem, noProblemDetails, type ProblemPart } from './problems.ts';
+import type { SymptomSources } from './symptoms.ts';
+
+// A failing application is an effect of one problem of the cluster, or else a problem of its own.
+
+export interface AppProblemSources extends Pick<SymptomSources, 'nodes'> {
+  /** The applications that are down or in trouble. */
+  readonly apps: readonly Application[];
+  readonly appFacts: AppFacts;
+  readonly upgrades: UpgradeSources;
+  /** The addresses of the nodes that are taken down on purpose. Null stands for the cluster, with its only control plane. */
+  readonly planned: ReadonlySet<string | null>;
+}
+
+/** With one of these, a node runs no pods, or none that can be reached. */
+const kindsThatStopPods: readonly FindingName[] = ['not-responding', 'maintenance', 'kubernetes', 'cni', 'network-pod'];
+
+function isHostOf(app: Application, address: string | null, { nodes }: AppProblemSources): boolean {
+  const node = nodes.get(address ?? '')?.node;
+  return node !== undefined && getKubernetesName(node) === app.node;
+}
+
+const explainsApp = (finding: DoctorFinding, app: Application, sources: AppProblemSources): boolean =>
+  isFindingAbout(finding, app) ||
+  ((kindsThatStopPods.includes(finding.name) || isKilledForMemory(app, finding)) &&
+    isHostOf(app, finding.node, sources));
+
+export const toAppPart = ({ key, state, trouble, reason, blame }: Application): ProblemPart => ({
+  ...createHealthReason(`app ${key}`, appTroubleLabels[trouble ?? state], reason || null),
+  ...(blame?.isProven && {
+    short: `${appTroubleLabels[trouble ?? state]} since ${blame.node} got ${blame.change.to}`,
+    isSinceUpgrade: true,
+  }),
+  subject: { kind: 'app', name: getAppName(key) },
+  level: toAppFault({ key, state, ...(trouble && { trouble }) }).level,
+  ...(trouble === 'failed run' && { isRecurring: true }),
+  severity: state === 'down' ? 'unhealthy' : 'degraded',
+});
+
+const listDownApps = (apps: readonly Application[]): readonly string[] =>
+  apps.flatMap(({ key, state }) => (state === 'down' ? getAppName(key) : []));
+
+function toAppProblem(app: Application, sources: AppProblemSources): ClusterProblem {
+  const { brief, evidence, remedy } = explainApp(app, sources.appFacts);
+  const blame = blameUpgrade(app, remedy, sources.upgrades);
+  return {
+    ...noProblemDetails,
+    ...toAppPart(app),
+    since: app.state === 'up' ? null : app.since,
+    evidence: blame ? [blame.evidence, ...evidence] : evidence,
+    remedy: blame?.remedy ?? remedy,
+    ...(brief && { appCause: brief }),
+    takesDown: { apps: listDownApps([app]), data: [] },
+    excuse: [...sources.planned].some((address) => isHostOf(app, address, sources)) ? 'planned' : null,
+  };
+}
+
+/** A machine that boots or goes down has no working kubelet, long before Kubernetes calls it NotReady. */
+function stopsPodsOf({ symptoms }: ClusterProblem, app: Application, sources: AppProblemSources): boolean {
+  const address = symptoms.find((one) => one.origin === 'node' && isHostOf(app, one.address, sources))?.address;
+  const node = sources.nodes.get(address ?? '')?.node;
+  if (!node) return false;
+  return (
+    isGoingDown(node) || !getLastList(node.facts.services).some(({ id, health }) => id === 'kubelet' && health === 'OK')
+  );
+}
+
+const withAppEffects = (problem: ClusterProblem, apps: readonly Application[] = []): ClusterProblem => ({
+  ...problem,
+  effects: [...problem.effects, ...apps.map(toAppPart)],
+  takesDown: { ...problem.takesDown, apps: [...problem.takesDown.apps, ...listDownApps(apps)] },
+});
+
+const listFindings = (problem: ClusterProblem): readonly DoctorFinding[] =>
+  [problem, ...problem.effects].flatMap(({ finding }) => (finding && isProblemFinding(finding) ? finding : []));
+
+function findCause(
+  app: Application,
+  problems: readonly ClusterProblem[],
+  sources: AppProblemSources,
+): ClusterProblem | undefined {
+  const findings = problems.flatMap(listFindings);
+  const cause = findings.find((finding) => explainsApp(finding, app, sources)) ?? findPressureFinding(app, findings);
+  return problems.find((problem) =>
+    cause ? listFindings(problem).includes(cause) : stopsPodsOf(problem, app, sources),
+  );
+}
+
+/** Adds the applications to the problems that cause their failures, and returns the others apart. */
+export function assignApps(problems: readonly ClusterProblem[], sources: AppProblemSources) {
+  const byCause = Map.groupBy(sources.apps, (app) => findCause(app, problems, sources));
+  const alone = (byCause.get(undefined) ?? []).filter(({ isTroubled }) => isTroubled);
+  return {
+    ofCluster: problems.map((problem) => withAppEffects(problem, byCause.get(problem))),
+    ofApps: alone.map((app) => toAppProblem(app, sources)),
+  };
+}
