@@ -1,4 +1,5 @@
 import { describeNames, describeProblems } from '../domain/answer/describe-problems.ts';
+import { formatClockTime, formatDayAndTime } from '../domain/base/clock-time.ts';
 import { formatNameList } from '../domain/base/count-text.ts';
 import type { News } from '../domain/incidents/news.ts';
 import { getSubjectId, getSubjectName, hasSameSubject } from '../domain/incidents/problem-parts.ts';
@@ -35,18 +36,27 @@ function describeAlarms(alarms: readonly News[]): string {
   return `${sentence} ${who} flapping; no more messages until that is steady.`;
 }
 
+/** Says what was wrong, if that is one short thing, and when, if the receiver has missed it. */
+function describePast([end, ...others]: readonly News[]): string {
+  if (!end || others.length > 0 || end.problem.short.length > maxPastLength) return '';
+  const { problem, missedSince, at } = end;
+  const period =
+    missedSince === undefined ? '' : `, from ${formatDayAndTime(missedSince, at)} to ${formatClockTime(at)}`;
+  return ` (was: ${problem.short}${period})`;
+}
+
 function describeEnds(ends: readonly News[], { problems, open }: Message): readonly string[] {
   const sentences: string[] = [];
   const ofCluster = ends.filter(({ problem }) => problem.subject.kind !== 'link');
-  if (ofCluster.length < ends.length) sentences.push('The cluster responds again.');
+  if (ofCluster.length < ends.length) sentences.push('This computer reaches the cluster again.');
   const isHealthy = (end: News): boolean =>
     getNewsLabel(end, problems) === 'healthy' && !open.some((subject) => hasSameSubject({ subject }, end.problem));
-  const healthy = toProblems(ofCluster.filter(isHealthy));
-  const [first] = healthy;
-  const was = first && healthy.length === 1 && first.short.length <= maxPastLength ? ` (was: ${first.short})` : '';
-  if (healthy.length > 0) sentences.push(`${describeNames(healthy, 'is', 'are')} healthy again${was}.`);
-  const resolved = toProblems(ofCluster.filter((end) => !isHealthy(end)));
-  if (resolved.length > 0) sentences.push(`Resolved: “${describeProblems(resolved, maxSentenceLength)}”.`);
+  const healthy = ofCluster.filter(isHealthy);
+  const better = ofCluster.filter((end) => !isHealthy(end));
+  if (healthy.length > 0)
+    sentences.push(`${describeNames(toProblems(healthy), 'is', 'are')} healthy again${describePast(healthy)}.`);
+  if (better.length > 0)
+    sentences.push(`${describeNames(toProblems(better), 'has', 'have')} one problem less${describePast(better)}.`);
   return sentences;
 }
 

@@ -29,8 +29,8 @@ it.each<[string, News[], ClusterProblem[], ClusterProblem[]?]>([
     [intel],
   ],
   ['intel is healthy again (was: not responding). No alarm is left.', newsOf('end', intel), []],
-  ['The cluster responds again. Still open: intel is not responding.', newsOf('end', link), [intel]],
-  ['Resolved: “intel is not responding”. Still open: intel: /var is full.', newsOf('end', intel), [disk]],
+  ['This computer reaches the cluster again. Still open: intel is not responding.', newsOf('end', link), [intel]],
+  ['intel has one problem less (was: not responding). Still open: intel: /var is full.', newsOf('end', intel), [disk]],
   [
     '199 nodes are healthy again. Still open: worker-0 is not responding.',
     newsOf('end', ...rack.slice(1)),
@@ -49,4 +49,12 @@ it.each<[string, News[], ClusterProblem[], ClusterProblem[]?]>([
   ],
 ])('says: %s', (text, news, problems, open = problems) => {
   expect(describeMessage({ news, problems, open: open.map(({ subject }) => subject), isRetry: false })).toBe(text);
+});
+
+it('dates a fault whose alarm never arrived', () => {
+  const at = Date.parse('2026-11-23T18:41:30Z');
+  const news = newsOf('end', intel).map((end) => ({ ...end, at, missedSince: at - 600_000 }));
+  expect(describeMessage({ news, problems: [], open: [], isRetry: false })).toBe(
+    'intel is healthy again (was: not responding, from 18:31 to 18:41). No alarm is left.',
+  );
 });

@@ -135,10 +135,13 @@ export function decideMessage(before: SenderState, input: DecisionInput): Decisi
 
   const getSince = (item: News): number => waits.get(getWaitKey(item))?.since ?? now;
   const getDueTime = (item: News): number => getSince(item) + getWaitMs(item, input);
+  const lastEndAt = Math.max(...pending.filter(({ kind }) => kind === 'end').map(getDueTime));
   const hasFailed = (item: News): boolean => listIds(item).every((id) => failure?.ids.has(id));
   function getSendTime(item: News): number {
     if (failure && hasFailed(item)) return Math.max(getDueTime(item), failure.retryAt);
-    const gatheredAt = getDueTime(item) + timing.gatherMs;
+    // Nodes that return together are read one by one, so an end waits a little for the others.
+    const lastAt = item.kind === 'end' ? Math.min(lastEndAt, getDueTime(item) + timing.waitsMs.end) : getDueTime(item);
+    const gatheredAt = lastAt + timing.gatherMs;
     return item.isUrgent ? gatheredAt : Math.max(gatheredAt, pausedUntil);
   }
 

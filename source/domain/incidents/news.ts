@@ -30,6 +30,8 @@ export interface News {
   readonly problem: ClusterProblem;
   /** When it was first seen, in ms since the epoch. */
   readonly at: number;
+  /** When the fault began, if this is the end of one whose alarm never arrived. */
+  readonly missedSince?: number;
   /** It reports a risk to quorum or data. */
   readonly isUrgent: boolean;
   /** What its delivery does to the log. */
@@ -133,6 +135,7 @@ function findEnd(incident: Incident, settledKeys: ReadonlySet<string>, knowledge
     kind: 'end',
     problem: { ...noProblemDetails, key, subject, severity: 'degraded', short, text: short },
     at: Math.max(...ended.map(({ goneAt }) => goneAt ?? 0)),
+    ...(!delivered.has(named.id) && { missedSince: named.since }),
     isUrgent: false,
     change: { removed: ended.map(({ id }) => id) },
   };

@@ -173,6 +173,10 @@ describe('a second fault', () => {
     expect(play([5, [service]], [60, [service, other]])[0]).toBe('20 alarm service, alarm ryzen service');
   });
 
+  it('shares the all-clear if it ends within half a minute of the first', () => {
+    expect(play([60, [service, other]], [25, [other]]).slice(1)).toEqual(['120 end service, end ryzen service']);
+  });
+
   it('waits for the pause', () => {
     expect(playWithPause(60, [30, [service]], [90, [service, other]])).toContain('80 alarm ryzen service');
   });
