@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import { onTestFinished, vi } from 'vitest';
 import { resolveSettings } from '../../source/config/resolve.ts';
 import type { ClusterSetup } from '../../source/program/cluster-setup.ts';
-import { startEngine } from '../../source/program/engine.ts';
+import { type Engine, startEngine } from '../../source/program/engine.ts';
 import { createLocalTransport } from '../../source/program/transport.ts';
 import { startKubernetesApi } from '../../source/simulator/kubernetes/kubernetes-api.ts';
 import { createPracticeCluster, type Scenario } from '../../source/simulator/practice/practice.ts';
@@ -71,9 +71,16 @@ export async function openEngineLab(scenario: Partial<Scenario>) {
     settleAgain: async () => settings,
     beforeKubernetes: async () => {},
   } satisfies Partial<ClusterSetup>;
-  const engine = startEngine({ ...setup, keepUpdated: true, showsHealth: true });
+  const engines: Engine[] = [];
+  /** Starts the engine of a view on the same cluster. */
+  function openEngine(stateFolder = directory): Engine {
+    const opened = startEngine({ ...setup, stateFolder, keepUpdated: true, showsHealth: true });
+    engines.push(opened);
+    return opened;
+  }
+  const engine = openEngine();
   onTestFinished(async () => {
-    await clock.wait(engine.stop());
+    for (const opened of engines) await clock.wait(opened.stop());
     await runner.stop();
     api.stop();
     network.stop();
@@ -82,5 +89,5 @@ export async function openEngineLab(scenario: Partial<Scenario>) {
     vi.restoreAllMocks();
   });
   const pass = (ms: number) => clock.wait(new Promise((resolve) => setTimeout(resolve, ms)));
-  return { engine, setup, practice, pass, runner, intercept };
+  return { engine, openEngine, setup, practice, pass, runner, intercept };
 }

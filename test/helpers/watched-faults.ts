@@ -6,6 +6,7 @@ import { formatMarkdownReport } from '../../source/domain/share/markdown.ts';
 import type { TimelineEntry } from '../../source/domain/timeline/types.ts';
 import type { ClusterSetup } from '../../source/program/cluster-setup.ts';
 import { openLiveDoctor } from '../../source/program/doctor/doctor.ts';
+import type { Engine } from '../../source/program/engine.ts';
 import { openTimeline } from '../../source/program/timeline/timeline.ts';
 import { homelabApplications } from '../../source/simulator/applications/homelab.ts';
 import { createFleetScenario } from '../../source/simulator/cluster/clusters.ts';
@@ -42,11 +43,8 @@ function listNodes(count: number) {
   return [...nodes.slice(0, -1), ...workers, ...nodes.slice(-1)];
 }
 
-/** A live view that nobody touches, just after its first round. */
-export async function openWatchedCluster(nodeCount: number, scenario: Partial<Scenario> = {}) {
-  const lab = await openEngineLab({ nodes: listNodes(nodeCount), ...scenario });
-  const { engine, setup, pass } = lab;
-  const { store } = engine;
+/** Adds the doctor and the timeline of a live view that nobody touches. */
+export function openIdleView(engine: Engine, setup: Awaited<ReturnType<typeof openEngineLab>>['setup']) {
   const timeline = openTimeline(engine, setup);
   timeline.keepUpdated();
   // These two would start a real process, and read real files.
@@ -55,6 +53,15 @@ export async function openWatchedCluster(nodeCount: number, scenario: Partial<Sc
     readPlannedMachines: async () => [],
   });
   engine.feed.setWatched(false);
+  return { timeline, doctor };
+}
+
+/** A live view that nobody touches, just after its first round. */
+export async function openWatchedCluster(nodeCount: number, scenario: Partial<Scenario> = {}) {
+  const lab = await openEngineLab({ nodes: listNodes(nodeCount), ...scenario });
+  const { engine, setup, pass } = lab;
+  const { store } = engine;
+  const { timeline, doctor } = openIdleView(engine, setup);
   const notifications: string[] = [];
   const lines: string[] = [];
   startNotifying(

@@ -1,6 +1,7 @@
 import { afterEach, expect, it } from 'vitest';
 import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import type { AbandonedRun, UnfinishedRun } from '../../../source/domain/problems/unfinished-run.ts';
+import { selectClusterAnswer } from '../../../source/state/cluster-answer.ts';
 import { selectClusterVerdict, selectProblems } from '../../../source/state/problems.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -68,3 +69,12 @@ it.each([
   const app = await renderApp(stateWith({ ...run, heldCordon: address }, intel), small);
   expect(app.lastFrame()).toContain(choice);
 });
+
+it.each(['own', 'driven'] as const)(
+  'does not call everything healthy while a run of the kind "%s" has stopped',
+  (kind) => {
+    const getText = (isStopped: boolean) => selectClusterAnswer(stateWith({ kind, isStopped, task })).text;
+    expect(getText(true)).toBe('An upgrade of homelab to v1.13.9 has stopped.');
+    expect(getText(false)).toContain('healthy');
+  },
+);

@@ -3,7 +3,7 @@ import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
-import { hasNoEtcdYet } from '../../cluster/etcd/bootstrap.ts';
+import { isEtcdWaitingToJoin } from '../../cluster/etcd/bootstrap.ts';
 import { type EtcdMember, type EtcdSummary, getFreshEtcdStatus } from '../../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../../cluster/etcd/quorum.ts';
 import { getHostname, getNodeRole, isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
@@ -46,7 +46,8 @@ function findVoterIdsInLogs(running: readonly DiagnosedNode[]): ReadonlySet<stri
 
 /** Control planes without data cannot join an etcd that has no quorum, so waiting for them does not help. */
 function getWipedMembersRemedy(missing: readonly DiagnosedNode[]): Partial<Pick<DoctorFinding, 'next' | 'run'>> {
-  if (missing.length === 0 || !missing.every(({ node }) => hasNoEtcdYet(node))) return {};
+  if (missing.length === 0 || !missing.every(({ node }) => !isUnresponsive(node) && isEtcdWaitingToJoin(node)))
+    return {};
   return {
     next: `etcd has not started on ${formatNameList(missing.map(({ node }) => nodeName(node)))}. If it is only waiting for its image, fix that. After a reset it cannot join without a quorum: restore a snapshot. The command only shows the steps.`,
     run: talosTuiLine('etcd', 'restore', 'SNAPSHOT', '--dry-run'),

@@ -125,6 +125,8 @@ export function findStuckShutdown(machine: NodeContext): FindingDraft | null {
     beginsWithVerb: true,
     ...getRemedy(machine, stage, task),
     since,
+    // The shutdown, with its effects, began before it stopped making progress.
+    mayBeOlder: true,
     evidence: collectEvidence(task, machine),
   };
 }
