@@ -2,7 +2,7 @@ import type { Application, AppPod } from '../apps/types.ts';
 import { andMore } from '../base/count-text.ts';
 import type { Failure } from '../base/failure.ts';
 import type { Fact } from '../base/frame.ts';
-import { toSentence } from '../base/sentence.ts';
+import { isSaidBy, toSentence } from '../base/sentence.ts';
 import type { Quorum } from '../cluster/etcd/quorum.ts';
 import { hasTrait } from '../cluster/status/finding-kinds.ts';
 import { getMainNode } from '../doctor/finding.ts';
@@ -179,7 +179,7 @@ export function buildAccessExplanation(problem: ClusterProblem, accessFailure: A
 
 /** Returns null if nothing needs the user. */
 export function buildExplanation(sources: ExplanationSources): Explanation | null {
-  const { problems: all, apps, quorum } = sources;
+  const { problems: all, apps, quorum, headline } = sources;
   const problems = all.filter(isAlarm);
   const problem = pickProblem(problems, sources);
   if (!problem) return null;
@@ -187,13 +187,15 @@ export function buildExplanation(sources: ExplanationSources): Explanation | nul
   const lead = findLead(problem, apps);
   const culprit = lead?.isCause ? lead : null;
   const isOnly = problems.length === 1 || (others.length === 0 && problem.subject.kind !== 'app' && !problem.isOld);
+  const isInHeadline = (other: ClusterProblem): boolean =>
+    isLostQuorum(other) || (headline.length <= maxHeadlineLength && isSaidBy(describeOther(other), headline));
   const down = listDownAppNames(problems);
   const run = problems.map(({ subject }) => subject).find((subject) => subject.kind === 'run');
   const facts: readonly Fact<string>[] = [
     ...describeProblem(problem, isOnly, sources),
     { label: 'down', mood: 'failure', items: problems.length === 1 && down.length === 1 ? [] : down, isList: true },
     { label: 'risk', mood: 'warning', items: listRisks(problems, quorum) },
-    { label: 'also', mood: 'warning', items: listOthers(others.filter((other) => !isLostQuorum(other))) },
+    { label: 'also', mood: 'warning', items: listOthers(others.filter((other) => !isInHeadline(other))) },
     { label: 'left over', mood: 'warning', items: run?.leftovers ?? [] },
     {
       label: 'degraded',
