@@ -5,6 +5,7 @@ import { isClusterWideAlarm } from '../cluster/etcd/etcd-members.ts';
 import { formatAlarmTarget, unnamedCorruptionRemedy } from '../cluster/etcd/etcd-text.ts';
 import { type EtcdAlarm, type EtcdStatus, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { findLeaderAddress, findNodeMemberId } from '../cluster/nodes/node-facts.ts';
+import { findNoSpaceStep } from '../doctor/etcd/etcd-space.ts';
 import { namePlaceOnNode } from '../preflight/advised-place.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import {
@@ -115,11 +116,15 @@ export function planDefragment(input: PlanInput, addresses: readonly string[]): 
 const getMemberName = ({ members }: EtcdSummary, id: string): string =>
   members?.find((member) => member.id === id)?.name ?? id;
 
-/** Explains a NOSPACE alarm using the database size, if that is known. */
-function noSpaceWarning(input: PlanInput, { memberId }: EtcdAlarm): string {
+/** Returns null if the database has room again, so that the alarm stays off. */
+function findNoSpaceWarning(input: PlanInput, { memberId }: EtcdAlarm): string | null {
   const name = getMemberName(input.etcd, memberId);
   const node = input.nodes.find((one) => findNodeMemberId(one, input.etcd) === memberId);
-  const usage = node ? getDatabaseUsage(getLastValue(node.facts.etcdStatus)) : null;
+  const status = node ? getLastValue(node.facts.etcdStatus) : null;
+  const quotaBytes = input.problems?.find((one) => one.node === node?.address && one.quotaBytes)?.quotaBytes ?? null;
+  const step = findNoSpaceStep(status, quotaBytes);
+  if (step === 'disarm') return null;
+  const usage = getDatabaseUsage(status);
   if (input.etcd.members?.some(({ id, learner }) => id === memberId && learner)) {
     return `${name} is a learner and cannot be defragmented; if the alarm comes back, reset its node so that it joins again`;
   }
@@ -128,7 +133,7 @@ function noSpaceWarning(input: PlanInput, { memberId }: EtcdAlarm): string {
     return `${name} ran out of space; its current size is unknown; ${first}, or the alarm comes back`;
   }
   const size = `${formatBytes(usage.db)}, with ${formatBytes(usage.inUse)} in use`;
-  return isDatabaseMostlyUsed(usage)
+  return step === null
     ? `the database of ${name} is ${size}; defragmenting frees little, and the alarm comes back unless you delete data or raise the quota (quota-backend-bytes in ${namePlaceOnNode(input, node?.address, 'etcdFlags')})`
     : `the database of ${name} is ${size}; ${first}, or the alarm comes back`;
 }
@@ -168,7 +173,7 @@ export function planDisarmAlarms(input: PlanInput, address: string): ActionStep 
       ...findDisarmBlockers(etcd),
     ],
     warnings: alarms.flatMap((one) => {
-      if (one.alarm === 'NOSPACE') return [noSpaceWarning(input, one)];
+      if (one.alarm === 'NOSPACE') return findNoSpaceWarning(input, one) ?? [];
       // A cluster-wide CORRUPT alarm outlasts the replacement of the damaged member, so it is a warning, not a blocker.
       return one.alarm === 'CORRUPT' && isClusterWideAlarm(one) ? [unnamedCorruptionRemedy] : [];
     }),

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
 import { formatBytes } from '../../../source/domain/base/bytes.ts';
+import { completeFinding } from '../../../source/domain/doctor/finding.ts';
 import { homelabNode, memberId } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, workers } from '../../helpers/plans.ts';
 import { inputOf, intel, m1mac, ryzen, silent, status, stepOf } from './lab.ts';
@@ -162,12 +163,21 @@ describe('disarm', () => {
     expect(step.warnings).toEqual([
       'the database of intel is 59 MB, with 21 MB in use; defragment first, or the alarm comes back',
     ]);
-    expect(stepOf(disarm, alarmed('NOSPACE', { inUseBytes: 58e6 })).warnings[0]).toMatch(
-      /^the database of intel is 59 MB, with 58 MB in use; defragmenting frees little,.*quota/,
+    expect(stepOf(disarm, alarmed('NOSPACE', { dbBytes: 2.1e9, inUseBytes: 2e9 })).warnings[0]).toMatch(
+      /^the database of intel is 2.1 GB, with 2.0 GB in use; defragmenting frees little,.*quota/,
     );
     expect(stepOf(disarm, alarmed('NOSPACE', { dbBytes: null })).warnings).toEqual([
       'intel ran out of space; its current size is unknown; defragment first, or the alarm comes back',
     ]);
+  });
+
+  it.each([
+    ['far below the default quota', null, 0],
+    ['at a quota that the doctor has read', 60e6, 1],
+  ])('judges a defragmented database that is %s', (_, quotaBytes, warningCount) => {
+    const problems = [completeFinding({ name: 'etcd-alarm', text: '', next: '', quotaBytes }, intel)];
+    const input = { ...alarmed('NOSPACE', { inUseBytes: 58e6 }), problems };
+    expect(stepOf(disarm, input).warnings).toHaveLength(warningCount);
   });
 
   it('is blocked for CORRUPT until the member is replaced', () => {

@@ -24,7 +24,7 @@ import {
 import { getWaitingServiceRemedy } from '../machine/service-waits.ts';
 import { buildAlarmProblem, buildUnhealthyProblem, type EtcdMemberProblem, learnerProblem } from './etcd.ts';
 import { findForeignEtcdData } from './etcd-data.ts';
-import { describeDatabaseUse, findNoSpaceFix } from './etcd-space.ts';
+import { describeDatabaseUse, findEtcdQuota, findNoSpaceFix } from './etcd-space.ts';
 
 /** A learner normally catches up within this time. If it takes longer, something prevents it from joining. */
 const joinTimeoutMs = 5 * minuteMs;
@@ -164,7 +164,7 @@ function findMemberProblems(
   const others = etcd.quorum?.held === false ? (etcd.members ?? []).filter(({ healthy }) => !healthy) : [];
   const toFinding = (
     { wording, brief = wording, ...problem }: EtcdMemberProblem,
-    rest: Pick<DoctorFinding, 'key' | 'opens' | 'evidence'>,
+    rest: Pick<DoctorFinding, 'key' | 'opens' | 'quotaBytes' | 'evidence'>,
   ): FindingDraft => {
     const subject = problem.name === 'etcd-alarm' ? 'etcd' : 'its etcd member';
     return {
@@ -181,7 +181,10 @@ function findMemberProblems(
     if (alarm !== 'NOSPACE') return toFinding(problem, { key });
     const fix = canFix && findNoSpaceFix(diagnosed);
     const remedy = { run: formatNoSpaceCommands(etcd), ...(fix && { fix }) };
-    return toFinding({ ...problem, ...remedy }, { key, evidence: describeDatabaseUse(node) });
+    return toFinding(
+      { ...problem, ...remedy },
+      { key, evidence: describeDatabaseUse(node), quotaBytes: findEtcdQuota(diagnosed) },
+    );
   });
   const isListed = etcd.members?.some((one) => one.id === id) ?? true;
   const foreign = isListed ? null : findForeignEtcdData(diagnosed);

@@ -3,7 +3,7 @@ import { talosctlLine } from '../../base/command-line.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
 import type { EtcdSummary } from '../../cluster/etcd/etcd.ts';
-import { isUnresponsive, type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
+import { type EtcdStatus, isUnresponsive, type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { DoctorFinding, FindingFix, Findings, Remedy } from '../finding.ts';
@@ -44,13 +44,18 @@ export function describeDatabaseUse(node: NodeRecord, label = 'database'): NonNu
 const maxFreeShareAfterDefragmenting = 0.1;
 
 /** NOSPACE takes two steps: every member is defragmented, and then the alarm is disarmed. A database that is full of data needs neither. */
+export function findNoSpaceStep(status: EtcdStatus | null, quotaBytes: number | null): 'defragment' | 'disarm' | null {
+  const { dbBytes, inUseBytes } = status ?? {};
+  if (dbBytes == null || inUseBytes == null) return 'defragment';
+  if (dbBytes - inUseBytes > maxFreeShareAfterDefragmenting * dbBytes) return 'defragment';
+  return dbBytes < warningShare * (quotaBytes ?? defaultQuotaBytes) ? 'disarm' : null;
+}
+
 export function findNoSpaceFix(diagnosed: DiagnosedNode): FindingFix | undefined {
-  const { dbBytes, inUseBytes } = getLastValue(diagnosed.node.facts.etcdStatus) ?? {};
+  const action = findNoSpaceStep(getLastValue(diagnosed.node.facts.etcdStatus), findEtcdQuota(diagnosed));
+  if (action !== 'defragment') return action ? { action } : undefined;
   const addresses = (diagnosed.etcd.members ?? []).flatMap(({ address, learner }) => (learner ? [] : (address ?? [])));
-  const defragment = { action: 'defragment', addresses } as const;
-  if (dbBytes == null || inUseBytes == null) return defragment;
-  if (dbBytes - inUseBytes > maxFreeShareAfterDefragmenting * dbBytes) return defragment;
-  return dbBytes < warningShare * (findEtcdQuota(diagnosed) ?? defaultQuotaBytes) ? { action: 'disarm' } : undefined;
+  return { action, addresses };
 }
 
 interface Database {
