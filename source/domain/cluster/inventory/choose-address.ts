@@ -1,4 +1,5 @@
-import { isIpAddress, toCanonicalHost } from '../../base/address.ts';
+import { toCanonicalHost } from '../../base/address.ts';
+import { splitAddressGroups } from '../../base/subnet.ts';
 
 /** Hints for choosing between the addresses of a machine. All hosts are normalised (address.ts). */
 export interface AddressHints {
@@ -8,17 +9,6 @@ export interface AddressHints {
   readonly etcdHosts: ReadonlySet<string>;
   /** These hosts are known to be reachable, e.g. because the user named them. */
   readonly near: readonly string[];
-}
-
-/** Splits IPv4 into bytes and IPv6 into 16-bit groups, most significant first. A host name gives null. */
-function splitAddressGroups(host: string): readonly string[] | null {
-  if (!isIpAddress(host)) return null;
-  if (!host.includes(':')) return host.split('.');
-  const [head = '', tail] = host.split('::');
-  const first = head === '' ? [] : head.split(':');
-  const last = tail ? tail.split(':') : [];
-  const zeros = tail === undefined ? 0 : Math.max(0, 8 - first.length - last.length);
-  return [...first, ...Array.from({ length: zeros }, () => '0'), ...last];
 }
 
 /** Returns the site (/16 or /48) and the network (/24 or /64) of an address. A host name has none. */

@@ -1,12 +1,13 @@
 import { minuteMs } from '../../base/duration.ts';
-import { getLastList } from '../../base/loaded.ts';
-import type { NetworkLink } from '../../tabs/network.ts';
+import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { isInSubnet } from '../../base/subnet.ts';
+import type { NetworkLink, NetworkRoute } from '../../tabs/network.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { DoctorFinding, FindingPass } from '../finding.ts';
 import { getMedianGapMs } from '../logs/recurring.ts';
 import { findMainLink } from '../machine/compare-nodes.ts';
 
-// Findings that explain nothing else: what is over, and what is wrong with a link that the node does not rely on.
+// Findings that explain little or nothing: what is over, and what is wrong with a link that the node does not rely on.
 
 /** Longer than the kubelet's longest back-off, so that a crash loop is never over between two crashes. */
 export const minQuietMs = 10 * minuteMs;
@@ -33,29 +34,51 @@ function isCarrying(link: NetworkLink, used: readonly string[], links: readonly 
   );
 }
 
-/** False if that is unknown, as for a link that the kernel has renamed since. */
-function isSpareLink(name: string, diagnosed: DiagnosedNode): boolean {
-  const links = getLastList(diagnosed.getDetail('links'));
-  const link = links.find((one) => one.name === name);
+/** Of the default routes of a family, only those with the lowest metric carry traffic. */
+function listActiveRoutes(routes: readonly NetworkRoute[]): readonly NetworkRoute[] {
+  const main = routes.filter(({ table }) => table === 'main');
+  const isOutranked = ({ family, metric }: NetworkRoute): boolean =>
+    main.some((one) => one.destination === null && one.family === family && Number(one.metric) < Number(metric));
+  return main.filter((one) => one.destination !== null || !isOutranked(one));
+}
+
+const getDestination = ({ destination, family }: NetworkRoute): string =>
+  destination ?? (family === 'inet6' ? '::/0' : '0.0.0.0/0');
+
+/** Returns null if the node relies on the finding's link, or if that is unknown. */
+function findSpareSubnets(finding: DoctorFinding, diagnosed: DiagnosedNode): readonly string[] | null {
+  const { node, getDetail } = diagnosed;
+  const links = getLastList(getDetail('links'));
+  const link = links.find((one) => one.name === finding.link);
+  const routes = listActiveRoutes(getLastList(getDetail('routes')));
+  const ownFamily = node.address.includes(':') ? 'inet6' : 'inet4';
+  const defaults = routes.filter(({ destination, family }) => destination === null && family === ownFamily);
+  // The node responds, so a missing link did not have its address. But it may have had the default route.
+  const lacksDefault = getLastValue(getDetail('routes')) !== null && defaults.length === 0;
+  if (finding.name === 'link') return lacksDefault ? null : [];
   const main = findMainLink(diagnosed);
-  const routed = getLastList(diagnosed.getDetail('routes')).flatMap(
-    (one) => (one.destination === null && one.link) || [],
-  );
-  if (!link || main === undefined) return false;
-  const used = [main, ...routed];
+  // The kernel's log may use a name that the link no longer has.
+  if (!link || main === undefined) return null;
+  const used = [main, ...defaults.flatMap((one) => one.link ?? [])];
   // Talos shortens the name of a VLAN on a link with a long name, so its parent is not always known.
   const isVlanPlaced = (vlan: NetworkLink): boolean => links.some((one) => vlan.name.startsWith(`${one.name}.`));
-  if (links.some((one) => one.kind === 'vlan' && used.includes(one.name) && !isVlanPlaced(one))) return false;
-  return !isCarrying(link, used, links);
+  if (links.some((one) => one.kind === 'vlan' && used.includes(one.name) && !isVlanPlaced(one))) return null;
+  if (isCarrying(link, used, links)) return null;
+  const isOnLink = (one: { readonly link: string | null }): boolean =>
+    one.link !== null && isCarrying(link, [one.link], links);
+  const addresses = getLastList(getDetail('addresses')).filter(isOnLink);
+  const subnets = [...addresses.map(({ address }) => address), ...routes.filter(isOnLink).map(getDestination)];
+  // Two cards may be in one subnet.
+  return subnets.filter((subnet) => !isInSubnet(node.address, subnet));
 }
 
 export const markBystanders: FindingPass = (findings, nodes) => {
   const byAddress = new Map<string | null, DiagnosedNode>(nodes.map((one) => [one.node.address, one]));
   return findings.map((finding): DoctorFinding => {
     const diagnosed = byAddress.get(finding.node);
-    const isSpare = finding.link !== undefined && diagnosed !== undefined && isSpareLink(finding.link, diagnosed);
-    if (!isSpare && !finding.isOver) return finding;
-    const severity = finding.isOver || finding.severity === 'notice' ? 'notice' : 'warning';
-    return { ...finding, severity, isAlone: true, ...(isSpare && { isSpare }) };
+    const spareSubnets = diagnosed && finding.link !== undefined && findSpareSubnets(finding, diagnosed);
+    const marked = spareSubnets ? { ...finding, spareSubnets } : finding;
+    if (finding.isOver) return { ...marked, severity: 'notice', isAlone: true };
+    return spareSubnets && finding.severity === 'bad' ? { ...marked, severity: 'warning' } : marked;
   });
 };

@@ -129,7 +129,6 @@ export const mayExplain = (notice: DoctorFinding, problem: DoctorFinding): boole
     ? !isApplicationFinding(problem) && (problem.node === null || problem.node === notice.node)
     : problem.node === notice.node &&
       findingRulesByName[problem.name].causes?.includes(notice.name) === true &&
-      !notice.isSpare &&
       dependsOn(problem, { ...notice, severity: 'warning' });
 
 /** Returns true if the cause or any effect is a problem. A notice that causes a problem thus counts as one. */

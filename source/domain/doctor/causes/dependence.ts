@@ -1,4 +1,5 @@
 import { hourMs, minuteMs } from '../../base/duration.ts';
+import { isInSubnet } from '../../base/subnet.ts';
 import { type FindingName, hasTrait } from '../../cluster/status/finding-kinds.ts';
 import { type DoctorFinding, isPermanentFailure, joinQuotes } from '../finding.ts';
 
@@ -127,6 +128,21 @@ const isNeededByPods = (cause: DoctorFinding): boolean =>
 
 const isKubeProxyFinding = ({ key }: DoctorFinding): boolean => key.endsWith(':kube-proxy');
 
+const ipAddressPattern = /\b\d{1,3}(?:\.\d{1,3}){3}\b|(?:[\da-f]{0,4}:){2,7}[\da-f]{1,4}\b/gi;
+
+/** A spare link matters only to what is set up on it, and to what fails to reach an address behind it. */
+function needsLink(effect: DoctorFinding, { link, spareSubnets }: DoctorFinding): boolean {
+  if (link === undefined || effect.link === link) return true;
+  if (effect.name === 'link' || effect.name === 'bond') return false;
+  if (!spareSubnets) return true;
+  const quoted = joinQuotes(effect).match(ipAddressPattern) ?? [];
+  return quoted.some((address) => spareSubnets.some((subnet) => isInSubnet(address, subnet)));
+}
+
+/** Nothing else is stored on etcd's own partition. */
+const needsPartition = (effect: DoctorFinding, { key }: DoctorFinding): boolean =>
+  key !== 'full:/var/lib/etcd' || isEtcdFinding(effect);
+
 /** Which part of the cluster needs which, where the ladder of kinds is too coarse. */
 function isNeeded(effect: DoctorFinding, cause: DoctorFinding): boolean {
   if (effect.name === 'bootstrap') return isEtcdStartBlocker(cause);
@@ -165,7 +181,7 @@ export function fitsInTime(effect: DoctorFinding, cause: DoctorFinding): boolean
 
 /** @param cause - of a kind that lies below the effect's */
 export function dependsOn(effect: DoctorFinding, cause: DoctorFinding): boolean {
-  if (!fitsInTime(effect, cause)) return false;
+  if (!fitsInTime(effect, cause) || !needsLink(effect, cause) || !needsPartition(effect, cause)) return false;
   if (effect.causedBy) return effect.causedBy.includes(cause.name) && cause.node !== null;
   return isNeeded(effect, cause) && fitsEvidence(effect, cause);
 }

@@ -1,3 +1,4 @@
+import { isInSubnet } from '../../base/subnet.ts';
 import type { ConfigFacts } from '../../drift/configuration-facts.ts';
 
 // What the user's folder says about machines that cannot be asked. It holds no secrets.
@@ -19,15 +20,6 @@ export interface PlannedMachine extends ConfigFacts {
 }
 
 const isIPv4 = (text: string): boolean => /^\d+(?:\.\d+){3}$/.test(text);
-
-const toNumber = (address: string): number => address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
-
-/** Talos takes an address without a prefix length for a /32 (network/address_config.go). */
-function isInSubnet(address: string, subnet: string): boolean {
-  const [network = '', length = '32'] = subnet.split('/');
-  const size = 2 ** (32 - Number(length));
-  return Math.floor(toNumber(address) / size) === Math.floor(toNumber(network) / size);
-}
 
 export interface UnreachableGateway {
   readonly gateway: string;

@@ -172,6 +172,44 @@ describe('a hanging network card', () => {
     expect(isCause(1, 'eno2', [link('eno1', 2), link('eno2', 4)], { routes })).toBe(true);
   });
 
+  const twoCards = [link('eno1', 2), link('eno2', 4)];
+  const route = (name: string, destination: string | null, metric = 1024, family = 'inet4') => ({
+    destination,
+    table: 'main',
+    family,
+    link: name,
+    metric,
+  });
+
+  it.each([
+    ['the route to the server', [route('eno1', '192.0.2.0/24')], true],
+    ['a route to another network', [route('eno1', '192.0.3.0/24')], false],
+    ['a default route that loses to the other card’s', [route('eno1', null, 2048)], false],
+    ['only the default route of IPv6', [route('eno1', null, 1, 'inet6')], false],
+  ])('is weighed as their cause when it is a second card with %s', (_, own, wanted) => {
+    expect(isCause(1, 'eno2', twoCards, { routes: [route('eno2', null), ...own] })).toBe(wanted);
+  });
+
+  it.each([
+    ['another has the default route', [route('eno2', null)], false],
+    ['the node is left without a default route', [], true],
+  ])('is weighed as their cause when it is missing and %s', (_, routes, wanted) => {
+    const wantedLinks = [{ name: 'eno1', isPhysical: true, layer: 'configuration' }];
+    expect(isCause(1, 'eno2', [link('eno2', 4)], { kernelLog: [], wantedLinks, routes })).toBe(wanted);
+  });
+
+  it.each([
+    ['192.0.2.7/24', true],
+    ['10.6.0.22/24', false],
+  ])('is weighed as their cause when it has no signal and the address %s', (address, wanted) => {
+    const links = [link('eno1', 2, { operationalState: 'down', hasCarrier: false }), link('eno2', 4)];
+    const own = [
+      { address: `${addresses.ryzen}/24`, link: 'eno2', scope: 'global' },
+      { address, link: 'eno1', scope: 'global' },
+    ];
+    expect(isCause(1, 'eno2', links, { kernelLog: [], addresses: own })).toBe(wanted);
+  });
+
   it('is a notice once it is over, and is quoted only if it carries the traffic', () => {
     const main = examine(15, 'eno1', [link('eno1', 2)]);
     const spare = examine(15, 'eno2', [link('eno1', 2), link('eno2', 4)]);
@@ -180,6 +218,30 @@ describe('a hanging network card', () => {
     const isQuoted = ({ groups }: typeof main) => JSON.stringify(groups[0]?.cause.evidence).includes('eno1');
     expect([isQuoted(main), isQuoted(spare)]).toEqual([true, false]);
   });
+});
+
+describe('a spare card', () => {
+  const spare = finding('network-card', { link: 'eno2', spareSubnets: ['10.6.0.22/24', 'fd00:6::/64'] });
+
+  it.each(['clock', 'image-pull', 'etcd-peers', 'service'] as const)(
+    'explains %s only by an address behind it',
+    (name) => {
+      const hosts = ['10.6.0.1', '[fd00:6::1]', '10.5.0.1', '[fd00:5::1]', 'example.com'];
+      const explained = hosts.filter((host) =>
+        dependsOn(finding(name, quoting(`dial tcp ${host}:443: timeout`)), spare),
+      );
+      expect(explained).toEqual(['10.6.0.1', '[fd00:6::1]']);
+    },
+  );
+
+  it.each(['virtual-ip', 'bond'] as const)('explains %s only if that is set up on it', (name) => {
+    expect(['eno2', 'eno3'].map((link) => dependsOn(finding(name, { link }), spare))).toEqual([true, false]);
+  });
+});
+
+it('a full partition of etcd explains etcd, but not the kubelet', () => {
+  const full = finding('disk-full', { key: 'full:/var/lib/etcd' });
+  expect([dependsOn(crash({ key: 'service:etcd' }), full), dependsOn(crash(), full)]).toEqual([true, false]);
 });
 
 it('gives no start time to silent name servers', () => {
