@@ -4,8 +4,8 @@ import { isContainerNode, isUnresponsive, type NodeRecord } from '../../domain/c
 import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import { listSymptoms } from '../../domain/cluster/status/health.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
+import { hasKernelDiskErrors } from '../../domain/doctor/kernel/disk-events.ts';
 import { hasFailedDriver } from '../../domain/doctor/kernel/failed-drivers.ts';
-import { hasKernelDiskErrors } from '../../domain/doctor/kernel/kernel-disks.ts';
 import type { LogToRead } from '../../domain/doctor/logs/evidence-logs.ts';
 import { isMachinedBusy } from '../../domain/doctor/machine/busy-processes.ts';
 import { findEndpointOutliers } from '../../domain/doctor/machine/compare-nodes.ts';

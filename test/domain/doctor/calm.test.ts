@@ -241,7 +241,7 @@ describe('muting', () => {
   });
 
   it('never hides a kernel oops, even as the effect of a muted cause', () => {
-    const kernelLog = [kernel('err', 3, 'xhci_hcd 0000:00:14.0: HC died; cleaning up'), oops];
+    const kernelLog = [kernel('err', 3, 'Memory failure: 0x1234: recovery action for dirty LRU page: Failed'), oops];
     expect(causesOf({ ...onRyzen({ kernelLog }), muted: ['kernel', 'hardware'] })).toMatchObject([
       { key: 'kernel:oops:' },
     ]);

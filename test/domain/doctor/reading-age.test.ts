@@ -34,7 +34,7 @@ describe.each([
   ['kernel', 'nf_conntrack: nf_conntrack: table full, dropping packet'],
   ['hardware', 'EDAC MC0: 1 UE memory read error on DIMM_A1'],
   ['disk', 'I/O error, dev sda, sector 81920 op 0x0:(READ)'],
-  ['file-system', 'XFS (sdc1): Filesystem has been shut down due to log error (0x2).'],
+  ['file-system', 'XFS (sdc1): log mount/recovery failed: error -5'],
   ['network-card', 'igc 0000:02:00.0 eth0: NIC Link is Down'],
   ['out-of-memory', 'Out of memory: Killed process 4711 (java)'],
 ])('%s: %s', (name, text) => {
@@ -49,6 +49,19 @@ describe.each([
 
 it('a mounted file system that shut down hours ago is still a problem', () => {
   expect(listProblems(0, logged([300], 'XFS (sda6): Filesystem has been shut down'))).toEqual(['file-system']);
+});
+
+describe.each([2, 30])('a file system that shut down %i hours ago, and that `mounts` omits', (hours) => {
+  const { kernelLog = [] } = logged([hours * 60], 'XFS (sdc1): Filesystem has been shut down due to log error (0x2).');
+
+  it('is still a problem', () => {
+    expect(listProblems(0, { mounts, kernelLog })).toEqual(['file-system']);
+  });
+
+  it('is no problem once it has been unmounted', () => {
+    const unmount = logged([1], 'XFS (sdc1): Unmounting Filesystem').kernelLog ?? [];
+    expect(listProblems(0, { mounts, kernelLog: [...kernelLog, ...unmount] })).toEqual([]);
+  });
 });
 
 const timeError = 'time query error {"controller": "time.SyncController", "error": "i/o timeout"}';

@@ -4,8 +4,8 @@ import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { type KernelMessage, memoizeByLog } from './kernel-log.ts';
 
 /**
- * Talos or etcd needs a `system` disk. A `volume` is attached over the network for a pod. `media` is a CD-ROM, an image
- * or a BMC's virtual drive, whose errors are normal.
+ * Talos or etcd needs a `system` disk. A `volume` is attached over the network for a pod. `media` is a CD-ROM, an image,
+ * a boot flash or a BMC's virtual drive, whose errors are normal.
  */
 export type DiskPurpose = 'system' | 'data' | 'volume' | 'media';
 
@@ -14,12 +14,18 @@ export interface IdentifiedDisk {
   readonly id: string;
   readonly use: DiskPurpose;
   readonly isMounted: boolean;
+  /** The names of Talos' volumes on it. They stay ready if the disk goes away, while `mounts` omits them. */
+  readonly volumes: readonly string[];
   /** Missing if Talos does not currently list the disk. */
   readonly disk?: Disk;
 }
 
 /** Without these volumes, Talos does not run its services. */
 export const systemVolumeNames: readonly string[] = ['EPHEMERAL', 'STATE', 'ETCD'];
+
+/** Talos' services need the rest of /var. Any other file system below it holds only the data of applications. */
+export const isDataMount = (place: string): boolean =>
+  place.startsWith('/var/') && !/^\/var\/(?:lib|lib\/(?:etcd|containerd|kubelet)|log|run|system)$/.test(place);
 
 /** Returns "nvme0n1" for "/dev/nvme0n1p4", and "sda" for "sda6". */
 const getParentDiskId = (device: string): string =>
@@ -60,7 +66,9 @@ function findSystemDiskIds(
     ...getLastList(getDetail('volumes')).flatMap(({ name, path, device }) =>
       systemVolumeNames.includes(name) ? [path, device] : [],
     ),
-    ...getLastList(getDetail('mounts')).flatMap(({ place, device }) => (place === '/var' ? device : [])),
+    ...getLastList(getDetail('mounts')).flatMap(({ place, device }) =>
+      place.startsWith('/var') && !isDataMount(place) ? device : [],
+    ),
   ].flatMap((device) => (device ? getParentDiskId(device) : []));
   const above = disks.filter(({ madeOf }) => madeOf.some((one) => ids.includes(getParentDiskId(one))));
   return new Set([...ids, ...above.map(({ id }) => id)]);
@@ -82,6 +90,9 @@ const isNetworkDisk = ({ transport, model, busPath }: Disk): boolean =>
 
 /** The models of attachable volumes. A raw one has no mount that would show its pod. */
 const cloudVolumePattern = /^(?:Amazon Elastic Block Store|PersistentDisk|nvme_card-pd|(?:Block)?Volume)$/;
+
+/** A USB port that could not be resolved to a disk, such as "2-1", holds some other kind of device. */
+const mediaPattern = /^(?:sr|fd|loop|z?ram|mtdblock)\d|^mmcblk\d+(?:boot|rpmb)|^\d+-/;
 
 const isPodMount = (place: string): boolean => place.startsWith('/var/lib/kubelet/');
 
@@ -106,9 +117,10 @@ export function createDiskResolver(
   const wasRemote = (id: string): boolean =>
     remote.has(id) || (hasLostIscsi && id.startsWith('sd') && ![...names.values()].includes(id));
 
-  const ofTalos = getLastList(diagnosed.getDetail('volumes')).flatMap(({ path, device }) =>
-    [path, device].flatMap((one) => (one ? getParentDiskId(one) : [])),
-  );
+  const listVolumes = (id: string): readonly string[] =>
+    getLastList(diagnosed.getDetail('volumes'))
+      .filter(({ path, device }) => [path, device].some((one) => one && getParentDiskId(one) === id))
+      .map(({ name }) => name);
 
   /** An encrypted volume is mounted under a mapper name that Talos does not list, so only the sizes connect the two. */
   const isMappedForPod = ({ id, bytes }: Disk): boolean =>
@@ -119,24 +131,27 @@ export function createDiskResolver(
     );
 
   function isPodVolume(id: string, disk: Disk | undefined): boolean {
-    if (/^(?:rbd|nbd|drbd|ublkb|zd|dm-|connection)/.test(id) || (disk ? isNetworkDisk(disk) : wasRemote(id)))
-      return true;
-    if (ofTalos.includes(id)) return false;
+    if (disk ? isNetworkDisk(disk) : wasRemote(id)) return true;
+    if (listVolumes(id).length > 0) return false;
+    if (/^(?:rbd|nbd|drbd|ublkb|zd|dm-|connection)/.test(id)) return true;
     const mountPoints = listMountPoints(id);
     if (mountPoints.length > 0) return mountPoints.every(isPodMount);
-    if (!disk) return false;
+    return disk !== undefined && isRawPodVolume(disk);
+  }
+
+  function isRawPodVolume(disk: Disk): boolean {
     // With multipath, the path no longer shows the transport, and some local disks have it too.
     const isFabric =
       disk.busPath?.includes('nvme-subsystem') &&
-      !messages.some(({ text }) => text.startsWith(`nvme ${id.replace(/n\d+$/, '')}: pci function`));
+      !messages.some(({ text }) => text.startsWith(`nvme ${disk.id.replace(/n\d+$/, '')}: pci function`));
     return isFabric || cloudVolumePattern.test(disk.model ?? '') || isMappedForPod(disk);
   }
 
   function getPurpose(id: string, disk: Disk | undefined): DiskPurpose {
     if (system.has(id)) return 'system';
-    // A USB port that could not be resolved to a disk holds some other kind of device.
-    if (/^(?:sr|fd|loop|z?ram)\d|^\d+-/.test(id) || disk?.isCdrom || disk?.readOnly || disk?.bytes === 0)
-      return 'media';
+    // An empty card reader has no size, but neither has an NVMe disk whose controller has died.
+    const isEmpty = disk?.bytes === 0 && !id.startsWith('nvme');
+    if (mediaPattern.test(id) || disk?.isCdrom || disk?.readOnly || isEmpty) return 'media';
     return isPodVolume(id, disk) ? 'volume' : 'data';
   }
 
@@ -147,7 +162,13 @@ export function createDiskResolver(
       names.get(device) ??
       getParentDiskId(device.replace(/^nvme\d+$/, '$&n1').replace(/^mmc(\d+)$/, 'mmcblk$1'));
     const disk = disks.find((one) => one.id === id);
-    return { id, use: getPurpose(id, disk), isMounted: listMountPoints(id).length > 0, ...(disk && { disk }) };
+    return {
+      id,
+      use: getPurpose(id, disk),
+      isMounted: listMountPoints(id).length > 0,
+      volumes: listVolumes(id),
+      ...(disk && { disk }),
+    };
   };
 }
 

@@ -1,10 +1,18 @@
 import { talosctlLine } from '../../base/command-line.ts';
+import { formatNameList } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { hasFeature } from '../../talos/talos-features.ts';
-import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { type DiagnosedNode, getReadTime } from '../diagnosed-node.ts';
 import type { FindingDraft, Remedy } from '../finding.ts';
+import {
+  type DiskMessage,
+  errorEventKinds,
+  filterByEvent,
+  parseDiskMessages,
+  sliceAfterLastEvent,
+} from './disk-events.ts';
 import {
   buildDiskEvidence,
   createDiskResolver,
@@ -18,78 +26,7 @@ import {
   type KernelMessage,
   kernelEvidence,
   maxErrorAgeMinutes,
-  memoizeByLog,
-  parseKernelMessages,
 } from './kernel-log.ts';
-
-/**
- * A `dead` disk or a `stopped` file system stays so until the next `mounted` event. A `reset` or timeout is retried by
- * the kernel, but an `error` is final. A `detail` line only adds to another event.
- */
-type DiskEventKind = 'dead' | 'stopped' | 'corrupt' | 'error' | 'reset' | 'mounted' | 'unmounted' | 'detail';
-
-const errorEventKinds: readonly DiskEventKind[] = ['dead', 'stopped', 'corrupt', 'error', 'reset'];
-
-/** The first matching rule applies, and its capture group is the device. */
-const diskEventRules: readonly (readonly [DiskEventKind, RegExp])[] = [
-  // A disk that cannot discard or zero a range is not broken.
-  ['detail', /error, dev ([\w-]+), sector .*\((?:DISCARD|WRITE_ZEROES)\)/],
-  ['dead', /^nvme (nvme\d+): (?:Disabling device after|Removing after probe|Device not ready; aborting init)/],
-  ['dead', /^(ata\d+)[.\d]*: (?:disable device|reset failed, giving up)/],
-  ['dead', /^sd ([\d:]+): .*(?:rejecting I\/O to offline device|Device offlined)/],
-  // Error -117 is EUCLEAN, so another mount would fail the same way.
-  ['corrupt', /^XFS \(([\w-]+)\): log mount.* failed: error -117/],
-  ['stopped', /^XFS \(([\w-]+)\): .*(?:has been shut down|Shutting down filesystem|log mount.* failed)/],
-  ['stopped', /^EXT4-fs \(([\w-]+)\): Remounting filesystem read-only/],
-  ['stopped', /^Aborting journal on device ([\w-]+)-\d+/],
-  ['stopped', /^BTRFS \w+ \(device ([\w-]+).*forced readonly/],
-  ['corrupt', /^XFS \(([\w-]+)\): .*(?:[Cc]orruption|CRC error|Internal error|xfs_repair)/],
-  ['corrupt', /^(?:EXT4-fs|BTRFS) (?:error|critical) \(device ([\w-]+)/],
-  ['mounted', /^(?:XFS|EXT4-fs) \(([\w-]+)\): (?:Ending clean mount|Ending recovery|mounted filesystem)/],
-  ['unmounted', /^(?:XFS|EXT4-fs) \(([\w-]+)\): (?:Unmounting Filesystem|unmounting filesystem)/],
-  ['error', /error, dev ([\w-]+), sector/],
-  ['error', /^Buffer I\/O error on dev\w* ([\w-]+)/],
-  ['error', /^XFS \(([\w-]+)\): .*I\/O error/],
-  ['reset', /^nvme (nvme\d+): .*(?:controller is down|Device not ready|timeout, (?:reset|abort|disable))/],
-  ['reset', /^(ata\d+)[.\d]*: (?:exception Emask|failed command|hard resetting link)/],
-  ['reset', /^sd [\d:]+ \[(\w+)\] .*(?:uas_eh_|timing out command|FAILED Result)/],
-  ['reset', /^usb ([\d.-]+): reset .*USB device/],
-  ['reset', /^(mmc\d+): (?:Timeout waiting for hardware|Card stuck)/],
-  ['reset', /^ ?(connection)\d+:\d+: (?:detected conn error|ping timeout)/],
-  ['detail', /^(?:sd [\d:]+ \[|(?:XFS|EXT4-fs) \(|EXT4-fs warning \(device )([\w-]+)/],
-  ['detail', /^(ata\d+|nvme\d+n\d+)[.\d]*: /],
-];
-
-interface DiskMessage extends KernelMessage {
-  readonly event: DiskEventKind;
-  readonly device: string;
-}
-
-export const isDiskMessage = ({ text }: KernelMessage): boolean =>
-  diskEventRules.some(([, pattern]) => pattern.test(text));
-
-export function findDiskEvent(text: string): Pick<DiskMessage, 'event' | 'device'> | null {
-  const [event, pattern] = diskEventRules.find(([, words]) => words.test(text)) ?? [];
-  const device = pattern?.exec(text)?.[1];
-  return event && device && event !== 'detail' ? { event, device } : null;
-}
-
-const parseDiskMessages = memoizeByLog((messages: readonly KernelMessage[]): readonly DiskMessage[] =>
-  messages.flatMap((message) => {
-    const found = findDiskEvent(message.text);
-    return found ? { ...message, ...found } : [];
-  }),
-);
-
-/** The machine's disks only need to be read if the kernel log has disk errors. */
-export const hasKernelDiskErrors = (lines: readonly string[]): boolean =>
-  filterByEvent(parseDiskMessages(parseKernelMessages(lines)), ...errorEventKinds).length > 0;
-
-const filterByEvent = (messages: readonly DiskMessage[], ...kinds: DiskEventKind[]): readonly DiskMessage[] =>
-  messages.filter(({ event }) => kinds.includes(event));
-
-const sliceAfterLastEvent = (messages: readonly DiskMessage[], ...ends: DiskEventKind[]): readonly DiskMessage[] =>
-  messages.slice(messages.findLastIndex(({ event }) => ends.includes(event)) + 1);
 
 const minutesPerDay = 24 * 60;
 
@@ -138,7 +75,7 @@ function getRemountRemedy({ use }: IdentifiedDisk, { node }: DiagnosedNode): Rem
     : { next: `A normal reboot may hang. Power-cycle the machine ${rest}` };
 }
 
-interface DiskVerdict extends Remedy, Pick<FindingDraft, 'name' | 'text' | 'damaged'> {
+interface DiskVerdict extends Remedy, Pick<FindingDraft, 'name' | 'text' | 'damaged' | 'restsOn'> {
   /** These messages support the verdict. */
   readonly proof: readonly DiskMessage[];
   readonly isOver?: boolean;
@@ -146,6 +83,37 @@ interface DiskVerdict extends Remedy, Pick<FindingDraft, 'name' | 'text' | 'dama
 
 /** Errors this close to a file system shutdown are part of the same fault. */
 const sameFaultWindowMs = 10 * minuteMs;
+
+/** A file system that has shut down stays mounted, although `mounts` omits it. One whose mount failed never was. */
+function hasDeadMount(all: readonly DiskMessage[]): boolean {
+  const lastByDevice = new Map(filterByEvent(all, 'stopped', 'mounted', 'unmounted').map((one) => [one.device, one]));
+  return [...lastByDevice.values()].some(({ event, text }) => event === 'stopped' && !text.includes('log mount'));
+}
+
+const isInUse = ({ use, isMounted, volumes }: IdentifiedDisk, all: readonly DiskMessage[]): boolean =>
+  use === 'system' || isMounted || volumes.length > 0 || hasDeadMount(all);
+
+/** Only a list of disks that is newer than the shutdown shows whether the disk is there. */
+function isGone({ id, disk }: IdentifiedDisk, stop: DiskMessage, { node, now, getDetail }: DiagnosedNode): boolean {
+  const disks = getDetail('disks');
+  const isListNewer = getLastList(disks).length > 0 && getReadTime(disks, now) + node.clockDifferenceMs >= stop.at;
+  if (isListNewer && /^(?:[hsv]d|xvd|nvme|mmcblk)/.test(id)) return disk === undefined;
+  return stop.text.includes('Block device removal');
+}
+
+function describeMissingDisk(disk: IdentifiedDisk): Omit<DiskVerdict, 'proof'> {
+  const { use, volumes } = disk;
+  const restart = use === 'system' ? 'power-cycle the machine' : 'reboot the node';
+  return {
+    name: 'disk',
+    text: withDetails(
+      `${formatDiskLabel(disk)} is gone`,
+      volumes.length > 0 ? `it held ${formatNameList(volumes)}` : null,
+    ),
+    next: `Check its cable and power supply, or attach it again in the hypervisor. Only once it is back, ${restart} to mount it again.`,
+    restsOn: ['kernelLog', 'disks'],
+  };
+}
 
 /** Detects failures that last until the disk is mounted again. */
 function assessLastingFailure(
@@ -157,12 +125,9 @@ function assessLastingFailure(
   const mounts = new Map(filterByEvent(all, 'mounted').map(({ device, at }) => [device, at]));
   // Talos mounts STATE now and then, which says nothing about EPHEMERAL on the same disk.
   const sinceLastMount = all.filter(({ device, at }) => at >= (mounts.get(device) ?? 0));
-  // A disk that nothing uses may have been pulled on purpose.
-  const open = filterLastMinutes(
-    sinceLastMount,
-    disk.use === 'system' || disk.isMounted ? Infinity : minutesPerDay,
-    diagnosed,
-  );
+  // A disk that nothing uses may have been pulled on purpose, but an NVMe controller is only disabled if it has failed.
+  const isLasting = isInUse(disk, all) || filterByEvent(all, 'dead').some(({ device }) => device.startsWith('nvme'));
+  const open = filterLastMinutes(sinceLastMount, isLasting ? Infinity : minutesPerDay, diagnosed);
   // A port that never had a working disk is disabled at every boot.
   const dead = filterByEvent(sliceAfterLastEvent(open, 'mounted'), 'dead').filter(
     ({ isDuringBoot, device }) => !isDuringBoot || device.startsWith('nvme'),
@@ -174,11 +139,25 @@ function assessLastingFailure(
     const text = withDetails(`${title} has failed`, `it stopped responding${shutDown}`);
     return { name: 'disk', text, next: diskRemedies.dead, proof: [...dead.slice(0, 1), ...stopped] };
   }
+  if (stop && isGone(disk, stop, diagnosed)) return { ...describeMissingDisk(disk), proof: stopped };
   const error = stop && filterByEvent(open, 'error').find(({ at }) => Math.abs(stop.at - at) < sameFaultWindowMs);
   if (error) {
     const text = `${title} has I/O errors${shutDown}`;
     return { name: 'disk', text, next: diskRemedies.lost, proof: [error, ...stopped] };
   }
+  return assessFileSystem(disk, all, open, diagnosed);
+}
+
+/** @param open - the messages since the last mount */
+function assessFileSystem(
+  disk: IdentifiedDisk,
+  all: readonly DiskMessage[],
+  open: readonly DiskMessage[],
+  diagnosed: DiagnosedNode,
+): DiskVerdict | null {
+  const title = formatDiskLabel(disk);
+  const stopped = filterByEvent(open, 'stopped').slice(0, 1);
+  const [stop] = stopped;
   const [corrupt] = filterLastMinutes(filterByEvent(open, 'corrupt'), stop ? Infinity : minutesPerDay, diagnosed);
   if (corrupt) {
     const text = `the file system on ${title} is corrupt${stop ? ' and has shut down' : ''}`;
@@ -213,11 +192,10 @@ function assessTransientErrors(
   return countOccurrences(errors) >= 3 ? { ...verdict('had I/O errors in the last 24 h', errors), isOver: true } : null;
 }
 
-/** A disk that nothing mounts, and that has long been quiet, may have been pulled or replaced. */
+/** A disk that nothing uses, and that was unmounted or has long been quiet, may have been pulled or replaced. */
 const isOutOfUse = (disk: IdentifiedDisk, all: readonly DiskMessage[], diagnosed: DiagnosedNode): boolean =>
-  disk.use !== 'system' &&
-  !disk.isMounted &&
-  filterLastMinutes(all, maxErrorAgeMinutes, diagnosed).length === 0 &&
+  !isInUse(disk, all) &&
+  (all.at(-1)?.event === 'unmounted' || filterLastMinutes(all, maxErrorAgeMinutes, diagnosed).length === 0) &&
   getLastList(diagnosed.getDetail('mounts')).some(({ place }) => place === '/var');
 
 function findLocalDiskProblem(

@@ -15,6 +15,8 @@ export interface KernelErrorRule {
   readonly recoveryPattern?: RegExp;
   /** The damage may last, so on an unhealthy machine the message stays relevant for a day. */
   readonly lingers?: true;
+  /** The device is lost, so it is a problem until the node reboots or the kernel logs its recovery. */
+  readonly lasts?: true;
   /** A reset cures it only for a while. Once it has come back, it is a problem until an hour passes without it. */
   readonly comesBack?: true;
   /** The message also counts during the boot. */
@@ -32,6 +34,16 @@ const kernelRegressionRemedy = 'It may be a bug of this kernel: try another Talo
 /** The first matching rule applies. */
 // A pattern that began with its subject would be tried at every character, so some look behind for it.
 export const kernelErrorRules: readonly KernelErrorRule[] = [
+  {
+    name: 'network-card',
+    key: 'hang',
+    pattern: /: (?<= ([\w.-]+): )PCIe link lost/,
+    recoveryPattern: /: (?<= ([\w.-]+): ).*Link is Up/,
+    lasts: true,
+    atBoot: true,
+    text: (link) => `network card ${link} has dropped off the PCIe bus`,
+    next: 'Reboot the node to get it back. If it happens again, turn off its power saving (ASPM), and update the BIOS.',
+  },
   {
     name: 'network-card',
     key: 'hang',
@@ -135,8 +147,10 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     name: 'hardware',
     key: 'usb',
     pattern: /HC died/,
-    minutes: 60,
-    lingers: true,
+    recoveryPattern: /new USB bus registered|USB bus \d+ deregistered/,
+    lasts: true,
+    // A disk or a card behind it has a finding of its own.
+    isAlone: true,
     text: () => 'its USB controller stopped responding',
     next: 'Reboot the node to get its USB devices back. Then check their power supply.',
   },
@@ -164,7 +178,19 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'driver',
     key: 'gpu',
-    pattern: /^NVRM: .*(?:RmInitAdapter|mismatch|fallen off the bus)/,
+    pattern: /^NVRM: .*fallen off the bus|^amdgpu .*device lost from bus/,
+    // A new scan of the bus has found a display controller.
+    recoveryPattern: /^pci \S+ \[[\w:]+\] type 00 class 0x03/,
+    lasts: true,
+    atBoot: true,
+    isAlone: true,
+    text: () => 'its GPU has fallen off the bus',
+    next: 'Power-cycle the machine to get it back. If it happens again, check the GPU’s power supply, cooling and slot.',
+  },
+  {
+    name: 'driver',
+    key: 'gpu',
+    pattern: /^NVRM: .*(?:RmInitAdapter|mismatch)/,
     minutes: 60,
     atBoot: true,
     isAlone: true,

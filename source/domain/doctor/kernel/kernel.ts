@@ -9,8 +9,9 @@ import { asOfReading, type DiagnosedNode } from '../diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type DoctorFinding, type FindingDraft, type Findings } from '../finding.ts';
 import { isHarmlessMessage } from '../logs/harmless-messages.ts';
 import { isGoingDown } from '../machine/machine.ts';
+import { isDiskMessage } from './disk-events.ts';
 import { findFailedDrivers } from './failed-drivers.ts';
-import { findKernelDiskProblems, isDiskMessage } from './kernel-disks.ts';
+import { findKernelDiskProblems } from './kernel-disks.ts';
 import { type KernelErrorRule, kernelErrorRules } from './kernel-error-rules.ts';
 import {
   countOccurrences,
@@ -129,13 +130,21 @@ const critical = 5;
 
 const isKernelNoise = ({ text }: KernelMessage): boolean => isHarmlessMessage('kernel', text);
 
-/** Returns the key of the messages that this one takes back. */
-function findRecoveredKey({ text }: KernelMessage): string | null {
-  for (const { key, recoveryPattern } of kernelErrorRules) {
-    const subject = recoveryPattern?.exec(text)?.[1];
-    if (subject !== undefined) return `${key}:${subject}`;
-  }
-  return null;
+/** Returns a test for whether a later message has taken one back. */
+function createRecoveryTest(messages: readonly KernelMessage[]): (message: MatchedKernelMessage) => boolean {
+  const findRecoveries = ({ recoveryPattern }: KernelErrorRule): ReadonlyMap<string, number> =>
+    new Map(
+      messages.flatMap(({ text, at }) => {
+        const match = recoveryPattern?.exec(text);
+        return match ? [[match[1] ?? '', at]] : [];
+      }),
+    );
+  const byRule = new Map<KernelErrorRule, ReadonlyMap<string, number>>();
+  return ({ rule, subject, at }) => {
+    const recoveredAt = byRule.get(rule) ?? findRecoveries(rule);
+    byRule.set(rule, recoveredAt);
+    return at <= (recoveredAt.get(subject) ?? -Infinity);
+  };
 }
 
 const getMatchKey = ({ rule, subject }: MatchedKernelMessage): string => `${rule.key}:${subject}`;
@@ -153,8 +162,8 @@ const classifyMessages = memoizeByLog((messages: readonly KernelMessage[]) => {
       if (![isKernelNoise, isDiskMessage, isMemoryKill].some((is) => is(message))) unknown.push(message);
     }
   }
-  const recoveredAt = new Map(messages.map((message) => [findRecoveredKey(message), message.at]));
-  const open = known.filter((message) => message.at > (recoveredAt.get(getMatchKey(message)) ?? -Infinity));
+  const hasRecovered = createRecoveryTest(messages);
+  const open = known.filter((message) => !hasRecovered(message));
   return {
     known: Map.groupBy(open, getMatchKey),
     unknown: Map.groupBy(unknown, getKernelMessageSignature),
@@ -181,9 +190,31 @@ function getSeverity(explainsSymptoms: boolean, isProblem: boolean): DoctorFindi
   return isProblem ? 'warning' : 'notice';
 }
 
+/** A lost device outweighs the other errors about it, however long ago it was lost. */
+function describeLostDevice(
+  key: string,
+  loss: MatchedKernelMessage,
+  all: readonly KernelMessage[],
+  diagnosed: DiagnosedNode,
+): Findings {
+  const { name, isAlone, text, next } = loss.rule;
+  return {
+    name,
+    key: `kernel:${key}`,
+    severity: getSeverity(!isAlone && hasSymptoms(diagnosed), true),
+    ...(isAlone && { isAlone }),
+    ...(name === 'network-card' && { link: loss.subject }),
+    text: text(loss.subject),
+    next,
+    ...kernelEvidence(all.slice(all.indexOf(loss)), diagnosed),
+  };
+}
+
 function evaluateKnownError(key: string, all: readonly MatchedKernelMessage[], diagnosed: DiagnosedNode): Findings {
   const [first] = all;
   if (!first) return [];
+  const loss = all.find(({ rule }) => rule.lasts);
+  if (loss) return describeLostDevice(key, loss, all, diagnosed);
   const { name, times = 1, problemTimes = times, minutes = 30, lingers, isAlone, text, next } = first.rule;
   const isUnhealthy = hasSymptoms(diagnosed);
   const recent = filterLastMinutes(all, lingers && isUnhealthy ? 24 * 60 : minutes, diagnosed);

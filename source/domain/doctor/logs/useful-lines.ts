@@ -2,7 +2,7 @@ import { minuteMs } from '../../base/duration.ts';
 import { errorLevel, warningLevel } from '../../logs/level.ts';
 import { parseLogLine } from '../../logs/line.ts';
 import { getPatternPrefix } from '../../logs/pattern-key.ts';
-import { findDiskEvent } from '../kernel/kernel-disks.ts';
+import { findDiskEvent } from '../kernel/disk-events.ts';
 import { kernelErrorRules } from '../kernel/kernel-error-rules.ts';
 import { parseEvidenceLine } from './evidence-line.ts';
 import type { LineClassifier } from './kept-log.ts';

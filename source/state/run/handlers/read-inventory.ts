@@ -1,7 +1,7 @@
 import type { ReadingName } from '../../../domain/base/freshness.ts';
 import { getLastList, getLastValue, getLoadError } from '../../../domain/base/loaded.ts';
 import type { NodeRecord } from '../../../domain/cluster/nodes/node.ts';
-import { hasKernelDiskErrors } from '../../../domain/doctor/kernel/kernel-disks.ts';
+import { hasKernelDiskErrors } from '../../../domain/doctor/kernel/disk-events.ts';
 import { toWorkloadSubject } from '../../../domain/judge/findings.ts';
 import type { InventorySources } from '../../../domain/judge/inventory.ts';
 import type { NodeBaseline, WorkloadPod, WorkloadReading } from '../../../domain/judge/types.ts';

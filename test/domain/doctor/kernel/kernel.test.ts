@@ -208,6 +208,8 @@ describe('the doctor ignores normal kernel log noise', () => {
       ].flatMap((text) => repeated(90, 'err', `pcieport 0000:00:1c.0: ${text}`)),
     ],
     ['a CD-ROM', repeated(20, 'err', ioError('sr0', '0x0:(READ)'))],
+    ['a boot flash', repeated(20, 'err', ioError('mtdblock5', '0x0:(READ)'))],
+    ['the protected area of an eMMC', repeated(20, 'err', ioError('mmcblk0rpmb', '0x0:(READ)'))],
     ['a disk without discard', repeated(20, 'err', ioError('sda', '0x3:(DISCARD)'))],
     ['a disk that was pulled days ago', [line('warning', 5000, 'ata3.00: disable device')]],
     ['one old I/O error', [line('err', 300, ioError('sda'))]],
@@ -243,6 +245,71 @@ describe('the doctor ignores normal kernel log noise', () => {
     expect(log.length).toBeGreaterThan(100);
     expect(textsOf(log)).toEqual([]);
   });
+});
+
+describe('a lost device', () => {
+  const days = 5000;
+
+  it.each([
+    ['NVRM: GPU 0000:0f:00.0: GPU has fallen off the bus.', 'pci 0000:0f:00.0: [10de:2204] type 00 class 0x030000'],
+    ['amdgpu 0000:03:00.0: amdgpu: device lost from bus!', 'pci 0000:03:00.0: [1002:744c] type 00 class 0x030000'],
+    [
+      'xhci_hcd 0000:00:14.0: HC died; cleaning up',
+      'xhci_hcd 0000:00:14.0: new USB bus registered, assigned bus number 1',
+    ],
+    [
+      'igc 0000:0c:00.0 enp12s0: PCIe link lost, device now detached',
+      'igc 0000:0c:00.0 enp12s0: NIC Link is Up 2500 Mbps',
+    ],
+    ['nvme nvme1: Disabling device after reset failure: -19', 'nvme nvme1: 8/0/0 default/read/poll queues'],
+  ])('stays for days after "%s", until the kernel has it back', (lost, back) => {
+    const log = [line('info', days + 1, back), line('err', days, lost)];
+    expect(textsOf(log)).toHaveLength(1);
+    expect(textsOf([...log, line('info', 1, back)])).toEqual([]);
+  });
+
+  it('a link that comes up does not excuse a card that hangs', () => {
+    const hang = line('err', 2, 'e1000e 0000:00:1f.6 eno1: Detected Hardware Unit Hang:');
+    expect(textsOf([hang, line('info', 1, 'e1000e 0000:00:1f.6 eno1: NIC Link is Up 1000 Mbps')])).toHaveLength(1);
+  });
+
+  const removal =
+    'XFS (vdc1): Block device removal (0x20) detected at fs_bdev_mark_dead+0x7c/0xc0 (fs/xfs/xfs_super.c:1310).  Shutting down filesystem.';
+  const mounts = [{ device: '/dev/nvme0n1p4', place: '/var' }] as unknown as ReadingValues['mounts'];
+  const ready = { type: 'partition', phase: 'ready', bytes: null, encryption: null, error: null };
+  const volumes = [{ ...ready, name: 'u-data', path: '/dev/vdc1', device: '/dev/vdc1' }];
+
+  it.each([
+    ['the kernel says so', removal, []],
+    ['Talos no longer lists it', 'Aborting journal on device vdc1-8.', disks],
+  ])('a disk is gone, and gets no reboot, if %s', (_, text, listed) => {
+    const [first] = findingsIn([line('alert', days, text)], { disks: listed, mounts, volumes });
+    expect(first?.cause).toMatchObject({ text: 'disk vdc is gone: it held u-data', severity: 'bad' });
+    expect(first?.cause.fix).toBeUndefined();
+  });
+
+  it('a disk that is back gets a reboot', () => {
+    const [first] = findingsIn([line('alert', 9, removal)], { disks: [...disks, disk('vdc')], mounts, volumes });
+    expect(first?.cause.fix).toEqual({ action: 'reboot' });
+  });
+
+  it('a file system that has shut down is a problem until it is unmounted', () => {
+    const stop = line('alert', days, shutDown('sda1'));
+    const unmount = line('notice', 1, 'XFS (sda1): Unmounting Filesystem');
+    expect(findingsIn([stop], { mounts }).map(({ cause }) => cause.severity)).toEqual(['bad']);
+    expect(findingsIn([stop, unmount], { mounts })).toEqual([]);
+  });
+});
+
+it.each([
+  ['/var', true],
+  ['/var/lib/containerd', true],
+  ['/var/lib/longhorn', false],
+  ['/var/mnt/data', false],
+])('a full file system at %s explains a failed kubelet: %s', (place, wanted) => {
+  const full = { device: '/dev/sda1', place, totalBytes: 1e11, usedBytes: 1e11, availableBytes: 0, usedPercent: 100 };
+  const groups = findingsIn([], { mounts: [full] }, kubeletDown);
+  expect(groups.find(({ cause }) => cause.name === 'disk-full')?.follows.length).toBe(Number(wanted));
 });
 
 describe('disk and volume status', () => {
