@@ -2,25 +2,26 @@ import { createStore } from 'zustand/vanilla';
 import { fullAllowance, tightAllowances } from '../../domain/base/allowance.ts';
 import { minuteMs } from '../../domain/base/duration.ts';
 import type { ReadPace } from '../../talosctl/read-pace.ts';
-import type { ReadPriority } from '../../talosctl/runner.ts';
 import { runWithTimeout, waitForState } from '../pause.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 
 /** A slow cluster may only be far away. It struggles if its health checks time out too, or a run keeps it busy. */
 type ClusterLoad = 'quick' | 'slow' | 'struggling';
 
-/** Nobody waits for these reads. Guards and what the user asks for start at once, but count. */
-type RoutinePriority = Extract<ReadPriority, 'health' | 'background'>;
+/** These reads wait for a turn, in this order. Guards and what the user asks for start at once, but count. */
+const routinePriorities = ['health', 'followed log', 'background'] as const;
+
+type RoutinePriority = (typeof routinePriorities)[number];
 
 /** A routine read starts while the whole program has made fewer calls than this in the last minute. */
 const maxCallsPerMinute: Readonly<Record<ClusterLoad, Readonly<Record<RoutinePriority, number>>>> = {
-  quick: { health: 300, background: 200 },
-  slow: { health: 30, background: 20 },
-  struggling: { health: 7, background: 0 },
+  quick: { health: 300, 'followed log': 200, background: 200 },
+  slow: { health: 30, 'followed log': 20, background: 20 },
+  struggling: { health: 7, 'followed log': 1, background: 0 },
 };
 
 /** However much the others spend, one read of each priority starts this often, unless its limit is 0. */
-const maxTurnIntervalMs = 30_000;
+const maxTurnIntervalsMs = { health: 30_000, 'followed log': 10_000, background: 30_000 };
 
 /** A cluster struggles for this long after a health check has timed out. */
 const recoveryMs = 3 * minuteMs;
@@ -51,7 +52,7 @@ export function createCallBudget(
   getScale: () => number,
 ): CallBudget {
   const waiters = new Set<Waiter>();
-  const lastTurnAt = { health: 0, background: 0 };
+  const lastTurnAt = { health: 0, 'followed log': 0, background: 0 };
   let timedOutAt = Number.NEGATIVE_INFINITY;
   let isRunActive = false;
   let isStopped = false;
@@ -67,12 +68,12 @@ export function createCallBudget(
   function isDue({ priority, since }: Waiter): boolean {
     const waitedMs = performance.now() - Math.max(since, lastTurnAt[priority]);
     const limit = maxCallsPerMinute[getLoad()][priority] * getScale();
-    return pace.listRecentCalls().length + granted < limit || (limit > 0 && waitedMs >= maxTurnIntervalMs);
+    return pace.listRecentCalls().length + granted < limit || (limit > 0 && waitedMs >= maxTurnIntervalsMs[priority]);
   }
 
   function review(): void {
     if (isStopped) return;
-    for (const priority of ['health', 'background'] as const) {
+    for (const priority of routinePriorities) {
       for (const waiter of waiters) {
         if (waiter.priority !== priority || !isDue(waiter)) continue;
         granted++;
@@ -126,21 +127,25 @@ export function createCallBudget(
 
 const unwatchedTurnIntervalMs = 3 * minuteMs;
 
-/** The checks of a quiet log would take up to ten calls a minute, which an idle view needs for its rounds. */
+/**
+ * The checks of a quiet log would take up to ten calls a minute, which an idle view needs for its rounds. So they are
+ * background work while nobody watches the screen, and only then.
+ */
 export function createDisplayTurns(budget: Pick<CallBudget, 'awaitTurn'>) {
   const attention = createStore(() => ({ isWatched: true }));
   let nextTurnAt = 0;
   return {
     setWatched: (isWatched: boolean): void => attention.setState({ isWatched }),
     async awaitTurn(priority: RoutinePriority, signal = new AbortController().signal): Promise<void> {
-      if (priority === 'health') return budget.awaitTurn(priority, signal);
+      if (priority !== 'background') return budget.awaitTurn(priority, signal);
       while (!attention.getState().isWatched && !signal.aborted && performance.now() < nextTurnAt) {
         await runWithTimeout(Math.ceil(nextTurnAt - performance.now()), signal, (until) =>
           waitForState(attention, ({ isWatched }) => isWatched, until),
         );
       }
+      if (signal.aborted) return;
       nextTurnAt = performance.now() + unwatchedTurnIntervalMs;
-      await budget.awaitTurn(priority, signal);
+      await budget.awaitTurn(attention.getState().isWatched ? 'followed log' : priority, signal);
     },
   };
 }

@@ -145,6 +145,18 @@ describe('on a struggling cluster', () => {
     );
   });
 
+  it.each([
+    ['the check of a quiet log gets a turn while the user watches', true, 'background', true],
+    ['it gets none while nobody does', false, 'background', false],
+    ['the check of a log that may have been rotated always gets one', false, 'followed log', true],
+  ] as const)('%s', async (_, isWatched, priority, hasTurn) => {
+    const onTurn = vi.fn();
+    lab.feed.setWatched(isWatched);
+    void lab.feed.awaitTurn(priority, signal).then(onTurn);
+    await pass(12_000);
+    expect(onTurn.mock.calls.length > 0).toBe(hasTurn);
+  });
+
   it('health is still read while guards use up the budget', async () => {
     const calls = await listCalls(240_000, () => setInterval(readVersion, 2000, intel, 'guard'));
     for (const command of ['service', 'get machinestatus', 'get nodestatus']) expect(calls.join()).toContain(command);
