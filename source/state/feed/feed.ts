@@ -26,6 +26,7 @@ import { createEndpointSelector, type EndpointSelector } from './endpoints.ts';
 import { createEventReactions, type EventReactions } from './event-reactions.ts';
 import { createEventFeed, type EventFeed } from './event-stream.ts';
 import { createFactReader } from './facts.ts';
+import { watchHostnames } from './hostnames.ts';
 import { createLinkWatch, type LinkWatch } from './link-watch.ts';
 import { type ClusterListReader, createClusterListReader, createMembersWatch, watchEtcd } from './lists.ts';
 import { createPollScheduler } from './poll-scheduler.ts';
@@ -292,7 +293,7 @@ export function createClusterFeed(options: FeedOptions): ClusterFeed {
       schedule.start();
       events.start();
       parts.link.start();
-      stops.push(parts.watchEndpoints());
+      stops.push(parts.watchEndpoints(), watchHostnames(options.store, parts));
       // If the user named the nodes, no others are added, so the member list is not watched.
       if (!options.fixedNodes) membersWatch.start();
     },
