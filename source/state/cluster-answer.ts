@@ -1,19 +1,21 @@
 import { answerForApps, answerForCluster } from '../domain/answer/answer.ts';
-import type { HealthyAnswerSources } from '../domain/answer/healthy-answer.ts';
+import type { FullCheck, HealthyAnswerSources } from '../domain/answer/healthy-answer.ts';
 import { getCurrentApps, isAppMuted, listTroubledApps } from '../domain/apps/summary.ts';
 import { keyLabel } from '../domain/base/custom-keys.ts';
 import { isComputerBusy } from '../domain/base/failure.ts';
 import type { Answer } from '../domain/base/frame.ts';
 import { getLoadError } from '../domain/base/loaded.ts';
+import { findFullCheckTime } from '../domain/doctor/node-checks.ts';
 import { getAppName } from '../domain/kubernetes/workload.ts';
 import { toAppPart } from '../domain/problems/app-problems.ts';
 import type { ClusterProblem } from '../domain/problems/problems.ts';
 import { describeStoppedRun } from '../domain/problems/unfinished-run.ts';
 import type { ClusterState } from './cluster.ts';
+import { selectStartingNodes } from './findings.ts';
 import { describeLinkLoss, selectLinkLoss, silenceText } from './link-loss.ts';
 import { selectProblems } from './problems.ts';
 import { countReadyApps, findHealthyDataAge } from './ready-counts.ts';
-import { memoizeStable, selectClusterDataAge } from './selectors.ts';
+import { memoizeStable, selectClusterDataAge, selectNodes } from './selectors.ts';
 
 /** Null while the link works. Otherwise it comes before any page's own answer, because that rests on old data. */
 export const selectLinkAnswer = memoizeStable((state: ClusterState): Answer | null => {
@@ -58,6 +60,11 @@ function answerForSilence({ accessFailure }: ClusterState): Answer | null {
   return isSilent && !isComputerBusy(accessFailure) ? { mood: 'failure', text: silenceText } : null;
 }
 
+/** The round's result follows the nodes by a few seconds, in which one may have returned, booted or joined. */
+function selectFullCheck({ round, nodes }: ClusterState): FullCheck | null {
+  return round && findFullCheckTime(selectNodes(nodes), round.nodeChecks) !== null ? round.fullCheck : null;
+}
+
 /** Row 2 of the live view. It keeps its identity while its words stay the same. */
 export const selectClusterAnswer = memoizeStable(
   (state: ClusterState): Answer =>
@@ -68,7 +75,8 @@ export const selectClusterAnswer = memoizeStable(
       limit: findLimit(state),
       age: selectClusterDataAge(state) ?? findHealthyDataAge(state),
       stoppedRun: describeStoppedRun(state.unfinishedRun),
-      fullCheck: state.round?.fullCheck ?? null,
+      fullCheck: selectFullCheck(state),
+      starting: selectStartingNodes(state),
       roles: state.roles,
       isConfirming: Boolean(state.round?.suspected.size),
       nodeCount: state.nodes.ids.length,

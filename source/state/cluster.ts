@@ -19,6 +19,7 @@ import type { LastRun } from '../domain/doctor/causes/last-run.ts';
 import type { DiagnosedCluster } from '../domain/doctor/diagnose.ts';
 import type { DiagnosedNode } from '../domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
+import type { NodeChecks } from '../domain/doctor/node-checks.ts';
 import type { WantedVersions } from '../domain/drift/drift-state.ts';
 import type { IncidentRecord } from '../domain/incidents/incidents.ts';
 import type { ClusterMeters } from '../domain/meters/meters.ts';
@@ -63,6 +64,10 @@ export interface RoundResult {
   readonly confirmed: ReadonlySet<string>;
   /** The findings that wait for a second reading, by ID. */
   readonly suspected: ReadonlyMap<string, DoctorFinding>;
+  /** When the last round ended, in ms since the epoch. */
+  readonly endedAt: number | null;
+  readonly nodeChecks: NodeChecks;
+  /** Null while a node that responds has not been checked in its current boot. */
   readonly fullCheck: FullCheck | null;
   readonly failedChecks: readonly FailedCheck[];
 }

@@ -165,6 +165,10 @@ export const selectLiveProblems = memoize((state: ClusterState): readonly CauseW
   );
 });
 
+/** Returns the names of the nodes that the doctor finds too early to assess. */
+export const selectStartingNodes = (state: ClusterState): readonly string[] =>
+  state.round ? selectFullDiagnosis(state, state.round.readings).starting : [];
+
 /** Returns the findings that affect health, ungrouped, for checks. Reports read `selectProblems` instead. */
 export const selectFindings = memoize((state: ClusterState): readonly DoctorFinding[] =>
   selectLiveProblems(state)

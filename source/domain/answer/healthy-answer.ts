@@ -4,9 +4,9 @@ import { minuteMs, secondMs } from '../base/duration.ts';
 import type { Answer } from '../base/frame.ts';
 import type { ClusterProblem } from '../problems/problems.ts';
 
-/** The last round that went through all nodes. */
+/** Every node that responds has been checked in its current boot. */
 export interface FullCheck {
-  /** When it ended, in ms since the epoch. */
+  /** When the oldest of those checks ended, in ms since the epoch. */
   readonly at: number;
   /** The names of the checks that have failed. */
   readonly unread: readonly string[];
@@ -25,6 +25,8 @@ export interface HealthyAnswerSources {
   /** Says which run has stopped, if one has. */
   readonly stoppedRun?: string | null;
   readonly fullCheck: FullCheck | null;
+  /** The names of the nodes that the doctor finds too early to assess. */
+  readonly starting?: readonly string[];
   /** The roles of the talosconfig, such as `os:reader`, if they are known. */
   readonly roles?: readonly string[] | null;
   /** A round has found something that is not confirmed yet. */
@@ -53,9 +55,14 @@ function describeGap({ unread, spared, forbidden }: FullCheck, roles: HealthyAns
   return `${roles?.length === 1 ? roles[0] : 'your role'} forbids ${pluralize(forbidden.length, 'check')}`;
 }
 
-function describeCoverage({ fullCheck, isConfirming, nodeCount, now, limit, roles }: HealthyAnswerSources) {
+function describeCoverage(sources: HealthyAnswerSources) {
+  const { fullCheck, isConfirming, starting = [], nodeCount, now, limit, roles } = sources;
   if (isConfirming) return { isComplete: false, text: 'checking a possible problem' };
   if (!fullCheck) return { isComplete: false, text: 'checking the rest' };
+  if (starting.length > 0) {
+    const nodes = starting.length === 1 ? starting[0] : pluralize(starting.length, 'node');
+    return { isComplete: false, text: `${nodes} just started` };
+  }
   const ageMs = now - fullCheck.at;
   const age = ageMs < minuteMs ? 'just now' : `${formatExactTimeSince(fullCheck.at, now)} ago`;
   const gap = describeGap(fullCheck, roles);

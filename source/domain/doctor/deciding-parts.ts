@@ -54,3 +54,23 @@ export function listDecidingParts(finding: DoctorFinding): readonly ReadingName[
   if (finding.command === 'dmesg' && isMachineFault(finding)) return ['kernelLog'];
   return partsByKind[finding.name] ?? [];
 }
+
+/** A reading, and its argument if it takes one. */
+export type FindingPart = readonly [part: ReadingName, argument?: string];
+
+/** What to read at the first sign: the finding's own readings, and those of the causes that it names. */
+export const listFirstParts = (finding: DoctorFinding): readonly FindingPart[] =>
+  [...listDecidingParts(finding), ...(finding.causedBy ?? []).flatMap((name) => partsByKind[name] ?? [])].map(
+    (part) => [part],
+  );
+
+/** What shows the end of an open problem. One log cannot confirm a finding, but it does show that its errors have stopped. */
+export function listEvidenceParts(finding: DoctorFinding): readonly FindingPart[] {
+  const deciding = listDecidingParts(finding);
+  if (deciding.length > 0) return deciding.map((part) => [part]);
+  if (finding.container) return [['containerLog', finding.container]];
+  const [command, service] = finding.command?.split(' ') ?? [];
+  if (command === 'dmesg') return [['kernelLog']];
+  if (command !== 'logs' || service === undefined) return [];
+  return [service === 'etcd' ? ['etcdLog'] : ['serviceLog', service]];
+}

@@ -1,4 +1,5 @@
 import pLimit from 'p-limit';
+import { tightAllowances } from '../../domain/base/allowance.ts';
 import { minuteMs } from '../../domain/base/duration.ts';
 import { getLastList } from '../../domain/base/loaded.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
@@ -17,19 +18,31 @@ export const isStruggling = ({ facts }: NodeRecord, now: number): boolean =>
     (service) => hasHealthCheckTimedOut(service) && now - (service.changedAt ?? 0) < maxSparedMs,
   );
 
-export const canReadInBackground = ({ allowance, isRunBusy, accessFailure, linkOutage }: ClusterState): boolean =>
-  allowance.background && !isRunBusy && accessFailure === null && !linkOutage;
+/** Somebody waits for the explanation of a problem. */
+export const urgentSpacingMs = 200;
+
+/** The few reads that decide a problem are made even while slow nodes fail health checks. */
+export const canReadAtFirstSign = ({ allowance, isRunBusy, accessFailure, linkOutage }: ClusterState): boolean =>
+  allowance !== tightAllowances.run && !isRunBusy && accessFailure === null && !linkOutage;
+
+export const canReadInBackground = (state: ClusterState): boolean =>
+  state.allowance.background && canReadAtFirstSign(state);
 
 /** @param getSpacingMs - the minimum time between the starts of two calls */
-export function createBackgroundPace(cluster: ClusterStore, getSpacingMs: () => number): BackgroundPace {
+export function createBackgroundPace(
+  cluster: ClusterStore,
+  getSpacingMs: () => number,
+  canRead = canReadInBackground,
+): BackgroundPace {
   const inTurn = pLimit(1);
   let lastStart = Number.NEGATIVE_INFINITY;
 
   async function awaitCalm(signal: AbortSignal): Promise<void> {
-    await waitForState(cluster, canReadInBackground, signal);
+    await waitForState(cluster, canRead, signal);
   }
 
   return {
+    priority: 'background',
     awaitCalm,
     awaitTurn: (signal) =>
       inTurn(async () => {
@@ -41,3 +54,9 @@ export function createBackgroundPace(cluster: ClusterStore, getSpacingMs: () => 
     isSpared: (node) => isStruggling(node, Date.now()),
   };
 }
+
+/** In the budget, these reads come before those of rounds and examinations. */
+export const createFirstSignPace = (cluster: ClusterStore): BackgroundPace => ({
+  ...createBackgroundPace(cluster, () => urgentSpacingMs, canReadAtFirstSign),
+  priority: 'health',
+});

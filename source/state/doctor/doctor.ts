@@ -107,6 +107,7 @@ export const initialDoctorState: DoctorState = {
   kubernetesRollback: null,
   stops: new Map(),
   mutedKinds: [],
+  nodeChecks: new Map(),
   readAt: null,
 };
 
@@ -198,9 +199,11 @@ async function loadPodWarnings({
 /** Logs are large, so a large cluster's workers are read in groups, and only some with a problem keep theirs. */
 async function scanWorkers(examination: Examination): Promise<void> {
   const { options, store, signal, scope, parts } = examination;
-  if (scope.addresses) return parts.read(planWorkerDetails(scope.addresses.slice(0, maxSmallClusterSize)));
-  if (!scope.scansWorkers) return;
-  const workers = listUnscannedWorkers(selectNodes(options.cluster.getState().nodes));
+  const { addresses, scansWorkers } = scope;
+  if (!scansWorkers) return parts.read(addresses ? planWorkerDetails(addresses.slice(0, maxSmallClusterSize)) : []);
+  const workers = listUnscannedWorkers(selectNodes(options.cluster.getState().nodes)).filter(
+    (address) => addresses?.includes(address) ?? true,
+  );
   for (const group of splitIntoChunks(workers, maxSmallClusterSize)) {
     await parts.read(planWorkerDetails(group));
     if (signal.aborted) return;
@@ -265,10 +268,13 @@ async function examine(examination: Examination): Promise<void> {
     runAfter(booted, loadUnexpectedStops),
   ]);
   if (!signal.aborted) await loadLeads(examination);
-  if (signal.aborted || scope.addresses) return;
+  if (signal.aborted) return;
+  const scanned = scope.scansWorkers ? scope.addresses : scope.addresses?.slice(0, maxSmallClusterSize);
+  parts.saveNodeChecks(scanned ?? cluster.getState().nodes.ids);
+  if (scope.addresses) return;
   parts.dropUnrequested();
   // The read is incomplete while any machine has neither responded nor failed, as it could have any problem.
-  if (isClusterFullyRead(cluster.getState())) store.setState({ readAt: now(), spared: [...parts.spared] });
+  if (isClusterFullyRead(cluster.getState())) store.setState({ readAt: now() });
 }
 
 export function createDoctor(options: DoctorOptions): DoctorController {

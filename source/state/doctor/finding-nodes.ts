@@ -2,7 +2,7 @@ import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nod
 import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import { isApplicationFinding } from '../../domain/cluster/status/finding-kinds.ts';
-import { isMachineFault, listDecidingParts } from '../../domain/doctor/deciding-parts.ts';
+import { type FindingPart, isMachineFault, listDecidingParts } from '../../domain/doctor/deciding-parts.ts';
 import { hasJustBooted } from '../../domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -23,26 +23,21 @@ export function selectNodesToExamine(state: ClusterState, finding: DoctorFinding
   return isApplicationFinding(finding) ? [] : nodes.filter(isControlPlane).map(({ address }) => address);
 }
 
-/** Returns one request for each reading that shows whether these findings still hold. */
-export function planRereads(state: ClusterState, findings: readonly DoctorFinding[]): readonly DoctorPartRequest[] {
-  const reads = findings.flatMap((finding) =>
-    listDecidingParts(finding).map((part) => ({ part, addresses: selectNodesToExamine(state, finding) })),
-  );
-  return [...Map.groupBy(reads, ({ part }) => part)].map(([part, same]) => [
-    part,
-    onlyFrom(same.flatMap(({ addresses }) => addresses)),
-  ]);
-}
-
-/** Findings that rest on the same readings share a turn, in which all of those are read. */
-export function planRereadTurn(
+/** Returns one request for each of these findings' readings. */
+export function planRereads(
   state: ClusterState,
   findings: readonly DoctorFinding[],
-  turn: number,
+  listParts: (finding: DoctorFinding) => readonly FindingPart[],
 ): readonly DoctorPartRequest[] {
-  const decidable = findings.filter((finding) => listDecidingParts(finding).length > 0);
-  const groups = [...Map.groupBy(decidable, (finding) => listDecidingParts(finding).join()).values()];
-  return planRereads(state, groups[turn % groups.length] ?? []);
+  const reads = new Map<string, { readonly part: FindingPart; readonly addresses: string[] }>();
+  for (const finding of findings) {
+    for (const part of listParts(finding)) {
+      const read = reads.get(part.join(' ')) ?? { part, addresses: [] };
+      read.addresses.push(...selectNodesToExamine(state, finding));
+      reads.set(part.join(' '), read);
+    }
+  }
+  return [...reads.values()].map(({ part: [name, argument], addresses }) => [name, onlyFrom(addresses), argument]);
 }
 
 /** Whether its absence means that the finding is over. */

@@ -1,93 +1,99 @@
 import { minuteMs } from '../../domain/base/duration.ts';
-import { getLastValue } from '../../domain/base/loaded.ts';
-import { isUpAndRunning } from '../../domain/cluster/nodes/node.ts';
-import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import {
   getFindingId,
   isClusterProblem,
+  isDecidedByReread,
   type TrackedFinding,
   type TrackedFindings,
   trackFindings,
 } from '../../domain/doctor/confirmation.ts';
-import { isMachineFault, listDecidingParts } from '../../domain/doctor/deciding-parts.ts';
-import { isGoingDown } from '../../domain/doctor/machine/machine.ts';
+import { listDecidingParts, listFirstParts } from '../../domain/doctor/deciding-parts.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectFullDiagnosis, selectReportedIds } from '../findings.ts';
-import { abortableDelay } from '../pause.ts';
-import { selectNodes, selectTroubledApps } from '../selectors.ts';
+import { selectTroubledApps } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
-import { getPartReading } from '../tabs/tab-store.ts';
 import { followAppFailures } from './app-evidence.ts';
-import { canReadInBackground, createBackgroundPace } from './background-pace.ts';
+import {
+  canReadAtFirstSign,
+  canReadInBackground,
+  createBackgroundPace,
+  createFirstSignPace,
+  urgentSpacingMs,
+} from './background-pace.ts';
 import type { DoctorController } from './doctor.ts';
+import { Examinations } from './examinations.ts';
 import {
   isFindingRead,
   isOnStrugglingNode,
   mayComeFromReboot,
   planRereads,
-  planRereadTurn,
   selectNodesToExamine,
 } from './finding-nodes.ts';
+import { keepRereading, rereadIntervalMs } from './open-problems.ts';
 import type { BackgroundPace } from './part-reader.ts';
-import type { DoctorPartRequest } from './part-requests.ts';
 import { hasSameValues, withRoundResult } from './round-result.ts';
 import { type DoctorState, toDoctorReadings } from './select-diagnosis.ts';
 
 /** The rules are too slow for every response of a large cluster. */
 const reviewDelayMs = 500;
 const minReviewIntervalMs = 3000;
-const examinationSpacingMs = 200;
 /** A problem that comes and goes gets a whole examination only this often. */
 const minExaminationIntervalMs = 10 * minuteMs;
-const rereadIntervalMs = minuteMs;
 
 const getProblemKey = ({ causeId, isExplanation }: TrackedFinding): string => `${isExplanation} ${causeId}`;
 
-/** Only the kernel log shows where a shutdown hangs, and the gauges need the mounts again after the boot. */
-const rebootRequests: readonly DoctorPartRequest[] = [
-  ['kernelLog', isGoingDown],
-  ['mounts', (node, { read }) => isUpAndRunning(node) && getPartReading(read, 'mounts').loaded.status === 'loading'],
-];
+const getEntryId = ({ finding }: TrackedFinding): string => getFindingId(finding);
 
-/** Changes with each election in etcd, whose reason only its log has. It is empty until a member has responded. */
-function selectElection({ nodes }: ClusterState): string {
-  const statuses = selectNodes(nodes).flatMap(({ facts }) => getLastValue(facts.etcdStatus) ?? []);
-  return statuses.map(({ leaderId, raftTerm }) => `${leaderId} ${raftTerm}`).join();
-}
-
-/** Examines the nodes of each problem that begins, and puts the readings into the cluster's state. */
+/**
+ * Takes each new finding through two steps: the readings that decide it, and then an examination of its nodes. No
+ * finding waits for those of other nodes. The result goes into the cluster's state.
+ */
 export class FindingWatch {
   readonly #cluster: ClusterStore;
   readonly #doctor: DoctorController;
-  readonly #urgentPace: BackgroundPace;
+  readonly #examinations: Examinations;
+  readonly #firstSignPace: BackgroundPace;
   readonly #stopped = new AbortController();
   readonly #unsubscribes: readonly (() => void)[];
+  /** The step of each finding that is on its way, by ID. Between the two, it waits until its nodes are free. */
+  readonly #steps = new Map<string, 'rereading' | 'waiting' | 'examining'>();
   /** When each problem was last examined. */
   readonly #examinedAt = new Map<string, number>();
   #tracked: TrackedFindings = new Map();
   #reviewed: { readonly state: ClusterState; readonly read: DoctorState } | null = null;
   #reviewedAt = Number.NEGATIVE_INFINITY;
-  #activeReads = 0;
-  #isConfirmingCauses = false;
   #reviewTimer: NodeJS.Timeout | undefined;
   #dueTimer: NodeJS.Timeout | undefined;
 
   constructor(cluster: ClusterStore, doctor: DoctorController, routinePace: BackgroundPace) {
+    const { signal } = this.#stopped;
     this.#cluster = cluster;
     this.#doctor = doctor;
-    this.#urgentPace = createBackgroundPace(cluster, () => examinationSpacingMs);
-    this.#unsubscribes = [cluster.subscribe(this.#scheduleUpdate), doctor.store.subscribe(this.#scheduleUpdate)];
-    void this.#keepRereading(routinePace);
-    const { signal } = this.#stopped;
-    void followAppFailures(cluster, () => doctor.readAppEvidence(signal, { pace: this.#urgentPace }), signal);
+    this.#examinations = new Examinations(cluster, doctor, signal);
+    this.#firstSignPace = createFirstSignPace(cluster);
+    this.#unsubscribes = [
+      cluster.subscribe(({ nodes }, before) => nodes !== before.nodes && this.#examinations.forgetAbsentNodes()),
+      cluster.subscribe(this.#scheduleUpdate),
+      doctor.store.subscribe(this.#scheduleUpdate),
+    ];
+    const listConfirmed = () => this.#list(({ dueAt }) => dueAt === null).map(({ finding }) => finding);
+    void keepRereading({ cluster, doctor, pace: routinePace, listConfirmed, signal });
+    const appPace = createBackgroundPace(cluster, () => urgentSpacingMs);
+    void followAppFailures(cluster, () => doctor.readAppEvidence(signal, { pace: appPace }), signal);
   }
 
-  /** Counts all that is found after this read, because the doctor's page shows it too. */
+  /** Counts all that is found after this read of every node, because the doctor's page shows it too. */
   async confirmBy(read: () => Promise<void>, signal: AbortSignal): Promise<void> {
-    await this.#whileReading(read);
+    const addresses = [...this.#cluster.getState().nodes.ids];
+    await this.#examinations.track(addresses, read);
+    this.#scheduleUpdate();
     if (signal.aborted) return;
     this.#review();
-    this.#setDueTime(({ isUnread }) => !isUnread, null);
+    this.#noteExamined(addresses);
+    this.#setDueTime(
+      this.#list(({ isUnread }) => !isUnread),
+      null,
+    );
   }
 
   stop(): void {
@@ -103,15 +109,16 @@ export class FindingWatch {
     this.#reviewTimer ??= setTimeout(() => {
       this.#review();
       this.#reviewTimer = undefined;
-      this.#examineIfDue();
+      this.#advance();
     }, delayMs);
   };
 
-  async #whileReading(read: () => Promise<void>): Promise<void> {
-    this.#activeReads += 1;
-    await read();
-    this.#activeReads -= 1;
-    this.#scheduleUpdate();
+  #list(test: (entry: TrackedFinding) => boolean): readonly TrackedFinding[] {
+    return [...this.#tracked.values()].filter(test);
+  }
+
+  #listNodes({ finding }: TrackedFinding): readonly string[] {
+    return selectNodesToExamine(this.#cluster.getState(), finding);
   }
 
   /** In a healthy cluster, most reads bring the same values again, and the rules need not run. */
@@ -121,7 +128,7 @@ export class FindingWatch {
     if (!before) return read.nodes.size > 0 || read.readAt !== null;
     if (!hasSameValues(before.read, read)) return true;
     if (this.#tracked.size > 0) return true;
-    if (!canReadInBackground(state)) return false;
+    if (!canReadAtFirstSign(state)) return false;
     return selectReportedIds(state).size + selectTroubledApps(state).length > 0 || state.clock !== before.state.clock;
   }
 
@@ -144,24 +151,74 @@ export class FindingWatch {
     updateStore(this.#cluster, (state) => withRoundResult(state, this.#doctor.store.getState(), this.#tracked));
   }
 
-  #setDueTime(applies: (entry: TrackedFinding) => boolean, dueAt: number | null): void {
+  #setDueTime(entries: readonly TrackedFinding[], dueAt: number | null): void {
+    const pending = entries.filter((entry) => entry.dueAt !== null);
+    if (pending.length === 0) return;
     const tracked = new Map(this.#tracked);
-    for (const [id, entry] of tracked) if (entry.dueAt !== null && applies(entry)) tracked.set(id, { ...entry, dueAt });
+    for (const entry of pending) tracked.set(getEntryId(entry), { ...entry, dueAt });
     this.#tracked = tracked;
     this.#publish();
   }
 
-  #examineIfDue(): void {
+  /** Starts every step that can start. */
+  #advance(): void {
     clearTimeout(this.#dueTimer);
     const state = this.#cluster.getState();
-    if (!canReadInBackground(state)) return;
-    if (this.#activeReads > 0) {
-      void this.#confirmCauses();
-      return;
+    if (this.#stopped.signal.aborted || !canReadAtFirstSign(state)) return;
+    for (const [id, step] of this.#steps) {
+      // It is gone, or has outlasted the problem that it explained and starts over.
+      const { dueAt = Number.POSITIVE_INFINITY } = this.#tracked.get(id) ?? {};
+      if (step === 'waiting' && dueAt !== null && dueAt > performance.now()) this.#steps.delete(id);
     }
-    const waitMs = Math.min(...[...this.#tracked.values()].flatMap(({ dueAt }) => dueAt ?? [])) - performance.now();
-    if (waitMs <= 0) void this.#whileReading(() => this.#examineDue());
-    else if (Number.isFinite(waitMs)) this.#dueTimer = setTimeout(this.#scheduleUpdate, waitMs);
+    const isCalm = canReadInBackground(state);
+    // On a struggling cluster, only a reported problem is worth a read.
+    const pending = this.#list(
+      (entry) => entry.dueAt !== null && !this.#steps.has(getEntryId(entry)) && (isCalm || entry.isExplanation),
+    );
+    const now = performance.now();
+    const due = pending.filter(({ dueAt }) => Number(dueAt) <= now);
+    if (due.length > 0) void this.#reread(due);
+    const nextAt = Math.min(...pending.map(({ dueAt }) => Number(dueAt)).filter((dueAt) => dueAt > now));
+    if (Number.isFinite(nextAt)) this.#dueTimer = setTimeout(this.#scheduleUpdate, nextAt - now);
+    if (!isCalm) return;
+    this.#examineWaiting();
+    this.#examinations.checkUncheckedNodes();
+  }
+
+  #examineWaiting(): void {
+    const ready = this.#list(
+      (entry) =>
+        this.#steps.get(getEntryId(entry)) === 'waiting' &&
+        !this.#listNodes(entry).some((address) => this.#examinations.isRunningOn(address)),
+    );
+    const toExamine = ready.filter((entry) => this.#needsExamination(entry) && this.#listNodes(entry).length > 0);
+    const done = ready.filter((entry) => !toExamine.includes(entry));
+    for (const entry of done) this.#steps.delete(getEntryId(entry));
+    this.#setDueTime(
+      done.filter((entry) => this.#canConfirm(entry)),
+      null,
+    );
+    if (toExamine.length > 0) void this.#examine(toExamine);
+  }
+
+  /** Runs a step, and returns the findings that are left after it. The others must wait, or are gone. */
+  async #runStep(
+    step: 'rereading' | 'examining',
+    entries: readonly TrackedFinding[],
+    read: () => Promise<void>,
+  ): Promise<readonly TrackedFinding[]> {
+    const startedAt = performance.now();
+    for (const entry of entries) this.#steps.set(getEntryId(entry), step);
+    await read();
+    for (const entry of entries) this.#steps.delete(getEntryId(entry));
+    this.#review();
+    // An explanation that has outlasted its problem meanwhile is due later, and starts over.
+    const left = entries
+      .flatMap((entry) => this.#tracked.get(getEntryId(entry)) ?? [])
+      .filter(({ dueAt }) => dueAt === null || dueAt <= startedAt);
+    const postponed = left.filter((entry) => !this.#canConfirm(entry));
+    this.#setDueTime(postponed, startedAt + rereadIntervalMs);
+    return left.filter((entry) => !postponed.includes(entry));
   }
 
   #canConfirm({ finding, isExplanation, isUnread }: TrackedFinding): boolean {
@@ -170,80 +227,38 @@ export class FindingWatch {
     return isExplanation || !mayComeFromReboot(state, finding, Date.now());
   }
 
-  /** Examining a slow machine takes minutes. A cause that one read can confirm, such as a full disk, does not wait. */
-  async #confirmCauses(): Promise<void> {
-    if (this.#isConfirmingCauses) return;
-    const isCandidate = (entry: TrackedFinding): boolean =>
-      entry.dueAt !== null && entry.isExplanation && isMachineFault(entry.finding) && this.#canConfirm(entry);
-    const causes = [...this.#tracked.values()].filter(isCandidate).map(({ finding }) => finding);
-    if (causes.length === 0) return;
-    this.#isConfirmingCauses = true;
-    await this.#readParts(planRereads(this.#cluster.getState(), causes), this.#urgentPace);
-    this.#isConfirmingCauses = false;
-    this.#review();
-    const ids = new Set(causes.map(getFindingId));
-    this.#setDueTime((entry) => ids.has(getFindingId(entry.finding)) && isCandidate(entry), null);
+  /** A few reads dismiss most passing states. Only what remains is worth a whole examination. */
+  async #reread(entries: readonly TrackedFinding[]): Promise<void> {
+    const findings = entries.map(({ finding }) => finding);
+    const requests = planRereads(this.#cluster.getState(), findings, listFirstParts);
+    const left = await this.#runStep('rereading', entries, () =>
+      this.#doctor.readParts(requests, this.#stopped.signal, { pace: this.#firstSignPace, isReread: true }),
+    );
+    for (const entry of left) this.#steps.set(getEntryId(entry), 'waiting');
+    this.#setDueTime(left.filter(isDecidedByReread), null);
+    this.#advance();
   }
 
-  /** A few reads dismiss most passing states. Only what remains is worth a whole examination. */
-  async #examineDue(): Promise<void> {
-    const startedAt = performance.now();
-    const isDue = ({ dueAt }: TrackedFinding): boolean => dueAt !== null && dueAt <= startedAt;
-    const listDue = () => [...this.#tracked.values()].filter(isDue);
-    const findings = listDue().map(({ finding }) => finding);
-    await this.#readParts(planRereads(this.#cluster.getState(), findings), this.#urgentPace);
-    this.#review();
-    this.#setDueTime((entry) => isDue(entry) && !this.#canConfirm(entry), startedAt + rereadIntervalMs);
-    const toExamine = listDue().filter((entry) => this.#needsExamination(entry));
-    // These rest only on what was just read again, so the user need not wait for the examination.
-    this.#setDueTime((entry) => isDue(entry) && isMachineFault(entry.finding), null);
-    const isExamined = await this.#examine(toExamine);
-    const isConfirmed = (entry: TrackedFinding): boolean => isDue(entry) || (entry.isExplanation && isExamined(entry));
-    this.#setDueTime((entry) => isConfirmed(entry) && this.#canConfirm(entry), null);
+  async #examine(entries: readonly TrackedFinding[]): Promise<void> {
+    const addresses = [...new Set(entries.flatMap((entry) => this.#listNodes(entry)))];
+    const left = await this.#runStep('examining', entries, () => this.#examinations.examine(addresses));
+    this.#noteExamined(addresses, entries);
+    this.#setDueTime(left, null);
+    this.#advance();
   }
 
   #needsExamination(entry: TrackedFinding): boolean {
-    const { finding, isExplanation } = entry;
-    if (!isExplanation && isClusterProblem(finding) && listDecidingParts(finding).length === 0) return true;
+    const { finding, isExplanation, dueAt } = entry;
+    const isUndecided = dueAt !== null && !isExplanation && listDecidingParts(finding).length === 0;
+    if (isUndecided && isClusterProblem(finding)) return true;
     return performance.now() - (this.#examinedAt.get(getProblemKey(entry)) ?? -Infinity) >= minExaminationIntervalMs;
   }
 
-  /** Returns a test for the findings whose nodes were all examined. */
-  async #examine(entries: readonly TrackedFinding[]): Promise<(entry: TrackedFinding) => boolean> {
-    const listNodes = ({ finding }: TrackedFinding) => selectNodesToExamine(this.#cluster.getState(), finding);
-    const addresses = [...new Set(entries.flatMap(listNodes))];
-    if (addresses.length === 0) return () => false;
-    await this.#doctor.read(this.#stopped.signal, { addresses, pace: this.#urgentPace });
-    this.#review();
-    const isExamined = (entry: TrackedFinding) => listNodes(entry).every((address) => addresses.includes(address));
+  /** An examination serves every problem of its nodes, including those that it has found. */
+  #noteExamined(addresses: readonly string[], wanted: readonly TrackedFinding[] = []): void {
     const now = performance.now();
     for (const [key, at] of this.#examinedAt) if (now - at >= minExaminationIntervalMs) this.#examinedAt.delete(key);
-    for (const entry of [...entries, ...this.#tracked.values()].filter(isExamined))
-      this.#examinedAt.set(getProblemKey(entry), now);
-    return isExamined;
-  }
-
-  #readParts(requests: readonly DoctorPartRequest[], pace: BackgroundPace): Promise<void> {
-    return this.#doctor.readParts(requests, this.#stopped.signal, { pace });
-  }
-
-  /** A problem should end soon after its repair, so each minute the evidence of an open one is read again. */
-  async #keepRereading(pace: BackgroundPace): Promise<void> {
-    const { signal } = this.#stopped;
-    let election = selectElection(this.#cluster.getState());
-    for (let turn = 0; !signal.aborted; turn += 1) {
-      await abortableDelay(rereadIntervalMs, signal);
-      await pace.awaitCalm(signal);
-      if (signal.aborted) return;
-      const alarms = [...this.#tracked.values()].filter(({ dueAt, isExplanation }) => dueAt === null && !isExplanation);
-      if (alarms.some(({ finding }) => isClusterProblem(finding) && !isMachineFault(finding)))
-        await this.#doctor.readWarnings(signal);
-      const causes = alarms.flatMap(({ finding, causeId }) => (getFindingId(finding) === causeId ? finding : []));
-      const due = [...rebootRequests, ...planRereadTurn(this.#cluster.getState(), causes, turn)];
-      const before = election;
-      election = selectElection(this.#cluster.getState());
-      if (before !== '' && election !== before) due.unshift(['etcdLog', isControlPlane]);
-      await this.#readParts(due, pace);
-    }
+    const served = this.#list((entry) => this.#listNodes(entry).every((address) => addresses.includes(address)));
+    for (const entry of [...wanted, ...served]) this.#examinedAt.set(getProblemKey(entry), now);
   }
 }

@@ -1,6 +1,7 @@
 import pLimit from 'p-limit';
 import { getLoadError } from '../../domain/base/loaded.ts';
-import { getBootMarker, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { getBootMarker, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { findCurrentCheck, getBootPhase } from '../../domain/doctor/node-checks.ts';
 import { getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
@@ -24,6 +25,7 @@ export interface PartSources extends Pick<ReadTabsOptions, 'client' | 'readFromN
 
 /** Holds back reads that nobody waits for. */
 export interface BackgroundPace {
+  readonly priority: 'health' | 'background';
   /** Resolves once no run is busy, and the cluster can be read without harm. */
   awaitCalm(signal: AbortSignal): Promise<void>;
   /** Resolves when the next call may start. */
@@ -38,6 +40,8 @@ export interface ReadScope {
   readonly pace?: BackgroundPace;
   /** Leaves out what cannot have changed since it was read. */
   readonly skipsUnchanged?: boolean;
+  /** A finding depends on the result, so not even a recent value will do. */
+  readonly isReread?: boolean;
 }
 
 /** Other parts are read at the same time, so only this one is taken from the result. It is dated by this read. */
@@ -50,9 +54,10 @@ function withReading(known: TabsState, result: TabsState, key: string): TabsStat
 }
 
 /** In the background, what cannot have changed is skipped: a value that lasts, or one that this Talos lacks. */
-function isWorthReading(request: PartRequest, read: TabsState, now: number): boolean {
+function isWorthReading(request: PartRequest, read: TabsState, now: number, { isReread = false }: ReadScope): boolean {
   const { loaded } = getPartReading(read, request.part, request.args);
-  return getLoadError(loaded)?.kind !== 'unimplemented' && filterDueParts([request], read, now).length > 0;
+  if (getLoadError(loaded)?.kind === 'unimplemented') return false;
+  return isReread || filterDueParts([request], read, now).length > 0;
 }
 
 /** These cost too much to be read in every round. */
@@ -69,7 +74,9 @@ export class PartReader {
   /** Each entry is an address, a space and a part's key. */
   readonly #requested = new Set<string>();
   /** The addresses of the nodes that were spared a read. */
-  readonly spared = new Set<string>();
+  readonly #spared = new Set<string>();
+  /** Each node's boot phase at the first part, by address. It is null if the node has missed a part. */
+  readonly #phases = new Map<string, string | null>();
 
   constructor(sources: PartSources, store: DoctorStore, signal: AbortSignal, scope: ReadScope = {}) {
     this.#sources = sources;
@@ -105,26 +112,56 @@ export class PartReader {
     this.#store.setState({ nodes });
   }
 
+  /** After all parts were requested, notes which of these nodes have got them all in one boot. */
+  saveNodeChecks(addresses: readonly string[]): void {
+    const { byId } = this.#sources.cluster.getState().nodes;
+    const nodeChecks = new Map([...this.#store.getState().nodeChecks].filter(([address]) => address in byId));
+    for (const node of addresses.flatMap((address) => byId[address] ?? [])) {
+      const { address } = node;
+      const phase = getBootPhase(node);
+      const check = { phase, at: this.#sources.now(), isSpared: this.#spared.has(address) };
+      const other = findCurrentCheck(node, nodeChecks);
+      if (this.#phases.get(address) === phase && !isUnresponsive(node)) nodeChecks.set(address, check);
+      // An examination may have read the node meanwhile.
+      else if (!other || other.at < this.#startedAt) nodeChecks.delete(address);
+    }
+    this.#store.setState({ nodeChecks });
+  }
+
   #isUnchanged({ part, args }: PartRequest, node: NodeRecord, read: TabsState): boolean {
     if (!this.#scope.skipsUnchanged || args.length > 0) return false;
     const { cluster, now } = this.#sources;
     return !isDueInRound(part, node, read, now(), cluster.getState().roles?.includes('os:admin') ?? true);
   }
 
+  /** Returns whether to read this part, and notes if the node misses it. */
+  #admit(node: NodeRecord, request: PartRequest, read: TabsState): boolean {
+    const { pace } = this.#scope;
+    if (node.contact.state !== 'answering') {
+      this.#phases.set(node.address, null);
+      return false;
+    }
+    if (this.#isUnchanged(request, node, read)) return false;
+    if (pace?.isSpared(node)) {
+      this.#spared.add(node.address);
+      return false;
+    }
+    return !pace || isWorthReading(request, read, this.#sources.now(), this.#scope);
+  }
+
   #takeNodes(wanted: DoctorPartRequest): readonly NodeRecord[] {
-    const { addresses, pace } = this.#scope;
+    const { addresses } = this.#scope;
     const [, shouldRead = () => true] = wanted;
     const request = toPartRequest(wanted);
     const all = selectNodes(this.#sources.cluster.getState().nodes);
     const nodes: NodeRecord[] = [];
+    if (this.#phases.size === 0) for (const node of all) this.#phases.set(node.address, getBootPhase(node));
     for (const node of all.filter(({ address }) => addresses?.includes(address) ?? true)) {
       const read = forCurrentBoot(node, this.#store.getState().nodes.get(node.address) ?? emptyTabsState);
       const id = `${node.address} ${getPartKey(request)}`;
       if (this.#requested.has(id) || !shouldRead(node, { all, read })) continue;
       this.#requested.add(id);
-      if (node.contact.state !== 'answering' || this.#isUnchanged(request, node, read)) continue;
-      if (pace?.isSpared(node)) this.spared.add(node.address);
-      else if (!pace || isWorthReading(request, read, this.#sources.now())) nodes.push(node);
+      if (this.#admit(node, request, read)) nodes.push(node);
     }
     return nodes;
   }
@@ -135,7 +172,8 @@ export class PartReader {
     const nodes = signal.aborted ? [] : this.#takeNodes(request);
     if (nodes.length === 0) return;
     const { part, args } = toPartRequest(request);
-    const queue = getReadingTerms(part).maxAgeMs === 0 ? { maxAgeMs: cluster.getState().allowance.sharedAgeMs } : {};
+    const isShared = getReadingTerms(part).maxAgeMs === 0 && !this.#scope.isReread;
+    const queue = isShared ? { maxAgeMs: cluster.getState().allowance.sharedAgeMs } : {};
     const options = { client, readFromNodes: this.#readFromNodes, signal, now, queue };
     const results = await readTabs(nodes, [{ part, args }], options, this.#store.getState().nodes);
     if (!signal.aborted) this.#save(results, getPartKey({ part, args }));
@@ -145,7 +183,7 @@ export class PartReader {
     const { pace } = this.#scope;
     if (!pace) return this.#sources.readFromNodes(nodes, read, options);
     await pace.awaitTurn(this.#signal);
-    return this.#sources.readFromNodes(nodes, read, { ...options, priority: 'background' });
+    return this.#sources.readFromNodes(nodes, read, { ...options, priority: pace.priority });
   };
 
   #save(results: ReadonlyMap<string, TabsState>, key: string): void {

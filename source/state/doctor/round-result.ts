@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { FullCheck } from '../../domain/answer/healthy-answer.ts';
-import { isUnresponsive, isUpAndRunning } from '../../domain/cluster/nodes/node.ts';
+import { isUnresponsive, isUpAndRunning, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { assessNodeInDetail } from '../../domain/cluster/status/health.ts';
 import {
   getFindingId,
@@ -9,13 +9,14 @@ import {
   type TrackedFindings,
 } from '../../domain/doctor/confirmation.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
+import { findCurrentCheck, findFullCheckTime } from '../../domain/doctor/node-checks.ts';
 import { toDiskMeter } from '../../domain/meters/gauges.ts';
 import { emptyMeters, getNodeMeters } from '../../domain/meters/meters.ts';
 import { withGauges } from '../../domain/meters/record.ts';
 import { countFailedChecks, type FailedCheck, withoutWorkingChecks } from '../../domain/problems/failing-checks.ts';
 import type { ClusterState, DoctorReadings } from '../cluster.ts';
 import { selectFullDiagnosis } from '../findings.ts';
-import { selectNodeNameLookup, selectNodes } from '../selectors.ts';
+import { selectNodes } from '../selectors.ts';
 import { type DoctorState, toDoctorReadings } from './select-diagnosis.ts';
 
 const listValues = ({ nodes, ...rest }: DoctorState): readonly unknown[] => [
@@ -46,25 +47,30 @@ function withDiskGauges(state: ClusterState, { getNodeDetails }: DoctorReadings)
 }
 
 function selectFullCheck(state: ClusterState, read: DoctorState): FullCheck | null {
-  if (read.readAt === null) return null;
+  const nodes = selectNodes(state.nodes);
+  const at = findFullCheckTime(nodes, read.nodeChecks);
+  // Only a round reads what belongs to no node.
+  if (at === null || read.readAt === null) return null;
   const { failed, forbidden, outOfReach } = selectFullDiagnosis(state, toDoctorReadings(read)).unread;
-  const spared = (read.spared ?? []).map(selectNodeNameLookup(state));
-  return { at: read.readAt, unread: [...failed, ...outOfReach], spared, forbidden };
+  const spared = nodes.filter((node) => findCurrentCheck(node, read.nodeChecks)?.isSpared).map(nodeName);
+  return { at, unread: [...failed, ...outOfReach], spared, forbidden };
 }
 
 function selectFailedChecks(state: ClusterState, read: DoctorState): readonly FailedCheck[] {
   if (read.readAt === null) return [];
   const { checks } = selectFullDiagnosis(state, toDoctorReadings(read));
   const before = (state.round?.failedChecks ?? []).filter(({ node }) => node in state.nodes.byId);
-  if (read.readAt === state.round?.fullCheck?.at) return withoutWorkingChecks(before, checks);
+  if (read.readAt === state.round?.endedAt) return withoutWorkingChecks(before, checks);
   const fitNodes = selectNodes(state.nodes)
     .filter((node) => isUpAndRunning(node) && assessNodeInDetail(node).health === 'healthy')
-    .map(({ address }) => address)
-    .filter((address) => !read.spared?.includes(address));
+    .filter((node) => findCurrentCheck(node, read.nodeChecks)?.isSpared === false)
+    .map(({ address }) => address);
   return countFailedChecks(before, { checks, at: read.readAt, fitNodes: new Set(fitNodes) });
 }
 
 const selectCoverage = (state: ClusterState, read: DoctorState) => ({
+  endedAt: read.readAt,
+  nodeChecks: read.nodeChecks,
   fullCheck: selectFullCheck(state, read),
   failedChecks: selectFailedChecks(state, read),
 });

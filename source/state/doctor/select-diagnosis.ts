@@ -15,6 +15,7 @@ import type { NamedSetting } from '../../domain/doctor/leads/setting-names.ts';
 import { type LogToRead, planLogReads } from '../../domain/doctor/logs/evidence-logs.ts';
 import { listStormLogsToRead } from '../../domain/doctor/logs/log-storm.ts';
 import type { PlannedMachine } from '../../domain/doctor/machine/planned-machines.ts';
+import type { NodeChecks } from '../../domain/doctor/node-checks.ts';
 import type { AppFacts } from '../../domain/doctor/pods/app-facts.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
@@ -58,9 +59,8 @@ export interface DoctorState extends Partial<Pick<AppFacts, 'claims' | 'crashErr
   readonly mutedKinds: readonly string[];
   /** When a command began its burst of reads. */
   readonly ownLoadSince?: number;
-  /** The addresses of the nodes that the last complete read has spared, because they struggled. */
-  readonly spared?: readonly string[];
-  /** The time of the last complete read, in ms since the epoch, or null before the first one. */
+  readonly nodeChecks: NodeChecks;
+  /** When the last round ended, in ms since the epoch, or null before the first one. It may have missed nodes. */
   readonly readAt: number | null;
 }
 
@@ -72,7 +72,7 @@ export const toDoctorReadings = memoize((state: DoctorState): DoctorReadings => 
     insecureResponses,
     ownLoadSince,
     mutedKinds: _mutedKinds,
-    spared: _spared,
+    nodeChecks: _nodeChecks,
     readAt: _readAt,
     ...read
   } = state;

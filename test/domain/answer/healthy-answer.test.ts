@@ -23,6 +23,8 @@ it.each<[string, Partial<HealthyAnswerSources>, string, string]>([
   ['a minute after it', checked(1), everything, 'full check 1 min ago'],
   ['before the first', { fullCheck: null }, nodes, 'checking the rest'],
   ['while a finding is being confirmed', { isConfirming: true }, nodes, 'checking a possible problem'],
+  ['while it is too early to assess a node', { starting: ['intel'] }, nodes, 'intel just started'],
+  ['or several', { starting: ['intel', 'ryzen'] }, nodes, '2 nodes just started'],
   ['if the check is old', checked(30), nodes, 'full check 30 min ago'],
   ['if 500 nodes need that long', { ...checked(30), nodeCount: 500 }, everything, 'full check 30 min ago'],
   ['if one read has failed', checked(4, { unread: ['kernel'] }), nodes, 'checked 4 min ago; the "kernel" check failed'],

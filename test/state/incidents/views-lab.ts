@@ -70,6 +70,8 @@ export function openViewsLab({ pauseMs = 0 } = {}) {
         readings: toDoctorReadings(initialDoctorState),
         confirmed: new Set<string>(),
         suspected: new Map(),
+        endedAt: fullCheck.at,
+        nodeChecks: new Map(),
         fullCheck,
         failedChecks: [],
       };
