@@ -61,3 +61,11 @@ export const serviceSlice = (name: string, ...pods: readonly AppPod[]): ServiceS
   service: `apps/${name}`,
   endpoints: pods.map(({ id, node, problem }) => ({ pod: id, node, isReady: problem === null })),
 });
+
+/** A record of workloads whose pods Pod Security refuses. */
+export function recordRefused(...keys: readonly string[]) {
+  const recorder = new AppRecorder();
+  const problem = 'pods "x" is forbidden: violates PodSecurity "baseline:latest": hostPath volumes (volume "dev")';
+  for (const id of keys) recorder.setOwner(id, { id, wanted: 1, isRollingOut: false, problem });
+  return { status: 'ok', value: recorder.settle(0), at: 0 } as const;
+}

@@ -76,8 +76,7 @@ describe('the doctor command', () => {
   });
 
   it('reports since as null in JSON for an event without a timestamp', () => {
-    const message = 'pods "web" is forbidden: violates PodSecurity "baseline:latest"';
-    const event = { namespace: 'media', object: 'ReplicaSet/web', reason: 'FailedCreate', message, at: null };
+    const event = { namespace: 'media', object: 'Job/web', reason: 'BackoffLimitExceeded', message: '', at: null };
     const input = inputOf({ warnings: { status: 'ok', value: [event], at: readAt } });
     expect(JSON.stringify(doctorReport.json(input))).toContain('"since":null');
   });

@@ -1,5 +1,5 @@
 import { minuteMs } from '../base/duration.ts';
-import { stableRunMs } from './assess.ts';
+import { stableRunMs } from './restart-loops.ts';
 import type { Application, AppPod, AppRecord } from './types.ts';
 
 /** An application that did not work when it was checked. */

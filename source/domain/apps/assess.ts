@@ -1,6 +1,9 @@
 import { formatNameList } from '../base/count-text.ts';
 import { minuteMs } from '../base/duration.ts';
+import type { PodWarning } from '../tabs/pods.ts';
+import { findRecurringExit } from './restart-loops.ts';
 import { listStillServingPods } from './services.ts';
+import { hasLastingError, hasLastingRefusal } from './stated-errors.ts';
 import type { Application, AppOwner, AppPeriod, AppPod, AppService, PodCrash, RecordedFailure } from './types.ts';
 
 /** Everything that is known of one workload at this moment. */
@@ -14,6 +17,8 @@ export interface AppEvidence {
   readonly refusal: string | null;
   readonly failures: readonly RecordedFailure[];
   readonly downNodes: ReadonlySet<string>;
+  /** Called only while something is wrong. */
+  listEvents(): readonly PodWarning[];
 }
 
 const maxKeptPerApp = 50;
@@ -21,8 +26,6 @@ const maxKeptPerApp = 50;
 const graceMs = minuteMs;
 /** A Deployment's default `progressDeadlineSeconds`. */
 const rolloutGraceMs = 10 * minuteMs;
-/** The kubelet forgets a crash loop after a container has run for this long. */
-export const stableRunMs = 10 * minuteMs;
 /** An exit's time moves a little with our estimate of the cluster's clock. */
 const sameExitMs = 5000;
 const minFailuresOfTrouble = 3;
@@ -71,53 +74,35 @@ const getLastProgressAt = (pods: readonly AppPod[]): number =>
     ...pods.map(({ problem, restarts, changedAt }) => (problem === null && restarts === 0 && changedAt) || 0),
   );
 
-/** A pod that was ready between its crashes has recovered only once it has run for twice as long as the last time. */
-function findRecurringCrash({ pods, failures }: AppEvidence, now: number): RecordedFailure | undefined {
-  for (const { id, restarts, isLeaving, changedAt } of pods) {
-    if (isLeaving || restarts < 2) continue;
-    const last = failures.findLast(({ pod }) => pod === id);
-    if (!last?.crash || last.readyMs <= 0 || last.readyMs >= stableRunMs) continue;
-    const recoveryMs = Math.min(stableRunMs, Math.max(graceMs, 2 * last.readyMs));
-    if (now - (changedAt ?? last.at) < recoveryMs) return last;
-  }
-  return undefined;
-}
-
 /** A DaemonSet counts its last pod as updated before that is ready. */
 function isStillRollingOut({ owner }: AppEvidence, state: Application['state'], before?: Application): boolean {
   if (owner?.isRollingOut) return true;
   return state !== 'up' && before?.isRollingOut === true && !before.isTroubled && !owner?.isPastDeadline;
 }
 
-/** An operator may need a moment to create a Secret. */
-const specErrorGraceMs = 2 * minuteMs;
-
-/** No rollout gets past a pod whose specification the kubelet refuses. */
-const hasLastingSpecError = ({ failing, createdAt }: AppPod, now: number): boolean =>
-  /^(?:CreateContainerConfigError|InvalidImageName|ErrImageNeverPull)$/.test(failing?.waiting?.reason ?? '') &&
-  now - (createdAt ?? now) >= specErrorGraceMs;
-
-function isAppTroubled(app: Omit<Application, 'isTroubled'>, owner: AppOwner | undefined, now: number): boolean {
+function isAppTroubled(app: Omit<Application, 'isTroubled'>, evidence: AppEvidence, now: number): boolean {
   const { state, since, pods, failures, isRollingOut } = app;
   if (state === 'up') return app.reason !== '';
   if (app.isFiller) return false;
   const keepsFailing =
-    pods.some((pod) => pod.isInCrashLoop || hasLastingSpecError(pod, now)) ||
+    pods.some((pod) => pod.isInCrashLoop || hasLastingError(pod, evidence, now)) ||
     failures.filter(({ at }) => now - at < rolloutGraceMs).length >= minFailuresOfTrouble;
-  if (keepsFailing || owner?.problem) return true;
+  if (keepsFailing || evidence.owner?.problem || hasLastingRefusal(evidence, now)) return true;
   return isRollingOut ? now - Math.max(since, getLastProgressAt(pods)) >= rolloutGraceMs : now - since >= graceMs;
 }
 
 const areFillers = (pods: readonly AppPod[]): boolean => pods.length > 0 && pods.every(({ isFiller }) => isFiller);
 
 /** Enough old pods are ready, but the new ones do not come up. */
-function isRolloutStuck({ owner, downNodes }: AppEvidence, failing: readonly AppPod[], now: number): boolean {
+function isRolloutStuck(evidence: AppEvidence, failing: readonly AppPod[], now: number): boolean {
+  const { owner, downNodes } = evidence;
   const isLate = ({ isInCrashLoop, changedAt, createdAt }: AppPod): boolean =>
     isInCrashLoop || (Boolean(owner?.isRollingOut) && now - (changedAt ?? createdAt ?? now) >= rolloutGraceMs);
   if (areFillers(failing)) return false;
   return (
     Boolean(owner?.isPastDeadline) ||
-    failing.some((pod) => !downNodes.has(pod.node) && (isLate(pod) || hasLastingSpecError(pod, now)))
+    hasLastingRefusal(evidence, now) ||
+    failing.some((pod) => !downNodes.has(pod.node) && (isLate(pod) || hasLastingError(pod, evidence, now)))
   );
 }
 
@@ -175,7 +160,7 @@ function describeShortage(
   return downNodes.has(leaving.node) ? nodeDownProblem : 'its pod is terminating';
 }
 
-export function assessApp(evidence: AppEvidence, before: Application | undefined, now: number): Application {
+function assessState(evidence: AppEvidence, before: Application | undefined, now: number): Application {
   const { key, owner, wanted, emptyServices, downNodes, failures, refusal } = evidence;
   const pods = evidence.pods
     .filter(({ isLeaving }) => !isLeaving)
@@ -215,10 +200,25 @@ export function assessApp(evidence: AppEvidence, before: Application | undefined
     periods,
     failures,
   } as const;
-  const isTroubled = isAppTroubled(app, owner, now);
-  const recurring = !isTroubled && before?.isTroubled && findRecurringCrash(evidence, now);
+  const isTroubled = isAppTroubled(app, evidence, now);
+  const recurring = !isTroubled && findRecurringExit(evidence, before, now);
   if (!recurring) return { ...app, isTroubled };
   if (state !== 'up') return { ...app, isTroubled: true };
-  const reason = `restarted after ${recurring.crash}`;
+  const reason = `restarted after ${recurring.exit}`;
   return { ...app, isTroubled: true, trouble: 'between crashes', reason, node: recurring.node };
+}
+
+/** Whether something is wrong with it, even if that is not worth reporting yet. */
+export const isUnwell = ({ state, isTroubled, pods }: Application): boolean =>
+  state !== 'up' || isTroubled || pods.some(({ problem }) => problem !== null);
+
+export function assessApp(evidence: AppEvidence, before: Application | undefined, now: number): Application {
+  const app = assessState(evidence, before, now);
+  if (!isUnwell(app)) return app;
+  const events = evidence.listEvents();
+  return {
+    ...app,
+    ...(app.isTroubled && { troubledSince: before?.troubledSince ?? now }),
+    ...(events.length > 0 && { events }),
+  };
 }

@@ -1,6 +1,7 @@
 import { minuteMs } from '../base/duration.ts';
 import { isOfKind } from '../kubernetes/workload.ts';
-import { assessApp, noteFailure } from './assess.ts';
+import type { PodWarning } from '../tabs/pods.ts';
+import { assessApp, isUnwell, noteFailure } from './assess.ts';
 import { CronJobRecorder } from './cron-jobs.ts';
 import { findImageChange, noteImage, type SeenImage } from './images.ts';
 import { ServiceRecorder } from './services.ts';
@@ -15,6 +16,7 @@ import type {
   ServiceSlice,
 } from './types.ts';
 import { countWantedOfBuiltIn, countWantedOfCustom, type KeptCount, keepCount } from './wanted.ts';
+import { EventReading } from './warnings.ts';
 
 interface Entry {
   readonly pods: Map<string, AppPod>;
@@ -62,6 +64,7 @@ export class AppRecorder {
   /** When each owner that is not watched should be read next. */
   readonly #ownerReadTimes = new Map<string, number>();
   #record: AppRecord = new Map();
+  #events = new EventReading();
   #downNodes: ReadonlySet<string> = new Set();
 
   /** With those that belong to no application, such as static pods. */
@@ -151,6 +154,12 @@ export class AppRecorder {
     this.#open(key).owner = owner;
   }
 
+  /** @param events - all warning events of the cluster */
+  setEvents(events: readonly PodWarning[]): void {
+    this.#events = new EventReading(events);
+    for (const app of this.#record.values()) if (isUnwell(app)) this.#changed.add(app.key);
+  }
+
   /** @param names - their names in Kubernetes */
   setDownNodes(names: ReadonlySet<string>): void {
     const isChanged = (node: string): boolean => names.has(node) !== this.#downNodes.has(node);
@@ -178,7 +187,7 @@ export class AppRecorder {
     const waiting = [...this.#record.values()].filter(dependsOnTime).map(({ key }) => key);
     let next: Map<string, Application> | undefined;
     for (const key of new Set([...this.#changed, ...waiting])) {
-      const app = this.#failedCronJobs.get(key) ?? this.#assess(key, now);
+      const app = this.#getFailedCronJob(key) ?? this.#assess(key, now);
       if (app) this.#planOwnerRead(app, now);
       if (!this.#changed.has(key) && app?.isTroubled === this.#record.get(key)?.isTroubled) continue;
       next ??= new Map(this.#record);
@@ -201,6 +210,12 @@ export class AppRecorder {
       const current = this.#failedCronJobs.get(key);
       if (old?.since !== current?.since || old?.failedPod !== current?.failedPod) this.#changed.add(key);
     }
+  }
+
+  #getFailedCronJob(key: string): Application | undefined {
+    const app = this.#failedCronJobs.get(key);
+    if (!app?.failedPod) return app;
+    return { ...app, events: this.#events.listFor(key, [app.failedPod], this.#record.get(key)?.events) };
   }
 
   #planOwnerRead({ key, state }: Application, now: number): void {
@@ -255,6 +270,7 @@ export class AppRecorder {
       refusal,
       failures,
       downNodes: this.#downNodes,
+      listEvents: () => this.#events.listFor(key, pods, before?.events),
     };
     const app = assessApp(evidence, before, now);
     entry.refusal = app.refusal;

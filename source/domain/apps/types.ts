@@ -13,7 +13,7 @@ export interface PodCrash {
   readonly exitCode?: number;
 }
 
-/** The container that keeps a pod from being ready, or that has crashed. */
+/** The container that keeps a pod from being ready, or that has exited. */
 export interface FailingContainer {
   readonly name: string;
   readonly image: string;
@@ -23,6 +23,8 @@ export interface FailingContainer {
   readonly waiting: { readonly reason: string; readonly message: string } | null;
   /** How its last run ended. */
   readonly exit: { readonly code: number; readonly reason: string; readonly message: string } | null;
+  /** Set while it runs again after that exit: since when, and how long the run before lasted. */
+  readonly restart?: { readonly at: number; readonly lastRunMs: number };
 }
 
 /** A PersistentVolumeClaim. */
@@ -196,6 +198,10 @@ export interface Application extends Pick<AppOwner, 'changedAt' | 'unavailableSi
   readonly node: string;
   /** Worth reporting: more than a rollout, a move or a single restart. */
   readonly isTroubled: boolean;
+  /** When this record began to call it troubled, without a pause since. */
+  readonly troubledSince?: number;
+  /** Kubernetes' warnings about it, its pods and their claims. They are kept while it fails, even once they expire. */
+  readonly events?: readonly PodWarning[];
   /** Why it is troubled although it is `up`. Without this, its rollout is stuck. */
   readonly trouble?: 'between crashes' | 'failed run';
   readonly blame?: UpgradeBlame;

@@ -1,6 +1,7 @@
 import { listPressures } from '../apps/pressure.ts';
 import { toAppFault } from '../apps/summary.ts';
 import type { Application, AppRecord } from '../apps/types.ts';
+import { withoutAppWarnings } from '../apps/warnings.ts';
 import { getLastList, getLastValue, type Loaded, mapLoaded } from '../base/loaded.ts';
 import { includesFault, isFaultMuted, listMutesOf, type Mute } from '../base/mutes.ts';
 import type { EtcdMember, EtcdSummary } from '../cluster/etcd/etcd.ts';
@@ -81,10 +82,10 @@ import { type SilentMachineSources, withSilentMachinesExplained } from './machin
 import { checkDiskHealth, checkFileSystems, checkStorageData, checkVolumes } from './machine/storage.ts';
 import { checkUnexpectedStops, findRebootsInEvents } from './machine/unexpected-stops.ts';
 import { type AppFacts, toAppFacts } from './pods/app-facts.ts';
-import { isFindingAbout, withApplications, withKilledPods } from './pods/applications.ts';
+import { isFindingAbout, withApplications, withBlockedApps, withKilledPods } from './pods/applications.ts';
 import { withVolumeOwners } from './pods/full-volumes.ts';
 import { findFailedJobs, findRepeatedWarnings, findStuckPodProblems } from './pods/stuck-pods.ts';
-import { listSurplusNotices, withoutSurplusPods } from './pods/surplus-pods.ts';
+import { listSurplusNotices } from './pods/surplus-pods.ts';
 import { checkSystemPods } from './pods/system-pods.ts';
 import { withPodObstacles } from './pods/waiting-pods.ts';
 import { withFittingRemedies, withServiceCure, withSpecificRemedies } from './remedies/remedies.ts';
@@ -167,14 +168,17 @@ function getIndirectEvidence({ object, member, etcd }: DiagnosedNode): NonNullab
   ];
 }
 
+const listNotReadyNodes = ({ machines }: DiagnosedCluster): ReadonlySet<string> =>
+  new Set(getLastList(machines).flatMap(({ name, ready }) => (ready ? [] : name)));
+
 function runKubernetesChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] {
   const { diagnosedNodes, machines, changes, now, stops } = cluster;
   const warnings = mapLoaded(cluster.warnings, (all) =>
-    withoutSurplusPods(withoutTestedWarnings(all, cluster), cluster),
+    withoutAppWarnings(withoutTestedWarnings(all, cluster), cluster.apps ?? null),
   );
   const objects = getLastList(machines);
   const events = getLastList(warnings);
-  const notReady = new Set(objects.filter(({ ready }) => !ready).map(({ name }) => name));
+  const notReady = listNotReadyNodes(cluster);
   const cordoned = diagnosedNodes.flatMap(({ node }) => {
     const own = getLastValue(node.facts.kubernetes);
     return own?.cordoned ? own.name : [];
@@ -195,7 +199,7 @@ function runKubernetesChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] 
         findLostNodes(objects, diagnosedNodes, now),
       ],
     ),
-    checkPodStartFailures(warnings, now, [
+    checkPodStartFailures(warnings, [
       findStuckPodProblems(events, notReady, getReadTime(warnings, now), objects.flatMap(listPressures)),
       findRepeatedWarnings(events, getReadTime(warnings, now)),
       findFailedJobs(events),
@@ -295,6 +299,7 @@ function collectCurrentFindings(cluster: DiagnosedCluster, found: readonly Docto
     troubledApps,
     nodes,
     appFacts,
+    listNotReadyNodes(cluster),
   );
   const linked = linkJobTests(withAnnouncedOutages(withPodObstacles(withApps, cluster), cluster), cluster);
   const blamed = linked.map((one) =>
@@ -305,7 +310,7 @@ function collectCurrentFindings(cluster: DiagnosedCluster, found: readonly Docto
     ),
   );
   const { starting, left } = withoutTransientFindings(
-    withFailingJobs(blamed, nodes, getLastList(warnings), getReadTime(warnings, now)),
+    withBlockedApps(withFailingJobs(blamed, nodes, getLastList(warnings), getReadTime(warnings, now))),
     nodes,
     changes,
   );

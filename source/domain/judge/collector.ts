@@ -1,4 +1,5 @@
-import { noteFailure, stableRunMs } from '../apps/assess.ts';
+import { noteFailure } from '../apps/assess.ts';
+import { stableRunMs } from '../apps/restart-loops.ts';
 import type { AppPod, ClusterListener, NodeConditions, RecordedFailure, WarningEvent } from '../apps/types.ts';
 import { minuteMs, secondMs } from '../base/duration.ts';
 import { isHarmlessMessage } from '../doctor/logs/harmless-messages.ts';

@@ -2,14 +2,18 @@ import { appTroubleLabels, toAppFault } from '../apps/summary.ts';
 import type { Application } from '../apps/types.ts';
 import { getLastList } from '../base/loaded.ts';
 import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
+import { nodeName } from '../cluster/nodes/node.ts';
 import { type FindingName, isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import { createHealthReason } from '../cluster/status/health.ts';
+import type { CauseWithEffects } from '../doctor/causes/causes.ts';
 import { blameUpgrade, type UpgradeSources } from '../doctor/causes/upgrades.ts';
-import type { DoctorFinding } from '../doctor/finding.ts';
+import { listChainFindings } from '../doctor/confirmation.ts';
+import { type DoctorFinding, toFindingFault } from '../doctor/finding.ts';
 import { isGoingDown } from '../doctor/machine/machine.ts';
 import { explainApp } from '../doctor/pods/app-cause.ts';
 import type { AppFacts } from '../doctor/pods/app-facts.ts';
 import { findPressureFinding, isFindingAbout, isKilledForMemory } from '../doctor/pods/applications.ts';
+import { fullVolumeCause } from '../doctor/pods/full-volumes.ts';
 import { getAppName } from '../kubernetes/workload.ts';
 import { type ClusterProblem, noProblemDetails, type ProblemPart } from './problems.ts';
 import type { SymptomSources } from './symptoms.ts';
@@ -20,6 +24,8 @@ export interface AppProblemSources extends Pick<SymptomSources, 'nodes'> {
   /** The applications that are down or in trouble. */
   readonly apps: readonly Application[];
   readonly appFacts: AppFacts;
+  /** What the doctor's rules have found, most urgent first. */
+  readonly chains: readonly CauseWithEffects[];
   readonly upgrades: UpgradeSources;
   /** The addresses of the nodes that are taken down on purpose. Null stands for the cluster, with its only control plane. */
   readonly planned: ReadonlySet<string | null>;
@@ -35,6 +41,7 @@ function isHostOf(app: Application, address: string | null, { nodes }: AppProble
 
 const explainsApp = (finding: DoctorFinding, app: Application, sources: AppProblemSources): boolean =>
   isFindingAbout(finding, app) ||
+  finding.blockedApps?.includes(app.key) === true ||
   ((kindsThatStopPods.includes(finding.name) || isKilledForMemory(app, finding)) &&
     isHostOf(app, finding.node, sources));
 
@@ -68,6 +75,26 @@ function toAppProblem(app: Application, sources: AppProblemSources): ClusterProb
   };
 }
 
+/** A full volume is a problem of its application, even while that still runs, and never one of its node. */
+function toVolumeProblem(finding: DoctorFinding, { nodes }: AppProblemSources): ClusterProblem {
+  const { podVolume, evidence = [], next, run, text } = finding;
+  const host = nodes.get(finding.node ?? '')?.node;
+  const name = podVolume?.owner ? getAppName(podVolume.owner) : `a pod on ${host ? nodeName(host) : finding.node}`;
+  return {
+    ...noProblemDetails,
+    key: toFindingFault(finding).key,
+    subject: { kind: 'app', name },
+    severity: 'degraded',
+    level: 'warning',
+    short: 'at risk',
+    text,
+    finding,
+    appCause: fullVolumeCause,
+    evidence,
+    remedy: { next, ...(run && { run }) },
+  };
+}
+
 /** A machine that boots or goes down has no working kubelet, long before Kubernetes calls it NotReady. */
 function stopsPodsOf({ symptoms }: ClusterProblem, app: Application, sources: AppProblemSources): boolean {
   const address = symptoms.find((one) => one.origin === 'node' && isHostOf(app, one.address, sources))?.address;
@@ -82,6 +109,14 @@ const withAppEffects = (problem: ClusterProblem, apps: readonly Application[] = 
   ...problem,
   effects: [...problem.effects, ...apps.map(toAppPart)],
   takesDown: { ...problem.takesDown, apps: [...problem.takesDown.apps, ...listDownApps(apps)] },
+});
+
+/** A database is unavailable because its pods fail, so their cure is its cure. */
+const withExplanation = (problem: ClusterProblem, { appCause, evidence, remedy }: ClusterProblem): ClusterProblem => ({
+  ...problem,
+  ...(appCause && { appCause }),
+  evidence,
+  remedy,
 });
 
 const listFindings = (problem: ClusterProblem): readonly DoctorFinding[] =>
@@ -103,8 +138,20 @@ function findCause(
 export function assignApps(problems: readonly ClusterProblem[], sources: AppProblemSources) {
   const byCause = Map.groupBy(sources.apps, (app) => findCause(app, problems, sources));
   const alone = (byCause.get(undefined) ?? []).filter(({ isTroubled }) => isTroubled);
-  return {
-    ofCluster: problems.map((problem) => withAppEffects(problem, byCause.get(problem))),
-    ofApps: alone.map((app) => toAppProblem(app, sources)),
-  };
+  const volumes = sources.chains.flatMap(listChainFindings).filter(({ podVolume }) => podVolume);
+  const appFacts = { ...sources.appFacts, fullVolumes: volumes.flatMap(({ podVolume }) => podVolume ?? []) };
+  const otherVolumes = volumes.filter(
+    (finding) => !finding.podVolume?.isOutdated && !alone.some((app) => isFindingAbout(finding, app)),
+  );
+  const own = new Map(alone.map((app) => [app, toAppProblem(app, { ...sources, appFacts })]));
+  const ofCluster: ClusterProblem[] = [];
+  for (const problem of problems) {
+    const server = alone.find(({ key }) => key === problem.finding?.servedBy);
+    const explained = server && own.get(server);
+    if (server && explained?.appCause) {
+      ofCluster.push(withAppEffects(withExplanation(problem, explained), [server]));
+      own.delete(server);
+    } else ofCluster.push(withAppEffects(problem, byCause.get(problem)));
+  }
+  return { ofCluster, ofApps: [...own.values(), ...otherVolumes.map((finding) => toVolumeProblem(finding, sources))] };
 }

@@ -17,9 +17,7 @@ import {
 import { isEtcdFinding, isSelfReported, listClusterSymptoms, type SymptomSources, toProblemPart } from './symptoms.ts';
 
 export interface ProblemSources extends SymptomSources, AppProblemSources {
-  /** What the doctor's rules have found, most urgent first. */
-  readonly chains: readonly CauseWithEffects[];
-  /** The same for the kinds that config.json mutes. */
+  /** Like `chains`, for the kinds that config.json mutes. */
   readonly mutedChains: readonly CauseWithEffects[];
   /** The addresses of the nodes that are starting. */
   readonly starting: ReadonlySet<string | null>;
@@ -30,7 +28,8 @@ export interface ProblemSources extends SymptomSources, AppProblemSources {
   readonly linkLoss: string | null;
 }
 
-const affectsHealth = (finding: DoctorFinding): boolean => getImpliedHealth(finding) !== 'healthy';
+const affectsHealth = (finding: DoctorFinding): boolean =>
+  getImpliedHealth(finding) !== 'healthy' && !finding.podVolume;
 
 const listFindings = ({ cause, follows }: CauseWithEffects) => [cause, ...follows].filter(affectsHealth);
 
@@ -81,7 +80,7 @@ function toProblem(
   const head = toProblemPart(cause, sources);
   const effects = follows.filter(affectsHealth).map((one) => toProblemPart(one, sources));
   const { next, run, fix, isCauseUnknown, appCause, since = null } = cause;
-  const causeLabel = cause.podVolume ? 'pod volume full' : causeLabels[cause.name];
+  const causeLabel = causeLabels[cause.name];
   return {
     ...head,
     // Only the symptoms tell whether a node is just unreachable from here, or a member just slow.

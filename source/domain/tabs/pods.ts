@@ -137,7 +137,6 @@ export interface PodWarning {
   readonly lastAt?: number | null;
   /** Set if the whole pod is waiting to be scheduled or to terminate. */
   readonly held?: { readonly state: 'Pending' | 'Terminating'; readonly node: string };
-  readonly isDaemon?: true;
   /** This describes the affected container and its node. It is missing for an event. */
   readonly pod?: PodFailure & { readonly node: string; readonly isReady: boolean };
 }

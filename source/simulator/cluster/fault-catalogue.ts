@@ -186,7 +186,7 @@ export const faultsByName = {
   'cni-missing': { where: 'node', symptom: 'The node has no network for pods, and is NotReady.' },
   'two-nodes': { where: 'node', symptom: 'Kubernetes still has the node under an earlier name, too.' },
   'virtual-ip-missing': { where: 'cluster', symptom: 'No control plane has the virtual IP.' },
-  'pod-security': { where: 'cluster', symptom: 'Pod Security refuses the pods of a workload.' },
+  'pod-security': { where: 'cluster', symptom: 'Pod Security refuses the pods of two workloads.' },
   'quorum-lost': {
     where: 'cluster',
     symptom: 'Only one control plane still has its etcd data: no quorum.',

@@ -30,6 +30,7 @@ import {
 } from '../storage/objects.ts';
 import { toKubernetesTimestamp } from '../storage/workloads.ts';
 import { listCronJobObjects, listJobObjects } from './cron-jobs.ts';
+import { listRefusedOwners, listWarningEvents } from './refused-pods.ts';
 
 /** A forecast reads these too. */
 const emptyListPaths = [
@@ -53,7 +54,7 @@ export const objectListersByPath: Readonly<Record<string, (world: World) => read
   ...Object.fromEntries(
     ['deployments', 'statefulsets', 'daemonsets'].map((resource) => [
       `/apis/apps/v1/${resource}`,
-      (world: World) => listApplicationOwners(world, resource),
+      (world: World) => [...listApplicationOwners(world, resource), ...listRefusedOwners(world, resource)],
     ]),
   ),
   '/apis/apps/v1/replicasets': listApplicationReplicaSets,
@@ -142,24 +143,6 @@ export function buildNodeObject(state: NodeState, world?: World): object {
 function listStaleNodeObjects(state: NodeState): readonly object[] {
   if (!state.has('two-nodes')) return [];
   return [buildNodeObject({ ...state, hostname: getEarlierName(state), kubernetesReady: false, cordoned: false })];
-}
-
-/** Only warning events are simulated, because talos-tui requests no others. */
-function listWarningEvents({ faults, now }: World): readonly object[] {
-  if (!faults.some(({ name }) => name === 'pod-security')) return [];
-  const message =
-    'Error creating: pods "jellyfin-7c9d8b6f5-x2k4q" is forbidden: violates PodSecurity "baseline:latest": ' +
-    'hostPath volumes (volume "media"), privileged (container "jellyfin" must not set securityContext.privileged=true)';
-  return [
-    {
-      metadata: { namespace: 'media', name: 'jellyfin-7c9d8b6f5.18a1f2c3d4e5f607' },
-      involvedObject: { kind: 'ReplicaSet', namespace: 'media', name: 'jellyfin-7c9d8b6f5' },
-      reason: 'FailedCreate',
-      type: 'Warning',
-      message,
-      lastTimestamp: new Date(now - 90_000).toISOString(),
-    },
-  ];
 }
 
 type OwnerKind = 'DaemonSet' | 'Job' | 'Node' | 'ReplicaSet' | 'StatefulSet';

@@ -48,7 +48,7 @@ export function createAppJudge(): (record: AppRecord, state: ClusterState, now: 
     const blames = blameUpgrades(troubled, { nodes: selectNodes(state.nodes), checks: state.appChecks ?? [], now });
     return troubled.flatMap((app) => {
       const { trouble, ...rest } = app;
-      const wereCrashesExcused = trouble === 'between crashes' && !last?.result.get(app.key)?.isTroubled;
+      const wereCrashesExcused = trouble === 'between crashes' && last?.result.get(app.key)?.isTroubled === false;
       if (wereCrashesExcused) return { ...rest, reason: '', isTroubled: false };
       const at = excusedAt.get(app.key);
       if (at !== undefined && isRecovering(app, at, now)) return { ...app, isTroubled: false };

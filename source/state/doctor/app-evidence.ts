@@ -51,7 +51,7 @@ async function loadClaims({ cluster, store, readClaims, signal }: AppEvidenceSou
   if (claims && !signal.aborted) store.setState({ claims });
 }
 
-/** Reads the log once for each crash. Until that succeeds, the errors of the crash before stand in. */
+/** Reads the log once for each crash. Until it shows an error, those of the crash before stand in. */
 async function readCrashErrors(
   pod: AppPod,
   { cluster, store, parts }: AppEvidenceSources,
@@ -64,12 +64,16 @@ async function readCrashErrors(
     return known;
   await parts.read([['containerLog', onlyFrom([host.address]), id]]);
   const log = getLastValue(createDetailsLookup(store.getState().nodes.get(host.address))('containerLog', id));
-  return log ? { container, lines: findKeyErrorLines(log, { now: cluster.getState().clock, hasExited: true }) } : known;
+  if (!log) return known;
+  const lines = findKeyErrorLines(log, { now: cluster.getState().clock, hasExited: true });
+  return { container, lines: lines.length > 0 ? lines : (known?.lines ?? []) };
 }
 
 async function loadCrashErrors(sources: AppEvidenceSources): Promise<void> {
   const { cluster, store, signal } = sources;
-  const crashErrors = new Map<string, CrashErrors>();
+  // What was read stays while its application fails, even if another pod is examined now.
+  const failing = new Set(listTroubledApps(cluster.getState()).flatMap(({ pods }) => pods.map(({ id }) => id)));
+  const crashErrors = new Map([...(store.getState().crashErrors ?? [])].filter(([id]) => failing.has(id)));
   for (const pod of listPodsToExplain(cluster.getState())) {
     const errors = await readCrashErrors(pod, sources);
     if (errors) crashErrors.set(pod.id, errors);

@@ -21,6 +21,7 @@ function assess(pods: readonly AppPod[], more: Partial<AppEvidence> = {}, before
     refusal: null,
     failures: [],
     downNodes: new Set<string>(),
+    listEvents: () => [],
   };
   return assessApp({ key: appKey('web'), pods, wanted: pods.length, ...calm, ...more }, before, now);
 }

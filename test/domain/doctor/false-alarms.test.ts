@@ -73,7 +73,7 @@ describe('machines that have just started', () => {
 
 describe('a Kubernetes warning event', () => {
   const message = 'pods "web-1" is forbidden: violates PodSecurity "baseline:latest"';
-  const refused = { namespace: 'media', object: 'ReplicaSet/web', reason: 'FailedCreate', message };
+  const refused = { namespace: 'media', object: 'Job/web', reason: 'FailedCreate', message };
   const saidAgo = (ms: number): Case => ({
     warnings: {
       status: 'ok',
@@ -83,7 +83,7 @@ describe('a Kubernetes warning event', () => {
   });
 
   it('is ignored if it has not recurred recently', () => {
-    expect(reported(saidAgo(5 * minute))).toEqual(['cluster: Pod Security refuses pods in the namespace media']);
+    expect(reported(saidAgo(5 * minute))).toEqual(['cluster: Kubernetes keeps warning: FailedCreate']);
     expect(reported(saidAgo(50 * minute))).toEqual([]);
   });
 });

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
 import { findingNames } from '../../../source/domain/cluster/status/finding-kinds.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
+import { recordRefused } from '../../helpers/apps.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
 import { pastChange } from '../../helpers/history.ts';
@@ -24,11 +25,6 @@ const silent = (kind: 'no-route' | 'certificate') => {
     [ryzen, intel, homelabNode('m1mac', {}, { contact: { ...contact, error } })].flatMap((one) => one ?? []),
   );
 };
-const warning = (message: string) => ({
-  status: 'ok' as const,
-  value: [{ namespace: 'media', object: 'ReplicaSet/web-6d4cf56db6', reason: 'FailedCreate', message, at: readAt }],
-  at: readAt,
-});
 const physical = { index: 2, type: 'ether', operationalState: 'up', hasCarrier: true, mtu: 1500 };
 const link = {
   ...physical,
@@ -96,11 +92,7 @@ const troubles: readonly (readonly [name: string, first: string, wanted: Case])[
   [
     'pod-security',
     'Pod Security refuses pods in the namespace media',
-    {
-      warnings: warning(
-        'Error creating: pods "web-6d4cf56db6-x" is forbidden: violates PodSecurity "baseline:latest": hostPath volumes (volume "dev")',
-      ),
-    },
+    { cluster: clusterOf(homelabNodes, { apps: recordRefused('Deployment media/web', 'Deployment media/db') }) },
   ],
   [
     'image-pull',

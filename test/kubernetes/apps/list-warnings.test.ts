@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { checkPodStartFailures } from '../../../source/domain/doctor/kubernetes/kubernetes.ts';
+import { completeFindings } from '../../../source/domain/doctor/finding.ts';
+import { findStuckPodProblems } from '../../../source/domain/doctor/pods/stuck-pods.ts';
 import { parseAppPod } from '../../../source/kubernetes/apps/app-objects.ts';
 import { readWarningEvents } from '../../../source/kubernetes/apps/list-warnings.ts';
 import { toAccess } from '../../helpers/api-access.ts';
@@ -45,12 +46,12 @@ it('reports pods still waiting for an image after their events have expired', as
     ...(await readWarningEvents(toAccess(kubeconfig, limits))),
     ...(items['/api/v1/pods'] ?? []).flatMap((one) => parseAppPod(one)?.warnings ?? []),
   ];
-  expect(checkPodStartFailures({ status: 'ok', value, at: now }, now).findings).toMatchObject([
+  expect(value[0]).toMatchObject({ object: 'DaemonSet/csi', at: Date.parse('2026-12-21T11:00:00Z') });
+  expect(completeFindings(findStuckPodProblems(value, new Set(), now))).toMatchObject([
     {
-      text: 'Pod Security refuses pods in the namespace storage',
-      since: Date.parse('2026-12-21T11:00:00Z'),
+      evidence: [{ text: expect.stringContaining('Back-off pulling image') }, {}],
+      since: Date.parse('2026-12-21T05:00:00Z'),
     },
-    { text: 'images cannot be pulled in the namespace media', since: Date.parse('2026-12-21T05:00:00Z') },
   ]);
   expect(value.map(({ reason }) => reason)).not.toContain('NodeNotReady');
   // Thousands run in a large cluster.

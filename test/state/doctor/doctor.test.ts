@@ -116,12 +116,13 @@ it('counts what the doctor’s page finds at once, and keeps it after the page h
   vi.useFakeTimers();
   const cluster = createClusterStore(clusterOf(homelabNodes, { members: ok([]) }));
   const warning = {
-    namespace: 'a',
-    object: 'ReplicaSet/web',
+    namespace: 'kube-system',
+    object: 'Pod/installer',
     reason: '',
-    message: 'violates PodSecurity',
-    at: readAt,
-  };
+    message: '0/3 nodes are available: 3 Insufficient cpu',
+    at: 0,
+    held: { state: 'Pending', node: '' },
+  } as const;
   let warnings = [warning];
   const doctor = createDoctor({
     ...silentMachines,

@@ -169,10 +169,13 @@ function areTokensRejected(failing: readonly FailingLog[], all: readonly JobLog[
 
 export const pulledImagePattern = /\bimage \\*"([^"\\]+)/;
 
-/** A missing tag is not the registry's fault. Without a waiting pod, one image in a log proves nothing. */
+const lacksSandboxImage = ({ component, errors }: FailingLog): boolean =>
+  component === 'event' && errors.some(({ text }) => /failed to get sandbox/.test(text));
+
+/** A missing tag is not the registry's fault. One image proves nothing, unless every pod needs it. */
 const hasRegistryFailed = (failing: readonly FailingLog[]): boolean =>
   failing.some(({ errors }) => findJobCause(registryCauses, errors.at(-1)?.text ?? '')) &&
-  (failing.some(({ component }) => component === 'event') || countDistinct(failing, pulledImagePattern) >= 2);
+  (failing.some(lacksSandboxImage) || countDistinct(failing, pulledImagePattern) >= 2);
 
 const podNetworkKinds = ['address-overlap', 'network-pod', 'cni', 'kubespan', 'kubernetes'] as const;
 const apiServerPattern = /^kube-apiserver$/;

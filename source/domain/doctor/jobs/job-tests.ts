@@ -4,12 +4,14 @@ import { minuteMs } from '../../base/duration.ts';
 import type { Failure } from '../../base/failure.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
+import { getAppName } from '../../kubernetes/workload.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { createCheck, type DoctorCheck, type DoctorFinding, type Findings, joinQuotes } from '../finding.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
 import { getWorkloadName } from '../pods/system-pods.ts';
+import { findFailedWebhook } from '../remedies/pod-cures.ts';
 import { findJobCause, kubeletCauses } from './job-causes.ts';
 import { findLoadBalancerProblems, type LoadBalancers } from './load-balancers.ts';
 import { getSteadyName } from './pod-network.ts';
@@ -159,7 +161,6 @@ export function checkJobTests(cluster: TestedCluster, warnings: readonly PodWarn
   return [createCheck(jobTestsCheckName, '', findings, { summary: `${pluralize(passed.length, 'call')} succeeded` })];
 }
 
-const failedWebhookPattern = /failed calling webhook \\?"([^"\\]+)/;
 /** The API server checks a webhook's certificate only when it really calls it, not for our test. */
 const certificateErrorPattern = /x509: |tls: /;
 
@@ -171,7 +172,7 @@ export function withoutTestedWarnings(warnings: readonly PodWarning[], cluster: 
     listTargets(cluster).flatMap(({ target }) => (target.kind === 'webhook' ? [[target.name, target.backend]] : [])),
   );
   return warnings.filter(({ message, lastAt }) => {
-    const name = failedWebhookPattern.exec(message)?.[1];
+    const name = findFailedWebhook(message);
     if (name === undefined) return true;
     const backend = webhooks.get(name);
     if (!backend) return backend === null;
@@ -181,13 +182,14 @@ export function withoutTestedWarnings(warnings: readonly PodWarning[], cluster: 
   });
 }
 
-/** Images and Pod Security have one finding for each namespace, and system pods one for each workload. */
-const isAboutBackend = (finding: DoctorFinding, { service, pods }: Backend): boolean =>
-  finding.pods
-    ? pods.some((pod) => finding.pods?.includes(pod))
-    : service.startsWith(`${finding.namespace}/`) &&
-      (['image-pull', 'pod-security'].includes(finding.name) ||
-        pods.some((pod) => finding.key === `pod:${getWorkloadName(pod)}`));
+/** A workload without pods is known only by its name, which usually begins that of its Service. */
+function isAboutBackend(finding: DoctorFinding, { service, pods }: Backend): boolean {
+  if (finding.pods?.length) return pods.some((pod) => finding.pods?.includes(pod));
+  if (finding.apps) return finding.apps.some((key) => service.startsWith(getAppName(key)));
+  return (
+    service.startsWith(`${finding.namespace}/`) && pods.some((pod) => finding.key === `pod:${getWorkloadName(pod)}`)
+  );
+}
 
 /** Lists a failed test under the problem of its pods, and what the webhook has refused under the test. */
 export function linkJobTests(findings: readonly DoctorFinding[], cluster: TestedCluster): readonly DoctorFinding[] {
@@ -207,7 +209,7 @@ export function linkJobTests(findings: readonly DoctorFinding[], cluster: Tested
       if (cause) return { ...finding, causeKey: cause.key, since: null };
       return isOutage ? [] : finding;
     }
-    const refusing = backends.get(failedWebhookPattern.exec(joinQuotes(finding))?.[1] ?? '');
+    const refusing = backends.get(findFailedWebhook(joinQuotes(finding)) ?? '');
     const cause = refusing && failed.find((one) => getBackend(one)?.service === refusing.service);
     return cause ? { ...finding, causeKey: cause.key } : finding;
   });

@@ -1,14 +1,15 @@
 import type { Application, AppPod } from '../../apps/types.ts';
-import { listAppWarnings } from '../../apps/warnings.ts';
 import { kubectlLine } from '../../base/command-line.ts';
 import { pluralize } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { parseWorkloadKey } from '../../kubernetes/workload.ts';
 import type { FindingEvidenceItem } from '../finding.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
-import { admitNoCause, admitNoCure, getPodCure } from '../remedies/error-cures.ts';
+import { admitNoCause, admitNoCure } from '../remedies/error-cures.ts';
+import { findFailedWebhook, findPodCure, podSecurityPattern } from '../remedies/pod-cures.ts';
 import { type AppCause, type AppFacts, findFailingPod, formatOwner, type PodCase, splitPodId } from './app-facts.ts';
 import { explainCrash, explainMemoryKill, explainProbeKill, explainUnready } from './crash-causes.ts';
+import { explainFullVolume } from './full-volumes.ts';
 import {
   explainImage,
   explainMissingObject,
@@ -26,6 +27,7 @@ const podRules: readonly ((podCase: PodCase) => AppCause | null)[] = [
   explainMount,
   explainStartError,
   explainMemoryKill,
+  explainFullVolume,
   explainProbeKill,
   explainUnready,
   explainCrash,
@@ -77,16 +79,30 @@ function explainFailedRun(app: Application, ofPod: AppCause | null): AppCause {
   };
 }
 
+function shareRefusal(error: string, namespace: string): Pick<AppCause, 'shared'> {
+  if (podSecurityPattern.test(error)) {
+    const text = `Pod Security refuses pods in the namespace ${namespace}`;
+    return { shared: { name: 'pod-security', key: `pod-security:${namespace}`, error: '', text } };
+  }
+  const webhook = findFailedWebhook(error);
+  if (webhook === undefined) return {};
+  const text = `an admission webhook fails for the namespace ${namespace}`;
+  return { shared: { name: 'pods', key: `pods:${namespace}`, error: webhook, text } };
+}
+
 /** Only a Deployment has its controller's error in its status. */
-function explainOwner(app: Application, { events }: AppFacts): AppCause {
-  const isPodMissing = app.pods.length < app.wanted;
-  const event = listAppWarnings(events, app).find(({ reason }) => isPodMissing && reason === 'FailedCreate');
-  const error = cleanMessage(event?.message ?? withoutPreemption(app.reason));
+function explainOwner(app: Application): AppCause {
+  const { namespace } = parseWorkloadKey(app.key);
+  const isPodMissing = app.pods.length < app.wanted || (app.state === 'up' && !findFailingPod(app));
+  const event = app.events?.findLast(({ reason }) => isPodMissing && reason === 'FailedCreate');
+  const error = event?.message ?? withoutPreemption(app.reason);
+  const cure = findPodCure(error, 'start', { owner: formatOwner(app), namespace });
   const unknown = event ? admitNoCure() : admitNoCause('Check its events.');
   return {
-    brief: event ? 'its pods cannot be created' : null,
-    evidence: [{ label: event ? 'error' : 'status', text: error }],
-    remedy: { ...getPodCure(error, unknown), run: formatDescribeOwner(app) },
+    brief: cure?.brief ?? (event ? 'its pods cannot be created' : null),
+    evidence: [{ label: event ? 'error' : 'status', text: cleanMessage(error) }],
+    remedy: { run: formatDescribeOwner(app), ...(cure?.remedy ?? unknown) },
+    ...shareRefusal(error, namespace),
   };
 }
 
@@ -131,17 +147,17 @@ function withImageChange(cause: AppCause, { app, pod }: PodCase): AppCause {
   let advice = `${next} It worked with ${from}.`;
   if (cause.brief === null) advice = `${goBack} Then read the new version’s release notes.`;
   else if (isCauseUnknown) advice = `${goBack} To keep the new image: ${next}`;
-  return { brief: cause.brief ?? 'its new image fails', evidence, remedy: { next: advice, ...(run && { run }) } };
+  const remedy = { next: advice, ...(run && { run }) };
+  return { ...cause, brief: cause.brief ?? 'its new image fails', evidence, remedy };
 }
 
-/** Says why an application fails, from what Kubernetes states about it. The live view and the doctor both use this. */
+/** Says why an application fails, from what Kubernetes states about it. Nothing else explains an application. */
 export function explainApp(app: Application, facts: AppFacts): AppCause {
   const pod = findFailingPod(app);
   const ofPod = pod ? explainPod({ app, pod, facts }) : null;
   // The successor of an evicted pod often just waits for the node.
   const eviction = pod?.failing ? null : explainEviction(app);
-  const cause =
-    app.trouble === 'failed run' ? explainFailedRun(app, ofPod) : (eviction ?? ofPod ?? explainOwner(app, facts));
+  const cause = app.trouble === 'failed run' ? explainFailedRun(app, ofPod) : (eviction ?? ofPod ?? explainOwner(app));
   if (!pod) return cause;
   const explained = withImageChange(cause, { app, pod, facts });
   return { ...explained, evidence: [...explained.evidence, describePod(pod)] };

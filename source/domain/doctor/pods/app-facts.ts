@@ -1,10 +1,10 @@
 import type { Application, AppPod, VolumeClaim } from '../../apps/types.ts';
 import { minuteMs } from '../../base/duration.ts';
-import { getLastList, type Loaded, loadingState } from '../../base/loaded.ts';
 import { parseWorkloadKey } from '../../kubernetes/workload.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
-import type { FindingEvidenceItem, Remedy } from '../finding.ts';
+import type { FindingEvidenceItem, PodVolume, Remedy } from '../finding.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
+import type { CurePlace } from '../remedies/pod-cures.ts';
 
 /** The errors at the end of a container's log. They may hold secrets, so they are matched but never quoted. */
 export interface CrashErrors {
@@ -15,25 +15,27 @@ export interface CrashErrors {
 
 /** What is read only while an application fails. */
 export interface AppFacts {
-  readonly events: readonly PodWarning[];
   readonly claims: readonly VolumeClaim[];
   /** The key is the pod's ID. */
   readonly crashErrors: ReadonlyMap<string, CrashErrors>;
+  readonly fullVolumes: readonly PodVolume[];
 }
 
-interface AppFactSources extends Partial<Omit<AppFacts, 'events'>> {
-  readonly warnings?: Loaded<readonly PodWarning[]>;
-}
-
-export const toAppFacts = ({
-  warnings = loadingState,
-  claims = [],
-  crashErrors = new Map(),
-}: AppFactSources): AppFacts => ({
-  events: getLastList(warnings),
+export const toAppFacts = ({ claims = [], crashErrors = new Map() }: Partial<AppFacts>): AppFacts => ({
   claims,
   crashErrors,
+  fullVolumes: [],
 });
+
+/** The finding for several applications that fail with the same error. */
+export interface SharedFault {
+  readonly name: 'image-pull' | 'pod-security' | 'pods';
+  readonly key: string;
+  /** It is the same for all of them. */
+  readonly error: string;
+  /** Without this, the finding counts their pods. */
+  readonly text?: string;
+}
 
 /** Why an application fails, and what to do. */
 export interface AppCause {
@@ -41,6 +43,8 @@ export interface AppCause {
   readonly brief: string | null;
   readonly evidence: readonly FindingEvidenceItem[];
   readonly remedy: Remedy;
+  /** Set if the cause may lie outside the application. */
+  readonly shared?: SharedFault;
 }
 
 /** One failing pod, with all that may explain it. */
@@ -50,10 +54,15 @@ export interface PodCase {
   readonly facts: AppFacts;
 }
 
+export const listFailingPods = ({ pods }: Application): readonly AppPod[] =>
+  pods.filter(({ problem }) => problem !== null);
+
+const getLastExitTime = ({ crash, failing }: AppPod): number => crash?.at ?? failing?.restart?.at ?? 0;
+
 /** Returns the pod that shows best why the application fails. */
 export function findFailingPod({ pods, failedPod, trouble }: Application): AppPod | undefined {
   if (failedPod) return failedPod;
-  if (trouble === 'between crashes') return pods.toSorted((a, b) => (b.crash?.at ?? 0) - (a.crash?.at ?? 0))[0];
+  if (trouble === 'between crashes') return pods.toSorted((a, b) => getLastExitTime(b) - getLastExitTime(a))[0];
   const failing = pods.filter(({ problem }) => problem !== null);
   return failing.find(({ isInCrashLoop }) => isInCrashLoop) ?? failing.find((pod) => pod.failing) ?? failing[0];
 }
@@ -73,17 +82,17 @@ const findLatest = (events: readonly PodWarning[]): PodWarning | undefined =>
   events.toSorted((a, b) => (a.lastAt ?? 0) - (b.lastAt ?? 0)).at(-1);
 
 /** @param object - e.g. "Pod/web-1" */
-export const listEventsOf = ({ events }: AppFacts, namespace: string, object: string): readonly PodWarning[] =>
+const listEventsOf = ({ events = [] }: Application, namespace: string, object: string): readonly PodWarning[] =>
   events.filter((event) => event.lastAt != null && event.namespace === namespace && event.object === object);
 
 /** Events are dated by the cluster's clock, and pods by ours. */
 const clockSlackMs = minuteMs;
 
 /** Returns the pod's latest event that passes the test. A StatefulSet's pod inherits the name of its predecessor. */
-export function findPodEvent({ pod, facts }: PodCase, isWanted: (event: PodWarning) => boolean) {
+export function findPodEvent({ app, pod }: PodCase, isWanted: (event: PodWarning) => boolean) {
   const { namespace, name } = splitPodId(pod);
   const since = (pod.createdAt ?? 0) - clockSlackMs;
-  const events = listEventsOf(facts, namespace, `Pod/${name}`);
+  const events = listEventsOf(app, namespace, `Pod/${name}`);
   return findLatest(events.filter((event) => (event.lastAt ?? 0) >= since && isWanted(event)));
 }
 
@@ -92,10 +101,10 @@ export function listPodClaims({ pod, facts }: Pick<PodCase, 'pod' | 'facts'>): r
   return facts.claims.filter(({ id }) => pod.claims?.some((name) => id === `${namespace}/${name}`));
 }
 
-export function findClaimEvent({ pod, facts }: PodCase): PodWarning | undefined {
+export function findClaimEvent({ app, pod }: PodCase): PodWarning | undefined {
   const { namespace } = splitPodId(pod);
   return findLatest(
-    (pod.claims ?? []).flatMap((name) => listEventsOf(facts, namespace, `PersistentVolumeClaim/${name}`)),
+    (pod.claims ?? []).flatMap((name) => listEventsOf(app, namespace, `PersistentVolumeClaim/${name}`)),
   );
 }
 
@@ -107,9 +116,15 @@ export function withClaimNames(message: string, podCase: PodCase): string {
   return text;
 }
 
-export function adviseLargerClaim(claim: VolumeClaim | undefined): string {
-  if (claim?.canExpand === false)
-    return 'Delete data that it does not need, or move it to a larger claim. Its StorageClass does not allow expansion.';
-  const allowed = claim?.canExpand ? ' Its StorageClass allows that.' : '';
-  return `Enlarge the claim, where you keep its manifest.${allowed}`;
+/** What a cure may name for this pod. */
+export function toCurePlace(podCase: PodCase): Partial<CurePlace> {
+  const { app, pod } = podCase;
+  const claimNames = pod.claims ?? [];
+  return {
+    owner: formatOwner(app),
+    namespace: splitPodId(pod).namespace,
+    ...(pod.node !== '' && { node: pod.node }),
+    claimNames,
+    claim: claimNames.length === 1 ? listPodClaims(podCase)[0] : undefined,
+  };
 }

@@ -3,18 +3,16 @@ import type { Application, AppPod, AppRecord } from '../../apps/types.ts';
 import { joinFirst } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { withDetails } from '../../base/sentence.ts';
-import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
-import { getAppName, parseWorkloadKey } from '../../kubernetes/workload.ts';
+import { isApplicationFinding, isProblemFinding } from '../../cluster/status/finding-kinds.ts';
+import { getAppName } from '../../kubernetes/workload.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { DoctorFinding } from '../finding.ts';
-import { completeFindings, type FindingDraft, withRemedy } from '../finding.ts';
-import { admitNoCause, getPressureCure } from '../remedies/error-cures.ts';
-import { explainApp } from './app-cause.ts';
-import { type AppFacts, findFailingPod } from './app-facts.ts';
+import { completeFindings, withRemedy } from '../finding.ts';
+import { getPressureCure } from '../remedies/error-cures.ts';
+import { type AppFacts, listFailingPods } from './app-facts.ts';
+import { findAppProblems } from './app-findings.ts';
 import { sigkillExitCode } from './pod-failure.ts';
-import { withoutPreemption } from './start-causes.ts';
-
-const listFailingPods = ({ pods }: Application): readonly AppPod[] => pods.filter(({ problem }) => problem !== null);
+import { getWorkloadName } from './system-pods.ts';
 
 /** What several failing pods have in common. */
 function describeShared(apps: readonly Application[]): readonly string[] {
@@ -28,12 +26,12 @@ function describeShared(apps: readonly Application[]): readonly string[] {
     : shared;
 }
 
-/** Images, admission and system pods have findings of their own, which name no pods. */
-export const isFindingAbout = (finding: DoctorFinding, app: Application): boolean =>
-  finding.pods
-    ? app.pods.some(({ id }) => finding.pods?.includes(id))
-    : parseWorkloadKey(app.key).namespace === finding.namespace ||
-      finding.key === `pod:${parseWorkloadKey(app.key).name}`;
+export function isFindingAbout({ apps, pods, key, namespace }: DoctorFinding, app: Application): boolean {
+  if (apps) return apps.includes(app.key);
+  if (pods) return app.pods.some(({ id }) => pods.includes(id));
+  // A system pod's finding names its workload.
+  return app.pods.some(({ id }) => id.startsWith(`${namespace}/`) && key === `pod:${getWorkloadName(id)}`);
+}
 
 /** Returns the finding about the pressure that has evicted the application or keeps it waiting. */
 export function findPressureFinding(app: Application, findings: readonly DoctorFinding[]): DoctorFinding | undefined {
@@ -62,30 +60,6 @@ export function isKilledForMemory(app: Application, { name, since }: DoctorFindi
   return pods.length > 0 && pods.every(isKilled);
 }
 
-/** An application whose pods were all evicted has none by which to recognise its finding. */
-const getFindingKey = ({ key }: Application): string => `application:${key}`;
-
-const listAppsOf = (finding: DoctorFinding, apps: readonly Application[]): readonly Application[] =>
-  apps.filter((app) => finding.key === getFindingKey(app) || isFindingAbout(finding, app));
-
-const hasImageError = (app: Application): boolean =>
-  findFailingPod(app)?.failing?.waiting?.reason.includes('Image') === true;
-
-/** Gives a finding that is about one application the cause and the remedy that the live view shows for it. */
-function withAppCause(finding: DoctorFinding, apps: readonly Application[], facts: AppFacts): DoctorFinding {
-  const { name } = finding;
-  if (name !== 'application' && name !== 'image-pull' && name !== 'pods') return finding;
-  const [app, ...others] = listAppsOf(finding, apps).filter(
-    (candidate) => name !== 'image-pull' || hasImageError(candidate),
-  );
-  if (!app || others.length > 0) return finding;
-  const { brief, evidence, remedy } = explainApp(app, facts);
-  // The cluster may be at fault, and then its own advice is better than a general one.
-  const keepsRemedy = name === 'pods' || (name === 'image-pull' && remedy.isCauseUnknown);
-  if (keepsRemedy && brief === null) return finding;
-  return { ...(keepsRemedy ? finding : withRemedy(finding, remedy)), evidence, ...(brief && { appCause: brief }) };
-}
-
 /** Makes a finding the effect of a node's pressure, if that explains all of its applications. */
 function withPressureAsCause(
   finding: DoctorFinding,
@@ -93,26 +67,12 @@ function withPressureAsCause(
   findings: readonly DoctorFinding[],
 ): DoctorFinding {
   if (!finding.pods || finding.node !== null) return finding;
-  const [cause, ...others] = listAppsOf(finding, apps).map((app) => findPressureFinding(app, findings));
+  const [cause, ...others] = apps
+    .filter((app) => isFindingAbout(finding, app))
+    .map((app) => findPressureFinding(app, findings));
   if (!cause?.pressure || cause.node === null || others.includes(undefined)) return finding;
   return { ...withRemedy(finding, getPressureCure(cause.pressure)), causedBy: [cause.name], concerns: [cause.node] };
 }
-
-const toFinding = (app: Application): FindingDraft => ({
-  name: 'application',
-  key: getFindingKey(app),
-  text: withDetails(
-    `${getAppName(app.key)} is ${app.state === 'down' ? 'down' : 'degraded'}`,
-    withoutPreemption(app.reason),
-  ),
-  // `withAppCause` replaces this.
-  ...admitNoCause(),
-  // The creation of a running pod says nothing about when it failed.
-  since:
-    app.state === 'up' || app.pods.some((one) => one.phase === 'Running' && one.changedAt === null) ? null : app.since,
-  podHost: app.failedPod?.node ?? app.node,
-  pods: listFailingPods(app).map(({ id }) => id),
-});
 
 /** The record has no pods of Jobs, so an unknown pod counts as gone only once the kills have paused for this long. */
 const unknownPodQuietMs = 2 * minuteMs;
@@ -147,10 +107,11 @@ export function withApplications(
   apps: readonly Application[],
   nodes: readonly DiagnosedNode[],
   facts: AppFacts,
+  notReadyNodes: ReadonlySet<string>,
 ): readonly DoctorFinding[] {
   const missed = apps.filter((app) => !findings.some((one) => isProblemFinding(one) && isFindingAbout(one, app)));
-  const all = [...findings, ...completeFindings(missed.map(toFinding))];
-  const linked = all.map((finding) => withPressureAsCause(withAppCause(finding, apps, facts), apps, findings));
+  const all = [...findings, ...completeFindings(findAppProblems(missed, facts, notReadyNodes))];
+  const linked = all.map((finding) => withPressureAsCause(finding, apps, findings));
   return linked.map((one) => {
     if (!one.pods && one.podHost === undefined) return one;
     const own = apps.filter((app) => one.pods && isFindingAbout(one, app));
@@ -168,5 +129,14 @@ export function withApplications(
       concerns: one.concerns ?? hosts.map(({ node }) => node.address),
       evidence: [...(one.evidence ?? []), ...more.filter(({ text }) => text !== '')],
     };
+  });
+}
+
+/** Tells each finding which applications name it as their cause, e.g. a webhook that refuses their pods. */
+export function withBlockedApps(findings: readonly DoctorFinding[]): readonly DoctorFinding[] {
+  const byCause = Map.groupBy(findings.filter(isApplicationFinding), ({ causeKey }) => causeKey);
+  return findings.map((finding) => {
+    const blockedApps = byCause.get(finding.key)?.flatMap(({ apps = [] }) => apps);
+    return blockedApps ? { ...finding, blockedApps } : finding;
   });
 }

@@ -4,7 +4,18 @@ import { withDetails } from '../../base/sentence.ts';
 import { parseWorkloadKey } from '../../kubernetes/workload.ts';
 import type { DoctorFinding, FindingDraft, PodVolume } from '../finding.ts';
 import { withRemedy } from '../finding.ts';
-import { type AppFacts, adviseLargerClaim, formatOwner, listPodClaims, splitPodId } from './app-facts.ts';
+import { adviseLargerClaim } from '../remedies/pod-cures.ts';
+import {
+  type AppCause,
+  type AppFacts,
+  findFailingPod,
+  formatOwner,
+  listPodClaims,
+  type PodCase,
+  splitPodId,
+} from './app-facts.ts';
+
+export const fullVolumeCause = 'its volume is full';
 
 /** The kubelet names a volume's directory after its plugin, and after its PersistentVolume if it has one. */
 const volumePathPattern = /^\/var\/lib\/kubelet\/pods\/([^/]+)\/volumes\/kubernetes\.io~([^/]+)\/([^/]+)/;
@@ -13,6 +24,7 @@ const volumePathPattern = /^\/var\/lib\/kubelet\/pods\/([^/]+)\/volumes\/kuberne
 export function describePodVolume(
   mountPoints: readonly string[],
   usage: string,
+  readAt?: number,
 ): Pick<FindingDraft, 'text' | 'next' | 'run' | 'podVolume'> {
   const [, podUid, plugin, name] = mountPoints.map((path) => volumePathPattern.exec(path)).find(Boolean) ?? [];
   const text = withDetails('a pod’s volume is full', usage);
@@ -23,7 +35,7 @@ export function describePodVolume(
     text,
     next,
     ...(!isEmptyDir && { run: kubectlLine('get', 'pv', name) }),
-    podVolume: { podUid, name, isEmptyDir, usage },
+    podVolume: { podUid, name, isEmptyDir, usage, ...(readAt && { readAt }) },
   };
 }
 
@@ -41,13 +53,7 @@ function describeClaim(claim: VolumeClaim | undefined, pod: AppPod): string {
   return (pod.claims ?? []).map((name) => `${namespace}/${name}`).join(' or ');
 }
 
-function withOwner(
-  finding: DoctorFinding,
-  volume: PodVolume,
-  app: Application,
-  pod: AppPod,
-  facts: AppFacts,
-): DoctorFinding {
+function explainVolume(volume: PodVolume, { app, pod, facts }: PodCase): AppCause {
   const claim = listPodClaims({ pod, facts }).find((candidate) => candidate.volume === volume.name);
   const next = volume.isEmptyDir
     ? `Raise the sizeLimit of that emptyDir in ${formatOwner(app)}, or make it write less.`
@@ -55,12 +61,36 @@ function withOwner(
   const source = volume.isEmptyDir
     ? { label: 'emptyDir', text: volume.name }
     : { label: 'claim', text: describeClaim(claim, pod) };
+  return { brief: fullVolumeCause, evidence: source.text === '' ? [] : [source], remedy: { next } };
+}
+
+/** Only a program that has run can have failed to write. */
+function mayFailForSpace({ failing }: AppPod): boolean {
+  if (!failing || ['OOMKilled', 'StartError'].includes(failing.exit?.reason ?? '')) return false;
+  return (failing.waiting?.reason ?? 'CrashLoopBackOff') === 'CrashLoopBackOff';
+}
+
+export function explainFullVolume(podCase: PodCase): AppCause | null {
+  const { pod, facts } = podCase;
+  const volume = facts.fullVolumes.find(({ podUid }) => podUid === pod.uid);
+  if (!volume || !mayFailForSpace(pod)) return null;
+  const cause = explainVolume(volume, podCase);
+  return { ...cause, evidence: [{ label: 'size', text: volume.usage }, ...cause.evidence] };
+}
+
+const hasRecoveredSince = ({ state, since, periods }: Application, { readAt = Infinity }: PodVolume): boolean =>
+  state === 'up' && periods.length > 1 && since > readAt;
+
+function withOwner(finding: DoctorFinding, volume: PodVolume, podCase: PodCase): DoctorFinding {
+  const { app, pod } = podCase;
+  const { evidence, remedy } = explainVolume(volume, podCase);
   return {
-    ...withRemedy(finding, { next }),
+    ...withRemedy(finding, remedy),
     ...withDetails(`the volume of ${parseWorkloadKey(app.key).name} is full`, volume.usage),
-    appCause: 'its volume is full',
+    podVolume: { ...volume, owner: app.key, ...(hasRecoveredSince(app, volume) && { isOutdated: true }) },
     pods: [pod.id],
-    evidence: source.text === '' ? [] : [source],
+    apps: findFailingPod(app) === pod && mayFailForSpace(pod) ? [app.key] : [],
+    evidence,
   };
 }
 
@@ -72,5 +102,5 @@ export const withVolumeOwners = (
 ): readonly DoctorFinding[] =>
   findings.map((finding) => {
     const user = finding.podVolume && findVolumeUser(finding.podVolume, apps);
-    return finding.podVolume && user ? withOwner(finding, finding.podVolume, user.app, user.pod, facts) : finding;
+    return finding.podVolume && user ? withOwner(finding, finding.podVolume, { ...user, facts }) : finding;
   });

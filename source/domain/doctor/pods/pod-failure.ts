@@ -9,7 +9,8 @@ import type { PodFailure } from '../../tabs/pods.ts';
 import { getReadTime, type NodeContext } from '../diagnosed-node.ts';
 import type { DoctorFinding, EvidenceLog, Remedy } from '../finding.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
-import { admitNoCause, admitNoCure, getPodCure, outOfMemoryCure } from '../remedies/error-cures.ts';
+import { admitNoCause, admitNoCure } from '../remedies/error-cures.ts';
+import { findPodCure, outOfMemoryCure } from '../remedies/pod-cures.ts';
 
 /** A container that has run this long is stable. The kubelet also forgets earlier crashes after this time. */
 export const minStableRunMs = 10 * minuteMs;
@@ -97,17 +98,20 @@ export function describeLastExit({ lastExit, restarts, memoryLimitBytes }: PodFa
 export const describeRestartLoop = ({ lastExit }: PodFailure): string =>
   lastExit?.code === 0 ? 'keeps restarting' : 'keeps crashing';
 
-function getPodRemedy({ waiting, lastExit, running }: PodFailure, hasCrashed: boolean): Remedy {
-  if (/Image/.test(waiting?.split(':')[0] ?? '')) {
-    return { next: 'Check that its image tag exists and that the node can reach the registry.' };
-  }
-  const startError = waiting ?? (hasCrashed ? lastExit?.startError : undefined);
-  if (startError !== undefined) {
-    return getPodCure(
-      startError,
-      admitNoCure('Its container cannot start. Check its command, mounts and capabilities.'),
+function getStartRemedy(error: string): Remedy {
+  if (/^\w*Image/.test(error))
+    return (
+      findPodCure(error, 'pull')?.remedy ?? {
+        next: 'Check that its image tag exists and that the node can reach the registry.',
+      }
     );
-  }
+  const cure = findPodCure(error, 'start');
+  return cure?.remedy ?? admitNoCure('Its container cannot start. Check its command, mounts and capabilities.');
+}
+
+function getPodRemedy({ waiting, lastExit, running }: PodFailure, hasCrashed: boolean): Remedy {
+  const startError = waiting ?? (hasCrashed ? lastExit?.startError : undefined);
+  if (startError !== undefined) return getStartRemedy(startError);
   if (hasCrashed && lastExit?.isOutOfMemory) return { next: outOfMemoryCure };
   if (hasCrashed && lastExit?.code === sigkillExitCode) {
     return admitNoCause(

@@ -1,14 +1,17 @@
 import { kubectlLine } from '../../base/command-line.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
-import type { FindingEvidenceItem } from '../finding.ts';
-import { admitNoCure, getPodCure } from '../remedies/error-cures.ts';
+import type { FindingEvidenceItem, Remedy } from '../finding.ts';
+import { admitNoCure, admitNoPullCure } from '../remedies/error-cures.ts';
+import { findPodCure, type PodStage } from '../remedies/pod-cures.ts';
 import {
   type AppCause,
   findClaimEvent,
   findPodEvent,
   formatOwner,
   type PodCase,
+  type SharedFault,
   splitPodId,
+  toCurePlace,
   withClaimNames,
 } from './app-facts.ts';
 
@@ -22,50 +25,45 @@ export function formatDescribeCommand({ pod }: Pick<PodCase, 'pod'>): string {
 const toClaimEvidence = ({ pod }: PodCase): readonly FindingEvidenceItem[] =>
   pod.claims ? [{ label: 'claim', text: pod.claims.join(', ') }] : [];
 
-type PullFailure = readonly [error: RegExp, brief: string, getAdvice: (owner: string) => string];
+/** Pods with the same fault differ in their names, IDs and addresses. */
+export const withoutNames = (error: string): string => error.replace(/"[^"\s]*"|\S*\d\S*/g, '');
 
-/** The first match wins. Docker Hub also denies access to a repository that does not exist. */
-const pullFailures: readonly PullFailure[] = [
-  [
-    /no match for platform/,
-    'its image is for another architecture',
-    (owner) => `Use an image for this node’s architecture in ${owner}, or add a nodeSelector for kubernetes.io/arch.`,
-  ],
-  [
-    /toomanyrequests|Too Many Requests/,
-    'the registry limits its pulls',
-    () => 'Log in to the registry with imagePullSecrets, use a mirror, or wait until the limit resets.',
-  ],
-  [
-    /pull access denied|Unauthorized|Forbidden/,
-    'the registry refuses its image',
-    (owner) => `Check the image’s name in ${owner}. If the image is private, add or renew its imagePullSecrets.`,
-  ],
-  [
-    /: not found|InvalidImageName/,
-    'its image does not exist',
-    (owner) => `Correct the image’s name or tag in ${owner}, or push that image.`,
-  ],
-];
+const shareStartError = (reason: string, error: string): SharedFault => ({
+  name: 'pods',
+  key: `pods:stuck starting:${reason}`,
+  error: withoutNames(error),
+});
+
+/** Looks the error up in the table of cures. */
+function explainError(podCase: PodCase, error: string, stage: PodStage, brief: string, unknown: Remedy) {
+  const cure = findPodCure(error, stage, toCurePlace(podCase));
+  return { brief: cure?.brief ?? brief, remedy: { run: formatDescribeCommand(podCase), ...(cure?.remedy ?? unknown) } };
+}
+
+/** An image without a host is on Docker Hub. */
+const getRegistry = (image: string): string => /^[^/]*[.:][^/]*(?=\/)/.exec(image)?.[0] ?? 'docker.io';
 
 export function explainImage(podCase: PodCase): AppCause | null {
   const { waiting, image = '' } = podCase.pod.failing ?? {};
   if (!waiting?.reason.includes('Image')) return null;
   // While it backs off, an older kubelet keeps the error only in an event.
   const event = findPodEvent(podCase, ({ message }) => message.includes('Failed to pull image'));
-  const error = withClaimNames(event?.message ?? (waiting.message || waiting.reason), podCase);
-  const [, brief, getAdvice] = pullFailures.find(([pattern]) => pattern.test(`${waiting.reason} ${error}`)) ?? [];
-  const unknown = admitNoCure('Check that the tag exists, and that the node reaches the registry.');
+  const whole = withClaimNames(event?.message ?? (waiting.message || waiting.reason), podCase);
+  // Each layer of the error names the image again.
+  const error = whole.replace(/^.*(?:image|reference) "[^"]+": /, '');
+  const { namespace } = splitPodId(podCase.pod);
   return {
-    brief: brief ?? 'its image cannot be pulled',
+    ...explainError(podCase, `${waiting.reason} ${whole}`, 'pull', 'its image cannot be pulled', admitNoPullCure()),
     evidence: [
       { label: 'image', text: image },
-      // Each layer of the error names the image again.
-      { label: 'error', text: error.replace(/^.*(?:image|reference) "[^"]+": /, '') },
+      { label: 'error', text: error },
     ],
-    remedy: {
-      ...(getAdvice ? { next: getAdvice(formatOwner(podCase.app)) } : unknown),
-      run: formatDescribeCommand(podCase),
+    shared: {
+      name: 'image-pull',
+      key: `image-pull:${namespace}`,
+      // A kubelet that only says that it backs off shows no error to compare.
+      error: event || whole !== error ? getRegistry(image) : image,
+      text: `images cannot be pulled in the namespace ${namespace}`,
     },
   };
 }
@@ -113,11 +111,23 @@ export function explainUnscheduled(podCase: PodCase): AppCause | null {
     ...(isAboutClaim ? toClaimEvidence(podCase) : []),
     event ? { label: 'error', text: withClaimNames(event.message, podCase) } : { label: 'scheduler', text: message },
   ];
-  const general = getPodCure(message, admitNoCure('Check its selector, affinity, tolerations and requests.'));
+  const unknown = admitNoCure('Check its selector, affinity, tolerations and requests.');
+  const error = event && findPodCure(event.message, 'start') ? event.message : message;
   return {
-    brief: isAboutClaim ? 'its claim has no volume' : 'no node fits its pod',
+    ...explainError(
+      podCase,
+      error,
+      'start',
+      isAboutClaim ? 'its claim has no volume' : 'no node fits its pod',
+      unknown,
+    ),
     evidence,
-    remedy: { ...getPodCure(event?.message ?? '', general), run: formatDescribeCommand(podCase) },
+    shared: {
+      name: 'pods',
+      key: 'pods:stuck in Pending:FailedScheduling',
+      // The scheduler says the same of every claim that has no volume.
+      error: isAboutClaim ? (event?.message ?? pod.id) : message,
+    },
   };
 }
 
@@ -138,11 +148,16 @@ export function explainMount(podCase: PodCase): AppCause | null {
     findPodEvent(podCase, (warning) => isAboutVolume(warning) && !isMountTimeout(warning.message)) ??
     findPodEvent(podCase, isAboutVolume);
   if (!event) return null;
-  const unknown = admitNoCure('Check that its storage is reachable, and the storage driver’s pod on the node.');
+  const { app, pod } = podCase;
+  const unknown = admitNoCure(
+    pod.claims
+      ? 'Check that its storage is reachable, and the storage driver’s pod on the node.'
+      : `Check that volume in ${formatOwner(app)}, and that its source exists.`,
+  );
   return {
-    brief: 'its volume does not mount',
+    ...explainError(podCase, event.message, 'start', 'its volume does not mount', unknown),
     evidence: [...toClaimEvidence(podCase), { label: 'error', text: withClaimNames(event.message, podCase) }],
-    remedy: { ...getPodCure(event.message, unknown), run: formatDescribeCommand(podCase) },
+    shared: shareStartError(event.reason, event.message),
   };
 }
 
@@ -156,8 +171,8 @@ export function explainStartError(podCase: PodCase): AppCause | null {
   if (!error) return null;
   const advice = event ? 'Check the CNI’s pod on the node.' : 'Check its command, mounts and securityContext.';
   return {
-    brief: `its ${event ? 'pod' : 'container'} cannot start`,
+    ...explainError(podCase, error, 'start', `its ${event ? 'pod' : 'container'} cannot start`, admitNoCure(advice)),
     evidence: [{ label: 'error', text: withClaimNames(error, podCase) }],
-    remedy: { ...getPodCure(error, admitNoCure(advice)), run: formatDescribeCommand(podCase) },
+    shared: shareStartError(event?.reason ?? '', error),
   };
 }

@@ -6,16 +6,20 @@ import { type Findings, getEarliestTime, type Remedy } from '../finding.ts';
 import { getControlPlaneComponent } from '../kubernetes/static-pods.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
 import { isHarmlessMessage } from '../logs/harmless-messages.ts';
-import { admitNoCause, admitNoCure, getPodCure, getPressureCure } from '../remedies/error-cures.ts';
+import { admitNoCause, admitNoCure, admitNoPullCure, getPressureCure } from '../remedies/error-cures.ts';
+import { findPodCure } from '../remedies/pod-cures.ts';
 import { describeLastExit, isBetweenCrashes } from './pod-failure.ts';
+import { withoutNames } from './start-causes.ts';
 import {
   getWorkloadName,
-  isNodeLevelPod,
+  isAboutSystemPod,
   isPlatformFailure,
   isPodCrashLooping,
   isSystemPod,
   podStartTimeoutMs,
 } from './system-pods.ts';
+
+// Reports what belongs to no application: single pods, those of Jobs, and those that are being deleted.
 
 type StuckState = 'crashing' | 'not ready' | 'stuck starting' | 'stuck in Pending' | 'stuck in Terminating';
 
@@ -29,22 +33,14 @@ interface StuckPod {
   /** The reason of the pod's last event, or OOMKilled. It is empty if there is neither. */
   readonly reason: string;
   readonly message: string;
-  /** Whether the failure may be caused by the machine rather than by the application. */
-  readonly isMachineRelated: boolean;
+  readonly isPulling: boolean;
   /** False for system pods, which have their own findings. */
   readonly isApplication: boolean;
   /** The pressure that keeps it waiting, if any. */
   readonly pressure: NodePressure | undefined;
 }
 
-/** This is 128 plus the signal number of SIGILL, which means that the CPU lacks an instruction. */
-const sigillExitCode = 132;
-
-/** Matches scheduler errors about missing huge pages, storage or plugin devices such as nvidia.com/gpu. */
-const missingDevicePattern = /Insufficient (?:hugepages|[\w.-]+\/)|did not have enough free storage/;
-
-/** Matches a missing program, the only start error that is caused by the image rather than the machine. */
-const missingProgramPattern = /\bexec: /;
+const isPullError = ({ reason }: PodWarning): boolean => reason.includes('Image');
 
 const getPodId = ({ namespace, object }: PodWarning): string => object.replace('Pod', namespace);
 
@@ -57,24 +53,21 @@ function getStartedPodState(pod: NonNullable<PodWarning['pod']>, now: number): S
 }
 
 function getStuckState(warning: PodWarning, now: number): StuckState | null {
-  const { pod, held, reason, at } = warning;
-  // Image pull errors and system pods have their own findings.
-  if (/Image/.test(reason)) return null;
-  const failure = pod ? getStartedPodState(pod, now) : null;
-  if (failure !== 'crashing' && (at === null || now - at < podStartTimeoutMs)) return null;
-  if (failure) return isNodeLevelPod(warning) ? null : failure;
-  if (held) return `stuck in ${held.state}`;
-  // If its container has an error of its own, the finding about the system pod quotes it.
-  if (isNodeLevelPod(warning) && reason !== '' && reason !== 'ContainerCreating') return null;
-  return pod && !pod.lastExit && pod.waiting && reason !== 'PodInitializing' ? 'stuck starting' : null;
+  const { pod, held, at } = warning;
+  const isLate = at !== null && now - at >= podStartTimeoutMs;
+  if (pod && isPullError(warning)) return isLate && !getControlPlaneComponent(pod.id) ? 'stuck starting' : null;
+  const failure = pod && getStartedPodState(pod, now);
+  if (failure !== 'crashing' && !isLate) return null;
+  if (failure) return isAboutSystemPod(warning) ? null : failure;
+  return held ? `stuck in ${held.state}` : getUnstartedState(warning);
 }
 
-const isMachineRelated = ({ pod, held, isDaemon }: PodWarning, message: string): boolean =>
-  pod?.runtimeClass !== undefined ||
-  pod?.lastExit?.code === sigillExitCode ||
-  (pod?.lastExit?.startError !== undefined && !missingProgramPattern.test(message)) ||
-  missingDevicePattern.test(message) ||
-  (isDaemon === true && held !== undefined);
+function getUnstartedState(warning: PodWarning): StuckState | null {
+  const { pod, reason } = warning;
+  // If its container has an error of its own, the finding about the system pod quotes it.
+  if (isAboutSystemPod(warning) && reason !== '' && reason !== 'ContainerCreating') return null;
+  return pod && !pod.lastExit && pod.waiting && reason !== 'PodInitializing' ? 'stuck starting' : null;
+}
 
 function describePodStatus({ pod, message }: PodWarning, state: StuckState): string {
   if (state === 'not ready' && pod?.running) return 'it is running, but fails its readiness probe';
@@ -93,6 +86,8 @@ function findStuckPods(
   return [...byPod].flatMap(([id, all]): StuckPod | [] => {
     const event = all
       .filter(({ lastAt, reason }) => lastAt !== undefined && reason !== 'BackOff')
+      // These only repeat the status, and hide why the pull has failed.
+      .filter(({ message }) => !/^Error: (?:ErrImagePull|ImagePullBackOff)$/.test(message))
       .toSorted((a, b) => (a.lastAt ?? 0) - (b.lastAt ?? 0))
       .at(-1);
     // A pod with init containers also reports PodInitializing while it waits for its sandbox or volumes.
@@ -112,23 +107,29 @@ function findStuckPods(
       since: at,
       reason: lastEvent?.reason ?? (state === 'crashing' && pod?.lastExit?.isOutOfMemory ? 'OOMKilled' : ''),
       message,
-      isMachineRelated: isMachineRelated(own, message),
+      isPulling: isPullError(own),
       pressure: pressures.find((pressure) => isWaitingBecauseOf(own, pressure)),
-      isApplication: !own.isDaemon && !isSystemPod(id) && !getControlPlaneComponent(id),
+      isApplication: !isSystemPod(id) && !getControlPlaneComponent(id),
     };
   });
 }
 
-function isClusterProblem(pods: readonly StuckPod[], state: StuckState): boolean {
-  const workloads = new Set(pods.map(({ id }) => getWorkloadName(id).replace(/-\d+$/, ''))).size;
-  if (pods.some(({ isMachineRelated }) => isMachineRelated)) return true;
-  if (state === 'stuck in Pending' && pods.some(({ id }) => isSystemPod(id))) return true;
-  if (!hasStarted(state)) return pods.some(isPlatformFailure) || workloads >= 2 || pods.length >= 3;
-  return workloads >= 3;
+const findCure = ({ message, isPulling }: StuckPod, owner: string): Remedy | undefined =>
+  findPodCure(message, isPulling ? 'pull' : 'start', { owner })?.remedy;
+
+/** It takes several workloads with the same error, or a system pod that cannot start. */
+function isClusterProblem(pods: readonly StuckPod[]): boolean {
+  const unstarted = pods.filter(({ state }) => !hasStarted(state));
+  if (unstarted.some(({ id, state }) => isSystemPod(id) && state !== 'stuck in Terminating')) return true;
+  const byError = Map.groupBy(unstarted, (pod) => `${withoutNames(pod.message)} ${findCure(pod, pod.id)?.next}`);
+  return [...byError.values()].some((same) => new Set(same.map(getOwnerName)).size > 1);
 }
 
+const getOwnerName = ({ id }: StuckPod): string => getWorkloadName(id).replace(/-\d+$/, '');
+
 /** For an error of no known class. */
-function getGeneralAdvice({ state, reason, node }: StuckPod, count: number): Remedy {
+function getGeneralAdvice({ state, reason, node, isPulling }: StuckPod, count: number): Remedy {
+  if (isPulling) return admitNoPullCure();
   if (hasStarted(state)) return admitNoCause(`Read ${count === 1 ? 'its log' : 'their logs'}.`);
   if (state === 'stuck in Terminating')
     return admitNoCause('Check its finalizers, and that the storage of its volumes is reachable.');
@@ -137,29 +138,19 @@ function getGeneralAdvice({ state, reason, node }: StuckPod, count: number): Rem
   return admitNoCure(/SandBox/.test(reason) ? "Check the CNI's pod on the node." : '');
 }
 
-/** @param host - the node of all these pods, or empty if they share none */
-function getRemedy(pod: StuckPod, count: number, host: string): Remedy {
-  const { state, id, reason } = pod;
-  const cure = pod.pressure ? getPressureCure(pod.pressure) : getPodCure(pod.message, getGeneralAdvice(pod, count));
+function getRemedy(pod: StuckPod, count: number): Remedy {
+  const { state, id, pressure } = pod;
   const [namespace = '', name = ''] = id.split('/');
+  const cure = pressure ? getPressureCure(pressure) : findCure(pod, 'the workload');
   const command =
     state === 'crashing'
       ? kubectlLine('logs', '--previous', '--all-containers', '-n', namespace, name)
       : kubectlLine('describe', 'pod', '-n', namespace, name);
-  return {
-    ...cure,
-    ...(host !== '' &&
-      pod.isApplication &&
-      /^Failed(?:Mount|CreatePodSandBox)$/.test(reason) &&
-      isPlatformFailure(pod) && {
-        next: `${cure.next} Meanwhile, cordon ${host} and delete ${count === 1 ? 'the pod, if it' : 'the pods, if they'} can run elsewhere.`,
-      }),
-    ...(/^[a-z\d][a-z\d./-]+$/.test(id) && { run: command }),
-  };
+  return { ...(cure ?? getGeneralAdvice(pod, count)), ...(/^[a-z\d][a-z\d./-]+$/.test(id) && { run: command }) };
 }
 
 function buildPodGroupFindings(group: readonly StuckPod[], key: string): Findings {
-  const name = group[0] && isClusterProblem(group, group[0].state) ? 'pods' : 'application';
+  const name = isClusterProblem(group) ? 'pods' : 'application';
   const pods = name === 'pods' ? group : group.filter(({ isApplication }) => isApplication);
   const [first] = pods;
   if (!first) return [];
@@ -174,7 +165,7 @@ function buildPodGroupFindings(group: readonly StuckPod[], key: string): Finding
     ...(nodeText !== '' && { podHost: node }),
     pods: pods.map((one) => one.id),
     ...(pods.some(({ message }) => /untolerated taint/.test(message)) && { causedBy: ['node-condition'] }),
-    ...getRemedy(first, pods.length, nodeText === '' ? '' : node),
+    ...getRemedy(first, pods.length),
     ...(!hasStarted(state) && { quotesError: true }),
     isAlone: true,
     since: getEarliestTime(pods.map(({ since }) => since)),
@@ -205,14 +196,18 @@ export function findStuckPodProblems(
 /** If a controller keeps failing on one of these objects, some storage, address or pod is missing. */
 const platformObjectPattern =
   /^(?:PersistentVolume(?:Claim)?|Service(?:Account)?|DaemonSet|ReplicaSet|StatefulSet|Job|VirtualMachineInstance|CephCluster)\//;
-const handledElsewherePattern = /Rebooted|PodSecurity|failed calling webhook/;
+
+function getEventCure(events: readonly PodWarning[]): Remedy {
+  const cures = events.flatMap(({ message, namespace }) => findPodCure(message, 'start', { namespace }) ?? []);
+  return cures[0]?.remedy ?? admitNoCure('Check the controller that manages these objects.');
+}
 
 /** Reports warning events that Kubernetes has been repeating for minutes. */
 export function findRepeatedWarnings(warnings: readonly PodWarning[], now: number): Findings {
   const lasting = warnings.filter(
-    ({ object, reason, message, at, lastAt }) =>
+    ({ object, reason, at, lastAt }) =>
       !object.startsWith('Pod/') &&
-      !handledElsewherePattern.test(`${reason} ${message}`) &&
+      reason !== 'Rebooted' &&
       !isHarmlessMessage('event', reason) &&
       now - (lastAt ?? 0) < 2 * podStartTimeoutMs &&
       (lastAt ?? 0) - (at ?? now) >= podStartTimeoutMs,
@@ -227,10 +222,7 @@ export function findRepeatedWarnings(warnings: readonly PodWarning[], now: numbe
     severity:
       /Fail/.test(reason) && group.some(({ object }) => platformObjectPattern.test(object)) ? 'warning' : 'notice',
     text: withDetails('Kubernetes keeps warning', reason),
-    ...getPodCure(
-      group.map(({ message }) => message).join('\n'),
-      admitNoCure('Check the controller that manages these objects.'),
-    ),
+    ...getEventCure(group),
     since: Math.min(...group.map(({ at }) => at ?? now)),
     evidence: group.slice(0, 3).map(({ object, message }) => ({
       label: 'event',

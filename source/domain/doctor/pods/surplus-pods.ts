@@ -1,25 +1,10 @@
 import { isDaemonSetApp, listPendingReasons, listSurplusPods } from '../../apps/surplus.ts';
-import type { Application, AppRecord } from '../../apps/types.ts';
+import type { Application } from '../../apps/types.ts';
 import { formatNameList } from '../../base/count-text.ts';
-import { getLastList, type Loaded } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
 import type { KubernetesMachine } from '../../cluster/inventory/kubernetes-nodes.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
-import type { PodWarning } from '../../tabs/pods.ts';
 import { completeFindings, type DoctorFinding, type FindingDraft, getEarliestTime } from '../finding.ts';
-
-interface SurplusSources {
-  readonly machines: Loaded<readonly KubernetesMachine[]>;
-  readonly apps?: AppRecord | null;
-}
-
-/** Leaves out what Kubernetes says about surplus pods. */
-export function withoutSurplusPods(warnings: readonly PodWarning[], sources: SurplusSources): readonly PodWarning[] {
-  const machines = getLastList(sources.machines);
-  const apps = [...(sources.apps?.values() ?? [])];
-  const surplus = new Set(apps.flatMap((app) => listSurplusPods(app, machines)).map(({ id }) => id));
-  return warnings.filter(({ namespace, object }) => !surplus.has(object.replace('Pod', namespace)));
-}
 
 const common = { name: 'application', severity: 'notice' } as const;
 

@@ -35,9 +35,7 @@ export const isSystemPod = (id: string): boolean => {
   return isSystemNamespace && getControlPlaneComponent(id) === undefined;
 };
 
-/** A DaemonSet pod serves its node regardless of its namespace. */
-export const isNodeLevelPod = ({ pod, isDaemon }: PodWarning): boolean =>
-  pod !== undefined && (isDaemon === true || isSystemPod(pod.id));
+export const isAboutSystemPod = ({ pod }: PodWarning): boolean => pod !== undefined && isSystemPod(pod.id);
 
 /** Turns "kube-system/coredns-97b497d9-c5twl" into "coredns". A ReplicaSet's hash has no vowels. */
 export const getWorkloadName = (id: string): string =>
@@ -62,16 +60,12 @@ export const isPlatformFailure = ({ reason, message }: Pick<PodWarning, 'reason'
   /^Failed(?:CreatePodSandBox|CreatePodContainer|AttachVolume|Mount|MapVolume|KillPod)$/.test(reason) &&
   !/(?:configmap|secret) "/.test(message);
 
-/** A pod that gets no sandbox or volume has a finding already. Only a system pod needs its own, as it may cause more. */
-const isListedAsStuck = ({ id, lastExit }: PodFailure, event: PodWarning | undefined): boolean =>
-  event !== undefined && isPlatformFailure(event) && !lastExit && !isSystemPod(id);
-
 function toFailingPods(
   { pod, at, reason, namespace, object }: PodWarning,
   all: readonly PodWarning[],
   now: number,
 ): readonly FailingPod[] {
-  // Image pull errors are reported separately, per namespace.
+  // An image that cannot be pulled is no fault of one node.
   if (!pod || /Image/.test(reason)) return [];
   const { lastExit, running, isReady } = pod;
   // This is the container of a job that has completed.
@@ -85,7 +79,6 @@ function toFailingPods(
   const event = /^(?:ContainerCreating|PodInitializing)$/.test(reason) ? all.findLast(isAbout) : undefined;
   // Without a sandbox or volume failure, the pod is just waiting for an init container.
   if (reason === 'PodInitializing' && !event?.reason.startsWith('Failed')) return [];
-  if (isListedAsStuck(pod, event)) return [];
   return [{ pod, hasCrashed, since: isReady ? null : at, event: event?.message }];
 }
 
@@ -129,7 +122,7 @@ export function checkSystemPods(
   diagnosedNodes: readonly DiagnosedNode[],
   readAt: number,
 ): readonly DoctorCheck[] {
-  const byNode = Map.groupBy(all.filter(isNodeLevelPod), ({ pod }) => pod?.node);
+  const byNode = Map.groupBy(all.filter(isAboutSystemPod), ({ pod }) => pod?.node);
   return diagnosedNodes.flatMap((diagnosed) => {
     const { node } = diagnosed;
     const reported = (byNode.get(getKubernetesName(node) ?? '') ?? []).flatMap((one) =>

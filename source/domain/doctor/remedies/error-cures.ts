@@ -1,6 +1,7 @@
 import type { NodePressure } from '../../apps/pressure.ts';
 import { nameOldFormOnly, nameSetting } from '../../talos/setting-advice.ts';
 import { type DoctorFinding, joinQuotes, type Remedy } from '../finding.ts';
+import { findPodCure } from './pod-cures.ts';
 
 const admit = (text: string, advice: string): Remedy => ({ next: `${text} ${advice}`.trim(), isCauseUnknown: true });
 
@@ -12,6 +13,9 @@ export const admitNoCure = (advice = ''): Remedy => admit('No fix is known for t
 
 /** The same for a symptom that may have no error. */
 export const admitNoCause = (advice = ''): Remedy => admit('No root cause was found.', advice);
+
+export const admitNoPullCure = (): Remedy =>
+  admitNoCure('Check that the tag exists, and that the node reaches the registry.');
 
 /** Where the machine config sets a component's flags, and its configuration file. */
 const placesByComponent: readonly (readonly [component: RegExp, flags: string, file?: string])[] = [
@@ -63,92 +67,6 @@ function findRefusedSetting(key: string, error: string): string | undefined {
 
 type Cures = readonly (readonly [error: RegExp, next: string])[];
 
-export const outOfMemoryCure =
-  'It ran out of memory. Raise its memory limit, or make it use less. If it has no limit, free some memory on its node.';
-
-const podCures: Cures = [
-  [/\bOOMKilled\b/, outOfMemoryCure],
-  // Below /var and /run, this error has other causes: a damaged file system, or a read-only mount in the container.
-  [
-    /mkdir \/(?!var\/|run\/)\S+: read-only file system/,
-    'It mounts a host path that Talos lacks and cannot create. Remove this hostPath volume from the workload, or use a path under /var.',
-  ],
-  [
-    /(?:configmap|secret|serviceaccount) "[^"]+" not found|couldn't find key/,
-    'Create what the error says is missing in this namespace, or correct its name in the workload.',
-  ],
-  [
-    /storageclass\S* "[^"]+" not found|no storage class is set/,
-    'Create the StorageClass, or recreate the claim with one that exists.',
-  ],
-  [
-    /unbound immediate PersistentVolumeClaims|persistentvolumeclaim "[^"]+" not found/,
-    'Its claim has no volume. Check that the claim and its StorageClass exist, and that the provisioner runs.',
-  ],
-  [/exceeded quota/, "Raise the namespace's ResourceQuota, or lower the requests of its pods."],
-  [
-    /Insufficient hugepages/,
-    `Reserve huge pages with vm.nr_hugepages in ${nameSetting('sysctls')}, then restart the kubelet.`,
-  ],
-  [
-    /Insufficient [\w.-]+\//,
-    'No node has this device free. Check that a node has the hardware and runs its device plugin, and which pods hold it.',
-  ],
-  [
-    /Insufficient (?:cpu|memory|ephemeral)|Too many pods/,
-    'No node that it may use has room. Check what the pods there request; then lower requests, remove pods, or add a node.',
-  ],
-  [/did not have enough free storage/, 'Free some space in the storage pool, add a disk, or ask for a smaller volume.'],
-  [
-    /PersistentVolume's node affinity/,
-    'Its volume is tied to a node that it cannot use. Make that node available, or move the data.',
-  ],
-  [/didn't have free ports/, 'Another pod holds its host port on each node. Change the port, or run fewer replicas.'],
-  [
-    /didn't match (?:Pod's node affinity|pod |existing pods)/,
-    'No node fits its selector, affinity or spread rules. Label a node, or relax those rules.',
-  ],
-  [
-    /untolerated taint \{node\.kubernetes\.io\//,
-    'It waits for a node that is not Ready, under pressure or cordoned. Kubernetes removes that taint once the node is back.',
-  ],
-  [
-    /untolerated taint/,
-    'If a node is not Ready or is cordoned, bring it back. Otherwise give the pod a toleration, or remove the taint.',
-  ],
-  [
-    /Multi-Attach error/,
-    'Another node still holds its volume. Stop the pod that uses it there; a Deployment needs the strategy Recreate.',
-  ],
-  [
-    /not found in the list of registered CSI drivers/,
-    "The storage driver is not running on this node. Check its DaemonSet's selector and tolerations, and that Pod Security admits it.",
-  ],
-  [/iscsiadm.*(?:No such file|not found)/, 'Upgrade the node to an image with the extension iscsi-tools.'],
-  [
-    /nsenter: (?:cannot open|reassociate)/,
-    "The storage driver fails on the node itself, before it reaches the volume: it cannot enter the host's namespaces. Check that its pod is privileged. If it is, install another version of the driver.",
-  ],
-  [
-    /'fsck' found errors|structure needs cleaning/i,
-    'The file system on its volume is damaged. Stop the workload and take a snapshot. Then repair it from a privileged pod, or restore a backup.',
-  ],
-  [/access denied by server/, "Allow the node's address in the export on the NFS server."],
-  [
-    /no IP addresses available/,
-    'The node has no free pod address. If it runs few pods, addresses have leaked: delete their files in /var/lib/cni/networks from a privileged pod. Otherwise run fewer pods there.',
-  ],
-  [
-    /no runtime for "[^"]+" is configured/,
-    'Upgrade the node to an image with the extension for this runtime, or keep the pod on nodes that have it.',
-  ],
-  [
-    /executable file not found|exec: .*no such file/,
-    'Its image lacks this program. Correct its command, or use another image.',
-  ],
-  [/runAsNonRoot/, 'Set a numeric runAsUser other than 0 in its securityContext.'],
-];
-
 const machineCures: Cures = [
   [/not allowed outside of \/var/, `In ${nameOldFormOnly('files')}, create files only under /var.`],
   [
@@ -178,12 +96,6 @@ const machineCures: Cures = [
 const findInTable = (cures: Cures, error: string): string | undefined =>
   cures.find(([pattern]) => pattern.test(error))?.[1];
 
-/** Returns the remedy for what Kubernetes says about a pod or a claim, or else `unknown`. */
-export function getPodCure(error: string, unknown: Remedy): Remedy {
-  const next = findInTable(podCures, error);
-  return next === undefined ? unknown : { next };
-}
-
 /** Returns the remedy for pods that a node's pressure has evicted or keeps waiting. */
 export const getPressureCure = ({ node, resource }: NodePressure): Remedy => ({
   next: `Free some ${resource} on ${node}. The node takes pods again about five minutes later.`,
@@ -195,5 +107,6 @@ export function findErrorCure(finding: DoctorFinding): Remedy | null {
   if (!isCauseUnknown && !hasFailed && !key.startsWith('static-pod:')) return null;
   const error = joinQuotes(finding);
   const next = findRefusedSetting(key, error) ?? (isCauseUnknown && findInTable(machineCures, error));
-  return next ? { next } : null;
+  if (next) return { next };
+  return isCauseUnknown && key.startsWith('pod:') ? (findPodCure(error)?.remedy ?? null) : null;
 }

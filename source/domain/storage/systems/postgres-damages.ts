@@ -28,6 +28,7 @@ function buildDamage(
     key: `postgres/${kind}/${id}`,
     subject: id,
     gravity,
+    ...(gravity === 'unavailable' && { servedBy: `Cluster ${id}` }),
     message: text,
     short,
     remedy: `run: ${kubectlLine('describe', 'clusters.postgresql.cnpg.io', name, '-n', namespace)}`,

@@ -172,8 +172,8 @@ describe('a failed test among other findings', () => {
   it.each([
     ['other', other({ pods: ['policy/guard-6d4cf56db6-c5twl'] })],
     [undefined, other({ pods: ['policy/web-1'], namespace: 'policy', name: 'image-pull' })],
-    ['other', other({ name: 'image-pull', namespace: 'policy' })],
-    [undefined, other({ name: 'image-pull', namespace: 'apps' })],
+    ['other', other({ pods: [], apps: ['Deployment policy/guard'] })],
+    [undefined, other({ pods: [], apps: ['Deployment policy/web'] })],
     ['pod:guard', other({ name: 'system-pod', key: 'pod:guard', namespace: 'policy' })],
     [undefined, other({ name: 'system-pod', key: 'pod:web', namespace: 'policy' })],
   ])('has the cause %s beside %j', (causeKey, finding) => expect(link(finding)).toEqual([causeKey, undefined]));

@@ -38,6 +38,8 @@ it.each([
   expect(textsOf({ warnings: { status: 'ok', value, at: ago(0) } })).toEqual(only(reason));
 });
 
+const waitingPod = (id: string) => ({ id, node: 'ryzen', isReady: false, restarts: 0 });
+
 const query = (name: string) =>
   `[ERROR] plugin/errors: 2 ${name}: read udp 10.244.0.2:5->169.254.116.108:53: i/o timeout`;
 const klog = (message: string, error: string) =>
@@ -113,8 +115,10 @@ describe('the start of a failing job', () => {
   function listStarts(effectMinutes: number, ...earlier: string[]) {
     const read = logging({ agent: lookup('h#.org', '127.0.0.53') });
     read[`containerLog ${read.pods[0].id}`].unshift(...earlier);
-    const message = 'ErrImagePull: lookup a.org: i/o timeout';
-    const value = [{ namespace: 'a', object: 'Pod/a', at: ago(effectMinutes), reason: 'ErrImagePull', message }];
+    const message = 'lookup a.org: i/o timeout';
+    const value = [
+      { namespace: 'a', object: 'Job/a', at: ago(effectMinutes), lastAt: ago(0), reason: 'FailedCreate', message },
+    ];
     const warnings = { status: 'ok', value, at: ago(0) } as const;
     return causesOf({ read: { ryzen: read, intel: read }, warnings }).map(({ since }) => since);
   }
@@ -131,7 +135,12 @@ describe('image pulls', () => {
       const common = { namespace, object: 'Pod/a', at: ago(30) };
       const message = `failed to pull and unpack image "docker.io/library/${namespace}:1": ${error}`;
       return [
-        { ...common, reason: 'ImagePullBackOff', message: `ImagePullBackOff: Back-off pulling image "${namespace}:1"` },
+        {
+          ...common,
+          reason: 'ImagePullBackOff',
+          message: `ImagePullBackOff: Back-off pulling image "${namespace}:1"`,
+          pod: waitingPod(`${namespace}/a`),
+        },
         { ...common, reason: 'Failed', message, lastAt: ago(25) },
       ];
     });
@@ -140,7 +149,11 @@ describe('image pulls', () => {
 
   it('are one problem for a registry, but not for missing tags', () => {
     expect(textsOf(failing('429 Too Many Requests', 'a', 'b'))).toEqual(only('docker.io: its rate limit'));
-    expect(textsOf(failing('not found', 'a', 'b'))).toHaveLength(2);
+    expect(causesOf(failing('not found', 'a', 'b'))).toMatchObject([{ name: 'application' }]);
+  });
+
+  it('are no problem of the registry if it refuses only one image', () => {
+    expect(causesOf(failing('pull access denied', 'a'))).toMatchObject([{ name: 'application' }]);
   });
 
   it('have their cause found in the middle of a long error, and do not explain rejected tokens', () => {

@@ -93,9 +93,10 @@ function record(pods: readonly PodParts[]) {
 
 function explain(
   pods: PodParts | readonly PodParts[],
-  facts: Partial<AppFacts> = {},
+  { events = [], ...facts }: Partial<AppFacts & Pick<Application, 'events'>> = {},
   recorder = record([pods].flat()),
 ) {
+  recorder.setEvents(events);
   const app = [...recorder.settle(minutes(60)).values()].find(
     ({ isTroubled, state }) => isTroubled || state === 'down',
   );
@@ -151,6 +152,53 @@ describe('a container that is killed', () => {
   });
 });
 
+describe('a container that its probe kills again and again', () => {
+  const events = [event('Unhealthy', 'Liveness probe failed: timeout', 58)];
+  const run = (from: number, to: number) => ({
+    terminated: { exitCode: 0, reason: 'Completed', startedAt: stamp(from), finishedAt: stamp(to) },
+  });
+  const restarted = (restartCount: number): PodParts => ({
+    container: { ready: true, restartCount, state: { running: { startedAt: stamp(60) } }, lastState: run(58, 59) },
+    status: { conditions: [{ type: 'Ready', status: 'True', lastTransitionTime: stamp(60) }] },
+  });
+  const isTroubledAt = (recorder: AppRecorder, minute: number) =>
+    recorder.settle(minutes(minute)).get('Deployment apps/web')?.isTroubled;
+
+  it('keeps its cause while it exits with 0, and while it is ready again', () => {
+    const recorder = record([]);
+    for (const parts of [{ container: crashing(0) }, restarted(3), { container: { state: run(59, 60) } }]) {
+      recorder.putPod(pod(parts), minutes(60));
+      expect(explain([], { events }, recorder).brief).toBe('its liveness probe fails');
+    }
+  });
+
+  it('keeps its cause after the kubelet has stopped repeating the event', () => {
+    const recorder = record([{ container: crashing(137) }]);
+    recorder.settle(minutes(20));
+    const old = [event('Unhealthy', 'Liveness probe failed: timeout', 20)];
+    expect(explain([], { events: old }, recorder).brief).toBe('its liveness probe fails');
+  });
+
+  it('is in trouble at the first look, until it has run twice as long as before', () => {
+    const recorder = record([restarted(5)]);
+    expect(isTroubledAt(recorder, 60)).toBe(true);
+    expect(isTroubledAt(recorder, 62)).toBe(true);
+    expect(isTroubledAt(recorder, 63)).toBe(false);
+  });
+
+  it('is not in trouble at the first look after a few restarts', () => {
+    expect(isTroubledAt(record([restarted(4)]), 60)).toBe(false);
+  });
+
+  it('is not explained by the readiness probe that fails after each restart', () => {
+    const unready = { container: { ...restarted(4).container, ready: false } };
+    const explainAt = (minute: number) =>
+      explain(unready, { events: [event('Unhealthy', 'Readiness probe failed: refused', minute)] }).brief;
+    expect(explainAt(60)).toBeNull();
+    expect(explainAt(65)).toBe('its readiness probe fails');
+  });
+});
+
 describe('a container that exits by itself', () => {
   const logged = (line: string) => ({ crashErrors: new Map([['apps/web-1', { container: 'main', lines: [line] }]]) });
 
@@ -167,6 +215,7 @@ describe('a container that exits by itself', () => {
     ['failed to create fsnotify watcher: too many open files', 'it has too many open files'],
     ['mkdir: /cache: Read-only file system', 'it writes to a read-only file system'],
     ['open /config/app.db: permission denied', 'it lacks a permission'],
+    ['nsenter: failed to execute iscsiadm: No such file or directory', 'its node lacks iscsi-tools'],
     ['listen tcp :53: bind: address already in use', 'its port is in use'],
     ['dial postgres://app:hunter2@db: connect: connection refused', 'it cannot reach a server'],
   ])('is explained by "%s" in its log, which is not quoted', (line, brief) => {

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import type { Disk, VolumeStatus } from '../../../../source/domain/cluster/nodes/disks.ts';
 import { completeFinding, type FindingDraft } from '../../../../source/domain/doctor/finding.ts';
-import { admitNoCure, findErrorCure, getPodCure } from '../../../../source/domain/doctor/remedies/error-cures.ts';
+import { findErrorCure } from '../../../../source/domain/doctor/remedies/error-cures.ts';
+import { findPodCure } from '../../../../source/domain/doctor/remedies/pod-cures.ts';
 import { ago, causesOf } from '../../../helpers/doctor-findings.ts';
 import { ok } from '../../../helpers/nodes.ts';
 
@@ -70,8 +71,8 @@ it.each([
   ['/var/lib/agent', false],
   ['/run/containerd/rootfs/data', false],
 ])('blames a hostPath volume if %s is read-only: %s', (path, isBlamed) => {
-  const cure = getPodCure(`failed to mkdir "${path}": mkdir ${path}: read-only file system`, admitNoCure());
-  expect([cure.next.includes('hostPath'), !cure.isCauseUnknown]).toEqual([isBlamed, isBlamed]);
+  const cure = findPodCure(`failed to mkdir "${path}": mkdir ${path}: read-only file system`, 'start');
+  expect(cure?.remedy.next).toEqual(isBlamed ? expect.stringContaining('hostPath') : undefined);
 });
 
 it('names no place for a flag of a program that the machine config does not set up', () => {
@@ -100,7 +101,7 @@ function failedMountOf(message: string) {
 
 it('gives the cure for a known mount error, and admits that it has none for another', () => {
   const known = failedMountOf('mount.nfs: access denied by server while mounting');
-  expect(known?.next).toMatch(/export on the NFS server.*cordon intel/);
+  expect(known?.next).toMatch(/export on the NFS server\.$/);
   expect(known?.isCauseUnknown).toBeUndefined();
   expect(failedMountOf('the moon is full')).toMatchObject({
     next: expect.stringContaining('No fix is known'),

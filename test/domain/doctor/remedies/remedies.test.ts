@@ -1,7 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { buildReportText } from '../../../../source/commands/views/run.ts';
 import { setCommandFormatters } from '../../../../source/domain/base/command-line.ts';
-import { checkPodStartFailures } from '../../../../source/domain/doctor/kubernetes/kubernetes.ts';
 import { doctorReport } from '../../../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../../helpers/doctor.ts';
@@ -113,21 +112,4 @@ it("shortens a service's failure message to its cause", () => {
   const kubelet = { id: 'kubelet', state: 'Failed', health: '?', message, changedAt: readAt } as const;
   const cluster = clusterOf([homelabNode('ryzen', { services: [kubelet] }), ...homelabNodes.slice(1)]);
   expect(linesFor({ cluster }).join(' ')).toContain('ryzen: kubelet failed: exit code 1 ');
-});
-
-it('the Pod Security remedy also works if the namespace already has the label', () => {
-  const message = 'pods "csi-x" is forbidden: violates PodSecurity "baseline:latest"';
-  const event = {
-    namespace: 'storage',
-    object: 'DaemonSet/csi',
-    reason: 'FailedCreate',
-    message,
-    at: readAt,
-  };
-  expect(checkPodStartFailures({ status: 'ok', value: [event], at: readAt }, readAt).findings).toMatchObject([
-    {
-      name: 'pod-security',
-      run: `kubectl label namespace storage pod-security.kubernetes.io/enforce=privileged --overwrite${context}`,
-    },
-  ]);
 });

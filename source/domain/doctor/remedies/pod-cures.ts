@@ -1,0 +1,307 @@
+import type { VolumeClaim } from '../../apps/types.ts';
+import { kubectlLine } from '../../base/command-line.ts';
+import { nameSetting } from '../../talos/setting-advice.ts';
+import type { Remedy } from '../finding.ts';
+import { findJobCause, registryCauses } from '../jobs/job-causes.ts';
+
+// The cures for the errors of pods, whether an event, a status or a log has them.
+
+/** What the pod was doing: `start` is everything before its program runs, except for pulling the image. */
+export type PodStage = 'pull' | 'start' | 'run';
+
+/** What a remedy names. */
+export interface CurePlace {
+  /** E.g. "Deployment web". */
+  readonly owner: string;
+  readonly namespace: string;
+  readonly node: string;
+  /** The names of the pod's claims. */
+  readonly claimNames: readonly string[];
+  /** Set if it has only one, and that was read. */
+  readonly claim?: VolumeClaim | undefined;
+}
+
+interface PodCureRule {
+  readonly error: RegExp;
+  /** Set if these words mean something else at another stage. A pull has only its own rules. */
+  readonly stage?: PodStage;
+  /** Completes a headline. Without it, the stage's own words say enough. */
+  readonly brief?: string;
+  /** Advice that names the owner keeps an application apart from others with the same error. */
+  readonly next: string | ((place: CurePlace) => string);
+  readonly run?: (place: CurePlace) => string | undefined;
+}
+
+export const outOfMemoryCure =
+  'It ran out of memory. Raise its memory limit, or make it use less. If it has no limit, free some memory on its node.';
+
+export const newerCpuCure = 'Use an image for older CPUs. In a virtual machine, set the CPU type to that of the host.';
+
+export function adviseLargerClaim(claim: VolumeClaim | undefined): string {
+  if (claim?.canExpand === false)
+    return 'Delete data that it does not need, or move it to a larger claim. Its StorageClass does not allow expansion.';
+  const allowed = claim?.canExpand ? ' Its StorageClass allows that.' : '';
+  return `Enlarge the claim, where you keep its manifest.${allowed}`;
+}
+
+function adviseSpace({ claimNames, claim, node }: CurePlace): string {
+  if (claimNames.length === 0) return `Free some space on ${node}, or raise the sizeLimit of its emptyDir.`;
+  return `It uses ${claimNames.join(' and ')}. ${adviseLargerClaim(claim)}`;
+}
+
+/** Only a valid name may appear in a command that the user copies. */
+const formatPrivilegeCommand = ({ namespace }: CurePlace): string | undefined =>
+  /^[a-z\d-]+$/.test(namespace)
+    ? kubectlLine('label', 'namespace', namespace, 'pod-security.kubernetes.io/enforce=privileged', '--overwrite')
+    : undefined;
+
+export const podSecurityPattern = /violates PodSecurity/;
+const failedWebhookPattern = /failed calling webhook \\?"([^"\\]+)/;
+
+/** Returns the name of the webhook that an error is about. */
+export const findFailedWebhook = (error: string): string | undefined => failedWebhookPattern.exec(error)?.[1];
+
+/** The first match wins. */
+const rules: readonly PodCureRule[] = [
+  {
+    error: /no match for platform/,
+    stage: 'pull',
+    brief: 'its image is for another architecture',
+    next: ({ owner }) =>
+      `Use an image for this node’s architecture in ${owner}, or add a nodeSelector for kubernetes.io/arch.`,
+  },
+  {
+    error: /toomanyrequests|Too Many Requests/,
+    stage: 'pull',
+    brief: 'the registry limits its pulls',
+    next: 'Log in to the registry with imagePullSecrets, use a mirror, or wait until the limit resets.',
+  },
+  // Docker Hub also denies access to a repository that does not exist.
+  {
+    error: /pull access denied|Unauthorized|Forbidden/,
+    stage: 'pull',
+    brief: 'the registry refuses its image',
+    next: ({ owner }) =>
+      `Check the image’s name in ${owner}. If the image is private, add or renew its imagePullSecrets.`,
+  },
+  {
+    error: /: not found|manifest unknown|InvalidImageName/,
+    stage: 'pull',
+    brief: 'its image does not exist',
+    next: ({ owner }) => `Correct the image’s name or tag in ${owner}, or push that image.`,
+  },
+  {
+    error: /ErrImageNeverPull/,
+    stage: 'pull',
+    brief: 'its image is not on its node',
+    next: ({ owner }) => `Remove imagePullPolicy: Never from ${owner}.`,
+  },
+  {
+    error: /\blookup [\w.-]+(?: on \S+)?: /,
+    stage: 'pull',
+    next: 'The registry’s name does not resolve. Check that name in the image, and the name servers of the node.',
+  },
+  {
+    error: /\bdial tcp|i\/o timeout/,
+    stage: 'pull',
+    next: 'Check that the registry in the image’s name is running, and that the node can reach it or its mirror.',
+  },
+  { error: /no space left on device/, stage: 'pull', next: ({ node }) => `Free some space on ${node}.` },
+  {
+    error: podSecurityPattern,
+    stage: 'start',
+    brief: 'Pod Security refuses its pods',
+    next: 'If its pods need these rights, allow them in the namespace.',
+    run: formatPrivilegeCommand,
+  },
+  {
+    error: failedWebhookPattern,
+    brief: 'an admission webhook fails',
+    next: 'Check the pods behind this webhook, and that the API servers can reach them.',
+  },
+  { error: /\bOOMKilled\b/, stage: 'start', next: outOfMemoryCure },
+  {
+    error: /hostPath type check failed/,
+    brief: 'its hostPath is wrong',
+    next: ({ owner, node }) =>
+      `Correct the path or type of that hostPath in ${owner}, or provide that path on ${node}. If only some nodes have it, add a nodeSelector.`,
+  },
+  // Below /var and /run, this error has other causes: a damaged file system, or a read-only mount in the container.
+  {
+    error: /mkdir \/(?!var\/|run\/)\S+: read-only file system/,
+    stage: 'start',
+    next: ({ owner }) =>
+      `It mounts a host path that Talos lacks and cannot create. Remove this hostPath volume from ${owner}, or use a path under /var.`,
+  },
+  // The volume with its token is in memory, and no larger than the pod's limit.
+  {
+    error: /kube-api-access.*no space left on device/,
+    stage: 'start',
+    brief: 'its memory limit is too small',
+    next: ({ owner }) =>
+      `Correct the unit of resources.limits.memory in ${owner}: Mi is mebibytes, but m is millibytes.`,
+  },
+  {
+    error: /(?:configmap|secret|serviceaccount) "[^"]+" not found|couldn't find key/,
+    next: ({ owner }) => `Create what the error says is missing in this namespace, or correct its name in ${owner}.`,
+  },
+  {
+    error: /storageclass\S* "[^"]+" not found|no storage class is set/,
+    next: 'Create the StorageClass, or recreate the claim with one that exists.',
+  },
+  {
+    error: /unbound immediate PersistentVolumeClaims|persistentvolumeclaim "[^"]+" not found/,
+    next: 'Its claim has no volume. Check that the claim and its StorageClass exist, and that the provisioner runs.',
+  },
+  {
+    error: /exceeded quota/,
+    stage: 'start',
+    next: "Raise the namespace's ResourceQuota, or lower the requests of its pods.",
+  },
+  {
+    error: /Insufficient hugepages/,
+    stage: 'start',
+    next: `Reserve huge pages with vm.nr_hugepages in ${nameSetting('sysctls')}, then restart the kubelet.`,
+  },
+  {
+    error: /Insufficient [\w.-]+\//,
+    stage: 'start',
+    next: 'No node has this device free. Check that a node has the hardware and runs its device plugin, and which pods hold it.',
+  },
+  {
+    error: /Insufficient (?:cpu|memory|ephemeral)|Too many pods/,
+    stage: 'start',
+    next: 'No node that it may use has room. Check what the pods there request; then lower requests, remove pods, or add a node.',
+  },
+  {
+    error: /did not have enough free storage/,
+    next: 'Free some space in the storage pool, add a disk, or ask for a smaller volume.',
+  },
+  {
+    error: /PersistentVolume's node affinity/,
+    next: 'Its volume is tied to a node that it cannot use. Make that node available, or move the data.',
+  },
+  {
+    error: /didn't have free ports/,
+    next: 'Another pod holds its host port on each node. Change the port, or run fewer replicas.',
+  },
+  {
+    error: /didn't match (?:Pod's node affinity|pod |existing pods)/,
+    next: ({ owner }) =>
+      `No node fits its selector, affinity or spread rules. Label a node, or relax those rules in ${owner}.`,
+  },
+  {
+    error: /untolerated taint \{node\.kubernetes\.io\//,
+    next: 'It waits for a node that is not Ready, under pressure or cordoned. Kubernetes removes that taint once the node is back.',
+  },
+  {
+    error: /untolerated taint/,
+    next: 'If a node is not Ready or is cordoned, bring it back. Otherwise give the pod a toleration, or remove the taint.',
+  },
+  {
+    error: /Multi-Attach error/,
+    next: ({ owner }) =>
+      `Another node still holds its volume. Stop the pod that uses it there. If that is its own old pod, give ${owner} the strategy Recreate.`,
+  },
+  {
+    error: /not found in the list of registered CSI drivers/,
+    next: "The storage driver is not running on this node. Check its DaemonSet's selector and tolerations, and that Pod Security admits it.",
+  },
+  {
+    error: /iscsiadm.*(?:No such file|not found)/i,
+    brief: 'its node lacks iscsi-tools',
+    next: 'Upgrade the node to an image with the extension iscsi-tools.',
+  },
+  {
+    error: /nsenter: (?:cannot open|reassociate)/,
+    stage: 'start',
+    next: "The storage driver fails on the node itself, before it reaches the volume: it cannot enter the host's namespaces. Check that its pod is privileged. If it is, install another version of the driver.",
+  },
+  {
+    error: /'fsck' found errors|structure needs cleaning/i,
+    brief: 'its volume is damaged',
+    next: 'The file system on its volume is damaged. Stop the workload and take a snapshot. Then repair it from a privileged pod, or restore a backup.',
+  },
+  { error: /access denied by server/, next: "Allow the node's address in the export on the NFS server." },
+  {
+    error: /no IP addresses available/,
+    next: 'The node has no free pod address. If it runs few pods, addresses have leaked: delete their files in /var/lib/cni/networks from a privileged pod. Otherwise run fewer pods there.',
+  },
+  {
+    error: /no runtime for "[^"]+" is configured/,
+    next: 'Upgrade the node to an image with the extension for this runtime, or keep the pod on nodes that have it.',
+  },
+  {
+    error: /executable file not found|exec: .*no such file/,
+    stage: 'start',
+    next: ({ owner }) => `Its image lacks this program. Correct the command in ${owner}, or use another image.`,
+  },
+  {
+    error: /runAsNonRoot/,
+    stage: 'start',
+    next: ({ owner }) => `Set a numeric runAsUser other than 0 in the securityContext of ${owner}.`,
+  },
+  // These errors of the operating system read the same in any language.
+  { error: /no space left on device/i, stage: 'run', brief: 'it has no disk space left', next: adviseSpace },
+  {
+    error: /exec format error/i,
+    brief: 'its program does not run on this node',
+    next: ({ owner }) =>
+      `Use an image for the node’s architecture in ${owner}, or add a nodeSelector for kubernetes.io/arch. If the architecture is right, the node’s copy of the image is damaged.`,
+  },
+  { error: /CPU does not support|illegal instruction/i, brief: 'the CPU lacks an instruction', next: newerCpuCure },
+  {
+    error: /too many open files/i,
+    brief: 'it has too many open files',
+    next: `If it watches files, raise fs.inotify.max_user_instances in ${nameSetting('sysctls')}.`,
+  },
+  {
+    error: /read-only file system/i,
+    stage: 'run',
+    brief: 'it writes to a read-only file system',
+    next: ({ owner }) =>
+      `Mount a writable volume at that path in ${owner}. If a volume has turned read-only, check its storage, and then delete the pod.`,
+  },
+  {
+    error: /permission denied|operation not permitted/i,
+    stage: 'run',
+    brief: 'it lacks a permission',
+    next: ({ owner }) =>
+      `Check the securityContext of ${owner}: runAsUser and fsGroup for files, or else its capabilities.`,
+  },
+  {
+    error: /address already in use/i,
+    stage: 'run',
+    brief: 'its port is in use',
+    next: 'Move it to another port, or stop what holds the port: another container of the pod, or a program on the host network.',
+  },
+  {
+    error: /connection refused|no such host|no route to host|name or service not known|ECONNREFUSED|ENOTFOUND/i,
+    stage: 'run',
+    brief: 'it cannot reach a server',
+    next: 'Check that the server named in its log is running, and that the name and port are right.',
+  },
+];
+
+const unknownPlace: CurePlace = { owner: 'the workload', namespace: '', node: 'its node', claimNames: [] };
+
+export interface PodCure {
+  readonly brief: string | undefined;
+  readonly remedy: Remedy;
+}
+
+/** What is wrong between a node and a registry has the same cure for a pod as for Talos' own images. */
+function findRegistryCure(error: string): PodCure | null {
+  const cause = findJobCause(registryCauses, error);
+  return cause ? { brief: undefined, remedy: { next: cause.next } } : null;
+}
+
+/** @param stage - without it, only the rules for every stage apply */
+export function findPodCure(error: string, stage?: PodStage, known?: Partial<CurePlace>): PodCure | null {
+  const rule = rules.find((row) => (row.stage ? row.stage === stage : stage !== 'pull') && row.error.test(error));
+  if (!rule) return stage === 'pull' ? findRegistryCure(error) : null;
+  const place = { ...unknownPlace, ...known };
+  const next = typeof rule.next === 'string' ? rule.next : rule.next(place);
+  const run = rule.run?.(place);
+  return { brief: rule.brief, remedy: { next, ...(run && { run }) } };
+}
