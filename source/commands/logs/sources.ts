@@ -160,6 +160,14 @@ const fullNamePattern = /^[a-z0-9][a-z0-9-]*\/[a-z0-9.-]+:[a-z0-9-]+(?::[0-9a-f]
  * @param warn - called if a name matches several containers
  * @throws AppError `configuration` for a container that no node has
  */
+/** kubectl's `-n` names a namespace. @throws AppError if the only node is a bare word that cannot be read */
+function rejectNamespaceAsNode([only, ...others]: readonly NodeContainerList[]): void {
+  if (!only || others.length > 0 || !/^[a-z][a-z0-9-]*$/.test(only.address)) return;
+  const { address } = only;
+  const message = `${address} is no node that responds; -n names a node, as with talosctl`;
+  throw new AppError('configuration', message, `for the namespace, type -k ns/${address} instead of -n ${address}`);
+}
+
 async function resolveContainerLogs(
   cluster: LogsConnection,
   listed: readonly NodeContainerList[],
@@ -168,7 +176,10 @@ async function resolveContainerLogs(
   warn: (text: string) => void,
 ): Promise<readonly LogSource[]> {
   const { selections, isExited, since, follow } = query;
-  if (listed.every(({ containers }) => containers === null)) return [];
+  if (listed.every(({ containers }) => containers === null)) {
+    rejectNamespaceAsNode(listed);
+    return [];
+  }
   const { lists, histories } = await addFinishedPods(cluster, listed, query, pods);
   const ids = listIds(lists);
   return selections.flatMap((selection) => {

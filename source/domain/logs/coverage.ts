@@ -3,7 +3,7 @@ import type { LogSource } from './source.ts';
 
 const reasonTexts = {
   oldest: 'the node keeps nothing older',
-  'no-file': 'the node has no file (needs Talos 1.12)',
+  'no-file': 'the node has no file of this log',
   role: "reading the node's files needs the role os:admin",
   failed: "the node's files could not be read",
   gap: "the node's file ends earlier, so lines are missing",

@@ -31,3 +31,25 @@ export function sortContainerFiles(names: readonly string[]): string[] {
   });
   return files.toSorted((a, b) => b.run - a.run || b.rotated - a.rotated).map(({ name }) => name);
 }
+
+/** Talos' own services begin each line with a time in microseconds. A time that a message quotes follows a space or a quote. */
+const tornTalosLinePattern = /(?<=[^\s"'[(=])(?=\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d\.\d{6} )/;
+/** This is how the kubelet, etcd and containerd begin a line. */
+const jsonLineStartPattern = /\{"(?:ts|level|time)":/g;
+
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** A power cut leaves half a line in a service's file, or zero bytes, and the next boot's first line follows at once. */
+export function splitTornLine(line: string): readonly string[] {
+  if (line.includes('\0')) return line.split(/\0+/).filter((part) => part !== '');
+  if (!line.startsWith('{')) return line.split(tornTalosLinePattern);
+  const start = [...line.matchAll(jsonLineStartPattern)].at(-1)?.index ?? 0;
+  return start > 0 && isJson(line.slice(start)) ? [line.slice(0, start), line.slice(start)] : [line];
+}

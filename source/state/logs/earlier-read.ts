@@ -1,4 +1,5 @@
 import type { BeginningReason } from '../../domain/logs/coverage.ts';
+import { splitTornLine } from '../../domain/logs/saved-files.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
 import { defaultCallTimeoutMs } from '../call-limits.ts';
 import { findFirstTime, hasTimes, type LogStart, maxStartLines, takeEarlierLines } from './earlier-join.ts';
@@ -84,7 +85,9 @@ export class EarlierRead {
     const knownTexts = known.texts.slice(Number(this.completesFirstLine));
     const texts = [...this.lines.slice(0, maxStartLines), ...knownTexts].slice(0, maxStartLines);
     const start = { texts, count: this.lines.length + known.count };
-    const part = takeEarlierLines(this.#source.kind, decodeLogFile(file), start);
+    const { kind } = this.#source;
+    const lines = decodeLogFile(file);
+    const part = takeEarlierLines(kind, kind === 'container' ? lines : lines.flatMap(splitTornLine), start);
     const firstTime = this.getFirstTime() ?? Infinity;
     if (!isContinuous && !part.overlaps && part.lines.length > 0 && Date.now() - firstTime > flushDelayMs)
       this.gapEnd = firstTime;

@@ -104,7 +104,7 @@ describe('a service that is asked for an earlier time', () => {
 
   it.each([
     ['minute 4: the node keeps nothing older', range(4, 10)],
-    ['minute 8: the node has no file (needs Talos 1.12)', undefined],
+    ['minute 8: the node has no file of this log', undefined],
     [
       "minute 8: reading the node's files needs the role os:admin",
       'rpc error: code = PermissionDenied desc = not authorized',
