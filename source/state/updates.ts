@@ -15,10 +15,10 @@ import {
   type TalosService,
 } from '../domain/cluster/nodes/node.ts';
 import { stabilizeMemory, stabilizePercent } from '../domain/cluster/nodes/smoothing.ts';
-import type { VersionChange } from '../domain/cluster/nodes/version-change.ts';
 import { withClockSkew } from '../domain/cluster/status/clocks.ts';
 import { withOngoingCrashes } from '../domain/cluster/status/restarts.ts';
 import type { LastRun } from '../domain/doctor/causes/last-run.ts';
+import type { LatestChanges } from '../domain/timeline/upgrades.ts';
 import { getReadingTerms } from '../talosctl/readings/table.ts';
 import type { ClusterState } from './cluster.ts';
 
@@ -203,12 +203,13 @@ export const applyLastRun = (state: ClusterState, lastRun: LastRun): ClusterStat
 
 export function applyVersionHistory(
   state: ClusterState,
-  changes: ReadonlyMap<string, VersionChange | undefined>,
+  changes: ReadonlyMap<string, LatestChanges>,
   appChecks: readonly AppCheck[],
 ): ClusterState {
-  const nodes = [...changes].flatMap(([address, versionChange]) => {
+  const nodes = [...changes].flatMap(([address, latest]) => {
     const node = state.nodes.byId[address];
-    return node && !isDeepStrictEqual(node.versionChange, versionChange) ? { ...node, versionChange } : [];
+    const known = { versionChange: node?.versionChange, setupChanges: node?.setupChanges };
+    return node && !isDeepStrictEqual(known, latest) ? { ...node, ...latest } : [];
   });
   // The last check's time advances all day, and matters only once another follows it.
   const withoutTime = (checks: readonly AppCheck[] = []) =>

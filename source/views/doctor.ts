@@ -5,7 +5,7 @@ import { keyLabel } from '../domain/base/custom-keys.ts';
 import type { Answer } from '../domain/base/frame.ts';
 import { loadingState } from '../domain/base/loaded.ts';
 import { hasTrait, isApplicationFinding } from '../domain/cluster/status/finding-kinds.ts';
-import type { RecentChange } from '../domain/doctor/causes/changes-before.ts';
+import { formatUndo, type RecentChange } from '../domain/doctor/causes/changes-before.ts';
 import type { FindingGroup } from '../domain/doctor/causes/finding-groups.ts';
 import { listUnchecked } from '../domain/doctor/causes/ruled-out.ts';
 import { isAwaitingResponse } from '../domain/doctor/causes/unexplained.ts';
@@ -98,7 +98,7 @@ const changeToJson = (change: RecentChange) => ({
   node: change.node,
   kind: change.kind,
   what: change.what,
-  ...(change.undo !== undefined && { undo: change.undo }),
+  ...(change.undo !== undefined && { undo: formatUndo(change) }),
   ...('end' in change && change.end === 'failed' && { hasFailed: true }),
   ...('end' in change && change.end === 'succeeded' && { hasSucceeded: true }),
   ...(change.kind === 'remove member' && { removed: change.hosts }),
@@ -122,7 +122,7 @@ function ruledOutDetails({ ruledOut, before }: FindingGroup): readonly DetailLin
 }
 
 function rowDetails({ finding, group, isCause }: DoctorRow, input: DoctorInput): readonly DetailLine[] {
-  const undo = group.before.find((change) => change.undo !== undefined)?.undo;
+  const undo = group.before.map(formatUndo).find((text) => text !== undefined);
   return [
     ...(isCause ? [] : [{ label: 'caused by', text: findingSentence({ finding: group.cause, nodes: group.nodes }) }]),
     ...doctorFindingDetails({ ...finding, evidence: listUnquotedEvidence(finding) }, input.now),

@@ -2,7 +2,7 @@ import type { Application, AppPod } from '../../source/domain/apps/types.ts';
 import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import type { NodeObstacles, Upgrader, UpgraderProgress } from '../../source/domain/upgraders/controller.ts';
 import { appKey, appPod, crashLoop } from './apps.ts';
-import { failingContact, homelabNode, readAt } from './nodes.ts';
+import { failingContact, homelabNode, ok, readAt } from './nodes.ts';
 
 export const oldTalos = 'v1.13.3';
 export const newTalos = 'v1.13.9';
@@ -107,4 +107,9 @@ export const troubledApp = (since: number, pods: readonly AppPod[], more: Partia
     changedAt: minute(-43_200),
   },
   ...more,
+});
+
+export const withExtensions = (node: NodeRecord, ...names: string[]): NodeRecord => ({
+  ...node,
+  facts: { ...node.facts, extensions: ok({ schematic: null, list: names.map((name) => ({ name, version: 'v1' })) }) },
 });

@@ -16,6 +16,14 @@ const detailLabelsByKind: Partial<Record<FindingName, string>> = {
 /** The screen has its own row for what is down, and leaves mere coincidences to the doctor. */
 const omittedLabels = ['down', 'they share', 'hint'];
 
+/** What only this node has is more than a coincidence if the node has just changed, or if nothing else explains it. */
+function withOwnDifferences({ evidence, remedy }: ClusterProblem): readonly FindingEvidenceItem[] {
+  const hasChanged = evidence.some(({ label }) => label === 'changed');
+  if (!hasChanged && !remedy?.isCauseUnknown) return evidence;
+  const label = hasChanged ? 'changed' : 'differs';
+  return evidence.map((item) => (item.label === 'hint' && item.hasSettings ? { ...item, label } : item));
+}
+
 function listCause(problem: ClusterProblem, headline: string, isOnly: boolean): readonly FindingEvidenceItem[] {
   const { subject, short, appCause } = problem;
   const text = appCause && subject.kind === 'app' ? appCause : short;
@@ -48,7 +56,7 @@ function listDetails({ finding, subject, short, text }: ClusterProblem): readonl
  * @param isOnly - row 2 is about this problem alone
  */
 export function listEvidenceFacts(problem: ClusterProblem, headline: string, isOnly: boolean): readonly Fact<string>[] {
-  const evidence = problem.evidence.filter(
+  const evidence = withOwnDifferences(problem).filter(
     ({ label }) => label !== problem.finding?.cleanLog && !omittedLabels.includes(label),
   );
   const cause = listCause(problem, headline, isOnly);

@@ -302,11 +302,12 @@ function collectCurrentFindings(cluster: DiagnosedCluster, found: readonly Docto
     listNotReadyNodes(cluster),
   );
   const linked = linkJobTests(withAnnouncedOutages(withPodObstacles(withApps, cluster), cluster), cluster);
+  const upgradeSources = { ...cluster, nodes: nodes.map(({ node }) => node) };
   const blamed = linked.map((one) =>
     withUpgradeBlame(
       one,
       troubledApps.filter((app) => isProblemFinding(one) && isFindingAbout(one, app)),
-      cluster,
+      upgradeSources,
     ),
   );
   const { starting, left } = withoutTransientFindings(

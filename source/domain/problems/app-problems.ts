@@ -6,6 +6,7 @@ import { nodeName } from '../cluster/nodes/node.ts';
 import { type FindingName, isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import { createHealthReason } from '../cluster/status/health.ts';
 import type { CauseWithEffects } from '../doctor/causes/causes.ts';
+import { blameMissingExtensions, findFailingHost } from '../doctor/causes/setup-changes.ts';
 import { blameUpgrade, type UpgradeSources } from '../doctor/causes/upgrades.ts';
 import { listChainFindings } from '../doctor/confirmation.ts';
 import { type DoctorFinding, toFindingFault } from '../doctor/finding.ts';
@@ -63,12 +64,18 @@ const listDownApps = (apps: readonly Application[]): readonly string[] =>
 function toAppProblem(app: Application, sources: AppProblemSources): ClusterProblem {
   const { brief, evidence, remedy } = explainApp(app, sources.appFacts);
   const blame = blameUpgrade(app, remedy, sources.upgrades);
+  const nodes = [...sources.nodes.values()].map(({ node }) => node);
+  const errors = [app.reason, ...evidence.map(({ text }) => text)];
+  const missing = blameMissingExtensions(
+    { host: findFailingHost(app, nodes), nodes, errors, since: app.since },
+    remedy,
+  );
   return {
     ...noProblemDetails,
     ...toAppPart(app),
     since: app.state === 'up' ? null : app.since,
-    evidence: blame ? [blame.evidence, ...evidence] : evidence,
-    remedy: blame?.remedy ?? remedy,
+    evidence: [...[missing, blame].flatMap((one) => one?.evidence ?? []), ...evidence],
+    remedy: missing?.remedy ?? blame?.remedy ?? remedy,
     ...(brief && { appCause: brief }),
     takesDown: { apps: listDownApps([app]), data: [] },
     excuse: [...sources.planned].some((address) => isHostOf(app, address, sources)) ? 'planned' : null,

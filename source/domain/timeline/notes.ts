@@ -90,6 +90,13 @@ export type TimelineNote =
       readonly at: number;
       readonly version: string;
     }
+  /** The machine has had these extensions, and the address in `machine`, since `at`. */
+  | {
+      readonly kind: 'setup';
+      readonly machine: MachineSnapshot;
+      readonly at: number;
+      readonly extensions: readonly string[];
+    }
   /** A controller reported that it upgraded the machine to this version, which it booted at `at`. */
   | {
       readonly kind: 'upgraded';

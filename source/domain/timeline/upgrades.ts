@@ -15,6 +15,7 @@ import { isTakenDownByOther, type OutsideUpgrade } from '../upgraders/outside-up
 import { findAbsences, getBootedVersion, type MachineAbsence } from './absences.ts';
 import { createInstantEntry, type EntryDraft, type TimelineContext } from './drafts.ts';
 import { filterByKind, groupByMachine, type TimelineNote, toMachineSnapshot } from './notes.ts';
+import { listSetupChanges } from './setup.ts';
 
 export function toVersionChange({ boot, from, ours, upgrader }: MachineAbsence): VersionChange | null {
   const to = boot && getBootedVersion(boot);
@@ -22,18 +23,24 @@ export function toVersionChange({ boot, from, ours, upgrader }: MachineAbsence):
   return { from, to, at: boot.at, by: ours.length > 0 ? 'you' : upgrader };
 }
 
-/** Maps each address to its machine's latest change of version. */
-export function mapVersionChanges(
+export type LatestChanges = Pick<NodeRecord, 'versionChange' | 'setupChanges'>;
+
+/** Maps each address to its machine's latest changes. */
+export function mapLatestChanges(
   notes: readonly TimelineNote[],
   nodes: readonly NodeRecord[],
   context: TimelineContext,
-): ReadonlyMap<string, VersionChange | undefined> {
+): ReadonlyMap<string, LatestChanges> {
   const { of } = groupByMachine(notes, nodes);
-  const findLast = (node: NodeRecord) =>
-    findAbsences({ machine: toMachineSnapshot(node), notes: of(node) }, context)
-      .flatMap((one) => toVersionChange(one) ?? [])
-      .at(-1);
-  return new Map(nodes.map((node) => [node.address, findLast(node)]));
+  function findLatest(node: NodeRecord): LatestChanges {
+    const absences = findAbsences({ machine: toMachineSnapshot(node), notes: of(node) }, context);
+    const setupChanges = listSetupChanges(of(node));
+    return {
+      versionChange: absences.flatMap((one) => toVersionChange(one) ?? []).at(-1),
+      setupChanges: setupChanges.length > 0 ? setupChanges : undefined,
+    };
+  }
+  return new Map(nodes.map((node) => [node.address, findLatest(node)]));
 }
 
 /** tuppr also lists a node as completed that it found upgraded, so its run must have ended soon after the boot. */

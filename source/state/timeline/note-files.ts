@@ -67,6 +67,7 @@ const noteSchema = z.discriminatedUnion('kind', [
   }),
   z.object({ kind: z.literal('reset'), machine: machineSchema, at: timestampSchema, hardware: textSchema }),
   z.object({ kind: z.literal('kubelet'), machine: machineSchema, at: timestampSchema, version: textSchema }),
+  z.object({ kind: z.literal('setup'), machine: machineSchema, at: timestampSchema, extensions: z.array(textSchema) }),
   z.object({
     kind: z.literal('upgraded'),
     machine: machineSchema,

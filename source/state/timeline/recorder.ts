@@ -20,7 +20,7 @@ import {
   trackProblemPeriods,
 } from '../../domain/timeline/observe.ts';
 import type { Timeline } from '../../domain/timeline/types.ts';
-import { mapVersionChanges, noteApps, noteUpgraders } from '../../domain/timeline/upgrades.ts';
+import { mapLatestChanges, noteApps, noteUpgraders } from '../../domain/timeline/upgrades.ts';
 import type { ClusterState } from '../cluster.ts';
 import { isClusterFullyRead } from '../fully-read.ts';
 import { selectProblems } from '../problems.ts';
@@ -97,7 +97,7 @@ function openRecording(options: TimelineRecorderOptions, store: StoreApi<Timelin
 
   function publishVersions(): void {
     const timeline = input();
-    const changes = mapVersionChanges(timeline.notes, timeline.nodes, createTimelineContext(timeline));
+    const changes = mapLatestChanges(timeline.notes, timeline.nodes, createTimelineContext(timeline));
     updateStore(cluster, (state) => applyVersionHistory(state, changes, filterByKind(timeline.notes, 'apps')));
   }
 

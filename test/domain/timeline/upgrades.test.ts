@@ -4,7 +4,7 @@ import { buildTimelineEntries, createTimelineContext } from '../../../source/dom
 import { type TimelineNote, toMachineSnapshot } from '../../../source/domain/timeline/notes.ts';
 import {
   draftUpgradeResults,
-  mapVersionChanges,
+  mapLatestChanges,
   noteApps,
   noteUpgraders,
 } from '../../../source/domain/timeline/upgrades.ts';
@@ -33,7 +33,7 @@ const boot = (at: number, version: string, of = machine): TimelineNote => ({
 const boots = [boot(-5000, oldTalos), boot(0, newTalos)];
 const toInput = (notes: readonly TimelineNote[]) => ({ notes, nodes: [intel], changes: [], now: minute(300) });
 const findChange = (...notes: readonly TimelineNote[]) =>
-  mapVersionChanges(notes, [intel], createTimelineContext(toInput(notes))).get(intel.address);
+  mapLatestChanges(notes, [intel], createTimelineContext(toInput(notes))).get(intel.address)?.versionChange;
 const listTexts = (...notes: readonly TimelineNote[]) =>
   buildTimelineEntries(toInput(notes)).flatMap(({ at, text }) => (at > minute(-100) ? text : []));
 

@@ -1,6 +1,7 @@
 import type { Failure } from '../../base/failure.ts';
 import type { ReadingValues } from '../../base/freshness.ts';
 import { getLastValue, type Loaded, loadingState } from '../../base/loaded.ts';
+import type { SetupChange } from './setup-change.ts';
 import type { VersionChange } from './version-change.ts';
 
 export type NodeRole = 'controlplane' | 'worker';
@@ -210,6 +211,7 @@ export interface NodeRecord {
   readonly isTakenDown?: boolean;
   /** Its latest, from the timeline. */
   readonly versionChange?: VersionChange | undefined;
+  readonly setupChanges?: readonly SetupChange[] | undefined;
 }
 
 /** Returns null once the node's current name is known. */

@@ -15,6 +15,7 @@ import { tupprImageUpdateMs } from '../../upgraders/controller.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { type DoctorFinding, toLocalClock } from '../finding.ts';
 import { hasRegistryResponded } from './dependence.ts';
+import { describeSetupChange } from './setup-changes.ts';
 import type { UpgradeSources } from './upgrades.ts';
 import { adviseGoingBack } from './upgrades.ts';
 
@@ -22,7 +23,7 @@ import { adviseGoingBack } from './upgrades.ts';
 export type RecentChange = (
   | PastChange
   | {
-      readonly kind: 'boot' | 'configured elsewhere' | 'upgraded elsewhere';
+      readonly kind: 'boot' | 'configured elsewhere' | 'upgraded elsewhere' | 'setup';
       readonly at: number;
       readonly node: string | null;
       readonly what: string;
@@ -30,6 +31,9 @@ export type RecentChange = (
 ) & {
   /** Advice on how to undo the change, if that is known and useful. */
   readonly undo?: string;
+  /** The command for that. If it is set, the advice lacks its full stop. */
+  readonly undoCommand?: string;
+  readonly hasLostExtensions?: boolean;
 };
 
 const maxChangesShown = 3;
@@ -79,9 +83,9 @@ function findUnexplainedBoot(
   if (!upgrade || upgrade.by === 'you') return boot;
   const { next, run } = adviseGoingBack(upgrade, sources);
   const what = `Talos ${upgrade.from === null ? 'to' : `${upgrade.from} →`} ${upgrade.to}${upgrade.by === null ? '' : `, by ${upgrade.by}`}`;
-  const undo = `If the new Talos version is the cause, ${next}: ${run}`;
+  const undo = `If the new Talos version is the cause, ${next}`;
   return [
-    { kind: 'upgraded elsewhere', at: upgrade.at, node: node.address, what, undo },
+    { kind: 'upgraded elsewhere', at: upgrade.at, node: node.address, what, undo, undoCommand: run },
     ...(at - upgrade.at > bootGraceMs ? boot : []),
   ];
 }
@@ -142,7 +146,7 @@ function toRecentChange(change: PastChange, next: PastChange | undefined): Recen
     fromVersion === undefined || fromVersion === version
       ? talosctlLine('-n', node, 'rollback')
       : talosTuiLine('upgrade', '--to', fromVersion);
-  return { ...change, what, undo: `If the new Talos version is the cause: ${command}` };
+  return { ...change, what, undo: 'If the new Talos version is the cause, go back', undoCommand: command };
 }
 
 /** These kinds are not listed as changes, because they are only steps of a drain that belongs to a larger change. */
@@ -233,6 +237,7 @@ export function listChangesBeforeProblem(
   const reported = diagnosedNodes
     .filter(({ node }) => isRelevant(node.address))
     .flatMap((diagnosed) => [
+      ...(diagnosed.node.setupChanges ?? []).map((change) => describeSetupChange(change, diagnosed.node)),
       ...findUnexplainedBoot(diagnosed, relevant, { upgraders, now }),
       ...findExternalChange(diagnosed, relevant),
     ]);
@@ -242,8 +247,17 @@ export function listChangesBeforeProblem(
     .toSorted((a, b) => b.at - a.at);
   // Boots and reboots do not count as the newest change, because they may only bring an older change into effect.
   const newest = recent.find(({ kind }) => kind !== 'boot' && kind !== 'reboot')?.at ?? 0;
-  const isSuspect = (change: RecentChange): boolean => until - change.at < maxSuspectAgeMs && canExplain(change, cause);
+  // The old version alone would not bring an extension back.
+  const isNoWayBack = ({ kind }: RecentChange): boolean =>
+    kind === 'upgraded elsewhere' && recent.some(({ hasLostExtensions }) => hasLostExtensions);
+  const isSuspect = (change: RecentChange): boolean =>
+    until - change.at < maxSuspectAgeMs && canExplain(change, cause) && !isNoWayBack(change);
   return mergeAcrossNodes(recent.filter(({ at }) => newest - at < maxSuspectAgeMs))
     .slice(0, maxChangesShown)
-    .map(({ undo, ...one }) => (undo !== undefined && isSuspect(one) ? { ...one, undo } : one));
+    .map(({ undo, undoCommand, ...one }) =>
+      undo !== undefined && isSuspect(one) ? { ...one, undo, ...(undoCommand && { undoCommand }) } : one,
+    );
 }
+
+export const formatUndo = ({ undo, undoCommand }: RecentChange): string | undefined =>
+  undoCommand === undefined ? undo : `${undo}: ${undoCommand}`;

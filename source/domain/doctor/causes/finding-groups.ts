@@ -1,3 +1,4 @@
+import { formatClockTime } from '../../base/clock-time.ts';
 import { nodeName } from '../../cluster/nodes/node.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
@@ -178,12 +179,29 @@ export function buildFindingGroups(
   });
 }
 
-/** Gives a cause the settings and other leads that were found for it. A group of several nodes has them for its first. */
-export function withLeads(finding: DoctorFinding, groups: readonly FindingGroup[]): DoctorFinding {
-  const group = groups.find(({ each }) => each[0] === finding);
-  if (!group) return finding;
+/** Adds what has changed on its nodes just before, if that can explain it. Undoing it comes first if nothing else does. */
+function withSuspectChanges(finding: DoctorFinding, { before }: FindingGroup): DoctorFinding {
+  const suspects = before.filter(({ undo }) => undo !== undefined);
+  const [first] = suspects;
+  const isSaid = finding.isSinceUpgrade || finding.evidence?.some(({ label }) => label === 'changed');
+  if (!first?.undo || isSaid) return finding;
+  const changed = suspects.map(({ at, what }) => ({ label: 'changed', text: `${what} (${formatClockTime(at)})` }));
+  const evidence = [...changed, ...(finding.evidence ?? [])];
+  const { undo, undoCommand } = first;
+  if (!finding.isCauseUnknown) return { ...finding, evidence };
+  if (undoCommand) return { ...finding, evidence, next: `${undo}.`, run: undoCommand };
+  return { ...finding, evidence, next: `${undo} ${finding.next}` };
+}
+
+function withOwnLeads(finding: DoctorFinding, group: FindingGroup): DoctorFinding {
   const { evidence = [], next, isCauseUnknown } = group.cause;
   if (group.each.length > 1)
     return { ...finding, evidence: [...(finding.evidence ?? []), ...evidence.filter(quotesSettingValue)] };
   return { ...(finding.isCauseUnknown && !isCauseUnknown ? withRemedy(finding, { next }) : finding), evidence };
+}
+
+/** Gives a cause the settings and other leads that were found for it. A group of several nodes has them for its first. */
+export function withLeads(finding: DoctorFinding, groups: readonly FindingGroup[]): DoctorFinding {
+  const group = groups.find(({ each }) => each[0] === finding);
+  return group ? withSuspectChanges(withOwnLeads(finding, group), group) : finding;
 }

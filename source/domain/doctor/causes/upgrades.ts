@@ -1,7 +1,9 @@
 import { describeUpgradeBlame } from '../../apps/summary.ts';
 import type { Application } from '../../apps/types.ts';
 import { talosTuiLine } from '../../base/command-line.ts';
+import type { NodeRecord } from '../../cluster/nodes/node.ts';
 import type { VersionChange } from '../../cluster/nodes/version-change.ts';
+import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
 import { adviseRevertInGit, namesVersion, type UpgradeControllerObject } from '../../upgraders/controller.ts';
 import type { OutsideUpgrade } from '../../upgraders/outside-upgrade.ts';
@@ -13,6 +15,7 @@ import {
   type Remedy,
   withRemedy,
 } from '../finding.ts';
+import { blameMissingExtensions, findFailingHost } from './setup-changes.ts';
 
 export interface UpgradeSources {
   readonly upgraders?: readonly UpgradeControllerObject[] | undefined;
@@ -64,18 +67,26 @@ export function blameUpgrade(
   return { evidence, remedy: { next: `${lead}, ${next}.`, run } };
 }
 
-/** Ties a finding to the upgrade since which its applications fail. */
+/** Ties a finding to an extension that its node lacks, and to the upgrade since which its applications fail. */
 export function withUpgradeBlame(
   finding: DoctorFinding,
   apps: readonly Application[],
-  sources: UpgradeSources,
+  sources: UpgradeSources & { readonly nodes: readonly NodeRecord[] },
 ): DoctorFinding {
+  const { nodes, now } = sources;
   const app = apps.find(({ blame }) => blame);
   const blamed = app && blameUpgrade(app, finding, sources);
-  if (!blamed) return finding;
+  const host = apps[0] ? findFailingHost(apps[0], nodes) : nodes.find(({ address }) => address === finding.node);
+  const errors = (finding.evidence ?? []).map(({ text }) => text);
+  const missing =
+    isProblemFinding(finding) && finding.name !== 'not-responding'
+      ? blameMissingExtensions({ host, nodes, errors, since: finding.since ?? now }, finding)
+      : null;
+  const remedy = missing?.remedy ?? blamed?.remedy;
+  if (!remedy) return finding;
   return {
-    ...withRemedy(finding, blamed.remedy),
-    isSinceUpgrade: true,
-    evidence: [blamed.evidence, ...(finding.evidence ?? [])],
+    ...withRemedy(finding, remedy),
+    ...(blamed && { isSinceUpgrade: true }),
+    evidence: [...[missing, blamed].flatMap((one) => one?.evidence ?? []), ...(finding.evidence ?? [])],
   };
 }

@@ -55,7 +55,9 @@ it.each([
 ])('after an upgrade of Talos, advises %s', (_, fromVersion, command) => {
   const more = { ...succeeded, fromVersion };
   const upgrade = pastChange(ago(5), addresses.ryzen, 'upgrade --image a/installer:v1.13.4', more);
-  expect(before([upgrade])).toMatchObject([{ what: 'Talos to v1.13.4', undo: expect.stringContaining(command) }]);
+  expect(before([upgrade])).toMatchObject([
+    { what: 'Talos to v1.13.4', undoCommand: expect.stringContaining(command) },
+  ]);
 });
 
 it('summarizes a new machine config', () => {

@@ -1,0 +1,82 @@
+import { describe, expect, it } from 'vitest';
+import { listChangesBeforeProblem } from '../../../../source/domain/doctor/causes/changes-before.ts';
+import { withLeads } from '../../../../source/domain/doctor/causes/finding-groups.ts';
+import { blameMissingExtensions } from '../../../../source/domain/doctor/causes/setup-changes.ts';
+import { withUpgradeBlame } from '../../../../source/domain/doctor/causes/upgrades.ts';
+import { completeFinding } from '../../../../source/domain/doctor/finding.ts';
+import { crashingPod, minute, troubledApp, upgradeNode, withExtensions } from '../../../helpers/upgrades.ts';
+
+const iscsiError = 'nsenter: failed to execute iscsiadm: No such file or directory';
+const unknown = { next: 'Read its log.', isCauseUnknown: true } as const;
+const known = { next: 'Correct the password.' };
+const loss = { part: 'extensions', at: minute(0), lost: ['iscsi-tools', 'util-linux-tools'], gained: [] } as const;
+const bare = withExtensions(upgradeNode('intel', { upgraded: 0 }));
+const intel = { ...bare, setupChanges: [loss] };
+const peers = (['ryzen', 'm1mac'] as const).map((name) => withExtensions(upgradeNode(name), 'iscsi-tools'));
+const restore = 'talos-tui extensions add iscsi-tools util-linux-tools -n intel';
+
+describe('a missing extension', () => {
+  const blame = (host, error: string, remedy, since = 2, others = peers) =>
+    blameMissingExtensions({ host, nodes: [host, ...others], errors: [error], since: minute(since) }, remedy);
+
+  it('is restored with all that went with it, if the error names it, however much later', () => {
+    expect(blame(intel, iscsiError, known, 5000)).toEqual({
+      evidence: { label: 'changed', text: expect.stringContaining('without the extensions iscsi-tools') },
+      remedy: { next: expect.stringMatching(/^Restore/), run: restore },
+    });
+  });
+
+  it('is suspected of a failure with no other cause, only if that began at about the same time', () => {
+    expect(blame(intel, 'exit 1', unknown)?.remedy).toEqual({ next: expect.stringMatching(/^If it/), run: restore });
+    expect(blame(intel, 'exit 1', unknown, 20)).toBeNull();
+    expect(blame(intel, 'exit 1', unknown, -40)).toBeNull();
+    expect(blame(intel, 'password authentication failed', known)).toBeNull();
+  });
+
+  it('is known from the other nodes if nobody saw it go, and only if they all have it', () => {
+    expect(blame(bare, iscsiError, unknown)?.remedy.run).toBe('talos-tui extensions add iscsi-tools -n intel');
+    expect(blame(bare, 'exit 1', unknown)).toBeNull();
+    expect(blame(bare, iscsiError, unknown, 2, [...peers, withExtensions(upgradeNode('ryzen'))])).toBeNull();
+  });
+
+  it('is not named by a common word', () => {
+    expect(blame(intel, 'util.go:12: no such host', known)).toBeNull();
+  });
+
+  it('replaces the advice to go back to the old version, which would lack it too', () => {
+    const app = troubledApp(1, [crashingPod('intel', 1)], {
+      blame: { node: 'intel', change: intel.versionChange, isProven: true },
+    });
+    const finding = completeFinding({ name: 'pods', text: '', since: minute(1), ...unknown }, null);
+    const run = (host) => withUpgradeBlame(finding, [app], { nodes: [host], now: minute(5) }).run;
+    expect([run(intel), run(bare)]).toEqual([restore, 'talos-tui upgrade --to v1.13.3']);
+  });
+});
+
+describe('the row of what changed on a node', () => {
+  function explain(setupChanges, remedy, since = 2) {
+    const node = { ...upgradeNode('intel'), setupChanges };
+    const cause = completeFinding({ name: 'service', text: '', since: minute(since), ...remedy }, node.address);
+    const diagnosed = { node, getDetail: () => ({ status: 'loading' }) };
+    const before = listChangesBeforeProblem({ cause, addresses: [node.address] }, [], [diagnosed], minute(60));
+    return withLeads(cause, [{ cause, each: [cause], before }]);
+  }
+  const kubelet = { part: 'kubelet', at: minute(0), from: 'v1.34.1', to: 'v1.35.0' };
+  const address = { part: 'address', at: minute(0), from: '192.0.2.7', to: '192.0.2.77' };
+
+  it('offers the way back if nothing else explains the problem', () => {
+    expect(explain([kubelet], unknown)).toMatchObject({
+      evidence: [{ label: 'changed', text: expect.stringContaining('kubelet v1.34.1 → v1.35.0') }],
+      run: expect.stringContaining('--to v1.34.1'),
+    });
+    expect(explain([address], unknown).next).toMatch(/give the node 192\.0\.2\.7 again/);
+  });
+
+  it('keeps the cure of a known cause', () => {
+    expect(explain([kubelet], known)).toMatchObject({ evidence: [{ label: 'changed' }], next: known.next });
+  });
+
+  it('is left out if the node worked for a while after the change', () => {
+    expect(explain([kubelet], unknown, 20)).toMatchObject({ evidence: [], next: unknown.next });
+  });
+});
