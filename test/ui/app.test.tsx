@@ -182,7 +182,9 @@ describe('cluster-wide status', () => {
     expect((await renderApp(troubled, { warnings })).lastFrame()).toMatch(
       /error +remote error: tls: expired certificate.* N create a new one/s,
     );
-    expect((await renderApp(degraded, { warnings })).lastFrame()).toMatch(/also +m1mac: not responding/);
+    expect((await renderApp(degraded, { warnings })).lastFrame()).toMatch(
+      /m1mac is not responding; ryzen: kubelet failed/,
+    );
     expect((await renderApp(healthy, { warnings })).lastFrame()).toContain('! ./config.json is not trusted');
   });
 

@@ -311,5 +311,5 @@ describe('the output of logs in a terminal', () => {
 it('says what to type if -n names a namespace, as for kubectl', async () => {
   const { exitCode, stderr } = await openLab().run('logs', '-k', 'coredns', '-n', 'apps');
   expect(stderr).toContain('type -k ns/apps instead of -n apps');
-  expect(exitCode).toBe(2);
+  expect(exitCode).toBe(64);
 });
