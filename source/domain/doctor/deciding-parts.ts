@@ -34,7 +34,7 @@ const partsByKind: PartsByKind = {
   'etcd-slow': ['etcdLog'],
   'virtual-ip': ['addresses'],
   kubespan: ['kubeSpanPeers'],
-  clock: ['timeStatus'],
+  clock: ['timeStatus', 'timeCheck'],
   route: ['routes'],
   diagnostic: ['diagnostics'],
   'kubelet-certificate': ['diagnostics'],
