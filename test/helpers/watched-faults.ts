@@ -181,8 +181,8 @@ export function testWatchedFaults(nodeCount: number): void {
       const [alarm, ...updates] = begun.notifications;
       expect(alarm).toMatch(/^(?!.*(?:healthy again|Update|flapping))/);
       // Half answers hit one node after another, and each is a subject of its own.
-      const second = expect.stringContaining(name === 'half' ? 'health unknown' : ': Update: ');
-      expect(updates).toEqual(updates.length === 0 ? [] : [second]);
+      const next = expect.stringContaining(name === 'half' ? 'health unknown' : ': Update: ');
+      expect(updates).toEqual(updates.slice(0, name === 'half' ? 2 : 1).map(() => next));
       expect(begun.lines, '--plain').not.toEqual([]);
       expectSameVerdicts(begun.state, doctor.store.getState());
       expectNextStep(name, begun.state);
