@@ -195,8 +195,18 @@ export const mutationGroups = [
   glue('remedies', ['domain/doctor/remedies/error-cures'], ['domain/doctor/remedies/error-cures']),
   group(
     'causes of applications',
-    ['domain/doctor/pods/{app-cause,app-facts,crash-causes,start-causes,full-volumes}', 'domain/apps/images'],
-    ['domain/doctor/pods/app-cause', 'domain/apps/images'],
+    ['domain/doctor/pods/{app-cause,app-facts,crash-causes,start-causes,full-volumes}'],
+    ['domain/doctor/pods/app-cause'],
+  ),
+  group(
+    'changes of applications',
+    ['domain/doctor/pods/{app-changes,failure-start,going-back}', 'domain/apps/{images,template-differences}'],
+    [
+      'domain/doctor/pods/app-cause',
+      'domain/doctor/pods/app-changes',
+      'domain/apps/images',
+      'domain/apps/template-differences',
+    ],
   ),
   glue('new readings', ['state/doctor/due-readings'], ['state/due-readings']),
   group('kept logs', ['domain/doctor/logs/kept-log'], ['talosctl/log-memory', 'domain/doctor/logs/kept-log'], 80),

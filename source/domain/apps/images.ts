@@ -1,31 +1,47 @@
-import type { AppPod, ImageChange } from './types.ts';
+import type { AppPod, ContainerImage, SeenImage } from './types.ts';
 
-/** An image with which a workload's pods have been seen. */
-export interface SeenImage {
-  readonly image: string;
-  /** When its first pod was created. */
-  readonly since: number;
-  readonly hasWorked: boolean;
+// The cluster forgets a digest with its last pod, and keeps no revisions of an operator's pods. So a view notes both.
+
+const maxImagesPerContainer = 6;
+
+export const isSameImage = (a: ContainerImage, b: ContainerImage): boolean =>
+  a.container === b.container && a.image === b.image && a.digest === b.digest;
+
+function noteImage(all: readonly SeenImage[], seen: SeenImage): readonly SeenImage[] {
+  const known = all.find((other) => isSameImage(other, seen));
+  const since = Math.min(known?.since ?? seen.since, seen.since);
+  const hasWorked = known?.hasWorked === true || seen.hasWorked;
+  if (known?.since === since && known.hasWorked === hasWorked) return all;
+  const sorted = [...all.filter((other) => other !== known), { ...seen, since, hasWorked }].sort(
+    (a, b) => a.since - b.since,
+  );
+  const outdated = sorted.filter(({ container }) => container === seen.container).slice(0, -maxImagesPerContainer);
+  return sorted.filter((other) => !outdated.includes(other));
 }
-
-const maxImages = 4;
 
 /** Returns the workload's images, oldest first. A list may deliver old pods after new ones. */
-export function noteImage(all: readonly SeenImage[], { image, createdAt, problem }: AppPod): readonly SeenImage[] {
+export function noteImages(
+  all: readonly SeenImage[],
+  before: AppPod | undefined,
+  { uid, images = [], createdAt, problem }: AppPod,
+  now: number,
+): readonly SeenImage[] {
   if (createdAt === null) return all;
-  const known = all.find((seen) => seen.image === image);
-  const since = Math.min(known?.since ?? createdAt, createdAt);
-  const hasWorked = known?.hasWorked === true || problem === null;
-  if (known?.since === since && known.hasWorked === hasWorked) return all;
-  const others = all.filter((seen) => seen !== known);
-  return [...others, { image, since, hasWorked }].sort((a, b) => a.since - b.since).slice(-maxImages);
+  let noted = all;
+  for (const image of images) {
+    // A container that restarts may pull its tag again.
+    const hasRunBefore =
+      before?.uid === uid && before.images?.some(({ container, digest }) => container === image.container && digest);
+    noted = noteImage(noted, { ...image, since: hasRunBefore ? now : createdAt, hasWorked: problem === null });
+  }
+  return noted;
 }
 
-/** Returns the change from the last image that worked to the newest, unless a pod fails with another image too. */
-export function findImageChange(all: readonly SeenImage[], pods: readonly AppPod[]): ImageChange | undefined {
-  const newest = all.at(-1);
-  const working = all.slice(0, -1).findLast(({ hasWorked }) => hasWorked);
-  if (!newest || !working) return undefined;
-  if (pods.some(({ problem, image }) => problem !== null && image !== newest.image)) return undefined;
-  return { from: working.image, to: newest.image, at: newest.since };
+/** Returns the image that worked last before this one. */
+export function findImageBefore(all: readonly SeenImage[], current: SeenImage): SeenImage | undefined {
+  const isOther = ({ image, digest }: SeenImage): boolean =>
+    image !== current.image || (digest !== '' && current.digest !== '' && digest !== current.digest);
+  return all.findLast(
+    (seen) => seen.container === current.container && seen.hasWorked && seen.since < current.since && isOther(seen),
+  );
 }

@@ -3,7 +3,7 @@ import { isOfKind } from '../kubernetes/workload.ts';
 import type { PodWarning } from '../tabs/pods.ts';
 import { assessApp, isUnwell, noteFailure } from './assess.ts';
 import { CronJobRecorder } from './cron-jobs.ts';
-import { findImageChange, noteImage, type SeenImage } from './images.ts';
+import { noteImages } from './images.ts';
 import { ServiceRecorder } from './services.ts';
 import type {
   Application,
@@ -13,6 +13,7 @@ import type {
   CustomOwner,
   ObjectReference,
   RecordedFailure,
+  SeenImage,
   ServiceSlice,
 } from './types.ts';
 import { countWantedOfBuiltIn, countWantedOfCustom, type KeptCount, keepCount } from './wanted.ts';
@@ -105,7 +106,7 @@ export class AppRecorder {
       return;
     }
     entry.pods.set(pod.id, pod);
-    entry.images = noteImage(entry.images, pod);
+    entry.images = noteImages(entry.images, before, pod, now);
     if (!hasWatchedOwner(pod) && (before?.uid !== pod.uid || before.isLeaving !== pod.isLeaving)) {
       entry.custom = { ...entry.custom, api: pod.ownerApi };
       this.#ownerReadTimes.set(pod.workload, 0);
@@ -274,13 +275,13 @@ export class AppRecorder {
     };
     const app = assessApp(evidence, before, now);
     entry.refusal = app.refusal;
-    return { ...app, ...getOwnerTimes(entry), ...settleEviction(entry, app), ...getImageChange(entry, app) };
+    return {
+      ...app,
+      ...getOwnerTimes(entry),
+      ...settleEviction(entry, app),
+      ...(app.isTroubled && { seenImages: entry.images }),
+    };
   }
-}
-
-function getImageChange({ images }: Entry, { isTroubled, pods }: Application): Pick<Application, 'imageChange'> {
-  const imageChange = isTroubled && findImageChange(images, pods);
-  return imageChange ? { imageChange } : {};
 }
 
 function getOwnerTimes({ owner, custom }: Entry): Pick<Application, 'changedAt' | 'unavailableSince'> {

@@ -38,11 +38,18 @@ export interface VolumeClaim {
   readonly canExpand: boolean | null;
 }
 
-export interface ImageChange {
-  readonly from: string;
-  readonly to: string;
-  /** When the first pod with the new image was created. */
-  readonly at: number;
+export interface ContainerImage {
+  readonly container: string;
+  readonly image: string;
+  /** E.g. "sha256:…". It is empty until the image is pulled. */
+  readonly digest: string;
+}
+
+/** An image with which a workload's pods have been seen. */
+export interface SeenImage extends ContainerImage {
+  /** When its first container was created. */
+  readonly since: number;
+  readonly hasWorked: boolean;
 }
 
 export interface AppPod extends PodReport {
@@ -57,6 +64,7 @@ export interface AppPod extends PodReport {
   /** How many of its containers have begun to run. */
   readonly started: number;
   readonly image: string;
+  readonly images?: readonly ContainerImage[];
   readonly createdAt: number | null;
   /** When its readiness last changed. */
   readonly changedAt: number | null;
@@ -219,8 +227,8 @@ export interface Application extends Pick<AppOwner, 'changedAt' | 'unavailableSi
   readonly evictedFrom?: string;
   /** What that kubelet gave as its reason. */
   readonly eviction?: string;
-  /** Set while it is troubled, if an earlier image has worked. */
-  readonly imageChange?: ImageChange;
+  /** Set while it is troubled, oldest first. */
+  readonly seenImages?: readonly SeenImage[];
   /** Of a CronJob: its failed run, with a reason such as "DeadlineExceeded". */
   readonly failedJob?: { readonly name: string; readonly reason: string };
   /** The last pod of that run, if it was seen. */

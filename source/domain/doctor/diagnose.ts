@@ -112,7 +112,7 @@ export interface DiagnosedCluster
     SettingSources,
     EventSources,
     UpgradeSources,
-    Partial<Pick<AppFacts, 'claims' | 'crashErrors'>> {
+    Partial<Pick<AppFacts, 'claims' | 'crashErrors' | 'histories'>> {
   readonly etcd: EtcdSummary;
   /** Unset unless a live view follows the Kubernetes API. */
   readonly isKubernetesLost?: boolean | undefined;

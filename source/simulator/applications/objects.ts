@@ -105,6 +105,15 @@ function buildSpec({ id, kind, image, needs, lacksProbe, millicores, megabytes }
 
 const buildLabels = ({ id }: SimulatedApplication) => ({ 'app.kubernetes.io/name': parseNamespacedName(id).name });
 
+function buildTemplate(application: SimulatedApplication): object {
+  const { restartedAt } = application;
+  const annotations = restartedAt && { 'kubectl.kubernetes.io/restartedAt': toKubernetesTimestamp(restartedAt) };
+  return {
+    metadata: { labels: buildLabels(application), ...(annotations && { annotations }) },
+    spec: buildSpec(application),
+  };
+}
+
 function buildOwnership({ application, isReleased }: ApplicationPod): object {
   const { kind, id } = application;
   const { name } = parseNamespacedName(id);
@@ -178,8 +187,9 @@ export function listApplicationSlices(world: World, isNodeReady: ReadinessCheck)
 function buildOwnerState(world: World, application: SimulatedApplication): object {
   const { kind, homes, strategy } = application;
   const replicas = homes.length;
-  if (kind === 'DaemonSet') return { status: { desiredNumberScheduled: replicas } };
-  if (kind) return { spec: { replicas } };
+  const template = buildTemplate(listRevisions(world, application).at(-1) ?? application);
+  if (kind === 'DaemonSet') return { spec: { template }, status: { desiredNumberScheduled: replicas } };
+  if (kind) return { spec: { replicas, template } };
   const rollingUpdate = {
     maxSurge: strategy === 'no surge' ? 0 : '25%',
     maxUnavailable: strategy === 'stops first' ? replicas : '25%',
@@ -188,7 +198,7 @@ function buildOwnerState(world: World, application: SimulatedApplication): objec
     spec: {
       replicas,
       strategy: strategy === 'Recreate' ? { type: strategy } : { type: 'RollingUpdate', rollingUpdate },
-      template: { metadata: { labels: buildLabels(application) } },
+      template,
     },
     status: {
       ...{ replicas, updatedReplicas: replicas, readyReplicas: replicas },
@@ -211,17 +221,35 @@ function buildManagedFields(world: World, application: SimulatedApplication): re
   return [{ manager: 'kustomize-controller', operation: 'Apply', time, fieldsV1: { 'f:spec': {} } }];
 }
 
+/** A template that is applied again keeps its object, which gets a new number. */
+const listNumberedRevisions = (world: World) =>
+  (world.scenario.applications ?? []).flatMap((application) => {
+    const all = listRevisions(world, application);
+    return [...new Set(all)].map((revision) => {
+      const { id, kind = 'Deployment' } = revision;
+      const metadata = {
+        ...parseNamespacedName(`${id}-${getTemplateHash(revision)}`),
+        uid: getTemplateHash(revision),
+        creationTimestamp: getRevisionTimestamp(world, revision),
+        labels: { ...buildLabels(revision), 'pod-template-hash': getTemplateHash(revision) },
+        ownerReferences: [{ kind, name: parseNamespacedName(id).name, uid: id, controller: true }],
+      };
+      return { kind, metadata, number: all.lastIndexOf(revision) + 1, spec: { template: buildTemplate(revision) } };
+    });
+  });
+
 export const listApplicationReplicaSets = (world: World): readonly object[] =>
-  (world.scenario.applications ?? [])
-    .filter(({ kind }) => !kind)
-    .flatMap((one) => [...new Set(listRevisions(world, one))])
-    .map((one) => ({
-      metadata: {
-        ...parseNamespacedName(`${one.id}-${getTemplateHash(one)}`),
-        uid: getTemplateHash(one),
-        creationTimestamp: getRevisionTimestamp(world, one),
-      },
+  listNumberedRevisions(world)
+    .filter(({ kind }) => kind === 'Deployment')
+    .map(({ metadata, number, spec }) => ({
+      metadata: { ...metadata, annotations: { 'deployment.kubernetes.io/revision': String(number) } },
+      spec,
     }));
+
+export const listControllerRevisions = (world: World): readonly object[] =>
+  listNumberedRevisions(world)
+    .filter(({ kind }) => kind !== 'Deployment')
+    .map(({ metadata, number, spec }) => ({ metadata, revision: number, data: { spec } }));
 
 /** @param resource - e.g. "deployments" */
 export const listApplicationOwners = (world: World, resource: string) =>

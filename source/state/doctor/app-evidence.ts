@@ -11,6 +11,7 @@ import type { ClusterState } from '../cluster.ts';
 import { abortableDelay, waitForState } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
+import { type HistoryReader, loadHistories } from './app-histories.ts';
 import { canReadInBackground } from './background-pace.ts';
 import type { PartReader } from './part-reader.ts';
 import { onlyFrom } from './part-requests.ts';
@@ -27,6 +28,7 @@ interface AppEvidenceSources {
   readonly store: DoctorStore;
   readonly parts: PartReader;
   readonly readClaims: ClaimReader;
+  readonly readHistory?: HistoryReader | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -81,9 +83,17 @@ async function loadCrashErrors(sources: AppEvidenceSources): Promise<void> {
   if (!signal.aborted && (crashErrors.size > 0 || store.getState().crashErrors?.size)) store.setState({ crashErrors });
 }
 
-/** Reads the claims and the crash logs of failing applications. It reads nothing while they all work. */
+/** Reads the claims, crash logs and changes of failing applications. It reads nothing while they all work. */
 export async function loadAppEvidence(sources: AppEvidenceSources): Promise<void> {
-  await Promise.all([loadClaims(sources), loadCrashErrors(sources)]);
+  const apps = listTroubledApps(sources.cluster.getState()).slice(0, maxExplainedApps);
+  await Promise.all([
+    loadClaims(sources),
+    loadCrashErrors(sources),
+    loadHistories(
+      apps.map(({ key }) => key),
+      sources,
+    ),
+  ]);
 }
 
 /** Changes when another application fails, or a pod is replaced or crashes again. */

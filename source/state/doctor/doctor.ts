@@ -16,6 +16,7 @@ import { isClusterFullyRead, waitUntilFullyRead } from '../fully-read.ts';
 import { followPastChanges } from '../past-changes.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClaimReader, loadAppEvidence } from './app-evidence.ts';
+import type { HistoryReader } from './app-histories.ts';
 import { planFullRequests } from './full-requests.ts';
 import { PartReader, type PartSources, type ReadScope } from './part-reader.ts';
 import {
@@ -89,6 +90,7 @@ export interface DoctorOptions extends PartSources, SilentMachineReaders {
   ) => Promise<NonNullable<DoctorState['folderSettings']>>;
   /** Without this, failing applications are not examined. A plan does not need that. */
   readonly readClaims?: ClaimReader;
+  readonly readHistory?: HistoryReader;
   /** Also reads the configurations that give leads. A plan needs none. */
   readonly comparesPeers?: boolean;
   readonly mutedKinds: readonly string[];
@@ -163,8 +165,8 @@ async function loadApps({
   options,
   ...rest
 }: Pick<Examination, 'options' | 'store' | 'signal' | 'parts'>): Promise<void> {
-  const { cluster, readClaims } = options;
-  if (readClaims) await loadAppEvidence({ ...rest, cluster, readClaims });
+  const { cluster, readClaims, readHistory } = options;
+  if (readClaims) await loadAppEvidence({ ...rest, cluster, readClaims, readHistory });
 }
 
 /** Leads come from this computer's records, the peers' configurations and the user's folder. */

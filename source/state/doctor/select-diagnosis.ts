@@ -33,7 +33,7 @@ export const createDetailsLookup =
     getPartReading(read, part, argument === undefined ? [] : [argument]).loaded as Loaded<never>;
 
 /** The data that the doctor reads in addition to the live view's. */
-export interface DoctorState extends Partial<Pick<AppFacts, 'claims' | 'crashErrors'>> {
+export interface DoctorState extends Partial<Pick<AppFacts, 'claims' | 'crashErrors' | 'histories'>> {
   /** The key is the node's address. */
   readonly nodes: ReadonlyMap<string, TabsState>;
   readonly warnings: Loaded<readonly PodWarning[]>;

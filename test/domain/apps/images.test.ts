@@ -1,56 +1,65 @@
 import { describe, expect, it } from 'vitest';
-import { findImageChange, noteImage } from '../../../source/domain/apps/images.ts';
-import type { AppPod } from '../../../source/domain/apps/types.ts';
+import { findImageBefore, noteImages } from '../../../source/domain/apps/images.ts';
+import type { AppPod, SeenImage } from '../../../source/domain/apps/types.ts';
 
-const ready = (image: string, createdAt: number | null) => ({ image, createdAt, problem: null }) as AppPod;
+function ready(reference: string, createdAt: number | null): AppPod {
+  const [image = '', digest = ''] = reference.split('@');
+  const pod: Partial<AppPod> = { uid: 'a', images: [{ container: 'main', image, digest }], createdAt, problem: null };
+  return pod as AppPod;
+}
 const failing = (image: string, createdAt: number) => ({ ...ready(image, createdAt), problem: 'CrashLoopBackOff' });
-const see = (...pods: AppPod[]) => pods.reduce(noteImage, []);
+const note = (all: readonly SeenImage[], pod: AppPod) => noteImages(all, undefined, pod, 100);
+const see = (...pods: AppPod[]) => pods.reduce(note, []);
 
-describe('noteImage', () => {
+describe('noteImages', () => {
   it('sorts the images by their first pod, in whatever order the pods arrive', () => {
-    expect(see(failing('web:2', 30), ready('web:1', 20), ready('web:1', 10), ready('web:1', 40))).toEqual([
+    expect(see(failing('web:2', 30), ready('web:1', 20), ready('web:1', 10), ready('web:1', 40))).toMatchObject([
       { image: 'web:1', since: 10, hasWorked: true },
       { image: 'web:2', since: 30, hasWorked: false },
     ]);
   });
 
   it('remembers that an image has worked, when one of its pods fails later', () => {
-    expect(see(failing('web:1', 10), ready('web:1', 10), failing('web:1', 20))).toEqual([
+    expect(see(failing('web:1', 10), ready('web:1', 10), failing('web:1', 20))).toMatchObject([
       { image: 'web:1', since: 10, hasWorked: true },
     ]);
   });
 
   it('returns the same list if a pod adds nothing, or has no date', () => {
     const all = see(ready('web:1', 10));
-    expect(noteImage(all, ready('web:1', 20))).toBe(all);
-    expect(noteImage(all, ready('web:2', null))).toBe(all);
+    expect(note(all, ready('web:1', 20))).toBe(all);
+    expect(note(all, ready('web:2', null))).toBe(all);
   });
 
-  it('keeps the newest four images', () => {
-    const all = see(...[1, 2, 3, 4, 5].map((version) => ready(`web:${version}`, version)));
-    expect(all.map(({ image }) => image)).toEqual(['web:2', 'web:3', 'web:4', 'web:5']);
+  it('keeps the newest six images', () => {
+    const all = see(...[1, 2, 3, 4, 5, 6, 7].map((version) => ready(`web:${version}`, version)));
+    expect(all.map(({ image }) => image)).toEqual(['web:2', 'web:3', 'web:4', 'web:5', 'web:6', 'web:7']);
+  });
+
+  it('dates a digest that a restart has pulled by that restart', () => {
+    const before = ready('web:1@old', 10);
+    expect(noteImages(see(before), before, failing('web:1@new', 10), 100).at(-1)?.since).toBe(100);
   });
 });
 
-describe('findImageChange', () => {
-  const changeOf = (...pods: AppPod[]) => findImageChange(see(...pods), pods);
+describe('findImageBefore', () => {
+  function findBeforeLast(...pods: AppPod[]) {
+    const all = see(...pods);
+    return findImageBefore(all, all.at(-1) ?? expect.unreachable());
+  }
 
   it('goes back to the last image that worked, past one that never did', () => {
-    const all = see(ready('web:1', 10), ready('web:2', 20), failing('web:3', 30), ready('web:4', 40));
-    expect(findImageChange(all, [failing('web:4', 40)])).toEqual({ from: 'web:2', to: 'web:4', at: 40 });
+    const pods = [ready('web:1', 10), ready('web:2', 20), failing('web:3', 30), ready('web:4', 40)];
+    expect(findBeforeLast(...pods)?.image).toBe('web:2');
   });
 
-  it('finds the change while an old pod is still ready', () => {
-    expect(changeOf(ready('web:1', 10), failing('web:2', 20))).toEqual({ from: 'web:1', to: 'web:2', at: 20 });
-  });
-
-  it('finds none if a pod fails with the old image too', () => {
-    expect(changeOf(ready('web:1', 10), failing('web:1', 15), failing('web:2', 20))).toBeUndefined();
+  it('tells two digests of one tag apart, but not a pod that has pulled nothing yet', () => {
+    expect(findBeforeLast(ready('web:1@old', 10), failing('web:1@new', 20))?.digest).toBe('old');
+    expect(findBeforeLast(ready('web:1@old', 10), failing('web:1', 20))).toBeUndefined();
   });
 
   it('finds none without an earlier image that worked', () => {
-    expect(changeOf()).toBeUndefined();
-    expect(changeOf(ready('web:1', 10))).toBeUndefined();
-    expect(findImageChange(see(failing('web:1', 10), failing('web:2', 20)), [])).toBeUndefined();
+    expect(findBeforeLast(ready('web:1', 10))).toBeUndefined();
+    expect(findBeforeLast(failing('web:1', 10), failing('web:2', 20))).toBeUndefined();
   });
 });

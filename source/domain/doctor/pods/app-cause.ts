@@ -1,7 +1,6 @@
 import type { Application, AppPod } from '../../apps/types.ts';
 import { kubectlLine } from '../../base/command-line.ts';
 import { pluralize } from '../../base/count-text.ts';
-import { minuteMs } from '../../base/duration.ts';
 import { parseWorkloadKey } from '../../kubernetes/workload.ts';
 import type { FindingEvidenceItem } from '../finding.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
@@ -10,6 +9,7 @@ import { findFailedWebhook, findPodCure, podSecurityPattern } from '../remedies/
 import { type AppCause, type AppFacts, findFailingPod, formatOwner, type PodCase, splitPodId } from './app-facts.ts';
 import { explainCrash, explainMemoryKill, explainProbeKill, explainUnready } from './crash-causes.ts';
 import { explainFullVolume } from './full-volumes.ts';
+import { withChanges } from './going-back.ts';
 import {
   explainImage,
   explainMissingObject,
@@ -116,41 +116,6 @@ function describePod(pod: AppPod): FindingEvidenceItem {
   return { label: 'pod', text: [place, ...history].filter(Boolean).join(', ') };
 }
 
-/** A failure this soon after a change is blamed on it. */
-const maxChangeDelayMs = 10 * minuteMs;
-
-function hasBegunWith(changedAt: number, app: Application, pod: AppPod): boolean {
-  const firstFailure = app.failures.find(({ at }) => at >= changedAt);
-  const beganAt = Math.min(firstFailure?.at ?? Infinity, pod.changedAt ?? pod.createdAt ?? Infinity);
-  return beganAt - changedAt < maxChangeDelayMs;
-}
-
-/** Returns the tag or digest, if that is all that tells the image from the other. */
-function getDifference(image: string, other: string): string {
-  const [, repository = '', version] = /^([^@]*?):([^/:@]+)(?:@.*)?$/.exec(image) ?? [];
-  return version && other.startsWith(`${repository}:`) && !other.startsWith(`${repository}:${version}@`)
-    ? version
-    : image;
-}
-
-/** Adds the new image with which the failure began. If nothing else is known, that image is the cause. */
-function withImageChange(cause: AppCause, { app, pod }: PodCase): AppCause {
-  const change = app.imageChange;
-  if (!change || change.to !== pod.image || !hasBegunWith(change.at, app, pod)) return cause;
-  const from = getDifference(change.from, change.to);
-  const evidence = [
-    ...cause.evidence,
-    { label: 'new image', text: `${from} → ${getDifference(change.to, change.from)}` },
-  ];
-  const { next, run, isCauseUnknown } = cause.remedy;
-  const goBack = `Go back to ${from} in ${formatOwner(app)}, which worked.`;
-  let advice = `${next} It worked with ${from}.`;
-  if (cause.brief === null) advice = `${goBack} Then read the new version’s release notes.`;
-  else if (isCauseUnknown) advice = `${goBack} To keep the new image: ${next}`;
-  const remedy = { next: advice, ...(run && { run }) };
-  return { ...cause, brief: cause.brief ?? 'its new image fails', evidence, remedy };
-}
-
 /** Says why an application fails, from what Kubernetes states about it. Nothing else explains an application. */
 export function explainApp(app: Application, facts: AppFacts): AppCause {
   const pod = findFailingPod(app);
@@ -158,7 +123,7 @@ export function explainApp(app: Application, facts: AppFacts): AppCause {
   // The successor of an evicted pod often just waits for the node.
   const eviction = pod?.failing ? null : explainEviction(app);
   const cause = app.trouble === 'failed run' ? explainFailedRun(app, ofPod) : (eviction ?? ofPod ?? explainOwner(app));
-  if (!pod) return cause;
-  const explained = withImageChange(cause, { app, pod, facts });
+  const explained = withChanges(cause, app, facts);
+  if (!pod) return explained;
   return { ...explained, evidence: [...explained.evidence, describePod(pod)] };
 }

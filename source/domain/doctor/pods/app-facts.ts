@@ -1,3 +1,4 @@
+import type { AppHistory } from '../../apps/history.ts';
 import type { Application, AppPod, VolumeClaim } from '../../apps/types.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { parseWorkloadKey } from '../../kubernetes/workload.ts';
@@ -18,12 +19,19 @@ export interface AppFacts {
   readonly claims: readonly VolumeClaim[];
   /** The key is the pod's ID. */
   readonly crashErrors: ReadonlyMap<string, CrashErrors>;
+  /** The key is the application's. */
+  readonly histories: ReadonlyMap<string, AppHistory>;
   readonly fullVolumes: readonly PodVolume[];
 }
 
-export const toAppFacts = ({ claims = [], crashErrors = new Map() }: Partial<AppFacts>): AppFacts => ({
+export const toAppFacts = ({
+  claims = [],
+  crashErrors = new Map(),
+  histories = new Map(),
+}: Partial<AppFacts>): AppFacts => ({
   claims,
   crashErrors,
+  histories,
   fullVolumes: [],
 });
 

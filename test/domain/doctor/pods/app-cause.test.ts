@@ -504,7 +504,7 @@ describe('a running pod that is not ready', () => {
   });
 });
 
-describe('a new image', () => {
+describe('a new image that no revision tells of', () => {
   const updated = { name: 'web-2', image: 'web:2', createdAt: 30, container: crashing(1) };
 
   it('is the cause if nothing else is known, whichever pod is listed first', () => {
@@ -514,21 +514,21 @@ describe('a new image', () => {
     ]) {
       const cause = explain(pods);
       expect(cause.brief).toBe('its new image fails');
-      expect(cause.rows[0]).toBe('new image: 1 → 2');
-      expect(cause.next).toMatch(/^Go back to 1 in Deployment web, which worked\. Then read/);
-      expect(cause.run).toBe('kubectl logs --previous -n apps web-2 -c main');
+      expect(cause.rows[0]).toBe('changed: image 1 → 2');
+      expect(cause.next).toBe('Go back to 1 in Deployment web.');
+      expect(cause.run).toBe('kubectl set image -n apps deployment/web main=web:1');
     }
   });
 
   it('is only mentioned beside a known cause', () => {
     const cause = explain([{}, { ...updated, image: 'ghcr.io/web:2', container: crashing(137, 'OOMKilled') }]);
     expect(cause.brief).toBe('it hits its memory limit');
-    expect(cause.next).toMatch(/^Raise .* It worked with web:1\.$/);
+    expect(cause.next).toMatch(/^Raise .* Or go back to web:1 in Deployment web\.$/);
   });
 
   it('is the first remedy for an error that it may have caused', () => {
     const cause = explain([{}, { ...updated, container: crashing(1, 'Error', 'permission denied') }]);
-    expect(cause.next).toMatch(/^Go back to 1 .* To keep the new image: Check the securityContext/);
+    expect(cause.next).toMatch(/^Go back to 1 .* To keep the change: Check the securityContext/);
   });
 
   it('is blamed if it failed within a few minutes', () => {

@@ -1,0 +1,78 @@
+import type { AppHistory, RelatedObject, Revision } from '../../apps/history.ts';
+import { findImageBefore, isSameImage } from '../../apps/images.ts';
+import type { Application, AppPod, SeenImage } from '../../apps/types.ts';
+import { findFailingPod, listFailingPods } from './app-facts.ts';
+import { estimateFailureStart, type FailureStart, hasBegunWith } from './failure-start.ts';
+
+/** What differs from when an application worked, and began with its failure. */
+export interface AppChanges {
+  /** The revision to go back to. */
+  readonly revision: Revision | undefined;
+  /** An image that no revision tells of. */
+  readonly image: { readonly from: SeenImage; readonly to: SeenImage } | undefined;
+  readonly related: readonly RelatedObject[];
+}
+
+/** Kubernetes' times are whole seconds, and our estimate of its clock moves a little. */
+const sameTimeMs = 5000;
+
+/** Its containers run, so its trouble lies outside it, e.g. with its node. */
+const isIntact = ({ phase, failing }: AppPod): boolean => phase === 'Running' && !failing;
+
+/** A change is not to blame if a pod fails without it. */
+const explainsAllPods = (app: Application, hasChange: (pod: AppPod) => boolean): boolean =>
+  listFailingPods(app).every((pod) => hasChange(pod) && !isIntact(pod));
+
+function findRevisionBefore(app: Application, revisions: readonly Revision[], start: FailureStart) {
+  // Of several updates in a row, the first may have begun the failure.
+  const candidates = revisions.flatMap((before, index) => {
+    const next = revisions[index + 1];
+    if (!next || before.differences.length === 0 || before.at > start.latest - sameTimeMs) return [];
+    const isOnlyRestarted = JSON.stringify(before.differences) === JSON.stringify(next.differences);
+    const hasChange = ({ createdAt }: AppPod): boolean => (createdAt ?? 0) > next.at - sameTimeMs;
+    // After a rollback, the revision before is the one that somebody has given up.
+    if (isOnlyRestarted || next.at < before.at || !explainsAllPods(app, hasChange)) return [];
+    const isStillServing = before.hasReadyPods && app.isRollingOut;
+    return isStillServing || hasBegunWith(next.at, start) ? before : [];
+  });
+  return candidates.findLast(({ hasReadyPods }) => hasReadyPods) ?? candidates[0];
+}
+
+function findImageChange(app: Application, pod: AppPod | undefined, start: FailureStart): AppChanges['image'] {
+  const { seenImages = [] } = app;
+  const used = pod?.images?.find(({ container }) => container === pod.failing?.name);
+  const to = used && seenImages.find((seen) => isSameImage(seen, used));
+  const from = to && findImageBefore(seenImages, to);
+  if (!from || !hasBegunWith(to.since, start)) return undefined;
+  const hasChange = ({ images = [] }: AppPod): boolean => !images.some((image) => isSameImage(image, from));
+  return explainsAllPods(app, hasChange) ? { from, to } : undefined;
+}
+
+/** Only a program that has run can be hurt by a network policy or a file's content. */
+function canAffect({ kind, name }: RelatedObject, { failing }: AppPod): boolean {
+  if (!failing) return false;
+  if (kind === 'ConfigMap' && failing.waiting?.message.endsWith(`/${name}`)) return true;
+  if (kind === 'NetworkPolicy' && failing.exit?.reason === 'OOMKilled') return false;
+  return failing.isRunning || (failing.exit !== null && !failing.waiting?.reason.includes('Image'));
+}
+
+export function findAppChanges(app: Application, history: AppHistory | undefined): AppChanges {
+  const { revisions = [], related = [] } = history ?? {};
+  const pod = findFailingPod(app);
+  const start = estimateFailureStart(app);
+  const revision = findRevisionBefore(app, revisions, start);
+  const image = findImageChange(app, pod, start);
+  const isImageInRevisions = image?.from.image !== image?.to.image && revisions.length > 1;
+
+  function isToBlame(object: RelatedObject): boolean {
+    const { kind, createdAt, changedAt } = object;
+    // A new ConfigMap comes with the revision that names it, and what is as old as the workload never differed.
+    if (kind === 'ConfigMap' && revision && createdAt === changedAt) return false;
+    const [first] = revisions;
+    if (first?.number === 1 && Math.min(changedAt, start.latest) < first.at + sameTimeMs) return false;
+    const isInTime = hasBegunWith(changedAt, start) && changedAt < start.latest + sameTimeMs;
+    return pod !== undefined && isInTime && canAffect(object, pod);
+  }
+
+  return { revision, image: isImageInRevisions ? undefined : image, related: related.filter(isToBlame) };
+}

@@ -1,0 +1,114 @@
+import type { RelatedObject, Revision, WorkloadManager } from '../../apps/history.ts';
+import { watchedOwnerKinds } from '../../apps/recorder.ts';
+import { describeDifferences, describeImages, shortenImage } from '../../apps/template-differences.ts';
+import type { Application } from '../../apps/types.ts';
+import { kubectlLine } from '../../base/command-line.ts';
+import { isOfKind, parseWorkloadKey } from '../../kubernetes/workload.ts';
+import type { Remedy } from '../finding.ts';
+import { type AppChanges, findAppChanges } from './app-changes.ts';
+import { type AppCause, type AppFacts, findFailingPod, formatOwner } from './app-facts.ts';
+
+/** One change in words, and how to undo it. */
+interface Change {
+  readonly text: string;
+  /** As in `AppCause`. */
+  readonly brief: string;
+  /** Continues a sentence, e.g. "go back to revision 3". It is absent if that would not help. */
+  readonly undo?: string;
+  readonly run?: string;
+  readonly editsWorkload?: true;
+}
+
+function formatTarget({ key }: Application): readonly string[] {
+  const { kind, namespace, name } = parseWorkloadKey(key);
+  return ['-n', namespace, `${kind.toLowerCase()}/${name}`];
+}
+
+function describeRevision(app: Application, { number, differences }: Revision, cause: AppCause): Change {
+  const kinds = new Set(differences.map(({ kind }) => kind));
+  const change = { text: describeDifferences(differences), brief: 'it fails since its update' };
+  if (!kinds.has('image') && !kinds.has('spec') && kinds.has('checksum')) return change;
+  // An update also reveals what any new pod would meet, such as a full quota or a registry that is down.
+  const isRevealed =
+    cause.shared?.name === 'image-pull' ? !kinds.has('image') : !findFailingPod(app)?.failing && !kinds.has('spec');
+  if (isRevealed && cause.brief !== null) return change;
+  return {
+    ...change,
+    undo: `go back to revision ${number} of ${formatOwner(app)}`,
+    run: kubectlLine('rollout', 'undo', ...formatTarget(app), `--to-revision=${number}`),
+    editsWorkload: true,
+  };
+}
+
+const shortenDigest = (digest: string): string => digest.slice(0, 'sha256:'.length + 12);
+
+function describeImage(app: Application, { from, to }: NonNullable<AppChanges['image']>): Change {
+  const isSameTag = from.image === to.image;
+  const image = isSameTag ? `${from.image.replace(/@.*/, '')}@${from.digest}` : from.image;
+  const words = isSameTag
+    ? {
+        text: `digest of ${to.image} ${shortenDigest(from.digest)} → ${shortenDigest(to.digest)}`,
+        undo: `pin the digest that worked in ${formatOwner(app)}`,
+      }
+    : {
+        text: describeImages(from.image, to.image),
+        undo: `go back to ${shortenImage(from.image, to.image)} in ${formatOwner(app)}`,
+      };
+  const run = kubectlLine('set', 'image', ...formatTarget(app), `${from.container}=${image}`);
+  return {
+    ...words,
+    brief: 'its new image fails',
+    editsWorkload: true,
+    ...(isOfKind(app.key, ...watchedOwnerKinds) && { run }),
+  };
+}
+
+/** Kubernetes keeps no earlier content of these, so no command can restore it. Deleting a policy would open the pods. */
+function describeObject({ key }: Application, { kind, name, createdAt, changedAt }: RelatedObject): Change {
+  const isNew = createdAt === changedAt;
+  const object = `${kind} ${name}`;
+  const undoNew = kind === 'ConfigMap' ? `restore what ${object} held before` : `allow its traffic in ${object}`;
+  return {
+    text: `${object} ${isNew ? 'created' : 'edited'}`,
+    brief: `it fails since a ${kind} changed`,
+    undo: isNew ? undoNew : `undo the edit of ${object}`,
+    run: kubectlLine('edit', kind.toLowerCase(), '-n', parseWorkloadKey(key).namespace, name),
+  };
+}
+
+function adviseManager({ tool, source }: WorkloadManager): string {
+  if (tool === 'Helm') return `Undo it in the Helm ${source} too, or the next upgrade brings it back.`;
+  if (tool === 'operator') return `Undo it in ${source}, or its operator brings it back.`;
+  return `Revert it in Git too (${source}), or ${tool} brings it back.`;
+}
+
+function adviseUndoing(changes: readonly Change[], cause: AppCause, manager: WorkloadManager | null): Remedy {
+  const undo = changes.flatMap((change) => change.undo ?? []).join(', and ');
+  if (undo === '') return cause.remedy;
+  const { next, isCauseUnknown } = cause.remedy;
+  const run = changes.flatMap((change) => change.run ?? []).join('\n');
+  const lasting = manager && changes.some(({ editsWorkload }) => editsWorkload) ? ` ${adviseManager(manager)}` : '';
+  const goBack = `${undo.charAt(0).toUpperCase()}${undo.slice(1)}.${lasting}`;
+  let advice = `${next} Or ${undo}.${lasting}`;
+  if (cause.brief === null) advice = goBack;
+  else if (isCauseUnknown) advice = `${goBack} To keep the change: ${next}`;
+  return { next: advice, ...(run && { run }) };
+}
+
+/** Adds what has changed since the application worked. If nothing else is known, that change is the cause. */
+export function withChanges(cause: AppCause, app: Application, facts: AppFacts): AppCause {
+  const history = facts.histories.get(app.key);
+  const { revision, image, related } = findAppChanges(app, history);
+  const changes = [
+    ...(revision ? [describeRevision(app, revision, cause)] : []),
+    ...(image ? [describeImage(app, image)] : []),
+    ...related.map((object) => describeObject(app, object)),
+  ];
+  if (changes.length === 0) return cause;
+  return {
+    ...cause,
+    brief: cause.brief ?? changes.find(({ undo }) => undo)?.brief ?? null,
+    evidence: [...cause.evidence, { label: 'changed', text: changes.map(({ text }) => text).join('; ') }],
+    remedy: adviseUndoing(changes, cause, history?.manager ?? null),
+  };
+}

@@ -1,0 +1,157 @@
+import * as z from 'zod';
+import type { RelatedObject, Revision, WorkloadManager } from '../../domain/apps/history.ts';
+import { listTemplateDifferences } from '../../domain/apps/template-differences.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { listSchema, oneLineSchema, selectorSchema, stringRecordSchema } from '../client/schemas.ts';
+import { countSchema } from './owners.ts';
+
+const timeSchema = z
+  .string()
+  .nullish()
+  .transform((text) => Date.parse(text ?? '') || 0);
+
+/** It has no annotations, because kubectl copies a ConfigMap's whole content into one. */
+const datedMetadataSchema = z.object({
+  name: oneLineSchema,
+  creationTimestamp: timeSchema,
+  managedFields: listSchema(z.object({ time: timeSchema, fieldsV1: z.record(z.string(), z.unknown()).nullish() })),
+});
+
+const ownedMetadataSchema = datedMetadataSchema.extend({
+  uid: z.string().nullish(),
+  labels: stringRecordSchema,
+  annotations: stringRecordSchema,
+  ownerReferences: listSchema(
+    z.object({
+      kind: oneLineSchema,
+      name: oneLineSchema,
+      uid: z.string().nullish(),
+      controller: z.boolean().nullish(),
+    }),
+  ),
+});
+
+type DatedMetadata = z.output<typeof datedMetadataSchema>;
+
+function getWriteTime({ creationTimestamp, managedFields }: DatedMetadata, ...fields: readonly string[]): number {
+  const writes = managedFields.filter(({ fieldsV1 }) => fields.some((field) => fieldsV1?.[`f:${field}`]));
+  return Math.max(creationTimestamp, ...writes.map(({ time }) => time));
+}
+
+const namedSchema = z.object({ name: z.string().nullish() }).nullish();
+
+const containersSchema = listSchema(
+  z.object({
+    env: listSchema(z.object({ valueFrom: z.object({ configMapKeyRef: namedSchema }).nullish() })),
+    envFrom: listSchema(z.object({ configMapRef: namedSchema })),
+  }),
+);
+
+const volumeSchema = z.object({
+  configMap: namedSchema,
+  projected: z.object({ sources: listSchema(z.object({ configMap: namedSchema })) }).nullish(),
+});
+
+export const workloadObjectSchema = z.object({
+  metadata: ownedMetadataSchema,
+  spec: z.object({
+    selector: selectorSchema,
+    template: z.object({
+      metadata: z.object({ labels: stringRecordSchema }).nullish(),
+      spec: z
+        .object({ containers: containersSchema, initContainers: containersSchema, volumes: listSchema(volumeSchema) })
+        .nullish(),
+    }),
+  }),
+});
+
+export type WorkloadObject = z.output<typeof workloadObjectSchema>;
+
+export function listConfigMapNames({ spec }: WorkloadObject): readonly string[] {
+  const { containers = [], initContainers = [], volumes = [] } = spec.template.spec ?? {};
+  const references = [
+    ...[...initContainers, ...containers].flatMap(({ env, envFrom }) => [
+      ...env.map(({ valueFrom }) => valueFrom?.configMapKeyRef),
+      ...envFrom.map(({ configMapRef }) => configMapRef),
+    ]),
+    ...volumes.flatMap((volume) => [volume, ...(volume.projected?.sources ?? [])]).map(({ configMap }) => configMap),
+  ];
+  return [...new Set(references.flatMap((reference) => reference?.name ?? []))];
+}
+
+export function findManager({ metadata }: WorkloadObject): WorkloadManager | null {
+  const { labels, annotations, ownerReferences } = metadata;
+  const owner = ownerReferences.find(({ controller }) => controller);
+  if (owner) return { tool: 'operator', source: `${owner.kind} ${owner.name}` };
+  const argoApp = annotations['argocd.argoproj.io/tracking-id']?.split(':')[0] ?? labels['argocd.argoproj.io/instance'];
+  const marks = [
+    ['Flux', 'HelmRelease', labels['helm.toolkit.fluxcd.io/name']],
+    ['Flux', 'Kustomization', labels['kustomize.toolkit.fluxcd.io/name']],
+    ['Argo CD', 'Application', argoApp],
+    ['Helm', 'release', annotations['meta.helm.sh/release-name']],
+  ] as const;
+  const [tool, kind, name] = marks.find((mark) => mark[2]) ?? [];
+  return tool && name ? { tool, source: `${kind} ${sanitizeLine(name)}` } : null;
+}
+
+const templateHolderSchema = z.object({ template: z.unknown().optional() }).nullish();
+
+/** A ReplicaSet or a ControllerRevision. */
+export const revisionObjectSchema = z.object({
+  metadata: ownedMetadataSchema,
+  revision: countSchema,
+  spec: templateHolderSchema,
+  data: z.object({ spec: templateHolderSchema }).nullish(),
+  status: z.object({ readyReplicas: countSchema }).nullish(),
+});
+
+type RevisionObject = z.output<typeof revisionObjectSchema>;
+
+const getNumber = ({ revision, metadata }: RevisionObject): number =>
+  revision ?? Number(metadata.annotations['deployment.kubernetes.io/revision']);
+
+const getTemplate = ({ spec, data }: RevisionObject): unknown => (spec ?? data?.spec)?.template;
+
+/** A template that is applied again keeps its object, and only gets a new number. A rollback keeps its old date. */
+function getRolloutTime({ metadata }: RevisionObject, before: RevisionObject | undefined, owner: WorkloadObject) {
+  const { creationTimestamp, annotations } = metadata;
+  if (!before || before.metadata.creationTimestamp > creationTimestamp) return creationTimestamp;
+  if (!annotations['deployment.kubernetes.io/revision-history']) return getWriteTime(metadata, 'revision');
+  // Each of these times may also be that of a later edit, such as scaling.
+  return Math.min(getWriteTime(metadata, 'spec'), getWriteTime(owner.metadata, 'spec'));
+}
+
+/** Keeps only how the templates differ, because they may hold secrets. */
+export function toRevisions(all: readonly RevisionObject[], owner: WorkloadObject): readonly Revision[] {
+  const own = all
+    .filter((one) => getNumber(one) > 0 && one.metadata.ownerReferences.some(({ uid }) => uid === owner.metadata.uid))
+    .toSorted((a, b) => getNumber(a) - getNumber(b));
+  const newest = own.map(getTemplate).at(-1);
+  return own.map((one, index) => ({
+    number: getNumber(one),
+    at: getRolloutTime(one, own[index - 1], owner),
+    hasReadyPods: Boolean(one.status?.readyReplicas),
+    differences: listTemplateDifferences(getTemplate(one), newest).map(({ kind, text }) => ({
+      kind,
+      text: sanitizeLine(text),
+    })),
+  }));
+}
+
+const toRelatedObject = (kind: RelatedObject['kind'], metadata: DatedMetadata): RelatedObject => ({
+  kind,
+  name: metadata.name,
+  createdAt: metadata.creationTimestamp,
+  changedAt: getWriteTime(metadata, 'spec', 'data', 'binaryData'),
+});
+
+export const configMapSchema = z
+  .object({ metadata: datedMetadataSchema })
+  .transform(({ metadata }) => toRelatedObject('ConfigMap', metadata));
+
+export const networkPolicySchema = z
+  .object({ metadata: datedMetadataSchema, spec: z.object({ podSelector: selectorSchema }) })
+  .transform(({ metadata, spec }) => ({
+    policy: toRelatedObject('NetworkPolicy', metadata),
+    selector: spec.podSelector ?? { matchLabels: {}, matchExpressions: [] },
+  }));

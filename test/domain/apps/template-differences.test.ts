@@ -1,0 +1,42 @@
+import { describe, expect, it } from 'vitest';
+import { describeDifferences, listTemplateDifferences } from '../../../source/domain/apps/template-differences.ts';
+
+const withContainer = (fields: object) => ({ spec: { containers: [{ name: 'web', image: 'web:1', ...fields }] } });
+const compare = (before: object, after: object): string => describeDifferences(listTemplateDifferences(before, after));
+
+describe('listTemplateDifferences', () => {
+  it.each<[(value: string) => object, string]>([
+    [(value) => ({ env: [{ name: 'TOKEN', value }] }), 'env TOKEN changed'],
+    [(value) => ({ args: [value] }), 'args changed'],
+    [(value) => ({ command: [value] }), 'command changed'],
+    [(value) => ({ livenessProbe: { exec: { command: [value] } } }), 'livenessProbe.exec.command changed'],
+    [(value) => ({ startupProbe: { httpGet: { path: `/up?key=${value}` } } }), 'startupProbe.httpGet.path changed'],
+    [(value) => ({ newField: value }), 'newField changed'],
+  ])('names a field without its value: %#', (build, text) => {
+    expect(compare(withContainer(build('secret-1')), withContainer(build('secret-2')))).toBe(text);
+  });
+
+  it('finds nothing in a restart, or in another order of variables', () => {
+    const env = [{ name: 'A' }, { name: 'B' }];
+    const metadata = {
+      annotations: { 'kubectl.kubernetes.io/restartedAt': 'now' },
+      labels: { 'pod-template-hash': 'a' },
+    };
+    expect(compare(withContainer({ env }), { metadata, ...withContainer({ env: env.toReversed() }) })).toBe('');
+  });
+
+  it('names the container if there are several', () => {
+    const build = (image: string) => ({
+      spec: { ...withContainer({}).spec, initContainers: [{ name: 'init', image }] },
+    });
+    expect(compare(build('tool:1'), build('tool:2'))).toBe('image 1 → 2 in init');
+  });
+
+  it('puts the image first, and counts what does not fit', () => {
+    const env = ['A', 'B', 'C', 'D'].map((name) => ({ name }));
+    const after = { metadata: { labels: { version: '2' } }, ...withContainer({ env, image: 'web:2' }) };
+    expect(compare(withContainer({}), after)).toBe(
+      'image 1 → 2, env A added, env B added, env C added, and 2 more fields',
+    );
+  });
+});
