@@ -279,10 +279,13 @@ export class AppRecorder {
       ...app,
       ...getOwnerTimes(entry),
       ...settleEviction(entry, app),
-      ...(app.isTroubled && { seenImages: entry.images }),
+      ...getSeenImages(entry, app),
     };
   }
 }
+
+const getSeenImages = ({ images }: Entry, { isTroubled }: Application): Pick<Application, 'seenImages'> =>
+  isTroubled ? { seenImages: images } : {};
 
 function getOwnerTimes({ owner, custom }: Entry): Pick<Application, 'changedAt' | 'unavailableSince'> {
   const changedAt = (custom?.owner ?? owner)?.changedAt;
