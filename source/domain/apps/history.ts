@@ -28,7 +28,7 @@ export interface WorkloadManager {
 }
 
 /** What the cluster remembers of a workload's changes. */
-export interface AppHistory {
+export interface WorkloadHistory {
   /** Oldest first. */
   readonly revisions: readonly Revision[];
   readonly related: readonly RelatedObject[];

@@ -1,10 +1,10 @@
-import type { AppPod, ContainerImage, SeenImage } from './types.ts';
+import type { AppPod, SeenImage, UsedImage } from './types.ts';
 
 // The cluster forgets a digest with its last pod, and keeps no revisions of an operator's pods. So a view notes both.
 
 const maxImagesPerContainer = 6;
 
-export const isSameImage = (a: ContainerImage, b: ContainerImage): boolean =>
+export const isSameImage = (a: UsedImage, b: UsedImage): boolean =>
   a.container === b.container && a.image === b.image && a.digest === b.digest;
 
 function noteImage(all: readonly SeenImage[], seen: SeenImage): readonly SeenImage[] {

@@ -38,7 +38,7 @@ export interface VolumeClaim {
   readonly canExpand: boolean | null;
 }
 
-export interface ContainerImage {
+export interface UsedImage {
   readonly container: string;
   readonly image: string;
   /** E.g. "sha256:…". It is empty until the image is pulled. */
@@ -46,7 +46,7 @@ export interface ContainerImage {
 }
 
 /** An image with which a workload's pods have been seen. */
-export interface SeenImage extends ContainerImage {
+export interface SeenImage extends UsedImage {
   /** When its first container was created. */
   readonly since: number;
   readonly hasWorked: boolean;
@@ -64,7 +64,7 @@ export interface AppPod extends PodReport {
   /** How many of its containers have begun to run. */
   readonly started: number;
   readonly image: string;
-  readonly images?: readonly ContainerImage[];
+  readonly images?: readonly UsedImage[];
   readonly createdAt: number | null;
   /** When its readiness last changed. */
   readonly changedAt: number | null;

@@ -1,4 +1,4 @@
-import type { AppHistory, RelatedObject, Revision } from '../../domain/apps/history.ts';
+import type { RelatedObject, Revision, WorkloadHistory } from '../../domain/apps/history.ts';
 import { matchesLabelSelector } from '../../domain/kubernetes/label-selector.ts';
 import { parseWorkloadKey, type WorkloadRef } from '../../domain/kubernetes/workload.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
@@ -66,7 +66,7 @@ async function readPolicies(
   return all.flatMap(({ policy, selector }) => (matchesLabelSelector(selector, labels) ? policy : []));
 }
 
-async function readHistory(api: KubernetesClient, workload: WorkloadRef): Promise<AppHistory> {
+async function readHistory(api: KubernetesClient, workload: WorkloadRef): Promise<WorkloadHistory> {
   const { kind, namespace, name, key } = workload;
   const path = getNamespacedPath(appsApi, `${kind.toLowerCase()}s`, `${namespace}/${name}`);
   const owner = await readObject(api, path, key, workloadObjectSchema);
@@ -91,5 +91,5 @@ async function readHistory(api: KubernetesClient, workload: WorkloadRef): Promis
  * Reads what has changed about a Deployment, StatefulSet or DaemonSet.
  * @throws AppError with a remedy and without secrets
  */
-export const readAppHistory = (access: ApiAccess, key: string): Promise<AppHistory> =>
+export const readWorkloadHistory = (access: ApiAccess, key: string): Promise<WorkloadHistory> =>
   withKubernetesClient(access, (api) => readHistory(api, parseWorkloadKey(key)));

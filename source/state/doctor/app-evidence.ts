@@ -11,7 +11,7 @@ import type { ClusterState } from '../cluster.ts';
 import { abortableDelay, waitForState } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
-import { type HistoryReader, loadHistories } from './app-histories.ts';
+import { loadHistories, type WorkloadHistoryReader } from './app-histories.ts';
 import { canReadInBackground } from './background-pace.ts';
 import type { PartReader } from './part-reader.ts';
 import { onlyFrom } from './part-requests.ts';
@@ -28,7 +28,7 @@ interface AppEvidenceSources {
   readonly store: DoctorStore;
   readonly parts: PartReader;
   readonly readClaims: ClaimReader;
-  readonly readHistory?: HistoryReader | undefined;
+  readonly readHistory?: WorkloadHistoryReader | undefined;
   readonly signal: AbortSignal;
 }
 

@@ -1,14 +1,14 @@
-import type { AppHistory } from '../../domain/apps/history.ts';
+import type { WorkloadHistory } from '../../domain/apps/history.ts';
 import { watchedOwnerKinds } from '../../domain/apps/recorder.ts';
 import { isOfKind } from '../../domain/kubernetes/workload.ts';
 import type { DoctorStore } from './select-diagnosis.ts';
 
 /** Resolves to null if the workload cannot be read. */
-export type HistoryReader = (key: string, signal: AbortSignal) => Promise<AppHistory | null>;
+export type WorkloadHistoryReader = (key: string, signal: AbortSignal) => Promise<WorkloadHistory | null>;
 
 interface HistorySources {
   readonly store: DoctorStore;
-  readonly readHistory?: HistoryReader | undefined;
+  readonly readHistory?: WorkloadHistoryReader | undefined;
   readonly signal: AbortSignal;
 }
 

@@ -16,7 +16,7 @@ import { isClusterFullyRead, waitUntilFullyRead } from '../fully-read.ts';
 import { followPastChanges } from '../past-changes.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClaimReader, loadAppEvidence } from './app-evidence.ts';
-import type { HistoryReader } from './app-histories.ts';
+import type { WorkloadHistoryReader } from './app-histories.ts';
 import { planFullRequests } from './full-requests.ts';
 import { PartReader, type PartSources, type ReadScope } from './part-reader.ts';
 import {
@@ -90,7 +90,7 @@ export interface DoctorOptions extends PartSources, SilentMachineReaders {
   ) => Promise<NonNullable<DoctorState['folderSettings']>>;
   /** Without this, failing applications are not examined. A plan does not need that. */
   readonly readClaims?: ClaimReader;
-  readonly readHistory?: HistoryReader;
+  readonly readHistory?: WorkloadHistoryReader;
   /** Also reads the configurations that give leads. A plan needs none. */
   readonly comparesPeers?: boolean;
   readonly mutedKinds: readonly string[];

@@ -5,7 +5,7 @@ import { AppRecorder, watchedOwnerKinds } from '../../../source/domain/apps/reco
 import { explainApp } from '../../../source/domain/doctor/pods/app-cause.ts';
 import { toAppFacts } from '../../../source/domain/doctor/pods/app-facts.ts';
 import { parseAppOwner, parseAppPod } from '../../../source/kubernetes/apps/app-objects.ts';
-import { readAppHistory } from '../../../source/kubernetes/apps/read-history.ts';
+import { readWorkloadHistory } from '../../../source/kubernetes/apps/read-history.ts';
 import { toAccess } from '../../helpers/api-access.ts';
 import { kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
 
@@ -49,7 +49,7 @@ async function explain({ items, at }: Recording, forbidden = '') {
   const apps = [...recorder.settle(at * 1000).values()];
   const app = apps.find(({ isTroubled }) => isTroubled) ?? apps[0] ?? expect.unreachable();
   const limits = { signal: new AbortController().signal, timeoutMs: 60_000 };
-  const history = await readAppHistory(
+  const history = await readWorkloadHistory(
     toAccess(kubeconfigOf({ server: `https://127.0.0.1:${port}` }), limits),
     app.key,
   );
@@ -89,7 +89,7 @@ describe('a workload that was broken on real kubelets', () => {
   );
 });
 
-describe('readAppHistory', () => {
+describe('readWorkloadHistory', () => {
   it('asks only for the metadata of the ConfigMaps that the pods use', async () => {
     const { configMapRequests, history } = await explain(readRecording('configmap-edited'));
     expect(configMapRequests).toEqual(['webapp-conf application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1']);

@@ -9,7 +9,7 @@ import { findFailedWebhook, findPodCure, podSecurityPattern } from '../remedies/
 import { type AppCause, type AppFacts, findFailingPod, formatOwner, type PodCase, splitPodId } from './app-facts.ts';
 import { explainCrash, explainMemoryKill, explainProbeKill, explainUnready } from './crash-causes.ts';
 import { explainFullVolume } from './full-volumes.ts';
-import { withChanges } from './going-back.ts';
+import { withWhatChanged } from './going-back.ts';
 import {
   explainImage,
   explainMissingObject,
@@ -123,7 +123,7 @@ export function explainApp(app: Application, facts: AppFacts): AppCause {
   // The successor of an evicted pod often just waits for the node.
   const eviction = pod?.failing ? null : explainEviction(app);
   const cause = app.trouble === 'failed run' ? explainFailedRun(app, ofPod) : (eviction ?? ofPod ?? explainOwner(app));
-  const explained = withChanges(cause, app, facts);
+  const explained = withWhatChanged(cause, app, facts);
   if (!pod) return explained;
   return { ...explained, evidence: [...explained.evidence, describePod(pod)] };
 }

@@ -1,4 +1,4 @@
-import type { AppHistory, RelatedObject, Revision } from '../../apps/history.ts';
+import type { RelatedObject, Revision, WorkloadHistory } from '../../apps/history.ts';
 import { findImageBefore, isSameImage } from '../../apps/images.ts';
 import type { Application, AppPod, SeenImage } from '../../apps/types.ts';
 import { findFailingPod, listFailingPods } from './app-facts.ts';
@@ -56,7 +56,7 @@ function canAffect({ kind, name }: RelatedObject, { failing }: AppPod): boolean 
   return failing.isRunning || (failing.exit !== null && !failing.waiting?.reason.includes('Image'));
 }
 
-export function findAppChanges(app: Application, history: AppHistory | undefined): AppChanges {
+export function findAppChanges(app: Application, history: WorkloadHistory | undefined): AppChanges {
   const { revisions = [], related = [] } = history ?? {};
   const pod = findFailingPod(app);
   const start = estimateFailureStart(app);

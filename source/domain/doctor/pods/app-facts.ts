@@ -1,4 +1,4 @@
-import type { AppHistory } from '../../apps/history.ts';
+import type { WorkloadHistory } from '../../apps/history.ts';
 import type { Application, AppPod, VolumeClaim } from '../../apps/types.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { parseWorkloadKey } from '../../kubernetes/workload.ts';
@@ -20,7 +20,7 @@ export interface AppFacts {
   /** The key is the pod's ID. */
   readonly crashErrors: ReadonlyMap<string, CrashErrors>;
   /** The key is the application's. */
-  readonly histories: ReadonlyMap<string, AppHistory>;
+  readonly histories: ReadonlyMap<string, WorkloadHistory>;
   readonly fullVolumes: readonly PodVolume[];
 }
 

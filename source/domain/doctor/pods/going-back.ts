@@ -96,7 +96,7 @@ function adviseUndoing(changes: readonly Change[], cause: AppCause, manager: Wor
 }
 
 /** Adds what has changed since the application worked. If nothing else is known, that change is the cause. */
-export function withChanges(cause: AppCause, app: Application, facts: AppFacts): AppCause {
+export function withWhatChanged(cause: AppCause, app: Application, facts: AppFacts): AppCause {
   const history = facts.histories.get(app.key);
   const { revision, image, related } = findAppChanges(app, history);
   const changes = [
