@@ -13,8 +13,10 @@ export interface AppChanges {
   readonly related: readonly RelatedObject[];
 }
 
-/** Kubernetes' times are whole seconds, and our estimate of its clock moves a little. */
+/** Kubernetes' times are whole seconds, and objects that are applied together may differ by a few. */
 const sameTimeMs = 5000;
+/** Pods and revisions are read apart, and a slow response makes the cluster's clock seem late. */
+const maxClockErrorMs = 30_000;
 
 /** Its containers run, so its trouble lies outside it, e.g. with its node. */
 const isIntact = ({ phase, failing }: AppPod): boolean => phase === 'Running' && !failing;
@@ -29,7 +31,7 @@ function findRevisionBefore(app: Application, revisions: readonly Revision[], st
     const next = revisions[index + 1];
     if (!next || before.differences.length === 0 || before.at > start.latest - sameTimeMs) return [];
     const isOnlyRestarted = JSON.stringify(before.differences) === JSON.stringify(next.differences);
-    const hasChange = ({ createdAt }: AppPod): boolean => (createdAt ?? 0) > next.at - sameTimeMs;
+    const hasChange = ({ createdAt }: AppPod): boolean => (createdAt ?? 0) > next.at - maxClockErrorMs;
     // After a rollback, the revision before is the one that somebody has given up.
     if (isOnlyRestarted || next.at < before.at || !explainsAllPods(app, hasChange)) return [];
     const isStillServing = before.hasReadyPods && app.isRollingOut;
