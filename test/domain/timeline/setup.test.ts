@@ -1,11 +1,12 @@
 import { expect, it } from 'vitest';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
 import { listSetupChanges, noteSetup } from '../../../source/domain/timeline/setup.ts';
 import { minute, upgradeNode, withExtensions } from '../../helpers/upgrades.ts';
 
 const intel = (...names: string[]) => withExtensions(upgradeNode('intel'), ...names);
 const first = noteSetup(intel('iscsi-tools', 'i915-ucode'), [], minute(-500), minute(-100));
-const changesTo = (node, bootedAt = minute(0)) =>
+const changesTo = (node: NodeRecord, bootedAt = minute(0)) =>
   listSetupChanges([...new Set([...first, ...noteSetup(node, first, bootedAt, minute(60))])]);
 
 it('dates a lost extension by the boot, also if the view was closed then', () => {

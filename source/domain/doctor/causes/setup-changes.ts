@@ -52,7 +52,7 @@ export const describeSetupChange = (change: SetupChange, node: NodeRecord) => ({
 });
 
 /** A failure on one node. */
-export interface NodeFailure {
+export interface FailureOnNode {
   readonly host: NodeRecord | undefined;
   readonly nodes: readonly NodeRecord[];
   /** What Kubernetes, Talos or a log says about it. */
@@ -98,7 +98,7 @@ const maxDrainMs = 30 * minuteMs;
  * other cause. Going back to the old Talos version would not bring it back, so this remedy replaces that one.
  */
 export function blameMissingExtensions(
-  { host, nodes, errors, since }: NodeFailure,
+  { host, nodes, errors, since }: FailureOnNode,
   known: Remedy,
 ): { readonly evidence: FindingEvidenceItem; readonly remedy: Remedy } | null {
   if (!host) return null;

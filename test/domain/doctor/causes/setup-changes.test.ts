@@ -1,9 +1,14 @@
 import { describe, expect, it } from 'vitest';
+import { loadingState } from '../../../../source/domain/base/loaded.ts';
+import type { NodeRecord } from '../../../../source/domain/cluster/nodes/node.ts';
+import type { SetupChange } from '../../../../source/domain/cluster/nodes/setup-change.ts';
+import type { VersionChange } from '../../../../source/domain/cluster/nodes/version-change.ts';
 import { listChangesBeforeProblem } from '../../../../source/domain/doctor/causes/changes-before.ts';
 import { withLeads } from '../../../../source/domain/doctor/causes/finding-groups.ts';
 import { blameMissingExtensions } from '../../../../source/domain/doctor/causes/setup-changes.ts';
 import { withUpgradeBlame } from '../../../../source/domain/doctor/causes/upgrades.ts';
-import { completeFinding } from '../../../../source/domain/doctor/finding.ts';
+import type { DiagnosedNode } from '../../../../source/domain/doctor/diagnosed-node.ts';
+import { completeFinding, type Remedy } from '../../../../source/domain/doctor/finding.ts';
 import { crashingPod, minute, troubledApp, upgradeNode, withExtensions } from '../../../helpers/upgrades.ts';
 
 const iscsiError = 'nsenter: failed to execute iscsiadm: No such file or directory';
@@ -16,7 +21,7 @@ const peers = (['ryzen', 'm1mac'] as const).map((name) => withExtensions(upgrade
 const restore = 'talos-tui extensions add iscsi-tools util-linux-tools -n intel';
 
 describe('a missing extension', () => {
-  const blame = (host, error: string, remedy, since = 2, others = peers) =>
+  const blame = (host: NodeRecord, error: string, remedy: Remedy, since = 2, others = peers) =>
     blameMissingExtensions({ host, nodes: [host, ...others], errors: [error], since: minute(since) }, remedy);
 
   it('is restored with all that went with it, if the error names it, however much later', () => {
@@ -45,24 +50,26 @@ describe('a missing extension', () => {
 
   it('replaces the advice to go back to the old version, which would lack it too', () => {
     const app = troubledApp(1, [crashingPod('intel', 1)], {
-      blame: { node: 'intel', change: intel.versionChange, isProven: true },
+      blame: { node: 'intel', change: intel.versionChange as VersionChange, isProven: true },
     });
     const finding = completeFinding({ name: 'pods', text: '', since: minute(1), ...unknown }, null);
-    const run = (host) => withUpgradeBlame(finding, [app], { nodes: [host], now: minute(5) }).run;
+    const run = (host: NodeRecord) => withUpgradeBlame(finding, [app], { nodes: [host], now: minute(5) }).run;
     expect([run(intel), run(bare)]).toEqual([restore, 'talos-tui upgrade --to v1.13.3']);
   });
 });
 
 describe('the row of what changed on a node', () => {
-  function explain(setupChanges, remedy, since = 2) {
+  function explain(setupChanges: readonly SetupChange[], remedy: Remedy, since = 2) {
     const node = { ...upgradeNode('intel'), setupChanges };
     const cause = completeFinding({ name: 'service', text: '', since: minute(since), ...remedy }, node.address);
-    const diagnosed = { node, getDetail: () => ({ status: 'loading' }) };
+    const diagnosed = { node, getDetail: () => loadingState } as unknown as DiagnosedNode;
     const before = listChangesBeforeProblem({ cause, addresses: [node.address] }, [], [diagnosed], minute(60));
-    return withLeads(cause, [{ cause, each: [cause], before }]);
+    return withLeads(cause, [
+      { key: '', cause, each: [cause], nodes: [], addresses: [], follows: [], before, ruledOut: null },
+    ]);
   }
-  const kubelet = { part: 'kubelet', at: minute(0), from: 'v1.34.1', to: 'v1.35.0' };
-  const address = { part: 'address', at: minute(0), from: '192.0.2.7', to: '192.0.2.77' };
+  const kubelet = { part: 'kubelet', at: minute(0), from: 'v1.34.1', to: 'v1.35.0' } as const;
+  const address = { part: 'address', at: minute(0), from: '192.0.2.7', to: '192.0.2.77' } as const;
 
   it('offers the way back if nothing else explains the problem', () => {
     expect(explain([kubelet], unknown)).toMatchObject({
