@@ -1,6 +1,6 @@
 import type { FullCheck } from '../domain/answer/healthy-answer.ts';
 import type { AppCheck } from '../domain/apps/app-checks.ts';
-import type { AppRecord } from '../domain/apps/types.ts';
+import type { AppPod, AppRecord } from '../domain/apps/types.ts';
 import { fullAllowance, type ReadAllowance } from '../domain/base/allowance.ts';
 import type { Failure } from '../domain/base/failure.ts';
 import { type Loaded, loadingState } from '../domain/base/loaded.ts';
@@ -96,6 +96,8 @@ export interface ClusterState {
   readonly podReports?: Loaded<readonly PodReport[]>;
   /** The record of applications. It is undefined until the first attempt to read it has ended. */
   readonly apps?: Loaded<AppRecord>;
+  /** The latest pods of Jobs that have crashed and may soon be deleted. */
+  readonly crashedJobPods?: readonly AppPod[];
   /** How the applications were before and after changes of version, oldest first. */
   readonly appChecks?: readonly AppCheck[];
   /** What the controllers in the cluster last said about Talos. */

@@ -83,7 +83,8 @@ function findLead({ key, subject, finding, effects }: ClusterProblem, apps: read
   const app = cause ?? affected[0];
   if (!app) return null;
   const failing = listFailingPods(app);
-  return { app, pod: failing.find(isOnNode) ?? findFailingPod(app), isCause: app === cause };
+  const pod = failing.find(isOnNode) ?? findFailingPod(app);
+  return { app, pod: pod?.isLeaving ? undefined : pod, isCause: app === cause };
 }
 
 const isSilence = ({ finding }: ClusterProblem): boolean => finding?.name === 'not-responding';

@@ -1,25 +1,11 @@
 import { formatNameList } from '../base/count-text.ts';
 import { minuteMs } from '../base/duration.ts';
-import type { PodWarning } from '../tabs/pods.ts';
-import { findRecurringExit } from './restart-loops.ts';
+import { findRecurringEviction } from './evictions.ts';
+import type { AppEvidence } from './evidence.ts';
+import { findRecurringExit, withoutOldExit } from './restart-loops.ts';
 import { listStillServingPods } from './services.ts';
 import { hasLastingError, hasLastingRefusal } from './stated-errors.ts';
-import type { Application, AppOwner, AppPeriod, AppPod, AppService, PodCrash, RecordedFailure } from './types.ts';
-
-/** Everything that is known of one workload at this moment. */
-export interface AppEvidence {
-  readonly key: string;
-  readonly pods: readonly AppPod[];
-  readonly owner: AppOwner | undefined;
-  readonly wanted: number;
-  readonly services: readonly AppService[];
-  readonly emptyServices: readonly string[];
-  readonly refusal: string | null;
-  readonly failures: readonly RecordedFailure[];
-  readonly downNodes: ReadonlySet<string>;
-  /** Called only while something is wrong. */
-  listEvents(): readonly PodWarning[];
-}
+import type { Application, AppPeriod, AppPod, PodCrash, RecordedFailure } from './types.ts';
 
 const maxKeptPerApp = 50;
 /** A pod usually moves or restarts sooner. */
@@ -164,7 +150,7 @@ function assessState(evidence: AppEvidence, before: Application | undefined, now
   const { key, owner, wanted, emptyServices, downNodes, failures, refusal } = evidence;
   const pods = evidence.pods
     .filter(({ isLeaving }) => !isLeaving)
-    .map((pod) => (downNodes.has(pod.node) ? { ...pod, problem: nodeDownProblem } : pod));
+    .map((pod) => (downNodes.has(pod.node) ? { ...pod, problem: nodeDownProblem } : withoutOldExit(pod)));
   const failing = pods.filter(({ problem }) => problem !== null);
   const ready = pods.length - failing.length;
   const state = getState(ready, evidence);
@@ -200,12 +186,24 @@ function assessState(evidence: AppEvidence, before: Application | undefined, now
     periods,
     failures,
   } as const;
-  const isTroubled = isAppTroubled(app, evidence, now);
-  const recurring = !isTroubled && findRecurringExit(evidence, before, now);
-  if (!recurring) return { ...app, isTroubled };
-  if (state !== 'up') return { ...app, isTroubled: true };
-  const reason = `restarted after ${recurring.exit}`;
-  return { ...app, isTroubled: true, trouble: 'between crashes', reason, node: recurring.node };
+  return withTrouble(app, evidence, before, now);
+}
+
+/** Being up between two crashes or evictions is no recovery. */
+function withTrouble(
+  app: Omit<Application, 'isTroubled'>,
+  evidence: AppEvidence,
+  before: Application | undefined,
+  now: number,
+): Application {
+  const eviction = findRecurringEviction(evidence.evictions, evidence.owner?.changedAt ?? 0, now);
+  const troubled = { ...app, isTroubled: true, ...(eviction && { eviction: eviction.message }) };
+  if (isAppTroubled(app, evidence, now)) return troubled;
+  const exit = findRecurringExit(evidence, before, now);
+  if (!exit && !eviction) return { ...app, isTroubled: false };
+  if (app.state !== 'up') return troubled;
+  if (!exit) return { ...troubled, trouble: 'between evictions', reason: 'its pods keep being evicted' };
+  return { ...troubled, trouble: 'between crashes', reason: `restarted after ${exit.exit}`, node: exit.node };
 }
 
 /** Whether something is wrong with it, even if that is not worth reporting yet. */

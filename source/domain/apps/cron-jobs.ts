@@ -39,7 +39,7 @@ function findRunFailure(cronJob: WatchedCronJob, run: CronJobRun | undefined): R
 }
 
 /** Nothing is down between two runs, so it wants no pod, and is `up`. */
-const toApplication = (key: string, failure: RunFailure): Application => ({
+export const toRunApplication = (key: string, failure: RunFailure): Application => ({
   key,
   state: 'up',
   ...failure,
@@ -60,6 +60,7 @@ const toApplication = (key: string, failure: RunFailure): Application => ({
 
 /** Jobs that belong to no CronJob may fail without end. */
 const maxFailedPods = 200;
+const maxRestartingPods = 3;
 
 /** Remembers each CronJob's last run, also after its Job was deleted. */
 export class CronJobRecorder {
@@ -90,13 +91,35 @@ export class CronJobRecorder {
   }
 
   putPod(pod: AppPod): void {
-    if (pod.owner === undefined || !(pod.phase === 'Failed' || pod.crash)) return;
+    if (pod.isLeaving) this.removePod(pod.id);
+    const isKnown = pod.isLeaving && [...this.#failedPods.values()].some(({ id }) => id === pod.id);
+    // The exit with which a deleted pod ends is not the one that it has failed with.
+    if (isKnown || pod.owner === undefined || !(pod.phase === 'Failed' || pod.crash)) return;
     const job = pod.id.replace(/\/.*/, `/${pod.owner}`);
     if ((pod.createdAt ?? 0) < (this.#failedPods.get(job)?.createdAt ?? 0)) return;
     this.#failedPods.set(job, pod);
     const [oldest] = this.#failedPods.keys();
     if (oldest && this.#failedPods.size > maxFailedPods) this.#failedPods.delete(oldest);
     this.#hasChanged = true;
+  }
+
+  /** Keeps how the pod has failed, and notes that no command can name it any more. */
+  removePod(id: string): void {
+    for (const [job, pod] of this.#failedPods) {
+      if (pod.id !== id || pod.isLeaving) continue;
+      this.#failedPods.set(job, { ...pod, isLeaving: true });
+      this.#hasChanged = true;
+    }
+  }
+
+  /** @param job - "NAMESPACE/NAME" */
+  findFailedPod(job: string): AppPod | undefined {
+    return this.#failedPods.get(job);
+  }
+
+  /** Lists the latest pods that restart in place. Their Job deletes them when it gives up, and their logs with them. */
+  listRestartingPods(): readonly AppPod[] {
+    return [...this.#failedPods.values()].filter(({ phase }) => phase !== 'Failed').slice(-maxRestartingPods);
   }
 
   /** Lists the CronJobs whose last run has failed. Returns null if nothing has arrived since the last call. */
@@ -112,7 +135,7 @@ export class CronJobRecorder {
       if (!failure) return [];
       const { namespace } = parseWorkloadKey(cronJob.id);
       const failedPod = failure.failedJob && this.#failedPods.get(`${namespace}/${failure.failedJob.name}`);
-      return { ...toApplication(cronJob.id, failure), ...(failedPod && { failedPod }) };
+      return { ...toRunApplication(cronJob.id, failure), ...(failedPod && { failedPod }) };
     });
   }
 }

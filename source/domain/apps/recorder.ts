@@ -1,9 +1,14 @@
 import { minuteMs } from '../base/duration.ts';
-import { isOfKind } from '../kubernetes/workload.ts';
+import { isOfKind, toWorkloadKey } from '../kubernetes/workload.ts';
 import type { PodWarning } from '../tabs/pods.ts';
 import { assessApp, isUnwell, noteFailure } from './assess.ts';
 import { CronJobRecorder } from './cron-jobs.ts';
+import { type EndedPod, EventReadPlan, type EventSubject, listAppSubjects, listEndedSubjects } from './event-reads.ts';
+import { listEvictionsInEvents } from './evictions.ts';
+import type { Eviction } from './evidence.ts';
 import { noteImages } from './images.ts';
+import { JobRecorder } from './jobs.ts';
+import { isRestartingAgain } from './restart-loops.ts';
 import { ServiceRecorder } from './services.ts';
 import type {
   Application,
@@ -27,7 +32,9 @@ interface Entry {
   /** When it last wanted fewer pods than before. */
   loweredAt?: number;
   refusal: string | null;
-  evicted?: Required<Pick<Application, 'evictedFrom' | 'eviction'>> | undefined;
+  /** The latest eviction since it was last up. */
+  evicted?: (Eviction & { readonly node: string }) | undefined;
+  evictions: readonly Eviction[];
   images: readonly SeenImage[];
   failures: readonly RecordedFailure[];
 }
@@ -38,26 +45,44 @@ export const watchedOwnerKinds = ['Deployment', 'StatefulSet', 'DaemonSet'] as c
 const ownerRereadMs = 15_000;
 /** A Service that loses its pods this soon after a scale-down has lost them to it. */
 const scaleDownMs = 10 * minuteMs;
+const maxKeptEvictions = 50;
+const maxEndedPods = 3;
 const noServices: readonly string[] = [];
 
 const hasWatchedOwner = ({ workload, ownerApi }: AppPod): boolean =>
   ownerApi === undefined && workload !== null && isOfKind(workload, ...watchedOwnerKinds);
 
-function noteFinishedPod(entry: Entry, before: AppPod | undefined, pod: AppPod): void {
-  if (pod.isEvicted) entry.evicted = { evictedFrom: pod.node, eviction: pod.problem ?? '' };
+function noteEvictions(entry: Entry, added: readonly Eviction[]): void {
+  entry.evictions = [...entry.evictions, ...added].sort((a, b) => a.at - b.at).slice(-maxKeptEvictions);
+}
+
+function noteFinishedPod(entry: Entry, before: AppPod | undefined, pod: AppPod, now: number): void {
+  if (pod.isEvicted) {
+    const eviction = { pod: pod.id, at: pod.changedAt ?? pod.createdAt ?? now, message: pod.problem ?? '' };
+    if (eviction.at >= (entry.evicted?.at ?? 0)) entry.evicted = { ...eviction, node: pod.node };
+    noteEvictions(entry, [eviction]);
+  }
   if (before?.phase === 'Pending' && !pod.isLeaving) entry.refusal = `${pod.node} refuses its pods: ${pod.problem}`;
 }
 
-/** Forgets an eviction once the application is up again. */
-function settleEviction(entry: Entry, { state }: Application): Pick<Application, 'evictedFrom' | 'eviction'> {
-  if (state === 'up') entry.evicted = undefined;
-  return entry.evicted ?? {};
+/** An evicted pod stays listed for a long time. One that ended this long before a failure has not begun it. */
+const maxEvictionLeadMs = 10 * minuteMs;
+
+/** Forgets an eviction once the application is up again, unless another is likely. */
+function settleEviction(entry: Entry, app: Application): Pick<Application, 'evictedFrom' | 'eviction'> {
+  const { evicted } = entry;
+  const isOver = app.state === 'up' && app.eviction === undefined;
+  if (isOver) entry.evicted = undefined;
+  if (isOver || !evicted || app.since - evicted.at > maxEvictionLeadMs) return {};
+  return { evictedFrom: evicted.node, eviction: app.eviction ?? evicted.message };
 }
 
 /** Builds the record of applications from changes of pods, owners and Services. A change costs only its own workload. */
 export class AppRecorder {
   readonly cronJobs = new CronJobRecorder();
-  #failedCronJobs: AppRecord = new Map();
+  readonly jobs = new JobRecorder();
+  #failedCronJobs: readonly Application[] = [];
+  #troubledRuns: AppRecord = new Map();
   readonly #pods = new Map<string, AppPod>();
   readonly #entries = new Map<string, Entry>();
   readonly #services = new ServiceRecorder();
@@ -65,7 +90,10 @@ export class AppRecorder {
   /** When each owner that is not watched should be read next. */
   readonly #ownerReadTimes = new Map<string, number>();
   #record: AppRecord = new Map();
-  #events = new EventReading();
+  readonly #events = new EventReading();
+  readonly #eventReads = new EventReadPlan();
+  #endedPods: readonly EndedPod[] = [];
+  #hasNewEvents = false;
   #downNodes: ReadonlySet<string> = new Set();
 
   /** With those that belong to no application, such as static pods. */
@@ -85,7 +113,7 @@ export class AppRecorder {
   }
 
   #open(key: string): Entry {
-    const entry = this.#entries.get(key) ?? { pods: new Map(), refusal: null, failures: [], images: [] };
+    const entry = this.#entries.get(key) ?? { pods: new Map(), refusal: null, failures: [], images: [], evictions: [] };
     this.#entries.set(key, entry);
     this.#changed.add(key);
     return entry;
@@ -94,15 +122,16 @@ export class AppRecorder {
   putPod(pod: AppPod, now: number): void {
     const before = this.#pods.get(pod.id);
     const isFinished = pod.phase === 'Failed' || pod.phase === 'Succeeded';
-    if (isFinished || before?.workload !== pod.workload) this.removePod(pod.id);
+    if (isFinished || before?.workload !== pod.workload) this.#dropPod(pod.id);
     if (!isFinished) this.#pods.set(pod.id, pod);
     if (pod.workload === null) {
       this.cronJobs.putPod(pod);
+      if (!isFinished) this.jobs.putPod(pod);
       return;
     }
     const entry = this.#open(pod.workload);
     if (isFinished) {
-      noteFinishedPod(entry, before, pod);
+      noteFinishedPod(entry, before, pod, now);
       return;
     }
     entry.pods.set(pod.id, pod);
@@ -115,7 +144,15 @@ export class AppRecorder {
       entry.failures = noteFailure(entry.failures, before, pod, now);
   }
 
-  removePod(id: string): void {
+  removePod(id: string, now = 0): void {
+    const { workload, isLeaving } = this.#pods.get(id) ?? {};
+    if (workload && !isLeaving) this.#endedPods = [...this.#endedPods, { id, at: now }].slice(-maxEndedPods);
+    if (!workload) this.cronJobs.removePod(id);
+    this.#dropPod(id);
+  }
+
+  #dropPod(id: string): void {
+    this.jobs.removePod(id);
     const workload = this.#pods.get(id)?.workload;
     this.#pods.delete(id);
     if (!workload) return;
@@ -157,8 +194,41 @@ export class AppRecorder {
 
   /** @param events - all warning events of the cluster */
   setEvents(events: readonly PodWarning[]): void {
-    this.#events = new EventReading(events);
-    for (const app of this.#record.values()) if (isUnwell(app)) this.#changed.add(app.key);
+    this.#events.setWarnings(events);
+    this.#hasNewEvents = true;
+  }
+
+  /** Returns the keys of the objects whose events should be read now. They then count as read. */
+  takeEventsToRead(now: number): readonly string[] {
+    return this.#eventReads.takeDue(() => this.#listEventSubjects(now), now);
+  }
+
+  /** @param events - all events of this object */
+  setObjectEvents(key: string, events: readonly PodWarning[]): void {
+    this.#events.setObjectEvents(key, events, (known) => this.#eventReads.isFollowed(known));
+    this.#hasNewEvents = true;
+  }
+
+  #listEventSubjects(now: number): readonly EventSubject[] {
+    const ofApps = [...this.#entries].flatMap(([key, { pods }]) =>
+      listAppSubjects({ key, pods: [...pods.values()], app: this.#record.get(key), downNodes: this.#downNodes }, now),
+    );
+    const ofJobs = this.jobs.listEventSubjects((key) => this.#troubledRuns.has(key), now);
+    return [...ofApps, ...ofJobs, ...listEndedSubjects(this.#endedPods, now)];
+  }
+
+  #noteNewEvents(now: number): void {
+    this.#hasNewEvents = false;
+    const evictions = this.#events.listEvictions();
+    for (const [key, entry] of this.#entries) {
+      const app = this.#record.get(key);
+      const added = listEvictionsInEvents(key, evictions).filter(
+        ({ pod, at }) => !entry.evictions.some((known) => known.pod === pod && known.at === at),
+      );
+      if (added.length > 0) noteEvictions(entry, added);
+      if (added.length > 0 || (app && (isUnwell(app) || app.pods.some((pod) => isRestartingAgain(pod, now)))))
+        this.#changed.add(key);
+    }
   }
 
   /** @param names - their names in Kubernetes */
@@ -184,11 +254,12 @@ export class AppRecorder {
   /** Returns the same record if nothing has changed. Time alone can make an application troubled. */
   settle(now: number): AppRecord {
     for (const key of this.#services.settle(this.#pods, this.#downNodes, now)) this.#changed.add(key);
-    this.#settleCronJobs();
+    if (this.#hasNewEvents) this.#noteNewEvents(now);
+    this.#settleRuns(now);
     const waiting = [...this.#record.values()].filter(dependsOnTime).map(({ key }) => key);
     let next: Map<string, Application> | undefined;
     for (const key of new Set([...this.#changed, ...waiting])) {
-      const app = this.#getFailedCronJob(key) ?? this.#assess(key, now);
+      const app = this.#troubledRuns.get(key) ?? this.#assess(key, now);
       if (app) this.#planOwnerRead(app, now);
       if (!this.#changed.has(key) && app?.isTroubled === this.#record.get(key)?.isTroubled) continue;
       next ??= new Map(this.#record);
@@ -200,23 +271,25 @@ export class AppRecorder {
     return this.#record;
   }
 
-  /** A CronJob is in the record only while its last run has failed. */
-  #settleCronJobs(): void {
-    const failed = this.cronJobs.settle();
-    if (!failed) return;
-    const before = this.#failedCronJobs;
-    this.#failedCronJobs = new Map(failed.map((app) => [app.key, app]));
-    for (const key of [...before.keys(), ...this.#failedCronJobs.keys()]) {
-      const old = before.get(key);
-      const current = this.#failedCronJobs.get(key);
-      if (old?.since !== current?.since || old?.failedPod !== current?.failedPod) this.#changed.add(key);
-    }
-  }
-
-  #getFailedCronJob(key: string): Application | undefined {
-    const app = this.#failedCronJobs.get(key);
-    if (!app?.failedPod) return app;
-    return { ...app, events: this.#events.listFor(key, [app.failedPod], this.#record.get(key)?.events) };
+  /** A CronJob or Job is in the record only while its last run has failed, or cannot start. */
+  #settleRuns(now: number): void {
+    const before = this.#troubledRuns;
+    this.#failedCronJobs = this.cronJobs.settle() ?? this.#failedCronJobs;
+    const ofJobs = this.jobs.listTroubled(
+      {
+        downNodes: this.#downNodes,
+        listEvents: (job, pods) => this.#events.listFor(toWorkloadKey('Job', job), pods),
+        findFailedPod: (job) => this.cronJobs.findFailedPod(job),
+      },
+      now,
+    );
+    const withEvents = (app: Application): Application =>
+      app.failedPod
+        ? { ...app, events: this.#events.listFor(app.key, [app.failedPod], before.get(app.key)?.events) }
+        : app;
+    this.#troubledRuns = new Map([...this.#failedCronJobs, ...ofJobs].map((app) => [app.key, withEvents(app)]));
+    for (const key of [...before.keys(), ...this.#troubledRuns.keys()])
+      if (JSON.stringify(before.get(key)) !== JSON.stringify(this.#troubledRuns.get(key))) this.#changed.add(key);
   }
 
   #planOwnerRead({ key, state }: Application, now: number): void {
@@ -270,6 +343,7 @@ export class AppRecorder {
       emptyServices,
       refusal,
       failures,
+      evictions: entry.evictions,
       downNodes: this.#downNodes,
       listEvents: () => this.#events.listFor(key, pods, before?.events),
     };
@@ -297,4 +371,4 @@ function getOwnerTimes({ owner, custom }: Entry): Pick<Application, 'changedAt' 
 
 /** Time alone may begin or end its trouble. */
 const dependsOnTime = ({ state, isTroubled, isRollingOut, trouble }: Application): boolean =>
-  isTroubled ? trouble === 'between crashes' : state !== 'up' || isRollingOut;
+  isTroubled ? trouble === 'between crashes' || trouble === 'between evictions' : state !== 'up' || isRollingOut;

@@ -1,5 +1,6 @@
 import { minuteMs } from '../base/duration.ts';
-import type { AppEvidence } from './assess.ts';
+import type { AppEvidence } from './evidence.ts';
+import { findProbeKill } from './probe-kills.ts';
 import type { Application, AppPod, FailingContainer } from './types.ts';
 
 // A pod in a crash loop is ready for a while after each restart. That is no recovery.
@@ -17,7 +18,19 @@ export function mayExitAgain({ restart }: FailingContainer, now: number): boolea
   return now - restart.at < Math.min(stableRunMs, 2 * restart.lastRunMs + reportDelayMs);
 }
 
-/** The same by the record, for a pod whose status has lost its last exit. */
+export const isRestartingAgain = ({ restarts, failing }: AppPod, now: number): boolean =>
+  restarts >= 2 && failing !== undefined && mayExitAgain(failing, now);
+
+/** An exit explains nothing if the container had recovered from it by the time that the pod became unready. */
+export function withoutOldExit(pod: AppPod): AppPod {
+  const { problem, failing, changedAt } = pod;
+  if (problem === null || !failing?.restart || changedAt === null) return pod;
+  if (changedAt - failing.restart.at < reportDelayMs || mayExitAgain(failing, changedAt)) return pod;
+  const { restart, lastRun, ...container } = failing;
+  return { ...pod, crash: null, failing: { ...container, exit: null } };
+}
+
+/** Like `findRecentExit`, but by the record, for a pod whose status has lost its last exit. */
 function findRecordedCrash({ id, changedAt }: AppPod, { failures }: AppEvidence, now: number): string | null {
   const last = failures.findLast(({ pod }) => pod === id);
   if (!last?.crash || last.readyMs <= 0 || last.readyMs >= stableRunMs) return null;
@@ -34,11 +47,19 @@ function findRecentExit({ failing, crash }: AppPod, now: number): string | null 
 const isInUnwatchedLoop = ({ restarts, failing }: AppPod): boolean =>
   restarts >= unwatchedLoop.minRestarts && (failing?.restart?.lastRunMs ?? Infinity) < unwatchedLoop.maxRunMs;
 
-/** Returns the exit that is likely to happen again. It only prolongs trouble, except at the first look. */
+/** Without a readiness probe, such a pod never looks unready. */
+const isKilledAgain = (pod: AppPod, { listEvents }: AppEvidence, now: number): boolean =>
+  isRestartingAgain(pod, now) && findProbeKill(pod, listEvents())?.isRepeated === true;
+
+/**
+ * Returns the exit that is likely to happen again. It only prolongs trouble, except at the first look, and for a probe
+ * that has killed twice.
+ */
 export function findRecurringExit(evidence: AppEvidence, before: Application | undefined, now: number) {
-  if (before && !before.isTroubled) return null;
   for (const pod of evidence.pods) {
-    if (pod.isLeaving || pod.restarts < 2 || (!before && !isInUnwatchedLoop(pod))) continue;
+    if (pod.isLeaving || pod.restarts < 2) continue;
+    const isKnownLoop = before ? before.isTroubled : isInUnwatchedLoop(pod);
+    if (!isKnownLoop && !isKilledAgain(pod, evidence, now)) continue;
     const exit = findRecordedCrash(pod, evidence, now) ?? findRecentExit(pod, now);
     if (exit !== null) return { exit, node: pod.node };
   }

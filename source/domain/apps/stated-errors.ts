@@ -1,37 +1,76 @@
 import { minuteMs } from '../base/duration.ts';
 import type { PodWarning } from '../tabs/pods.ts';
-import type { AppEvidence } from './assess.ts';
+import type { AppEvidence } from './evidence.ts';
 import type { AppPod } from './types.ts';
+import { isAboutClaimOf, isAboutPod, isStartFailure } from './warnings.ts';
 
-// No rollout gets past these errors, so they end its grace.
+// Tells an error that Kubernetes states from what is merely slow. No rollout gets past an error, so that ends its grace.
 
 /** An operator may need a moment to create a Secret, and a pipeline to push an image. */
-const specErrorGraceMs = 2 * minuteMs;
-/** A volume, a node or the pod network may take this long to become available. */
-const startErrorGraceMs = 5 * minuteMs;
+export const errorGraceMs = 2 * minuteMs;
 
-const specErrorPattern = /^(?:CreateContainerConfigError|InvalidImageName|ErrImage\w+|ImagePullBackOff)$/;
+const waitingErrorPattern = /Error$|^(?:InvalidImageName|ErrImage\w+|ImagePullBackOff)$/;
 
-const isFailureOf = ({ id }: AppPod, { namespace, object, reason }: PodWarning): boolean =>
-  object.replace('Pod', namespace) === id && /^Failed(?:Mount|AttachVolume|MapVolume|CreatePod\w+)$/.test(reason);
+/** These say only that something is not there yet, such as a volume that is being created, or leaves another node. */
+const delayPattern =
+  /timed out waiting|deadline ?exceeded|code = Aborted|Unable to attach or mount volumes|already exclusively attached|QPS exceeded/i;
+
+/** A program that is still starting refuses the connection, or responds with a server error. */
+const wrongProbePattern = /^Readiness probe .*(?:statuscode: 40[0-5]|executable file not found|HTTP response to HTTPS)/;
+
+/** A node that is being drained or rebooted will take pods again. */
+const absentNodePattern = /were unschedulable|untolerated taint \{node\.kubernetes\.io\//;
+
+const volumeWaitPattern = /unbound immediate PersistentVolumeClaims|PreBind plugin/;
+
+type PodSurroundings = Pick<AppEvidence, 'listEvents' | 'downNodes'>;
+
+export const findSchedulerVerdict = ({ warnings }: AppPod): string | undefined =>
+  warnings.find(({ held }) => held?.state === 'Pending')?.message;
+
+const isClaimError = ({ reason, message }: PodWarning): boolean =>
+  ['FailedBinding', 'ProvisioningFailed'].includes(reason) && !delayPattern.test(message);
+
+function cannotBeScheduled(pod: AppPod, { listEvents, downNodes }: PodSurroundings): boolean {
+  const verdict = findSchedulerVerdict(pod);
+  const events = listEvents();
+  if (verdict === undefined || volumeWaitPattern.test(verdict))
+    return events.some((event) => isAboutClaimOf(pod, event) && isClaimError(event));
+  if (downNodes.size > 0 || absentNodePattern.test(verdict)) return false;
+  // An autoscaler is adding a node for it.
+  return !events.some((event) => isAboutPod(pod, event) && ['TriggeredScaleUp', 'Nominated'].includes(event.reason));
+}
 
 /** Whether Kubernetes says why this pod cannot start, and has had time to get over it. */
-export function hasLastingError(pod: AppPod, evidence: AppEvidence, now: number): boolean {
-  if (pod.problem === null) return false;
-  const waiting = pod.failing?.waiting?.reason ?? '';
-  const ageMs = now - (pod.createdAt ?? now);
-  if (specErrorPattern.test(waiting)) return ageMs >= specErrorGraceMs;
-  if (pod.phase !== 'Pending' || ageMs < startErrorGraceMs) return false;
-  if (waiting.endsWith('Error') || pod.warnings.some(({ held }) => held?.state === 'Pending')) return true;
-  return pod.started === 0 && evidence.listEvents().some((event) => isFailureOf(pod, event));
+export function hasLastingError(pod: AppPod, surroundings: PodSurroundings, now: number): boolean {
+  const { problem, failing, createdAt, changedAt, node } = pod;
+  if (problem === null || surroundings.downNodes.has(node)) return false;
+  if (now - (changedAt ?? createdAt ?? now) < errorGraceMs) return false;
+  if (node === '') return cannotBeScheduled(pod, surroundings);
+  const { reason = '', message = '' } = failing?.waiting ?? {};
+  if (waitingErrorPattern.test(reason)) return !message.includes('QPS exceeded');
+  const events = surroundings.listEvents().filter((event) => isAboutPod(pod, event));
+  if (failing?.isRunning) {
+    const probe = events.findLast((event) => event.reason === 'Unhealthy');
+    return wrongProbePattern.test(probe?.message ?? '');
+  }
+  const isLasting = (event: PodWarning): boolean =>
+    isStartFailure(event) && !delayPattern.test(event.message) && now - (event.at ?? 0) >= minuteMs;
+  return pod.phase === 'Pending' && pod.started === 0 && events.some(isLasting);
 }
+
+/** Whether pods were still refused a minute after their owner was created or edited. */
+export const isLastingRefusal = ({ reason, lastAt }: PodWarning, since: number): boolean =>
+  reason === 'FailedCreate' && (lastAt ?? 0) - since >= minuteMs;
+
+/** An older refusal may have nothing to do with a pod that is missing now. */
+const maxRefusalAgeMs = 3 * minuteMs;
 
 /** Whether its controller cannot create pods. Only a Deployment says so in its status. */
 export function hasLastingRefusal({ owner, pods, wanted, listEvents }: AppEvidence, now: number): boolean {
   const changedAt = owner?.changedAt ?? now;
-  if (now - changedAt < specErrorGraceMs) return false;
-  if (owner?.problem) return owner.isRollingOut;
-  const isRefusal = ({ reason, lastAt }: PodWarning): boolean =>
-    reason === 'FailedCreate' && (lastAt ?? 0) - changedAt >= minuteMs;
-  return owner?.isRollingOut === true && pods.length < wanted && listEvents().some(isRefusal);
+  if (!owner || now - changedAt < errorGraceMs) return false;
+  if (owner.problem) return owner.isRollingOut;
+  const isCurrent = ({ lastAt }: PodWarning): boolean => owner.isRollingOut || now - (lastAt ?? 0) < maxRefusalAgeMs;
+  return pods.length < wanted && listEvents().some((event) => isLastingRefusal(event, changedAt) && isCurrent(event));
 }

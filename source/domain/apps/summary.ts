@@ -12,7 +12,7 @@ import { type Application, type AppRecord, appStates } from './types.ts';
 /** An application that keeps crashing is not better for the moments between its crashes. */
 export const toAppFault = ({ key, state, trouble }: Pick<Application, 'key' | 'state' | 'trouble'>): Fault => ({
   key: `app ${key}`,
-  level: state === 'down' || trouble === 'between crashes' ? 'bad' : 'warning',
+  level: state === 'down' || trouble === 'between crashes' || trouble === 'between evictions' ? 'bad' : 'warning',
 });
 
 export const countAppRestarts = ({ pods }: Application): number =>
@@ -69,7 +69,9 @@ export const appTroubleLabels = {
   short: 'short of replicas',
   down: 'down',
   'between crashes': 'crashing repeatedly',
+  'between evictions': 'evicted repeatedly',
   'failed run': 'failing',
+  'blocked run': 'unable to start',
 } as const;
 
 /** E.g. "down for 12 min", or "1 of 2 ready" in its first minute. */

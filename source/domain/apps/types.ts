@@ -23,6 +23,8 @@ export interface FailingContainer {
   readonly waiting: { readonly reason: string; readonly message: string } | null;
   /** How its last run ended. */
   readonly exit: { readonly code: number; readonly reason: string; readonly message: string } | null;
+  /** When that run began and ended, by its node's clock, like the kubelet's events. */
+  readonly lastRun?: { readonly since: number; readonly until: number };
   /** Set while it runs again after that exit: since when, and how long the run before lasted. */
   readonly restart?: { readonly at: number; readonly lastRunMs: number };
 }
@@ -208,10 +210,10 @@ export interface Application extends Pick<AppOwner, 'changedAt' | 'unavailableSi
   readonly isTroubled: boolean;
   /** When this record began to call it troubled, without a pause since. */
   readonly troubledSince?: number;
-  /** Kubernetes' warnings about it, its pods and their claims. They are kept while it fails, even once they expire. */
+  /** Kubernetes' events about it, its pods and their claims. They are kept while it fails, even once they expire. */
   readonly events?: readonly PodWarning[];
   /** Why it is troubled although it is `up`. Without this, its rollout is stuck. */
-  readonly trouble?: 'between crashes' | 'failed run';
+  readonly trouble?: 'between crashes' | 'between evictions' | 'failed run' | 'blocked run';
   readonly blame?: UpgradeBlame;
   readonly isRollingOut: boolean;
   /** All that it lacks are pods that wait for spare room, by design. */
@@ -225,13 +227,13 @@ export interface Application extends Pick<AppOwner, 'changedAt' | 'unavailableSi
   readonly refusal: string | null;
   /** The node whose kubelet has evicted one of its pods since it was last up. */
   readonly evictedFrom?: string;
-  /** What that kubelet gave as its reason. */
+  /** What the kubelet gave as its reason. It stays while another eviction is likely. */
   readonly eviction?: string;
   /** Set while it is troubled, oldest first. */
   readonly seenImages?: readonly SeenImage[];
-  /** Of a CronJob: its failed run, with a reason such as "DeadlineExceeded". */
+  /** Of a CronJob or Job: its failed run, with a reason such as "DeadlineExceeded". */
   readonly failedJob?: { readonly name: string; readonly reason: string };
-  /** The last pod of that run, if it was seen. */
+  /** The last pod of that run, if it was seen. It counts as leaving even once it is gone. */
   readonly failedPod?: AppPod;
   /** A pod on a node that is down has that as its problem. */
   readonly pods: readonly AppPod[];

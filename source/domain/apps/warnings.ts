@@ -1,4 +1,5 @@
-import { parseWorkloadKey, toWorkloadKey } from '../kubernetes/workload.ts';
+import { minuteMs } from '../base/duration.ts';
+import { isOfKind, parseWorkloadKey, toWorkloadKey } from '../kubernetes/workload.ts';
 import type { PodWarning } from '../tabs/pods.ts';
 import type { Application, AppPod, AppRecord } from './types.ts';
 
@@ -10,31 +11,71 @@ const replicaSetPattern = /^ReplicaSet (.+)-[a-z0-9]+$/;
 
 const toOwnerKey = (warning: PodWarning): string => toObjectKey(warning).replace(replicaSetPattern, 'Deployment $1');
 
-function listPodObjects({ id, claims = [] }: AppPod): readonly string[] {
+export function listPodObjects({ id, claims = [] }: AppPod): readonly string[] {
   const namespace = id.slice(0, id.indexOf('/'));
   return [toWorkloadKey('Pod', id), ...claims.map((name) => `PersistentVolumeClaim ${namespace}/${name}`)];
+}
+
+/** Events are dated by the cluster's clock, and pods by ours. */
+const clockSlackMs = minuteMs;
+
+/** A StatefulSet's pod inherits the name of its predecessor, but not its events. */
+export const isAboutPod = ({ id, createdAt }: AppPod, event: PodWarning): boolean =>
+  toObjectKey(event) === toWorkloadKey('Pod', id) && (event.lastAt ?? 0) >= (createdAt ?? 0) - clockSlackMs;
+
+export const isAboutClaimOf = (pod: AppPod, event: PodWarning): boolean =>
+  event.object.startsWith('PersistentVolumeClaim/') && listPodObjects(pod).includes(toObjectKey(event));
+
+/** The kubelet cannot set up a pod's volumes or its sandbox. */
+export const isStartFailure = ({ reason }: PodWarning): boolean =>
+  /^Failed(?:Mount|AttachVolume|MapVolume|CreatePod\w+)$/.test(reason);
+
+/** Whether a later event shows that the pod or the claim has got past this failure. */
+function isOvercome(failure: PodWarning, later: PodWarning): boolean {
+  if (later.object !== failure.object || (later.lastAt ?? 0) <= (failure.lastAt ?? 0)) return false;
+  if (later.reason === 'ProvisioningSucceeded') return true;
+  if (later.reason === 'SuccessfulAttachVolume') return failure.reason === 'FailedAttachVolume';
+  return isStartFailure(failure) && ['Pulling', 'Pulled'].includes(later.reason);
 }
 
 const maxKeptEvents = 100;
 
 const compareByTime = (a: PodWarning, b: PodWarning): number => (a.lastAt ?? 0) - (b.lastAt ?? 0);
 
-/** The warning events that were read last. */
-export class EventReading {
-  readonly #byNamespace: ReadonlyMap<string, readonly PodWarning[]>;
+const isEviction = ({ reason }: PodWarning): boolean => reason === 'Evicted';
 
-  constructor(events: readonly PodWarning[] = []) {
-    this.#byNamespace = Map.groupBy(events, ({ namespace }) => namespace);
+/** The events that were read last: the cluster's warnings, and all events of a few objects. */
+export class EventReading {
+  #warnings: ReadonlyMap<string, readonly PodWarning[]> = new Map();
+  #evictions: readonly PodWarning[] = [];
+  readonly #byObject = new Map<string, readonly PodWarning[]>();
+
+  setWarnings(events: readonly PodWarning[]): void {
+    this.#warnings = Map.groupBy(events, ({ namespace }) => namespace);
+    this.#evictions = events.filter(isEviction);
+  }
+
+  /** @param isFollowed - says which objects are still of interest */
+  setObjectEvents(key: string, events: readonly PodWarning[], isFollowed: (key: string) => boolean): void {
+    for (const known of this.#byObject.keys()) if (!isFollowed(known)) this.#byObject.delete(known);
+    this.#byObject.set(key, events);
+  }
+
+  listEvictions(): readonly PodWarning[] {
+    return [...this.#evictions, ...[...this.#byObject.values()].flatMap((events) => events.filter(isEviction))];
   }
 
   /** Returns those about a workload and its pods, oldest first, with the `kept` ones that Kubernetes has dropped. */
   listFor(key: string, pods: readonly AppPod[], kept: readonly PodWarning[] = []): readonly PodWarning[] {
-    const all = [...kept, ...(this.#byNamespace.get(parseWorkloadKey(key).namespace) ?? [])];
-    if (all.length === 0) return all;
     const objects = new Set([key, ...pods.flatMap(listPodObjects)]);
-    const own = all.filter((event) => objects.has(toObjectKey(event)) || objects.has(toOwnerKey(event)));
+    const own = [
+      ...kept,
+      ...(this.#warnings.get(parseWorkloadKey(key).namespace) ?? []),
+      ...[...objects].flatMap((object) => this.#byObject.get(object) ?? []),
+    ].filter((event) => objects.has(toObjectKey(event)) || objects.has(toOwnerKey(event)));
     const distinct = new Map(own.sort(compareByTime).map((event) => [`${event.object} ${event.message}`, event]));
-    return [...distinct.values()].sort(compareByTime).slice(-maxKeptEvents);
+    const latest = [...distinct.values()].sort(compareByTime).slice(-maxKeptEvents);
+    return latest.filter((event) => !latest.some((later) => isOvercome(event, later)));
   }
 }
 
@@ -49,6 +90,7 @@ const isRecorded = ({ object, reason }: PodWarning): boolean =>
 export function withoutAppWarnings(warnings: readonly PodWarning[], apps: AppRecord | null): readonly PodWarning[] {
   if (!apps || warnings.length === 0) return warnings;
   const objects = new Set([...apps.values()].flatMap(({ pods }) => pods.flatMap(listPodObjects)));
+  for (const key of apps.keys()) if (isOfKind(key, 'Job')) objects.add(key);
   return warnings.filter((warning) => !isRecorded(warning) && !objects.has(toObjectKey(warning)));
 }
 

@@ -33,6 +33,9 @@ export function createAppJudge(): (record: AppRecord, state: ClusterState, now: 
   /** When each application was last excused, for as long as it is not up. */
   const excusedAt = new Map<string, number>();
 
+  /** Those that the record called troubled at the last look, and that were excused. */
+  let excusedKeys: ReadonlySet<string> = new Set();
+
   function noteExcuses(record: AppRecord, state: ClusterState, now: number): void {
     for (const key of excusedAt.keys()) if ((record.get(key)?.state ?? 'up') === 'up') excusedAt.delete(key);
     if (!state.outsideUpgrade?.nodes.length) return;
@@ -43,12 +46,14 @@ export function createAppJudge(): (record: AppRecord, state: ClusterState, now: 
   function listChanged(record: AppRecord, state: ClusterState, now: number): readonly Application[] {
     noteExcuses(record, state, now);
     // Nothing says on which node a CronJob's run has failed, so no upgrade is blamed for it.
-    const troubled = [...record.values()].filter(({ isTroubled, trouble }) => isTroubled && trouble !== 'failed run');
+    const troubled = [...record.values()].filter(
+      ({ isTroubled, trouble }) => isTroubled && trouble !== 'failed run' && trouble !== 'blocked run',
+    );
     if (troubled.length === 0) return [];
     const blames = blameUpgrades(troubled, { nodes: selectNodes(state.nodes), checks: state.appChecks ?? [], now });
     return troubled.flatMap((app) => {
       const { trouble, ...rest } = app;
-      const wereCrashesExcused = trouble === 'between crashes' && last?.result.get(app.key)?.isTroubled === false;
+      const wereCrashesExcused = trouble === 'between crashes' && excusedKeys.has(app.key);
       if (wereCrashesExcused) return { ...rest, reason: '', isTroubled: false };
       const at = excusedAt.get(app.key);
       if (at !== undefined && isRecovering(app, at, now)) return { ...app, isTroubled: false };
@@ -59,6 +64,7 @@ export function createAppJudge(): (record: AppRecord, state: ClusterState, now: 
 
   return (record, state, now) => {
     const changed = listChanged(record, state, now);
+    excusedKeys = new Set(changed.flatMap(({ key, isTroubled }) => (isTroubled ? [] : key)));
     if (last?.record !== record || !isDeepStrictEqual(last.changed, changed)) {
       const entries = changed.map((app) => [app.key, app] as const);
       last = { record, changed, result: changed.length === 0 ? record : new Map([...record, ...entries]) };

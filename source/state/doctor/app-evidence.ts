@@ -40,6 +40,8 @@ const listPodsToExplain = (state: ClusterState): readonly AppPod[] =>
     .flatMap((app) => findFailingPod(app) ?? [])
     .slice(0, maxExplainedApps);
 
+const listCrashedJobPods = ({ crashedJobPods = [] }: ClusterState): readonly AppPod[] => crashedJobPods;
+
 async function loadClaims({ cluster, store, readClaims, signal }: AppEvidenceSources): Promise<void> {
   const state = cluster.getState();
   const withFullVolume = collectFindings(selectDiagnosis(state, store.getState()).checks).flatMap(
@@ -62,6 +64,7 @@ async function readCrashErrors(
   const container = pod.crash?.container;
   const id = `${pod.id}:${container}`;
   const host = selectNodes(cluster.getState().nodes).find((node) => getKubernetesName(node) === pod.node);
+  if (pod.isLeaving) return known;
   if (!container || container === known?.container || !host || !hasContainerHash(id) || !isSafeLogName(id))
     return known;
   await parts.read([['containerLog', onlyFrom([host.address]), id]]);
@@ -75,8 +78,10 @@ async function loadCrashErrors(sources: AppEvidenceSources): Promise<void> {
   const { cluster, store, signal } = sources;
   // What was read stays while its application fails, even if another pod is examined now.
   const failing = new Set(listTroubledApps(cluster.getState()).flatMap(({ pods }) => pods.map(({ id }) => id)));
+  const jobPods = listCrashedJobPods(cluster.getState());
+  for (const { id } of jobPods) failing.add(id);
   const crashErrors = new Map([...(store.getState().crashErrors ?? [])].filter(([id]) => failing.has(id)));
-  for (const pod of listPodsToExplain(cluster.getState())) {
+  for (const pod of [...jobPods, ...listPodsToExplain(cluster.getState())]) {
     const errors = await readCrashErrors(pod, sources);
     if (errors) crashErrors.set(pod.id, errors);
   }
@@ -90,13 +95,15 @@ export async function loadAppEvidence(sources: AppEvidenceSources): Promise<void
 }
 
 /** Changes when another application fails, or a pod is replaced or crashes again. */
-const listFailureKeys = (state: ClusterState): readonly string[] =>
-  listTroubledApps(state)
+const listFailureKeys = (state: ClusterState): readonly string[] => [
+  ...listCrashedJobPods(state).map(({ uid, crash }) => `${uid} ${crash?.container}`),
+  ...listTroubledApps(state)
     .slice(0, maxExplainedApps)
     .map((app) => {
       const pod = findFailingPod(app);
       return `${app.key} ${pod?.uid} ${pod?.crash?.container}`;
-    });
+    }),
+];
 
 const minReadIntervalMs = 15_000;
 

@@ -1,8 +1,11 @@
+import { listTroubledApps } from '../../domain/apps/summary.ts';
 import { limitLines } from '../../domain/base/count-text.ts';
+import { isFindingAbout } from '../../domain/doctor/pods/applications.ts';
 import { getWorkloadName } from '../../domain/doctor/pods/system-pods.ts';
 import type { ExtraPart } from '../../domain/share/markdown.ts';
 import type { PodSpecFacts } from '../../domain/share/pods.ts';
-import type { SharedPodSpec } from '../../state/doctor/share-reads.ts';
+import { listGroupFindings, type SharedPodSpec } from '../../state/doctor/share-reads.ts';
+import type { SharedReportInput } from './problem-lines.ts';
 
 const maxMounts = 15;
 
@@ -29,6 +32,15 @@ const describeSpec = ({ nodeSelector, isOnHostNetwork, runtimeClass, containers 
     ].map((line) => `  ${line}`),
   ]),
 ];
+
+/** Returns the deciding lines of failed runs, which were kept because a Job's pod may be gone by now. */
+export function listFailedRunErrors({ cluster, read, scope }: SharedReportInput): readonly string[] {
+  const ofOthers = scope.others.flatMap(listGroupFindings);
+  return listTroubledApps(cluster)
+    .filter((app) => !ofOthers.some((finding) => isFindingAbout(finding, app)))
+    .flatMap(({ failedPod }) => failedPod?.id ?? [])
+    .flatMap((id) => read.crashErrors?.get(id)?.lines.map((line) => `${id}: ${line}`) ?? []);
+}
 
 export const buildPodSpecPart = ({ id, spec }: SharedPodSpec): ExtraPart => ({
   name: `${getWorkloadName(id)}/spec`,

@@ -27,7 +27,7 @@ import {
   listPublicNames,
   listSerials,
 } from './node-parts.ts';
-import { buildPodSpecPart } from './pod-parts.ts';
+import { buildPodSpecPart, listFailedRunErrors } from './pod-parts.ts';
 import {
   describeSharedChanges,
   describeSharedProblems,
@@ -119,6 +119,7 @@ function listReportParts(input: SharedReportInput, diagnosed: readonly Diagnosed
     parts: [
       { title: 'Why the run has stopped', lines: stop },
       { title: 'What fails', lines: failures },
+      { title: 'From the log of the failed run', lines: listFailedRunErrors(input) },
       { title: 'Nodes', lines: [...table, ...nodes.flatMap((one) => describeSharedNode(one, peers))] },
       { title: 'What happened before', lines: changes },
       ...responding.slice(0, 1).map((one) => buildSettingsPart(one, peers, errors)),

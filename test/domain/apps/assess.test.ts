@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type AppEvidence, assessApp, noteFailure } from '../../../source/domain/apps/assess.ts';
+import { assessApp, noteFailure } from '../../../source/domain/apps/assess.ts';
+import type { AppEvidence } from '../../../source/domain/apps/evidence.ts';
 import type { Application, AppPod, RecordedFailure } from '../../../source/domain/apps/types.ts';
 import { minuteMs } from '../../../source/domain/base/duration.ts';
 import { appKey, appPod, crashLoop } from '../../helpers/apps.ts';
@@ -20,6 +21,7 @@ function assess(pods: readonly AppPod[], more: Partial<AppEvidence> = {}, before
     emptyServices: [],
     refusal: null,
     failures: [],
+    evictions: [],
     downNodes: new Set<string>(),
     listEvents: () => [],
   };

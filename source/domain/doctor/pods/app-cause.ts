@@ -1,13 +1,19 @@
 import type { Application, AppPod } from '../../apps/types.ts';
 import { kubectlLine } from '../../base/command-line.ts';
 import { pluralize } from '../../base/count-text.ts';
-import { parseWorkloadKey } from '../../kubernetes/workload.ts';
-import type { FindingEvidenceItem } from '../finding.ts';
+import { isOfKind, parseWorkloadKey } from '../../kubernetes/workload.ts';
+import type { FindingEvidenceItem, Remedy } from '../finding.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
 import { admitNoCause, admitNoCure } from '../remedies/error-cures.ts';
 import { findFailedWebhook, findPodCure, podSecurityPattern } from '../remedies/pod-cures.ts';
 import { type AppCause, type AppFacts, findFailingPod, formatOwner, type PodCase, splitPodId } from './app-facts.ts';
-import { explainCrash, explainMemoryKill, explainProbeKill, explainUnready } from './crash-causes.ts';
+import {
+  explainCrash,
+  explainMemoryKill,
+  explainProbeKill,
+  explainUnfinishedInit,
+  explainUnready,
+} from './crash-causes.ts';
 import { explainFullVolume } from './full-volumes.ts';
 import { withWhatChanged } from './going-back.ts';
 import {
@@ -29,6 +35,7 @@ const podRules: readonly ((podCase: PodCase) => AppCause | null)[] = [
   explainMemoryKill,
   explainFullVolume,
   explainProbeKill,
+  explainUnfinishedInit,
   explainUnready,
   explainCrash,
 ];
@@ -47,36 +54,46 @@ function formatDescribeOwner({ key }: Application): string {
 }
 
 function explainEviction(app: Application): AppCause | null {
-  const { evictedFrom, eviction } = app;
-  if (!evictedFrom || !eviction) return null;
-  const next = eviction.includes('exceed')
+  const { evictedFrom = 'its node', eviction } = app;
+  if (!eviction) return null;
+  const isOverLimit = /exceeds the (?:total )?limit|exceeded its local/.test(eviction);
+  const next = isOverLimit
     ? `Raise that limit in ${formatOwner(app)}, or make it write less.`
     : `Free what ${evictedFrom} lacks, or give ${formatOwner(app)} requests that fit its use.`;
   return {
-    brief: 'its pod was evicted',
+    brief: isOverLimit ? 'it exceeds its storage limit' : 'its pod was evicted',
     evidence: [{ label: 'kubelet', text: cleanMessage(eviction) }],
     remedy: { next },
   };
 }
 
-function explainFailedRun(app: Application, ofPod: AppCause | null): AppCause {
+/** A Job cannot be edited or started again. */
+function adviseNewRun(app: Application): Remedy {
   const { namespace, name } = parseWorkloadKey(app.key);
-  const { failedJob } = app;
-  const evidence = [{ label: 'Job', text: failedJob ? `${failedJob.name}: ${failedJob.reason}` : app.reason }];
+  if (isOfKind(app.key, 'Job'))
+    return { next: 'Delete the Job, create it again, and read the new pod’s log.', run: formatDescribeOwner(app) };
+  return {
+    next: 'Run it again by hand, and read the new pod’s log.',
+    run: kubectlLine('create', 'job', '-n', namespace, `--from=cronjob/${name}`, `${name}-manual`),
+  };
+}
+
+function explainFailedRun(app: Application, ofPod: AppCause | null, { crashErrors }: AppFacts): AppCause {
+  const { failedJob, failedPod } = app;
+  const ofJob = { label: 'Job', text: failedJob ? `${failedJob.name}: ${failedJob.reason}` : app.reason };
   if (failedJob?.reason === 'DeadlineExceeded') {
     const next = `Check what it waits for. If it only needs longer, raise activeDeadlineSeconds in ${formatOwner(app)}.`;
-    return { brief: 'its last run timed out', evidence, remedy: { next, run: formatDescribeOwner(app) } };
+    return { brief: 'its last run timed out', evidence: [ofJob], remedy: { next, run: formatDescribeOwner(app) } };
   }
-  if (ofPod) return { ...ofPod, evidence: [...ofPod.evidence, ...evidence] };
-  return {
-    brief: null,
-    evidence,
-    remedy: {
-      next: 'Its pods are gone, and so are their logs. Run it again by hand, and read the new pod’s log.',
-      run: kubectlLine('create', 'job', '-n', namespace, `--from=cronjob/${name}`, `${name}-manual`),
-      isCauseUnknown: true,
-    },
-  };
+  const evidence = [...(ofPod?.evidence ?? []), ofJob];
+  if (ofPod && !failedPod?.isLeaving) return { ...ofPod, evidence };
+  // No command may name a pod that is gone.
+  if (ofPod?.brief) return { ...ofPod, evidence, remedy: { ...ofPod.remedy, run: formatDescribeOwner(app) } };
+  const newRun = adviseNewRun(app);
+  const next = crashErrors.get(failedPod?.id ?? '')?.lines.length
+    ? 'Its pod is gone, but the report to share has the last error from its log.'
+    : `Its pods are gone, and so are their logs. ${newRun.next}`;
+  return { brief: null, evidence, remedy: { ...newRun, next, isCauseUnknown: true } };
 }
 
 function shareRefusal(error: string, namespace: string): Pick<AppCause, 'shared'> {
@@ -112,6 +129,7 @@ function describePod(pod: AppPod): FindingEvidenceItem {
   const history = [
     restarts > 0 && pluralize(restarts, 'restart'),
     crash?.exitCode !== undefined && `exit code ${crash.exitCode}`,
+    pod.isLeaving && 'deleted',
   ];
   return { label: 'pod', text: [place, ...history].filter(Boolean).join(', ') };
 }
@@ -121,8 +139,10 @@ export function explainApp(app: Application, facts: AppFacts): AppCause {
   const pod = findFailingPod(app);
   const ofPod = pod ? explainPod({ app, pod, facts }) : null;
   // The successor of an evicted pod often just waits for the node.
-  const eviction = pod?.failing ? null : explainEviction(app);
-  const cause = app.trouble === 'failed run' ? explainFailedRun(app, ofPod) : (eviction ?? ofPod ?? explainOwner(app));
+  const hasOwnFault = pod?.failing && (pod.failing.exit || ofPod?.brief);
+  const eviction = hasOwnFault ? null : explainEviction(app);
+  const cause =
+    app.trouble === 'failed run' ? explainFailedRun(app, ofPod, facts) : (eviction ?? ofPod ?? explainOwner(app));
   const explained = withWhatChanged(cause, app, facts);
   if (!pod) return explained;
   return { ...explained, evidence: [...explained.evidence, describePod(pod)] };

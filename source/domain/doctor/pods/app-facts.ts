@@ -1,6 +1,6 @@
 import type { WorkloadHistory } from '../../apps/history.ts';
 import type { Application, AppPod, VolumeClaim } from '../../apps/types.ts';
-import { minuteMs } from '../../base/duration.ts';
+import { isAboutClaimOf, isAboutPod } from '../../apps/warnings.ts';
 import { parseWorkloadKey } from '../../kubernetes/workload.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import type { FindingEvidenceItem, PodVolume, Remedy } from '../finding.ts';
@@ -89,30 +89,21 @@ export function formatOwner({ key }: Application): string {
 const findLatest = (events: readonly PodWarning[]): PodWarning | undefined =>
   events.toSorted((a, b) => (a.lastAt ?? 0) - (b.lastAt ?? 0)).at(-1);
 
-/** @param object - e.g. "Pod/web-1" */
-const listEventsOf = ({ events = [] }: Application, namespace: string, object: string): readonly PodWarning[] =>
-  events.filter((event) => event.lastAt != null && event.namespace === namespace && event.object === object);
-
-/** Events are dated by the cluster's clock, and pods by ours. */
-const clockSlackMs = minuteMs;
-
-/** Returns the pod's latest event that passes the test. A StatefulSet's pod inherits the name of its predecessor. */
-export function findPodEvent({ app, pod }: PodCase, isWanted: (event: PodWarning) => boolean) {
-  const { namespace, name } = splitPodId(pod);
-  const since = (pod.createdAt ?? 0) - clockSlackMs;
-  const events = listEventsOf(app, namespace, `Pod/${name}`);
-  return findLatest(events.filter((event) => (event.lastAt ?? 0) >= since && isWanted(event)));
-}
+/** Returns the pod's latest event that passes the test. */
+export const findPodEvent = ({ app, pod }: PodCase, isWanted: (event: PodWarning) => boolean) =>
+  findLatest((app.events ?? []).filter((event) => isAboutPod(pod, event) && isWanted(event)));
 
 export function listPodClaims({ pod, facts }: Pick<PodCase, 'pod' | 'facts'>): readonly VolumeClaim[] {
   const { namespace } = splitPodId(pod);
   return facts.claims.filter(({ id }) => pod.claims?.some((name) => id === `${namespace}/${name}`));
 }
 
+/** Returns why a claim of the pod has no volume, or else that it waits for its provisioner. */
 export function findClaimEvent({ app, pod }: PodCase): PodWarning | undefined {
-  const { namespace } = splitPodId(pod);
-  return findLatest(
-    (pod.claims ?? []).flatMap((name) => listEventsOf(app, namespace, `PersistentVolumeClaim/${name}`)),
+  const events = (app.events ?? []).filter((event) => isAboutClaimOf(pod, event));
+  return (
+    findLatest(events.filter(({ reason }) => /Failed|Mismatch|Lost/.test(reason))) ??
+    findLatest(events.filter(({ reason }) => reason === 'ExternalProvisioning'))
   );
 }
 

@@ -1,8 +1,8 @@
+import { findProbeKill } from '../../apps/probe-kills.ts';
 import { mayExitAgain } from '../../apps/restart-loops.ts';
 import type { AppPod, FailingContainer } from '../../apps/types.ts';
 import { formatMemory } from '../../base/bytes.ts';
 import { kubectlLine } from '../../base/command-line.ts';
-import { minuteMs } from '../../base/duration.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
 import { findPodCure, newerCpuCure } from '../remedies/pod-cures.ts';
 import { type AppCause, findPodEvent, formatOwner, type PodCase, splitPodId, toCurePlace } from './app-facts.ts';
@@ -11,7 +11,7 @@ import { formatDescribeCommand } from './start-causes.ts';
 // Explains a pod whose container has started, and has then exited or stayed unready.
 
 /** A process that a signal ends exits with 128 plus the signal's number. */
-const exitCodes = { notFound: 127, illegalInstruction: 132, killed: 137, terminated: 143 } as const;
+const exitCodes = { notFound: 127, illegalInstruction: 132, killed: 137 } as const;
 
 function formatLogsCommand({ pod }: PodCase, { name: container }: FailingContainer, isPrevious: boolean): string {
   const { namespace, name } = splitPodId(pod);
@@ -38,26 +38,31 @@ export function explainMemoryKill(podCase: PodCase): AppCause | null {
   };
 }
 
-/** An event this much older than the failure is about an earlier one. The kubelet may stop repeating it while that lasts. */
-const maxProbeAgeMs = 15 * minuteMs;
-
-/** A container that crashes by itself fails its probes too, so only an exit that a signal can explain counts. */
 export function explainProbeKill(podCase: PodCase): AppCause | null {
   const { app, pod } = podCase;
-  const { failing, crash } = pod;
-  if (!failing?.exit || ![0, exitCodes.killed, exitCodes.terminated].includes(failing.exit.code)) return null;
-  const event = findPodEvent(podCase, ({ message }) => /^(?:Liveness|Startup) probe/.test(message));
-  const failedAt = Math.min(crash?.at ?? failing.restart?.at ?? 0, app.troubledSince ?? Infinity);
-  if (!event || (event.lastAt ?? 0) < failedAt - maxProbeAgeMs) return null;
-  const isStartup = event.message.startsWith('Startup probe');
+  const { failing } = pod;
+  const kill = findProbeKill(pod, app.events ?? [], app.troubledSince);
+  if (!failing || !kill) return null;
+  const isStartup = kill.probe === 'startup';
   const slowStart = isStartup ? 'raise its failureThreshold' : 'raise its timeoutSeconds or failureThreshold';
   return {
-    brief: `its ${isStartup ? 'startup' : 'liveness'} probe fails`,
-    evidence: [{ label: 'probe', text: cleanMessage(event.message) }],
+    brief: `its ${kill.probe} probe fails`,
+    evidence: [{ label: 'probe', text: cleanMessage(kill.message) }],
     remedy: {
       next: `Check the probe’s port and path in ${formatOwner(app)}. If the application is only slow, ${slowStart}.`,
       run: formatLogsCommand(podCase, failing, true),
     },
+  };
+}
+
+/** A pod is Pending until its init containers have finished. */
+export function explainUnfinishedInit(podCase: PodCase): AppCause | null {
+  const { failing, phase } = podCase.pod;
+  if (phase !== 'Pending' || !failing?.isRunning || failing.exit) return null;
+  return {
+    brief: `its init container ${failing.name} does not finish`,
+    evidence: [],
+    remedy: { next: 'Check in its log what it waits for.', run: formatLogsCommand(podCase, failing, false) },
   };
 }
 

@@ -1,3 +1,4 @@
+import { findSchedulerVerdict } from '../../apps/stated-errors.ts';
 import { kubectlLine } from '../../base/command-line.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import type { FindingEvidenceItem, Remedy } from '../finding.ts';
@@ -100,12 +101,15 @@ export function explainMissingObject(podCase: PodCase): AppCause | null {
   };
 }
 
+const claimVerdictPattern = /persistentvolumeclaim|persistent volumes to bind|PreBind plugin "VolumeBinding"/i;
+
 export function explainUnscheduled(podCase: PodCase): AppCause | null {
   const { pod } = podCase;
-  const verdict = pod.warnings.find(({ held }) => held?.state === 'Pending')?.message;
+  // The scheduler says nothing while it waits for a volume to be provisioned.
+  const verdict = findSchedulerVerdict(pod) ?? (pod.node === '' ? findClaimEvent(podCase)?.message : undefined);
   if (verdict === undefined) return null;
   const message = withoutPreemption(verdict);
-  const isAboutClaim = /persistentvolumeclaim/i.test(message);
+  const isAboutClaim = findSchedulerVerdict(pod) === undefined || claimVerdictPattern.test(message);
   const event = isAboutClaim ? findClaimEvent(podCase) : undefined;
   const evidence = [
     ...(isAboutClaim ? toClaimEvidence(podCase) : []),

@@ -142,12 +142,25 @@ const rules: readonly PodCureRule[] = [
       `Correct the unit of resources.limits.memory in ${owner}: Mi is mebibytes, but m is millibytes.`,
   },
   {
-    error: /(?:configmap|secret|serviceaccount) "[^"]+" not found|couldn't find key/,
+    error: /serviceaccount "[^"]+" not found/,
+    brief: 'its ServiceAccount is missing',
+    next: ({ owner }) => `Create that ServiceAccount in this namespace, or correct serviceAccountName in ${owner}.`,
+  },
+  {
+    error: /(?:configmap|secret) "[^"]+" not found|couldn't find key/,
     next: ({ owner }) => `Create what the error says is missing in this namespace, or correct its name in ${owner}.`,
   },
   {
     error: /storageclass\S* "[^"]+" not found|no storage class is set/,
     next: 'Create the StorageClass, or recreate the claim with one that exists.',
+  },
+  {
+    error: /didn't find available persistent volumes/,
+    next: 'No free volume fits its claim. Create a PersistentVolume for it, or use a StorageClass that has a provisioner.',
+  },
+  {
+    error: /Waiting for a volume to be created|PreBind plugin "VolumeBinding"/i,
+    next: 'Check that the provisioner of its StorageClass is running, and read that pod’s log.',
   },
   {
     error: /unbound immediate PersistentVolumeClaims|persistentvolumeclaim "[^"]+" not found/,
@@ -178,12 +191,12 @@ const rules: readonly PodCureRule[] = [
     next: 'Free some space in the storage pool, add a disk, or ask for a smaller volume.',
   },
   {
-    error: /PersistentVolume's node affinity/,
+    error: /PersistentVolume's node affinity|volume node affinity conflict/,
     next: 'Its volume is tied to a node that it cannot use. Make that node available, or move the data.',
   },
   {
     error: /didn't have free ports/,
-    next: 'Another pod holds its host port on each node. Change the port, or run fewer replicas.',
+    next: 'Another pod holds its host port on each node. Change the port, or run fewer replicas. If that is its own old pod, use the strategy Recreate.',
   },
   {
     error: /didn't match (?:Pod's node affinity|pod |existing pods)/,
@@ -241,6 +254,12 @@ const rules: readonly PodCureRule[] = [
     stage: 'start',
     next: ({ owner }) => `Set a numeric runAsUser other than 0 in the securityContext of ${owner}.`,
   },
+  {
+    error: /(?:shared memory|\/dev\/shm).*no space left on device/i,
+    stage: 'run',
+    brief: 'its shared memory is full',
+    next: ({ owner }) => `/dev/shm has only 64 MiB. Mount an emptyDir with medium: Memory there in ${owner}.`,
+  },
   // These errors of the operating system read the same in any language.
   { error: /no space left on device/i, stage: 'run', brief: 'it has no disk space left', next: adviseSpace },
   {
@@ -263,11 +282,17 @@ const rules: readonly PodCureRule[] = [
       `Mount a writable volume at that path in ${owner}. If a volume has turned read-only, check its storage, and then delete the pod.`,
   },
   {
-    error: /permission denied|operation not permitted/i,
+    error: /permission denied/i,
     stage: 'run',
-    brief: 'it lacks a permission',
+    brief: 'it gets “permission denied”',
     next: ({ owner }) =>
       `Check the securityContext of ${owner}: runAsUser and fsGroup for files, or else its capabilities.`,
+  },
+  {
+    error: /operation not permitted/i,
+    stage: 'run',
+    brief: 'it gets “operation not permitted”',
+    next: ({ owner }) => `Check the securityContext of ${owner}: this needs a capability, or another runAsUser.`,
   },
   {
     error: /address already in use/i,

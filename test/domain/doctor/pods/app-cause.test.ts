@@ -214,7 +214,7 @@ describe('a container that exits by itself', () => {
     ['Fatal glibc error: CPU does not support x86-64-v2', 'the CPU lacks an instruction'],
     ['failed to create fsnotify watcher: too many open files', 'it has too many open files'],
     ['mkdir: /cache: Read-only file system', 'it writes to a read-only file system'],
-    ['open /config/app.db: permission denied', 'it lacks a permission'],
+    ['open /config/app.db: permission denied', 'it gets “permission denied”'],
     ['nsenter: failed to execute iscsiadm: No such file or directory', 'its node lacks iscsi-tools'],
     ['listen tcp :53: bind: address already in use', 'its port is in use'],
     ['dial postgres://app:hunter2@db: connect: connection refused', 'it cannot reach a server'],
@@ -238,7 +238,7 @@ describe('a container that exits by itself', () => {
 
   it('quotes its termination message, and is explained by it', () => {
     const cause = explain({ container: crashing(1, 'Error', 'open /data: permission denied') });
-    expect(cause.brief).toBe('it lacks a permission');
+    expect(cause.brief).toBe('it gets “permission denied”');
     expect(cause.rows[0]).toBe('message: open /data: permission denied');
   });
 
@@ -397,12 +397,16 @@ describe('a pod that does not start', () => {
   });
 
   it.each([
-    ['Usage of EmptyDir volume "cache" exceeds the limit "1Gi".', /^Raise that limit in Deployment web/],
-    ['The node was low on resource: memory.', /^Free what intel lacks/],
-  ])('is explained by the eviction before it: %s', (message, advice) => {
+    [
+      'Usage of EmptyDir volume "cache" exceeds the limit "1Gi".',
+      /^Raise that limit in Deployment web/,
+      'it exceeds its storage limit',
+    ],
+    ['The node was low on resource: memory.', /^Free what intel lacks/, 'its pod was evicted'],
+  ])('is explained by the eviction before it: %s', (message, advice, brief) => {
     const evicted = { name: 'web-0', status: { phase: 'Failed', reason: 'Evicted', message } };
     const cause = explain([evicted, unscheduled('0/3 nodes are available: 1 node(s) had untolerated taint(s)')]);
-    expect(cause.brief).toBe('its pod was evicted');
+    expect(cause.brief).toBe(brief);
     expect(cause.rows[0]).toBe(`kubelet: Evicted, ${message}`);
     expect(cause.next).toMatch(advice);
   });

@@ -1,0 +1,54 @@
+import { expect, it } from 'vitest';
+import { createStore } from 'zustand/vanilla';
+import { AppRecorder } from '../../../source/domain/apps/recorder.ts';
+import { loadAppEvidence } from '../../../source/state/doctor/app-evidence.ts';
+import { initialDoctorState } from '../../../source/state/doctor/doctor.ts';
+import type { PartReader } from '../../../source/state/doctor/part-reader.ts';
+import { type DoctorState, selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
+import { collectReport } from '../../../source/state/doctor/share-reads.ts';
+import { createClusterStore } from '../../../source/state/store.ts';
+import { emptyTabsState, getPartKey } from '../../../source/state/tabs/tab-store.ts';
+import { buildSharedReport } from '../../../source/views/share/report.ts';
+import { appPod } from '../../helpers/apps.ts';
+import { clusterOf } from '../../helpers/cluster.ts';
+import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
+
+it('keeps the deciding line of a Job for the report, and for no finding, when its pod is deleted', async () => {
+  const node = homelabNode('intel');
+  const cluster = createClusterStore(clusterOf([node]));
+  const store = createStore<DoctorState>(() => initialDoctorState);
+  const recorder = new AppRecorder();
+  const crash = { at: readAt, reason: 'exit code 1', container: 'main:0123456789ab' };
+  const readLog = async (): Promise<void> => {
+    const reading = { loaded: ok(['Fatal: unable to open repository']), at: readAt, previous: null };
+    const key = getPartKey({ part: 'containerLog', args: [`apps/sync-1:${crash.container}`] });
+    store.setState({ nodes: new Map([[node.address, { ...emptyTabsState, readings: { [key]: reading } }]]) });
+  };
+  async function load(): Promise<void> {
+    cluster.setState({ apps: ok(recorder.settle(readAt)), crashedJobPods: recorder.cronJobs.listRestartingPods() });
+    const parts = { read: readLog } as unknown as PartReader;
+    await loadAppEvidence({ cluster, store, parts, readClaims: async () => [], signal: new AbortController().signal });
+    store.setState({ nodes: new Map() });
+  }
+
+  recorder.putPod(appPod('sync-1', 'intel', { workload: null, owner: 'sync', crash }), readAt);
+  await load();
+  recorder.removePod('apps/sync-1');
+  await load();
+  const failure = { reason: 'BackoffLimitExceeded', at: readAt };
+  recorder.jobs.put({ id: 'apps/sync', key: 'Job apps/sync', createdAt: 0, isWaiting: false, failure });
+  await load();
+
+  const collected = await collectReport(
+    cluster,
+    store,
+    {},
+    async () => {},
+    async () => ({ problem: 'gone' }),
+  );
+  const report = buildSharedReport({ ...collected, cluster: cluster.getState(), timeline: [], now: readAt });
+  expect(report.parts.flatMap(({ lines }) => lines).join('\n')).toContain('unable to open repository');
+  const findings = JSON.stringify(selectDiagnosis(cluster.getState(), store.getState()).groups);
+  expect(findings).toContain('sync');
+  expect(findings).not.toContain('unable to open');
+});
