@@ -160,7 +160,7 @@ export const mutationGroups = [
   ),
   glue(
     'record',
-    ['domain/apps/{assess,recorder,services,wanted}'],
+    ['domain/apps/{assess,recorder,services,wanted,workload-entry}'],
     ['domain/apps/*', 'kubernetes/apps/app-objects', 'views/app-details'],
   ),
   glue(

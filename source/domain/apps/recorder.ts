@@ -5,39 +5,21 @@ import { assessApp, isUnwell, noteFailure } from './assess.ts';
 import { CronJobRecorder } from './cron-jobs.ts';
 import { type EndedPod, EventReadPlan, type EventSubject, listAppSubjects, listEndedSubjects } from './event-reads.ts';
 import { listEvictionsInEvents } from './evictions.ts';
-import type { Eviction } from './evidence.ts';
 import { noteImages } from './images.ts';
 import { JobRecorder } from './jobs.ts';
 import { isRestartingAgain } from './restart-loops.ts';
 import { ServiceRecorder } from './services.ts';
-import type {
-  Application,
-  AppOwner,
-  AppPod,
-  AppRecord,
-  CustomOwner,
-  ObjectReference,
-  RecordedFailure,
-  SeenImage,
-  ServiceSlice,
-} from './types.ts';
-import { countWantedOfBuiltIn, countWantedOfCustom, type KeptCount, keepCount } from './wanted.ts';
+import type { Application, AppOwner, AppPod, AppRecord, CustomOwner, ObjectReference, ServiceSlice } from './types.ts';
+import { countWantedOfBuiltIn, countWantedOfCustom, keepCount } from './wanted.ts';
 import { EventReading } from './warnings.ts';
-
-interface Entry {
-  readonly pods: Map<string, AppPod>;
-  owner?: AppOwner | undefined;
-  /** Set if its owner is not watched. */
-  custom?: { readonly api: string | undefined; owner?: CustomOwner; kept?: KeptCount };
-  /** When it last wanted fewer pods than before. */
-  loweredAt?: number;
-  refusal: string | null;
-  /** The latest eviction since it was last up. */
-  evicted?: (Eviction & { readonly node: string }) | undefined;
-  evictions: readonly Eviction[];
-  images: readonly SeenImage[];
-  failures: readonly RecordedFailure[];
-}
+import {
+  getOwnerTimes,
+  getSeenImages,
+  noteEvictions,
+  noteFinishedPod,
+  settleEviction,
+  type WorkloadEntry,
+} from './workload-entry.ts';
 
 export const watchedOwnerKinds = ['Deployment', 'StatefulSet', 'DaemonSet'] as const;
 
@@ -45,37 +27,11 @@ export const watchedOwnerKinds = ['Deployment', 'StatefulSet', 'DaemonSet'] as c
 const ownerRereadMs = 15_000;
 /** A Service that loses its pods this soon after a scale-down has lost them to it. */
 const scaleDownMs = 10 * minuteMs;
-const maxKeptEvictions = 50;
 const maxEndedPods = 3;
 const noServices: readonly string[] = [];
 
 const hasWatchedOwner = ({ workload, ownerApi }: AppPod): boolean =>
   ownerApi === undefined && workload !== null && isOfKind(workload, ...watchedOwnerKinds);
-
-function noteEvictions(entry: Entry, added: readonly Eviction[]): void {
-  entry.evictions = [...entry.evictions, ...added].sort((a, b) => a.at - b.at).slice(-maxKeptEvictions);
-}
-
-function noteFinishedPod(entry: Entry, before: AppPod | undefined, pod: AppPod, now: number): void {
-  if (pod.isEvicted) {
-    const eviction = { pod: pod.id, at: pod.changedAt ?? pod.createdAt ?? now, message: pod.problem ?? '' };
-    if (eviction.at >= (entry.evicted?.at ?? 0)) entry.evicted = { ...eviction, node: pod.node };
-    noteEvictions(entry, [eviction]);
-  }
-  if (before?.phase === 'Pending' && !pod.isLeaving) entry.refusal = `${pod.node} refuses its pods: ${pod.problem}`;
-}
-
-/** An evicted pod stays listed for a long time. One that ended this long before a failure has not begun it. */
-const maxEvictionLeadMs = 10 * minuteMs;
-
-/** Forgets an eviction once the application is up again, unless another is likely. */
-function settleEviction(entry: Entry, app: Application): Pick<Application, 'evictedFrom' | 'eviction'> {
-  const { evicted } = entry;
-  const isOver = app.state === 'up' && app.eviction === undefined;
-  if (isOver) entry.evicted = undefined;
-  if (isOver || !evicted || app.since - evicted.at > maxEvictionLeadMs) return {};
-  return { evictedFrom: evicted.node, eviction: app.eviction ?? evicted.message };
-}
 
 /** Builds the record of applications from changes of pods, owners and Services. A change costs only its own workload. */
 export class AppRecorder {
@@ -84,7 +40,7 @@ export class AppRecorder {
   #failedCronJobs: readonly Application[] = [];
   #troubledRuns: AppRecord = new Map();
   readonly #pods = new Map<string, AppPod>();
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new Map<string, WorkloadEntry>();
   readonly #services = new ServiceRecorder();
   readonly #changed = new Set<string>();
   /** When each owner that is not watched should be read next. */
@@ -112,7 +68,7 @@ export class AppRecorder {
     );
   }
 
-  #open(key: string): Entry {
+  #open(key: string): WorkloadEntry {
     const entry = this.#entries.get(key) ?? { pods: new Map(), refusal: null, failures: [], images: [], evictions: [] };
     this.#entries.set(key, entry);
     this.#changed.add(key);
@@ -297,14 +253,14 @@ export class AppRecorder {
       this.#ownerReadTimes.set(key, now + ownerRereadMs);
   }
 
-  #countWanted(key: string, { owner, custom }: Entry, pods: readonly AppPod[], now: number): number {
+  #countWanted(key: string, { owner, custom }: WorkloadEntry, pods: readonly AppPod[], now: number): number {
     if (!custom) return countWantedOfBuiltIn(key, pods, owner, this.#downNodes);
     custom.kept = keepCount(custom.kept, pods, custom.owner, now);
     return countWantedOfCustom(pods, custom.owner, custom.kept);
   }
 
   /** Leaves out, from now on, the Services whose pods the owner no longer wants. */
-  #listEmptyServices(key: string, { pods, loweredAt }: Entry, wanted: number): readonly string[] {
+  #listEmptyServices(key: string, { pods, loweredAt }: WorkloadEntry, wanted: number): readonly string[] {
     const empty = this.#services.listEmpty(key);
     if (empty.length === 0) return noServices;
     return empty.flatMap((service) => {
@@ -356,17 +312,6 @@ export class AppRecorder {
       ...getSeenImages(entry, app),
     };
   }
-}
-
-const getSeenImages = ({ images }: Entry, { isTroubled }: Application): Pick<Application, 'seenImages'> =>
-  isTroubled ? { seenImages: images } : {};
-
-function getOwnerTimes({ owner, custom }: Entry): Pick<Application, 'changedAt' | 'unavailableSince'> {
-  const changedAt = (custom?.owner ?? owner)?.changedAt;
-  return {
-    ...(changedAt && { changedAt }),
-    ...(owner?.unavailableSince && { unavailableSince: owner.unavailableSince }),
-  };
 }
 
 /** Time alone may begin or end its trouble. */
