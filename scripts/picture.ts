@@ -181,7 +181,7 @@ async function patterns(terminal: Terminal): Promise<void> {
 }
 
 async function doctor(terminal: Terminal): Promise<void> {
-  await terminal.waitFor(/intel and ryzen need attention/);
+  await terminal.waitFor(/intel: .*; ryzen: |ryzen: .*; intel: /);
   await press(terminal, 'h', /intel: .*clock/, /2 problems/, diagnosed);
   still(terminal, 'doctor.svg', 'The doctor lists two problems, with the effects of a wrong clock under it');
 }

@@ -3,7 +3,7 @@ import { getLastValue } from '../base/loaded.ts';
 import { toSentence } from '../base/sentence.ts';
 import type { PendingBoot, RunInstallation } from '../cluster/history/pending-boots.ts';
 import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
-import type { ClusterProblem } from './problems.ts';
+import { type ClusterProblem, noProblemDetails } from './problems.ts';
 
 /** No talos-tui drives this run, so it goes no further. */
 export interface AbandonedRun {
@@ -69,17 +69,12 @@ export function toRunProblem(
   const short = `${run.task.charAt(0).toUpperCase()}${run.task.slice(1)} is unfinished`;
   const nodeToUncordon = run.runningCommand ? null : findNodeToUncordon(run, nodes);
   return {
+    ...noProblemDetails,
     key: 'unfinished run',
     subject: { kind: 'run', leftovers, ...(nodeToUncordon && { nodeToUncordon }) },
     severity: 'degraded',
     short,
     text: leftovers.length === 0 ? short : `${short}: ${joinFirst(leftovers, maxLeftoversInText)}`,
     since: run.since,
-    evidence: [],
-    remedy: null,
-    effects: [],
-    symptoms: [],
-    takesDown: { apps: [], data: [] },
-    excuse: null,
   };
 }
