@@ -105,6 +105,15 @@ describe('a restart loop', () => {
   });
 });
 
+it.each([
+  ['extension service config', 100, true],
+  ['extension service config', 60, undefined],
+  ['service "cri" to be "up", extension service config', 240, undefined],
+])('a service that has waited for %s for %i s ends the grace of a boot: %s', (what, seconds, hasFailed) => {
+  const waiting = service({ state: 'Waiting', message: `Waiting for ${what}`, changedAt: readAt - seconds * 1000 });
+  expect(findingForService(waiting)?.hasFailed).toBe(hasFailed);
+});
+
 describe('the advice for a service', () => {
   it.each([
     ['extension service config', 'ExtensionServiceConfig named tailscale', undefined],
