@@ -21,6 +21,8 @@ export interface TrackedFinding {
   readonly isExplanation: boolean;
   /** When it is read again to confirm it, or null once it is confirmed. */
   readonly dueAt: number | null;
+  /** It was confirmed as an explanation, and its problem has just gone. */
+  readonly hasOutlasted?: true;
   /** It is missing only because its node has gone down or rebooted since. */
   readonly isUnread?: true;
 }
@@ -45,9 +47,14 @@ function trackFinding(
   seen: Omit<TrackedFinding, 'dueAt'>,
   now: number,
 ): TrackedFinding {
-  if (before?.dueAt === null && !before.isExplanation) return { ...seen, isExplanation: false, dueAt: null };
-  if (before?.isExplanation === seen.isExplanation) return { ...seen, dueAt: before.dueAt };
-  return { ...seen, dueAt: seen.isExplanation ? now : now + confirmationDelayMs };
+  // A service in a restart loop looks well for a moment each time, but its cause holds throughout.
+  const isBack = before?.hasOutlasted && seen.isExplanation;
+  if (isBack || (before?.dueAt === null && !before.isExplanation))
+    return { ...seen, isExplanation: false, dueAt: null };
+  if (before?.isExplanation === seen.isExplanation)
+    return { ...seen, dueAt: before.dueAt, ...(before.hasOutlasted && { hasOutlasted: true }) };
+  if (seen.isExplanation) return { ...seen, dueAt: now };
+  return { ...seen, dueAt: now + confirmationDelayMs, ...(before?.dueAt === null && { hasOutlasted: true }) };
 }
 
 /** An explanation that outlasts its problem may rest on old readings, so it must be confirmed again. */

@@ -39,6 +39,11 @@ describe('a finding of the round', () => {
     expect(getDueTime(track(explaining, 1000))).toBe(11_000);
   });
 
+  it('stays confirmed from then on if the problem that it explained is back before that', () => {
+    const back = track(track(confirm(track(none, 0, withKubelet)), 1000), 2000, withKubelet);
+    expect([getDueTime(back), getDueTime(track(back, 3000))]).toEqual([null, null]);
+  });
+
   it('stays confirmed while an effect comes and goes', () => {
     expect(getDueTime(track(track(confirm(track(none, 0)), 1000, withKubelet), 2000))).toBeNull();
   });
