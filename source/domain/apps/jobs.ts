@@ -29,6 +29,8 @@ const failureNewsMs = 60 * minuteMs;
 
 /** Jobs often queue for room by design. */
 const queuePattern = /Insufficient |Too many pods|exceeded quota/;
+/** The scheduler says this of every node if the pod would not even fit an empty one. */
+const neverFitsPattern = /0\/(\d+) nodes are available: \1 Preemption is not helpful/;
 
 /** Follows what a CronJob's status does not show: Jobs that cannot start, and failed Jobs that have no owner. */
 export class JobRecorder {
@@ -85,8 +87,10 @@ export class JobRecorder {
   }
 }
 
-const isUnstarted = (pod: AppPod): boolean =>
-  pod.phase === 'Pending' && !pod.isLeaving && !queuePattern.test(findSchedulerVerdict(pod) ?? '');
+function isUnstarted(pod: AppPod): boolean {
+  const verdict = findSchedulerVerdict(pod) ?? '';
+  return pod.phase === 'Pending' && !pod.isLeaving && (!queuePattern.test(verdict) || neverFitsPattern.test(verdict));
+}
 
 function findBlockedRun(
   { id, key, createdAt }: WatchedJob,

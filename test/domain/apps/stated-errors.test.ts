@@ -104,6 +104,14 @@ describe('a Job', () => {
     expect(record(unscheduled('2 Insufficient cpu')).settle(900_000).has(key)).toBe(false);
   });
 
+  it.each([
+    ['3 Preemption is not helpful for scheduling', true],
+    ['1 Preemption is not helpful for scheduling, 2 No preemption victims found for incoming pod', false],
+  ])('that finds no room, with "%s", is reported: %s', (preemption, isReported) => {
+    const verdict = `3 Insufficient cpu. preemption: 0/3 nodes are available: ${preemption}.`;
+    expect(record(unscheduled(verdict)).settle(121_000).has(key)).toBe(isReported);
+  });
+
   it('that has deleted its crashed pod offers no command for that pod', () => {
     const failing = { ...container, exit: { code: 1, reason: 'Error', message: '' } };
     const recorder = record({ phase: 'Running', failing, crash: { at: 0, reason: 'exit code 1', container: 'main' } });
