@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
 import { listSetupChanges, noteSetup } from '../../../source/domain/timeline/setup.ts';
@@ -13,6 +14,17 @@ it('dates a lost extension by the boot, also if the view was closed then', () =>
   expect(changesTo(intel('i915-ucode', 'zfs'))).toEqual([
     { part: 'extensions', at: minute(0), lost: ['iscsi-tools'], gained: ['zfs'] },
   ]);
+});
+
+it('dates it by the reading if the new boot has not been seen yet', () => {
+  expect(changesTo(intel('i915'), minute(-500))).toMatchObject([{ at: minute(60) }]);
+});
+
+it('renews the last note while nothing changes or nothing is known', () => {
+  const node = intel('i915', 'iscsi-tools');
+  const unread = { ...node, facts: { ...node.facts, extensions: loadingState, machineStatus: loadingState } };
+  for (const one of [node, unread]) expect(noteSetup(one, first, minute(0), minute(60))).toEqual(first);
+  expect(noteSetup(unread, [], minute(0), minute(60))).toEqual([]);
 });
 
 it('sees no change in a reboot, or in an extension that was renamed', () => {

@@ -44,6 +44,33 @@ describe('a missing extension', () => {
     expect(blame(bare, iscsiError, unknown, 2, [...peers, withExtensions(upgradeNode('ryzen'))])).toBeNull();
   });
 
+  it('is suspected up to half an hour after the drain that began the failure', () => {
+    expect(blame(intel, 'exit 1', unknown, -20)?.remedy.run).toBe(restore);
+  });
+
+  it('is not suspected if the node has only got more, or only a new address', () => {
+    const gain = { ...loss, lost: [], gained: ['zfs'] };
+    const address = { part: 'address', at: minute(0), from: '192.0.2.7', to: '192.0.2.77' } as const;
+    expect(blame({ ...bare, setupChanges: [gain] }, 'exit 1', unknown)).toBeNull();
+    expect(blame({ ...bare, setupChanges: [address, loss] }, 'exit 1', unknown)?.remedy.run).toBe(restore);
+  });
+
+  it('is named by the first telling word of its name, in any line', () => {
+    const others = [withExtensions(upgradeNode('ryzen'), 'nonfree-kmod-nvidia-lts', 'zfs')];
+    const failure = { host: bare, nodes: [bare, ...others], since: 0 };
+    const find = (error: string) => blameMissingExtensions({ ...failure, errors: ['exit 1', error] }, known)?.evidence;
+    expect(find('no NVIDIA driver')).toEqual({
+      label: 'differs',
+      text: 'only intel lacks the extension nonfree-kmod-nvidia-lts',
+    });
+    expect(find('zfs: command not found')?.text).toMatch(/extension zfs$/);
+  });
+
+  it('is unknown while the extensions have not been read', () => {
+    const unread = { ...bare, facts: { ...bare.facts, extensions: loadingState } };
+    expect(blame(unread, iscsiError, unknown)).toBeNull();
+  });
+
   it('is not named by a common word', () => {
     expect(blame(intel, 'util.go:12: no such host', known)).toBeNull();
   });
@@ -53,7 +80,7 @@ describe('a missing extension', () => {
       blame: { node: 'intel', change: intel.versionChange as VersionChange, isProven: true },
     });
     const finding = completeFinding({ name: 'pods', text: '', since: minute(1), ...unknown }, null);
-    const run = (host: NodeRecord) => withUpgradeBlame(finding, [app], { nodes: [host], now: minute(5) }).run;
+    const run = (host: NodeRecord) => withUpgradeBlame(finding, [app], { nodes: [...peers, host], now: minute(5) }).run;
     expect([run(intel), run(bare)]).toEqual([restore, 'talos-tui upgrade --to v1.13.3']);
   });
 });
@@ -77,6 +104,13 @@ describe('the row of what changed on a node', () => {
       run: expect.stringContaining('--to v1.34.1'),
     });
     expect(explain([address], unknown).next).toMatch(/give the node 192\.0\.2\.7 again/);
+  });
+
+  it('undoes a change of the extensions in either direction', () => {
+    expect(explain([loss], unknown).run).toBe(restore);
+    expect(explain([{ ...loss, lost: [], gained: ['zfs'] }], unknown).run).toBe(
+      'talos-tui extensions remove zfs -n intel',
+    );
   });
 
   it('keeps the cure of a known cause', () => {
