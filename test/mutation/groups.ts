@@ -59,12 +59,7 @@ export const mutationGroups = [
     ['domain/run/machine/lease', 'state/change-gate', 'state/run/lease-keeper'],
     ['domain/run/machine/lease', 'state/gate-turn', 'state/run/lease-keeper'],
   ),
-  group(
-    'problems',
-    ['domain/problems/list-problems'],
-    ['state/problems', 'domain/problems/failing-checks', 'domain/answer/*'],
-    85,
-  ),
+  group('problems', ['domain/problems/list-problems'], ['state/problems'], 85),
   group('guards', ['state/run/{guards,stop-in-time,question-expiry}'], ['state/run/guards']),
   group(
     'last replicas',

@@ -294,3 +294,25 @@ it('passes on the whole remedy', () => {
   const remedy = { next: 'Reboot it.', run: 'talosctl reboot', fix: { action: 'reboot' } } as const;
   expect(list(healthy, { chains: [chainOf('kernel', remedy)] })[0]?.remedy).toEqual(remedy);
 });
+
+describe('a problem passes on', () => {
+  it('that its cause is unknown, and what its application suffers from', () => {
+    const chains = [chainOf('pods', { isCauseUnknown: true }), chainOf('dns', { appCause: 'no name' })];
+    const [unknown, known] = list(healthy, { chains });
+    expect([unknown?.remedy, known?.remedy]).toEqual([{ next: '', isCauseUnknown: true }, { next: '' }]);
+    expect([unknown?.appCause, known?.appCause]).toEqual([undefined, 'no name']);
+  });
+
+  it('no effect that is only a notice', () => {
+    const chain = { cause: finding('dns'), follows: [finding('kernel', { severity: 'notice' })] };
+    expect(list(healthy, { chains: [chain] })).toMatchObject([{ effects: [] }]);
+  });
+});
+
+it('lists a lost link first, then an unfinished run, then checks that keep failing', () => {
+  const [other = expect.unreachable()] = list(crashed);
+  const run = { ...other, subject: { kind: 'run', leftovers: [] } } as const;
+  const check = { name: 'kernel log', command: 'dmesg', error: noStatus.error, rounds: 3, since: 0, lastAt: 600_000 };
+  const problems = list(healthy, { run, linkLoss: 'lost', failedChecks: [{ ...check, node: intel }] });
+  expect(problems.map(({ subject }) => subject.kind)).toEqual(['link', 'run', 'cluster']);
+});
