@@ -132,7 +132,10 @@ function listClauses(groups: readonly Group<ClusterProblem>[], isBrief: boolean)
   const isInLoss = ([{ subject, takesDown, isSinceUpgrade }]: Group<ClusterProblem>): boolean =>
     subject.kind === 'app' && takesDown.apps.length > 0 && !isSinceUpgrade;
   const named = groups.filter((group) => !isInLoss(group));
-  const clauses = named.map((group, index) => describeGroup(group, isBrief, named[index - 1]));
+  // Problems of one node may share their brief label.
+  const clauses = named
+    .map((group, index) => describeGroup(group, isBrief, named[index - 1]))
+    .filter((clause, index, all) => clause !== all[index - 1] && !all[index - 1]?.endsWith(`: ${clause}`));
   const isLossNamed = groups.every((group) => group[0].subject.kind === 'app' && !isInLoss(group));
   if (!loss || isLossNamed) return clauses;
   return clauses.toSpliced(groups.filter(([first]) => isQuorumOrDataLost(first)).length, 0, loss);
