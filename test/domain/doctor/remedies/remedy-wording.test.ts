@@ -20,13 +20,16 @@ it('a remedy sends the user only to a log that its finding does not quote', () =
   expect(advice.sort()).toEqual([
     // An application's own log is never quoted.
     'Check in its log what it waits for',
+    'Check in its log what it waits for',
     'Check that its value and host fit the error, then the controller-runtime log',
+    'Check that the provisioner of its StorageClass is running, and read that pod’s log',
     'Check that the server named in its log is running, and that the name and port are right',
     'Check the kernel log for the boot step that blocks it',
     'Check the log of its last pod',
     expect.stringContaining('its log'),
     'check the kernel log',
     'check the log of its operator',
+    'read the new pod’s log',
     'read the new pod’s log',
   ]);
 });
