@@ -6,6 +6,7 @@ import { isDisruptiveChange } from './absences.ts';
 import { createInstantEntry, type EntryDraft, type TimelineContext, toEntryNodes } from './drafts.ts';
 import {
   filterByKind,
+  findChangedPairs,
   getMachineKey,
   getNoteKey,
   type MachineNotes,
@@ -23,13 +24,6 @@ const draftChangeEntry = (kind: EntryDraft['kind'], at: number, text: string) =>
     text,
     series: { name: text, withinMs: 30 * minuteMs },
   }) as const;
-
-/** Pairs each note with the previous one if their values differ. Two talos-tui instances may note the same value. */
-const findChangedPairs = <T>(notes: readonly T[], getValue: (note: T) => unknown): readonly (readonly [T, T])[] =>
-  notes.flatMap((note, index) => {
-    const before = notes[index - 1];
-    return before === undefined || getValue(before) === getValue(note) ? [] : [[before, note] as const];
-  });
 
 /** Returns ", by you" if one of the commands ran shortly before `at`, or since `notBefore`. */
 const formatByYouSuffix = (changes: readonly PastChange[], at: number, notBefore = at): string =>

@@ -123,6 +123,16 @@ export type NoteOfKind<K extends TimelineNote['kind']> = Extract<TimelineNote, {
 export const filterByKind = <K extends TimelineNote['kind']>(notes: readonly TimelineNote[], kind: K) =>
   notes.filter((note): note is NoteOfKind<K> => note.kind === kind).sort((a, b) => a.at - b.at);
 
+/** Pairs each note with the previous one if their values differ. Two talos-tui instances may note the same value. */
+export const findChangedPairs = <T>(
+  notes: readonly T[],
+  getValue: (note: T) => unknown,
+): readonly (readonly [T, T])[] =>
+  notes.flatMap((note, index) => {
+    const before = notes[index - 1];
+    return before === undefined || getValue(before) === getValue(note) ? [] : [[before, note] as const];
+  });
+
 /**
  * Drops the watch notes of live views that covered only some of the requested nodes.
  * @param addresses - the requested nodes; if omitted, the whole cluster

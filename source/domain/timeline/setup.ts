@@ -2,7 +2,7 @@ import { getLastValue } from '../base/loaded.ts';
 import type { NodeRecord } from '../cluster/nodes/node.ts';
 import type { SetupChange } from '../cluster/nodes/setup-change.ts';
 import { normalizeExtension, toReplacementKey } from '../talos/schematic-change.ts';
-import { filterByKind, type TimelineNote, toMachineSnapshot } from './notes.ts';
+import { filterByKind, findChangedPairs, type TimelineNote, toMachineSnapshot } from './notes.ts';
 
 // A machine does not remember which extensions or address it had before, so the timeline does.
 
@@ -31,13 +31,8 @@ export function noteSetup(
 }
 
 /** Returns the last two notes in a row that differ. */
-function findLastChange<T>(notes: readonly T[], getValue: (note: T) => string): readonly (readonly [T, T])[] {
-  const pairs = notes.flatMap((note, index) => {
-    const before = notes[index - 1];
-    return before !== undefined && getValue(before) !== getValue(note) ? [[before, note] as const] : [];
-  });
-  return pairs.slice(-1);
-}
+const findLastChange = <T>(notes: readonly T[], getValue: (note: T) => string) =>
+  findChangedPairs(notes, getValue).slice(-1);
 
 /** @param own - the notes of one machine */
 export function listSetupChanges(own: readonly TimelineNote[]): readonly SetupChange[] {
