@@ -148,7 +148,9 @@ function memberProblemDetails(
       : [textDetail(`${glyph} ${label ?? ''}${gap}${since}`, tone)]),
     ...(isCatchingUp(view) ? [{ label: 'what to do', text: catchUpRemedy }] : []),
     ...others.map((error) => textDetail(`✖ ${error}`, 'blocked')),
-    ...alarms.flatMap((alarm) => [textDetail(`▲ alarm ${alarm}`, 'warning'), textDetail(`  → ${getAdvice(alarm)}`)]),
+    // The row names the alarms of a member that is otherwise healthy.
+    ...(hasAlarm(view) ? [] : alarms.map((alarm) => textDetail(`▲ alarm ${alarm}`, 'warning'))),
+    ...alarms.map((alarm) => ({ label: 'what to do', text: getAdvice(alarm) })),
   ];
 }
 
@@ -285,27 +287,27 @@ function getVerdict(cluster: ClusterState): Answer {
 
 const unreadMemberListText = 'member list not readable; there may be more members';
 
-/** Summarizes a missing leader, the alarms and any read errors in one line. */
-function buildSummaryRemark(cluster: ClusterState): DetailLine {
+/** Summarizes a missing leader, the alarms that no row shows, and any read errors in one line. */
+function buildSummaryRemarks(cluster: ClusterState): readonly DetailLine[] {
   const etcd = selectEtcd(cluster);
-  if (etcd.notAllowed) return { label: null, text: 'only the member list is available', tone: 'dim' };
+  if (etcd.notAllowed) return [{ label: null, text: 'only the member list is available', tone: 'dim' }];
   const members = selectMembers(cluster);
   const leader = members.find(({ role }) => role === 'leader');
-  const alarms = (etcd.alarms ?? []).map(
-    (one) => `${one.alarm} ${formatAlarmTarget(one, members.find(({ id }) => id === one.memberId)?.name)}`,
-  );
+  const alarms = (etcd.alarms ?? []).flatMap((one) => {
+    const member = members.find(({ id }) => id === one.memberId);
+    return member && hasAlarm(member) ? [] : `${one.alarm} ${formatAlarmTarget(one, member?.name)}`;
+  });
+  const hasAlarms = Boolean(etcd.alarms?.length) || members.some((member) => member.alarms.length > 0);
   const phrases = [
     ...(leader ? [] : ['leader unknown']),
     ...(leader && leader.silentSince !== null ? [`${leader.name} was leader when last seen`] : []),
-    etcd.alarms === null ? 'alarms unknown' : alarms.length === 0 ? 'no alarms' : `alarms: ${alarms.join(', ')}`,
+    ...(etcd.alarms === null ? ['alarms unknown'] : []),
+    ...(etcd.alarms !== null && !hasAlarms ? ['no alarms'] : []),
+    ...(alarms.length > 0 ? [`alarms: ${alarms.join(', ')}`] : []),
     ...(etcd.list === 'failed' ? [unreadMemberListText] : []),
   ];
-  const isGood =
-    leader !== undefined &&
-    alarms.length === 0 &&
-    !members.some(({ alarms }) => alarms.length > 0) &&
-    etcd.list !== 'failed';
-  return { label: null, text: phrases.join(' · '), tone: isGood ? 'plain' : 'warning' };
+  const isGood = leader !== undefined && !hasAlarms && etcd.list !== 'failed';
+  return phrases.length === 0 ? [] : [{ label: null, text: phrases.join(' · '), tone: isGood ? 'plain' : 'warning' }];
 }
 
 function memberToJson(view: EtcdMemberView, now: number): object {
@@ -403,7 +405,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
     const { mood, text } = getVerdict(cluster);
     return { mood, text: `etcd: ${text}.` };
   },
-  remarks: ({ cluster }) => [...buildQuotaRemarks(cluster), buildSummaryRemark(cluster)],
+  remarks: ({ cluster }) => [...buildQuotaRemarks(cluster), ...buildSummaryRemarks(cluster)],
   table: ({ cluster, now }) =>
     withoutColumns(memberStatusSection(selectMembers(cluster), now), [fragmentationColumn, ...raftColumns]),
   head({ cluster }) {

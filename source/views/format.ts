@@ -1,6 +1,6 @@
 import { formatBytes } from '../domain/base/bytes.ts';
 import { formatClockTime } from '../domain/base/clock-time.ts';
-import { dayMs, formatDuration } from '../domain/base/duration.ts';
+import { dayMs } from '../domain/base/duration.ts';
 import { type Failure, isClientSideFailure, withoutDialPrefix } from '../domain/base/failure.ts';
 import { getLastValue, getLoadError, type Loaded } from '../domain/base/loaded.ts';
 import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
@@ -114,13 +114,6 @@ export interface TonedText {
 }
 
 export const unknownText = '–';
-
-/** `share` is the CPU usage of a process or container, in percent of one core. */
-export function cpuUsageText(share: number | null | undefined, seconds: number | undefined): string {
-  const now = share == null ? [] : [`${share.toFixed(1)} % of one core`];
-  const total = seconds === undefined ? [] : [`${formatDuration(seconds * 1000)} of CPU time since it started`];
-  return [...now, ...total].join(' · ') || unknownText;
-}
 
 /** The column fits "100.0 %", so that a table does not shift when its first figures arrive. */
 export const cpuColumn: SheetColumn = { title: 'CPU', align: 'right', min: 7 };

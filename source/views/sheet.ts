@@ -32,7 +32,7 @@ export interface DetailLine {
    * copied.
    */
   readonly kind?: 'value' | 'command';
-  /** A view's page shows this line only in the row's full details. */
+  /** This line is only in the row's full details. */
   readonly isMinor?: boolean;
 }
 
@@ -74,7 +74,7 @@ export interface SheetRow {
   /** There is one cell per column, each a single sanitised line. */
   readonly cells: readonly string[];
   readonly tone?: Tone;
-  /** The heading of the row's details. It defaults to the first cell. */
+  /** The heading of the row's details. */
   readonly title?: string;
   /** The row is dimmed, because its values date from before its node stopped responding. */
   readonly isOld?: true;
@@ -85,7 +85,7 @@ export interface SheetRow {
   /** The files tab can open this path on the node. */
   readonly path?: string;
   readonly opens?: LinkTarget;
-  /** The details are built only when they are shown. */
+  /** They are built only when they are shown. A tab adds the cells that do not fit, so they need not repeat any. */
   readonly details?: () => readonly DetailLine[];
 }
 

@@ -78,7 +78,7 @@ function openScreen(terminal: Terminal, story: Story, command: Command): Console
     (command === 'reboot' ? lines : lines.slice(-1)).some((line) => line.includes('R start'));
   async function turnPage(text: string): Promise<boolean> {
     if (command !== 'reboot' && text.includes('↵ see the checks')) await press('3');
-    else if (/✔ Ready to [\s\S]*▸3 checks/.test(text)) await press('4');
+    else if (/✔ Ready to [\s\S]*─ the checks/.test(text)) await press('4');
     else return false;
     return true;
   }
@@ -111,7 +111,7 @@ function openScreen(terminal: Terminal, story: Story, command: Command): Console
     choose: (key) => press(...(last.some((line) => line.includes('Esc: other keys')) ? ['\x1b'] : []), key),
     async goToRun({ lines }) {
       const text = lines.join('\n');
-      if (story.databaseNodes && /✖ Blocked: [\s\S]*▸3 checks|✖ Blocked: .* you reboot /.test(text))
+      if (story.databaseNodes && /✖ Blocked: [\s\S]*─ the checks|✖ Blocked: .* you reboot /.test(text))
         return overrideBudget(text);
       if (/NODE .* CPU/.test(text) && /etcd \d\/\d/.test(text) && !hasLeftLiveView) await leaveLiveView();
       else if (isStartOffered(lines)) await press('R');

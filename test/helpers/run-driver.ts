@@ -77,7 +77,7 @@ export function driveWizard(terminal: Terminal): WizardDriver {
     async begin() {
       await sees('↵ see the checks');
       terminal.write('3');
-      await sees(/✔ Ready to .*\n.*▸3 checks/);
+      await sees(/✔ Ready to .*\n.*─ the checks/);
       terminal.write('4');
       await sees(/─ (the commands, in order|no commands)/);
       await start('R start run');

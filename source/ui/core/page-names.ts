@@ -50,6 +50,7 @@ const placesWithAnswer: readonly string[] = [
   'logs',
   'recovery-plan',
   'recovery',
+  'manifests',
   'quit',
 ];
 
@@ -62,6 +63,8 @@ const listsWithAnswer: readonly string[] = [
   'actions',
   'action',
   'share-parts',
+  'patterns',
+  'pull',
   'mutes',
   'palette',
   'faults',

@@ -15,7 +15,6 @@ import { findTextToCopy } from '../overview/explanation-keys.ts';
 import { getSelectedFault } from '../rehearsal/fault-picker-state.ts';
 import { getSelectedSupportValue } from '../support/support-page.ts';
 import { getSelectedFilePath } from '../tabs/files-bindings.ts';
-import { getSheetRowTitle } from '../tabs/tab-page.ts';
 import { getSelectedSheetRow } from '../tabs/tab-state.ts';
 import { getNodeAtCursor } from '../upgrade/kubernetes/plan-pages.ts';
 import { getKubernetesPlan, getWizardPlan } from '../upgrade/kubernetes/planned-upgrade.ts';
@@ -31,8 +30,8 @@ function selectedTabRowText(screen: Screen): string {
   const { tab } = screen.view.getState().node;
   if (tab === 'files') return getSelectedFilePath(screen) ?? '';
   const row = getSelectedSheetRow(screen, tab);
-  if (row === null || tabsWithNameColumn.includes(tab)) return getSheetRowTitle(row);
-  return row.cells.flatMap((cell) => cell.trim() || []).join('  ');
+  const cells = row?.cells.flatMap((cell) => cell.trim() || []) ?? [];
+  return tabsWithNameColumn.includes(tab) ? (cells[0] ?? '').replace(/^[├└─ ]+/, '') : cells.join('  ');
 }
 
 function selectedTableText(screen: Screen): string {

@@ -4,13 +4,13 @@ import { type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { RecoveryTask } from '../../domain/recovery/guide.ts';
 import { emptyReplacementHistory, nextReplacementStep } from '../../domain/recovery/replacement.ts';
 import { recoveryNounByTask } from '../../domain/recovery/session.ts';
-import { findNodeRemains, selectEtcd } from '../../state/selectors.ts';
+import { findNodeRemains } from '../../state/selectors.ts';
 import { findRunningActionBlocker } from '../actions/commands.ts';
 import { getSingleTargetNode } from '../actions/marks.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { cycleOrEditChoice } from '../pages/choice-rows.ts';
-import { closePage, getTopPage } from '../pages/commands.ts';
-import { continueRowKey, isOnContinueRow } from '../pages/task-page.ts';
+import { closePage } from '../pages/commands.ts';
+import { continueRowKey } from '../pages/task-page.ts';
 import { getViewRowAtCursor } from '../pages/view-table.ts';
 import {
   getActiveRecovery,
@@ -23,22 +23,13 @@ import {
 } from '../recovery/commands.ts';
 import { getRecoveryDraft, getSelectedDraftRow } from '../recovery/plan-page.ts';
 
-/** Returns the task that the footer of the etcd page suggests. */
-function getSuggestedTask(screen: Screen): RecoveryTask | null {
-  if (getTopPage(screen) !== 'etcd' || getRecoverySession(screen) !== null) return null;
-  if (selectEtcd(screen.cluster()).quorum?.held === false) return 'restore';
-  const node = getMemberNodeOrError(screen);
-  return typeof node !== 'string' && node.contact.state === 'failing' ? 'replace' : 'backup';
-}
-
 /** While a task's session is open but hidden, the task's key stays in the footer so that the user can return to it. */
 function buildTaskBinding(task: RecoveryTask, start: (screen: Screen) => string | (() => void)) {
   const isOpen = (screen: Screen): boolean => getRecoverySession(screen)?.request.task === task;
   return {
     name: task,
     footer: null,
-    footerNow: (screen: Screen) =>
-      isOpen(screen) ? `show ${recoveryNounByTask[task]}` : getSuggestedTask(screen) === task ? task : null,
+    footerNow: (screen: Screen) => (isOpen(screen) ? `show ${recoveryNounByTask[task]}` : null),
     urgent: isOpen,
     ...defineKeyAction((screen) => resolveRecoveryKeyAction(screen, task, () => start(screen))),
   };
@@ -120,15 +111,13 @@ const planPageBindings: readonly KeyBinding[] = [
     keys: ['c'],
     focus: ['recovery-plan'],
     footer: null,
-    footerNow: (screen) => (isOnContinueRow(screen, 'recovery-plan') ? null : 'start'),
     description: 'start with these settings',
     ...defineKeyAction(resolveStart),
   },
   {
     keys: ['enter'],
     focus: ['recovery-plan'],
-    footer: 'change',
-    footerNow: (screen) => (isOnContinueRow(screen, 'recovery-plan') ? 'start' : 'change'),
+    footer: null,
     description: 'edit this setting; on the last row, start',
     ...defineKeyAction((screen) => {
       const row = getSelectedDraftRow(screen);
@@ -142,8 +131,7 @@ const sessionPageBindings: readonly KeyBinding[] = [
   {
     keys: ['enter'],
     focus: ['recovery'],
-    footer: 'continue',
-    footerNow: (screen) => (getRecoverySession(screen)?.result ? 'close' : 'continue'),
+    footer: null,
     description: 'answer the question; once all is done, close the page',
     ...defineKeyAction((screen) => {
       const session = getRecoverySession(screen);
@@ -155,7 +143,9 @@ const sessionPageBindings: readonly KeyBinding[] = [
     name: 'abort',
     keys: ['x'],
     focus: ['recovery'],
-    footer: 'stop',
+    footer: null,
+    // A question lists this key among its choices.
+    footerNow: (screen) => (getRecoverySession(screen)?.question ? null : 'stop'),
     description: 'stop before the next step; what is done stays',
     unavailable(screen) {
       const session = getActiveRecovery(screen);
@@ -168,7 +158,7 @@ const sessionPageBindings: readonly KeyBinding[] = [
     name: 'retry',
     keys: ['r'],
     focus: ['recovery'],
-    footer: 'start again',
+    footer: null,
     description: 'start again after a stop, with new checks and confirmations',
     ...defineKeyAction((screen) => {
       const { request, result } = getRecoverySession(screen) ?? {};

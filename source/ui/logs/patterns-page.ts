@@ -1,13 +1,13 @@
 import { joinFirst, pluralize } from '../../domain/base/count-text.ts';
-import { keyLabel } from '../../domain/base/custom-keys.ts';
-import { createPatternMarks, type PatternMarks } from '../../domain/logs/pattern-marks.ts';
+import type { Answer } from '../../domain/base/frame.ts';
+import { createPatternMarks } from '../../domain/logs/pattern-marks.ts';
 import type { LogPattern, PatternTable } from '../../domain/logs/pattern-table.ts';
 import { formatShortLogTime } from '../../domain/logs/times.ts';
-import { displayWidth, truncate } from '../../text/width.ts';
+import { truncate } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import { combineFieldsByKind, defineFilterField, getPageViewState } from '../pages/commands.ts';
 import type { PageDefinition } from '../pages/page.ts';
-import { blankLine, type Line, labelledLines, span, toLine } from '../text/lines.ts';
+import { blankLine, type Line, labelledLines, lineToText, toLine } from '../text/lines.ts';
 import { getLogView } from './commands.ts';
 import { findPatternCursor, listShownPatterns, newSinceField } from './pattern-commands.ts';
 import { getPatternExample, getPatternMessage, isHarmlessPattern, layoutPatternRows } from './pattern-rows.ts';
@@ -26,48 +26,42 @@ function findUpgradeTime(screen: Screen, address: string): number | null {
 const formatTime = (screen: Screen, at: number): string =>
   formatShortLogTime(at, getLogView(screen).times, screen.now());
 
-function describeNewPatterns(screen: Screen, patterns: readonly LogPattern[], marks: PatternMarks): string {
+function describeNewSince(screen: Screen): string {
   const { newSince } = getLogView(screen);
-  const moment = typeof newSince === 'number' ? formatTime(screen, newSince) : `the last ${newSince}`;
-  if (marks.hasEarlierLines) return `${patterns.filter(marks.isNew).length} new since ${moment}`;
-  return `new: unknown, no lines from before ${moment} (${keyLabel('new-since', 'n')})`;
+  return typeof newSince === 'number' ? formatTime(screen, newSince) : `the last ${newSince}`;
 }
 
 const orderLabels = { newest: 'newest first', frequent: 'most frequent first', rarest: 'rarest first' } as const;
 
 const joinParts = (parts: readonly (string | false)[]): string => parts.filter(Boolean).join(' · ');
 
-function headLines(screen: Screen, table: PatternTable, news: string, columns: number): readonly Line[] {
-  const { hiddenPatterns, patternOrder, filter, level } = getLogView(screen);
-  const { sources } = screen.log();
+function getAnswer(screen: Screen, table: PatternTable, newCount: number | null): Answer {
+  const sources = screen.log().sources.map(({ source }) => source);
+  const counts = `${pluralize(table.patterns.size, 'pattern')} in ${pluralize(table.lineCount, 'line')}`;
+  const news = newCount === null ? '' : `, ${newCount} new since ${describeNewSince(screen)}`;
+  const text = `${describeSources(sources, screen.nodeName)}: ${counts}${news}.`;
+  return { mood: 'plain', text, aside: orderLabels[getLogView(screen).patternOrder] };
+}
+
+/** Says what the list leaves out, if anything. */
+function omissionLines(screen: Screen, table: PatternTable): readonly Line[] {
+  const { hiddenPatterns, filter, level } = getLogView(screen);
   const hidden = hiddenPatterns.flatMap((id) => table.patterns.get(id)?.count ?? []);
-  const counts = joinParts([
-    `${pluralize(table.patterns.size, 'pattern')} in ${pluralize(table.lineCount, 'line')}`,
-    hidden.length > 0 &&
-      `${hidden.length} hidden (${pluralize(
-        hidden.reduce((sum, count) => sum + count),
-        'line',
-      )})`,
-    table.progress < 1 && `${Math.floor(table.progress * 100)} % read`,
-  ]);
-  const name = describeSources(
-    sources.map(({ source }) => source),
-    screen.nodeName,
-  );
+  const hiddenLines = hidden.reduce((sum, count) => sum + count, 0);
   const words = getPageViewState(screen, 'patterns').filter;
-  const settings = [
-    orderLabels[patternOrder],
+  const filters = joinParts([
+    table.progress < 1 && `${Math.floor(table.progress * 100)} % read`,
+    hidden.length > 0 && `${hidden.length} hidden (${pluralize(hiddenLines, 'line')})`,
     level > 0 && describeLevelFilter(level),
     filter && `& ${filter}`,
     words && `/ ${words}`,
-  ];
+  ]);
   const problems = joinParts([
     table.ungroupedCount > 0 && `too many patterns: ${pluralize(table.ungroupedCount, 'line')} not grouped`,
-    describeLogErrors(sources, screen.nodeName) ?? false,
+    describeLogErrors(screen.log().sources, screen.nodeName) ?? false,
   ]);
   return [
-    [span(` ${truncate(name, Math.max(16, columns - displayWidth(counts) - 5))}`, 'bold'), span(` · ${counts}`)],
-    toLine(` ${joinParts([...settings, news])}`, 'dim'),
+    ...(filters === '' ? [] : [toLine(` ${filters}`, 'dim')]),
     ...(problems === '' ? [] : [toLine(` ${problems}`, 'warning')]),
   ];
 }
@@ -75,7 +69,7 @@ function headLines(screen: Screen, table: PatternTable, news: string, columns: n
 /** The details have a fixed height, so that the list does not jump as the cursor moves. */
 const detailHeight = 3;
 
-function detailLines(screen: Screen, pattern: LogPattern, columns: number): readonly Line[] {
+function detailLines(screen: Screen, pattern: LogPattern, row: Line, columns: number): readonly Line[] {
   const logs = [...pattern.byRing]
     .sort(([, a], [, b]) => b.count - a.count)
     .map(([{ source }, { count }]) => `${screen.nodeName(source.address)} ${source.name} ${count}×`);
@@ -83,23 +77,18 @@ function detailLines(screen: Screen, pattern: LogPattern, columns: number): read
   const message = getPatternMessage(pattern);
   if (getPageViewState(screen, 'patterns').isWhole) {
     return [
+      ...lines('seen', `first ${formatTime(screen, pattern.firstAt)}, last ${formatTime(screen, pattern.lastAt)}`),
       ...lines('logs', logs.join(', ')),
       ...lines('message', message),
       ...lines('line', getPatternExample(pattern)),
     ];
   }
   const short = [
-    ...lines('logs', joinFirst(logs, 3)).slice(0, 1),
-    ...lines('message', truncate(message, 2 * (columns - 20))),
+    ...(screen.log().sources.length > 1 ? lines('logs', joinFirst(logs, 3)).slice(0, 1) : []),
+    ...(lineToText(row).includes(message) ? [] : lines('message', truncate(message, 2 * (columns - 20)))),
   ];
   return Array.from({ length: detailHeight }, (_, at) => short[at] ?? blankLine);
 }
-
-const describePattern = (screen: Screen, pattern: LogPattern): string =>
-  joinParts([
-    `first ${formatTime(screen, pattern.firstAt)}, last ${formatTime(screen, pattern.lastAt)}`,
-    isHarmlessPattern(pattern) && 'usually harmless',
-  ]);
 
 /** There can be thousands of rows, so only those near the cursor are formatted. */
 const offScreenRow = toLine(' ');
@@ -115,14 +104,20 @@ export const patternsPage: PageDefinition = {
     const cursor = findPatternCursor(screen, patterns);
     const selected = patterns[cursor];
     const { page } = screen.layout();
-    const above = headLines(screen, table, describeNewPatterns(screen, patterns, marks), columns);
+    const above = omissionLines(screen, table);
     return {
+      answer: getAnswer(screen, table, marks.hasEarlierLines ? patterns.filter(marks.isNew).length : null),
       head: selected ? [...above, toLine(`   ${head}`, 'dim')] : above,
       gapAfter: above.length,
       keys: patterns.map(({ id }) => id),
       rows: patterns.map((pattern, at) => (Math.abs(at - cursor) < page ? toRow(pattern) : offScreenRow)),
-      title: selected ? describePattern(screen, selected) : '',
-      details: selected ? detailLines(screen, selected, columns) : [toLine(' No patterns to show.', 'dim')],
+      title: joinParts([
+        selected !== undefined && isHarmlessPattern(selected) && 'usually harmless',
+        !marks.hasEarlierLines && `new: unknown, no lines from before ${describeNewSince(screen)}`,
+      ]),
+      details: selected
+        ? detailLines(screen, selected, toRow(selected), columns)
+        : [toLine(' No patterns to show.', 'dim')],
     };
   },
   isTicking: () => true,

@@ -24,7 +24,6 @@ export interface PlanLine {
 const tableMargin = 4;
 /** A heading, three nodes, and the count of the others. */
 const minTableHeight = 5;
-const minRowsForDetails = 30;
 const tonesBySign = { '+': 'passed', '-': 'blocked', '~': 'warning', ' ': 'dim' } as const;
 
 const withTitle = (title: string, lines: readonly Line[], columns: number, hint = ''): readonly Line[] =>
@@ -150,9 +149,9 @@ export function layoutPlanPage(page: PlanPage, content: PlanContent, columns: nu
   const before = withTitle('before you start', factLines([table.outages, ...facts], columns, factRoom - 1), columns);
   const sections = [subject, before, choices].filter(({ length }) => length > 0);
   let spare = factRoom - before.length;
-  // An option needs its explanation. A node's details only fill a tall screen.
+  // An option needs its explanation. A node's details repeat its row and the risks, so they are one key away.
   const details = withTitle(content.title, content.details, columns);
-  if (details.length <= spare && (nodeIndex < 0 || rows >= minRowsForDetails)) {
+  if (details.length <= spare && nodeIndex < 0) {
     sections.push(details);
     spare -= details.length;
   }

@@ -9,8 +9,9 @@ import type { Screen } from '../core/screen.ts';
 import { type ChoiceRow, choiceDetailLines, choiceLines, submitChoiceField } from '../pages/choice-rows.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import type { PageDefinition } from '../pages/page.ts';
-import { continueRowKey, defineTaskPage, type TaskPage, toKeyChoice, toUntimedStep } from '../pages/task-page.ts';
+import { continueRowKey, defineTaskPage, type TaskPage, toKeyChoice } from '../pages/task-page.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
+import { factLines } from '../text/frame-lines.ts';
 import type { RecoveryDraft } from './commands.ts';
 import { stepNameByPhase } from './session-lines.ts';
 
@@ -87,10 +88,7 @@ function listDraftRows(screen: Screen): readonly DraftRow[] {
   const draft = getRecoveryDraft(screen);
   if (draft === null) return [];
   const settings = draft.task === 'backup' ? backupSettingRows(draft) : restoreSettingRows(draft);
-  return [
-    ...settings,
-    { key: continueRowKey, label: 'start', value: '', help: 'Equivalent command:', isHeading: true },
-  ];
+  return [...settings, { key: continueRowKey, label: 'start', value: '', help: '', isHeading: true }];
 }
 
 export function getSelectedDraftRow(screen: Screen): DraftRow | undefined {
@@ -113,6 +111,7 @@ function buildPlanPage(screen: Screen, columns: number): TaskPage {
   if (!draft || !row) return { answer: { mood: 'plain', text: '' }, title: '', details: [] };
   const { question, cost } = planTextsByTask[draft.task];
   const isOnStart = row.key === continueRowKey;
+  const steps = recoveryPhasesByTask[draft.task].map((phase) => stepNameByPhase[phase]);
   const choices: KeyChoice[] = [];
   if (draft.path) choices.push(toKeyChoice(isOnStart ? formatKey('enter') : keyLabel('continue', 'c'), 'start', cost));
   if (!isOnStart) choices.push(toKeyChoice(formatKey('enter'), 'change this row'));
@@ -122,14 +121,13 @@ function buildPlanPage(screen: Screen, columns: number): TaskPage {
     value: truncateMiddle(setting.value, columns - valueColumnOffset),
   }));
   return {
-    answer: { mood: 'plain', text: draft.path ? question : 'Restore etcd from which snapshot?', aside: '' },
+    answer: { mood: 'plain', text: draft.path ? question : 'Restore etcd from which snapshot?' },
+    facts: factLines([{ label: 'order', mood: 'plain', items: steps, isList: true }], columns),
     list: { rows: choiceLines(clipped), keys: rows.map(({ key }) => key) },
-    steps: recoveryPhasesByTask[draft.task].map((phase) => toUntimedStep(stepNameByPhase[phase], 'waiting')),
-    title: row.label,
-    details: [
-      ...choiceDetailLines(row, columns),
-      ...(isOnStart ? fullCommandLines(sanitizeLine(formatRecoveryCommand(draft)), columns) : []),
-    ],
+    title: isOnStart ? 'the same as a command' : '',
+    details: isOnStart
+      ? fullCommandLines(sanitizeLine(formatRecoveryCommand(draft)), columns)
+      : choiceDetailLines(row, columns),
     choices,
   };
 }

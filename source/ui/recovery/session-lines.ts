@@ -1,20 +1,12 @@
+import { capitalize } from '../../domain/base/count-text.ts';
 import type { Answer, Fact } from '../../domain/base/frame.ts';
 import type { MessageLine } from '../../domain/base/lines.ts';
-import type { RecoveryChange, RecoveryNoteKind, RecoveryPhase, RecoveryResult } from '../../domain/recovery/guide.ts';
+import type { RecoveryNoteKind, RecoveryPhase, RecoveryResult } from '../../domain/recovery/guide.ts';
 import { type RecoveryNote, type RecoverySession, recoveryNounByTask } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { fullCommandLines } from '../text/command-lines.ts';
-import { factLines } from '../text/frame-lines.ts';
-import {
-  blankLine,
-  joinParagraphs,
-  type Line,
-  lineToText,
-  span,
-  statusGlyphs,
-  type Tone,
-  wrapHanging,
-} from '../text/lines.ts';
+import { compactCommandLines, fullCommandLines } from '../text/command-lines.ts';
+import { factLines, sectionLine } from '../text/frame-lines.ts';
+import { joinParagraphs, type Line, lineToText, span, statusGlyphs, type Tone, wrapHanging } from '../text/lines.ts';
 import { getRestoreNotice } from './commands.ts';
 
 export const stepNameByPhase: Readonly<Record<RecoveryPhase, string>> = {
@@ -61,16 +53,10 @@ function noteLines({ kind, lines }: RecoveryNote, columns: number): readonly Lin
 }
 
 /** The command comes last, right above the field that confirms it. */
-const changeLines = ({ does, warnings, command }: RecoveryChange, columns: number): readonly Line[] => [
-  ...factLines(
-    [
-      { label: 'effect', mood: 'plain', items: does },
-      { label: 'risk', mood: 'warning', items: warnings },
-    ],
-    columns,
-  ),
-  ...(command === null ? [] : [blankLine, ...messageLines({ command }, columns)]),
-];
+function commandLines(command: string | null, columns: number): readonly Line[] {
+  if (command === null) return [];
+  return [sectionLine('command', '', columns), ...compactCommandLines([sanitizeLine(command)], columns)];
+}
 
 function getVerdict({ kind, lines: [first] }: RecoveryResult): string | null {
   return kind !== 'stopped' && typeof first === 'string' ? first : null;
@@ -81,7 +67,7 @@ export function getSessionAnswer({ request, question, result, isHalfDone }: Reco
     const stopped = `The ${recoveryNounByTask[request.task]} has stopped${isHalfDone ? ', and is not finished' : ''}.`;
     return { mood: result.kind === 'complete' ? 'done' : 'failure', text: getVerdict(result) ?? stopped };
   }
-  if (question) return { mood: 'plain', text: `Next: ${question.purpose}.` };
+  if (question) return { mood: 'plain', text: `${capitalize(question.purpose)}?` };
   const subject = request.task === 'replace' ? request.name : 'etcd';
   const verb = { backup: 'Backing up', restore: 'Restoring', replace: 'Replacing' }[request.task];
   return { mood: 'planned', text: `${verb} ${subject}.` };
@@ -120,11 +106,13 @@ export function recoverySessionLines(session: RecoverySession, columns: number):
   const facts: readonly Fact[] = [
     { label: 'now', mood: 'plain', items: question ? [] : [session.text] },
     { label: 'down', mood: 'warning', items: getRestoreNotice(session) ? ['Kubernetes, until etcd runs again'] : [] },
+    { label: 'risk', mood: 'warning', items: change?.warnings ?? [] },
+    { label: 'effect', mood: 'plain', items: change?.does ?? [] },
   ];
   return joinParagraphs([
-    factLines(facts, columns),
     ...notes.slice(answered).map((note) => noteLines(shortenDoneNote(note), columns)),
-    change ? changeLines(change, columns) : [],
+    factLines(facts, columns),
+    commandLines(change?.command ?? null, columns),
   ]);
 }
 

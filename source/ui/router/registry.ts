@@ -17,7 +17,7 @@ import { mutesPage } from '../mutes/mutes-page.ts';
 import type { PageDefinition } from '../pages/page.ts';
 import { palettePage } from '../palette/palette-page.ts';
 import { powerPage } from '../power/power-page.ts';
-import { listRestoreChoices } from '../recovery/commands.ts';
+import { listRecoveryChoices } from '../recovery/commands.ts';
 import { recoveryPlanPage } from '../recovery/plan-page.ts';
 import { recoveryPage } from '../recovery/session-page.ts';
 import { runPageDefinitions } from '../run/pages.ts';
@@ -46,7 +46,7 @@ export const pageDefinitionsByName: Readonly<Record<PageName, PageDefinition>> =
   etcd: createViewPage('etcd', {
     bindings: [snapshotBinding],
     head: latestSnapshotLines,
-    firstChoices: listRestoreChoices,
+    firstChoices: listRecoveryChoices,
     progress: snapshotProgressLines,
     field: snapshotPathField,
   }),

@@ -5,7 +5,6 @@ import { getUpgradeView } from '../pages/upgrade-view.ts';
 import { blankLine } from '../text/lines.ts';
 import { cleanUpWizard } from '../upgrade/commands.ts';
 import { planDetailsContent } from '../upgrade/pages.ts';
-import { wizardTabsLine } from '../upgrade/tabs-line.ts';
 import { runDetailsContent } from './details.ts';
 import { getNodeQuestionFooter, runPageField, saveReportField } from './fields.ts';
 import { getRunPageText } from './page-text.ts';
@@ -34,7 +33,6 @@ export const runPageDefinitions = {
   run: { ...baseRunPage, field: runPageField, fieldFooter: getNodeQuestionFooter },
   report: { ...baseRunPage, field: saveReportField },
   sheet: {
-    first: wizardTabsLine,
     content(screen, columns) {
       const { page } = getUpgradeView(screen);
       return page === 'run' ? runDetailsContent(screen, columns) : planDetailsContent(page, screen, columns);

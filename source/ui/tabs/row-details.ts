@@ -1,9 +1,7 @@
-import { displayWidth } from '../../text/width.ts';
+import { unknownText } from '../../views/format.ts';
 import type { DetailLine, SheetRow, SheetSection } from '../../views/sheet.ts';
-import type { Line } from '../text/lines.ts';
-
-/** The width of the rule before a title plus "rows 1–40 of 53" after it. */
-const titleFrameWidth = 26;
+import { formatCell, type PlacedColumn } from '../text/columns.ts';
+import { type Line, lineToText } from '../text/lines.ts';
 
 /** Removes the details that the row's line already shows in full, under the same name. */
 export function withoutShownDetails(
@@ -12,21 +10,29 @@ export function withoutShownDetails(
   { columns }: SheetSection,
   line: Line = [],
 ): readonly DetailLine[] {
-  const shown = line.map(({ text }) => text).join('');
+  const shown = lineToText(line);
   const names = [null, cells[0]?.toLowerCase(), ...columns.map(({ title }) => title.toLowerCase())];
   return details.filter(
     ({ label, text }) => text === '' || !names.includes(label?.toLowerCase() ?? null) || !shown.includes(text),
   );
 }
 
-/** Removes what the title already says from a row's details, unless the title may be cut off. */
-export function withoutRepeatedTitle(
+/** A pane needs no title that its row shows in full. */
+export const withoutShownTitle = (title = '', line: Line = []): string =>
+  lineToText(line).includes(title) ? '' : title;
+
+/** Lists the cells that the `placed` columns cut or leave out, unless the row's own details give them. */
+export function listHiddenCells(
   details: readonly DetailLine[],
-  title: string,
-  columns: number,
+  { cells }: SheetRow,
+  { columns }: SheetSection,
+  placed: readonly PlacedColumn[],
 ): readonly DetailLine[] {
-  const [first, ...rest] = details;
-  if (first === undefined || displayWidth(title) + titleFrameWidth > columns) return details;
-  if (rest.length === 0) return first.label === title ? [{ ...first, label: null }] : details;
-  return first.text === title ? rest : details;
+  return columns.flatMap(({ title }, index) => {
+    const text = cells[index] ?? '';
+    if (title === '' || text === '' || text === unknownText) return [];
+    if (placed.some((column) => column.at === index && formatCell(cells, column).includes(text))) return [];
+    const isGiven = details.some((detail) => detail.label?.toUpperCase() === title || detail.text === text);
+    return isGiven ? [] : { label: title, text };
+  });
 }

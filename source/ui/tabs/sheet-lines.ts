@@ -17,6 +17,7 @@ export const getTableWidth = (columns: number): number => columns - cursorIndent
 
 /** Holds a section's column titles and rows, fitted to the width. */
 export interface SectionLines {
+  readonly placed: readonly PlacedColumn[];
   readonly titles: Line;
   readonly rows: readonly Line[];
 }
@@ -60,6 +61,7 @@ function buildSectionLines(
     });
   };
   return {
+    placed,
     titles: [span(formatCells(titles, placed).join('').trimEnd(), 'dim')],
     rows: section.rows.map(toRowLine),
   };

@@ -19,7 +19,7 @@ import { blankLine, type Line, labelledLines, span, statusGlyphs, toLine, wrapHa
 import { hideTabSecrets } from './commands.ts';
 import { snapshotPathField } from './etcd-snapshot.ts';
 import { goToPathField } from './files-bindings.ts';
-import { withoutRepeatedTitle, withoutShownDetails } from './row-details.ts';
+import { listHiddenCells, withoutShownDetails, withoutShownTitle } from './row-details.ts';
 import { allDetailLines, cursorIndentSpan, getSectionLines, getTableWidth, sheetDetailLines } from './sheet-lines.ts';
 import { tabBarLine } from './tab-bar.ts';
 import { describeStreamStatus, getOpenNode, getTabSheet, headingKeyPrefix, listTabCommands } from './tab-state.ts';
@@ -194,38 +194,31 @@ function emptyReasonLines(screen: Screen, tab: TabName, at: TabPageRow | undefin
   return failureDetails(at.section, readings, isFiltered, node).flatMap((detail) => sheetDetailLines(detail, columns));
 }
 
-/** A row without details shows the tab's commands instead. */
+/** A heading, or the text of an empty section, has the tab's commands as its details. */
 function commandDetailLines(screen: Screen, tab: TabName, columns: number): readonly Line[] {
   return listTabCommands(screen, tab).flatMap((command, at) =>
     labelledLines(at === 0 ? 'read from' : '', `talosctl ${quoteForShell(command)}`, columns),
   );
 }
 
-/** Returns the name of the row without its tree branch characters. */
-export const getSheetRowTitle = (row: SheetRow | null): string =>
-  row?.cells.map((cell) => cell.replace(/^[\s├└─]+/, '').trim()).find((cell) => cell !== '') ?? '';
-
-function buildRowPane(
+/** The pane shows only what the row does not. The full details cover the row, so they show everything. */
+function rowPaneLines(
   screen: Screen,
   tab: TabName,
+  sheet: Sheet,
   at: TabPageRow | undefined,
   columns: number,
-): Pick<PageContent, 'title' | 'details'> {
-  const title = at?.row?.title ?? getSheetRowTitle(at?.row ?? null);
-  const all = at?.row?.details?.() ?? [];
-  if (!at?.row || all.length === 0) {
-    return {
-      title,
-      details: [...emptyReasonLines(screen, tab, at, columns), ...commandDetailLines(screen, tab, columns)],
-    };
-  }
-  // A resource's fields stay together, as talosctl prints them.
-  const showsAll = tab === 'resources' || getPageViewState(screen, toTabPageName(tab)).isWhole;
-  const details = showsAll ? all : withoutShownDetails(all, at.row, at.section, at.line);
-  if (details.length > 0)
-    return { title, details: allDetailLines(withoutRepeatedTitle(details, title, columns), columns) };
+): readonly Line[] {
+  if (!at?.row) return [...emptyReasonLines(screen, tab, at, columns), ...commandDetailLines(screen, tab, columns)];
+  const { row, section, line } = at;
+  const all = row.details?.() ?? [];
+  if (getPageViewState(screen, toTabPageName(tab)).isWhole)
+    return allDetailLines([...listHiddenCells(all, row, section, []), ...all], columns);
+  const { placed } = getSectionLines(section, getTableWidth(columns), sheet.sections);
+  const major = withoutShownDetails(all, row, section, line).filter(({ isMinor }) => !isMinor);
+  const lines = allDetailLines([...major, ...listHiddenCells(all, row, section, placed)], columns);
   // The empty line keeps the rule that counts the rows.
-  return { title: title === getSheetRowTitle(at.row) ? '' : title, details: [blankLine] };
+  return lines.length > 0 ? lines : [blankLine];
 }
 
 function buildTabContent(screen: Screen, tab: TabName, columns: number): PageContent {
@@ -247,9 +240,11 @@ function buildTabContent(screen: Screen, tab: TabName, columns: number): PageCon
     keys: rows.map(({ key }) => key),
     ...(initial ? { initial: initial.key } : {}),
   };
-  const { title, details } = buildRowPane(screen, tab, at, columns);
   // Full-page details hide the tab bar, so the title must name the node.
-  return { ...list, title: isWhole ? [name, title].filter(Boolean).join(' · ') : title, details };
+  const title = isWhole
+    ? [name, at?.row?.title].filter(Boolean).join(' · ')
+    : withoutShownTitle(at?.row?.title, at?.line);
+  return { ...list, title, details: rowPaneLines(screen, tab, sheet, at, columns) };
 }
 
 function createTabPage(tab: TabName): PageDefinition {

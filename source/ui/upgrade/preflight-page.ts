@@ -93,7 +93,8 @@ export function pullPromptContent(screen: Screen, columns: number): PageContent 
     head: [],
     rows: [],
     keys: [],
-    title: `pull the image on ${pluralize(pulls.length, 'node')}?`,
+    answer: { mood: 'plain', text: `Pull the image on ${pluralize(pulls.length, 'node')}?` },
+    title: 'if you confirm',
     details: [
       toLine(
         screen.cluster().production

@@ -1,4 +1,3 @@
-import { getKubeUpgrade } from '../../domain/run/machine/transitions.ts';
 import { displayWidth } from '../../text/width.ts';
 import { type WizardPage, wizardPages } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
@@ -13,25 +12,17 @@ const labelsByPage: Readonly<Record<WizardPage, string>> = {
   run: 'run',
 };
 
-/** If space is short, only the open page shows its name. */
-function buildTabs(page: WizardPage, pages: readonly WizardPage[], isNarrow: boolean): Line {
-  return pages.flatMap((name, index) => {
-    const key = String(index + 1);
-    const label = labelsByPage[name];
-    const tab =
-      name === page ? span(`▸${key} ${label}`, 'accent') : span(isNarrow ? ` ${key}` : ` ${key} ${label}`, 'dim', key);
-    return [span(index === 0 ? '─ ' : '  ', 'dim'), tab];
-  });
-}
-
-/** The rule below a page's answer, e.g. "─ ▸1 target   2 plan … ────". */
+/** The first page names the keys of the others, e.g. "─ ▸1 target   2 plan … ────". */
 export function wizardTabsLine(screen: Screen, columns: number): Line {
-  const { page } = screen.view.getState().upgrade;
-  const task = getRunProgress(screen.upgrade.run.getState())?.state.plan.task;
-  // The pages before the run page apply only to upgrades.
-  if (page === 'run' && task && task.kind !== 'upgrade' && getKubeUpgrade(task) === null) return [];
-  const pages = wizardPages.filter((name) => name !== 'run' || task !== undefined || page === 'run');
-  const whole = buildTabs(page, pages, false);
-  const tabs = displayWidth(lineToText(whole)) < columns ? whole : buildTabs(page, pages, true);
+  const hasRun = getRunProgress(screen.upgrade.run.getState()) !== null;
+  const tabs = wizardPages
+    .filter((name) => name !== 'run' || hasRun)
+    .flatMap((name, index) => {
+      const key = String(index + 1);
+      const label = `${key} ${labelsByPage[name]}`;
+      return index === 0
+        ? [span('─ ', 'dim'), span(`▸${label}`, 'accent')]
+        : [span('  '), span(` ${label}`, 'dim', key)];
+    });
   return [...tabs, span(` ${'─'.repeat(Math.max(0, columns - displayWidth(lineToText(tabs)) - 1))}`, 'dim')];
 }

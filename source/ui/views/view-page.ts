@@ -10,7 +10,7 @@ import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { withAnswerInHead } from '../pages/page.ts';
 import { toKeyChoice } from '../pages/task-page.ts';
 import { getFilteredViewTable, getViewInput, getViewRowAtCursor } from '../pages/view-table.ts';
-import { withoutShownDetails } from '../tabs/row-details.ts';
+import { withoutShownDetails, withoutShownTitle } from '../tabs/row-details.ts';
 import { cursorIndentSpan, getSectionLines, getTableWidth, sheetDetailLines } from '../tabs/sheet-lines.ts';
 import { keyChoiceLines, sectionLine } from '../text/frame-lines.ts';
 import { blankLine, type Line, wrapHanging } from '../text/lines.ts';
@@ -82,6 +82,11 @@ function listRowDetails(
   return withoutShownDetails(details, row, table, lines[table.rows.indexOf(row)]).filter(({ isMinor }) => !isMinor);
 }
 
+function rowDetailLines(details: readonly DetailLine[], columns: number, isWhole: boolean): readonly Line[] {
+  const maxLines = isWhole ? Number.POSITIVE_INFINITY : maxLinesPerDetail;
+  return withoutRepeatedLabels(details).flatMap((detail) => sheetDetailLines(detail, columns, undefined, maxLines));
+}
+
 /** If nothing stands above the choices, they take the rule below the list. */
 function stackDetails(title: string, above: readonly Line[], choices: readonly Line[], columns: number) {
   if (choices.length === 0) return { title, details: above };
@@ -113,14 +118,14 @@ function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras,
   const key = view.getKey(row);
   const selected = table.rows.find((one) => one.key === key);
   const rowDetails = selected ? listRowDetails(table, selected, rows, isWhole) : [];
-  const maxLines = isWhole ? Number.POSITIVE_INFINITY : maxLinesPerDetail;
-  const title = selected?.title ?? view.getTitle(row);
+  const line = isWhole ? [] : rows[table.rows.findIndex((one) => one.key === key)];
+  const title = withoutShownTitle(selected?.title ?? view.getTitle(row), line);
   // Both the row and the divider truncate a long title, so the details repeat it in full.
   const isTruncated = displayWidth(title) > columns - 4 && rowDetails.every(({ text }) => !text.includes(title));
   const above = [
     ...progress,
     ...(isTruncated ? wrapHanging(' ', title, columns) : []),
-    ...withoutRepeatedLabels(rowDetails).flatMap((detail) => sheetDetailLines(detail, columns, undefined, maxLines)),
+    ...rowDetailLines(rowDetails, columns, isWhole),
     ...(extras.keyEffectLines?.(screen, columns) ?? []),
   ];
   const choices = whatNowLines(screen, name, extras, columns);

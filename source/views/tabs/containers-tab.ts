@@ -1,5 +1,6 @@
 import { formatMemory } from '../../domain/base/bytes.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
+import { formatDuration } from '../../domain/base/duration.ts';
 import { getLastList, getLastValue, getLoadError, loadingState } from '../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { getNodeRole } from '../../domain/cluster/nodes/node.ts';
@@ -22,7 +23,7 @@ import {
   sumContainerReports,
 } from '../../domain/tabs/pods.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
-import { cpuColumn, cpuUsageText, getLastTwoReadings, unknownText } from '../format.ts';
+import { cpuColumn, getLastTwoReadings, unknownText } from '../format.ts';
 import type { SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
 import { getPartRequestKey, partRequest } from './part-requests.ts';
 import type { TabDefinition } from './tab.ts';
@@ -36,7 +37,7 @@ const buildContainerColumns = (first: string, more: readonly SheetColumn[] = [])
   { title: 'PID', align: 'right', dropOrder: 3 },
 ];
 
-/** Only a wide screen has space for this column. The details always show the image. */
+/** Only a wide screen has space for this column. */
 const imageColumn: SheetColumn = { title: 'IMAGE', max: 72, dropOrder: 4 };
 
 const kubernetesColumns: readonly SheetColumn[] = [
@@ -106,11 +107,8 @@ function containerRow(
     // A stopped container in a pod is only dimmed, because that is normal once another container has replaced it.
     ...(isHealthy ? isPod && { tone: 'bold' } : { tone: isInPod ? 'dim' : 'warning' }),
     details: () => [
-      { label: isPod ? 'pod' : 'container', text: name },
-      ...(image === '' ? [] : [{ label: 'image', text: image }]),
-      { label: 'status', text: `${statusLabel} (${status} in containerd’s namespace ${namespace})` },
-      { label: 'CPU', text: cpuUsageText(use.cpuPercent, use.cpuSeconds) },
-      { label: 'memory', text: memory },
+      ...(use.cpuSeconds === undefined ? [] : [{ label: 'CPU time', text: formatDuration(use.cpuSeconds * 1000) }]),
+      { label: 'containerd', text: `${name} is ${status} in the namespace ${namespace}`, isMinor: true },
     ],
   };
 }
@@ -120,20 +118,15 @@ function withLimitsAndRestarts(row: SheetRow, containers: readonly ContainerRepo
   const limit = memoryLimitBytes === null ? unknownText : formatMemory(memoryLimitBytes);
   const wasKilled = lastExitReason === 'OOMKilled';
   const isKnown = containers.length > 0;
-  const limits = [
-    ...(cpuLimitCores === null ? [] : [`CPU ${pluralize(cpuLimitCores, 'core')}`]),
-    ...(memoryLimitBytes === null ? [] : [`memory ${limit}`]),
-  ];
-  const last = lastExitReason === null ? '' : `; last exit: ${lastExitReason}`;
   return {
     ...row,
     cells: row.cells.toSpliced(4, 0, limit, isKnown ? `${wasKilled ? '▲ OOMKilled ' : ''}${restarts}` : unknownText),
     ...(wasKilled && row.tone !== 'dim' && { tone: 'warning' }),
     details: () => [
       ...(message === '' ? [] : [{ label: 'waiting', text: message, tone: 'warning' as const }]),
-      ...(restarts > 0 || lastExitReason !== null ? [{ label: 'restarts', text: `${restarts}${last}` }] : []),
+      ...(lastExitReason === null || wasKilled ? [] : [{ label: 'last exit', text: lastExitReason }]),
       ...(row.details?.() ?? []),
-      ...(isKnown ? [{ label: 'limits', text: limits.join(' · ') || 'none' }] : []),
+      ...(cpuLimitCores === null ? [] : [{ label: 'CPU limit', text: pluralize(cpuLimitCores, 'core') }]),
     ],
   };
 }
@@ -165,11 +158,6 @@ function staticPodRow({ id, phase, isReady, unmet, restarts }: StaticPod): Sheet
     key: `static:${id}`,
     cells: [id, phase ?? unknownText, ready, restarts === null ? unknownText : String(restarts), unmet.join('; ')],
     ...(isReady === false ? { tone: 'warning' as const } : {}),
-    details: () => [
-      { label: 'pod', text: id },
-      { label: 'phase', text: phase ?? 'unknown' },
-      ...unmet.map((text, at) => ({ label: at === 0 ? 'not ready' : '', text, tone: 'warning' as const })),
-    ],
   };
 }
 

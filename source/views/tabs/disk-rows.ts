@@ -85,13 +85,11 @@ function diskHealthText({ isHealthy, message, temperature, wornPercent, hoursOn 
 }
 
 function diskDetails(disk: DiskView, noVolumesReason: string): readonly DetailLine[] {
-  const { path, model, serial, wwid, busPath, volumes } = disk;
+  const { path, serial, wwid, busPath, volumes } = disk;
   const free = getUnpartitionedBytes(disk);
   return [
-    { label: 'path', text: path },
-    { label: 'type', text: diskTypeText(disk) },
+    { label: 'path', text: path, isMinor: true },
     ...optionalDetail('health', disk.health ? diskHealthText(disk.health) : null),
-    ...optionalDetail('model', model),
     ...optionalDetail('serial', serial),
     ...optionalDetail('WWID', wwid),
     ...optionalDetail('bus', busPath),
@@ -103,18 +101,11 @@ function diskDetails(disk: DiskView, noVolumesReason: string): readonly DetailLi
   ];
 }
 
-function partitionDetails({ path, name, phase, content, bytes, fileSystem }: DiskVolume): readonly DetailLine[] {
+function partitionDetails({ fileSystem }: DiskVolume): readonly DetailLine[] {
+  if (fileSystem === null) return [];
   return [
-    { label: 'partition', text: `${path}, ${diskSizeText(bytes)}` },
-    ...optionalDetail('label', name),
-    ...optionalDetail('holds', content),
-    ...optionalDetail('volume', phase === null ? null : `${phase}, as reported by Talos`),
-    ...(fileSystem === null
-      ? [{ label: 'mounted', text: 'no' }]
-      : [
-          { label: 'mounted', text: fileSystem.places.join(' ') },
-          { label: 'used', text: `${usedPercentCell(fileSystem)}, ${freeSpaceText(fileSystem)}` },
-        ]),
+    { label: 'mounted on', text: fileSystem.places.join(' ') },
+    { label: 'space', text: freeSpaceText(fileSystem) },
   ];
 }
 
@@ -189,16 +180,12 @@ export const volumeProblemGlyph = ({ phase, error }: VolumeStatus): '✖' | '▲
 export const volumeProblemTone = (volume: VolumeStatus): 'blocked' | 'warning' =>
   volumeProblemGlyph(volume) === '✖' ? 'blocked' : 'warning';
 
-function volumeStatusDetails(volume: VolumeStatus): readonly DetailLine[] {
-  const { name, phase, type, path, device, bytes, error } = volume;
-  const size = bytes === null ? '' : `, ${diskSizeText(bytes)}`;
+/** An error takes the place of the location in the row. */
+function volumeStatusDetails({ path, device, error }: VolumeStatus): readonly DetailLine[] {
   return [
-    { label: 'volume', text: `${name}${type === null ? '' : `, a ${type}`}${size}` },
-    { label: 'phase', text: phase },
-    ...(error === null ? [] : [{ label: 'why', text: error, tone: 'blocked' as const }]),
-    { label: 'location', text: path ?? 'none' },
+    ...optionalDetail('why', error).map((detail) => ({ ...detail, tone: 'blocked' as const })),
+    ...optionalDetail('location', path),
     ...(device === null || device === path ? [] : [{ label: 'mounted', text: `as ${device}` }]),
-    { label: 'encrypted', text: encryptionText(volume) },
   ];
 }
 

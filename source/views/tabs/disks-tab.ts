@@ -60,9 +60,7 @@ function mountRow(fileSystem: FileSystem): SheetRow {
     ...getMountPathProps(fileSystem),
     ...(tone === null ? {} : { tone }),
     details: () => [
-      { label: 'mounted', text: places.join(' ') },
-      { label: 'device', text: device },
-      { label: 'used', text: `${usedPercentCell(fileSystem)}, ${freeSpaceText(fileSystem)}` },
+      { label: 'mounted on', text: places.join(' ') },
       ...(reason === null ? [] : [{ label: null, text: unassessedReasonTexts[reason] }]),
     ],
   };

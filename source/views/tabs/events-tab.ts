@@ -23,14 +23,10 @@ function eventRow(event: MachineEvent, now: number): SheetRow {
   const { glyph, tone } = styleBySeverity[getEventSeverity(event)];
   return {
     key: id,
-    title: `${formatEventKind(event)} ${subject}`,
     cells: [formatLocalTimestamp(at, now), formatEventKind(event), subject, glyph + message],
     tone,
     text: kind,
-    details: () => [
-      { label: 'message', text: message, tone },
-      { label: 'event', text: `${kind} ${id}, sent ${formatLocalTimestamp(at, now)} (node clock)` },
-    ],
+    details: () => [{ label: 'event', text: `${kind} ${id}` }],
   };
 }
 

@@ -1,4 +1,3 @@
-import { formatBytes } from '../../domain/base/bytes.ts';
 import { formatClockTime } from '../../domain/base/clock-time.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import {
@@ -53,36 +52,14 @@ export function findOpenBlocker({ isWhole, kind }: FileEntry): string | null {
 export const resolveEntryPath = (folder: string, { name, target }: FileEntry): string =>
   target === null ? joinFolderPath(folder, name) : resolveTypedPath(folder, target);
 
-const enterKeyHint = (entry: FileEntry, path: string): string => {
-  const blocker = findOpenBlocker(entry);
-  if (blocker !== null) return blocker;
-  if (entry.kind === 'folder') return '↵ opens it';
-  if (entry.kind === 'link') return '↵ follows the link';
-  return mayHoldSecrets(path) ? '↵ opens it in $PAGER; it may hold secrets' : '↵ opens it in $PAGER';
-};
-
-const exactBytesSuffix = (bytes: number): string => (bytes < 1000 ? '' : ` (${bytes.toLocaleString('en')} bytes)`);
-
-/** `bytes` includes everything below the entry, and is null if the size is unknown. */
-export function fileEntryDetails(
-  path: string,
-  entry: FileEntry,
-  bytes: number | null,
-  sizeBreakdown: readonly DetailLine[] = [],
-): readonly DetailLine[] {
-  const { mode, userId, groupId, modifiedAt, label, target } = entry;
+export function fileEntryDetails(path: string, entry: FileEntry): readonly DetailLine[] {
+  const { kind, bytes, label } = entry;
+  const caution = findOpenBlocker(entry) ?? (kind === 'file' && mayHoldSecrets(path) ? 'it may hold secrets' : null);
   return [
-    { label: 'path', text: path },
-    {
-      label: 'kind',
-      text: `${fileKindLabels[entry.kind]}, ${mode}, user ${userId}, group ${groupId}`,
-    },
-    ...(target === null ? [] : [{ label: 'points to', text: target }]),
-    ...(bytes === null ? [] : [{ label: 'size', text: `${formatBytes(bytes)}${exactBytesSuffix(bytes)}` }]),
-    ...sizeBreakdown,
-    { label: 'changed', text: modifiedTimeText(modifiedAt) },
-    ...(label === null ? [] : [{ label: 'label', text: label }]),
-    { label: null, text: enterKeyHint(entry, path), tone: 'dim' },
+    { label: 'path', text: path, isMinor: true },
+    ...(kind === 'file' ? [{ label: 'bytes', text: bytes.toLocaleString('en'), isMinor: true }] : []),
+    ...(label === null ? [] : [{ label: 'label', text: label, isMinor: true }]),
+    ...(caution === null ? [] : [{ label: null, text: caution, tone: 'dim' as const }]),
   ];
 }
 

@@ -69,7 +69,7 @@ function fileEntryRow(path: string, { entry, bytes }: SizedEntry, at: number): S
     ],
     ...(label === null ? {} : { text: label }),
     ...(kind === 'folder' ? { tone: 'bold' as const } : {}),
-    details: () => fileEntryDetails(path, entry, bytes),
+    details: () => fileEntryDetails(path, entry),
   };
 }
 
@@ -162,7 +162,11 @@ function usageRow(input: TabInput, { entry, bytes }: SizedEntry, at: number, { u
       usageBarText(share),
       percentText(toPercent(bytes, mount?.totalBytes)),
     ],
-    details: () => fileEntryDetails(path, entry, bytes, isFolder ? subfolderDetails(input, path) : []),
+    details: () => [
+      ...(isFolder ? subfolderDetails(input, path) : []),
+      { label: 'changed', text: modifiedTimeText(entry.modifiedAt) },
+      ...fileEntryDetails(path, entry),
+    ],
   };
 }
 

@@ -29,12 +29,11 @@ const infoByImageNamespace = {
 const sortLabels: Readonly<Record<ImageSortKey, string>> = { size: 'largest first', name: 'by name' };
 
 function imageDetails(image: ContainerImage): readonly DetailLine[] {
-  const { names, digest, bytes, createdAt, labels, usedBy } = image;
+  const { names, digest, bytes, labels, usedBy } = image;
   return [
     ...names.map((text, at) => ({ label: at === 0 ? 'image' : 'also', text })),
     { label: 'digest', text: digest || unknownText },
-    { label: 'size', text: `${bytes === null ? unknownText : formatBytes(bytes)}, compressed` },
-    { label: 'pulled', text: formatLocalDate(createdAt) },
+    ...(bytes === null ? [] : [{ label: 'size', text: `${formatBytes(bytes)}, compressed`, isMinor: true }]),
     ...(labels === null ? [] : [{ label: 'labels', text: labels }]),
     ...(usedBy.length === 0 ? [] : [{ label: 'used by', text: usedBy.join(', ') }]),
   ];

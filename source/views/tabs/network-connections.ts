@@ -63,13 +63,11 @@ function connectionGroupDetails(
   { connections, listeners, unanswered }: ConnectionGroup,
   resolveName: NameResolver,
 ): readonly DetailLine[] {
-  const programs = listProgramNames([...listeners, ...connections]);
   const unresponsivePeers = peerCountsText(connections.filter(isConnecting), resolveName);
   const facts: readonly DetailLine[] = [
     { label: 'unanswered', text: unanswered === 0 ? '' : `▲ by ${unresponsivePeers}`, tone: 'warning' },
     { label: 'listens on', text: listeners.map(({ local }) => endpointText(local)).join(', ') },
     { label: 'states', text: connectionStatesText(connections) },
-    { label: 'programs', text: programs.join(', ') },
   ];
   return facts.filter(({ text }) => text !== '');
 }
@@ -92,7 +90,6 @@ function portGroupRow(group: PortGroup, resolveName: NameResolver): SheetRow {
   const { key, direction, purpose, connections, listeners } = group;
   const addresses = [...new Set(connections.map(({ remote }) => remote.address))];
   const names = [...new Set(addresses.map(resolveName))];
-  const directionText = direction === 'in' ? 'incoming' : 'outgoing';
   return {
     key: `port:${key}`,
     cells: [
@@ -106,8 +103,7 @@ function portGroupRow(group: PortGroup, resolveName: NameResolver): SheetRow {
     text: [...addresses, ...names].join(' '),
     ...getToneProps(group),
     details: () => [
-      { label: portText(group), text: `${purpose ?? 'purpose unknown'}: ${directionText}` },
-      ...(connections.length === 0 ? [] : [{ label: 'with', text: peerCountsText(connections, resolveName) }]),
+      ...(names.length < 2 ? [] : [{ label: 'with', text: peerCountsText(connections, resolveName) }]),
       ...connectionGroupDetails(group, resolveName),
     ],
   };
@@ -129,29 +125,16 @@ function peerGroupRow(group: PeerGroup, resolveName: NameResolver): SheetRow {
     text: ports.map(portText).join(' '),
     ...getToneProps(group),
     details: () => [
-      { label: 'machine', text: machine },
       { label: 'ports', text: ports.map((port) => `${port.direction} ${portText(port)}`).join(', ') },
       ...connectionGroupDetails(group, resolveName),
     ],
   };
 }
 
-function connectionDetails(one: Connection, purpose: string | null, resolveName: NameResolver): readonly DetailLine[] {
-  const { protocol, local, remote, state, receiveQueue, sendQueue, program } = one;
-  const describeEndpoint = ({ address, port }: Connection['local']): string => {
-    const name = resolveName(address);
-    return `${endpointText({ address, port })}${name === address ? '' : `, ${name}`}`;
-  };
-  return [
-    { label: 'from', text: describeEndpoint(local) },
-    { label: 'to', text: isListening(one) ? 'listens' : describeEndpoint(remote) },
-    { label: protocol, text: [state, purpose].filter(Boolean).join(', ') || unknownText },
-    {
-      label: 'waiting',
-      text: `${receiveQueue} bytes received but not read, ${sendQueue} bytes sent but not acknowledged`,
-    },
-    ...(program === null ? [] : [{ label: 'program', text: `${program.name}, PID ${program.pid}` }]),
-  ];
+/** Names the node at the other end, if it belongs to the cluster. */
+function peerDetails(one: Connection, resolveName: NameResolver): readonly DetailLine[] {
+  const name = resolveName(one.remote.address);
+  return isListening(one) || name === one.remote.address ? [] : [{ label: 'with', text: name }];
 }
 
 function connectionRow(one: Connection, key: string, { purpose }: ServerPort, resolveName: NameResolver): SheetRow {
@@ -169,7 +152,7 @@ function connectionRow(one: Connection, key: string, { purpose }: ServerPort, re
       program === null ? unknownText : `${program.pid}/${program.name}`,
     ],
     ...(isConnecting(one) ? { tone: 'warning' as const } : {}),
-    details: () => connectionDetails(one, purpose, resolveName),
+    details: () => peerDetails(one, resolveName),
   };
 }
 

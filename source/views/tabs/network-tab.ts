@@ -61,25 +61,9 @@ function counterCell(all: number | undefined, added: number | null | undefined):
 
 const linkKindText = ({ kind, product, driver, type }: NetworkLink): string => product ?? (kind || (driver ?? type));
 
-const listMemberLinks = (link: NetworkLink, all: readonly NetworkLink[]): readonly string[] =>
-  all.filter(({ masterIndex }) => masterIndex !== null && masterIndex === link.index).map(({ name }) => name);
-
-function trafficDetails({ counters, rate }: LinkActivity): readonly DetailLine[] {
-  if (!counters) return [];
-  const describeDirection = (
-    label: string,
-    { bytes, packets, errors, drops }: DeviceCounters['sent'],
-    now: string,
-  ) => ({
-    label,
-    text: `${now} · total ${formatBytes(bytes)}, ${packets.toLocaleString('en', { notation: 'compact' })} packets, ${pluralize(errors, 'error')}, ${drops} dropped`,
-  });
-  const now = (bytes: number | null | undefined): string =>
-    rate === undefined ? 'rate known after the next refresh' : byteRateText(bytes);
-  return [
-    describeDirection('received', counters.received, now(rate?.received)),
-    describeDirection('sent', counters.sent, now(rate?.sent)),
-  ];
+function trafficDetail(label: string, { bytes, packets, errors, drops }: DeviceCounters['sent']): DetailLine {
+  const total = `${formatBytes(bytes)} in ${packets.toLocaleString('en', { notation: 'compact' })} packets`;
+  return { label, text: errors + drops === 0 ? total : `${total}, ${pluralize(errors, 'error')}, ${drops} dropped` };
 }
 
 /** Returns e.g. "sw-1, port Ethernet12, VLANs 30, 40". */
@@ -88,28 +72,19 @@ function neighborText({ name, port, vlans }: LldpNeighbor): string {
   return [name, ...(port === '' ? [] : [`port ${port}`]), ...tagged].join(', ');
 }
 
-function linkDetails(link: NetworkLink, all: readonly NetworkLink[], activity: LinkActivity): readonly DetailLine[] {
-  const { operationalState, hasCarrier, duplex, mtu, mac, driver, masterIndex } = link;
-  const master = all.find(({ index }) => masterIndex !== null && index === masterIndex);
-  const parts = listMemberLinks(link, all);
+function linkDetails(link: NetworkLink, { counters, neighbors }: LinkActivity): readonly DetailLine[] {
+  const { operationalState, hasCarrier, duplex, driver } = link;
   const carrier = hasCarrier === null ? '' : `, ${hasCarrier ? 'carrier' : 'no carrier'}`;
-  const speed = linkSpeedText(link);
-  const phrases = [speed && duplex ? `${speed} ${duplex}` : speed, mtu === null ? '' : `MTU ${mtu}`, mac ?? ''];
   return [
-    { label: 'kind', text: [linkKindText(link), driver].filter(Boolean).join(', driver ') },
-    {
-      label: 'state',
-      text: `${operationalState || 'unknown'}${carrier}`,
-    },
-    { label: 'link', text: phrases.filter(Boolean).join(' · ') || unknownText },
-    ...activity.neighbors.map((neighbor) => ({ label: 'switch', text: neighborText(neighbor) })),
-    ...(master ? [{ label: 'part of', text: master.name }] : []),
-    ...(parts.length === 0 ? [] : [{ label: 'made of', text: parts.join(', ') }]),
-    ...trafficDetails(activity),
+    { label: 'state', text: `${operationalState || 'unknown'}${carrier}`, isMinor: isLinkUp(link) !== false },
+    ...neighbors.map((neighbor) => ({ label: 'switch', text: neighborText(neighbor) })),
+    ...(counters ? [trafficDetail('received', counters.received), trafficDetail('sent', counters.sent)] : []),
+    ...(driver && driver !== linkKindText(link) ? [{ label: 'driver', text: driver }] : []),
+    ...(duplex && linkSpeedText(link) ? [{ label: 'duplex', text: duplex, isMinor: duplex === 'Full' }] : []),
   ];
 }
 
-function linkRow({ link, depth }: LinkTreeRow, all: readonly NetworkLink[], activity: LinkActivity): SheetRow {
+function linkRow({ link, depth }: LinkTreeRow, activity: LinkActivity): SheetRow {
   const { counters, rate } = activity;
   const isLosingPackets = Boolean(rate?.newErrors || rate?.newDrops);
   return {
@@ -128,7 +103,7 @@ function linkRow({ link, depth }: LinkTreeRow, all: readonly NetworkLink[], acti
     ],
     depth,
     ...(isLosingPackets || isLinkUp(link) === false ? { tone: 'warning' as const } : {}),
-    details: () => linkDetails(link, all, activity),
+    details: () => linkDetails(link, activity),
   };
 }
 
@@ -149,7 +124,7 @@ function linksSection({ read }: TabInput, visible: readonly NetworkLink[]): Shee
     columns: linkColumns,
     rows: buildLinkTree(visible).map((placed) => {
       const { name } = placed.link;
-      return linkRow(placed, visible, {
+      return linkRow(placed, {
         counters: counters.get(name),
         rate: rates.get(name),
         neighbors: neighbors.filter(({ link }) => link === name),
@@ -160,14 +135,10 @@ function linksSection({ read }: TabInput, visible: readonly NetworkLink[]): Shee
   };
 }
 
-function addressRow({ address, link, scope, family, flags }: LinkAddress): SheetRow {
+function addressRow({ address, link, scope, flags }: LinkAddress): SheetRow {
   return {
     key: `address:${link}:${address}`,
     cells: [address, link, scope || unknownText, flags.join(', ')],
-    details: () => [
-      { label: address, text: `on ${link}` },
-      { label: 'scope', text: [scope, family, ...flags].filter(Boolean).join(', ') },
-    ],
   };
 }
 
@@ -194,12 +165,10 @@ const routeDestinationText = ({ destination, family }: NetworkRoute): string =>
 
 function routeRow(route: NetworkRoute): SheetRow {
   const { id, gateway, link, metric, table, source, protocol, scope, type } = route;
-  const destination = routeDestinationText(route);
-  const hops = [gateway === null ? '' : `through ${gateway}`, link === null ? 'no link' : `over ${link}`];
   return {
     key: `route:${id}`,
     cells: [
-      destination,
+      routeDestinationText(route),
       gateway ?? unknownText,
       link ?? unknownText,
       metric === null ? unknownText : String(metric),
@@ -207,11 +176,7 @@ function routeRow(route: NetworkRoute): SheetRow {
       source ?? unknownText,
       protocol,
     ],
-    details: () => [
-      { label: destination, text: hops.filter(Boolean).join(' ') },
-      { label: 'kind', text: [type, `scope ${scope}`, `table ${table}`, `set by ${protocol}`].join(', ') },
-      ...(source === null ? [] : [{ label: 'from', text: source }]),
-    ],
+    details: () => [{ label: 'kind', text: `${type}, scope ${scope}`, isMinor: type === 'unicast' }],
   };
 }
 

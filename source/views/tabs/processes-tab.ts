@@ -10,7 +10,7 @@ import {
   sortProcesses,
 } from '../../domain/tabs/processes.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
-import { cpuColumn, cpuUsageText, getLastTwoReadings, unknownText } from '../format.ts';
+import { cpuColumn, getLastTwoReadings, unknownText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow } from '../sheet.ts';
 import { getPartRequestKey, partRequest } from './part-requests.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
@@ -62,18 +62,10 @@ function cpuShareText(pid: number, { shares }: ProcessRowContext): string {
   return share === undefined ? unknownText : `${share.toFixed(1)} %`;
 }
 
-function processDetails(process: Process, context: ProcessRowContext): readonly DetailLine[] {
-  const { pid, state, threads, cpuSeconds, virtualBytes, residentBytes, label, command } = process;
-  const stateLabel = processStateLabels[state];
+function processDetails({ state, label }: Process): readonly DetailLine[] {
+  const isUsual = state === 'S' || state === 'R';
   return [
-    { label: 'command', text: command },
-    { label: 'threads', text: String(threads) },
-    { label: 'state', text: stateLabel ?? state },
-    { label: 'CPU', text: cpuUsageText(context.shares.get(pid), cpuSeconds) },
-    {
-      label: 'memory',
-      text: `${optionalBytesText(residentBytes)} resident (${memoryShareText(process, context)} of the node), ${optionalBytesText(virtualBytes)} virtual`,
-    },
+    { label: 'state', text: processStateLabels[state] ?? state, isMinor: isUsual },
     ...(label === null ? [] : [{ label: 'label', text: label }]),
   ];
 }
@@ -84,7 +76,6 @@ function processRow({ process, depth }: ProcessTreeRow, context: ProcessRowConte
   const tone = state === 'D' || state === 'Z' ? 'warning' : null;
   return {
     key: String(pid),
-    title: `process ${pid}`,
     cells: [
       String(pid),
       state === 'D' || state === 'Z' ? `▲ ${state}` : state,
@@ -99,7 +90,7 @@ function processRow({ process, depth }: ProcessTreeRow, context: ProcessRowConte
     ],
     depth,
     ...(tone === null ? {} : { tone }),
-    details: () => processDetails(process, context),
+    details: () => processDetails(process),
   };
 }
 

@@ -105,10 +105,6 @@ export function maskTableSecrets(
   return { columns, rows: input.choices.resources.showsSecrets ? rows : hidden, hasSecrets };
 }
 
-function resourceRowDetails(columns: readonly string[], cells: readonly string[]): readonly DetailLine[] {
-  return columns.map((title, at) => ({ label: title.toLowerCase(), text: cells[at] || '–' }));
-}
-
 /** Shows the output of `get TYPE` with talosctl's own columns. */
 export function resourceTableSheet(input: TabInput, type: string): Sheet {
   const reported = getLastValue(input.read('resourceTable', [type]).loaded);
@@ -126,7 +122,6 @@ export function resourceTableSheet(input: TabInput, type: string): Sheet {
           (cells, at): SheetRow => ({
             key: keys[at] ?? '',
             cells: moveIdFirst(cells, id),
-            details: () => resourceRowDetails(columns, cells),
           }),
         ),
         from: [getPartRequestKey('resourceTable', type)],

@@ -50,8 +50,7 @@ function resourceTypeRow({ name, title, aliases, namespace, isSensitive, columns
     cells: [name, namespace, isSensitive ? 'secret' : '', aliases.join(' ')],
     text: title,
     details: () => [
-      { label: 'type', text: `${title}, in the namespace ${namespace}` },
-      { label: 'aliases', text: aliases.join(' ') || '–' },
+      { label: 'kind', text: title, isMinor: true },
       { label: 'columns', text: own.map((column) => column.title).join(', ') || 'none' },
       ...(isSensitive
         ? [

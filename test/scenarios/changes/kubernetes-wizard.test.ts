@@ -40,10 +40,10 @@ it('the TUI upgrades Kubernetes, resumes after a kill, and finally updates the m
   await sees(/m +update the manifests/);
   const calls = () => lab.talosctl.calls().filter((call) => call.includes('upgrade-k8s'));
   key('m');
-  await sees('Press Enter to show what it would change');
+  await sees('Show what it would change?');
   expect(calls()).toEqual([]);
   key('\r');
-  await sees('type delete to delete 1 object');
+  await sees(/Delete 1 object[\s\S]*asks you to type delete/);
   key('n');
   await sees('This deletes nothing');
   key('\r');

@@ -54,7 +54,7 @@ async function openPreflight(options: LabOptions = {}, view?: LabView) {
   terminal.write('u');
   await terminal.waitFor('▸1 target');
   terminal.write('\r3');
-  await terminal.waitFor('▸3 checks');
+  await terminal.waitFor('─ the checks');
   await when(terminal, verdict, '✔ Ready');
   return opened;
 }
@@ -127,7 +127,7 @@ describe('the upgrade wizard', () => {
     const { lab, terminal } = await openPreflight();
     const open = async (): Promise<void> => {
       terminal.write('P');
-      await terminal.waitFor('pull the image on 3 nodes?');
+      await terminal.waitFor('Pull the image on 3 nodes?');
     };
     await open();
     terminal.write('\r');
@@ -145,7 +145,7 @@ describe('the upgrade wizard', () => {
     await terminal.waitFor('intel: pull failed: ');
     lab.practice.clearFaults();
     terminal.write('P');
-    await terminal.waitFor('pull the image on 1 node?');
+    await terminal.waitFor('Pull the image on 1 node?');
     terminal.write('y');
     await terminal.waitFor('images: 3 pulled, of 3');
     await when(terminal, verdict, '✔ Ready');
@@ -194,7 +194,12 @@ describe('the upgrade wizard under different conditions', () => {
       { columns: 60, rows: 15 },
     ]) {
       terminal.resize(columns, rows);
-      for (const [index, text] of ['▸1 target', '↵ see the checks', '▸3 checks', 'the commands, in order'].entries()) {
+      for (const [index, text] of [
+        '▸1 target',
+        '↵ see the checks',
+        '─ the checks',
+        'the commands, in order',
+      ].entries()) {
         terminal.write(String(index + 1));
         await terminal.waitFor(() => terminal.text().includes(text) && footer(terminal).includes('? help'));
         expect(terminal.screen()).toHaveLength(rows);
@@ -231,7 +236,7 @@ describe('leaving the wizard', () => {
     const { lab, terminal } = await openPreflight();
     const goOn = lab.talosctl.hold('image');
     terminal.write('P');
-    await terminal.waitFor('pull the image on 3 nodes?');
+    await terminal.waitFor('Pull the image on 3 nodes?');
     terminal.write('y');
     await terminal.waitFor('3 pulling');
     await eventually(() => expect(pulls(lab).length).toBeGreaterThan(0));
@@ -246,7 +251,7 @@ describe('leaving the wizard', () => {
     terminal.write('u');
     await terminal.waitFor(/images: .*failed/);
     terminal.write('P');
-    await terminal.waitFor('pull the image on ');
+    await terminal.waitFor('Pull the image on ');
     lab.talosctl.hold('image');
     terminal.write('y');
     await terminal.waitFor(/\d pulling/);
@@ -303,7 +308,7 @@ it('never leaks cluster secrets to the screen, output or files, even on failures
     await terminal.waitFor(fault === 'api-down' ? /warning {2}Drain/ : /could not check/);
     await lookIntoNode(terminal);
     terminal.write('3');
-    await terminal.waitFor('▸3 checks');
+    await terminal.waitFor('─ the checks');
     lab.practice.clearFaults();
   }
   terminal.write('\x03');

@@ -540,6 +540,7 @@ it('u opens the wizard with the folder’s image when a change requires an upgra
 it('shows the command as unknown while the configuration is still loading', async () => {
   const checks = [powerCheck('configuration', [], 'the configuration of ryzen')];
   const { app } = await open('A', { parts: () => ({ checks }) });
+  await app.press('d');
   expect(app.lastFrame()).toMatch(/command +unknown until the new configuration is ready/);
 });
 

@@ -104,7 +104,7 @@ describe('the plan', () => {
     const manual = readFileSync('docs/backup.md', 'utf8').split('The restore has five steps')[1] ?? '';
     const steps = manual.toLowerCase().match(/(?<=^\d\. \*\*)[a-z ]+/gm);
     expect(steps).toHaveLength(5);
-    expect(lastFrame().match(/(?<=^ {3}· ).*\w/gm)).toEqual(steps);
+    expect(/order +([\s\S]*?)\n\s*▸/.exec(lastFrame())?.[1]?.replace(/\s+/g, ' ').split(', ')).toEqual(steps);
   });
 
   it('is refused in read-only mode, except for a backup', async () => {

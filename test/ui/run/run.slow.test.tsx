@@ -584,6 +584,21 @@ describe('quitting', () => {
     expect(app.lastFrame()).toMatch(/▸ intel .*rebooting[\s\S]*down +intel is rebooting/);
   });
 
+  it('says that a resumed run asks before every node, if a node has not begun', async () => {
+    const { app } = await open(runViews.working, ctrlC);
+    expect(app.lastFrame()).toMatch(/then +.*talos-tui upgrade.* resumes the run, and asks before every node/);
+  });
+
+  it('promises no further question while the last node is being upgraded', async () => {
+    const plan = { ...homelabPlan, nodes: homelabPlan.nodes.slice(0, 1) };
+    const state = ranTo((run) => {
+      toQuestion(run);
+      run.confirm();
+    }, plan);
+    const { app } = await open({ kind: 'ours', run: progressOf(state) }, ctrlC);
+    expect(app.lastFrame()).toMatch(/resumes the run$/m);
+  });
+
   it('requires a second Ctrl+C, even from a text field', async () => {
     const { app, run } = await open(runViews.confirming);
     await type(app, 'inte');

@@ -61,12 +61,11 @@ describe('unavailable data', () => {
   });
 });
 
-it('the details title shows a partition’s name without the tree prefix', async () => {
+it('the rule below the list does not repeat the selected partition’s name', async () => {
   const app = await renderTab('disks', readings);
   await app.press('j');
   expect(app.lastFrame()).toContain('▸ ├─ nvme0n1p1');
-  expect(app.lastFrame()).toContain('─ nvme0n1p1 ─');
-  expect(app.lastFrame()).not.toContain('─ ├─');
+  expect(app.lastFrame()).not.toMatch(/^─.*nvme0n1p1/m);
 });
 
 it('↵ opens the disk usage in the files tab', async () => {

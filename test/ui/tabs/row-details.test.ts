@@ -1,18 +1,37 @@
 import { expect, it } from 'vitest';
-import { withoutRepeatedTitle } from '../../../source/ui/tabs/row-details.ts';
+import { listHiddenCells } from '../../../source/ui/tabs/row-details.ts';
+import { layoutColumns } from '../../../source/ui/text/columns.ts';
+import type { DetailLine, SheetSection } from '../../../source/views/sheet.ts';
 
-const id = { label: 'id', text: 'intel' };
-const hostname = { label: 'hostname', text: 'intel' };
+const row = { key: 'eth0', cells: ['eth0', '0', '0', '–', 'Ethernet Controller I225-V'] };
+const section: SheetSection = {
+  key: 'links',
+  columns: [
+    { title: 'LINK' },
+    { title: 'ERRORS' },
+    { title: 'DROPS', dropOrder: 1 },
+    { title: 'MTU', dropOrder: 2 },
+    { title: 'KIND', grows: true },
+  ],
+  rows: [row],
+};
 
-it('details omit a first value that repeats the title, but keep a later one', () => {
-  expect(withoutRepeatedTitle([id, hostname], 'intel', 80)).toEqual([hostname]);
+function listAtWidth(width: number, details: readonly DetailLine[] = []): readonly DetailLine[] {
+  const titles = section.columns.map(({ title }) => title);
+  return listHiddenCells(details, row, section, layoutColumns(section.columns, [titles, row.cells], width));
+}
+
+it('the pane lists no cell while the whole row fits', () => {
+  expect(listAtWidth(80)).toEqual([]);
 });
 
-it('a single detail is kept, minus its label if that repeats the title', () => {
-  expect(withoutRepeatedTitle([id], 'intel', 80)).toEqual([id]);
-  expect(withoutRepeatedTitle([id], 'id', 80)).toEqual([{ label: null, text: 'intel' }]);
+it('the pane lists a dropped cell and a cut one, but none without a value', () => {
+  expect(listAtWidth(32)).toEqual([
+    { label: 'DROPS', text: '0' },
+    { label: 'KIND', text: 'Ethernet Controller I225-V' },
+  ]);
 });
 
-it('details repeat the name if the title may be truncated', () => {
-  expect(withoutRepeatedTitle([id, hostname], 'intel', 30)).toEqual([id, hostname]);
+it('the pane leaves a cell to a detail of the same name', () => {
+  expect(listAtWidth(32, [{ label: 'kind', text: 'a network card' }])).toEqual([{ label: 'DROPS', text: '0' }]);
 });

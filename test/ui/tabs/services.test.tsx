@@ -54,9 +54,9 @@ describe('events of a service', () => {
     app.tabs.notify({ [key]: events });
     await app.press('');
     expect(app.lastFrame()).toMatch(/ \d\d-\d\d \d\d:\d\d:\d\d +Running: Health check successful/);
-    expect(app.lastFrame()).not.toContain('SERVICE ');
+    expect(app.lastFrame()).not.toMatch(/SERVICE +STATE/);
     await app.press('q');
-    expect(app.lastFrame()).toContain('SERVICE ');
+    expect(app.lastFrame()).toMatch(/SERVICE +STATE/);
   });
 
   it('show an error if they cannot be read', async () => {

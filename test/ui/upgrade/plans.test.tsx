@@ -47,7 +47,9 @@ it('shows the upgrade path from an old release, including Kubernetes upgrades', 
 
 it('shows what is still loading, and no commands until it has loaded', async () => {
   const app = await openWizard(aged, 'v1.13.9', '2');
+  await app.press('d');
   expect(app.lastFrame()).toMatch(/^ image +loading/m);
+  await app.press('q');
   await app.press('3');
   expect(app.lastFrame()).toMatch(/… reading +Images/);
   await app.press('P');

@@ -65,7 +65,7 @@ function nodeRows({ lastFrame }: AppFrame): readonly string[] {
 it('reopens on the last plan page, not the run page, when there is no run', async () => {
   const { app } = await open(`35${escapeKey}`);
   await app.press('u');
-  expect(stepsLine(app)).toContain('▸3 checks');
+  expect(app.lastFrame()).toContain('─ the checks');
   const { app: other } = await open(`5${escapeKey}`);
   await other.press('u');
   expect(stepsLine(other)).toContain('▸1 target');
@@ -165,7 +165,7 @@ describe('the wizard', () => {
     const { app } = await open('\t');
     expect(app.lastFrame()).toContain('↵ see the checks');
     await app.press('\u001b[C');
-    expect(stepsLine(app)).toContain('▸3 checks');
+    expect(app.lastFrame()).toContain('─ the checks');
     await app.press('\r');
     expect(app.lastFrame()).toContain('─ the commands, in order');
     await app.press('\t');
@@ -174,7 +174,7 @@ describe('the wizard', () => {
     expect(footer(app)).toContain('Tab: this is the last page');
     await app.press(backtab);
     await app.press(backtab);
-    expect(stepsLine(app)).toContain('▸3 checks');
+    expect(app.lastFrame()).toContain('─ the checks');
     await app.press('\u001b[D');
     expect(app.lastFrame()).toContain('↵ see the checks');
     await app.press('1');
@@ -197,7 +197,7 @@ describe('the wizard', () => {
     const { app, upgrade } = await open('3?');
     expect(app.lastFrame()).toMatch(/^ upgrade: checks$/m);
     await app.press('q');
-    expect(stepsLine(app)).toContain('▸3 checks');
+    expect(app.lastFrame()).toContain('─ the checks');
     expect(upgrade.asked).toEqual(['start']);
   });
 
@@ -393,6 +393,8 @@ describe('the nodes', () => {
 
   it('show their address, image, extensions and etcd impact in the details', async () => {
     const { app } = await open('2j');
+    expect(app.lastFrame()).not.toContain('amd-ucode');
+    await app.press('d');
     const frame = app.lastFrame();
     expect(frame).toContain('intel · 192.168.1.102');
     expect(frame).toContain(image.slice(0, 90));
@@ -464,7 +466,7 @@ describe('the preflight', () => {
 
   it('pulls the images only after confirmation with y', async () => {
     const { app, upgrade } = await open('3P');
-    const question = 'pull the image';
+    const question = 'Pull the image';
     expect(app.lastFrame()).toContain(`${question} on 3 nodes?`);
     for (const node of [ryzen, intel, m1mac]) {
       expect(app.lastFrame()).toContain(`talosctl -e 192.168.1.101 -n ${node} image pull`);
@@ -517,7 +519,7 @@ describe('the preflight', () => {
     expect(app.lastFrame()).toContain('✔ ryzen: pulled');
     expect(app.lastFrame()).toContain('✖ intel: pull failed: manifest unknown');
     await app.press('P');
-    expect(app.lastFrame()).toContain('pull the image on 2 nodes?');
+    expect(app.lastFrame()).toContain('Pull the image on 2 nodes?');
     await app.press('y');
     expect(upgrade.asked.at(-1)).toBe(`pull ${intel} ${m1mac}`);
   });
@@ -689,7 +691,7 @@ describe('Kubernetes upgrades', () => {
     await app.press('3!');
     await app.press('intel');
     await app.press('\r');
-    expect(app.lastFrame()).toMatch(/✔ Ready to .*\n.*▸3 checks/);
+    expect(app.lastFrame()).toMatch(/✔ Ready to .*\n.*─ the checks/);
     await app.press('\rR');
     expect(power.begun).toMatchObject([
       { task: { upgrade: { drain: true } }, overrides: [{ check: 'configuration', address: intel }] },

@@ -15,24 +15,13 @@ describe('a folder', () => {
     expect(text('time')).toContain('newest first');
   });
 
-  it('shows each entry’s details and what Enter does', async () => {
+  it('keeps an entry’s path, exact size and label for the full details', async () => {
     const readings = await fileReadings('/var/mnt/data');
     const { sections } = sheetOf('files', readings, { choices: fileChoices({ path: '/var/mnt/data' }) });
-    const details = sections[0]?.rows.map((row) => row.details?.().map(({ text }) => text));
-    expect(details?.[0]).toEqual([
-      '/var/mnt/data/-rf',
-      'file, -rw-------, user 0, group 0',
-      '12 B',
-      '2026-11-21 01:00',
-      'system_u:object_r:ephemeral_t:s0',
-      '↵ opens it in $PAGER',
-    ]);
-    expect(details?.map((texts) => texts?.at(-1))).toEqual([
-      '↵ opens it in $PAGER',
-      '↵ opens it',
-      '↵ follows the link',
-      '↵ opens it in $PAGER',
-      '↵ opens it in $PAGER',
+    expect(sections[0]?.rows[0]?.details?.()).toEqual([
+      { label: 'path', text: '/var/mnt/data/-rf', isMinor: true },
+      { label: 'bytes', text: '12', isMinor: true },
+      { label: 'label', text: 'system_u:object_r:ephemeral_t:s0', isMinor: true },
     ]);
   });
 

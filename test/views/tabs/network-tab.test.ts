@@ -108,12 +108,11 @@ describe('links', () => {
     expect(row?.details?.()).toContainEqual({ label: 'switch', text: 'sw-1, port Ethernet12, VLANs 30, 40' });
   });
 
-  it('show bond membership, counters and carrier state in the details', () => {
+  it('show bond membership in the rows, and totals and carrier state in the details', () => {
     const rows = sheetOf('network', links).sections[0]?.rows ?? [];
     const details = rows.map((row) => (row.details?.() ?? []).map(({ label, text }) => `${label}: ${text}`));
-    expect(details[0]).toContain('made of: eno1, eno2');
-    expect(details[1]).toContain('part of: bond0');
-    expect(details[1]).toContain('received: 200 kB/s · total 3.0 MB, 10 packets, 7 errors, 2 dropped');
+    expect(rows.slice(0, 3).map(({ cells }) => cells[0])).toEqual(['bond0', '└─ eno1', '└─ eno2']);
+    expect(details[1]).toContain('received: 3.0 MB in 10 packets, 7 errors, 2 dropped');
     expect(details[2]).toContain('state: lowerLayerDown, no carrier');
   });
 
@@ -189,7 +188,6 @@ describe('connections', () => {
     for (const kind of ['each', 'port', 'machine'] as const) {
       const rows = sheetOf('network', twice, chosen({ connections: kind })).sections.flatMap(({ rows: own }) => own);
       expect(new Set(rows.map(({ key }) => key)).size).toBe(rows.length);
-      for (const row of rows) expect(row.details?.().length).toBeGreaterThan(0);
     }
   });
 });

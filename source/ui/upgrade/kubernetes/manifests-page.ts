@@ -1,18 +1,19 @@
-import { keyLabel } from '../../../domain/base/custom-keys.ts';
+import { capitalize } from '../../../domain/base/count-text.ts';
+import { formatKey, keyLabel } from '../../../domain/base/custom-keys.ts';
 import { formatDuration } from '../../../domain/base/duration.ts';
+import type { Answer, KeyChoice } from '../../../domain/base/frame.ts';
 import { recoveryNounByTask } from '../../../domain/recovery/session.ts';
 import type { ManifestsOutcome, ManifestsQuestion } from '../../../domain/upgrade-k8s/manifests-prompter.ts';
 import { stillLookingText } from '../../../state/run/run-view.ts';
 import { sanitizeLine } from '../../../text/sanitize.ts';
-import { wizardPages } from '../../core/page-names.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../../core/screen.ts';
-import { getPageViewState, openPage, openPageField, updatePageView } from '../../pages/commands.ts';
+import { openPage, openPageField, updatePageView } from '../../pages/commands.ts';
 import { defineConfirmField } from '../../pages/confirm-field.ts';
-import type { PageContent, PageDefinition } from '../../pages/page.ts';
+import type { PageDefinition } from '../../pages/page.ts';
+import { defineTaskPage, type TaskPage, toKeyChoice } from '../../pages/task-page.ts';
 import { getActiveRecovery } from '../../recovery/commands.ts';
 import { fullCommandLines } from '../../text/command-lines.ts';
-import { blankLine, type Line, span, statusGlyphs, toLine, wrapHanging } from '../../text/lines.ts';
-import { resultSummaryLines } from '../../text/summary.ts';
+import { blankLine, type Line, wrapHanging } from '../../text/lines.ts';
 import { findKubernetesBlocker } from './commands.ts';
 
 const getProgress = (screen: Screen) => screen.sources.manifests.getState();
@@ -33,50 +34,45 @@ function questionLines({ text, command }: ManifestsQuestion, columns: number): r
   ];
 }
 
-/** @param isTyping - whether the confirmation field is open, in which case `n` is typed as a letter */
-function answerHintLines(
-  { key, word, purpose }: ManifestsQuestion,
-  isTyping: boolean,
-  columns: number,
-): readonly Line[] {
-  if (isTyping) return wrapHanging(' ', `Type ${word} below to ${purpose}. Esc cancels.`, columns, 'accent');
-  const decline = key === 'delete objects' ? 'delete nothing' : 'leave the manifests as they are';
-  const agree = word === null ? `Press Enter to ${purpose}` : `Press Enter, then type ${word} to ${purpose}`;
-  return wrapHanging(' ', `${agree}. Press ${keyLabel('decline', 'n')} to ${decline}.`, columns, 'accent');
-}
-
-/** Shows the open question, the work in progress or the result. */
-function statusLines(screen: Screen, columns: number): readonly Line[] {
+function listChoices(screen: Screen): readonly KeyChoice[] {
   const { question, work, end } = getProgress(screen);
-  if (question) return answerHintLines(question, getPageViewState(screen, 'manifests').field !== null, columns);
-  if (work) {
-    const elapsed = formatDuration(Math.max(0, screen.now() - work.since));
-    return wrapHanging(` ${statusGlyphs.reading} `, `${work.text} · ${elapsed}`, columns, 'reading');
+  if (question) {
+    const decline = question.key === 'delete objects' ? 'delete nothing' : 'leave them as they are';
+    return [
+      toKeyChoice(formatKey('enter'), 'continue', question.word === null ? '' : `asks you to type ${question.word}`),
+      toKeyChoice(keyLabel('decline', 'n'), decline),
+    ];
   }
-  if (end === null) return wrapHanging(' ', `Press ${keyLabel('refresh', 'r')} to check the manifests.`, columns);
-  const isComplete = end === 'updated' || end === 'current';
-  const next = isComplete ? [] : [{ key: keyLabel('refresh', 'r'), does: 'check again' }];
-  return resultSummaryLines({ isComplete, headline: headlineByOutcome[end], left: [], facts: [], next }, columns);
+  return work || isComplete(end) ? [] : [toKeyChoice(keyLabel('refresh', 'r'), 'check the manifests')];
 }
 
-function manifestsContent(screen: Screen, columns: number): PageContent {
+const isComplete = (end: ManifestsOutcome | null): boolean => end === 'updated' || end === 'current';
+
+function getAnswer(screen: Screen): Answer {
+  const { question, work, end } = getProgress(screen);
+  if (question) return { mood: 'plain', text: `${capitalize(question.purpose)}?` };
+  if (work)
+    return {
+      mood: 'planned',
+      text: `${capitalize(work.text)}.`,
+      aside: formatDuration(Math.max(0, screen.now() - work.since)),
+    };
+  if (end === null)
+    return { mood: 'unknown', text: 'The manifests of kube-proxy, CoreDNS and the network are not checked.' };
+  return { mood: isComplete(end) ? 'done' : 'warning', text: headlineByOutcome[end] };
+}
+
+function buildPage(screen: Screen, columns: number): TaskPage {
   const { lines, question, end } = getProgress(screen);
   const outputLines = lines
     .filter((line) => end === null || line !== headlineByOutcome[end])
     .flatMap((line) => wrapHanging(line.startsWith(' ') ? '   ' : ' ', sanitizeLine(line.trim()), columns));
   const details = [...(question ? questionLines(question, columns) : []), ...outputLines];
-  const head = [
-    toLine(' Manifests of kube-proxy, CoreDNS and the network', 'bold'),
-    blankLine,
-    ...statusLines(screen, columns),
-  ];
   return {
-    head,
-    gapAfter: head.length,
-    rows: [],
-    keys: [],
+    answer: getAnswer(screen),
     title: details.length === 0 ? '' : 'details',
     details,
+    choices: listChoices(screen),
   };
 }
 
@@ -87,11 +83,8 @@ function answerQuestion(screen: Screen, isAgreed: boolean): void {
 
 /** This last page of a Kubernetes upgrade previews the manifests and deletions, then applies them. */
 export const manifestsPage: PageDefinition = {
-  first: () => [
-    ...wizardPages.map((name, index) => span(`  ${index + 1} ${name} `, 'dim')),
-    span(` ▸${wizardPages.length + 1} manifests`, 'accent'),
-  ],
-  content: manifestsContent,
+  ...defineTaskPage('manifests', buildPage),
+  fieldFooter: () => '',
   isTicking: (screen) => getProgress(screen).work !== null,
   field: defineConfirmField('manifests', {
     ask(screen) {
@@ -139,7 +132,7 @@ export const manifestsBindings: readonly KeyBinding[] = [
   {
     keys: ['enter'],
     focus: ['manifests'],
-    footer: 'continue',
+    footer: null,
     description: 'show the changes, or open the confirmation field',
     ...defineKeyAction((screen) => {
       const { question } = getProgress(screen);
@@ -153,7 +146,7 @@ export const manifestsBindings: readonly KeyBinding[] = [
     name: 'decline',
     keys: ['n'],
     focus: ['manifests'],
-    footer: 'no',
+    footer: null,
     description: 'keep the objects, or leave the manifests as they are',
     yields: true,
     ...defineKeyAction((screen) =>
@@ -164,7 +157,7 @@ export const manifestsBindings: readonly KeyBinding[] = [
     name: 'refresh',
     keys: ['r'],
     focus: ['manifests'],
-    footer: 'refresh',
+    footer: null,
     description: 'check the manifests again',
     yields: true,
     ...defineKeyAction((screen) =>
