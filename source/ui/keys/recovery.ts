@@ -1,17 +1,12 @@
-import { talosTuiLine } from '../../domain/base/command-line.ts';
-import type { EtcdMemberView } from '../../domain/cluster/etcd/etcd-members.ts';
-import { type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { RecoveryTask } from '../../domain/recovery/guide.ts';
-import { emptyReplacementHistory, nextReplacementStep } from '../../domain/recovery/replacement.ts';
 import { recoveryNounByTask } from '../../domain/recovery/session.ts';
-import { findNodeRemains } from '../../state/selectors.ts';
-import { findRunningActionBlocker } from '../actions/commands.ts';
 import { getSingleTargetNode } from '../actions/marks.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { cycleOrEditChoice } from '../pages/choice-rows.ts';
 import { closePage } from '../pages/commands.ts';
 import { continueRowKey } from '../pages/task-page.ts';
-import { getViewRowAtCursor } from '../pages/view-table.ts';
+import { getMemberNodeOrError, planReplacement } from '../recovery/choices.ts';
 import {
   getActiveRecovery,
   getRecoverySession,
@@ -35,34 +30,9 @@ function buildTaskBinding(task: RecoveryTask, start: (screen: Screen) => string 
   };
 }
 
-/** Reports at once any blocker that the live view knows of. The session checks everything again. */
-function planReplacement(screen: Screen, node: NodeRecord | string): string | (() => void) {
-  const cluster = screen.cluster();
-  const reason =
-    findRunningActionBlocker(screen) ?? (cluster.accessFailure === null ? null : 'the cluster cannot be read now');
-  if (reason !== null) return reason;
-  if (typeof node === 'string') return node;
-  const name = nodeName(node);
-  const step = nextReplacementStep(
-    findNodeRemains(cluster, node, screen.sources.actions.plan),
-    emptyReplacementHistory,
-    cluster.clock,
-  );
-  if (step.kind === 'blocked') return step.message;
-  if (step.kind === 'join') {
-    return `nothing is left of ${name}; to add the new machine, run: ${talosTuiLine('deploy', 'ADDRESS')}`;
-  }
-  return () => startRecovery(screen, { task: 'replace', address: node.address, name });
-}
-
 const getSelectedNodeOrError = (screen: Screen): NodeRecord | string =>
   getSingleTargetNode(screen) ??
   (screen.shownIds().length === 0 ? 'no nodes to show' : 'several nodes are marked; replace one at a time');
-
-function getMemberNodeOrError(screen: Screen): NodeRecord | string {
-  const member = getViewRowAtCursor(screen, 'etcd') as EtcdMemberView | undefined;
-  return screen.cluster().nodes.byId[member?.address ?? ''] ?? 'no node is known for this row';
-}
 
 const taskBindings: readonly KeyBinding[] = [
   {

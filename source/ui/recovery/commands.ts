@@ -1,6 +1,3 @@
-import { keyLabel } from '../../domain/base/custom-keys.ts';
-import type { KeyChoice } from '../../domain/base/frame.ts';
-import type { EtcdMemberView } from '../../domain/cluster/etcd/etcd-members.ts';
 import { parseSnapshotName } from '../../domain/cluster/etcd/snapshot-names.ts';
 import { guardedCommandByTask, type RecoveryTask } from '../../domain/recovery/guide.ts';
 import {
@@ -11,7 +8,6 @@ import {
 } from '../../domain/recovery/session.ts';
 import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import type { RecoveryManagerState } from '../../state/recovery/recoveries.ts';
-import { selectEtcd } from '../../state/selectors.ts';
 import { noPromptState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { getFocus } from '../core/view-state.ts';
@@ -25,8 +21,6 @@ import {
   updatePageView,
 } from '../pages/commands.ts';
 import { createTypeAheadGuard } from '../pages/key-hold.ts';
-import { toKeyChoice } from '../pages/task-page.ts';
-import { getViewRowAtCursor } from '../pages/view-table.ts';
 
 export type RecoveryDraft = NonNullable<RecoveryManagerState['draft']>;
 
@@ -42,28 +36,6 @@ export function getRestoreNotice(session: RecoverySession | null): string | null
   const phase = session?.phases.find(({ state }) => state === 'running')?.phase;
   const isRestoring = session?.isHalfDone && (phase === 'wipe' || phase === 'restore');
   return isRestoring ? 'etcd is being restored: Kubernetes is down until etcd runs again' : null;
-}
-
-function suggestTask(screen: Screen): readonly [RecoveryTask, KeyChoice] {
-  const cluster = screen.cluster();
-  if (selectEtcd(cluster).quorum?.held === false) {
-    const cost = 'only if the lost members cannot come back';
-    return ['restore', toKeyChoice(getRecoveryKeyLabel('restore'), 'restore a backup', cost)];
-  }
-  const member = getViewRowAtCursor(screen, 'etcd') as EtcdMemberView | undefined;
-  if (cluster.nodes.byId[member?.address ?? '']?.contact.state === 'failing')
-    return [
-      'replace',
-      toKeyChoice(keyLabel('replace-member', 'P'), 'replace its machine', 'only if it cannot come back'),
-    ];
-  return ['backup', toKeyChoice(getRecoveryKeyLabel('backup'), 'back up etcd')];
-}
-
-/** The etcd page offers the one task that fits. The footer leads back to a session that is open. */
-export function listRecoveryChoices(screen: Screen): readonly KeyChoice[] {
-  if (getRecoverySession(screen) !== null) return [];
-  const [task, choice] = suggestTask(screen);
-  return findPermissionBlocker(screen.cluster(), guardedCommandByTask[task]) === null ? [choice] : [];
 }
 
 export function startRecovery(screen: Screen, request: RecoveryRequest): void {

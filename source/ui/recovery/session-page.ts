@@ -37,7 +37,7 @@ function listChoices({ question, result, notes, isHalfDone }: RecoverySession): 
 
 function getSectionTitle({ question, result, running }: RecoverySession): string {
   if (result) return 'what happened';
-  return question ? 'if you confirm' : (running?.title ?? 'meanwhile');
+  return question ? 'before you confirm' : (running?.title ?? 'meanwhile');
 }
 
 const hasTextBelowPrompt = (screen: Screen, page: TaskPage): boolean =>

@@ -17,7 +17,7 @@ import { mutesPage } from '../mutes/mutes-page.ts';
 import type { PageDefinition } from '../pages/page.ts';
 import { palettePage } from '../palette/palette-page.ts';
 import { powerPage } from '../power/power-page.ts';
-import { listRecoveryChoices } from '../recovery/commands.ts';
+import { listRecoveryChoices } from '../recovery/choices.ts';
 import { recoveryPlanPage } from '../recovery/plan-page.ts';
 import { recoveryPage } from '../recovery/session-page.ts';
 import { runPageDefinitions } from '../run/pages.ts';
