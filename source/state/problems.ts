@@ -3,6 +3,7 @@ import type { Application, AppRecord } from '../domain/apps/types.ts';
 import { toCanonicalHost } from '../domain/base/address.ts';
 import { getLastList, getLoadError, loadingState } from '../domain/base/loaded.ts';
 import type { Mute } from '../domain/base/mutes.ts';
+import { type Sentence, withDetails } from '../domain/base/sentence.ts';
 import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
 import { isUnresponsive } from '../domain/cluster/nodes/node.ts';
 import { assessNodeInDetail, type HealthVerdict } from '../domain/cluster/status/health.ts';
@@ -42,10 +43,11 @@ function selectUnreadStorageReasons({
   storage = loadingState,
   isKubernetesSlow,
   kubernetesNodes,
-}: ClusterState): readonly string[] {
+}: ClusterState): readonly Sentence[] {
   const isLate = kubernetesNodes.status === 'ok' && getLoadError(storage)?.kind === 'timeout';
-  if (isLate || listUnreadStorage(storage).length > 0) return describeUnknownStorage(storage);
-  return isKubernetesSlow ? ['Kubernetes is slow to respond, so its nodes and storage are unknown'] : [];
+  if (isLate || listUnreadStorage(storage).length > 0)
+    return describeUnknownStorage(storage).map((text) => ({ short: 'the storage cannot be read', text }));
+  return isKubernetesSlow ? [withDetails('Kubernetes is slow to respond, so its nodes and storage are unknown')] : [];
 }
 
 const listBrieflyDown = memoize((apps: AppRecord) =>

@@ -15,7 +15,7 @@ import { LogLinePage } from './logs/log-line.tsx';
 import { LogPickerPage } from './logs/log-sources.tsx';
 import { isLogInBackground } from './logs/warnings-view.ts';
 import { ClusterAnswer } from './overview/answer-row.tsx';
-import { countExplanationRows } from './overview/explanation-lines.ts';
+import { getExplanationNeeds } from './overview/explanation-lines.ts';
 import { useExplanation } from './overview/explanation-pane.tsx';
 import { selectMutedProblems } from './overview/muted-row.ts';
 import { Overview } from './overview/overview.tsx';
@@ -77,7 +77,7 @@ function useLayout(screen: Screen, columns: number, rows: number, noticeLines: n
   const hasMuted = useCluster((state) => selectMutedProblems(state).length > 0);
   return layoutScreen({
     hasMuted,
-    explanationRows: countExplanationRows(explanation, columns),
+    ...getExplanationNeeds(explanation, columns),
     hasAnswerAbove,
     hasOnlyGauges,
     columns,

@@ -54,7 +54,7 @@ import { createLogReader } from './logs/reader.ts';
 import { createLogSync } from './logs/sync-followed-logs.ts';
 import { isLogInBackground } from './logs/warnings-view.ts';
 import { buildLogPaneLayout, getLogWindowSize } from './logs/window.ts';
-import { countExplanationRows } from './overview/explanation-lines.ts';
+import { getExplanationNeeds } from './overview/explanation-lines.ts';
 import { createProblemFollower } from './overview/follow-problems.ts';
 import { selectMutedProblems } from './overview/muted-row.ts';
 import { getSoleControlPlaneNotice, listPlannedOutages, selectRunOutage } from './overview/planned-outage.ts';
@@ -188,7 +188,7 @@ function createLayoutReader({
       nodes: countDesiredTableRows(state, { filter, sort }, filterField !== null),
       tableShare,
       pane,
-      explanationRows: countExplanationRows(explanation(), columns),
+      ...getExplanationNeeds(explanation(), columns),
       hasMuted: selectMutedProblems(state).length > 0,
       hasAnswerAbove: hasAnswerAbove(),
       isLogFull: log.isFull,

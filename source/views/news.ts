@@ -23,7 +23,7 @@ const toProblems = (news: readonly News[]): readonly ClusterProblem[] => news.ma
 
 /** The text of a lost link is a question. */
 function describeInSentence(problems: readonly ClusterProblem[]): string {
-  const text = describeProblems(problems, maxSentenceLength);
+  const { text } = describeProblems(problems, maxSentenceLength);
   return text.endsWith('?') ? text : `${text}.`;
 }
 

@@ -1,7 +1,8 @@
 import { formatDayAndTime } from '../base/clock-time.ts';
 import type { Answer } from '../base/frame.ts';
+import { capitalizeUnlessName } from '../base/sentence.ts';
 import type { ClusterProblem, ProblemPart } from '../problems/problems.ts';
-import { describeFailingApps, describeLoss, describeProblems } from './describe-problems.ts';
+import { describeFailingApps, describeLoss, describeProblems, type Headline, noHeadline } from './describe-problems.ts';
 import { answerWithoutAlarm, type HealthyAnswerSources } from './healthy-answer.ts';
 
 const moodsBySeverity = { unhealthy: 'failure', degraded: 'warning', unknown: 'unknown' } as const;
@@ -33,6 +34,12 @@ export function listHeadlineProblems(problems: readonly ClusterProblem[]): reado
   return known.length > 0 ? known : heard;
 }
 
+/** Returns what row 2 says of these problems. A sentence that it has to cut may have lost anything. */
+export function getHeadline(problems: readonly ClusterProblem[]): Headline {
+  const headline = describeProblems(listHeadlineProblems(problems), maxSentenceLength);
+  return headline.text.length <= maxSentenceLength ? headline : noHeadline;
+}
+
 /** Answers "Is everything all right?" with what broke and what that costs. */
 export function answerForCluster(sources: HealthyAnswerSources): Answer {
   const problems = listHeadlineProblems(sources.problems);
@@ -41,10 +48,9 @@ export function answerForCluster(sources: HealthyAnswerSources): Answer {
   const olderCount = sources.problems.filter(({ isOld }) => isOld).length;
   const older = olderCount > 0 ? `${olderCount} older` : null;
   const aside = [describeStart(worst, problems, sources.now), older].filter(Boolean).join(' · ');
-  // Any other first word may be a name, such as etcd.
   return {
     mood: describeLoss(problems) ? 'failure' : moodsBySeverity[worst.severity],
-    text: `${describeProblems(problems, maxSentenceLength).replace(/^the /, 'The ')}.`,
+    text: `${capitalizeUnlessName(describeProblems(problems, maxSentenceLength).text)}.`,
     ...(aside && { aside }),
   };
 }

@@ -1,9 +1,14 @@
 import type { Fact } from '../base/frame.ts';
-import { isSaidBy } from '../base/sentence.ts';
 import type { FindingName } from '../cluster/status/finding-kinds.ts';
 import { type FindingEvidenceItem, getDetails } from '../doctor/finding.ts';
-import { type ClusterProblem, formatHealthReason, formatWithSubject } from '../problems/problems.ts';
-import { isEtcdFull } from './describe-problems.ts';
+import {
+  type ClusterProblem,
+  formatHealthReason,
+  formatWithSubject,
+  type ProblemPart,
+  type Symptom,
+} from '../problems/problems.ts';
+import { isSelfReported } from '../problems/symptoms.ts';
 
 // The rows of "what happened" that describe the problem itself.
 
@@ -29,35 +34,44 @@ function withOwnDifferences({ evidence, remedy }: ClusterProblem): readonly Find
   });
 }
 
-/** Row 2 has plainer words for these than the doctor. */
-const isRewordedInAnswer = (problem: ClusterProblem): boolean => isEtcdFull(problem) || problem.finding?.name === 'cni';
-
-function listCause(problem: ClusterProblem, headline: string, isOnly: boolean): readonly FindingEvidenceItem[] {
-  const { subject, short, appCause } = problem;
-  if (isOnly && isRewordedInAnswer(problem)) return [];
-  const text = appCause && subject.kind === 'app' ? appCause : short;
-  const whole = formatWithSubject({ subject, text });
-  if (isSaidBy(isOnly ? (appCause ?? short) : whole, headline)) return [];
-  if (subject.kind === 'app' && !appCause && isOnly) return [];
-  return [{ label: 'cause', text: isOnly ? text : whole }];
+/** How row 2 treats the problem. */
+interface Mention {
+  /** It is about this problem alone. */
+  readonly isOnly: boolean;
+  /** It gives the problem's subject and cause. */
+  readonly isStated: boolean;
 }
 
+function listCause(problem: ClusterProblem, { isOnly, isStated }: Mention): readonly FindingEvidenceItem[] {
+  const { subject, short, appCause } = problem;
+  // The rows of the applications name one whose cause is unknown.
+  if (isStated || (subject.kind === 'app' && !appCause)) return [];
+  const text = appCause && subject.kind === 'app' ? appCause : short;
+  return [{ label: 'cause', text: isOnly ? text : formatWithSubject({ subject, text }) }];
+}
+
+const isSameFault = ({ address, findingKey, findingName }: Symptom, { finding }: ProblemPart): boolean =>
+  address === finding?.node && (findingKey === finding.key || findingName === finding.name);
+
 /** Until the doctor has evidence, the reports of the machine and of etcd stand in for it. */
-function listReports({ symptoms, finding, subject, effects }: ClusterProblem): readonly FindingEvidenceItem[] {
+function listReports(problem: ClusterProblem): readonly FindingEvidenceItem[] {
+  const { symptoms, finding, subject, effects } = problem;
   // The reports of the nodes are its effects.
   if (finding && subject.kind !== 'node') return [];
-  const reports = symptoms.filter(({ origin }) => origin === 'node' || origin === 'etcd' || origin === 'api');
+  const reports = symptoms.filter(isSelfReported);
   const ofNode = reports.filter(({ origin }) => origin === 'node');
+  // Without a finding, the first report is the problem itself.
   return (ofNode.length > 0 ? ofNode : reports)
-    .map((symptom) => ({ label: 'status', text: formatHealthReason(symptom) }))
-    .filter(({ text }) => !effects.some((effect) => isSaidBy(text, effect.text)));
+    .slice(finding ? 0 : 1)
+    .filter((symptom) => ![problem, ...effects].some((part) => isSameFault(symptom, part)))
+    .map((symptom) => ({ label: 'status', text: formatHealthReason(symptom) }));
 }
 
 function listDetails({ finding, subject, short, text }: ClusterProblem): readonly FindingEvidenceItem[] {
   if (!finding)
     return subject.kind === 'app' || subject.kind === 'run' || text === short ? [] : [{ label: 'status', text }];
   const details = finding.kindDetails ?? getDetails(finding) ?? (text === short ? null : text);
-  return details === null ? [] : [{ label: detailLabelsByKind[finding.name] ?? 'details', text: details }];
+  return details ? [{ label: detailLabelsByKind[finding.name] ?? 'details', text: details }] : [];
 }
 
 const toFacts = (evidence: readonly FindingEvidenceItem[]): readonly Fact<string>[] =>
@@ -71,31 +85,23 @@ const toFacts = (evidence: readonly FindingEvidenceItem[]): readonly Fact<string
 /** Silent nodes share their rows: each one's error, and the evidence that is true of all. */
 export function listSilenceFacts(silent: readonly ClusterProblem[]): readonly Fact<string>[] {
   const isShared = ({ kind, text }: FindingEvidenceItem): boolean =>
-    !omittedKinds.includes(kind) && silent.every(({ evidence }) => evidence.some((one) => isSaidBy(text, one.text)));
+    !omittedKinds.includes(kind) && silent.every(({ evidence }) => evidence.some((one) => one.text === text));
   const errors = silent.flatMap(listDetails);
   return toFacts([...errors, ...(silent[0]?.evidence.filter(isShared) ?? [])]);
 }
 
-/**
- * Lists the cause and its evidence, each under its own label. A row that repeats the headline or another row is left out.
- * @param isOnly - row 2 is about this problem alone
- */
-export function listEvidenceFacts(problem: ClusterProblem, headline: string, isOnly: boolean): readonly Fact<string>[] {
+/** Lists the cause and its evidence, each under its own label. */
+export function listEvidenceFacts(problem: ClusterProblem, mention: Mention): readonly Fact<string>[] {
   const evidence = withOwnDifferences(problem).filter(
     ({ kind, label }) => label !== problem.finding?.cleanLog && !omittedKinds.includes(kind),
   );
-  const cause = listCause(problem, headline, isOnly);
-  const details = (isOnly && isRewordedInAnswer(problem) ? [] : listDetails(problem)).filter(
-    ({ text }) => !evidence.some((item) => isSaidBy(text, `${problem.short} ${item.text}`)),
-  );
-  const reports =
-    (evidence.length + details.length === 0 && !isRewordedInAnswer(problem)) || !problem.finding
-      ? listReports(problem)
-      : [];
-  const shown = [...cause];
-  for (const item of [...details, ...evidence, ...reports]) {
-    const said = [headline, problem.short, ...shown.map(({ text }) => text)];
-    if (!said.some((text) => isSaidBy(item.text, text))) shown.push(item);
-  }
-  return toFacts(shown);
+  // Details are often the main part of an error that the evidence quotes whole.
+  const details = listDetails(problem).filter(({ text }) => !evidence.some((quote) => quote.text.includes(text)));
+  const reports = evidence.length + details.length === 0 || !problem.finding ? listReports(problem) : [];
+  return toFacts([
+    ...listCause(problem, mention),
+    ...details,
+    ...evidence.filter(({ isRepeat }) => !isRepeat),
+    ...reports,
+  ]);
 }

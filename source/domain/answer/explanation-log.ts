@@ -1,5 +1,4 @@
 import type { AppPod } from '../apps/types.ts';
-import { isSaidBy } from '../base/sentence.ts';
 import type { FindingName } from '../cluster/status/finding-kinds.ts';
 import { type DoctorFinding, getMainNode } from '../doctor/finding.ts';
 import { splitPodId } from '../doctor/pods/app-facts.ts';
@@ -26,10 +25,13 @@ export interface ExplanationLog {
 /** A shorter message is part of many quotes, and the words of a shorter quote are in many messages. */
 const minLengths = { message: 12, quote: 40 };
 
+const toWords = (text: string): readonly string[] => text.toLowerCase().match(/[\p{L}\d]+/gu) ?? [];
+
 /** A service's status has the error of its log line, but without that line's prefix. */
 export function isQuoteOf(quote: string, message: string): boolean {
   if (message.length < minLengths.message) return false;
-  return quote.includes(message) || (quote.length >= minLengths.quote && isSaidBy(quote, message));
+  if (quote.includes(message)) return true;
+  return quote.length >= minLengths.quote && new Set(toWords(quote)).isSubsetOf(new Set(toWords(message)));
 }
 
 /** Talos' controllers log these faults, and the kubelet knows nothing of them. */

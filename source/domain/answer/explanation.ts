@@ -2,7 +2,7 @@ import type { Application, AppPod } from '../apps/types.ts';
 import { andMore } from '../base/count-text.ts';
 import type { Failure } from '../base/failure.ts';
 import type { Fact } from '../base/frame.ts';
-import { isSaidBy, toSentence } from '../base/sentence.ts';
+import { toSentence } from '../base/sentence.ts';
 import type { Quorum } from '../cluster/etcd/quorum.ts';
 import { hasTrait } from '../cluster/status/finding-kinds.ts';
 import { getMainNode } from '../doctor/finding.ts';
@@ -13,7 +13,7 @@ import { isNetworkWorkload } from '../doctor/pods/system-pods.ts';
 import { createAppNamer, getAppName } from '../kubernetes/workload.ts';
 import { toAppPart } from '../problems/app-problems.ts';
 import { type ClusterProblem, formatWithSubject } from '../problems/problems.ts';
-import { listDownAppNames } from './describe-problems.ts';
+import { type Headline, listUnnamedDownApps } from './describe-problems.ts';
 import { listEvidenceFacts, listSilenceFacts } from './explanation-facts.ts';
 import { type ExplanationLog, findFindingLog, findPodLog } from './explanation-log.ts';
 
@@ -31,8 +31,8 @@ export interface ExplanationSources {
   readonly quorum: Quorum | null;
   /** How many etcd members are left, if the quorum is lost. */
   readonly membersLeft: string | null;
-  /** The text of row 2. */
-  readonly headline: string;
+  /** What row 2 says. */
+  readonly headline: Headline;
 }
 
 type AccessFailure = Pick<Failure, 'message' | 'hint'> & Partial<Pick<Failure, 'kind'>>;
@@ -113,15 +113,14 @@ function listRisks(problems: readonly ClusterProblem[], quorum: Quorum | null): 
 
 const maxOthersInFull = 3;
 
-function describeOther(other: ClusterProblem): string {
-  if (other.subject.kind === 'run') return other.short;
-  return formatWithSubject(isSilence(other) ? { subject: other.subject, text: other.short } : other);
-}
+/** A run's details have their own row, and a silent node's error says little. */
+const hasDetails = (other: ClusterProblem): boolean =>
+  other.text !== other.short && other.subject.kind !== 'run' && !isSilence(other);
 
 const describeBriefly = ({ subject, short }: ClusterProblem): string => formatWithSubject({ subject, text: short });
 
-/** Row 2 has room for this much at 80 columns, beside its mark. */
-const maxHeadlineLength = 76;
+const describeOther = (other: ClusterProblem): string =>
+  hasDetails(other) ? formatWithSubject(other) : describeBriefly(other);
 
 function listOthers(others: readonly ClusterProblem[]): readonly string[] {
   const [first] = others;
@@ -167,7 +166,7 @@ function describeProblem(
   { membersLeft, headline }: ExplanationSources,
 ): readonly Fact<string>[] {
   if (isLostQuorum(problem) && membersLeft !== null) return [{ label: 'members', mood: 'plain', items: [membersLeft] }];
-  return listEvidenceFacts(problem, headline.length <= maxHeadlineLength ? headline : '', isOnly);
+  return listEvidenceFacts(problem, { isOnly, isStated: headline.statedKeys.includes(problem.key) });
 }
 
 const isOtherNode = ({ subject: own }: ClusterProblem, { subject }: ClusterProblem): boolean =>
@@ -218,17 +217,15 @@ export function buildExplanation(sources: ExplanationSources): Explanation | nul
   const culprit = lead?.isCause ? lead : null;
   const isOnly = problems.length === 1 || (others.length === 0 && problem.subject.kind !== 'app' && !problem.isOld);
   // Selecting another node shows the details of its problem.
-  const getNews = (other: ClusterProblem): string =>
-    isOtherNode(problem, other) ? describeBriefly(other) : describeOther(other);
+  const hasNoNews = (other: ClusterProblem): boolean => isOtherNode(problem, other) || !hasDetails(other);
   const isInHeadline = (other: ClusterProblem): boolean =>
-    isLostQuorum(other) || (headline.length <= maxHeadlineLength && isSaidBy(getNews(other), headline));
-  const down = listDownAppNames(problems);
+    isLostQuorum(other) || (headline.statedKeys.includes(other.key) && hasNoNews(other));
   const run = problems.map(({ subject }) => subject).find((subject) => subject.kind === 'run');
   const facts: readonly Fact<string>[] = [
     ...(alsoSilent.length > 0
       ? listSilenceFacts(problems.filter((one) => one.key === problem.key || alsoSilent.includes(one)))
       : describeProblem(problem, isOnly, sources)),
-    { label: 'down', mood: 'failure', items: problems.length === 1 && down.length === 1 ? [] : down, isList: true },
+    { label: 'down', mood: 'failure', items: listUnnamedDownApps(problems, headline), isList: true },
     { label: 'risk', mood: 'warning', items: listRisks(problems, quorum) },
     { label: 'also', mood: 'warning', items: listOthers(others.filter((other) => !isInHeadline(other))) },
     { label: 'left over', mood: 'warning', items: run?.leftovers ?? [] },

@@ -19,10 +19,5 @@ export const withDetails = (short: string, details?: string | null): Sentence =>
 /** A failure's hint and a storage system's remedy are worded to follow a message. */
 export const toSentence = (advice: string): string => `${capitalize(advice).replace(/\.$/, '')}.`;
 
-const toWords = (text: string): readonly string[] => text.toLowerCase().match(/[\p{L}\d]+/gu) ?? [];
-
-/** Whether the other text has all its words. */
-export function isSaidBy(text: string, other: string): boolean {
-  const known = new Set(toWords(other));
-  return toWords(text).every((word) => known.has(word));
-}
+/** Any other first word may be a name, such as etcd, which keeps its case. */
+export const capitalizeUnlessName = (text: string): string => text.replace(/^(?:the|an|no) /, capitalize);

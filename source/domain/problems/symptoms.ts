@@ -1,3 +1,4 @@
+import type { Sentence } from '../base/sentence.ts';
 import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
 import { isKubernetesApiDown, noApiServer } from '../cluster/nodes/api-server.ts';
 import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
@@ -15,7 +16,7 @@ export interface SymptomSources {
   readonly etcd: EtcdSummary;
   readonly isCheckingApi: boolean;
   readonly unavailableData: readonly { readonly key: string; readonly message: string }[];
-  readonly unreadStorage: readonly string[];
+  readonly unreadStorage: readonly Sentence[];
 }
 
 type Draft = Omit<Symptom, 'rank'>;
@@ -151,6 +152,6 @@ export function listClusterSymptoms(findings: readonly DoctorFinding[], sources:
     ...ofRules,
     ...listMemberSymptoms(sources),
     ...findings.flatMap((finding) => listRowMarks(finding, sources)),
-    ...sources.unreadStorage.map((text) => createSymptom('unread', 'unknown', text)),
+    ...sources.unreadStorage.map(({ short, text }) => ({ ...createSymptom('unread', 'unknown', text), short })),
   ].map((one, rank) => ({ ...one, rank }));
 }

@@ -12,6 +12,7 @@ interface StorageIssue {
 export interface DataDamage extends StorageIssue {
   /** The message without its details, if it has any. */
   readonly short?: string;
+  readonly details?: string | undefined;
   /** The key of the application whose pods serve this data, if they are its own. */
   readonly servedBy?: string;
   /** The key of a damage that this one may hide, e.g. while a volume is not in use. It has not healed meanwhile. */

@@ -22,6 +22,8 @@ export interface ScreenLayoutInput {
   readonly hasOnlyGauges?: boolean;
   /** The rows that "what happened" and "what now" need in full. */
   readonly explanationRows?: number;
+  /** A node's card would only repeat the fault. */
+  readonly isCardUseless?: boolean;
   readonly hasMuted?: boolean;
   readonly hasAnswerAbove?: boolean;
 }
@@ -170,7 +172,7 @@ function layoutExplanation(lines: number, usualTable: number, needs: ScreenLayou
   const explanation = Math.min(explanationRows, room);
   const rest = lines - table - explanation;
   const half = Math.floor(rest / 2);
-  if (half < smallCardHeight) return { table, explanation, log: rest };
+  if (half < smallCardHeight || needs.isCardUseless) return { table, explanation, log: rest };
   if (columns >= minColumnsForSidePane) {
     const card = Math.min(maxCardHeight, Math.max(half, rest - backgroundLogHeight));
     return { table, explanation, card, side: Math.round(columns * sidePaneWidthRatio), log: rest - card };

@@ -68,3 +68,8 @@ const usualKeys: ChoiceKeys = { fixKey: 'f', muteKey: 'm', getNodeName: () => ''
 
 export const countExplanationRows = (explanation: Explanation | null, columns: number): number =>
   explanation ? explanationLines(explanation, usualKeys, columns).length : 0;
+
+export const getExplanationNeeds = (explanation: Explanation | null, columns: number) => ({
+  explanationRows: countExplanationRows(explanation, columns),
+  isCardUseless: explanation?.accessFailure?.kind === 'certificate-expired',
+});

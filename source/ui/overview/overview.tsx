@@ -1,5 +1,4 @@
 import { type ReactElement, useMemo, useState } from 'react';
-import type { Explanation } from '../../domain/answer/explanation.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectClusterAnswer } from '../../state/cluster-answer.ts';
 import { selectNodeVerdict } from '../../state/problems.ts';
@@ -36,13 +35,6 @@ function isCalmAt(state: ClusterState, address: string | null): boolean {
   return !isLate && selectNodeVerdict(state, address).health === 'healthy';
 }
 
-/** With an expired certificate, a node's card would only repeat the answer. */
-function withoutUselessCard(layout: ScreenLayout, explanation: Explanation | null): ScreenLayout {
-  if (explanation?.accessFailure?.kind !== 'certificate-expired' || !layout.explanation || layout.log === 0)
-    return layout;
-  return { ...layout, card: 0, side: 0, log: layout.log + layout.card };
-}
-
 /** The main screen shows the answer, the node table, a fault or the cluster's rows, and the selected node's log. */
 export function Overview({ screen, columns, layout: fullLayout, notice }: OverviewProps): ReactElement {
   const planned = usePlannedOutages(screen.upgrade.run);
@@ -57,8 +49,7 @@ export function Overview({ screen, columns, layout: fullLayout, notice }: Overvi
   const isCalm = () => planned.length === 0 && isCalmAt(screen.cluster(), screen.selectedId());
   useView(isCalm);
   const hasServices = useView((view) => view.pane === 'services');
-  const panes = hasServices ? layout : withoutUselessCard(layout, explanation);
-  const heights = dividePanes(panes, useCluster(isCalm) && (layout.side > 0 || !hasServices));
+  const heights = dividePanes(layout, useCluster(isCalm) && (layout.side > 0 || !hasServices));
   const hasAnswer = layout.table >= minRowsForAnswer;
   return (
     <>
@@ -90,7 +81,7 @@ export function Overview({ screen, columns, layout: fullLayout, notice }: Overvi
       ) : null}
       {layout.muted ? <LineList lines={[mutedLine(muted, findBoundKey(screen, 'mutes', 'table'), columns)]} /> : null}
       <DetailPanes
-        layout={panes}
+        layout={layout}
         heights={heights}
         columns={columns}
         planned={planned}

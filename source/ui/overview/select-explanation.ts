@@ -1,14 +1,16 @@
+import { getHeadline } from '../../domain/answer/answer.ts';
 import { buildAccessExplanation, buildExplanation, type Explanation } from '../../domain/answer/explanation.ts';
 import { describeLostQuorum } from '../../domain/cluster/etcd/etcd-text.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { isAboutCluster } from '../../domain/problems/problems.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { selectClusterAnswer, selectShownProblems } from '../../state/cluster-answer.ts';
+import { selectShownProblems } from '../../state/cluster-answer.ts';
 import { selectConnectionFailure, selectLinkLoss } from '../../state/link-loss.ts';
 import { memoizeStable, selectEtcd, selectNodes, selectTroubledApps } from '../../state/selectors.ts';
 import { describeOnlyPlannedOutages, type PlannedOutage } from './planned-outage.ts';
 
 const stabilizeSources = memoizeStable((sources: Parameters<typeof buildExplanation>[0]) => sources);
+const getRowTwo = memoizeStable(getHeadline);
 const getExplanation = memoizeStable(buildExplanation);
 const getAccessExplanation = memoizeStable((args: Parameters<typeof buildAccessExplanation>) =>
   buildAccessExplanation(...args),
@@ -46,7 +48,7 @@ export function selectExplanation(
       apps: selectTroubledApps(state),
       quorum,
       membersLeft,
-      headline: selectClusterAnswer(state).text,
+      headline: getRowTwo(all),
     }),
   );
 }

@@ -1,4 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
+import { noHeadline } from '../../../source/domain/answer/describe-problems.ts';
 import { buildExplanation } from '../../../source/domain/answer/explanation.ts';
 import { getLastList } from '../../../source/domain/base/loaded.ts';
 import { completeFinding } from '../../../source/domain/doctor/finding.ts';
@@ -22,7 +23,7 @@ const small = { columns: 80, rows: 24 };
 const withIntel = (intel = homelabNode('intel')) => clusterOf([homelabNode('ryzen'), intel, homelabNode('m1mac')]);
 const silent = withIntel(homelabNode('intel', {}, { contact: failingContact(2) }));
 const [problem = expect.unreachable()] = selectProblems(silent);
-const sources = { selected: null, apps: [], quorum: null, membersLeft: null, headline: '' };
+const sources = { selected: null, apps: [], quorum: null, membersLeft: null, headline: noHeadline };
 
 it('shows the error, the risk and the choices between the table and the log, until the node is back', async () => {
   const app = await renderApp(silent, small);

@@ -71,6 +71,8 @@ interface CauseSummary {
   readonly brief: string;
   /** What the doctor's text adds to that. */
   readonly detail: string | null;
+  /** The doctor has only the headline's words for it. */
+  readonly isRepeat?: boolean;
 }
 
 const silenceLabel = getConditionLabel('does not answer');
@@ -80,7 +82,7 @@ export function summarizeCause({ kind, key, nodes, text, error, kindDetails }: S
   const where = nodes.length > 0 ? ` on ${names}` : '';
   if (kind === 'not-responding' && nodes.length > 0) {
     const brief = `${names} ${nodes.length > 1 ? 'are' : 'is'} ${silenceLabel}`;
-    return { brief, detail: kindDetails ?? text };
+    return { brief, detail: kindDetails ?? text, isRepeat: text === silenceLabel };
   }
   if (key === removedMemberKey && nodes.length === 1)
     return { brief: `${names} is no longer an etcd member`, detail: null };
@@ -89,5 +91,5 @@ export function summarizeCause({ kind, key, nodes, text, error, kindDetails }: S
     return { brief: `${service} is not healthy${where}`, detail: error ? null : text };
   // Older journals do not record the kind.
   const brief = Object.entries(briefsByKind).find(([name]) => name === kind)?.[1] ?? 'a health check fails';
-  return { brief: brief + where, detail: kindDetails ?? text };
+  return { brief: brief + where, detail: kindDetails ?? text, isRepeat: text === brief };
 }

@@ -54,7 +54,7 @@ function parseCheckExtent({ code, message }: CephHealthCheck): number {
 function buildDegradedDamage(
   { cluster, title }: CephClusterContext,
   kind: string,
-  { short, text }: Sentence,
+  { short, text, details }: Sentence,
 ): DataDamage {
   return {
     key: `ceph/${kind}/${cluster.id}`,
@@ -62,6 +62,7 @@ function buildDegradedDamage(
     gravity: 'degraded',
     message: text,
     short,
+    details,
     remedy: healthDetailRemedy,
   };
 }
@@ -113,12 +114,13 @@ function explainUnknownState(cluster: CephCluster, now: number): string | null {
 }
 
 function makeUnknownStateDamage({ cluster, title, isOnlyCluster }: CephClusterContext, problem: string): DataDamage {
-  const { short, text } = withDetails(`the state of ${title} is unknown`, problem);
+  const { short, text, details } = withDetails(`the state of ${title} is unknown`, problem);
   return {
     key: isOnlyCluster ? 'ceph/unknown' : `ceph/unknown/${cluster.id}`,
     subject: title,
     message: text,
     short,
+    details,
     remedy: 'check that the Rook operator is running, or run `ceph status` in the Rook toolbox',
     ...(cluster.isExternal ? { gravity: 'notice' } : { gravity: 'degraded', problem }),
   };

@@ -13,7 +13,7 @@ function describeGoodReplicas({ goodReplicaNodes: nodes, wanted, isSharded }: Lo
 
 function describeDegradedVolume(
   volume: LonghornVolume,
-): Pick<DataDamage, 'message' | 'short' | 'remedy' | 'isRebuilding'> {
+): Pick<DataDamage, 'message' | 'short' | 'details' | 'remedy' | 'isRebuilding'> {
   const { subject, rebuilds, isUnschedulable } = volume;
   if (rebuilds.length > 0) {
     return {
@@ -22,10 +22,14 @@ function describeDegradedVolume(
       isRebuilding: true,
     };
   }
-  const { short, text } = withDetails(`the Longhorn volume ${subject} is degraded`, describeGoodReplicas(volume));
+  const { short, text, details } = withDetails(
+    `the Longhorn volume ${subject} is degraded`,
+    describeGoodReplicas(volume),
+  );
   return {
     message: text,
     short,
+    details,
     remedy: isUnschedulable
       ? 'give Longhorn a node or disk for the missing replica, or lower the replica count of the volume'
       : null,

@@ -31,6 +31,7 @@ function buildDamage(
     ...(gravity === 'unavailable' && { servedBy: `Cluster ${id}` }),
     message: text,
     short,
+    details,
     remedy: `run: ${kubectlLine('describe', 'clusters.postgresql.cnpg.io', name, '-n', namespace)}`,
   };
 }
@@ -81,11 +82,12 @@ function findFenceDamage(database: PostgresDatabase): DataDamage | null {
 function findReplicationDamage(database: PostgresDatabase, { stalled, problem }: Replication): DataDamage | null {
   const { id, namespace } = database;
   if (problem !== null) {
-    const { short, text } = withDetails(`the replication of the database ${id} is unchecked`, problem);
+    const { short, text, details } = withDetails(`the replication of the database ${id} is unchecked`, problem);
     return {
       ...buildDamage(database, 'unchecked', 'notice', ''),
       message: text,
       short,
+      details,
       remedy: 'check that its replicas stream, e.g. with the cnpg plugin of kubectl',
       isUnchecked: true,
     };
