@@ -3,17 +3,17 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue, isNotAllowed, type Loaded } from '../../domain/base/loaded.ts';
 import { type EtcdMember, type EtcdSummary, findEtcdMemberId } from '../../domain/cluster/etcd/etcd.ts';
 import {
-  failureThreshold,
   getBootMarker,
   getCachedNodeInfo,
   getHostname,
   getNodeRole,
+  isUnresponsive,
   type NodeExtensions,
   type NodeRecord,
   type NodeRole,
 } from '../../domain/cluster/nodes/node.ts';
 import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
-import { countServices, type Health } from '../../domain/cluster/status/health.ts';
+import { countServices, describeLostContact, type Health } from '../../domain/cluster/status/health.ts';
 import { type DriftState, formatComparison, type NodeComparison } from '../../domain/drift/drift-state.ts';
 import type { NodeLabel } from '../../domain/preflight/answers.ts';
 import type { NodeVerdict } from '../../domain/problems/problems.ts';
@@ -86,25 +86,18 @@ export function roleText(role: NodeRole | null): string {
   return role === 'controlplane' ? 'control plane' : 'worker';
 }
 
-function contactFailureText({ contact, isInMaintenance }: NodeRecord): string {
-  if (isInMaintenance) return 'maintenance mode';
-  if (contact.error?.kind === 'certificate-expired') return 'certificate expired';
-  if (contact.error?.kind === 'talosctl-missing') return 'no talosctl';
-  if (contact.error?.kind === 'jump-host') return 'no jump host';
-  if (contact.error?.kind === 'endpoint') return 'no endpoint';
-  return 'not responding';
-}
-
 /** A reason longer than this is shortened in the cell. The node's card shows all of it. */
 const maxReasonLength = 24;
 
 /** Returns the health state, or the most severe reason if there is a problem. */
 export function healthText(node: NodeRecord, { health, details: [reason] }: NodeVerdict): string {
-  if (node.contact.failures >= failureThreshold) return contactFailureText(node);
+  if (isUnresponsive(node)) return describeLostContact(node);
   // A single failure proves nothing yet.
   if (node.contact.state === 'failing' && !reason) return 'retrying';
   if (!reason) return health;
-  return reason.text.length <= maxReasonLength ? reason.text : (reason.clause ?? reason.short);
+  if (reason.key === 'contact' && node.contact.error) return reason.short;
+  const text = reason.compact ?? reason.text;
+  return text.length <= maxReasonLength ? text : (reason.clause ?? reason.short);
 }
 
 interface CellText {
@@ -196,7 +189,7 @@ function pickTexts<Name extends string>(cells: Record<Name, CellText>, form: key
 /** These cells depend only on the node, so they are rebuilt only when the node changes. */
 const getNodeOnlyCells = memoize((node: NodeRecord): NodeOnlyCells => {
   const { facts, shown } = node;
-  const isUp = node.contact.failures < failureThreshold;
+  const isUp = !isUnresponsive(node);
   const loaded = {
     stage: formatLoadedValue(facts.machineStatus, (status) => status.stage),
     talos: formatLoadedValue(facts.version, (version) => version.talosVersion),

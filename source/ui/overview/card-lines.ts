@@ -2,6 +2,7 @@ import { formatBytes, formatMemory } from '../../domain/base/bytes.ts';
 import type { Fact } from '../../domain/base/frame.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { isTransitionalStage } from '../../domain/cluster/status/transitions.ts';
 import { type ClusterMeters, getNodeMeters, hasGraphHistory } from '../../domain/meters/meters.ts';
 import { formatHealthReason } from '../../domain/problems/problems.ts';
 import { displayWidth, fitToWidth, joinToFit, truncate, truncateMiddle } from '../../text/width.ts';
@@ -152,12 +153,15 @@ function problemLines(
 ): readonly Line[] {
   const outage = planned.find(({ address }) => address === node.address);
   if (outage) return [toLine(`${plannedOutageGlyph} ${outage.text}`, 'accent')];
-  const own = verdict.details.map(formatHealthReason);
+  // The node's row names its stage, and what has not started or has stopped in that stage is no error.
+  const isInTransition = isTransitionalStage(getLastValue(node.facts.machineStatus)?.stage ?? 'running');
+  const own = verdict.details.filter(({ key }) => !key.startsWith('stage ')).map(formatHealthReason);
   const contact = contactProblemText(node, false);
   const reasons = contact === null ? own : [contact, ...(verdict.health === 'degraded' ? own : [])];
   if (reasons.length === 0 || isExplained) return [];
   const mood = moodsByHealth[verdict.health];
-  const all: readonly Fact[] = [{ label: mood === 'unknown' ? 'now' : 'error', mood, items: reasons }];
+  const label = mood === 'unknown' || (isInTransition && contact === null) ? 'now' : 'error';
+  const all: readonly Fact[] = [{ label, mood, items: reasons }];
   // The pane has its own margins.
   return factLines(all, columns + 2, rows)
     .slice(0, rows)

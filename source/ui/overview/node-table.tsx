@@ -149,7 +149,6 @@ export function NodeTable({
   const content = useCluster((state) => buildTableContent(state, { filter, sort }, columns, driftState));
   const { shown, cells, placed, configs } = content;
   const meters = useCluster(selectMeters);
-  const isCutOff = useCluster(({ accessFailure }) => accessFailure?.kind === 'certificate-expired');
   const pendingBoots = useCluster(selectPendingBoots);
   const heights = useMemo(() => shown.map(() => 1), [shown]);
   const markedSet = useMemo(() => new Set(marked), [marked]);
@@ -182,7 +181,7 @@ export function NodeTable({
             <NodeRow
               key={node.address}
               name={fitToWidth(row.name, placed[0]?.width ?? 0)}
-              line={nodeRowLine({ node, cells: row, placed, meters, planned, pendingBoots, isCutOff, cpuTop })}
+              line={nodeRowLine({ node, cells: row, placed, meters, planned, pendingBoots, cpuTop })}
               selected={top + offset === cursor}
               focused={focused && top + offset === cursor}
               marked={markedSet.has(node.address)}

@@ -31,8 +31,6 @@ export interface NodeRowInput {
   readonly meters: ClusterMeters;
   readonly planned: readonly PlannedOutage[];
   readonly pendingBoots?: readonly PendingBoot[];
-  /** True if an expired certificate keeps all nodes from being read. */
-  readonly isCutOff?: boolean;
   /** The percentage that fills the CPU graph, from `chooseTableCpuTop`. */
   readonly cpuTop: number;
 }
@@ -71,11 +69,10 @@ function describeHealth({ health: text, verdict: { health, details, causeLabel }
   return label && (isVague || displayWidth(text) > width) ? `${healthGlyphs[health]} ${label}` : text;
 }
 
-function healthCell({ node, cells, placed, planned, pendingBoots, isCutOff }: NodeRowInput, width: number): Span {
+function healthCell({ node, cells, placed, planned, pendingBoots }: NodeRowInput, width: number): Span {
   const cell = (text: string, tone: Tone): Span => span(fitToWidth(text, width), tone);
   const outage = planned.find(({ address }) => address === node.address);
   if (outage) return cell(`${plannedOutageGlyph} ${outage.activity}`, 'accent');
-  if (isCutOff) return cell(`${healthGlyphs.unknown} cannot be read`, healthTones.unknown);
   const { health } = cells.verdict;
   if (health === 'healthy' && cells.isOld && !getCachedNodeInfo(node)) {
     return cell(`${healthGlyphs.unknown} ${cells.age === '' ? 'was healthy' : `as of ${cells.age} ago`}`, 'warning');

@@ -109,12 +109,15 @@ describe('readWorkloadHistory', () => {
   });
 
   it.each([
-    [{ labels: { 'helm.toolkit.fluxcd.io/name': 'bills' } }, 'Revert it in Git too (HelmRelease bills), or Flux'],
+    [
+      { labels: { 'helm.toolkit.fluxcd.io/name': 'bills' } },
+      'Revert the change in Git too (HelmRelease bills), or Flux',
+    ],
     [
       { annotations: { 'argocd.argoproj.io/tracking-id': 'bills:apps/Deployment:a/b' } },
       '(Application bills), or Argo',
     ],
-    [{ annotations: { 'meta.helm.sh/release-name': 'bills' } }, 'Undo it in the Helm release bills too'],
+    [{ annotations: { 'meta.helm.sh/release-name': 'bills' } }, 'Undo the change in the Helm release bills too'],
   ])('tells from %j where a change must be undone', async (marks, advice) => {
     const { at, items } = readRecording('env-removed');
     const edited = items.map((item) =>

@@ -61,7 +61,7 @@ export const formatAlarmTarget = (alarm: EtcdAlarm, name = alarm.memberId): stri
 
 /** This is for a CORRUPT alarm that names no member. */
 export const unnamedCorruptionRemedy =
-  'The data of the members differs, and etcd cannot tell whose is wrong. Start every member that is off, and compare their hashes in the etcd log of the leader. If only one member differs, remove it, wipe its etcd data and disarm the alarm. Otherwise, restore a snapshot from before the damage.';
+  'Start every etcd member that is off, and compare their hashes in the leader’s etcd log. If only one differs, remove it, wipe its etcd data and disarm the alarm. Otherwise, restore a snapshot from before the damage.';
 
 /** If every member is corrupt, none can give the others good data. */
 export const isCorruptEverywhere = ({ members, alarms }: EtcdSummary): boolean =>
@@ -73,7 +73,7 @@ export const allCorruptRemedy =
 /** Explains an alarm and how to fix it, following "Maintenance" in etcd's operations guide. */
 export function getAlarmRemedy(alarm: string, hasMember = true): string {
   if (alarm === 'NOSPACE') {
-    return 'The database has reached its quota, so Kubernetes cannot write. Defragment every member; once there is space again, disarm the alarm.';
+    return 'Defragment every etcd member, then disarm the alarm, so that Kubernetes can write again.';
   }
   if (alarm === 'CORRUPT') {
     if (!hasMember) return unnamedCorruptionRemedy;
@@ -104,4 +104,4 @@ export function describeUnknownEtcd(etcd: EtcdSummary): Sentence {
 
 export const noMemberListMessage = 'the etcd member list is unknown, so there may be more voting members';
 
-export const catchUpRemedy = 'Wait until it catches up; if it does not, check its disk and network.';
+export const catchUpRemedy = 'Wait until the member catches up; if it does not, check its disk and network.';

@@ -5,6 +5,7 @@ import { staticPodNames } from '../../logs/source.ts';
 import { describeApiServerProblem, getApiServerProblem } from '../nodes/api-server.ts';
 import { isUnresponsive, type NodeRecord, type TalosService } from '../nodes/node.ts';
 import { describeClockSkew } from './clocks.ts';
+import { isTransitionalStage } from './transitions.ts';
 
 /** docs/dev/health.md explains the health rules to users, and every row there has a test. */
 export type Health = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
@@ -177,8 +178,11 @@ function getFindingKey(symptom: NodeSymptom): string {
 /** The text is kept short for the node list. */
 function toSymptomReason(symptom: NodeSymptom): HealthReason {
   switch (symptom.kind) {
-    case 'stage':
-      return createHealthReason(`stage ${symptom.stage}`, `stage ${symptom.stage}`);
+    case 'stage': {
+      const { stage } = symptom;
+      const own = createHealthReason(`stage ${stage}`, `stage ${stage}`);
+      return isTransitionalStage(stage) ? { ...own, compact: stage } : own;
+    }
     case 'service':
       return toServiceReason(symptom.service);
     case 'condition': {
@@ -209,15 +213,22 @@ function listReadErrorReasons({ contact, facts }: NodeRecord): HealthReason[] {
   });
 }
 
-function assessUnresponsiveNode({ contact: { error, isCutOff }, isInMaintenance }: NodeRecord): HealthAssessment {
+/** Names the state of an unresponsive node. A failure on our side, e.g. an expired certificate, says nothing about it. */
+export function describeLostContact({ contact: { error, isCutOff }, isInMaintenance }: NodeRecord): string {
+  if (isInMaintenance) return 'maintenance mode';
+  return error && (isCutOff || isClientSideFailure(error)) ? 'cannot be read' : 'not responding';
+}
+
+function assessUnresponsiveNode(node: NodeRecord): HealthAssessment {
+  const { error, isCutOff } = node.contact;
   if (isCutOff && error)
     return { health: 'unknown', reasons: [{ key: 'contact', short: 'cannot be read', text: error.message }] };
-  const reason = isInMaintenance
-    ? { short: 'maintenance mode', text: 'is in maintenance mode, and waits for a configuration' }
-    : { short: 'not responding', text: error?.message ?? 'is not responding' };
+  const text = node.isInMaintenance
+    ? 'is in maintenance mode, and waits for a configuration'
+    : (error?.message ?? 'is not responding');
   return {
     health: error !== null && isClientSideFailure(error) ? 'unknown' : 'unhealthy',
-    reasons: [{ key: 'contact', findingKey: 'contact', ...reason }],
+    reasons: [{ key: 'contact', findingKey: 'contact', short: describeLostContact(node), text }],
   };
 }
 

@@ -71,7 +71,7 @@ export function explainChosenStop(
       text: withDetails('is off', 'it was shut down with talos-tui'),
       next: 'Switch the machine on when it is needed again.',
     };
-  const step = stop.kind === 'reset' && stop.keepsConfiguration ? 'Switch it on' : 'Install it again';
+  const step = stop.kind === 'reset' && stop.keepsConfiguration ? 'Switch the machine on' : 'Install the machine again';
   return { ...common, text: 'was reset with talos-tui', next: `${step} when it is needed.` };
 }
 
@@ -100,8 +100,8 @@ export function checkRemovedNode(
     node: node.address,
     text: `was removed from ${last.kind === 'delete node' ? 'the cluster' : 'etcd'}, and is still ${isListed ? `in ${file}` : 'listed as a node'}`,
     next: isListed
-      ? `If it is permanently gone, remove its address from ${file}: nodes and endpoints.`
-      : 'Discovery forgets it within 30 minutes. If its Node object is left, delete that.',
+      ? `If the machine is permanently gone, remove its address from ${file}: nodes and endpoints.`
+      : 'Discovery forgets the machine within 30 minutes. If its Node object is left, delete that.',
     isAlone: true,
     since: last.at,
   };
@@ -169,13 +169,13 @@ function describeBootDefault(
     return {
       severity: 'bad',
       text: `${version} did not boot, but its next boot starts it again`,
-      next: `Roll back before anything else reboots it. That reboots it into ${current} and makes that the default.`,
+      next: `Roll back before anything else reboots the node. That reboots it into ${current} and makes that the default.`,
     };
   }
   return {
     severity: isLikelyFlashed(version, running) ? 'notice' : 'warning',
     text: `runs ${running}, but its default boot entry is ${version}`,
-    next: `If the disk was flashed since, that entry is gone: do nothing. If ${version} was just installed, reboot. If it has failed to boot, roll back, which makes ${current} the default.`,
+    next: `If the disk was flashed since, the boot entry is gone: do nothing. If ${version} was just installed, reboot. If it has failed to boot, roll back, which makes ${current} the default.`,
   };
 }
 

@@ -51,7 +51,7 @@ export function withAnnouncedOutages(
     const host = announced && diagnosedNodes.find(({ node }) => node.address === announced.address);
     if (!announced || !host || !isAway(host)) return finding;
     const why = announced.reason === null ? '' : ` (${announced.reason})`;
-    const next = `The run has announced this: it is down until ${nodeName(host.node)} is back${why}.`;
+    const next = `As the run has announced, the app is down until ${nodeName(host.node)} is back${why}.`;
     return { ...withRemedy(finding, { next }), concerns: [announced.address] };
   });
 }

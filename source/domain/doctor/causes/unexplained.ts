@@ -62,7 +62,7 @@ function explainMissingEtcdStatus({ nodes, etcd }: LiveClusterState, controlPlan
   if (isLost) {
     const details = `it is down on ${down.length} of ${pluralize(voters, 'control plane')}`;
     const next =
-      'Kubernetes is down until enough members are back. Bring etcd back on those control planes, and do not bootstrap again.';
+      'Kubernetes is down until enough members are back. Bring etcd back on the control planes where it is down, and do not bootstrap again.';
     return { ...common, ...describeNoQuorum(details), next };
   }
   return {

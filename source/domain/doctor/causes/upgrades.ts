@@ -63,7 +63,9 @@ function blameUpgrade(
   const { next, run } = adviseGoingBack(blame.change, sources);
   if (!known.isCauseUnknown)
     return { evidence, remedy: { ...known, next: `${known.next} To undo the upgrade instead, ${next}: ${run}` } };
-  const lead = blame.isProven ? 'The upgrade is the likely cause. To undo it' : 'If it worked before the upgrade';
+  const lead = blame.isProven
+    ? 'The upgrade is the likely cause. To undo it'
+    : 'If the application worked before the upgrade';
   return { evidence, remedy: { next: `${lead}, ${next}.`, run } };
 }
 

@@ -98,7 +98,7 @@ function findSplitClusters(controlPlanes: readonly DiagnosedNode[], members: rea
       `the control planes run ${sides.length} separate etcd clusters`,
       'more than one was bootstrapped',
     ),
-    next: 'Take a snapshot of each, and find out which one has your workloads. Then wipe the etcd data of the other control planes only, so that they join it.',
+    next: 'Take a snapshot of each etcd cluster, and find out which one has your workloads. Then wipe the etcd data of the other control planes only, so that they join it.',
     run: sides
       .flatMap(([first]) => first?.node.address ?? [])
       .map((address, at) => talosctlLine('-n', address, 'etcd', 'snapshot', `cluster-${at + 1}.db`))
@@ -137,7 +137,7 @@ function findOrphanedMembers(controlPlanes: readonly DiagnosedNode[], members: r
       node: own?.node.address ?? null,
       severity: 'bad',
       text: `etcd member ${id} has no machine, but still counts for the quorum`,
-      next: 'If its machine is permanently gone, remove the member. Otherwise, switch the machine on.',
+      next: 'If the member’s machine is permanently gone, remove the member. Otherwise, switch the machine on.',
       run: talosctlLine('-n', healthyNode.node.address, 'etcd', 'remove-member', id),
       evidence: [{ label: `${name} (${peerHosts.join(', ')})`, text: reason }],
     };

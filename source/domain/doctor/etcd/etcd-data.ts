@@ -67,14 +67,19 @@ function findRemovedMember(diagnosed: DiagnosedNode): Findings {
   const base = { ...buildLogEvidenceFields(diagnosed, entry), name: 'etcd-data', key: 'etcd:removed' } as const;
   // `etcd leave` stops the service and deletes the data.
   if (getEtcdService(node)?.state === 'Finished') {
-    return { ...base, text: 'it has left etcd', next: 'To make it join again, reboot it.', fix: { action: 'reboot' } };
+    return {
+      ...base,
+      text: 'it has left etcd',
+      next: 'Reboot the node, so that it joins etcd again.',
+      fix: { action: 'reboot' },
+    };
   }
   const text = 'it was removed from etcd, and cannot join again with its old data';
   if (!hasQuorumWithoutMember(diagnosed)) {
     return { ...base, text, next: 'Keep this member’s data for now, and get the other members healthy first.' };
   }
   const spare = etcd.quorum?.tolerates === 0 ? ' Until then, no other control plane may fail.' : '';
-  return { ...base, text, next: `Wipe ${what}; it then joins as a new member.${spare}`, run };
+  return { ...base, text, next: `Wipe ${what}; the node then joins as a new member.${spare}`, run };
 }
 
 /** bbolt, the write-ahead log and raft log these errors about files that they cannot use. */

@@ -24,7 +24,7 @@ import {
 import { getWaitingServiceRemedy } from '../machine/service-waits.ts';
 import { buildAlarmProblem, buildUnhealthyProblem, type EtcdMemberProblem, learnerProblem } from './etcd.ts';
 import { findForeignEtcdData } from './etcd-data.ts';
-import { describeDatabaseUse, findEtcdQuota, findNoSpaceFix } from './etcd-space.ts';
+import { describeDatabaseUse, findEtcdQuota, getNoSpaceRemedy } from './etcd-space.ts';
 
 /** A learner normally catches up within this time. If it takes longer, something prevents it from joining. */
 const joinTimeoutMs = 5 * minuteMs;
@@ -54,7 +54,7 @@ export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): Doctor
     concerns: controlPlanes.map(({ node }) => node.address),
     severity: 'bad',
     text: withDetails('etcd has not started on any control plane', 'a new cluster waits for its bootstrap'),
-    next: 'If the cluster is new, run this once, on one control plane. If it had data before, restore a snapshot instead.',
+    next: 'If the cluster is new, bootstrap etcd once, on one control plane. If it had data before, restore a snapshot instead.',
     run: talosctlLine('-n', first.node.address, 'bootstrap'),
     since: since || null,
   };
@@ -179,8 +179,7 @@ function findMemberProblems(
     const { fix: canFix, ...problem } = buildAlarmProblem(alarm, role === 'learner' ? null : node.address);
     const key = `etcd:alarm:${alarm}`;
     if (alarm !== 'NOSPACE') return toFinding(problem, { key });
-    const fix = canFix && findNoSpaceFix(diagnosed);
-    const remedy = { run: formatNoSpaceCommands(etcd), ...(fix && { fix }) };
+    const remedy = { run: formatNoSpaceCommands(etcd), ...(canFix && getNoSpaceRemedy(diagnosed)) };
     return toFinding(
       { ...problem, ...remedy },
       { key, evidence: describeDatabaseUse(node), quotaBytes: findEtcdQuota(diagnosed) },

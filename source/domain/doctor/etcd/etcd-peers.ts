@@ -143,19 +143,19 @@ export function findEtcdPeerProblems(controlPlanes: readonly DiagnosedNode[]): F
   return [
     buildPeerFinding('moved', moved, () => ({
       text: `etcd members look for each other at ${formatNameList(old)}, which no control plane has now`,
-      next: 'Their data is intact. Give each machine its old address again, in addition to the new one. Once etcd has a quorum, remove the old addresses, one machine at a time: Talos updates the peer URLs.',
+      next: 'The etcd data is intact. Give each machine its old address again, besides the new one. Once etcd has a quorum, remove the old addresses, one machine at a time: Talos updates the peer URLs.',
     })),
     buildPeerFinding('certificate', filterByKind('certificate'), (names) => ({
       text: `etcd rejects the TLS connections between ${names}`,
-      next: `Each must connect from an address in its own certificate, without NAT; ${nameSetting('etcdSubnets')} chooses it. They also need the same etcd CA (${nameSetting('etcdCa')}), and right clocks.`,
+      next: `Each member must connect from an address in its own certificate, without NAT; ${nameSetting('etcdSubnets')} chooses it. They also need the same etcd CA (${nameSetting('etcdCa')}), and right clocks.`,
     })),
     buildPeerFinding('cluster', otherCluster, (names) => ({
       text: `the etcd members on ${names} belong to different clusters`,
-      next: 'One of them was bootstrapped or restored on its own. Wipe nothing until you know which has the data that you need.',
+      next: 'One of the members was bootstrapped or restored on its own. Wipe nothing until you know which has the data that you need.',
     })),
     buildPeerFinding('blocked', blocked, (names) => ({
       text: `etcd traffic does not get through between ${describeIsolatedMember(blocked) ?? names}`,
-      next: 'Both sides are on. Check firewalls, ingress rules, routes and the MTU between them: TCP port 2380 must be open in both directions. An etcd that hangs on its disk looks the same.',
+      next: 'Check firewalls, ingress rules, routes and the MTU between the members: TCP port 2380 must be open in both directions. An etcd that hangs on its disk looks the same.',
     })),
   ];
 }

@@ -6,7 +6,7 @@ import type { EtcdSummary } from '../../cluster/etcd/etcd.ts';
 import { type EtcdStatus, isUnresponsive, type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
-import type { DoctorFinding, FindingFix, Findings, Remedy } from '../finding.ts';
+import type { DoctorFinding, Findings, Remedy } from '../finding.ts';
 
 /** etcd uses this if the flag is missing or 0. A negative value turns the quota off (server/storage/quota.go). */
 const defaultQuotaBytes = 2 * 1024 ** 3;
@@ -43,6 +43,8 @@ export function describeDatabaseUse(node: NodeRecord, label = 'database'): NonNu
 /** A database that was just defragmented has a few free pages again. */
 const maxFreeShareAfterDefragmenting = 0.1;
 
+const freeDataAdvice = `Defragmenting alone frees too little. Delete unneeded objects first, or raise quota-backend-bytes in ${nameSetting('etcdFlags')} and reboot.`;
+
 /** NOSPACE takes two steps: every member is defragmented, and then the alarm is disarmed. A database that is full of data needs neither. */
 export function findNoSpaceStep(status: EtcdStatus | null, quotaBytes: number | null): 'defragment' | 'disarm' | null {
   const { dbBytes, inUseBytes } = status ?? {};
@@ -51,11 +53,13 @@ export function findNoSpaceStep(status: EtcdStatus | null, quotaBytes: number | 
   return dbBytes < warningShare * (quotaBytes ?? defaultQuotaBytes) ? 'disarm' : null;
 }
 
-export function findNoSpaceFix(diagnosed: DiagnosedNode): FindingFix | undefined {
+export function getNoSpaceRemedy(diagnosed: DiagnosedNode): Remedy {
   const action = findNoSpaceStep(getLastValue(diagnosed.node.facts.etcdStatus), findEtcdQuota(diagnosed));
-  if (action !== 'defragment') return action ? { action } : undefined;
+  if (action === null) return { next: `${freeDataAdvice} Then disarm the alarm.` };
+  if (action === 'disarm')
+    return { next: 'etcd has space again, but takes no writes until you disarm the alarm.', fix: { action } };
   const addresses = (diagnosed.etcd.members ?? []).flatMap(({ address, learner }) => (learner ? [] : (address ?? [])));
-  return { action, addresses };
+  return { next: 'Free space in etcd first. Disarming the alarm is the second step.', fix: { action, addresses } };
 }
 
 interface Database {
@@ -79,11 +83,11 @@ function getRemedy(databases: readonly Database[]): Remedy {
   const risk = 'At the quota, Kubernetes can no longer write.';
   if (databases.some(({ inUseBytes, quotaBytes }) => inUseBytes >= warningShare * quotaBytes)) {
     return {
-      next: `Delete objects that you do not need and then defragment, or raise quota-backend-bytes in ${nameSetting('etcdFlags')} and reboot. Defragmenting alone frees too little. ${risk}`,
+      next: `${freeDataAdvice} ${risk}`,
     };
   }
   return {
-    next: `Defragment one member at a time, which frees enough. ${risk}`,
+    next: `Defragmenting frees enough space. ${risk}`,
     run: databases.map(({ node }) => talosctlLine('-n', node.address, 'etcd', 'defrag')).join('\n'),
     fix: { action: 'defragment', addresses: databases.map(({ node }) => node.address) },
   };

@@ -144,7 +144,7 @@ export const registryCauses: JobCauses = [
   [
     /toomanyrequests|Too Many Requests/,
     'its rate limit is reached',
-    `Add credentials or a mirror for it in ${nameSetting('registries')}, or wait until the limit resets.`,
+    `Add credentials or a mirror for the registry in ${nameSetting('registries')}, or wait until the limit resets.`,
   ],
   [
     untrustedPattern,
@@ -160,7 +160,7 @@ export const registryCauses: JobCauses = [
   [
     /HTTP response to HTTPS client/,
     'it does not use TLS',
-    `Give it an http:// endpoint in ${nameSetting('registryMirrors')}.`,
+    `Give the registry an http:// endpoint in ${nameSetting('registryMirrors')}.`,
   ],
   [
     /(?:missing|unsupported) protocol scheme/,

@@ -192,7 +192,7 @@ export const jobs: readonly Job[] = [
     effect: failedLookupPattern,
     text: () => 'names do not resolve on the host',
     details: 'its name servers fail',
-    next: `Check that the node reaches its name servers and that they serve it, or set others in ${nameSetting('nameservers')}.`,
+    next: `Check that the node reaches its name servers and that they answer it, or set others in ${nameSetting('nameservers')}.`,
   },
   {
     id: 'endpoint',
@@ -204,7 +204,7 @@ export const jobs: readonly Job[] = [
     explainedBy: ['api-access', 'static-pods', 'service', ...podNetworkKinds],
     text: (host) => `the Kubernetes API cannot be reached at ${host}`,
     causes: apiClientCauses,
-    next: 'Check this address, and the load balancer or firewall in front of it. If the endpoint has changed, correct it in the component that logs the error.',
+    next: 'Check the API server’s address, and the load balancer or firewall in front of it. If the endpoint has changed, correct it in the component that logs the error.',
   },
   {
     id: 'tokens',
@@ -248,7 +248,7 @@ export const jobs: readonly Job[] = [
     hasFailed: (failing) => failing.length >= 2 || failing.some(({ gapMs }) => gapMs <= 30 * secondMs),
     explainedBy: ['dns', 'pod:coredns', ...podNetworkKinds],
     text: (address) => `pods get no response from the cluster DNS at ${address}`,
-    next: 'Check that CoreDNS runs behind this address, and the pod network between the nodes: the firewall (UDP 4789 or 8472), checksum offloading, network policies.',
+    next: 'Check that CoreDNS runs behind the cluster’s DNS address, and the pod network between the nodes: the firewall (UDP 4789 or 8472), checksum offloading, network policies.',
   },
   {
     id: 'images',
@@ -268,7 +268,7 @@ export const jobs: readonly Job[] = [
     error: /unable to transform key|failed to decrypt data/,
     effect: /failed to sync secret cache/,
     text: () => 'the API server cannot decrypt stored Secrets',
-    next: `Give every control plane the ${nameSetting('secretsEncryption')} that they were written with.`,
+    next: `Give every control plane the ${nameSetting('secretsEncryption')} that the Secrets were written with.`,
   },
   {
     id: 'stored-objects',
@@ -278,7 +278,7 @@ export const jobs: readonly Job[] = [
     error:
       /unexpected ListAndWatch error: failed to list \*\w+\.(\w+): (?!.*(?:etcdserver|rpc error|context|unable to transform key))/,
     text: (kind) => `the API server cannot read the stored objects of the kind ${kind}`,
-    next: 'Give all API servers the encryption settings and the Kubernetes version that wrote them. If the data itself is damaged, restore an etcd snapshot.',
+    next: 'Give all API servers the encryption settings and the Kubernetes version that wrote the objects. If the data itself is damaged, restore an etcd snapshot.',
   },
   // job-tests.ts tries the webhooks, but cannot see whether the API server accepts their certificates.
   {
@@ -288,6 +288,6 @@ export const jobs: readonly Job[] = [
     error: /Failed calling webhook, failing closed ([\w.-]+).*x509: /,
     text: (name) => `the webhook ${name} blocks changes`,
     details: 'the API server does not accept its certificate',
-    next: 'Renew its certificate, and check the caBundle of its webhook configuration. If cert-manager injects that, check its cainjector.',
+    next: 'Renew the webhook’s certificate, and check the caBundle of its webhook configuration. If cert-manager injects that, check its cainjector.',
   },
 ];

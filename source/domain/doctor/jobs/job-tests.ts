@@ -101,13 +101,16 @@ function findKubeletProblem(tested: TestedTarget, { diagnosedNodes }: TestedClus
 }
 
 const unreachableAdvice =
-  'Check its port, any network policy in its namespace, and that the control planes reach the pod network.';
+  'Check the Service’s port, any network policy in its namespace, and that the control planes reach the pod network.';
 
 /** @param remove - the command that deletes what names the Service */
 function explainBackend({ service, state }: Backend, remove: string): Pick<DoctorFinding, 'text' | 'next' | 'run'> {
   if (state === 'ready') return { text: `the API server gets no response from ${service}`, next: unreachableAdvice };
   if (state === 'no ready endpoint')
-    return { text: `its Service ${service} has no ready pod`, next: 'Bring its pods back, or uninstall it fully.' };
+    return {
+      text: `its Service ${service} has no ready pod`,
+      next: 'Bring the add-on’s pods back, or uninstall the add-on fully.',
+    };
   const next = 'Install the add-on again. If you have removed it on purpose, delete what it has left.';
   return { text: `its Service ${service} does not exist`, next, run: remove };
 }

@@ -57,9 +57,9 @@ const diskRemedies = {
   lost: 'Check the disk’s cable and power supply, or the storage of the hypervisor. Then power-cycle the machine to mount the file system again.',
   dead: 'Power-cycle the machine: a reboot may not reset the disk. Then check the disk’s cable, cooling and firmware, and replace it if it fails again.',
   errors:
-    'Back up its data. Then check its cable, power supply and controller, or the storage of the hypervisor. Replace the disk only if a test in the BIOS or in another machine confirms the errors.',
+    'Back up the disk’s data. Then check its cable, power supply and controller, or the storage of the hypervisor. Replace the disk only if a test in the BIOS or in another machine confirms the errors.',
   corrupt:
-    'Back up what is still readable, and check the disk and the memory. Talos tries a repair whenever a mount fails. If the damage stays, create the volume anew and restore it from a backup.',
+    'Back up what is still readable, and check the disk and the memory. Talos tries a repair whenever a mount fails. If the damage stays, recreate the volume and restore it from a backup.',
 };
 
 /** Without /var, pods cannot be stopped, so an orderly reboot hangs. */

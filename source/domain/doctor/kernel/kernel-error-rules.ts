@@ -29,7 +29,7 @@ export interface KernelErrorRule {
   readonly next: string;
 }
 
-const kernelRegressionRemedy = 'This may be a bug of the kernel: try another Talos release.';
+const kernelRegressionRemedy = 'The kernel may have a bug: try another Talos release.';
 
 /** The first matching rule applies. */
 // A pattern that began with its subject would be tried at every character, so some look behind for it.
@@ -63,7 +63,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     comesBack: true,
     atBoot: true,
     text: (link) => `network card ${link} stops sending`,
-    next: `Turn off its offloads and power saving (EEE, ASPM), and check its firmware. ${kernelRegressionRemedy}`,
+    next: `Turn off the card’s offloads and power saving (EEE, ASPM), and check its firmware. ${kernelRegressionRemedy}`,
   },
   {
     name: 'network-card',
@@ -82,7 +82,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     minutes: 60,
     isAlone: true,
     text: (address) => `the disk at SCSI address ${address} keeps resetting`,
-    next: 'Back up its data, and check its cable and its power supply.',
+    next: 'Back up the disk’s data, and check its cable and power supply.',
   },
   {
     name: 'hardware',
@@ -206,7 +206,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     minutes: 10,
     isAlone: true,
     text: (server) => `NFS server ${server} is not responding`,
-    next: 'Check the server and the network to it. Pods that use it hang until it is back.',
+    next: 'Check the NFS server and the network to it. Pods that use it hang until it is back.',
   },
   {
     name: 'kernel',
@@ -215,7 +215,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     problemTimes: 3,
     lingers: true,
     text: () => 'tasks hang in the kernel',
-    next: 'They usually wait for a disk or a network volume (NFS, Ceph, iSCSI). The call trace in the kernel log shows which.',
+    next: 'Check the node’s disks and network volumes (NFS, Ceph, iSCSI). The call trace in the kernel log shows which one the tasks wait for.',
   },
   {
     name: 'kernel',

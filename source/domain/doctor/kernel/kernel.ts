@@ -75,7 +75,7 @@ const textsByLimit = {
   },
   pod: {
     describe: (names: string) => withDetails(`the kernel killed ${names}`, 'its pod reached its memory limit'),
-    next: 'Raise the memory limit of that pod, or find out why it needs more. The node itself did not run out.',
+    next: 'Raise the memory limit of the killed pod, or find out why it needs more. The node itself did not run out.',
   },
 };
 

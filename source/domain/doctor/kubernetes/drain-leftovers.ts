@@ -54,7 +54,7 @@ function toFinding(node: string, left: readonly LeftPod[], isMoving: boolean): F
         key: `drain-leftover:pods:${node}`,
         severity: 'notice',
         text: `a drain by talos-tui keeps ${names} running until the new pod serves`,
-        next: 'If no drain is in progress, you can undo this now.',
+        next: 'If no drain is in progress, clean up the old pods now.',
       }
     : {
         ...common,
@@ -62,7 +62,7 @@ function toFinding(node: string, left: readonly LeftPod[], isMoving: boolean): F
         key: `released-pod:${node}`,
         severity: 'warning',
         text: `a drain left ${names} running on ${node}`,
-        next: 'The drain was interrupted. No rollout or scaling reaches such a pod, so it keeps serving its old version. Clean it up; the next run or drain does so too.',
+        next: 'Clean up what the interrupted drain left: no rollout or scaling reaches such a pod, so it keeps serving its old version. The next run or drain cleans up too.',
       };
 }
 
@@ -85,7 +85,7 @@ export function checkDrainLeftovers(
     key: 'drain-leftover:taints',
     severity: 'notice',
     text: `a drain by talos-tui has left a taint on ${formatNameList(nodes)}, so new pods prefer other nodes`,
-    next: 'The next run or drain undoes this, and so does a resumed run. If no drain is in progress, you can undo it now.',
+    next: 'If no drain is in progress, remove the taint now. The next run or drain does so too, as does a resumed run.',
     run: formatUntaintCommand(nodes),
   };
   return buildCheckIfFound('drains', 'kubectl get pods,nodes -A', [ofPods, nodes.length > 0 && ofNodes]);

@@ -27,7 +27,7 @@ function getIdleState(node: NodeRecord, name: ComponentName): IdleComponent['sta
 }
 
 function getRemedy(name: ComponentName): Remedy {
-  return admitNoCause(`Its settings are in ${nameSetting(settingByComponent[name])} in the machine config.`);
+  return admitNoCause(`Check ${nameSetting(settingByComponent[name])} in the machine config.`);
 }
 
 const buildMissingFinding = ({ address }: NodeRecord, name: ComponentName): FindingDraft => ({

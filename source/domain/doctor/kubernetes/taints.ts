@@ -71,7 +71,7 @@ export function findBlockingTaint(
   return {
     ...common,
     text: withDetails('runs no application, although pods wait', `it has the taint ${taints.join(' and ')}`),
-    next: 'If they may run here, give them a toleration, or remove the taint, also from the machine config. Otherwise make room on the other nodes.',
+    next: 'If the waiting pods may run on this node, give them a toleration, or remove the taint, also from the machine config. Otherwise make room on the other nodes.',
     run: kubectlLine('taint', 'node', name, ...taints.map((one) => `${one}-`)),
     causedBy: [],
   };

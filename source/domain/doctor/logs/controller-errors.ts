@@ -44,7 +44,7 @@ const settingCauses: JobCauses = [
   [
     /is not allowed to modify taints/,
     'a worker may not change its own taints',
-    `Remove ${nameSetting('nodeTaints')} from its machine config, and set the taints with kubectl taint. For new nodes, use registerWithTaints in ${nameSetting('kubeletConfig')}.`,
+    `Remove ${nameSetting('nodeTaints')} from the node’s machine config, and set the taints with kubectl taint. For new nodes, use registerWithTaints in ${nameSetting('kubeletConfig')}.`,
   ],
   [
     /is not allowed to modify labels/,
@@ -59,7 +59,7 @@ const settingCauses: JobCauses = [
   [
     /\/sys\/\S+ no such file/,
     'the kernel has no such parameter',
-    `Correct or remove it in ${nameSetting('sysctls')} or ${nameSetting('sysfs')}, or load the module that provides it.`,
+    `Correct or remove the parameter in ${nameSetting('sysctls')} or ${nameSetting('sysfs')}, or load the module that provides it.`,
   ],
   [
     /error adding route.*network is unreachable/,
@@ -278,7 +278,7 @@ function findApiAccessProblems(messages: readonly TalosMessage[], diagnosed: Dia
       : {
           text: withDetails(`cannot reach the Kubernetes API at ${host}`, reason),
           endpoint: host,
-          next: `Check ${nameSetting('endpoint')} in its machine config, and the DNS name, load balancer or firewall in front of the API servers.`,
+          next: `Check ${nameSetting('endpoint')} in the machine config, and the DNS name, load balancer or firewall in front of the API servers.`,
         }),
     opens: controllerLogLink,
     evidenceLogs: [],

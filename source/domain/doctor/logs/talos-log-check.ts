@@ -208,7 +208,7 @@ function findRepeatedErrors(messages: TalosMessages, diagnosed: DiagnosedNode): 
       since: streak.since,
       ...(streak.last.text === 'error serving dns request'
         ? dnsFailureFields
-        : admitNoCure('The lines around it in the log may say more.')),
+        : admitNoCure('The log lines around the error may say more.')),
     };
   });
 }

@@ -82,7 +82,7 @@ export const getNetworkAdvice = (kind?: Failure['kind']): string =>
 
 function getGeneralAdvice(failure: Failure): string {
   const isLocal = isClientSideFailure(failure) && failure.kind !== 'jump-host';
-  return isLocal ? 'Nothing can be read until this works.' : getNetworkAdvice(failure.kind);
+  return isLocal ? 'Nothing can be read until this computer can connect.' : getNetworkAdvice(failure.kind);
 }
 
 /** Several machines rarely fail at once, so the cause is probably the connection to them. */

@@ -80,7 +80,7 @@ function findBusyProcess(own: DiagnosedNode, name: string, cores: number, peers:
       : `${name} keeps the CPU busy, unlike on the other nodes`,
     ...(controller
       ? {
-          next: 'This is probably a bug in Talos. Turn off the setting that this controller applies, or try the latest patch release.',
+          next: 'Talos probably has a bug. Turn off the setting that the busy controller applies, or try the latest patch release.',
         }
       : admitNoCure('Check what this node has that the others lack.')),
     opens: controller ? { log: 'controller-runtime' } : { tab: 'processes' },

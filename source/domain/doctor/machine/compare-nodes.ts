@@ -65,7 +65,7 @@ const findWrongEndpoints = (diagnosedNodes: readonly DiagnosedNode[]): Findings 
     return {
       ...getSettingFields(diagnosedNode, 'endpoint', 'get kubeprismendpoints'),
       text: `its cluster endpoint ${own} does not work, and other nodes use ${usual}`,
-      next: `Correct ${nameSetting('endpoint')} in its machine config.`,
+      next: `Correct ${nameSetting('endpoint')} in the node’s machine config.`,
       evidence: [{ label: 'Talos log', text: cleanLogLine(line) }],
     };
   });

@@ -107,7 +107,7 @@ function buildDamageFinding(
 }
 
 const getArchitectureRemedy = (own: DiagnosedNode): Remedy => ({
-  next: `Its image is probably built for another architecture. Use a tag, digest and mirror that provide ${getArchitecture(own) ?? 'that of the node'}. If the same image ran here before, its copy is damaged.`,
+  next: `The image is probably built for another architecture. Use a tag, digest and mirror that provide ${getArchitecture(own) ?? 'that of the node'}. If the same image ran here before, its copy is damaged.`,
 });
 
 /** Adds one finding for each node with damaged images, and marks the failures that follow from it. */
@@ -123,7 +123,7 @@ export const withDamagedImages: FindingPass = (findings, nodes) => {
       const isBadFormat = findQuote(one, badFormatPattern) !== undefined;
       const needsServer = isServerDamaged && one.key.startsWith('static-pod:kube-');
       if (proof.includes(one) || needsServer || (isBadFormat && proof.length > 0)) {
-        const effect = withRemedy(one, { next: 'Fix the damaged images on its node first.' });
+        const effect = withRemedy(one, { next: 'Fix the damaged images on the node first.' });
         changed.set(one, { ...effect, damaged: 'image', ...(one.node === null && { concerns: [address] }) });
       } else if (isBadFormat) changed.set(one, withRemedy(one, getArchitectureRemedy(own)));
     }

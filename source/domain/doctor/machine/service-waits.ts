@@ -58,5 +58,5 @@ export function getWaitingServiceRemedy({ id, message }: TalosService, services:
   if (next !== undefined) return { next };
   if (other !== undefined) return getDependencyRemedy(other, services);
   if (path !== undefined) return getMissingFileRemedy(path);
-  return admitNoCause('The service starts once this condition is met.');
+  return admitNoCause('The service starts once the condition that it waits for is met.');
 }

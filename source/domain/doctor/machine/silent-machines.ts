@@ -32,7 +32,7 @@ function findInstalledSystem({ disks }: BareMachine): Explanation | undefined {
       short,
       details,
       text: `${short}, although ${details}`,
-      next: 'If the machine was reset, apply its configuration. If not, remove any boot medium and reboot. If it keeps coming back like this, its disk appears too late: apply its configuration again, and add the kernel argument talos.device.settle_time=30s.',
+      next: 'If the machine was reset, apply its configuration. If not, remove any boot medium and reboot. If this recurs, the disk appears too late: apply the configuration with the kernel argument talos.device.settle_time=30s.',
     }
   );
 }
@@ -44,7 +44,7 @@ function findMissingDisk(machine: BareMachine, planned: PlannedMachine | undefin
   if (wanted && !wanted.startsWith('/dev/disk/') && !machine.disks.some(({ path }) => path === wanted))
     return {
       text: `is in maintenance mode, and has no disk ${wanted}, to which ${planned.file} installs`,
-      next: `Set ${nameSetting('installDisk')} to one of its disks, then apply its configuration. If the disk is missing, check its cable and controller.`,
+      next: `Set ${nameSetting('installDisk')} to one of the machine’s disks, then apply its configuration. If the disk is missing, check its cable and controller.`,
     };
   if (listInstallDisks(machine).length > 0 || wanted) return undefined;
   return {
@@ -59,7 +59,7 @@ function findMissingLink(machine: BareMachine, planned: PlannedMachine): Explana
   if (!missing || known.size === 0) return undefined;
   return {
     text: `is in maintenance mode, and has no link ${missing.name}, which ${planned.file} sets up`,
-    next: 'Name one of its links there, or select it by its MAC address. Then apply its configuration.',
+    next: `Name one of the machine’s links in ${planned.file}, or select one by its MAC address. Then apply that file.`,
   };
 }
 

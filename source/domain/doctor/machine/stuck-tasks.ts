@@ -62,7 +62,7 @@ const formatTaskSuffix = (task: OpenTask | null): string => (task ? `, at the ta
 /** The task names come from Talos' v1alpha1_sequencer_tasks.go. */
 const diskWritingTaskPattern = /^(?:upgrade|install|wipe|reset)/;
 const taskHints: readonly (readonly [task: RegExp, hint: string])[] = [
-  [/^cordonAndDrain/, 'Check which pods are left on it, and their PodDisruptionBudgets.'],
+  [/^cordonAndDrain/, 'Check which pods are left on the node, and their PodDisruptionBudgets.'],
   [/^leaveEtcd/, 'Check that etcd has a quorum.'],
   [
     /^(?:stop|unmount|teardown)/,
@@ -91,7 +91,7 @@ function getRemedy({ node }: NodeContext, stage: string, task: OpenTask | null):
         next: `${getTaskHint(task)} If that does not help, force the reboot, which skips stopping pods and services.`,
         run: talosctlLine('-n', node.address, 'reboot', '--mode=force'),
       }
-    : { next: `${getTaskHint(task)} As a last resort, power-cycle it.` };
+    : { next: `${getTaskHint(task)} As a last resort, power-cycle the machine.` };
 }
 
 /** An orderly shutdown takes a few minutes at most. */

@@ -23,7 +23,7 @@ const rebootFindingFields = { name: 'reboots', key: 'reboots', opens: { log: 'ke
 const singleStopTemplate = {
   severity: 'notice',
   text: 'stopped unexpectedly in the last hour',
-  next: `If nobody cut its power or reset it, check its power supply, cooling and memory. ${captureKernelLogHint}`,
+  next: `If nobody cut the machine’s power or reset it, check its power supply, cooling and memory. ${captureKernelLogHint}`,
 } as const;
 
 /** Talos gives up on a boot after 70 minutes, so a machine in such a loop reboots within this time. */
@@ -71,7 +71,7 @@ function findUnexpectedStops({ node, now }: DiagnosedNode, boots: readonly Known
     next: `Check the machine’s power supply, cooling and memory.${reasons.length === 0 ? ` ${captureKernelLogHint}` : ''}`,
     ...(isRare && singleStopTemplate),
     ...(recent.some(({ detail }) => detail !== null) && {
-      next: 'The node’s kernel crashed. That may be a bug of this kernel: try another Talos release. Otherwise test its memory.',
+      next: 'The kernel may have a bug: try another Talos release. Otherwise test the machine’s memory.',
     }),
     // Once the machine has been up for a while, its stops no longer explain its other problems.
     ...(!isRare && now - last.at < hourMs / 2 ? { hasFailed: true } : { isAlone: true }),

@@ -58,7 +58,7 @@ function explainEviction(app: Application): AppCause | null {
   if (!eviction) return null;
   const isOverLimit = /exceeds the (?:total )?limit|exceeded its local/.test(eviction);
   const next = isOverLimit
-    ? `Raise that limit in ${formatOwner(app)}, or make it write less.`
+    ? `Raise the storage limit in ${formatOwner(app)}, or make the pod write less.`
     : `Free what ${evictedFrom} lacks, or give ${formatOwner(app)} requests that fit its use.`;
   return {
     brief: isOverLimit ? 'it exceeds its storage limit' : 'its pod was evicted',
@@ -73,7 +73,7 @@ function adviseNewRun(app: Application): Remedy {
   if (isOfKind(app.key, 'Job'))
     return { next: 'Delete the Job, create it again, and read the new pod’s log.', run: formatDescribeOwner(app) };
   return {
-    next: 'Run it again by hand, and read the new pod’s log.',
+    next: 'Run the job again by hand, and read the new pod’s log.',
     run: kubectlLine('create', 'job', '-n', namespace, `--from=cronjob/${name}`, `${name}-manual`),
   };
 }
@@ -86,7 +86,7 @@ function explainFailedRun(app: Application, ofPod: AppCause | null, { crashError
     text: failedJob ? `${failedJob.name}: ${failedJob.reason}` : app.reason,
   };
   if (failedJob?.reason === 'DeadlineExceeded') {
-    const next = `Check what it waits for. If it only needs longer, raise activeDeadlineSeconds in ${formatOwner(app)}.`;
+    const next = `Check what the job waits for. If it only needs longer, raise activeDeadlineSeconds in ${formatOwner(app)}.`;
     return { brief: 'its last run timed out', evidence: [ofJob], remedy: { next, run: formatDescribeOwner(app) } };
   }
   const evidence = [...(ofPod?.evidence ?? []), ofJob];
@@ -95,7 +95,7 @@ function explainFailedRun(app: Application, ofPod: AppCause | null, { crashError
   if (ofPod?.brief) return { ...ofPod, evidence, remedy: { ...ofPod.remedy, run: formatDescribeOwner(app) } };
   const newRun = adviseNewRun(app);
   const next = crashErrors.get(failedPod?.id ?? '')?.lines.length
-    ? 'Its pod is gone, but the report to share has the last error from its log.'
+    ? 'The job’s pod is gone, but the report to share has the last error from its log.'
     : `Its pods are gone, and so are their logs. ${newRun.next}`;
   return { brief: null, evidence, remedy: { ...newRun, next, isCauseUnknown: true } };
 }
@@ -118,7 +118,7 @@ function explainOwner(app: Application): AppCause {
   const event = app.events?.findLast(({ reason }) => isPodMissing && reason === 'FailedCreate');
   const error = event?.message ?? withoutPreemption(app.reason);
   const cure = findPodCure(error, 'start', { owner: formatOwner(app), namespace });
-  const unknown = event ? admitNoCure() : admitNoCause('Check its events.');
+  const unknown = event ? admitNoCure() : admitNoCause('Check the application’s events.');
   return {
     brief: cure?.brief ?? (event ? 'its pods cannot be created' : null),
     evidence: [{ kind: 'error', label: event ? 'error' : 'status', text: cleanMessage(error) }],

@@ -68,7 +68,7 @@ export function explainUnfinishedInit(podCase: PodCase): AppCause | null {
   return {
     brief: `its init container ${failing.name} does not finish`,
     evidence: [],
-    remedy: { next: 'Check in its log what it waits for.', run: formatLogsCommand(podCase, failing, false) },
+    remedy: { next: 'Check the pod’s log for what it waits for.', run: formatLogsCommand(podCase, failing, false) },
   };
 }
 
@@ -84,7 +84,7 @@ export function explainUnready(podCase: PodCase): AppCause | null {
     brief: event ? `its ${kind} probe fails` : null,
     evidence: event ? [{ label: 'probe', text: cleanMessage(event.message) }] : [],
     remedy: {
-      next: `Check in its log what it waits for. If it works, correct the probe’s port, path or timeout in ${formatOwner(app)}.`,
+      next: `Check the pod’s log for what it waits for. If the application works, correct the probe’s port, path or timeout in ${formatOwner(app)}.`,
       run: formatLogsCommand(podCase, failing, false),
     },
   };
@@ -125,10 +125,10 @@ function explainExitCode(podCase: PodCase, code: number): Omit<AppCause, 'eviden
       remedy: { next: `Correct the command in ${owner}, or use an image that has it.`, run },
     };
   if (code === exitCodes.killed) {
-    const next = `It is killed, usually for lack of memory or by a failed liveness probe. Check both in ${owner}.`;
+    const next = `Check the memory limit and the liveness probe in ${owner}: one of them usually kills the container.`;
     return { brief: null, remedy: { next, run, isCauseUnknown: true } };
   }
   if (code !== 0) return null;
-  const next = `Its program exits without an error. Give ${owner} a command that keeps running, or check its liveness probe.`;
+  const next = `The program exits without an error. Give ${owner} a command that keeps running, or check its liveness probe.`;
   return { brief: null, remedy: { next, run, isCauseUnknown: true } };
 }

@@ -28,7 +28,7 @@ export function describePodVolume(
 ): Pick<FindingDraft, 'text' | 'next' | 'run' | 'podVolume'> {
   const [, podUid, plugin, name] = mountPoints.map((path) => volumePathPattern.exec(path)).find(Boolean) ?? [];
   const text = withDetails('a pod’s volume is full', usage);
-  const next = 'Enlarge its claim, or delete data that it does not need.';
+  const next = 'Enlarge the volume’s claim, or delete data that is not needed.';
   if (!podUid || !name) return { text, next };
   const isEmptyDir = plugin === 'empty-dir';
   return {
@@ -56,7 +56,7 @@ function describeClaim(claim: VolumeClaim | undefined, pod: AppPod): string {
 function explainVolume(volume: PodVolume, { app, pod, facts }: PodCase): AppCause {
   const claim = listPodClaims({ pod, facts }).find((candidate) => candidate.volume === volume.name);
   const next = volume.isEmptyDir
-    ? `Raise the sizeLimit of that emptyDir in ${formatOwner(app)}, or make it write less.`
+    ? `Raise the sizeLimit of the emptyDir in ${formatOwner(app)}, or make the pod write less.`
     : adviseLargerClaim(claim);
   const source: FindingEvidenceItem = volume.isEmptyDir
     ? { kind: 'object', label: 'emptyDir', text: volume.name }

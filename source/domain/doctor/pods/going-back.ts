@@ -83,9 +83,9 @@ function describeUndated(app: Application, object: RelatedObject): Change {
 }
 
 function adviseManager({ tool, source }: WorkloadManager): string {
-  if (tool === 'Helm') return `Undo it in the Helm ${source} too, or the next upgrade brings it back.`;
-  if (tool === 'operator') return `Undo it in ${source}, or its operator brings it back.`;
-  return `Revert it in Git too (${source}), or ${tool} brings it back.`;
+  if (tool === 'Helm') return `Undo the change in the Helm ${source} too, or the next upgrade brings it back.`;
+  if (tool === 'operator') return `Undo the change in ${source}, or its operator brings it back.`;
+  return `Revert the change in Git too (${source}), or ${tool} brings it back.`;
 }
 
 function adviseUndoing(changes: readonly Change[], cause: AppCause, manager: WorkloadManager | null): Remedy {

@@ -102,11 +102,11 @@ function getStartRemedy(error: string): Remedy {
   if (/^\w*Image/.test(error))
     return (
       findPodCure(error, 'pull')?.remedy ?? {
-        next: 'Check that its image tag exists and that the node can reach the registry.',
+        next: 'Check that the pod’s image tag exists and that the node can reach the registry.',
       }
     );
   const cure = findPodCure(error, 'start');
-  return cure?.remedy ?? admitNoCure('Its container cannot start. Check its command, mounts and capabilities.');
+  return cure?.remedy ?? admitNoCure('Check the container’s command, mounts and capabilities.');
 }
 
 function getPodRemedy({ waiting, lastExit, running }: PodFailure, hasCrashed: boolean): Remedy {
@@ -115,19 +115,19 @@ function getPodRemedy({ waiting, lastExit, running }: PodFailure, hasCrashed: bo
   if (hasCrashed && lastExit?.isOutOfMemory) return { next: outOfMemoryCure };
   if (hasCrashed && lastExit?.code === sigkillExitCode) {
     return admitNoCause(
-      'It was killed, usually for lack of memory or by a failed liveness probe. Check its memory limit and the load of the node.',
+      'Check the pod’s memory limit and the load of the node. Lack of memory or a failed liveness probe usually kills a container.',
     );
   }
   if (hasCrashed && lastExit?.code === 0) {
     return admitNoCause(
-      'It exited without an error, often after a failed liveness probe. Check the load of the node, and the events of the pod.',
+      'Check the load of the node, and the events of the pod. An exit without an error often follows a failed liveness probe.',
     );
   }
-  if (hasCrashed) return admitNoCure('Check its settings, because a restart will not help.');
+  if (hasCrashed) return admitNoCure('Check the pod’s settings, because a restart will not help.');
   return admitNoCause(
     running
-      ? 'It is running but fails its readiness probe. Check what it connects to.'
-      : 'Check that its volumes and the pod network are ready.',
+      ? 'The pod runs, but fails its readiness probe. Check what it connects to.'
+      : 'Check that the pod’s volumes and the pod network are ready.',
   );
 }
 

@@ -84,7 +84,7 @@ export function explainMissingObject(podCase: PodCase): AppCause | null {
       brief: `a ${kind} is missing`,
       evidence: [{ kind: 'object', label: 'missing', text: `${kind} ${namespace}/${name}` }],
       remedy: {
-        next: `Create that ${kind}, or correct its name in ${formatOwner(app)}. If an operator creates it, check that operator.`,
+        next: `Create the missing ${kind}, or correct its name in ${formatOwner(app)}. If an operator creates it, check that operator.`,
         run: kubectlLine('get', resource, '-n', namespace),
       },
     };
@@ -95,7 +95,7 @@ export function explainMissingObject(podCase: PodCase): AppCause | null {
     brief: `a key is missing in its ${kind}`,
     evidence: [{ kind: 'object', label: 'missing', text: `the key ${key} in ${kind} ${namespace}/${holder}` }],
     remedy: {
-      next: `Add that key to the ${kind}, or correct its name in ${formatOwner(app)}.`,
+      next: `Add the missing key to the ${kind}, or correct its name in ${formatOwner(app)}.`,
       run: kubectlLine('describe', kind.toLowerCase(), '-n', namespace, holder),
     },
   };
@@ -117,7 +117,7 @@ export function explainUnscheduled(podCase: PodCase): AppCause | null {
       ? { kind: 'error', label: 'error', text: withClaimNames(event.message, podCase) }
       : { kind: 'error', label: 'scheduler', text: message },
   ];
-  const unknown = admitNoCure('Check its selector, affinity, tolerations and requests.');
+  const unknown = admitNoCure('Check the pod’s selector, affinity, tolerations and requests.');
   const error = event && findPodCure(event.message, 'start') ? event.message : message;
   return {
     ...explainError(
@@ -157,8 +157,8 @@ export function explainMount(podCase: PodCase): AppCause | null {
   const { app, pod } = podCase;
   const unknown = admitNoCure(
     pod.claims
-      ? 'Check that its storage is reachable, and the storage driver’s pod on the node.'
-      : `Check that volume in ${formatOwner(app)}, and that its source exists.`,
+      ? 'Check that the volume’s storage is reachable, and the storage driver’s pod on the node.'
+      : `Check the volume in ${formatOwner(app)}, and that its source exists.`,
   );
   return {
     ...explainError(podCase, event.message, 'start', 'its volume does not mount', unknown),
@@ -178,7 +178,9 @@ export function explainStartError(podCase: PodCase): AppCause | null {
   const startError = failing?.exit?.reason === 'StartError' ? failing.exit.message : undefined;
   const error = event?.message ?? (isWaiting ? failing.waiting?.message : startError);
   if (!error) return null;
-  const advice = event ? 'Check the CNI’s pod on the node.' : 'Check its command, mounts and securityContext.';
+  const advice = event
+    ? 'Check the CNI’s pod on the node.'
+    : 'Check the container’s command, mounts and securityContext.';
   return {
     ...explainError(podCase, error, 'start', `its ${event ? 'pod' : 'container'} cannot start`, admitNoCure(advice)),
     evidence: [{ kind: 'error', label: 'error', text: withClaimNames(error, podCase) }],

@@ -130,9 +130,9 @@ const getOwnerName = ({ id }: StuckPod): string => getWorkloadName(id).replace(/
 /** For an error of no known class. */
 function getGeneralAdvice({ state, reason, node, isPulling }: StuckPod, count: number): Remedy {
   if (isPulling) return admitNoPullCure();
-  if (hasStarted(state)) return admitNoCause(`Read ${count === 1 ? 'its log' : 'their logs'}.`);
+  if (hasStarted(state)) return admitNoCause(`Read ${count === 1 ? 'the pod’s log' : 'the pods’ logs'}.`);
   if (state === 'stuck in Terminating')
-    return admitNoCause('Check its finalizers, and that the storage of its volumes is reachable.');
+    return admitNoCause('Check the pod’s finalizers, and that the storage of its volumes is reachable.');
   if (node === '') return admitNoCure();
   if (/Volume|Mount/.test(reason)) return admitNoCure("Check the storage driver's pod on the node.");
   return admitNoCure(/SandBox/.test(reason) ? "Check the CNI's pod on the node." : '');
@@ -199,7 +199,7 @@ const platformObjectPattern =
 
 function getEventCure(events: readonly PodWarning[]): Remedy {
   const cures = events.flatMap(({ message, namespace }) => findPodCure(message, 'start', { namespace }) ?? []);
-  return cures[0]?.remedy ?? admitNoCure('Check the controller that manages these objects.');
+  return cures[0]?.remedy ?? admitNoCure('Check the controller that manages the failing objects.');
 }
 
 /** Reports warning events that Kubernetes has been repeating for minutes. */
@@ -245,7 +245,7 @@ export function findFailedJobs(warnings: readonly PodWarning[]): Findings {
     subject: job,
     severity: runs.length >= minFailedRuns ? 'warning' : 'notice',
     text: `job ${job} has failed${runs.length === 1 ? '' : ` ${runs.length} times`}`,
-    next: 'Check the log of its last pod.',
+    next: 'Check the log of the job’s last pod.',
     since: runs[0]?.at ?? null,
     evidence: runs.slice(-1).map(({ message }) => ({ label: 'event', text: cleanMessage(message) })),
   }));

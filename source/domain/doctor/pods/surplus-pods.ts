@@ -15,7 +15,7 @@ const buildReplicaNotice = ({ key, ready, wanted, since, pods }: Application): F
     `${getAppName(key)} runs ${ready} of ${wanted} replicas`,
     'they must keep apart, and no node is left',
   ),
-  next: `Lower its replicas to ${ready}, or add a node.`,
+  next: `Lower the application’s replicas to ${ready}, or add a node.`,
   since,
   evidence: [{ label: 'scheduler', text: [...new Set(pods.flatMap(listPendingReasons))].join(', ') }],
 });

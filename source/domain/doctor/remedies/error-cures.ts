@@ -75,7 +75,7 @@ const machineCures: Cures = [
   ],
   [
     /(?:\/proc\/sys|\/sys)\/[\w./-]+: no such file or directory/,
-    `The kernel does not provide this path. Load its module with ${nameSetting('kernelModules')}. If Talos runs in a container, set that up on the host.`,
+    `Load the kernel module that provides the missing path with ${nameSetting('kernelModules')}. If Talos runs in a container, load it on the host.`,
   ],
   [
     /error while loading shared libraries: \S+ cannot open/,
@@ -84,12 +84,12 @@ const machineCures: Cures = [
   // Webhooks also use the kubelet's port, but not its paths.
   [
     /:10250\/(?:metrics|stats|pods)\b.*(?:contain any IP SANs|unknown authority)/,
-    `It rejects the certificates of the kubelets, which are self-signed by default. Set rotate-server-certificates in ${nameSetting('kubeletFlags')} and install an approver for their requests, or let it skip the check (metrics-server: --kubelet-insecure-tls).`,
+    `The kubelets’ certificates are self-signed. Set rotate-server-certificates in ${nameSetting('kubeletFlags')} and install an approver, or skip the check (metrics-server: --kubelet-insecure-tls).`,
   ],
-  [/no space left on device/, 'Free some space, or use a larger disk. The disks tab shows what fills it.'],
+  [/no space left on device/, 'Free some space, or use a larger disk. The disks tab shows what fills the disk.'],
   [
     /address already in use/,
-    'Another program holds this port, often a pod on the host network. Move one of the two to another port.',
+    'Another program holds the port, often a pod on the host network. Move one of the two to another port.',
   ],
 ];
 

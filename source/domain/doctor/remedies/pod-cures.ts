@@ -33,20 +33,20 @@ interface PodCureRule {
 }
 
 export const outOfMemoryCure =
-  'It ran out of memory. Raise its memory limit, or make it use less. If it has no limit, free some memory on its node.';
+  'Raise the pod’s memory limit, or make it use less. If it has no limit, free some memory on its node.';
 
 export const newerCpuCure = 'Use an image for older CPUs. In a virtual machine, set the CPU type to that of the host.';
 
 export function adviseLargerClaim(claim: VolumeClaim | undefined): string {
   if (claim?.canExpand === false)
-    return 'Delete data that it does not need, or move it to a larger claim. Its StorageClass does not allow expansion.';
+    return 'Delete data that is not needed, or move to a larger claim: the StorageClass does not allow expansion.';
   const allowed = claim?.canExpand ? ' Its StorageClass allows that.' : '';
   return `Enlarge the claim, where you keep its manifest.${allowed}`;
 }
 
 function adviseSpace({ claimNames, claim, node }: CurePlace): string {
   if (claimNames.length === 0) return `Free some space on ${node}, or raise the sizeLimit of its emptyDir.`;
-  return `It uses ${claimNames.join(' and ')}. ${adviseLargerClaim(claim)}`;
+  return `The pod uses ${claimNames.join(' and ')}. ${adviseLargerClaim(claim)}`;
 }
 
 /** Only a valid name may appear in a command that the user copies. */
@@ -111,27 +111,27 @@ const rules: readonly PodCureRule[] = [
     error: podSecurityPattern,
     stage: 'start',
     brief: 'Pod Security refuses its pods',
-    next: 'If its pods need these rights, allow them in the namespace.',
+    next: 'If the pods need the rights that Pod Security denies, allow them in the namespace.',
     run: formatPrivilegeCommand,
   },
   {
     error: failedWebhookPattern,
     brief: 'an admission webhook fails',
-    next: 'Check the pods behind this webhook, and that the API servers can reach them.',
+    next: 'Check the pods behind the webhook, and that the API servers can reach them.',
   },
   { error: /\bOOMKilled\b/, stage: 'start', next: outOfMemoryCure },
   {
     error: /hostPath type check failed/,
     brief: 'its hostPath is wrong',
     next: ({ owner, node }) =>
-      `Correct the path or type of that hostPath in ${owner}, or provide that path on ${node}. If only some nodes have it, add a nodeSelector.`,
+      `Correct the path or type of the hostPath in ${owner}, or provide that path on ${node}. If only some nodes have it, add a nodeSelector.`,
   },
   // Below /var and /run, this error has other causes: a damaged file system, or a read-only mount in the container.
   {
     error: /mkdir \/(?!var\/|run\/)\S+: read-only file system/,
     stage: 'start',
     next: ({ owner }) =>
-      `It mounts a host path that Talos lacks and cannot create. Remove this hostPath volume from ${owner}, or use a path under /var.`,
+      `Remove the hostPath volume from ${owner}, or use a path under /var: Talos cannot create other paths.`,
   },
   // The volume with its token is in memory, and no larger than the pod's limit.
   {
@@ -144,11 +144,12 @@ const rules: readonly PodCureRule[] = [
   {
     error: /serviceaccount "[^"]+" not found/,
     brief: 'its ServiceAccount is missing',
-    next: ({ owner }) => `Create that ServiceAccount in this namespace, or correct serviceAccountName in ${owner}.`,
+    next: ({ owner }) => `Create the ServiceAccount in the pod’s namespace, or correct serviceAccountName in ${owner}.`,
   },
   {
     error: /(?:configmap|secret) "[^"]+" not found|couldn't find key/,
-    next: ({ owner }) => `Create what the error says is missing in this namespace, or correct its name in ${owner}.`,
+    next: ({ owner }) =>
+      `Create what the error says is missing in the pod’s namespace, or correct its name in ${owner}.`,
   },
   {
     error: /storageclass\S* "[^"]+" not found|no storage class is set/,
@@ -156,15 +157,15 @@ const rules: readonly PodCureRule[] = [
   },
   {
     error: /didn't find available persistent volumes/,
-    next: 'No free volume fits its claim. Create a PersistentVolume for it, or use a StorageClass that has a provisioner.',
+    next: 'No free volume fits the claim. Create a PersistentVolume for it, or use a StorageClass that has a provisioner.',
   },
   {
     error: /Waiting for a volume to be created|PreBind plugin "VolumeBinding"/i,
-    next: 'Check that the provisioner of its StorageClass is running, and read that pod’s log.',
+    next: 'Check that the provisioner of the claim’s StorageClass is running, and read its log.',
   },
   {
     error: /unbound immediate PersistentVolumeClaims|persistentvolumeclaim "[^"]+" not found/,
-    next: 'Its claim has no volume. Check that the claim and its StorageClass exist, and that the provisioner runs.',
+    next: 'Check that the pod’s claim and its StorageClass exist, and that the provisioner runs.',
   },
   {
     error: /exceeded quota/,
@@ -179,12 +180,12 @@ const rules: readonly PodCureRule[] = [
   {
     error: /Insufficient [\w.-]+\//,
     stage: 'start',
-    next: 'No node has this device free. Check that a node has the hardware and runs its device plugin, and which pods hold it.',
+    next: 'Check that a node has the requested device and runs its device plugin, and which pods hold the device.',
   },
   {
     error: /Insufficient (?:cpu|memory|ephemeral)|Too many pods/,
     stage: 'start',
-    next: 'No node that it may use has room. Check what the pods there request; then lower requests, remove pods, or add a node.',
+    next: 'Make room on the nodes that the pod may use: lower requests, remove pods, or add a node.',
   },
   {
     error: /did not have enough free storage/,
@@ -192,20 +193,19 @@ const rules: readonly PodCureRule[] = [
   },
   {
     error: /PersistentVolume's node affinity|volume node affinity conflict/,
-    next: 'Its volume is tied to a node that it cannot use. Make that node available, or move the data.',
+    next: 'The pod’s volume is tied to a node that the pod cannot use. Make that node available, or move the data.',
   },
   {
     error: /didn't have free ports/,
-    next: 'Another pod holds its host port on each node. Change the port, or run fewer replicas. If that is its own old pod, use the strategy Recreate.',
+    next: 'Change the pod’s host port, which is taken on each node, or run fewer replicas. If the old pod holds the port, use the strategy Recreate.',
   },
   {
     error: /didn't match (?:Pod's node affinity|pod |existing pods)/,
-    next: ({ owner }) =>
-      `No node fits its selector, affinity or spread rules. Label a node, or relax those rules in ${owner}.`,
+    next: ({ owner }) => `Label a node, or relax the selector, affinity or spread rules in ${owner}.`,
   },
   {
     error: /untolerated taint \{node\.kubernetes\.io\//,
-    next: 'It waits for a node that is not Ready, under pressure or cordoned. Kubernetes removes that taint once the node is back.',
+    next: 'Bring back the node that is not Ready, under pressure or cordoned. Kubernetes then removes its taint.',
   },
   {
     error: /untolerated taint/,
@@ -214,7 +214,7 @@ const rules: readonly PodCureRule[] = [
   {
     error: /Multi-Attach error/,
     next: ({ owner }) =>
-      `Another node still holds its volume. Stop the pod that uses it there. If that is its own old pod, give ${owner} the strategy Recreate.`,
+      `Stop the pod that still uses the volume on another node. If that is the application’s old pod, give ${owner} the strategy Recreate.`,
   },
   {
     error: /not found in the list of registered CSI drivers/,
@@ -233,7 +233,7 @@ const rules: readonly PodCureRule[] = [
   {
     error: /'fsck' found errors|structure needs cleaning/i,
     brief: 'its volume is damaged',
-    next: 'The file system on its volume is damaged. Stop the workload and take a snapshot. Then repair it from a privileged pod, or restore a backup.',
+    next: 'Stop the workload and take a snapshot of its volume. Then repair the file system from a privileged pod, or restore a backup.',
   },
   { error: /access denied by server/, next: "Allow the node's address in the export on the NFS server." },
   {
@@ -247,7 +247,7 @@ const rules: readonly PodCureRule[] = [
   {
     error: /executable file not found|exec: .*no such file/,
     stage: 'start',
-    next: ({ owner }) => `Its image lacks this program. Correct the command in ${owner}, or use another image.`,
+    next: ({ owner }) => `Correct the command in ${owner}, or use an image that has the program.`,
   },
   {
     error: /runAsNonRoot/,
@@ -272,14 +272,14 @@ const rules: readonly PodCureRule[] = [
   {
     error: /too many open files/i,
     brief: 'it has too many open files',
-    next: `If it watches files, raise fs.inotify.max_user_instances in ${nameSetting('sysctls')}.`,
+    next: `If the application watches files, raise fs.inotify.max_user_instances in ${nameSetting('sysctls')}.`,
   },
   {
     error: /read-only file system/i,
     stage: 'run',
     brief: 'it writes to a read-only file system',
     next: ({ owner }) =>
-      `Mount a writable volume at that path in ${owner}. If a volume has turned read-only, check its storage, and then delete the pod.`,
+      `Mount a writable volume at the path from the error in ${owner}. If a volume has turned read-only, check its storage, and then delete the pod.`,
   },
   {
     error: /permission denied/i,
@@ -292,19 +292,19 @@ const rules: readonly PodCureRule[] = [
     error: /operation not permitted/i,
     stage: 'run',
     brief: 'it gets “operation not permitted”',
-    next: ({ owner }) => `Check the securityContext of ${owner}: this needs a capability, or another runAsUser.`,
+    next: ({ owner }) => `Check the securityContext of ${owner}: the program needs a capability, or another runAsUser.`,
   },
   {
     error: /address already in use/i,
     stage: 'run',
     brief: 'its port is in use',
-    next: 'Move it to another port, or stop what holds the port: another container of the pod, or a program on the host network.',
+    next: 'Move the application to another port, or stop what holds the port: another container of the pod, or a program on the host network.',
   },
   {
     error: /connection refused|no such host|no route to host|name or service not known|ECONNREFUSED|ENOTFOUND/i,
     stage: 'run',
     brief: 'it cannot reach a server',
-    next: 'Check that the server named in its log is running, and that the name and port are right.',
+    next: 'Check that the server named in the pod’s log is running, and that the name and port are right.',
   },
 ];
 

@@ -57,7 +57,7 @@ const knownErrors: readonly KnownError[] = [
   {
     pattern: /Metadata has LSN/,
     releases: ['v1.5.0', 'v1.6.5'],
-    remedy: { next: 'Talos v1.6.5 and later try to repair this when they boot.' },
+    remedy: { next: 'Talos v1.6.5 and later try to repair the file system when they boot.' },
   },
 ];
 
@@ -116,8 +116,8 @@ export const withFittingRemedies: FindingPass = (findings, nodes) =>
       ({ name, key, node }) => name === 'controller' && node === own.node.address && controllers.test(key),
     );
     const advice = failing
-      ? 'Its controller fails.'
-      : 'Why it takes no effect is unknown. Check that its value and host fit the error, then the controller-runtime log.';
+      ? 'The setting’s controller fails.'
+      : 'Why the setting takes no effect is unknown. Check that its value and host fit the error, then the controller-runtime log.';
     return {
       ...finding,
       ...(failing ? { causeKey: failing.key } : { isCauseUnknown: true }),

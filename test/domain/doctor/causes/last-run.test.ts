@@ -54,7 +54,9 @@ describe('an application that is down', () => {
   it.each([away, withNode({ cordoned: true }), withNode({ ready: false })])(
     'is explained by the forecast while its node is away (%#)',
     (node) =>
-      expect(adviceOn(node, own)).toBe('The run has announced this: it is down until intel is back (it needs a GPU).'),
+      expect(adviceOn(node, own)).toBe(
+        'As the run has announced, the app is down until intel is back (it needs a GPU).',
+      ),
   );
 
   it('is known by its pods too', () => {

@@ -107,7 +107,7 @@ describe('an image that cannot be pulled', () => {
 });
 
 describe('a mount that fails', () => {
-  const next = /^Correct the path or type of that hostPath in Deployment jellyfin/;
+  const next = /^Correct the path or type of the hostPath in Deployment jellyfin/;
 
   it('is the application’s fault if its hostPath is wrong, even in two of them', () => {
     const { findings, health } = examine([...load('host-path'), ...load('host-path', ['jellyfin', 'plex'])]);

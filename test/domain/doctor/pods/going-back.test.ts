@@ -74,9 +74,9 @@ describe('an update with which the failure began', () => {
   });
 
   it.each<[WorkloadManager['tool'], string]>([
-    ['Helm', 'Undo it in the Helm SOURCE too, or the next upgrade brings it back.'],
+    ['Helm', 'Undo the change in the Helm SOURCE too, or the next upgrade brings it back.'],
     ['operator', 'Undo it in SOURCE, or its operator brings it back.'],
-    ['Flux', 'Revert it in Git too (SOURCE), or Flux brings it back.'],
+    ['Flux', 'Revert the change in Git too (SOURCE), or Flux brings it back.'],
   ])('is also to be undone where %s takes it from', (tool, advice) => {
     const { remedy } = explain({ ...update('image'), manager: { tool, source: 'SOURCE' } });
     expect(remedy.next).toBe(`Go back to revision 1 of Deployment web. ${advice}`);
@@ -106,7 +106,7 @@ describe('another digest under the same tag', () => {
       { kind: 'change', label: 'changed', text: 'digest of web:2 sha256:aaaaaaaaaaaa → sha256:bbbbbbbbbbbb' },
     ]);
     expect(remedy.run).toBe(`kubectl set image -n apps deployment/web main=web:2@${from.digest}`);
-    expect(remedy.next).toMatch(/^Pin the digest that worked in Deployment web\. Revert it in Git too/);
+    expect(remedy.next).toMatch(/^Pin the digest that worked in Deployment web\. Revert the change in Git too/);
   });
 
   it('has no command if an operator owns the pods', () => {
@@ -130,7 +130,7 @@ describe('an object that has changed beside the workload', () => {
   it('is undone together with an update whose checksum shows the edit', () => {
     const related = [{ kind: 'ConfigMap', name: 'web', createdAt: lastWeek, changedAt: failedAt }] as const;
     expect(explain({ ...update('image', 'checksum'), related, manager }).remedy).toEqual({
-      next: 'Go back to revision 1 of Deployment web, and undo the edit of ConfigMap web. Revert it in Git too (web), or Flux brings it back.',
+      next: 'Go back to revision 1 of Deployment web, and undo the edit of ConfigMap web. Revert the change in Git too (web), or Flux brings it back.',
       run: `${undoCommand}\nkubectl edit configmap -n apps web`,
     });
   });

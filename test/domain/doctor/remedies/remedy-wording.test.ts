@@ -22,8 +22,8 @@ it('a remedy sends the user only to a log that its finding does not quote', () =
     'Check in its log what it waits for',
     'Check in its log what it waits for',
     'Check that its value and host fit the error, then the controller-runtime log',
-    'Check that the provisioner of its StorageClass is running, and read that pod’s log',
-    'Check that the server named in its log is running, and that the name and port are right',
+    'Check that the provisioner of the claim’s StorageClass is running, and read its log',
+    'Check that the server named in the pod’s log is running, and that the name and port are right',
     'Check the kernel log for the boot step that blocks it',
     'Check the log of its last pod',
     expect.stringContaining('its log'),
@@ -48,4 +48,20 @@ it('a remedy advises restarting the kubelet only with a reason', () => {
 it('no remedy just tells the user to fix the error or to look for its cause', () => {
   const emptyPattern = /\bfix (?:what|(?:the|this|that|its) (?:error|problem|cause))|\b(?:look for|find) the cause/i;
   expect(texts.filter((text) => emptyPattern.test(text))).toEqual([]);
+});
+
+/** The texts that begin with a capital and end with a full stop. A placeholder counts as one word. */
+const sentences = texts
+  .map((text) => text.slice(1, -1).replace(/\$\{[^}]*\}/g, 'NAME'))
+  .filter((text) => /^[A-Z].*\.$/.test(text));
+
+it('a remedy names its subject before any pronoun, because the live view shows it without its finding', () => {
+  const pronounFirstPattern =
+    /^(?:(?:This|That|These|Those) |(?:\w+ (?:that |in |up |off |until |whether )?)?(?:it|its|they|their|them)\b)/i;
+  expect(sentences.length).toBeGreaterThan(300);
+  expect(sentences.filter((text) => pronounFirstPattern.test(text))).toEqual([]);
+});
+
+it('a remedy fits three rows, unless it must warn of a wipe', () => {
+  expect(sentences.filter((text) => text.length > 3 * 76)).toEqual([expect.stringContaining('a plain reset wipes')]);
 });
