@@ -95,7 +95,7 @@ export function healthText(node: NodeRecord, { health, details: [reason] }: Node
   // A single failure proves nothing yet.
   if (node.contact.state === 'failing' && !reason) return 'retrying';
   if (!reason) return health;
-  if (reason.key === 'contact' && node.contact.error) return reason.short;
+  if (reason.key === 'contact' && node.contact.failures > 0) return reason.short;
   const text = reason.compact ?? reason.text;
   return text.length <= maxReasonLength ? text : (reason.clause ?? reason.short);
 }

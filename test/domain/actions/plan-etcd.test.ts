@@ -194,7 +194,7 @@ describe('disarm', () => {
     const alarms = [{ memberId: '0'.repeat(16), alarm: 'CORRUPT' }];
     expect(stepOf(disarm, { ...input, etcd: { ...input.etcd, alarms } })).toMatchObject({
       blocked: [],
-      warnings: [expect.stringContaining('cannot tell whose is wrong')],
+      warnings: [expect.stringContaining('cannot tell whose data is wrong')],
     });
   });
 

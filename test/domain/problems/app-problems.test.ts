@@ -45,7 +45,7 @@ describe('an application on a node that has lost an extension', () => {
   it('gets the same advice from the doctor and the screen while it is up between crashes', () => {
     const pods = crashing(1, 'Error').pods.map((pod) => ({ ...pod, id: 'apps/web-1' }));
     const app = troubledApp(1, pods, { state: 'up', trouble: 'between crashes' });
-    const next = 'If it worked before, restore the extension cloudflared on intel.';
+    const next = 'If the application worked before, restore the extension cloudflared on intel.';
     expect(diagnose(app).next).toBe(next);
     expect(toProblem(app)?.remedy?.next).toBe(next);
   });

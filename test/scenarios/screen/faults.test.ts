@@ -34,7 +34,7 @@ describe('a node that reboots', () => {
     await whenLogShown(terminal, 'intel · kubelet log · following');
     const reboot = rebootOf(lab, '192.168.1.102');
     reboot.begins();
-    await terminal.waitFor(/intel .*▲ stage rebooting /);
+    await terminal.waitFor(/intel .*▲ rebooting /);
     reboot.goesAway();
     await terminal.waitFor(/intel .*✖ not responding /);
     terminal.write('\x1b');

@@ -61,7 +61,7 @@ export const formatAlarmTarget = (alarm: EtcdAlarm, name = alarm.memberId): stri
 
 /** This is for a CORRUPT alarm that names no member. */
 export const unnamedCorruptionRemedy =
-  'Start every etcd member that is off, and compare their hashes in the leader’s etcd log. If only one differs, remove it, wipe its etcd data and disarm the alarm. Otherwise, restore a snapshot from before the damage.';
+  'etcd cannot tell whose data is wrong. Start every member that is off, and compare their hashes in the leader’s etcd log. If only one member differs, remove it, wipe its etcd data and disarm the alarm. Otherwise, restore a snapshot from before the damage.';
 
 /** If every member is corrupt, none can give the others good data. */
 export const isCorruptEverywhere = ({ members, alarms }: EtcdSummary): boolean =>
@@ -73,7 +73,7 @@ export const allCorruptRemedy =
 /** Explains an alarm and how to fix it, following "Maintenance" in etcd's operations guide. */
 export function getAlarmRemedy(alarm: string, hasMember = true): string {
   if (alarm === 'NOSPACE') {
-    return 'Defragment every etcd member, then disarm the alarm, so that Kubernetes can write again.';
+    return 'To let Kubernetes write again, defragment every etcd member, then disarm the alarm.';
   }
   if (alarm === 'CORRUPT') {
     if (!hasMember) return unnamedCorruptionRemedy;

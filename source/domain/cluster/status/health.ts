@@ -5,7 +5,6 @@ import { staticPodNames } from '../../logs/source.ts';
 import { describeApiServerProblem, getApiServerProblem } from '../nodes/api-server.ts';
 import { isUnresponsive, type NodeRecord, type TalosService } from '../nodes/node.ts';
 import { describeClockSkew } from './clocks.ts';
-import { isTransitionalStage } from './transitions.ts';
 
 /** docs/dev/health.md explains the health rules to users, and every row there has a test. */
 export type Health = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
@@ -181,7 +180,7 @@ function toSymptomReason(symptom: NodeSymptom): HealthReason {
     case 'stage': {
       const { stage } = symptom;
       const own = createHealthReason(`stage ${stage}`, `stage ${stage}`);
-      return isTransitionalStage(stage) ? { ...own, compact: stage } : own;
+      return stage === 'unknown' ? own : { ...own, compact: stage };
     }
     case 'service':
       return toServiceReason(symptom.service);

@@ -120,7 +120,7 @@ export function blameMissingExtensions(
   const isJustBefore = change !== undefined && since - change.at < maxOnsetMs && change.at - since < maxDrainMs;
   const name = nodeName(host);
   if (lost.some(isNamed) || (lost.length > 0 && isJustBefore && known.isCauseUnknown)) {
-    const lead = lost.some(isNamed) ? 'Restore' : 'If it worked before, restore';
+    const lead = lost.some(isNamed) ? 'Restore' : 'If the application worked before, restore';
     return {
       evidence: {
         kind: 'change',

@@ -43,7 +43,7 @@ export function describeDatabaseUse(node: NodeRecord, label = 'database'): NonNu
 /** A database that was just defragmented has a few free pages again. */
 const maxFreeShareAfterDefragmenting = 0.1;
 
-const freeDataAdvice = `Defragmenting alone frees too little. Delete unneeded objects first, or raise quota-backend-bytes in ${nameSetting('etcdFlags')} and reboot.`;
+const freeDataAdvice = `Defragmenting frees too little. Delete unneeded objects and then defragment, or raise quota-backend-bytes in ${nameSetting('etcdFlags')} and reboot.`;
 
 /** NOSPACE takes two steps: every member is defragmented, and then the alarm is disarmed. A database that is full of data needs neither. */
 export function findNoSpaceStep(status: EtcdStatus | null, quotaBytes: number | null): 'defragment' | 'disarm' | null {
@@ -87,7 +87,7 @@ function getRemedy(databases: readonly Database[]): Remedy {
     };
   }
   return {
-    next: `Defragmenting frees enough space. ${risk}`,
+    next: `Defragment one member at a time, which frees enough. ${risk}`,
     run: databases.map(({ node }) => talosctlLine('-n', node.address, 'etcd', 'defrag')).join('\n'),
     fix: { action: 'defragment', addresses: databases.map(({ node }) => node.address) },
   };

@@ -71,7 +71,7 @@ function findUnexpectedStops({ node, now }: DiagnosedNode, boots: readonly Known
     next: `Check the machine’s power supply, cooling and memory.${reasons.length === 0 ? ` ${captureKernelLogHint}` : ''}`,
     ...(isRare && singleStopTemplate),
     ...(recent.some(({ detail }) => detail !== null) && {
-      next: 'The kernel may have a bug: try another Talos release. Otherwise test the machine’s memory.',
+      next: 'The node’s kernel crashed. It may have a bug: try another Talos release. Otherwise test the machine’s memory.',
     }),
     // Once the machine has been up for a while, its stops no longer explain its other problems.
     ...(!isRare && now - last.at < hourMs / 2 ? { hasFailed: true } : { isAlone: true }),

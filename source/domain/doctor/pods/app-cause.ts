@@ -96,7 +96,7 @@ function explainFailedRun(app: Application, ofPod: AppCause | null, { crashError
   const newRun = adviseNewRun(app);
   const next = crashErrors.get(failedPod?.id ?? '')?.lines.length
     ? 'The job’s pod is gone, but the report to share has the last error from its log.'
-    : `Its pods are gone, and so are their logs. ${newRun.next}`;
+    : `The job’s pods are gone, and so are their logs. ${newRun.next}`;
   return { brief: null, evidence, remedy: { ...newRun, next, isCauseUnknown: true } };
 }
 

@@ -227,7 +227,7 @@ describe('a container that exits by itself', () => {
   it('names the claim that has no space left', () => {
     const facts = { ...logged('No space left on device'), claims: [claim] };
     expect(explain({ spec: withClaim, container: crashing(1) }, facts).next).toBe(
-      'It uses web-data. Enlarge the claim, where you keep its manifest. Its StorageClass allows that.',
+      'The pod uses web-data. Enlarge the claim, where you keep its manifest. Its StorageClass allows that.',
     );
   });
 
@@ -257,8 +257,8 @@ describe('a container that exits by itself', () => {
   it.each([
     [127, 'its command is not found', /^Correct the command in Deployment web/],
     [132, 'the CPU lacks an instruction', /^Use an image for older CPUs/],
-    [137, null, /^It is killed/],
-    [0, null, /^Its program exits without an error/],
+    [137, null, /^Check the memory limit and the liveness probe/],
+    [0, null, /^The program exits without an error/],
     [2, null, /^The application exits by itself/],
   ])('is explained by the exit code %i', (code, brief, advice) => {
     const cause = explain({ container: crashing(code) });
@@ -271,7 +271,7 @@ describe('a container that exits by itself', () => {
       container: crashing(128, 'StartError', 'exec: "serve": executable file not found in $PATH'),
     });
     expect(cause.brief).toBe('its container cannot start');
-    expect(cause.next).toMatch(/^Its image lacks this program/);
+    expect(cause.next).toMatch(/^Correct the command in Deployment web, or use an image that has the program/);
   });
 });
 
@@ -367,7 +367,7 @@ describe('a pod that does not start', () => {
     expect(cause.rows[1]).toBe(
       'error: Multi-Attach error for volume "web-data" Volume is already used by pod(s) web-0',
     );
-    expect(cause.next).toMatch(/^Another node still holds its volume/);
+    expect(cause.next).toMatch(/^Stop the pod that still uses the volume/);
   });
 
   it('ignores the events of an earlier pod with its name', () => {
@@ -400,7 +400,7 @@ describe('a pod that does not start', () => {
       const cause = explain(unscheduled(verdict, withClaim));
       expect(cause.brief).toBe('its claim has no volume');
       expect(cause.rows[0]).toBe('claim: web-data');
-      expect(cause.next).toMatch(/^Check that the provisioner of its StorageClass is running/);
+      expect(cause.next).toMatch(/^Check that the provisioner of the claim’s StorageClass is running/);
     });
 
     it('quotes the provisioner’s error rather than the scheduler’s timeout', () => {
@@ -415,7 +415,9 @@ describe('a pod that does not start', () => {
     ['1.34', "didn't match PersistentVolume's node affinity"],
   ])('is explained by a volume on another node, in the words of Kubernetes %s', (_, reason) => {
     const verdict = `0/3 nodes are available: 1 node(s) were unschedulable, 2 node(s) ${reason}.`;
-    expect(explain(unscheduled(verdict, withClaim)).next).toMatch(/^Its volume is tied to a node that it cannot use/);
+    expect(explain(unscheduled(verdict, withClaim)).next).toMatch(
+      /^The pod’s volume is tied to a node that the pod cannot use/,
+    );
   });
 
   it('quotes the provisioner if its claim is unbound', () => {
@@ -431,7 +433,7 @@ describe('a pod that does not start', () => {
   it.each([
     [
       'Usage of EmptyDir volume "cache" exceeds the limit "1Gi".',
-      /^Raise that limit in Deployment web/,
+      /^Raise the storage limit in Deployment web/,
       'it exceeds its storage limit',
     ],
     ['The node was low on resource: memory.', /^Free what intel lacks/, 'its pod was evicted'],
@@ -661,7 +663,7 @@ describe('a full volume', () => {
 
   it('has a sizeLimit instead of a claim if it is an emptyDir', () => {
     expect(describeFull('empty-dir/cache')?.evidence).toEqual([{ kind: 'object', label: 'emptyDir', text: 'cache' }]);
-    expect(describeFull('empty-dir/cache')?.next).toMatch(/^Raise the sizeLimit of that emptyDir in Deployment web/);
+    expect(describeFull('empty-dir/cache')?.next).toMatch(/^Raise the sizeLimit of the emptyDir in Deployment web/);
   });
 
   it('is named by the one of the pod’s claims that it belongs to', () => {

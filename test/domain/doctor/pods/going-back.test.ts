@@ -75,7 +75,7 @@ describe('an update with which the failure began', () => {
 
   it.each<[WorkloadManager['tool'], string]>([
     ['Helm', 'Undo the change in the Helm SOURCE too, or the next upgrade brings it back.'],
-    ['operator', 'Undo it in SOURCE, or its operator brings it back.'],
+    ['operator', 'Undo the change in SOURCE, or its operator brings it back.'],
     ['Flux', 'Revert the change in Git too (SOURCE), or Flux brings it back.'],
   ])('is also to be undone where %s takes it from', (tool, advice) => {
     const { remedy } = explain({ ...update('image'), manager: { tool, source: 'SOURCE' } });

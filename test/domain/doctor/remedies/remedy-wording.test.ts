@@ -19,14 +19,14 @@ it('a remedy sends the user only to a log that its finding does not quote', () =
   const advice = texts.flatMap((text) => /\b(?:check|read|see) [^.]*? logs?\b[^.'`]*/i.exec(text) ?? []);
   expect(advice.sort()).toEqual([
     // An application's own log is never quoted.
-    'Check in its log what it waits for',
-    'Check in its log what it waits for',
     'Check that its value and host fit the error, then the controller-runtime log',
     'Check that the provisioner of the claim’s StorageClass is running, and read its log',
     'Check that the server named in the pod’s log is running, and that the name and port are right',
     'Check the kernel log for the boot step that blocks it',
-    'Check the log of its last pod',
-    expect.stringContaining('its log'),
+    'Check the log of the job’s last pod',
+    'Check the pod’s log for what it waits for',
+    'Check the pod’s log for what it waits for',
+    expect.stringContaining('the pod’s log'),
     'check the kernel log',
     'check the log of its operator',
     'read the new pod’s log',
@@ -50,10 +50,10 @@ it('no remedy just tells the user to fix the error or to look for its cause', ()
   expect(texts.filter((text) => emptyPattern.test(text))).toEqual([]);
 });
 
-/** The texts that begin with a capital and end with a full stop. A placeholder counts as one word. */
+/** The texts that begin like a sentence and end with a full stop. A placeholder counts as one word. */
 const sentences = texts
   .map((text) => text.slice(1, -1).replace(/\$\{[^}]*\}/g, 'NAME'))
-  .filter((text) => /^[A-Z].*\.$/.test(text));
+  .filter((text) => /^(?:[A-Z]|etcd ).*\.(?: ?NAME)?$/.test(text));
 
 it('a remedy names its subject before any pronoun, because the live view shows it without its finding', () => {
   const pronounFirstPattern =
@@ -62,6 +62,9 @@ it('a remedy names its subject before any pronoun, because the live view shows i
   expect(sentences.filter((text) => pronounFirstPattern.test(text))).toEqual([]);
 });
 
-it('a remedy fits three rows, unless it must warn of a wipe', () => {
-  expect(sentences.filter((text) => text.length > 3 * 76)).toEqual([expect.stringContaining('a plain reset wipes')]);
+it('a remedy fits three rows, unless it is about corrupt etcd data', () => {
+  expect(sentences.filter((text) => text.length > 3 * 76)).toEqual([
+    expect.stringContaining('whose data is wrong'),
+    expect.stringContaining('a plain reset wipes'),
+  ]);
 });

@@ -45,7 +45,7 @@ describe('etcd', () => {
   });
 
   const gone = `bring the member back; if its machine is permanently gone, remove it: talosctl -n 192.168.1.101 etcd remove-member ${memberId('m1mac')}`;
-  const behind = 'wait until it catches up; if it does not, check its disk and network';
+  const behind = 'wait until the member catches up; if it does not, check its disk and network';
   const notUp = {
     status: 'failed',
     at: readAt,
