@@ -6,6 +6,12 @@ import { denied, failingContact, homelabNode, makeNode, ok, readAt } from './nod
 
 const minute = 60_000;
 
+const expiredCertificate = {
+  kind: 'certificate-expired',
+  message: 'remote error: tls: expired certificate',
+  hint: 'renew it',
+} as const;
+
 export const failedKubelet = {
   machineStatus: {
     stage: 'running',
@@ -79,13 +85,9 @@ export const states: Readonly<Record<string, ClusterState>> = {
     { etcdMembers: denied, roles: ['os:reader'], readOnly: true },
   ),
   'the view lost': clusterOf(
-    homelabNodes.map((node) => ({ ...node, contact: failingContact(3) })),
+    homelabNodes.map((node) => ({ ...node, contact: { ...failingContact(3), error: expiredCertificate } })),
     {
-      accessFailure: {
-        kind: 'certificate-expired',
-        message: 'remote error: tls: expired certificate',
-        hint: 'renew it',
-      },
+      accessFailure: expiredCertificate,
       certificateNotAfter: readAt - 1440 * minute,
     },
   ),

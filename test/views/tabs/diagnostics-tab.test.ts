@@ -184,7 +184,7 @@ describe('a problem', () => {
       '▲ its clock is 61.0 s behind a.server, including network delay | network',
       '– /var/mnt/data is filling up: 88 % used, 12 GB of 100 GB free | disks',
     ]);
-    expect(detailsOf(readings, 'problem:etcd:alarm:NOSPACE', node)).toContain('defragment every etcd member');
+    expect(detailsOf(readings, 'problem:etcd:alarm:NOSPACE', node)).toContain('Defragment every member');
   });
 
   it('is reported for a link without carrier only if it belongs to a bond', () => {

@@ -73,7 +73,7 @@ export const allCorruptRemedy =
 /** Explains an alarm and how to fix it, following "Maintenance" in etcd's operations guide. */
 export function getAlarmRemedy(alarm: string, hasMember = true): string {
   if (alarm === 'NOSPACE') {
-    return 'To let Kubernetes write again, defragment every etcd member, then disarm the alarm.';
+    return 'Defragment every member. Writes resume once you then disarm the alarm.';
   }
   if (alarm === 'CORRUPT') {
     if (!hasMember) return unnamedCorruptionRemedy;

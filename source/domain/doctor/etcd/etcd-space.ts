@@ -59,7 +59,10 @@ export function getNoSpaceRemedy(diagnosed: DiagnosedNode): Remedy {
   if (action === 'disarm')
     return { next: 'etcd has space again, but takes no writes until you disarm the alarm.', fix: { action } };
   const addresses = (diagnosed.etcd.members ?? []).flatMap(({ address, learner }) => (learner ? [] : (address ?? [])));
-  return { next: 'Free space in etcd first. Disarming the alarm is the second step.', fix: { action, addresses } };
+  return {
+    next: 'Free space in etcd first. Writes resume once you then disarm the alarm.',
+    fix: { action, addresses },
+  };
 }
 
 interface Database {
