@@ -281,6 +281,7 @@ function createNoticeReader(
   return (state) => {
     const focus = getFocus(view.getState());
     if (hasOwnAnswer(focus) || (focus === 'table' && isFailureExplained())) return null;
+    if (focus === 'certificate' && state.accessFailure?.kind === 'certificate-expired') return null;
     const expiring = certificateExpiryNotice(state, focus);
     const outages = listPlannedOutages(state, selectRunOutage(upgrade.run.getState()));
     const all = [...listPendingBootNotices(state, outages), ...(expiring === null ? [] : [expiring]), ...warnings];

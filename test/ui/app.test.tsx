@@ -180,7 +180,7 @@ describe('cluster-wide status', () => {
   it('shows the most severe problem on its own line', async () => {
     const warnings = ['./config.json is not trusted'];
     expect((await renderApp(troubled, { warnings })).lastFrame()).toMatch(
-      /error +remote error: tls: expired certificate.* N create a new one/s,
+      /error +remote error: tls: expired certificate.* N show the command/s,
     );
     expect((await renderApp(degraded, { warnings })).lastFrame()).toMatch(
       /m1mac is not responding; ryzen: kubelet failed/,

@@ -77,7 +77,7 @@ function toRunChoice(nodeToUncordon: string | undefined): KeyChoice {
 function listAccessChoices({ accessFailure }: Explanation): readonly KeyChoice[] {
   const retry = toChoice(keyLabel('refresh', 'r'), 'try again now');
   if (accessFailure?.kind !== 'certificate-expired') return [retry];
-  return [toChoice(keyLabel('renew-certificate', 'N'), 'do that here', 'asks where the secrets are', true), retry];
+  return [toChoice(keyLabel('renew-certificate', 'N'), 'show the command', 'with this cluster’s paths', true), retry];
 }
 
 /** Talos' community cannot help with the user's own application. */
