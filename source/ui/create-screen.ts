@@ -278,10 +278,11 @@ function createNoticeReader(
   view: Screen['view'],
   isFailureExplained: () => boolean,
 ): LayoutReaderOptions['notice'] {
+  const explainsFailure = (focus: KeyboardFocus, { accessFailure }: ClusterState): boolean =>
+    focus === 'certificate' ? accessFailure?.kind === 'certificate-expired' : focus === 'table' && isFailureExplained();
   return (state) => {
     const focus = getFocus(view.getState());
-    if (hasOwnAnswer(focus) || (focus === 'table' && isFailureExplained())) return null;
-    if (focus === 'certificate' && state.accessFailure?.kind === 'certificate-expired') return null;
+    if (hasOwnAnswer(focus) || explainsFailure(focus, state)) return null;
     const expiring = certificateExpiryNotice(state, focus);
     const outages = listPlannedOutages(state, selectRunOutage(upgrade.run.getState()));
     const all = [...listPendingBootNotices(state, outages), ...(expiring === null ? [] : [expiring]), ...warnings];

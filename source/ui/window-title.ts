@@ -1,9 +1,8 @@
 import type { Answer } from '../domain/base/frame.ts';
-import { getPendingQuestion } from '../domain/run/recheck/while-away.ts';
 import { getClusterDisplayName, practiceBadgeText, type Screen } from './core/screen.ts';
 import type { ClusterSource } from './core/stores.tsx';
 import { productionBadgeText, selectHeader } from './format/header.ts';
-import { selectLiveAnswer } from './overview/live-answer.ts';
+import { selectLiveAnswer, selectQuestionAnswer } from './overview/live-answer.ts';
 import { listPlannedOutages, selectRunOutage } from './overview/planned-outage.ts';
 import { stylesByMood } from './text/frame-lines.ts';
 
@@ -20,10 +19,8 @@ function describeCluster(screen: Screen): string {
 
 function getTitleAnswer({ cluster, upgrade }: Screen): Answer {
   const view = upgrade.run.getState();
-  if (view.kind === 'ours') {
-    const question = getPendingQuestion(view.run.state);
-    if (question) return { mood: view.run.state.phase === 'failed' ? 'failure' : 'planned', text: question.text };
-  }
+  const question = selectQuestionAnswer(view);
+  if (question) return question;
   const state = cluster();
   if (selectHeader(state).isConnecting) return { mood: 'plain', text: 'connecting' };
   return selectLiveAnswer(state, listPlannedOutages(state, selectRunOutage(view)));

@@ -76,9 +76,9 @@ it.each([
   expect(getFreshEtcdStatus({ ...node, contact }) !== null).toBe(isCounted);
 });
 
-it('says that Kubernetes is not reached only if the applications are unseen too', () => {
+it('says that Kubernetes cannot be reached only if the applications are unseen too', () => {
   const kubernetesNodes = withError(ok([]), { kind: 'other', message: 'no kubeconfig', hint: null }, readAt);
   const state = { ...clusterOf(homelabNodes), kubernetesNodes };
-  expect(selectClusterAnswer(state).text).toContain('Kubernetes is not reached');
+  expect(selectClusterAnswer(state).text).toContain('Kubernetes cannot be reached');
   expect(selectClusterAnswer({ ...state, apps: ok(new Map()) }).text).toContain('their Node objects cannot be read');
 });

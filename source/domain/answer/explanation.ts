@@ -49,7 +49,7 @@ export interface LeadApp {
 export interface Explanation {
   readonly problem: ClusterProblem;
   readonly facts: readonly Fact<string>[];
-  /** Names its node, if other nodes have other problems. */
+  /** Names its node, if there are problems elsewhere too. */
   readonly nodeName?: string | undefined;
   readonly lead: LeadApp | null;
   readonly log: ExplanationLog | null;
@@ -172,9 +172,10 @@ function describeProblem(
 const isOtherNode = ({ subject: own }: ClusterProblem, { subject }: ClusterProblem): boolean =>
   subject.kind === 'node' && (own.kind !== 'node' || own.address !== subject.address);
 
-function findDistinctNode(problem: ClusterProblem, others: readonly ClusterProblem[]): string | undefined {
+function findDistinctNode(problem: ClusterProblem, all: readonly ClusterProblem[]): string | undefined {
   const { subject } = problem;
-  return subject.kind === 'node' && others.some((other) => isOtherNode(problem, other)) ? subject.name : undefined;
+  const isElsewhere = (other: ClusterProblem): boolean => other.subject.kind === 'app' || isOtherNode(problem, other);
+  return subject.kind === 'node' && all.some(isElsewhere) ? subject.name : undefined;
 }
 
 function locateProblem(
@@ -240,7 +241,7 @@ export function buildExplanation(sources: ExplanationSources): Explanation | nul
   return {
     problem,
     facts: facts.filter(({ items }) => items.length > 0),
-    nodeName: alsoSilent.length > 0 ? undefined : findDistinctNode(problem, others),
+    nodeName: alsoSilent.length > 0 ? undefined : findDistinctNode(problem, problems),
     lead,
     ...locateProblem(problem, culprit, sources),
     isQuorumLost: problems.flatMap((cause) => [cause, ...cause.effects]).some(isLostQuorum),

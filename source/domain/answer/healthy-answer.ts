@@ -41,7 +41,7 @@ export interface HealthyAnswerSources {
 
 const textsByLimit = {
   'no node list': 'their Node objects cannot be read',
-  'no kubernetes': 'Kubernetes is not reached',
+  'no kubernetes': 'Kubernetes cannot be reached',
   'apps unseen': 'the apps are not seen',
 } as const;
 

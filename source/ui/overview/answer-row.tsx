@@ -1,12 +1,13 @@
 import { Text } from 'ink';
 import Spinner from 'ink-spinner';
-import { memo, type ReactElement } from 'react';
+import { memo, type ReactElement, useSyncExternalStore } from 'react';
+import { toSentence } from '../../domain/base/sentence.ts';
 import { truncate } from '../../text/width.ts';
 import { AnswerRow } from '../components/frame.tsx';
 import type { RunSource } from '../core/screen.ts';
 import { useCluster } from '../core/stores.tsx';
 import { selectHeader } from '../format/header.ts';
-import { selectLiveAnswer } from './live-answer.ts';
+import { selectLiveAnswer, selectQuestionAnswer } from './live-answer.ts';
 import { usePlannedOutages } from './planned-outage.ts';
 
 interface ClusterAnswerProps {
@@ -18,7 +19,9 @@ interface ClusterAnswerProps {
 export const ClusterAnswer = memo(function ClusterAnswer({ columns, run }: ClusterAnswerProps): ReactElement {
   const planned = usePlannedOutages(run);
   const isConnecting = useCluster((state) => selectHeader(state).isConnecting);
-  const answer = useCluster((state) => selectLiveAnswer(state, planned));
+  const live = useCluster((state) => selectLiveAnswer(state, planned));
+  const question = useSyncExternalStore(run.subscribe, () => selectQuestionAnswer(run.getState()));
+  const answer = live.mood === 'healthy' && question ? { ...question, text: toSentence(question.text) } : live;
   if (isConnecting) {
     return (
       <Text wrap="truncate">

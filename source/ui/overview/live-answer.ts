@@ -1,7 +1,9 @@
 import { describeLoss } from '../../domain/answer/describe-problems.ts';
 import type { Answer } from '../../domain/base/frame.ts';
+import { getPendingQuestion } from '../../domain/run/recheck/while-away.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectAppsAnswer, selectClusterAnswer, selectShownProblems } from '../../state/cluster-answer.ts';
+import type { RunView } from '../../state/run/run-view.ts';
 import { memoizeStable } from '../../state/selectors.ts';
 import { plannedOutageGlyph } from '../format/cells.ts';
 import { describeOnlyPlannedOutages, type PlannedOutage } from './planned-outage.ts';
@@ -15,5 +17,12 @@ export function selectLiveAnswer(state: ClusterState, planned: readonly PlannedO
   const ofApps = selectAppsAnswer(state);
   if (ofApps) return toStableAnswer({ ...ofApps, aside: `${plannedOutageGlyph} ${work}` });
   const loss = describeLoss(selectShownProblems(state));
-  return toStableAnswer({ mood: 'planned', text: loss ? `${work}; ${loss}` : work });
+  return toStableAnswer({ mood: 'planned', text: loss ? `${work}; ${loss.text}` : work });
 }
+
+/** The user may have left the run's page long before its question. */
+export const selectQuestionAnswer = memoizeStable((view: RunView): Answer | null => {
+  if (view.kind !== 'ours') return null;
+  const question = getPendingQuestion(view.run.state);
+  return question && { mood: view.run.state.phase === 'failed' ? 'failure' : 'planned', text: question.text };
+});

@@ -70,7 +70,7 @@ it.each<[string, Partial<HealthyAnswerSources>, string, string]>([
   [
     'without Kubernetes',
     { ...checked(4, { unread: ['pods'] }), limit: 'no kubernetes' },
-    'The nodes are healthy, but Kubernetes is not reached.',
+    'The nodes are healthy, but Kubernetes cannot be reached.',
     'checked 4 min ago',
   ],
   ['with a muted problem', { problems }, 'Everything that is not muted is healthy.', '1 muted · full check 4 min ago'],

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { homelabApplications } from '../../../source/simulator/applications/homelab.ts';
 import { eventually } from '../../helpers/computer.ts';
 import { drive, driveRun, expectNoDoubleUpgrade } from '../../helpers/run-driver.ts';
 
@@ -62,4 +63,14 @@ it('a pending confirmation handles quorum loss, pause, skip, quit, other session
 
   // Without the screen, the plan waits for the first answers, too.
   await drive(lab, lab.open([...args, '--plain'])).sees('Type "continue",');
+});
+
+it('says in the live view what a reboot takes down, and then that the run waits for an answer', async () => {
+  const run = await driveRun({ scenario: { applications: homelabApplications } });
+  await run.begin();
+  await run.confirm('intel');
+  await run.sees('is rebooting');
+  run.key('q');
+  await run.sees(/^ ◆ upgrading intel, 1 of 3; jellyfin is down/m);
+  await run.sees(/^ ◆ Upgrade of m1mac waits for your confirmation\./m);
 });
