@@ -9,28 +9,42 @@ import type { DataSource } from '../state/data-source.ts';
  * Maglev is delayed, not turned off: functions that have run before keep its low threshold, and would then go to
  * TurboFan, which takes ten times as long and leaves megabytes in its threads.
  */
-export function saveMemory(): void {
-  setFlagsFromString(
-    '--semi-space-growth-factor=1 --optimize-for-size --no-sparkplug --invocation-count-for-maglev=16000',
-  );
-}
+const savingFlags =
+  '--semi-space-growth-factor=1 --optimize-for-size --no-sparkplug --invocation-count-for-maglev=16000';
+const usualFlags = '--semi-space-growth-factor=2 --no-optimize-for-size --sparkplug --invocation-count-for-maglev=400';
 
-/** With more nodes, a third of the time would go to the garbage collector, and keys would wait for it. */
+export const saveMemory = (): void => setFlagsFromString(savingFlags);
+
+/** With more nodes, a third of the time would go to the garbage collector. */
 const maxNodesToSaveMemory = 100;
+const restAfterKeyMs = 30_000;
 
-/** Stops saving memory once the cluster turns out to be large. The result saves it again. */
-export function speedUpForFleet(store: DataSource<ClusterState>): () => void {
-  function check(): void {
-    if (store.getState().nodes.ids.length <= maxNodesToSaveMemory) return;
-    unsubscribe();
-    setFlagsFromString(
-      '--semi-space-growth-factor=2 --no-optimize-for-size --sparkplug --invocation-count-for-maglev=400',
-    );
+/** Stops saving memory in a large cluster, and while the user presses keys. The result saves it again. */
+export function speedUpWhenBusy(
+  store: DataSource<Pick<ClusterState, 'nodes'>>,
+  onKeyPress: (listener: () => void) => () => void,
+  setFlags = setFlagsFromString,
+): () => void {
+  let isBusy = false;
+  let restTimer: NodeJS.Timeout | undefined;
+  function update(): void {
+    const wasBusy = isBusy;
+    isBusy = restTimer !== undefined || store.getState().nodes.ids.length > maxNodesToSaveMemory;
+    if (isBusy !== wasBusy) setFlags(isBusy ? usualFlags : savingFlags);
   }
-  const unsubscribe = store.subscribe(check);
-  check();
+  function noteKeyPress(): void {
+    clearTimeout(restTimer);
+    restTimer = setTimeout(() => {
+      restTimer = undefined;
+      update();
+    }, restAfterKeyMs);
+    update();
+  }
+  const unsubscribes = [store.subscribe(update), onKeyPress(noteKeyPress)];
+  update();
   return () => {
-    unsubscribe();
-    saveMemory();
+    for (const unsubscribe of unsubscribes) unsubscribe();
+    clearTimeout(restTimer);
+    setFlags(savingFlags);
   };
 }

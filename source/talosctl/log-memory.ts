@@ -1,4 +1,5 @@
 import { listKeptLines, sliceAfterLogEnd } from '../domain/doctor/logs/kept-log.ts';
+import { createPause } from '../event-loop/turns.ts';
 import {
   getLogTerms,
   type KnownLog,
@@ -21,8 +22,6 @@ const maxLogBytes = 2 * 1024 * 1024;
 /** Few logs have longer lines on average. */
 const lineBytes = 900;
 const ringGrowthBytes = 128 * 1024;
-/** Going through the logs of many nodes takes long, so it pauses for keys after this time. */
-const maxBusyMs = 10;
 
 function getBatchSize({ ringBytes }: RememberedLogRead, requests: readonly NodeLogRead[], extent: LogExtent): number {
   const expectedBytes =
@@ -47,15 +46,6 @@ const emptyReading: Reading<LogText> = {
   endpointAnswered: false,
   durationMs: 0,
 };
-
-function createPause(): () => Promise<void> {
-  let pausedAt = performance.now();
-  return async () => {
-    if (performance.now() - pausedAt <= maxBusyMs) return;
-    await new Promise((resolve) => setImmediate(resolve));
-    pausedAt = performance.now();
-  };
-}
 
 /** Returns null if the response does not reach back far enough. */
 function takeLines(

@@ -1,4 +1,5 @@
 import type { Failure } from '../domain/base/failure.ts';
+import { createTurnstile } from '../event-loop/turns.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { type ChildOptions, type ChildWatchdog, collectText, startChild, startWatchdog } from './child-process.ts';
 import { killGroupOnExit } from './cleanup-guard.ts';
@@ -58,25 +59,14 @@ function findProcessFailure(
   return null;
 }
 
-/** Allows one spawn per event loop turn, because each blocks the loop (20 ms on a busy machine) and delays keys. */
-function createSpawnThrottle(): () => Promise<void> {
-  let hasStartedThisTurn = false;
-  return async () => {
-    while (hasStartedThisTurn) await new Promise<void>((resolve) => setImmediate(resolve));
-    hasStartedThisTurn = true;
-    setImmediate(() => {
-      hasStartedThisTurn = false;
-    });
-  };
-}
-
 /**
  * Starts talosctl with an argument array, never through a shell, and closes its stdin so that it cannot read our key
  * presses. Every child ends with this process (see `stop` and cleanup-guard.ts).
  */
 export function createProcessRunner(program: TalosctlExecutable, identity: TalosctlIdentity): TalosctlRunner {
   const stopping = new AbortController();
-  const waitForTurn = createSpawnThrottle();
+  // A spawn blocks the event loop (20 ms on a busy machine), and so does the work on a response.
+  const waitForTurn = createTurnstile();
 
   /** Runs one child until it ends. Returns null if the call was cancelled before the child started. */
   async function runChild(
@@ -119,6 +109,7 @@ export function createProcessRunner(program: TalosctlExecutable, identity: Talos
       else stdout = collectText(child.stdout, maxOutputChars.stdout, overflow);
     };
     const ended = await runChild(call, call.timeoutMs, listen, { environment: shortCallEnvironment, descriptors });
+    await waitForTurn();
     return { ...(ended ?? notStartedResult), stdout: stdout(), stderr: stderr() };
   }
 

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { minuteMs } from '../domain/base/duration.ts';
 import type { CallResult, RunnerCall } from './runner.ts';
 
@@ -18,6 +19,9 @@ export interface ReadPace {
   /** Whether the last response or timeout of each of these nodes was a response. */
   isResponding(nodes: readonly string[]): boolean;
   maxCalls(): number;
+  noteKeyPress(): void;
+  /** The time between two starts of talosctl. While the user types, it leaves one core to the screen. */
+  startGapMs(): number;
   /** Announces a command that asks for everything at once. Slow nodes then get fewer calls at a time. */
   expectBurst(): void;
   /** Whether a typical `get` takes long, be it for the machines or for the link. */
@@ -60,6 +64,11 @@ const maxRecoveredGetMs = 500;
 /** The first calls are also slow if this computer is busy starting. */
 const minGetsToJudge = 5;
 
+/** A talosctl keeps a core busy for about this long when it starts. */
+const startCostMs = 80;
+/** The user counts as typing for this long after a key. */
+const typingMs = 500;
+
 const minOverdueMs = 1500;
 /** Stays below the 20 s after which talosctl gives up dialling. */
 const firstResponseTimeoutMs = 15_000;
@@ -90,7 +99,7 @@ function createSlownessJudge() {
 }
 
 /** @param minTimeoutMs - `poll.probeTimeout` */
-export function createReadPace(minTimeoutMs: number): ReadPace {
+export function createReadPace(minTimeoutMs: number, cores = availableParallelism()): ReadPace {
   const typical = createRollingMedian();
   const { isSlow, noteGet } = createSlownessJudge();
   const calls: ReturnType<ReadPace['listRecentCalls']>[number][] = [];
@@ -100,6 +109,7 @@ export function createReadPace(minTimeoutMs: number): ReadPace {
   const misses = new Map<string, number>();
   const responding = new Set<string>();
   let callsIfSlow = usualCalls.smallAndSlow;
+  let keyPressedAt = Number.NEGATIVE_INFINITY;
 
   function latencyMs(nodes?: readonly string[]): number | null {
     if (latencies.size === 0) return null;
@@ -155,6 +165,10 @@ export function createReadPace(minTimeoutMs: number): ReadPace {
     timeoutMs: (call) => Math.max(call.timeoutMs, patienceMs(call.nodes), getRetryTimeoutMs(call)),
     hasTimedOut: (call) => misses.has(getKey(call)),
     isResponding: (nodes) => nodes.every((node) => responding.has(node)),
+    noteKeyPress() {
+      keyPressedAt = performance.now();
+    },
+    startGapMs: () => (performance.now() - keyPressedAt < typingMs ? startCostMs / Math.max(1, cores - 1) : 0),
     expectBurst() {
       callsIfSlow = usualCalls.slowInBurst;
     },

@@ -129,6 +129,24 @@ function runRead(runner: TalosctlRunner, call: RunnerCall, onStart: () => void):
   return runner.run(call);
 }
 
+/** Spaces the starts as `pace` demands. A guard never waits. */
+function createStartGap(pace: ReadPace, onPassed: () => void) {
+  let startedAt = Number.NEGATIVE_INFINITY;
+  let timer: NodeJS.Timeout | undefined;
+  return {
+    noteStart(): void {
+      startedAt = performance.now();
+    },
+    holdsBack({ rank }: QueuedRead): boolean {
+      const waitMs = startedAt + pace.startGapMs() - performance.now();
+      if (waitMs <= 0 || rank === delayMsByPriority.guard) return false;
+      clearTimeout(timer);
+      timer = setTimeout(onPassed, Math.ceil(waitMs));
+      return true;
+    },
+  };
+}
+
 /**
  * The one queue for all reads of a cluster. It orders them, joins identical ones, and lets `pace` set their number
  * and their timeouts. Changes and endless streams pass it by.
@@ -139,6 +157,8 @@ export function createReadQueue(runner: TalosctlRunner, pace: ReadPace): Talosct
   /** The newest read of each kind. It outlasts its response only if a caller accepts an old one. */
   const newest = new Map<string | null, QueuedRead>();
 
+  const gap = createStartGap(pace, startNext);
+
   function forget(read: QueuedRead): void {
     if (newest.get(read.key) === read) newest.delete(read.key);
   }
@@ -148,6 +168,7 @@ export function createReadQueue(runner: TalosctlRunner, pace: ReadPace): Talosct
     waiting.delete(read);
     running.add(read);
     read.startedAt = Date.now();
+    gap.noteStart();
     read.isStuck = pace.hasTimedOut(call);
     let timer: NodeJS.Timeout | undefined;
     function handleStart(): void {
@@ -179,6 +200,7 @@ export function createReadQueue(runner: TalosctlRunner, pace: ReadPace): Talosct
       [...running].filter((one) => !one.isStuck && !isDoubtful(one, pace)).length >= pace.maxCalls();
     if (isFull()) return;
     for (const read of [...waiting].sort((a, b) => a.rank - b.rank || 0)) {
+      if (gap.holdsBack(read)) return;
       if (waiting.has(read) && hasRoom(read, [...running], pace)) void start(read);
       if (isFull()) return;
     }

@@ -26,6 +26,8 @@ export interface InkTerminal
   readonly setTitle: WindowTitle['set'];
   /** Returns the time of the last key press on the monotonic clock, or 0 before the first. */
   readonly keyPressedAt: () => number;
+  /** Returns a function that removes the listener. */
+  onKeyPress(listener: () => void): () => void;
 }
 
 export interface InkTerminalOptions {
@@ -48,6 +50,7 @@ export function openInkTerminal(options: InkTerminalOptions): InkTerminal {
   const paintRate = createPaintThrottle({ framesPerSecond, roundTripMs: queries.roundTripMs });
   let isSynchronized = false;
   let keyPressedAt = 0;
+  const keyListeners = new Set<() => void>();
   let background = guessBackgroundFromEnv(environment);
   let themeName: ThemeName = 'auto';
   const currentTheme = () => resolveTheme(themeName, background, environment);
@@ -76,6 +79,7 @@ export function openInkTerminal(options: InkTerminalOptions): InkTerminal {
     onUsed() {
       painter.keyPressed();
       keyPressedAt = performance.now();
+      for (const listener of keyListeners) listener();
     },
   });
   const painter = createPainter({
@@ -106,6 +110,10 @@ export function openInkTerminal(options: InkTerminalOptions): InkTerminal {
     leave: painter.leave,
     paintIntervalMs: paintRate.intervalMs,
     keyPressedAt: () => keyPressedAt,
+    onKeyPress(listener) {
+      keyListeners.add(listener);
+      return () => keyListeners.delete(listener);
+    },
     setTheme,
     nextTheme() {
       const next = themeNames[(themeNames.indexOf(themeName) + 1) % themeNames.length] ?? 'auto';

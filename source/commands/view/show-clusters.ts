@@ -9,7 +9,7 @@ import { offerLogins } from '../../program/jump/log-in.ts';
 import type { FirstPage, ProgramOptions } from '../../program/program-options.ts';
 import { type RememberedCluster, readRememberedCluster, saveRememberedCluster } from '../../program/remembered-file.ts';
 import { type RememberedNodes, toSavedNodeNames } from '../../program/remembered-nodes.ts';
-import { speedUpForFleet } from '../../program/save-memory.ts';
+import { speedUpWhenBusy } from '../../program/save-memory.ts';
 import { getInitialNodes } from '../../program/transport.ts';
 import { parseInitialNodeStates } from '../../talosctl/parse/json-stream.ts';
 import type { InkTerminal } from '../../terminal/ink-terminal.ts';
@@ -133,7 +133,7 @@ const saveViewState = (
 async function startViewEngine(
   { setup, prefetch: initialRequests, isSwitched }: ClusterToShow,
   remembered: RememberedNodes,
-  { program, shutdown }: LiveViewContext,
+  { program, shutdown, viewTerminal }: LiveViewContext,
 ): Promise<Engine> {
   const { startEngine } = await import('../../program/engine.ts');
   const { buildStartCacheEntry, saveStartCacheEntry } = await import('../../program/save-start.ts');
@@ -144,6 +144,9 @@ async function startViewEngine(
   engine.beforeStop(async () => {
     if (start) await saveStartCacheEntry(start, toSavedNodeNames(engine.store.getState(), Date.now()));
   });
+  const { onKeyPress } = viewTerminal.terminal;
+  const stops = [speedUpWhenBusy(engine.store, onKeyPress), onKeyPress(engine.client.pace.noteKeyPress)];
+  for (const stop of stops) engine.beforeStop(async () => stop());
   shutdown.stopOnExit(engine);
   return engine;
 }
@@ -188,7 +191,7 @@ async function showCluster(
   await endLoadingStage();
   const opened = openUpgradeServices(engine, setup, first !== null && 'upgrade' in first ? first.upgrade : null);
   const { upgrade, warnings } = opened;
-  const stops = [syncReleasesToStore(engine.store, setup), startReleaseRefresh(setup), speedUpForFleet(engine.store)];
+  const stops = [syncReleasesToStore(engine.store, setup), startReleaseRefresh(setup)];
   for (const stop of stops) engine.beforeStop(async () => stop());
   shown?.stop();
   const sources = openPageSources(engine, setup, opened, onContext);

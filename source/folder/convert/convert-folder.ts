@@ -8,6 +8,7 @@ import { coversWholeSection } from '../../domain/convert/uncertainties.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { formatConfigLocation } from '../../domain/drift/difference.ts';
 import type { PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
+import { yieldToKeys } from '../../event-loop/turns.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { formatNewDocuments, moveFieldsToDocuments } from '../../talosctl/parse/converted-text.ts';
 import { toEditableConfiguration } from '../../talosctl/parse/editable-configuration.ts';
@@ -32,9 +33,6 @@ function rewriteAndVerify({ text, documents }: SourceFile, plan: FileConversionP
 /** Each entry holds a file, its plan, and its new text (null if the file is not written). */
 type PlannedRewrites = readonly (readonly [SourceFile, FileConversionPlan, string | null])[];
 
-/** Yielding keeps the keyboard responsive, because a folder may have hundreds of files. */
-const yieldToEventLoop = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
-
 /** If some files cannot be rewritten as planned, this plans again without them. */
 async function planRewrites(
   files: readonly SourceFile[],
@@ -44,7 +42,7 @@ async function planRewrites(
   const plans = planConversion(files, machines, only);
   const texts: PlannedRewrites[number][] = [];
   for (const [index, file] of files.entries()) {
-    await yieldToEventLoop();
+    await yieldToKeys();
     const plan = plans[index] ?? { file: file.file, moves: [], stays: [] };
     texts.push([file, plan, plan.moves.length === 0 ? null : rewriteAndVerify(file, plan)]);
   }
@@ -151,7 +149,7 @@ async function planAndVerify(
   const texts = await prover.plan(files);
   const proofs: MachineValidation[] = [];
   for (const machine of prover.machines) {
-    await yieldToEventLoop();
+    await yieldToKeys();
     const proof = await verifyMachineConversion(machine, texts, prover);
     if (proof === null) continue;
     if ('kept' in proof) {

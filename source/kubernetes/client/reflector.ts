@@ -1,6 +1,7 @@
-import { setTimeout as sleep, setImmediate as yieldToKeys } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
 import { secondMs } from '../../domain/base/duration.ts';
+import { yieldToKeys } from '../../event-loop/turns.ts';
 import type { AppError } from '../../text/errors.ts';
 import type { KubernetesClient } from './api.ts';
 import { createApiError, responseTooLargeError, toHttpStatusError, unreadableResponseError } from './failures.ts';

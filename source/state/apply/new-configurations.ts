@@ -7,6 +7,7 @@ import type { PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
 import type { ApplyTask } from '../../domain/power/types.ts';
 import type { ConfigReplacement, NodeObservation } from '../../domain/run/types.ts';
 import { findRelease, type ReleaseTable } from '../../domain/talos/releases.ts';
+import { yieldToKeys } from '../../event-loop/turns.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { splitIntoChunks } from '../batches.ts';
@@ -192,8 +193,7 @@ async function buildChangePerNode(
     for (const [address, own] of current) {
       if (signal.aborted) return;
       tasks.push(makeOne(address, own));
-      // Yielding between nodes lets key presses be handled.
-      await new Promise((resolve) => setImmediate(resolve));
+      await yieldToKeys();
     }
     await Promise.all(tasks);
   }

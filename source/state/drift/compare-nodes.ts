@@ -22,6 +22,7 @@ import {
   type NodeDrift,
 } from '../../domain/drift/node-drift.ts';
 import { type PublicKeyGetter, resolvePlaceholders } from '../../domain/drift/placeholder-values.ts';
+import { yieldToKeys } from '../../event-loop/turns.ts';
 import { splitIntoChunks } from '../batches.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
@@ -205,8 +206,7 @@ export async function compareNodesWithFolder(
       const there = reading.values.get(node.address);
       const reason = reading.errors.get(node.address)?.message ?? reading.endpointFailure?.message ?? 'no response';
       if (entry) saveComparisons({ [node.address]: there ? compare(node, entry, there) : { kind: 'unread', reason } });
-      // Yielding between nodes lets key presses be handled.
-      await new Promise((resolve) => setImmediate(resolve));
+      await yieldToKeys();
     }
   }
 

@@ -149,7 +149,7 @@ function createModules(system: System, owner: SimulatedProcess): Record<string, 
     ...createFileModules(system, owner),
     ...system.network.createModules(owner),
     child_process: { ...childProcess, spawn: spawnChild.bind(null, system, owner) },
-    os: { ...os, homedir: () => owner.env.HOME, tmpdir: () => owner.env.TMPDIR },
+    os: { ...os, availableParallelism: () => 4, homedir: () => owner.env.HOME, tmpdir: () => owner.env.TMPDIR },
     tty: { isatty: (descriptor: number) => owner.descriptors[descriptor]?.terminal !== undefined },
     // These would change the process of the test.
     v8: { ...realRequire('node:v8'), setFlagsFromString: ignore },
