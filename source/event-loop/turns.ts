@@ -2,26 +2,18 @@
 
 export const yieldToKeys = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-const maxBusyMs = 10;
-
-/** Returns a function to await between the steps of a long loop. It yields only once the loop has been busy for a while. */
-export function createPause(): () => Promise<void> {
-  let pausedAt = performance.now();
+/**
+ * Returns a function to await before each piece of work. In each turn, it lets the first caller continue, and others
+ * until the turn has lasted for `maxBusyMs`.
+ */
+export function createTurnLimit(maxBusyMs = 0): () => Promise<void> {
+  let startedAt: number | null = null;
   return async () => {
-    if (performance.now() - pausedAt <= maxBusyMs) return;
-    await yieldToKeys();
-    pausedAt = performance.now();
-  };
-}
-
-/** Returns a function that lets one of its callers continue in each turn, in the order in which they came. */
-export function createTurnstile(): () => Promise<void> {
-  let isTaken = false;
-  return async () => {
-    while (isTaken) await yieldToKeys();
-    isTaken = true;
+    while (startedAt !== null && performance.now() - startedAt >= maxBusyMs) await yieldToKeys();
+    if (startedAt !== null) return;
+    startedAt = performance.now();
     setImmediate(() => {
-      isTaken = false;
+      startedAt = null;
     });
   };
 }

@@ -1,5 +1,5 @@
 import { listKeptLines, sliceAfterLogEnd } from '../domain/doctor/logs/kept-log.ts';
-import { createPause } from '../event-loop/turns.ts';
+import { createTurnLimit } from '../event-loop/turns.ts';
 import {
   getLogTerms,
   type KnownLog,
@@ -22,6 +22,10 @@ const maxLogBytes = 2 * 1024 * 1024;
 /** Few logs have longer lines on average. */
 const lineBytes = 900;
 const ringGrowthBytes = 128 * 1024;
+/** Going through the logs of many nodes takes long, so it pauses for keys after this time. */
+const maxBusyMs = 10;
+
+type PacedLogRead = RememberedLogRead & { readonly waitForTurn: () => Promise<void> };
 
 function getBatchSize({ ringBytes }: RememberedLogRead, requests: readonly NodeLogRead[], extent: LogExtent): number {
   const expectedBytes =
@@ -62,12 +66,7 @@ function takeLines(
 }
 
 /** Also returns the requests whose response did not reach back far enough. */
-async function readBatch(
-  call: ReadFunction,
-  read: RememberedLogRead,
-  requests: readonly NodeLogRead[],
-  extent: LogExtent,
-) {
+async function readBatch(call: ReadFunction, read: PacedLogRead, requests: readonly NodeLogRead[], extent: LogExtent) {
   const command = extent === 'dmesg' ? ['dmesg'] : ['logs', read.name, '--tail', String(extent)];
   const nodes = requests.map(({ node }) => node);
   const endsBefore = nodes.map((node) => read.known.get(node)?.end);
@@ -76,9 +75,8 @@ async function readBatch(
   const isKernelTail = read.name === 'kernel' && extent !== 'dmesg';
   const values = new Map<string, LogText>();
   const open: NodeLogRead[] = [];
-  const pauseIfBusy = createPause();
   for (const [index, request] of requests.entries()) {
-    await pauseIfBusy();
+    await read.waitForTurn();
     const printed = response.values.get(request.node);
     // Before Talos 1.12, the node itself refuses a tail.
     const isRefused = isKernelTail && !printed && response.errors.get(request.node)?.isFromNode;
@@ -93,7 +91,7 @@ async function readBatch(
 
 async function readExtent(
   call: ReadFunction,
-  read: RememberedLogRead,
+  read: PacedLogRead,
   requests: readonly NodeLogRead[],
   extent: LogExtent,
 ): Promise<Reading<LogText>> {
@@ -131,6 +129,7 @@ export interface LogMemory {
 export function createLogMemory(call: ReadFunction): LogMemory {
   const boots = new Map<string, NamedBoot>();
   const ringBytes = new Map<string, number>();
+  const waitForTurn = createTurnLimit(maxBusyMs);
   const knownByLog = new Map<string, Map<string, KnownLog>>();
   return {
     setBoot(node, name) {
@@ -141,7 +140,7 @@ export function createLogMemory(call: ReadFunction): LogMemory {
       const known = knownByLog.get(name) ?? new Map<string, KnownLog>();
       knownByLog.set(name, known);
       const isFleet = new Set([...known.keys(), ...nodes]).size > maxDetailedNodes;
-      const read = { name, terms: getLogTerms(name), known, ringBytes, isFleet, via };
+      const read = { name, terms: getLogTerms(name), known, ringBytes, isFleet, via, waitForTurn };
       // Too little is kept of a fleet's logs for a plan, a run or a report.
       const needsAll = isFleet && via.priority !== 'background';
       const requests = nodes.map((node): NodeLogRead => {

@@ -1,5 +1,5 @@
 import type { Failure } from '../domain/base/failure.ts';
-import { createTurnstile } from '../event-loop/turns.ts';
+import { createTurnLimit } from '../event-loop/turns.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { type ChildOptions, type ChildWatchdog, collectText, startChild, startWatchdog } from './child-process.ts';
 import { killGroupOnExit } from './cleanup-guard.ts';
@@ -66,7 +66,7 @@ function findProcessFailure(
 export function createProcessRunner(program: TalosctlExecutable, identity: TalosctlIdentity): TalosctlRunner {
   const stopping = new AbortController();
   // A spawn blocks the event loop (20 ms on a busy machine), and so does the work on a response.
-  const waitForTurn = createTurnstile();
+  const waitForTurn = createTurnLimit();
 
   /** Runs one child until it ends. Returns null if the call was cancelled before the child started. */
   async function runChild(
@@ -148,6 +148,10 @@ export function createProcessRunner(program: TalosctlExecutable, identity: Talos
       // Each chunk is handled before the next is read, so talosctl waits and no output piles up here.
       child.stdout?.on('data', (chunk: Buffer) => {
         if (!call.signal.aborted) call.onBytes(chunk);
+        // Node reads up to 32 chunks in one turn. A caller that gets the stream sets its pace itself.
+        if (call.onStdoutOpen) return;
+        child.stdout?.pause();
+        setImmediate(() => child.stdout?.resume());
       });
       child.stderr?.setEncoding('utf8').on('data', (chunk: string) => {
         stderr = (stderr + chunk).slice(-maxStreamErrorChars);

@@ -208,17 +208,28 @@ const configResourceSchema = z.object({
   spec: z.unknown(),
 });
 
-function parseConfigResource(text: string): PrintedConfiguration {
+interface ParsedSpec {
+  readonly value: MachineConfigSummary;
+  readonly digest: string;
+}
+
+function parseSpec(spec: unknown): ParsedSpec {
+  const documents = parseSpecDocuments(spec).filter((one) => one !== null);
+  const fields = documents.map((one) => documentSchema.parse(one));
+  return { value: summarizeConfiguration(documents), digest: computeConfigDigest(toUnnamedDocuments(fields)) };
+}
+
+/** @param parsed - the specs of this response, because the active and the saved one are usually the same text */
+function parseConfigResource(text: string, parsed: Map<unknown, ParsedSpec>): PrintedConfiguration {
   const node = /^node: *["']?([^\s"']+)["']? *$/m.exec(text)?.[1] ?? null;
   const isOnDisk = /^ {4}id: *["']?persistent\b/m.test(text);
   if (text.length > maxConfigLength) return { node, isOnDisk, value: null };
   try {
     const { metadata, spec } = configResourceSchema.parse(YAML.parse(text, yamlParseOptions));
-    const documents = parseSpecDocuments(spec).filter((one) => one !== null);
-    const fields = documents.map((one) => documentSchema.parse(one));
-    const digest = computeConfigDigest(toUnnamedDocuments(fields));
+    const { value, digest } = parsed.get(spec) ?? parseSpec(spec);
+    parsed.set(spec, { value, digest });
     const updatedAt = metadata?.updated ? Date.parse(metadata.updated) : null;
-    return { node, isOnDisk, value: summarizeConfiguration(documents), revision: { digest, updatedAt } };
+    return { node, isOnDisk, value, revision: { digest, updatedAt } };
   } catch {
     return { node, isOnDisk, value: null };
   }
@@ -226,8 +237,9 @@ function parseConfigResource(text: string): PrintedConfiguration {
 
 /** `get machineconfig -o yaml` prints one or two resources per node, whose content is indented or quoted. */
 export function parseMachineConfigurations(stdout: string): readonly PrintedConfiguration[] {
+  const parsed = new Map<unknown, ParsedSpec>();
   return stdout
     .split(/^---$/m)
     .filter((text) => text.trim() !== '')
-    .map(parseConfigResource);
+    .map((text) => parseConfigResource(text, parsed));
 }
