@@ -11,6 +11,7 @@ import { keys } from './benches/keys.ts';
 import { link } from './benches/link.ts';
 import { logs } from './benches/logs.ts';
 import { pipe } from './benches/pipe.ts';
+import { reading } from './benches/reading.ts';
 import { signals } from './benches/signals.ts';
 import { stall } from './benches/stall.ts';
 import { start } from './benches/start.ts';
@@ -29,6 +30,7 @@ const benches: Readonly<Record<string, Bench>> = {
   forecast,
   apps,
   signals,
+  reading,
 };
 
 /** No bench takes longer, in ms, apart from the periods of `beside`: what it waits for then fails, and it tidies up. */

@@ -19,12 +19,13 @@ function openQueue(getMs: (call: RunnerCall) => number, minTimeoutMs = 5000) {
     const failure = durationMs === call.timeoutMs ? toTerminationFailure('timeout', durationMs) : null;
     return { stdout, stderr: '', exitCode: failure ? null : 0, durationMs, failure };
   }
-  const queue = createReadQueue({ run, follow: vi.fn(), stop: vi.fn() }, createReadPace(minTimeoutMs));
+  const pace = createReadPace(minTimeoutMs, 2);
+  const queue = createReadQueue({ run, follow: vi.fn(), stop: vi.fn() }, pace);
   const get = (type: string, options: Partial<RunnerCall> = {}) =>
     queue.run({ command: ['get', type], nodes: ['a'], endpoint: 'a', timeoutMs: 1000, ...options });
   const fill = (count: number, options: Partial<RunnerCall> = {}) =>
     Array.from({ length: count }, (_, index) => get(`type${index}`, options));
-  return { get, fill, started, load, types: () => started.map(({ command }) => command[1]) };
+  return { pace, get, fill, started, load, types: () => started.map(({ command }) => command[1]) };
 }
 
 describe('the queue of reads', () => {
@@ -40,6 +41,25 @@ describe('the queue of reads', () => {
     await pass(20 * ms);
     expect(load.max).toBe(calls);
     expect((await Promise.all(reads)).filter(({ failure }) => failure)).toEqual([]);
+  });
+
+  it('starts a read every 80 ms on two cores while the user types, but a guard at once', async () => {
+    const { pace, get, fill, types } = openQueue(() => 900);
+    pace.noteKeyPress();
+    fill(4);
+    await pass(100);
+    void get('guard', { priority: 'guard' });
+    expect(types()).toEqual(['type0', 'type1', 'guard']);
+    await pass(160);
+    expect(types()).toEqual(['type0', 'type1', 'guard', 'type2', 'type3']);
+  });
+
+  it('starts reads at once again half a second after the last key', async () => {
+    const { pace, fill, started } = openQueue(() => 900);
+    pace.noteKeyPress();
+    await pass(500);
+    fill(4);
+    expect(started).toHaveLength(4);
   });
 
   it('starts guards first, then reads for the screen, then polls', async () => {

@@ -38,6 +38,7 @@ import {
   mapFindings,
   toFindingFault,
 } from './finding.ts';
+import { listJobLogs } from './jobs/job-table.ts';
 import { checkJobTests, type JobTests, linkJobTests, withoutTestedWarnings } from './jobs/job-tests.ts';
 import { withFailingJobs } from './jobs/jobs.ts';
 import { checkPodNetwork, mapPodReach, type PodNetworkTest, type PodReach } from './jobs/pod-network.ts';
@@ -225,6 +226,26 @@ function checkRespondingNode(
       mapFindings(check, (one) => withRollbackRemedy(withTalosLogEvidence(one, diagnosed), diagnosed.node, rollback)),
     ),
   );
+}
+
+/**
+ * Returns one task for each node, which checks it and parses its logs. The results are kept, so a diagnosis that follows
+ * has little left to do.
+ */
+export function listNodeTasks({
+  diagnosedNodes,
+  changes,
+  kubernetesRollback,
+}: DiagnosedCluster): readonly (() => void)[] {
+  const nodes = diagnosedNodes.map(({ node }) => node);
+  const changesByNode = Map.groupBy(changes, ({ node }) => node);
+  return diagnosedNodes
+    .filter(({ node }) => !isUnresponsive(node))
+    .map((diagnosed) => () => {
+      checkRespondingNode(diagnosed, nodes, changesByNode.get(diagnosed.node.address) ?? [], kubernetesRollback);
+      listJobLogs([diagnosed]);
+      findLogStorms([diagnosed], []);
+    });
 }
 
 export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] {

@@ -36,6 +36,7 @@ import {
 import {
   type DoctorState,
   type DoctorStore,
+  prepareDiagnosis,
   selectDiagnosedNodes,
   selectDiagnosis,
   selectLacksDevice,
@@ -208,6 +209,7 @@ async function scanWorkers(examination: Examination): Promise<void> {
   );
   for (const group of splitIntoChunks(workers, maxSmallClusterSize)) {
     await parts.read(planWorkerDetails(group));
+    await prepareDiagnosis(options.cluster.getState(), store.getState());
     if (signal.aborted) return;
     const kept = [...listUnhealthyNodes(examination)].slice(0, 2 * maxSmallClusterSize);
     const nodes = new Map(store.getState().nodes);

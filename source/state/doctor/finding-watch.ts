@@ -32,7 +32,7 @@ import {
 import { keepRereading, rereadIntervalMs } from './open-problems.ts';
 import type { BackgroundPace } from './part-reader.ts';
 import { hasSameValues, withRoundResult } from './round-result.ts';
-import { type DoctorState, toDoctorReadings } from './select-diagnosis.ts';
+import { type DoctorState, prepareDiagnosis, toDoctorReadings } from './select-diagnosis.ts';
 
 /** The rules are too slow for every response of a large cluster. */
 const reviewDelayMs = 500;
@@ -106,7 +106,10 @@ export class FindingWatch {
   readonly #scheduleUpdate = (): void => {
     if (this.#stopped.signal.aborted) return;
     const delayMs = Math.max(reviewDelayMs, this.#reviewedAt + minReviewIntervalMs - performance.now());
-    this.#reviewTimer ??= setTimeout(() => {
+    this.#reviewTimer ??= setTimeout(async () => {
+      const state = this.#cluster.getState();
+      const read = this.#doctor.store.getState();
+      if (this.#reviewed?.read !== read && this.#hasNews(state, read)) await prepareDiagnosis(state, read);
       this.#review();
       this.#reviewTimer = undefined;
       this.#advance();

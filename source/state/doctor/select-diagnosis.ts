@@ -3,7 +3,7 @@ import { getLastList, type Loaded } from '../../domain/base/loaded.ts';
 import type { PastChange } from '../../domain/cluster/history/history.ts';
 import type { InsecureProbeResult } from '../../domain/cluster/nodes/machine.ts';
 import type { BareMachine } from '../../domain/deploy/machine.ts';
-import { type Diagnosis, diagnoseCluster } from '../../domain/doctor/diagnose.ts';
+import { type Diagnosis, diagnoseCluster, listNodeTasks } from '../../domain/doctor/diagnose.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { collectFindings } from '../../domain/doctor/finding.ts';
 import type { JobTests } from '../../domain/doctor/jobs/job-tests.ts';
@@ -20,6 +20,7 @@ import type { AppFacts } from '../../domain/doctor/pods/app-facts.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
 import type { NotedEvent } from '../../domain/timeline/machine-events.ts';
+import { createTurnLimit } from '../../event-loop/turns.ts';
 import type { ClusterState, DoctorReadings } from '../cluster.ts';
 import { toFullDoctorInput } from '../findings.ts';
 import { selectMutesInForce } from '../problems.ts';
@@ -107,6 +108,17 @@ const memoizedDiagnosis = memoize((cluster: ClusterState) =>
 
 export const selectDiagnosis = (cluster: ClusterState, read: DoctorState): Diagnosis =>
   memoizedDiagnosis(cluster)(read);
+
+const maxBusyMs = 10;
+
+/** Does most of a diagnosis ahead, node by node, so that keys need not wait for all of it. */
+export async function prepareDiagnosis(cluster: ClusterState, read: DoctorState): Promise<void> {
+  const waitForTurn = createTurnLimit(maxBusyMs);
+  for (const task of listNodeTasks(toFullDoctorInput(cluster, toDoctorReadings(read)))) {
+    await waitForTurn();
+    task();
+  }
+}
 
 /** Returns the logs that may explain the findings, causes first, and logs that may reveal hidden problems. */
 export function selectLogsToRead(cluster: ClusterState, read: DoctorState, round: number): readonly LogToRead[] {
