@@ -70,6 +70,9 @@ writeFileSync(path.join(folder, 'rules.tsv'), `stories\tcases\trule\n${rows.join
 console.log(`${rules.length - idle.length} of ${rules.length} rules have applied; rules.tsv says how often.`);
 if (hasFailed) for (const rule of idle) console.log(`  never applied: ${rule}`);
 
+for (const [task, own] of Map.groupBy(all, ({ task }) => task))
+  console.log(`${task}: ${own.filter(({ violations }) => violations.length === 0).length} of ${own.length}`);
+
 const failed = all.filter(({ violations }) => violations.length > 0).length;
 const getMean = (name: 'cpuS' | 'simulatedS'): number => all.reduce((sum, one) => sum + one[name], 0) / all.length;
 console.log(

@@ -14,6 +14,7 @@ export interface SearchOrder {
 
 export interface SearchResult {
   readonly name: string;
+  readonly task: string;
   readonly text: string;
   readonly violations: readonly Violation[];
   readonly counts: CountsByRule;

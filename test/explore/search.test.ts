@@ -3,13 +3,8 @@ import { join } from 'node:path';
 import { it } from 'vitest';
 import { closeRunPractices } from '../helpers/run-practice.ts';
 import { startSimulation } from '../helpers/simulation/computer.ts';
-import { generateStory } from './generate.ts';
+import { findFamily, generateAnyStory } from './families.ts';
 import type { SearchOrder, SearchResult } from './order.ts';
-import { playOtherStory } from './others/play.ts';
-import { formatOtherTranscript, judgeOtherStory } from './others/rules.ts';
-import { describeOtherStory, generateOtherStory, isOtherSeed, type OtherStory } from './others/story.ts';
-import { formatTranscript, judgeStory, playStory } from './play.ts';
-import { describeStory, listShorterStories, type Story } from './story.ts';
 
 // One worker of scripts/explore.ts. It is a test only because the simulated clock is Vitest's.
 
@@ -17,24 +12,11 @@ const order: SearchOrder = JSON.parse(process.env.TALOS_TUI_SEARCH ?? '');
 const { cpuUsage } = process;
 const realNow = Date.now;
 
-type AnyStory = Story | OtherStory;
-
-async function judge(story: AnyStory) {
-  if ('by' in story) {
-    const record = await playOtherStory(story);
-    const { violations, counts } = judgeOtherStory(record);
-    return { violations, counts, transcript: formatOtherTranscript(record, violations) };
-  }
-  const record = await playStory(story);
-  const { violations, counts } = judgeStory(record);
-  return { violations, counts, transcript: formatTranscript(record, violations) };
-}
-
-async function tryStory(story: AnyStory) {
+async function tryStory(story: object) {
   const stop = startSimulation();
   const startedAt = Date.now();
   try {
-    return { ...(await judge(story)), simulatedS: (Date.now() - startedAt) / 1000 };
+    return { ...(await findFamily(story).judge(story)), simulatedS: (Date.now() - startedAt) / 1000 };
   } catch (error) {
     const violations = [{ rule: 'nothing throws', at: Date.now(), text: String(error).split('\n')[0] ?? '' }];
     return {
@@ -49,24 +31,25 @@ async function tryStory(story: AnyStory) {
 }
 
 /** Returns the shortest story found that still breaks the same rule. */
-async function shrink(story: Story, rule: string): Promise<Story> {
-  for (const shorter of listShorterStories(story))
+async function shrink(story: object, rule: string): Promise<object> {
+  for (const shorter of findFamily(story).listShorter(story))
     if ((await tryStory(shorter)).violations.some((one) => one.rule === rule)) return shrink(shorter, rule);
   return story;
 }
 
-async function search(name: string, first: AnyStory): Promise<boolean> {
+async function search(name: string, first: object): Promise<boolean> {
   const cpuBefore = cpuUsage();
   const tried = await tryStory(first);
   const { user, system } = cpuUsage(cpuBefore);
   const rule = tried.violations[0]?.rule;
-  const story = rule && order.shrinks && !('by' in first) ? await shrink(first, rule) : first;
+  const story = rule && order.shrinks ? await shrink(first, rule) : first;
   const { violations, transcript } = story === first ? tried : await tryStory(story);
-  const text = 'by' in story ? describeOtherStory(story) : describeStory(story);
+  const text = findFamily(story).describe(story);
   writeFileSync(join(order.folder, `${name}.txt`), `${text}\n\n${transcript}\n`);
   if (rule) writeFileSync(join(order.folder, `${name}.json`), `${JSON.stringify(story)}\n`);
   const result: SearchResult = {
     name,
+    task: findFamily(first).getTask(first),
     text,
     violations,
     counts: tried.counts,
@@ -96,7 +79,6 @@ it('searches', { timeout: 0 }, async () => {
   const endAt = realNow() + order.minutes * 60_000;
   for (const seed of listSeeds(order)) {
     if (realNow() > endAt) return;
-    const generate = isOtherSeed(seed) ? generateOtherStory : generateStory;
-    if (claim(seed) && !(await search(String(seed), generate(seed))) && order.stopsAtFirst) return;
+    if (claim(seed) && !(await search(String(seed), generateAnyStory(seed))) && order.stopsAtFirst) return;
   }
 });
