@@ -20,6 +20,8 @@ export interface ChildOptions {
   readonly folder?: string;
   /** The child inherits these descriptors in addition to its standard streams. */
   readonly descriptors?: readonly number[];
+  /** The standard input. The default is /dev/null. */
+  readonly input?: number | 'ignore';
 }
 
 /**
@@ -29,7 +31,7 @@ export interface ChildOptions {
 export function startChild(file: string, args: readonly string[], options: ChildOptions): RunningChild {
   const early = takeEarlyChild(file, args);
   if (early) return early;
-  const { environment, folder, descriptors = [] } = options;
+  const { environment, folder, descriptors = [], input = 'ignore' } = options;
   const child = withPrivateUmask(() =>
     execa(file, args, {
       detached: true,
@@ -37,8 +39,8 @@ export function startChild(file: string, args: readonly string[], options: Child
       reject: false,
       // The caller reads the output itself.
       buffer: false,
-      // The cast is needed because execa accepts any descriptor, but its types list only the first few.
-      stdio: ['ignore', 'pipe', 'pipe', ...(descriptors as readonly 3[])],
+      // The casts are needed because execa accepts any descriptor, but its types list only the first few.
+      stdio: [input as 'ignore', 'pipe', 'pipe', ...(descriptors as readonly 3[])],
       env: { ...rawOutputEnvironment, ...environment },
       ...(folder === undefined ? {} : { cwd: folder }),
     }),

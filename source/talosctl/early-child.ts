@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { PassThrough } from 'node:stream';
 import { finished } from 'node:stream/promises';
-import { killGroupOnExit } from './cleanup-guard.ts';
+import { getGuardedInput, killGroupOnExit } from './cleanup-guard.ts';
 import type { ChildExit, RunningChild } from './runner.ts';
 
 interface EarlyChild {
@@ -53,7 +53,9 @@ export function startEarlyChild(
   isComplete?: (stdout: string) => boolean,
 ): Promise<string> {
   const env = { ...process.env, ...rawOutputEnvironment, ...shortCallEnvironment };
-  const child = withPrivateUmask(() => spawn(file, args, { detached: true, stdio: ['ignore', 'pipe', 'pipe'], env }));
+  // Node's types know the pipes only if the input is no descriptor.
+  const input = getGuardedInput() as 'ignore';
+  const child = withPrivateUmask(() => spawn(file, args, { detached: true, stdio: [input, 'pipe', 'pipe'], env }));
   const ended = new Promise<ChildExit>((resolve) => {
     child.once('error', ({ code }: NodeJS.ErrnoException) =>
       resolve({ exitCode: null, signal: null, code: code ?? null }),

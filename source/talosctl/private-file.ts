@@ -1,10 +1,9 @@
-import { randomUUID } from 'node:crypto';
-import { closeSync, fstatSync, openSync, readSync, unlinkSync, writeSync } from 'node:fs';
+import { closeSync, fstatSync, readSync, writeSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { configDescriptorPath } from '../domain/apply/change.ts';
 import { removeFolderOnExit } from './cleanup-guard.ts';
+import { listTempFolders, tryOpenUnlinkedFile } from './unlinked-file.ts';
 
 /** A child process opens the file by this path, which is its file descriptor 3. */
 export const privateFileChildPath = configDescriptorPath;
@@ -21,35 +20,6 @@ interface PrivateOutputFile {
   /** Returns the file's content, or null if it exceeds the size limit. */
   read(): string | null;
   close(): void;
-}
-
-/** Memory-backed folders come first, so that secrets stay off the disk if possible. */
-function listTempFolders(): readonly string[] {
-  const runtime = process.env.XDG_RUNTIME_DIR;
-  return [...(runtime && path.isAbsolute(runtime) ? [runtime] : []), '/dev/shm', tmpdir()];
-}
-
-function openUnlinkedFile(folder: string): number {
-  const name = path.join(folder, `talos-tui-${randomUUID()}`);
-  const descriptor = openSync(name, 'wx+', 0o600);
-  try {
-    unlinkSync(name);
-  } catch (error) {
-    closeSync(descriptor);
-    throw error;
-  }
-  return descriptor;
-}
-
-function tryOpenUnlinkedFile(): number | null {
-  for (const folder of listTempFolders()) {
-    try {
-      return openUnlinkedFile(folder);
-    } catch {
-      // The folder does not exist, or belongs to another user.
-    }
-  }
-  return null;
 }
 
 /** A file that only the child process can read, at the path `privateFileChildPath`. */

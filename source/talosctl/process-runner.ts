@@ -2,7 +2,7 @@ import type { Failure } from '../domain/base/failure.ts';
 import { createTurnLimit } from '../event-loop/turns.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { type ChildOptions, type ChildWatchdog, collectText, startChild, startWatchdog } from './child-process.ts';
-import { killGroupOnExit } from './cleanup-guard.ts';
+import { getGuardedInput, killGroupOnExit } from './cleanup-guard.ts';
 import { buildTalosctlArguments, type TalosctlExecutable, type TalosctlIdentity } from './commands.ts';
 import { shortCallEnvironment, streamEnvironment } from './early-child.ts';
 import { openPrivateInput, openPrivateOutputFile } from './private-file.ts';
@@ -60,7 +60,7 @@ function findProcessFailure(
 }
 
 /**
- * Starts talosctl with an argument array, never through a shell, and closes its stdin so that it cannot read our key
+ * Starts talosctl with an argument array, never through a shell, and gives it an empty stdin so that it cannot read our key
  * presses. Every child ends with this process (see `stop` and cleanup-guard.ts).
  */
 export function createProcessRunner(program: TalosctlExecutable, identity: TalosctlIdentity): TalosctlRunner {
@@ -83,7 +83,8 @@ export function createProcessRunner(program: TalosctlExecutable, identity: Talos
     const { file, leadingArguments, start } = program;
     const environment = { ...childOptions.environment, ...program.environment };
     const served = childOptions.descriptors?.length ? null : start?.(args);
-    const child = served ?? startChild(file, [...leadingArguments, ...args], { ...childOptions, environment });
+    const options = { ...childOptions, environment, input: getGuardedInput() };
+    const child = served ?? startChild(file, [...leadingArguments, ...args], options);
     const unguard = killGroupOnExit(child.pid);
     const owned = startWatchdog(child, timeoutMs, abortSignal);
     listen(child, owned);

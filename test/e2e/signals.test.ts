@@ -23,7 +23,7 @@ describe('no talosctl is left, not even one that ignores SIGTERM,', () => {
 
   it('after kill -9', async () => {
     // Under a shell, because a terminal whose first process is killed hangs up on the others.
-    const { lab, terminal, children } = await openHangingView(({ sandbox }) =>
+    const { lab, terminal } = await openHangingView(({ sandbox }) =>
       openTerminal({
         command: '/bin/sh',
         args: ['-c', '"$@"; echo "exit code $?"; read _', 'sh', process.execPath, programPath],
@@ -32,10 +32,6 @@ describe('no talosctl is left, not even one that ignores SIGTERM,', () => {
         ...sizeWithLog,
       }),
     );
-    // A child runs a moment before it is registered for the cleanup. The program handles a key only after both.
-    terminal.write(':zzz');
-    await terminal.waitFor('zzz');
-    expect(children.filter(isRunning)).toEqual(children);
     for (const pid of childrenOf(terminal.pid)) process.kill(pid, 'SIGKILL');
     await terminal.waitFor('exit code 137');
     await expectNoTalosctl(lab);

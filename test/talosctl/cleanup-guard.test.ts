@@ -38,3 +38,24 @@ it('kills leftover process groups and removes temporary folders when talos-tui i
   expect(isRunning(released)).toBe(true);
   process.kill(-released, 'SIGKILL');
 });
+
+/** Starts a child with the guard's input and one without, and is killed before it has registered either. */
+const hastyParent = `
+  import { spawn } from 'node:child_process';
+  import { writeSync } from 'node:fs';
+  import { getGuardedInput } from ${JSON.stringify(guard)};
+  const start = (input) => spawn('/bin/sleep', ['1000'], { detached: true, stdio: [input, 'ignore', 'ignore'] }).pid;
+  writeSync(1, JSON.stringify([start(getGuardedInput()), start('ignore')]));
+  process.kill(process.pid, 'SIGKILL');`;
+
+it.runIf(process.platform === 'linux')(
+  'kills a talosctl that had only just started, and no other process',
+  async () => {
+    const killed = spawn(process.execPath, ['--input-type=module', '-e', hastyParent]);
+    const [reported] = await once(killed.stdout, 'data');
+    const [guarded, other] = JSON.parse(String(reported));
+    await expect.poll(() => isRunning(guarded), { timeout: 60_000 }).toBe(false);
+    expect(isRunning(other)).toBe(true);
+    process.kill(other, 'SIGKILL');
+  },
+);
