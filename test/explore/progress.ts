@@ -96,7 +96,9 @@ export const progressRules: Rules = {
     // A command must not start on a check from before a sleep (docs/dev/safety.md).
     const hasOverslept = ({ at, run }: Moment): boolean =>
       record.moments.some((one) => one.at < at && isAsleep(one) && one.run?.at === run?.at) &&
-      run?.reasons.some(({ text }) => text.includes('stood still after the last check')) === true;
+      // Nor can a trial be kept once a sleep has outlasted it.
+      (run?.step?.isTrialMissed ||
+        run?.reasons.some(({ text }) => text.includes('stood still after the last check'))) === true;
     const stop = record.moments.find(
       (one) =>
         isStopped(one.run) && needsDiagnosis(one.run) && !isResumed(one) && !hasExpired(one) && !hasOverslept(one),

@@ -5,7 +5,7 @@ import { getTrialDeadline } from '../../domain/run/machine/trial.ts';
 import type { TimedEvent } from '../../domain/run/report/report-history.ts';
 import type { RunEvent, RunPlan, RunState, RunTransition } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
-import { abortableDelay } from '../pause.ts';
+import { abortableDelay, detectSleep } from '../pause.ts';
 import { createAvailabilityWatch } from './availability-watch.ts';
 import { createDispatcher, type Dispatcher } from './dispatcher.ts';
 import { createBackgroundTasks, type EffectContext } from './effect-context.ts';
@@ -32,6 +32,13 @@ import { createStopWatch } from './stop-watch.ts';
 
 /** This margin is added because the node may have started its trial timer slightly later than we recorded. */
 const trialEndMarginMs = 5000;
+const clockCheckIntervalMs = 1000;
+
+/** The node's timer runs on while this computer sleeps, but on Linux ours does not. */
+async function waitUntil(end: number, now: () => number, signal: AbortSignal): Promise<void> {
+  do await abortableDelay(Math.max(0, Math.min(clockCheckIntervalMs, end - now())), signal);
+  while (now() < end && !signal.aborted);
+}
 
 /** Emits 'trial over' when a trial's time is up. The returned function must be called after every event. */
 function createTrialTimer(
@@ -49,8 +56,8 @@ function createTrialTimer(
     running = ticket;
     const isNeeded = (run: RunState): boolean => run.step?.ticket === ticket && run.phase !== 'ended';
     tasks.begin('trial', isNeeded, async (signal) => {
-      await abortableDelay(Math.max(0, end + trialEndMarginMs - now()), signal);
-      if (!signal.aborted) dispatch({ type: 'trial over', address, ticket });
+      const { hasSlept } = await detectSleep(() => waitUntil(end + trialEndMarginMs, now, signal));
+      if (!signal.aborted) dispatch({ type: 'trial over', address, ticket, ...(hasSlept && { hasSlept }) });
     });
   };
 }

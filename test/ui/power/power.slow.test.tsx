@@ -494,7 +494,7 @@ describe('starting the run', () => {
     expect(app.screen.view.getState().pages).toEqual(['power']);
   });
 
-  it('polling continues when the page is closed during a run', async () => {
+  it('polling continues when the page is closed or asleep during a run', async () => {
     const { app, run, upgrade } = await open('R');
     run.store.setState({ kind: 'ours', run: progressOf(underWay) }, true);
     await app.press('q');

@@ -143,7 +143,7 @@ export const eventSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('cordon lifted'), ...nodeEventFields }),
   z.object({ type: z.literal('observed'), observation: observationSchema, ...nodeEventFields }),
   z.object({ type: z.literal('time is up'), ...nodeEventFields }),
-  z.object({ type: z.literal('trial over'), ...nodeEventFields }),
+  z.object({ type: z.literal('trial over'), hasSlept: z.boolean().optional(), ...nodeEventFields }),
   z.object({ type: z.literal('trial changed'), ...nodeEventFields }),
   /** The Kubernetes API refused to set or remove a cordon. */
   z.object({ type: z.literal('cordon failed'), reason: z.string(), ...nodeEventFields }),

@@ -1,4 +1,5 @@
 import type { NodeObservation, RunState } from '../types.ts';
+import { isBeforeReboot } from './installation.ts';
 import { getCurrentStep } from './transitions.ts';
 
 /** The time since the wait began, and since the node last responded, changed at all, and changed its stage. */
@@ -7,6 +8,8 @@ export interface NodeWaitAges {
   readonly silentMs: number;
   readonly unchangedMs: number;
   readonly inStageMs: number;
+  /** The time since talosctl last printed anything new. */
+  readonly noOutputMs: number;
 }
 
 /** See `RunTimings`. */
@@ -19,7 +22,7 @@ const briefStages: readonly (string | null)[] = ['rebooting', 'shutting down'];
 export function isNodeWaitOver(
   state: RunState,
   { answers, workloads, member, stage }: NodeObservation,
-  { totalMs, silentMs, unchangedMs, inStageMs }: NodeWaitAges,
+  { totalMs, silentMs, unchangedMs, inStageMs, noOutputMs }: NodeWaitAges,
   limits: WaitLimits,
 ): boolean {
   // The judge's own patience ends a wait for the cluster to settle.
@@ -31,6 +34,9 @@ export function isNodeWaitOver(
   if (totalMs >= limits.maxWait || silentMs >= limits.silence) return true;
   // talosctl may go on waiting for a lost member, or for a node that hangs on its way down.
   if (stage === 'running' && member === 'gone' && unchangedMs >= limits.patience) return true;
+  // An installer that works keeps printing.
+  const isInstalling = isBeforeReboot(state.step) && state.step?.install?.end === null;
+  if (isInstalling && answers && Math.min(unchangedMs, noOutputMs) >= limits.patience) return true;
   if (briefStages.includes(stage) && inStageMs >= limits.silence) return true;
   return Boolean(state.step?.end) && answers && unchangedMs >= limits.quiet;
 }

@@ -281,7 +281,10 @@ function handleEvent(state: RunState, event: RunEvent): RunTransition {
     case 'chosen':
       return handleChoice(state, event);
     case 'trial over':
-      return handleTrialOver(state, event);
+      return handleTrialOver(
+        event.hasSlept && event.ticket === state.step?.ticket ? withMissedTrial(state) : state,
+        event,
+      );
     case 'trial changed':
       return handleTrialChanged(state, event);
     case 'disturbed':

@@ -19,7 +19,7 @@ function isTrialPossiblyActive({ step, nodes, at }: RunState): boolean {
   return isSuccessfulExit(step.end) || condition === 'does not answer' || condition === 'on trial';
 }
 
-/** For a resumed run. Every new image is unready at first, so only a failure that was seen counts against it. */
+/** For a run that was closed or asleep. Every new image is unready at first, so only a failure that was seen counts against it. */
 export function withMissedTrial(state: RunState): RunState {
   const { step } = state;
   const turn = getCurrentStep(state);

@@ -2,7 +2,7 @@ import { pluralize } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import type { Answer } from '../../base/frame.ts';
 import { type Difference, listDecisiveDifferences } from '../../judge/findings.ts';
-import { isRolledBackByUser } from '../choices/choice-rules.ts';
+import { hasReachedTarget, isRolledBackByUser } from '../choices/choice-rules.ts';
 import { listOffers, type Offer } from '../choices/offers.ts';
 import { describeStop, type RunStop } from '../choices/stop-text.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
@@ -101,7 +101,8 @@ function getCurrentStepMark(state: RunState, turn: CurrentStep, isStopChosen: bo
   if (isRolledBackByUser(state, turn)) return 'rolled back';
   // A step that something else has interrupted leaves its node unfinished, but not broken.
   const isInterrupted = state.reasons.length > 0 && ['left cordoned', 'on its way'].includes(own.condition);
-  const isSound = isStopChosen || isInterrupted || isBlameElsewhere(state) || own.condition === 'untouched';
+  const isWell = own.condition === 'untouched' || hasReachedTarget(turn);
+  const isSound = isStopChosen || isInterrupted || isBlameElsewhere(state) || isWell;
   return isSound ? (isOver ? 'waiting' : 'current') : 'faulty';
 }
 

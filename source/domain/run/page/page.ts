@@ -1,5 +1,6 @@
 import { limitLines } from '../../base/count-text.ts';
 import type { Answer, Fact, FactLabel } from '../../base/frame.ts';
+import { hasReachedTarget } from '../choices/choice-rules.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { describeRollbackResult } from '../kinds/power.ts';
 import { getActionParticiple, getRunUnit, getStepLabel, isDownAfterTask } from '../kinds.ts';
@@ -71,9 +72,11 @@ function describeDone({ task, nodeState }: CurrentStep, participle: string): str
 function shortenFailure(
   state: RunState,
   mark: NodeOverview['mark'],
-  { node, nodeState }: CurrentStep,
+  turn: CurrentStep,
   participle: string,
 ): string | null {
+  const { node, nodeState } = turn;
+  if (state.phase === 'ended' && mark !== 'faulty' && hasReachedTarget(turn)) return participle;
   const isAtRest = isStopped(state) || state.phase === 'ended';
   // A failed step may have drained its node, which is then not "untouched".
   if (mark !== 'faulty') return isAtRest && nodeState.condition === 'untouched' ? `not ${participle}` : null;

@@ -103,21 +103,18 @@ function listWaitFacts(input: RunPageInput, own: readonly string[]): readonly Fa
 /** talosctl sees a node return a few seconds before the run's next reading does. */
 const readingLagMs = 10_000;
 
-/** A drain has nothing to report between its stages, or just after the computer has slept. */
-const isDrainExplained = (input: RunPageInput, now: number): boolean =>
-  [...listDrainFacts(input, now), ...listWaitFacts(input, [])].some(({ items }) => items.length > 0);
-
 /** The node still responds, and nothing else says what these steps wait for. */
-function describeLateWait(
-  input: RunPageInput,
-  { node }: CurrentStep,
-  step: PageStep | undefined,
-  now: number,
-): readonly string[] {
+function describeLateWait({ node }: CurrentStep, step: PageStep | undefined): readonly string[] {
   if (!step?.isLate) return [];
-  if (step.name === 'move pods') return isDrainExplained(input, now) ? [] : ['for the drain to finish'];
   if (step.name === 'install') return ['for the installer to finish'];
   return step.name === 'reboot' ? [`for ${node.name} to go down`] : [];
+}
+
+/** A late step has nothing to report between the stages of a drain, or just after the computer has slept. */
+function withLateStep(facts: readonly Fact[], { node }: CurrentStep, step: PageStep | undefined): readonly Fact[] {
+  if (!step?.isLate || facts.some(({ items }) => items.length > 0)) return facts;
+  const text = step.name === 'move pods' ? 'for the drain to finish' : `for a full reading of ${node.name}`;
+  return [{ label: 'waiting', mood: 'plain', items: [text], keep: 1 }];
 }
 
 function describeSilence(
@@ -155,7 +152,7 @@ function listNodeWaits(
   const services = listAwaitedServices(turn, step);
   if (services.length > 0) return [`for ${joinFirst(services, 4)} to be healthy`];
   return [
-    ...describeLateWait(input, turn, step, now),
+    ...describeLateWait(turn, step),
     ...(isDue ? listNodeReasons(state, turn) : []),
     ...(observation?.lacks ?? []),
   ];
@@ -204,6 +201,7 @@ export function buildWorkingTopic(
   const alarm = isVerifying && checklist.find((row) => row.alarm)?.alarm;
   const warning = failed.length > 0 ? `${joinFirst(failed, 2)} failed during ${turn.node.name}’s turn.` : alarm;
   const isExplained = checklist.some((row) => row.state === 'running' || row.state === 'failed');
+  const drain = listDrainFacts(input, now);
   const waits = listWaitFacts(input, listNodeWaits(input, turn, step, now));
   const answer: Answer = isHeld
     ? { mood: 'warning', text: `${turn.node.name} stays up until the pods on ${joinFirst(doubted, 2)} are ready.` }
@@ -215,8 +213,7 @@ export function buildWorkingTopic(
     details: isExplained ? [...waits, getSoFarFact(input)] : [],
     facts: [
       { label: 'error', mood: 'warning', items: listTalosctlErrors(reported?.problems), keep: 1 },
-      ...listDrainFacts(input, now),
-      ...(isExplained ? [] : waits),
+      ...(isExplained ? drain : withLateStep([...drain, ...waits], turn, step)),
       getDownFact(input),
       getLiveRiskFact(input),
       toWholeFact('what to do', 'plain', advice === null ? [] : [advice]),

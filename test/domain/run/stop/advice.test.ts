@@ -40,7 +40,9 @@ describe('the text of a diagnosed stop', () => {
 
   it('sends nobody to the logs of a node that has been verified since the last diagnosis', () => {
     const found = { status: 'blocked', remedy: null };
-    expect(adviceOf(failedIn('upgraded'), found)).toEqual([]);
+    expect(adviceOf(failedIn('upgraded'), found)).toEqual([
+      'Wait a moment, while the run checks whether it can go on.',
+    ]);
     expect(adviceOf(failedIn('on its way'), found)).toHaveLength(1);
   });
 

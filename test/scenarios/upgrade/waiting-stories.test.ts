@@ -1,0 +1,32 @@
+import { expect, it } from 'vitest';
+import { play } from './play-story.ts';
+
+// Stories that the search has found, in which a run waits for longer than it should. See docs/dev/tests.md.
+
+it('stops for an installation whose talosctl prints nothing', async () => {
+  const { transcript } = await play({
+    ...{ controlPlanes: 1, applications: [], talosctl: '1.13.9', user: 'aborts' },
+    faults: [{ kind: 'lets every call hang', node: 'ryzen', time: [1, 'drain', 0], course: 'passes', seconds: 16 }],
+  });
+  expect(transcript).toMatch(/is installing .*for longer than usual.*Stopped: /s);
+});
+
+it.each(['Linux', 'macOS'] as const)('blames a sleep on %s, not the new image, if it outlasts a trial', async (on) => {
+  const { transcript } = await play({
+    ...{ applications: [], task: 'Kubernetes upgrade', user: 'aborts' },
+    whims: [{ does: 'sleeps', time: [1, 'start', 15], seconds: 900, on }],
+  });
+  expect(transcript).toContain('asleep during the trial');
+  expect(transcript).not.toContain('Fix the cause');
+});
+
+it('does not call a node verified, or mark it as failed, if the run was ended just after it came back', async () => {
+  const { transcript } = await play({
+    ...{ output: 'screen', leftOut: ['ryzen', 'm1mac'] },
+    whims: [
+      { does: 'stop waiting', time: [1, 'verification', 0] },
+      { does: 'abort', time: [1, 'stop', 40] },
+    ],
+  });
+  expect(transcript).toMatch(/Ended early: .*\n.*\n.* intel +upgraded /);
+});
