@@ -20,12 +20,15 @@ export interface SimulatedKubernetesApi {
   readonly stop: () => void;
 }
 
+/** Sees each request that the API accepts, except for watches. It returns nothing to leave the response to the API. */
+export type ApiExtension = (request: IncomingMessage, body: string) => ApiResponse | undefined;
+
 /**
  * Serves the folder's practice cluster on a free port of 127.0.0.1, and writes a kubeconfig for it into the folder. It
  * does not keep the process alive.
  * @throws a system error if listening is not allowed on this machine
  */
-export async function startKubernetesApi(directory: string): Promise<SimulatedKubernetesApi> {
+export async function startKubernetesApi(directory: string, extension?: ApiExtension): Promise<SimulatedKubernetesApi> {
   const scenario = readScenario(directory);
   const readActions = createActionReader(directory);
   const token = randomBytes(16).toString('hex');
@@ -35,6 +38,7 @@ export async function startKubernetesApi(directory: string): Promise<SimulatedKu
   const getContext = (at?: number) => ({
     world: getWorldAt(scenario, at === undefined ? readActions() : readActionsUpTo(at), at ?? Date.now()),
     token,
+    extension,
     record: (action: RecordedAction) => appendAction(directory, action),
   });
   const { url, stop } = await startHttpServer(getContext);
@@ -95,6 +99,7 @@ const evictionDelayMs = 1500;
 interface RequestContext {
   readonly world: World;
   readonly token: string;
+  readonly extension: ApiExtension | undefined;
   readonly record: (action: RecordedAction) => void;
 }
 
@@ -107,7 +112,7 @@ const isApiAvailable = ({ etcd, nodes, faults }: World): boolean =>
 async function handleRequest(
   request: IncomingMessage,
   response: ServerResponse,
-  { world, token, record }: RequestContext,
+  { world, token, extension, record }: RequestContext,
   getWorld: (at: number) => World,
 ): Promise<void> {
   if (!isApiAvailable(world)) {
@@ -128,9 +133,11 @@ async function handleRequest(
     });
   }
   const body =
-    isAuthorized && ['PATCH', 'POST', 'DELETE'].includes(request.method ?? '') ? await readRequestBody(request) : '';
+    isAuthorized && ['PATCH', 'POST', 'PUT', 'DELETE'].includes(request.method ?? '')
+      ? await readRequestBody(request)
+      : '';
   const { code, value } = isAuthorized
-    ? routeRequest(request, body, world, record)
+    ? (extension?.(request, body) ?? routeRequest(request, body, world, record))
     : createErrorResponse(401, 'Unauthorized');
   if (typeof value === 'string') response.writeHead(code, { 'content-type': 'text/plain' }).end(value);
   else response.writeHead(code, { 'content-type': 'application/json' }).end(JSON.stringify(value));
@@ -147,7 +154,7 @@ async function readRequestBody(request: IncomingMessage): Promise<string> {
   return Buffer.concat(chunks).toString('utf8');
 }
 
-interface ApiResponse {
+export interface ApiResponse {
   readonly code: number;
   readonly value: object | string;
 }

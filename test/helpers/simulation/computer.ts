@@ -55,10 +55,13 @@ export function startSimulation(): () => void {
   };
 }
 
-/** From now on, all programs stand still for this long. The test and its practice cluster go on. */
-export function suspendComputer(ms: number, on: SleepingSystem): void {
+/**
+ * From now on, all programs stand still for this long. The test and its practice cluster go on.
+ * @param only - the sandbox whose programs sleep, if the others stand for other computers
+ */
+export function suspendComputer(ms: number, on: SleepingSystem, only?: Sandbox): void {
   if (!current) throw new Error('only a simulated computer can sleep');
-  current.suspend(ms, on);
+  current.suspend(ms, on, ({ env }) => !only || env.HOME === only.environment.HOME);
 }
 
 /** Puts a program into the sandbox's PATH. @returns its path */

@@ -83,8 +83,9 @@ export class System {
   }
 
   /** Only the timers of Node.js may stop, because those of the simulated talosctl stand for the cluster's work. */
-  suspend(ms: number, on: SleepingSystem): void {
-    for (const one of this.processes.values()) one.suspend(ms, on === 'Linux' && one.file === process.execPath);
+  suspend(ms: number, on: SleepingSystem, isAsleep: (process: SimulatedProcess) => boolean): void {
+    for (const one of [...this.processes.values()].filter(isAsleep))
+      one.suspend(ms, on === 'Linux' && one.file === process.execPath);
     if (ms > keepAliveMs) setTimeout(() => this.network.dropConnections(), keepAliveMs);
   }
 
