@@ -35,7 +35,8 @@ async function upgradeCluster(
   void opened.upgrade.releaseList?.refresh();
   if (setup.faults?.wereGiven === false) await dialogue.print([noFaultHint]);
   const exitCode = await runPlainWizard({
-    isNamed: typed.nodes.length > 0,
+    isNamed: typed.nodes.length + typed.leaveOut.length > 0,
+    hasTarget: typed.to !== null && !prepare,
     dialogue,
     upgrade: opened.upgrade,
     cluster: store,

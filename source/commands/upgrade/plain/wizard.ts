@@ -1,6 +1,7 @@
 import { limitLines } from '../../../domain/base/count-text.ts';
 import { getLastValue } from '../../../domain/base/loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../../../domain/cluster/nodes/node.ts';
+import { getTalosVersion } from '../../../domain/cluster/nodes/node-facts.ts';
 import { describeStartFirst } from '../../../domain/drain/moves.ts';
 import { forecastInterruptions } from '../../../domain/forecast/interruptions.ts';
 import { describeInterruptions } from '../../../domain/forecast/text.ts';
@@ -15,6 +16,7 @@ import { selectNodes } from '../../../state/selectors.ts';
 import { AppError, exitCodes } from '../../../text/errors.ts';
 import type { UpgradeSource } from '../../../ui/core/screen.ts';
 import { longVerdictLabel } from '../../../ui/pages/plan-lines.ts';
+import { getRunProgress } from '../../../ui/pages/run-view.ts';
 import { costSummaryLines, summarizeUpgradeCosts } from '../../../views/cost-summary.ts';
 import { followRunToExitCode, waitForRunLookup } from '../../run/run-flow.ts';
 import { createOption } from '../../shared/question.ts';
@@ -94,6 +96,8 @@ async function runPlanningPages(context: PlanningContext, given: UpgradeChoices)
 export interface PlainWizardOptions extends PlanningContext {
   /** True if the command line names nodes. If an unfinished run exists, these nodes are upgraded after it ends. */
   readonly isNamed?: boolean;
+  /** True if it names a version. A run that does anything else is then not taken for this upgrade. */
+  readonly hasTarget?: boolean;
   readonly now: () => number;
   /** Changes the choices before a new run is planned. If it returns an exit code, nothing is planned. */
   readonly prepare?: ((choices: UpgradeChoices) => Promise<UpgradeChoices | number>) | undefined;
@@ -195,15 +199,19 @@ async function followAndGoBack(options: PlainWizardOptions): Promise<number> {
 /** Returns the command line's choices if it names nodes that the finished run did not cover, or else null. */
 async function getChoicesForRemainingNodes({
   isNamed,
+  hasTarget,
   upgrade,
   cluster,
 }: PlainWizardOptions): Promise<UpgradeChoices | null> {
-  const view = upgrade.run.getState();
-  if (!isNamed || view.kind !== 'ours' || !upgrade.commandLine) return null;
-  const { plan } = view.run.state;
-  const isDone = (address: string): boolean =>
-    plan.task.kind === 'upgrade' && plan.nodes.some((node) => node.address === address);
+  const plan = getRunProgress(upgrade.run.getState())?.state.plan;
+  if (!plan || !upgrade.commandLine || !(isNamed || hasTarget)) return null;
   const choices = await upgrade.commandLine();
-  const requested = cluster.getState().nodes.ids.filter((address) => !choices.leftOut.includes(address));
+  const { version } = choices.target;
+  const isSameUpgrade = plan.task.kind === 'upgrade' && (!hasTarget || plan.choices.target.version === version);
+  if (isSameUpgrade && !isNamed) return null;
+  const isDone = (node: NodeRecord): boolean =>
+    (isSameUpgrade && plan.nodes.some(({ address }) => address === node.address)) ||
+    (hasTarget === true && getTalosVersion(node) === version);
+  const requested = selectNodes(cluster.getState().nodes).filter(({ address }) => !choices.leftOut.includes(address));
   return requested.every(isDone) ? null : choices;
 }
