@@ -80,6 +80,8 @@ export class DisruptionLog {
   readonly changed: Set<string>;
   /** An application leaves the record while it has no pod. */
   #known: Set<string> | null = null;
+  /** The nodes that were seen going down on request, until Kubernetes reports their boot. */
+  readonly #askedBoots = new Set<string>();
   failingJobs: readonly string[];
 
   constructor(saved: Disruptions = { steps: [], outages: [], changed: [], failingJobs: [] }) {
@@ -118,8 +120,13 @@ export class DisruptionLog {
     return step !== undefined;
   }
 
+  /** Somebody has asked this node to reboot. A crash shows no such stage. */
+  noteAskedBoot(node: string): void {
+    this.#askedBoots.add(node);
+  }
+
   /**
-   * Returns whether a step has caused the boot that Kubernetes reports, however late it does so. A step whose boot has
+   * Returns whether a step or a request has caused the boot that Kubernetes reports, however late it does so. A step whose boot has
    * another ID, or none, accounts for one change.
    */
   claimBoot(node: string, bootId: string, isChange: boolean): boolean {
@@ -131,7 +138,8 @@ export class DisruptionLog {
     const isPast = (one: NodeStep): boolean => own.includes(one) && one.ticket <= Number(step?.ticket);
     if (step && !step.isBootReported)
       this.#steps = this.#steps.map((one) => (isPast(one) ? { ...one, isBootReported: true } : one));
-    return step !== undefined;
+    const isAsked = isChange && this.#askedBoots.delete(node);
+    return step !== undefined || isAsked;
   }
 
   /** @param apps - null while they are not seen */

@@ -1,5 +1,5 @@
 import { isComputerBusy } from '../base/failure.ts';
-import { getLastList } from '../base/loaded.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
 import { isContainerNode, isUnresponsive, type NodeRecord, type TalosService } from '../cluster/nodes/node.ts';
 import { hasHealthCheckTimedOut } from '../cluster/status/flaps.ts';
 import { formatLastEvent, isServiceDown } from '../cluster/status/health.ts';
@@ -41,6 +41,12 @@ export function listNodeSignals(before: NodeRecord, now: NodeRecord): readonly N
   const texts = { text: `it stopped responding: ${error?.message}`, brief: 'Talos stops responding now and then' };
   return [...exits, { ...texts, source: 'talos', signature: 'unresponsive', kind: 'unready' }];
 }
+
+const isRebootAsked = ({ facts }: NodeRecord): boolean =>
+  ['rebooting', 'upgrading'].includes(getLastValue(facts.machineStatus)?.stage ?? '');
+
+export const hasBegunAskedReboot = (before: NodeRecord, now: NodeRecord): boolean =>
+  isRebootAsked(now) && !isRebootAsked(before);
 
 /** A service that is down is a warning for as long as that lasts. A health check that times out means a busy machine. */
 export const listServiceWarnings = (services: readonly TalosService[]): readonly NodeSignal[] =>

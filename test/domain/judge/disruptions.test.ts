@@ -128,3 +128,11 @@ it('keeps a second outage of an application apart from its first', () => {
     [20_000, 25_000],
   ]);
 });
+
+it('accounts for one boot of a node that was seen going down on request, but not for the next', () => {
+  const log = new DisruptionLog();
+  log.noteAskedBoot('intel');
+  expect(log.claimBoot('ryzen', 'boot 2', true)).toBe(false);
+  expect(log.claimBoot('intel', 'boot 2', true)).toBe(true);
+  expect(log.claimBoot('intel', 'boot 3', true)).toBe(false);
+});

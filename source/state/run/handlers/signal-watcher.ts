@@ -8,7 +8,12 @@ import type { DiagnosedNode } from '../../../domain/doctor/diagnosed-node.ts';
 import { signalRepeatMs } from '../../../domain/judge/collector.ts';
 import { countSignals } from '../../../domain/judge/count-signals.ts';
 import { type RunFinding, toUnreadFinding } from '../../../domain/judge/findings.ts';
-import { listLogSignals, listNodeSignals, listServiceWarnings } from '../../../domain/judge/machine-signals.ts';
+import {
+  hasBegunAskedReboot,
+  listLogSignals,
+  listNodeSignals,
+  listServiceWarnings,
+} from '../../../domain/judge/machine-signals.ts';
 import type { RunContext } from '../../../domain/judge/occurrences.ts';
 import { SignalRecord } from '../../../domain/judge/record.ts';
 import { toSubject } from '../../../domain/judge/signals.ts';
@@ -132,6 +137,7 @@ export class SignalWatcher {
       const wasCutOff = this.#cutOff.has(node.address);
       if (node.contact.state === 'answering') this.#cutOff.delete(node.address);
       if (!last || last === node || name === null || wasCutOff) continue;
+      if (hasBegunAskedReboot(last, node)) disruptions.noteAskedBoot(name);
       for (const one of listNodeSignals(last, node)) signals.add({ ...one, subject: '', node: name }, [[now, 1]]);
     }
   }
