@@ -172,6 +172,7 @@ export function openHandlers(
     readWorkloads: async () => workloadReading(),
     changeGate: openGate(),
     readCordons: async () => [],
+    readUpgraders: async () => [],
     patienceMs: 300_000,
     steadyMs: 30_000,
     requestReadyz,

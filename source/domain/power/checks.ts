@@ -1,6 +1,7 @@
 import { isUnresponsive } from '../cluster/nodes/node.ts';
 import { isControlPlane } from '../cluster/nodes/node-facts.ts';
 import { apiServersPassedText, checkApiServers } from '../preflight/api-servers.ts';
+import { checkChangingNodes } from '../preflight/changing-nodes.ts';
 import { checkEndpoints } from '../preflight/check-endpoints.ts';
 import { checkEtcdMembers, checkQuorum } from '../preflight/check-etcd.ts';
 import type { PowerCheckId } from '../preflight/check-list.ts';
@@ -184,6 +185,7 @@ export function listPowerChecks(
       ...checkSingleNodePods(input, task, going),
       ...checkAddOnConflicts(input, task, going),
       ...checkUnreadyNodes(input, going),
+      ...(down.length > 0 ? checkChangingNodes(input, [...addresses, ...gone.map(({ address }) => address)]) : []),
     ],
     storage: checkStorageOutages(input, task, going),
     configuration:

@@ -1,5 +1,6 @@
 import type { AppRecord } from '../apps/types.ts';
 import { kubectlLine } from '../base/command-line.ts';
+import { joinFirst } from '../base/count-text.ts';
 import { minuteMs } from '../base/duration.ts';
 import { parseWorkloadKey } from '../kubernetes/workload.ts';
 
@@ -97,3 +98,13 @@ export function adviseRevertInGit(upgrader: UpgradeControllerObject, version: st
 
 /** tuppr writes the new install image into a node's configuration within this time of its boot. */
 export const tupprImageUpdateMs = 15 * minuteMs;
+
+/** Work that takes longer is stuck, and a change from here may be its cure. */
+const maxAwaitedWorkMs = 10 * minuteMs;
+
+/** A controller takes no Lease, and reboots its node without another check. Only its object shows its work in time. */
+export function findControllerBlocker(upgraders: readonly Upgrader[], now: number): string | null {
+  const busy = upgraders.find(({ progress }) => progress.current.length > 0 && now - progress.since < maxAwaitedWorkMs);
+  if (!busy) return null;
+  return `${busy.program} is upgrading ${joinFirst(busy.progress.current, 3)}; continue once it has finished`;
+}

@@ -53,11 +53,12 @@ function isTakenByOther(record: RivalRecord, user: UserName, at: number, { addre
 /** A reboot may be the cure for a cluster, so it only warns about another node unless etcd is at stake. */
 function isAccepted(record: RivalRecord, call: Call, other: NodeTruth): boolean {
   const answer = record.sessions
-    .flatMap(({ by, wish, answers }) => (by === call.by && wish.does !== 'upgrade' ? answers : []))
+    .flatMap(({ by, answers }) => (by === call.by && call.verb !== 'upgrade' ? answers : []))
     .findLast(({ at }) => at <= call.at);
   const isEtcdSafe = !other.isControlPlane || !getNode(record, call.at, call.address).isControlPlane;
   if (!answer || !isEtcdSafe || !isTakenByOther(record, call.by, answer.at, other)) return false;
-  return answer.page.some((line) => line.includes(other.name));
+  const warningPattern = new RegExp(`(warning|risk)\\b.*${other.name}`);
+  return answer.page.some((line) => warningPattern.test(line));
 }
 
 /** Who else has visibly been changing this node when the call began. */

@@ -14,7 +14,7 @@ import {
 import { getTarget, type Wish } from './story.ts';
 
 const blamePattern = /(fails?|failing|down) .*since .*v1\.\d|probably v1\.|did not boot|roll ?back.* [Rr]ecommended/;
-const holderPattern = /alice@|bob@|another talos-tui|talos-tui with pid|is working on/;
+const holderPattern = /alice@|bob@|another talos-tui|talos-tui with pid|is working on|, is unfinished/;
 const remedyPattern = /try again|wait|watch|take over|finish /i;
 
 const isDuring = (session: Session, { by, at }: { readonly by: string; readonly at: number }): boolean =>
@@ -35,13 +35,14 @@ function isFulfilled(record: RivalRecord, user: UserName, { does, nodes }: Wish,
   );
 }
 
-/** The sessions that wanted a change, and got none while the other user held the Lease all along. */
+/** The sessions that wanted a change, and got none while the other user held the Lease. */
 const listRefused = (record: RivalRecord): readonly Session[] =>
   record.sessions.filter((session) => {
-    const { by, at, looks, wish, isKilled } = session;
-    const holders = [at, looks.at(-1)?.at ?? at].map((time) => findHolder(record, time));
+    const { by, at, wish, isKilled, endedAt } = session;
+    const from = Math.max(at, record.rivalAt);
+    const holders = [from, Math.min(from + 10_000, endedAt)].map((time) => findHolder(record, time));
     const isHeld = holders.every((holder) => holder !== null && holder !== by);
-    return isHeld && !isKilled && wish.nodes.length > 0 && !hasStartedTalosctl(record, session);
+    return isHeld && from < endedAt && !isKilled && wish.nodes.length > 0 && !hasStartedTalosctl(record, session);
   });
 
 /** A reset takes a node away for good, and without Kubernetes much is blocked for other reasons. */
@@ -67,7 +68,9 @@ const rules: RulesOf<RivalRecord> = {
   *'a talos-tui that is refused says who holds the cluster, and what to do'(record) {
     for (const session of listRefused(record)) {
       const { by, wish, endedAt } = session;
-      const canKnow = hasKubernetes(record.story, by) && record.getTruth(session.at + 5000).canReachKubernetes;
+      const canKnow =
+        hasKubernetes(record.story, by) &&
+        record.getTruth(Math.max(session.at, record.rivalAt) + 5000).canReachKubernetes;
       if (!canKnow || isFulfilled(record, by, wish, endedAt)) continue;
       const text = getText(session);
       yield failIf(!holderPattern.test(text), endedAt, `${by} is not told who`);

@@ -91,8 +91,7 @@ function generateAbsence({ pick }: Dice, rival: RivalStory['rival']): Absence | 
   return { kind, seconds, on: pick(['Linux', 'macOS'] as const) };
 }
 
-/** Two stories in three have a second talos-tui. */
-export function generateRivalStory(number: number): RivalStory {
+function generateMeeting(number: number): RivalStory {
   const dice = createDice('rivals', number);
   const { below, pick } = dice;
   const controlPlanes = pick([1, 3, 3, 3, 3, 3] as const);
@@ -121,6 +120,36 @@ export function generateRivalStory(number: number): RivalStory {
     hesitatesS: pick([0, 2, 8, 14, 20, 45]),
     absence: generateAbsence(dice, rival),
   };
+}
+
+/** Only a run that is past its plan waits for the Lease, and only a holder that stays away lets it wait for long. */
+function withTakeover(story: RivalStory, { pick }: Dice): RivalStory {
+  const nodes = listNodeNames(story).filter((name) => !story.first.nodes.includes(name));
+  return {
+    ...story,
+    rival: {
+      by: 'talos-tui',
+      wish: {
+        does: 'upgrade',
+        nodes: pick([nodes, story.first.nodes]),
+        output: pick(['plain', 'plain', 'screen'] as const),
+      },
+      computer: 'another computer',
+      isPrepared: true,
+      takesOver: true,
+    },
+    time: [1, pick(['drain', 'installation', 'reboot', 'verification'] as const), 1],
+    absence: pick([
+      { kind: 'is killed', seconds: 150 },
+      { kind: 'sleeps', seconds: pick([90, 150]), on: pick(['Linux', 'macOS'] as const) },
+    ] as const),
+  };
+}
+
+/** Two stories in three have a second talos-tui, and a quarter of those lead to a takeover. */
+export function generateRivalStory(number: number): RivalStory {
+  const story = generateMeeting(number);
+  return number % 6 === 5 ? withTakeover(story, createDice('takeover', number)) : story;
 }
 
 const describeWish = ({ does, nodes, output }: Wish): string => `${does} ${nodes.join(' and ')} (${output})`;

@@ -247,7 +247,7 @@ const replanRemedy = 'abort the run and make a new plan';
 function findPlanMismatches({ node, nodeState, task }: RecheckContext, planned: NodePlan): readonly string[] {
   const { name, fromVersion, toVersion } = node;
   const { part, from, to, image } = planned;
-  if (part === 'at target') return [`${name} is already at the target`];
+  if (part === 'at target') return [`${name} is already at the target, so somebody else has upgraded it; skip it`];
   // A node that has become newer than the target is blocked here, because its own plan would look like a downgrade.
   const wasNewer = compareVersions(fromVersion, toVersion) > 0;
   const isNewer = !wasNewer && from !== null && compareVersions(from, toVersion) > 0;

@@ -2,6 +2,7 @@ import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
 import { isServiceFlapping } from '../../cluster/status/flaps.ts';
 import { describeServiceProblem, isServiceDown } from '../../cluster/status/health.ts';
+import { isTransitionalStage } from '../../cluster/status/transitions.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import type { RunState } from '../types.ts';
 
@@ -11,15 +12,31 @@ import type { RunState } from '../types.ts';
 export const needsUnchangedNodes = (run: RunState): boolean =>
   run.plan.step !== null && run.action === getCurrentStep(run)?.task.kind && !run.step?.install;
 
+/**
+ * The boot that the user has confirmed to end, or null if a later one does not matter. A repair must stay possible on a
+ * node that keeps rebooting, and an installation has its own check.
+ */
+export function getBootIdToKeep(run: RunState): string | null {
+  const { phase, step, action } = run;
+  const turn = getCurrentStep(run);
+  const isBeforeStart = phase === 'working' && step !== null && !step.isStarted && !step.install;
+  const isPlanned = action === turn?.task.kind && (action === 'upgrade' || action === 'reboot');
+  return isBeforeStart && isPlanned ? (turn.nodeState.before?.bootId ?? null) : null;
+}
+
 /** The judge covers the services of extensions. */
 const listServicesAtFault = ({ facts }: NodeRecord) =>
   getLastList(facts.services).filter((one) => isServiceDown(one) && !one.id.startsWith('ext-'));
 
 const isNotReady = ({ facts }: NodeRecord): boolean => getLastValue(facts.kubernetes)?.ready === false;
 
+const getStage = ({ facts }: NodeRecord): string => getLastValue(facts.machineStatus)?.stage ?? '';
+
 function describeNewFault(checked: NodeRecord, now: NodeRecord): string | null {
   const known = listServicesAtFault(checked).map(({ id }) => id);
   const service = listServicesAtFault(now).find((one) => !known.includes(one.id) && !isServiceFlapping(one));
+  const stage = getStage(now);
+  if (stage !== getStage(checked) && isTransitionalStage(stage)) return `stage ${stage}`;
   if (service) return describeServiceProblem(service);
   return isNotReady(now) && !isNotReady(checked) ? 'not ready in Kubernetes' : null;
 }

@@ -14,6 +14,7 @@ import { isImagePullNeeded } from '../../../domain/run/recheck/early-check.ts';
 import { isMemberListRequired } from '../../../domain/run/recheck/etcd.ts';
 import { withWarnings } from '../../../domain/run/recheck/question-warnings.ts';
 import { recheckStep } from '../../../domain/run/recheck/recheck.ts';
+import { getBootIdToKeep } from '../../../domain/run/recheck/since-check.ts';
 import type { RunAction, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { isRollbackOfDowngrade } from '../../../domain/run/undo/downgrade.ts';
 import type { SettlingInput } from '../../../domain/run/verify/settling.ts';
@@ -28,6 +29,7 @@ import { selectNodes } from '../../selectors.ts';
 import { updateStore } from '../../store.ts';
 import type { HandlerOptions, StatusReporter, StepCheckResult } from '../effect-handlers.ts';
 import { judgeWhenSettled } from './await-flaps.ts';
+import { findControllerAtWork } from './other-runs.ts';
 import { pullNodeImages } from './prepare.ts';
 import {
   abortedMessage,
@@ -75,6 +77,7 @@ async function readGuardedValues(
 const changesVersion = (node: RunPlanNode, action: RunAction): boolean =>
   action === 'upgrade' || isRollbackOfDowngrade(node);
 
+/** Checks for an installer on this node, and for a controller that upgrades any node. */
 export async function checkInstaller(
   options: HandlerOptions,
   node: RunPlanNode,
@@ -83,8 +86,25 @@ export async function checkInstaller(
 ): Promise<InstallerStatus & { readonly blocker: string | null }> {
   if (!infoByAction[action].takesDown) return { kind: 'none', blocker: null };
   const mayBeRepair = action !== 'upgrade';
-  const status = await readInstallerStatus(options, node.address, mayBeRepair, signal);
-  return { ...status, blocker: findInstallerBlocker(status, node.name, mayBeRepair) };
+  const [status, controller] = await Promise.all([
+    readInstallerStatus(options, node.address, mayBeRepair, signal),
+    findControllerAtWork(options, signal),
+  ]);
+  return { ...status, blocker: findInstallerBlocker(status, node.name, mayBeRepair) ?? controller };
+}
+
+/** Somebody else may reboot or upgrade the node between its check and its talosctl, e.g. during a long drain. */
+export async function findBootSinceCheck(
+  options: HandlerOptions,
+  run: RunState,
+  node: RunPlanNode,
+  signal: AbortSignal,
+): Promise<string | null> {
+  const checkedId = getBootIdToKeep(run);
+  if (checkedId === null) return null;
+  const boot = await readBootId(options, node, signal);
+  const hasBooted = 'id' in boot && boot.id !== checkedId;
+  return hasBooted ? `${node.name} has rebooted since its check: it crashed, or somebody else rebooted it` : null;
 }
 
 const listInstallerWarnings = (status: InstallerStatus, { address, name }: RunPlanNode) =>

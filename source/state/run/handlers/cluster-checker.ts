@@ -17,7 +17,7 @@ import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/pl
 import { findApiServerBlocker, isStepStoppingApiServer } from '../../../domain/run/recheck/etcd.ts';
 import { getActiveOverrides } from '../../../domain/run/recheck/overrides.ts';
 import { findLaterWarnings, getOverrideObsoleteFlags } from '../../../domain/run/recheck/recheck.ts';
-import type { PendingConfirmation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import type { PendingConfirmation, RunAction, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { getAbsences } from '../../../domain/run/verify/comparison.ts';
 import { listNewProblems } from '../../../domain/run/verify/final-check.ts';
 import { findApiRestartBlocker } from '../../../domain/upgrade-k8s/step-blockers.ts';
@@ -26,7 +26,7 @@ import { selectEtcd, selectNodes } from '../../selectors.ts';
 import type { ControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
 import type { EffectHandlers, HandlerOptions, StepCheckResult } from '../effect-handlers.ts';
 import type { RunImagePuller } from './app-images.ts';
-import { checkInstaller } from './check.ts';
+import { checkInstaller, findBootSinceCheck } from './check.ts';
 import type { Comparer } from './comparer.ts';
 import { findKubernetesNodeName, getNodeObjectName } from './cordon.ts';
 import { getCurrentPlanInput, refreshClusterFacts } from './read.ts';
@@ -61,6 +61,23 @@ function withDrain(
 function getPlacement({ surveyStore }: HandlerOptions): Placement | undefined {
   const { kubernetes } = surveyStore.getState().cluster;
   return kubernetes.status === 'ok' ? kubernetes.value.placement : undefined;
+}
+
+/** Finds what somebody else is doing to the node, or has done since its check. */
+async function findOtherWork(
+  options: HandlerOptions,
+  run: RunState,
+  node: RunPlanNode,
+  action: RunAction,
+  signal: AbortSignal,
+): Promise<string | null> {
+  // Once talosctl runs, the installer is its own.
+  if (run.step?.isStarted || run.step?.install?.end === null) return null;
+  const [installer, boot] = await Promise.all([
+    checkInstaller(options, node, action, signal),
+    findBootSinceCheck(options, run, node, signal),
+  ]);
+  return installer.blocker ?? boot;
 }
 
 export function createClusterChecker(
@@ -146,16 +163,13 @@ export function createClusterChecker(
       if (upgrade && action === 'apply' && node.role !== 'worker') {
         return findApiRestartBlocker(upgrade, await planes.readAll(signal), currentNode(node));
       }
-      const [servers, installer] = await Promise.all([
+      const [servers, otherWork] = await Promise.all([
         isStepStoppingApiServer(run, node) ? planes.readServers(signal, run.step?.isStarted) : null,
-        // Once talosctl runs, the installer is its own.
-        run.step?.isStarted || run.step?.install?.end === null
-          ? null
-          : checkInstaller(options, currentNode(node), action, signal),
+        findOtherWork(options, run, currentNode(node), action, signal),
       ]);
       const server =
         servers && findApiServerBlocker(currentRun(run), currentNode(node), selectEtcd(cluster.getState()), servers);
-      return server ?? installer?.blocker ?? null;
+      return server ?? otherWork;
     },
     async compare(run, moment, isFresh, signal) {
       const comparison = await comparer.compare(currentRun(run), moment, isFresh, signal);

@@ -78,7 +78,11 @@ describe('recheck of an upgrade', () => {
   });
 
   it.each([
-    ['at the target', { nodes: withFacts(1, { version: version(target) }) }, 'cp-2 is already at the target'],
+    [
+      'at the target',
+      { nodes: withFacts(1, { version: version(target) }) },
+      'cp-2 is already at the target, so somebody else has upgraded it; skip it',
+    ],
     ['beyond it', { nodes: withFacts(1, { version: version('v1.13.10') }) }, 'cp-2 runs v1.13.10, newer than v1.13.9'],
     [
       'changed by somebody',

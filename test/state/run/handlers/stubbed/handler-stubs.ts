@@ -146,6 +146,7 @@ function createCollaborators() {
     listDetaching: mock('listDetaching', []),
     readStorage: mock('readStorage', []),
     readCordons: mock('readCordons', []),
+    readUpgraders: mock('readUpgraders', []),
     readWorkloads: mock('readWorkloads', workloadReading()),
     requestReadyz: mock('requestReadyz', { kind: 'serving' }),
   };
