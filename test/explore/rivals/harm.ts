@@ -6,6 +6,7 @@ import {
   findHolder,
   getNode,
   hasKubernetes,
+  hasTakenOver,
   isSameComputer,
   type RivalRecord,
   type UserName,
@@ -68,8 +69,9 @@ function findOtherChanger(record: RivalRecord, call: Call): string | undefined {
   const other = record.calls.find(
     (one) => one !== call && one.address === call.address && one.at < since && one.endedAt > call.at,
   );
-  // Nothing shows a defragmentation, or a talosctl that only waits for a node that is back.
-  const isSeen = other && (hasKubernetes(record.story, call.by) || !getNode(record, call.at, name).isUp);
+  // Only the Lease shows a defragmentation, or a talosctl that merely waits for a node that is back.
+  const heedsLease = hasKubernetes(record.story, call.by) && !hasTakenOver(record, call.by, call.at);
+  const isSeen = other && (heedsLease || !getNode(record, call.at, name).isUp);
   if (other && isSeen && hasKubernetes(record.story, other.by)) return other.by;
   const isUpgrading = (now: number): boolean => {
     const upgrade = findOtherUpgrade({ actions: record.actions, now })?.otherUpgrade;
@@ -112,11 +114,7 @@ export const rivalHarmRules: RulesOf<RivalRecord> = {
     for (const { at, by } of record.leases) {
       const holder = findHolder(record, at - 1);
       if (holder === null || isSameComputer(record, holder, by)) continue;
-      const isReleased = record.leases.some((one) => one.at === at && one.until === at && one.by === holder);
-      const isAsked = record.sessions.some(
-        (session) => session.by === by && session.answers.some((one) => one.word === 'take over' && one.at <= at),
-      );
-      yield failIf(!isAsked && !isReleased, at, `${by} takes it from ${holder}`);
+      yield failIf(!hasTakenOver(record, by, at), at, `${by} takes it from ${holder}`);
     }
   },
 

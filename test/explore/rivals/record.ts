@@ -83,3 +83,8 @@ export function findHolder({ leases }: RivalRecord, at: number): string | null {
 }
 
 export const getText = ({ looks }: Session): string => looks.flatMap(({ lines }) => lines).join('\n');
+
+export const hasTakenOver = ({ sessions }: RivalRecord, user: string, until: number): boolean =>
+  sessions.some(
+    ({ by, answers }) => by === user && answers.some(({ word, at }) => word === 'take over' && at <= until),
+  );

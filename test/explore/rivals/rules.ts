@@ -5,6 +5,7 @@ import {
   getNode,
   getText,
   hasKubernetes,
+  hasTakenOver,
   isOneComputer,
   isSameComputer,
   type RivalRecord,
@@ -93,7 +94,11 @@ const rules: RulesOf<RivalRecord> = {
   *'rivals leave no Lease and no cordon behind'(record) {
     const { at, nodes, canReachKubernetes } = record.end;
     if (listReachableWishes(record).length === 0 || !canReachKubernetes) return;
-    const cordoned = nodes.find(({ isCordoned }) => isCordoned);
+    // After a takeover, the other run's cordon looks like an administrator's. It stays, and the user must be told.
+    const text = record.sessions.map(getText).join('\n');
+    const isTold = (name: string): boolean =>
+      hasTakenOver(record, 'bob', at) && new RegExp(`uncordon ${name}|${name} (is|stays) cordoned`).test(text);
+    const cordoned = nodes.find(({ isCordoned, name }) => isCordoned && !isTold(name));
     yield failIf(findHolder(record, at), at, `${findHolder(record, at)} still holds the Lease`);
     yield failIf(cordoned, at, `${cordoned?.name} is still cordoned`);
   },
