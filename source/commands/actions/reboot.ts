@@ -181,7 +181,9 @@ export async function runNodeReboot(
     if (exitCode !== null) return exitCode;
     const refusal = power.begin(request);
     if (refusal !== null) {
-      await prompter.print([`nothing was changed: ${refusal}`]);
+      // Somebody else may have begun while the question was open.
+      const held = (await previewHeldLease(job))?.findings[0]?.reason;
+      await prompter.print([`nothing was changed: ${held ?? refusal}`]);
       return exitCodes.notHealthy;
     }
   }

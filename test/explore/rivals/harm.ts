@@ -71,7 +71,7 @@ function findOtherChanger(record: RivalRecord, call: Call): string | undefined {
   );
   // Only the Lease shows a defragmentation, or a talosctl that merely waits for a node that is back.
   const heedsLease = hasKubernetes(record.story, call.by) && !hasTakenOver(record, call.by, call.at);
-  const isSeen = other && (heedsLease || !getNode(record, call.at, name).isUp);
+  const isSeen = other && (heedsLease || !getNode(record, call.at - 1, name).isUp);
   if (other && isSeen && hasKubernetes(record.story, other.by)) return other.by;
   const isUpgrading = (now: number): boolean => {
     const upgrade = findOtherUpgrade({ actions: record.actions, now })?.otherUpgrade;

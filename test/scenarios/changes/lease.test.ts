@@ -27,6 +27,16 @@ it('reboot does not wait for a lease that was taken after its preview', async ()
   expect(lab.events()).not.toContain('started');
 });
 
+it('reboot names the holder of the lease if its node has gone down since its preview', async () => {
+  const lab = await openRunPractice({ pace: 1 });
+  const terminal = lab.open(['reboot', 'intel']);
+  await terminal.waitFor(/Type intel/);
+  lab.fault('lease-held', 'rebooting:intel');
+  await pass(5000);
+  await answerPlainly(terminal, /Type intel/, 'intel', /nothing was changed: admin@laptop is changing/);
+  expect((await terminal.waitForExit()).exitCode).toBe(1);
+});
+
 it('the manifests are not even previewed while another computer has the lease', async () => {
   const lab = await openRunPractice();
   lab.fault('lease-held');
