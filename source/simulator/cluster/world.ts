@@ -235,6 +235,8 @@ function listEtcdUnhealthyIntervals(
   { scenario, etcd, now, faults }: WorldHistory,
   membership: EtcdMembership | null,
 ): readonly TimeInterval[] {
+  // Without data, etcd does not run, so it has no health check.
+  if (membership?.state === 'waits') return [];
   // The health check needs a quorum (ValidateQuorum in Talos' etcd service), which the last member takes with it.
   if (membership && etcd.leader === null && isFaultActive(faults, 'etcd-lost', membership.address))
     return [{ from: Math.max(bootedAt, etcd.leaderless.at(-1)?.from ?? now), to: Number.POSITIVE_INFINITY }];
