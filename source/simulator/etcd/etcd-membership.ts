@@ -61,13 +61,16 @@ function applyActionToMember(
  */
 function applyBootstrap(
   one: EtcdMembership,
-  { node, isBroken }: BootstrapAction,
+  { node, isBroken, restored }: BootstrapAction,
   before: readonly EtcdMembership[],
   faults: readonly ActiveFault[],
 ): EtcdMembership {
-  const hasOthers = before.some(
+  const responding = before.filter(
     ({ address, state }) => state === 'member' && getReachability(faults, address) === 'answers',
   );
+  // A restored etcd is the only one that works, unless the old members have a quorum.
+  const canOthersWork = restored === undefined || listRunningVoters({ faults, members: before }) !== null;
+  const hasOthers = responding.some(({ address }) => canOthersWork || address === node);
   if (one.address !== node) {
     if (hasOthers) return one;
     // A member that is down comes back with the data of a cluster that no longer exists.
@@ -167,7 +170,7 @@ function electLeader(leader: string | null, voters: readonly string[] | null): s
 }
 
 /** Returns the running voters' IDs, or null without quorum. Stale members raise the quorum but never run. */
-function listRunningVoters({ faults, members }: FaultPeriod): readonly string[] | null {
+function listRunningVoters({ faults, members }: Pick<FaultPeriod, 'faults' | 'members'>): readonly string[] | null {
   const isVoter = ({ address, state }: EtcdMembership) =>
     state === 'member' && !nonVotingFaults.some((name) => isFaultActive(faults, name, address));
   const voters = members.filter(isVoter);
