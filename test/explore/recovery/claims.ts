@@ -69,6 +69,14 @@ export const claimRules: RulesOf<RecoveryRecord> = {
       }
   },
 
+  *'a step of a recovery that nothing has disturbed is not reported as failed'(record) {
+    if (record.story.events.some(({ does }) => ['goes wrong', 'heals', 'is started twice'].includes(does))) return;
+    for (const attempt of record.attempts) {
+      const [failure] = /not (?:done after|wiped).{0,80}/.exec(getText(attempt)) ?? [];
+      for (const { at } of listOwnChanges(record, attempt)) yield failIf(failure, at, failure ?? '');
+    }
+  },
+
   *'a recovery exits with 0 only if its goal is reached'(record) {
     if (record.story.place === 'screen') return;
     for (const attempt of record.attempts) {

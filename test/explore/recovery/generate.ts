@@ -84,7 +84,7 @@ function generateMishap(dice: Dice, setting: Setting, time: RecoveryTime): Recov
 function generateEvent(dice: Dice, setting: Setting, time: RecoveryTime): RecoveryEvent {
   const { below, pick } = dice;
   const canHeal = ['replace', 'restore', 'remove member'].includes(setting.recovery);
-  const roll = below(canHeal ? 15 : 12);
+  const roll = below(canHeal ? 17 : 12);
   if (roll < 5) return generateMishap(dice, setting, time);
   if (roll < 8) {
     const seconds = pick(time?.stage === 'question' ? [30, 900, 8 * 3600] : [20, 120, 1200]);
@@ -132,5 +132,7 @@ export function generateRecoveryStory(number: number): RecoveryStory {
     const shared = below(2) === 0 ? events.at(-1)?.time : null;
     events.push(generateEvent(dice, setting, shared ?? generateTime(dice, setting)));
   }
-  return { ...setting, events };
+  // The user reads on until a quorum that has returned is lost again.
+  const isBrief = events.some((event) => event.does === 'heals' && event.seconds);
+  return { ...setting, events, readsS: setting.readsS + (isBrief ? 25 : 0) };
 }

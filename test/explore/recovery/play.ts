@@ -14,6 +14,8 @@ const paintMs = 1200;
 const patienceMs = 140_000;
 /** talos-tui gives a restored etcd five minutes to start. */
 const maxSilenceMs = 8 * 60_000;
+/** The simulation ends a single wait that takes hours. */
+const maxPassMs = 3_600_000;
 const maxAnswers = 20;
 /** The user lets the cluster settle for this long before the last try. */
 const settleMs = 45_000;
@@ -94,7 +96,7 @@ class RecoveryPlay {
   async #awaitWaking(): Promise<void> {
     for (let leftMs = 1; leftMs > 0; ) {
       leftMs = (this.wakeTimes.at(-1) ?? 0) + paintMs - Date.now();
-      if (leftMs > 0) await pass(leftMs);
+      if (leftMs > 0) await pass(Math.min(leftMs, maxPassMs));
     }
   }
 
@@ -135,7 +137,8 @@ class RecoveryPlay {
       await this.#awaitWaking();
     }
     this.#look(open);
-    const exitCode = terminal.hasEnded() ? (await terminal.waitForExit()).exitCode : null;
+    const exit = terminal.hasEnded() ? await terminal.waitForExit() : null;
+    const exitCode = exit && (exit.signal === 0 ? exit.exitCode : 128 + exit.signal);
     open.attempt.end = { at: Date.now(), how, exitCode };
     this.#open = this.#open.filter((one) => one !== open);
     await terminal.close();
