@@ -1,6 +1,7 @@
 import { formatBytes } from '../base/bytes.ts';
 import { keyLabel } from '../base/custom-keys.ts';
 import { formatDuration, minuteMs } from '../base/duration.ts';
+import { hasGivenUpJoining } from '../cluster/etcd/bootstrap.ts';
 import type { TalosService } from '../cluster/nodes/node.ts';
 import { formatLastEvent, hasServiceFailed } from '../cluster/status/health.ts';
 import type { ServiceVerb } from '../talos/service-verbs.ts';
@@ -189,6 +190,11 @@ const etcdSettleTimeMs = 10_000;
 /** A reset counts as hung if etcd has been stopped for this long and the machine still has not restarted. */
 const resetHangTimeoutMs = 5 * minuteMs;
 
+function evaluateRestartWait(stoppedMs: number): StepEvaluation {
+  if (stoppedMs < resetHangTimeoutMs) return goalPending('etcd has stopped; waiting for the restart');
+  return goalFailed(`not wiped: etcd has stopped, but it has not restarted for ${formatDuration(stoppedMs)}`);
+}
+
 /** Passes if the node has restarted and etcd has no data. Both are checked, as a failed wipe also restarts the node. */
 function evaluateEtcdWipe(observation: EvaluationContext): StepEvaluation {
   const { now, heldMs } = observation;
@@ -197,16 +203,16 @@ function evaluateEtcdWipe(observation: EvaluationContext): StepEvaluation {
   if (service === null) return goalPending('the node is starting');
   const { state } = service;
   const isSettled = heldMs >= etcdSettleTimeMs;
-  if (state === 'Preparing' && isSettled && !hasChangedBeforeCommand(service, observation)) {
+  const isEmpty = state === 'Preparing' || hasGivenUpJoining(service);
+  if (isEmpty && isSettled && !hasChangedBeforeCommand(service, observation)) {
     return goalReached('the etcd data is wiped, and etcd is waiting');
   }
-  if (state === 'Running' && isSettled && hasChangedSinceCommand(service, observation)) {
-    return goalFailed('not wiped: it has restarted, and etcd runs with its old data');
+  const hasNewState = isSettled && hasChangedSinceCommand(service, observation);
+  if (state === 'Running' && hasNewState) {
+    return goalFailed('it has restarted, and etcd has data: it was not wiped, or has rejoined');
   }
-  if (state === 'Finished' && heldMs >= resetHangTimeoutMs) {
-    return goalFailed(`not wiped: etcd has stopped, but it has not restarted for ${formatDuration(heldMs)}`);
-  }
-  if (state === 'Finished') return goalPending('etcd has stopped; waiting for the restart');
+  if (state === 'Failed' && hasNewState) return goalFailed(`etcd: ${describeServiceEvent(service)}`);
+  if (state === 'Finished') return evaluateRestartWait(heldMs);
   return goalPending(
     state === 'Preparing' && !isSettled ? 'checking that etcd has no data' : `etcd: ${describeServiceEvent(service)}`,
   );

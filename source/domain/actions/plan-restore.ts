@@ -1,4 +1,4 @@
-import { buildEtcdRestoreArgs, buildEtcdWipeArgs } from '../cluster/etcd/etcd.ts';
+import { buildEtcdRestoreArgs, buildEtcdWipeArgs, getFreshEtcdStatus } from '../cluster/etcd/etcd.ts';
 import {
   getCorruptionScope,
   groupControlPlanes,
@@ -7,7 +7,7 @@ import {
   isEtcdEmpty,
   isHealthyWithoutStatus,
 } from '../cluster/etcd/etcd-members.ts';
-import { isContainerNode, joinNodeNames, nodeName } from '../cluster/nodes/node.ts';
+import { isContainerNode, joinNodeNames, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import {
   buildNodeCommand,
@@ -26,10 +26,14 @@ type ActionRequestOfKind<Kind extends ActionRequest['kind']> = Extract<ActionReq
 const findLiveEtcdBlockers = ({ nodes, etcd }: PlanInput): readonly string[] =>
   isEtcdAlive(nodes, etcd) ? ['etcd has a leader again, so nothing is lost'] : [];
 
+/** A quorum that returns only for a moment can still write. Without a `savedIndex`, nothing is compared. */
+export const hasUnsavedData = (node: NodeRecord, savedIndex: number | undefined): boolean =>
+  savedIndex !== undefined && (getFreshEtcdStatus(node)?.raftAppliedIndex ?? 0) > savedIndex;
+
 /** Plans wiping one control plane's etcd data. With its old data, it would refuse the restore or form a second cluster. */
 export function planWipeEtcd(
   input: PlanInput,
-  { address, isApart: hasEtcdPartition, isCorrupt }: ActionRequestOfKind<'wipe etcd'>,
+  { address, isApart: hasEtcdPartition, isCorrupt, savedIndex }: ActionRequestOfKind<'wipe etcd'>,
 ): ActionStep {
   const key = `wipe etcd ${address}`;
   const node = findNodeByAddress(input, address);
@@ -39,6 +43,7 @@ export function planWipeEtcd(
   const healthyBlockers = isHealthyWithoutStatus(node)
     ? [`etcd on ${name} is healthy, although its status cannot be read`]
     : [];
+  const unsavedBlockers = hasUnsavedData(node, savedIndex) ? [`etcd on ${name} has new data since it was saved`] : [];
   const containerBlockers = isContainerNode(node)
     ? [`${name} runs in a container, which a reset only stops; delete the etcd data from its volume`]
     : [];
@@ -56,6 +61,7 @@ export function planWipeEtcd(
       ...containerBlockers,
       ...emptyBlockers,
       ...healthyBlockers,
+      ...unsavedBlockers,
       ...(isCorrupt && getCorruptionScope(input.nodes) !== 'none' ? [] : findLiveEtcdBlockers(input)),
     ],
     word: name,

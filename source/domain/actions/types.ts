@@ -47,13 +47,14 @@ export type ActionRequest =
   /**
    * Wipes a control plane's etcd data for a restore. `isApart` means that the data has its own partition. `isCorrupt`
    * means that etcd has a leader but no sound data. The step then ends as soon as the machine goes down, so that the
-   * next machine can be wiped before this one rejoins.
+   * next machine can be wiped before this one rejoins. `savedIndex` is the raft index up to which the data is saved.
    */
   | {
       readonly kind: 'wipe etcd';
       readonly address: string;
       readonly isApart: boolean;
       readonly isCorrupt?: boolean;
+      readonly savedIndex?: number | undefined;
     }
   /** Starts etcd on one control plane from a snapshot. `isCopy` marks a file copied from disk, with no checksum. */
   | {

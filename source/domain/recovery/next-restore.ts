@@ -1,3 +1,4 @@
+import { hasUnsavedData } from '../actions/plan-restore.ts';
 import {
   getCorruptionScope,
   groupControlPlanes,
@@ -258,6 +259,12 @@ export function nextRestoreStep(observation: RestoreObservation, memory: Restore
   );
 }
 
+/** A wipe that was refused or has failed ends the restore, unless the cluster now calls for something else. */
+export function canContinueAfterFailedWipe(observation: RestoreObservation, memory: RestoreProgress): boolean {
+  const step = nextRestoreStep(observation, updateRestoreProgress(memory, observation));
+  return step.kind !== 'wipe' && !(step.kind === 'wait' && step.what === 'restart');
+}
+
 /**
  * The key changes whenever the restore makes progress. `crashes` counts as `mute`, as a crashing etcd flips between
  * them.
@@ -275,7 +282,7 @@ function getProgressKey(observation: RestoreObservation, memory: RestoreProgress
   return JSON.stringify({ states });
 }
 
-/** A machine that responds is no longer lost, and the data of a wiped one no longer counts as saved. */
+/** A machine that responds is no longer lost, and data that was wiped or has changed no longer counts as saved. */
 export function updateRestoreProgress(memory: RestoreProgress, observation: RestoreObservation): RestoreProgress {
   const states = new Map(
     groupControlPlanes(observation.nodes).responding.map((node) => [node.address, getNodeEtcdState(observation, node)]),
@@ -286,10 +293,14 @@ export function updateRestoreProgress(memory: RestoreProgress, observation: Rest
   // An etcd that was broken may have recovered, so saving it is tried again.
   const isSettled = ([address, isSaved]: readonly [string, boolean]): boolean =>
     isSaved || !isNew || states.get(address) !== 'reports';
+  const isCurrent = ([address]: readonly [string, unknown]): boolean =>
+    !observation.nodes.some(
+      (node) => node.address === address && hasUnsavedData(node, memory.savedIndexes.get(address)),
+    );
   return {
     ...memory,
     lost: memory.lost.filter((address) => !states.has(address)),
-    saved: new Map([...memory.saved].filter(hasData).filter(isSettled)),
+    saved: new Map([...memory.saved].filter(hasData).filter(isSettled).filter(isCurrent)),
     measured: new Map([...memory.measured].filter(hasData)),
     unchanged: isNew ? { key, since: observation.now } : memory.unchanged,
   };

@@ -13,6 +13,7 @@ import {
   type RestoreQuestion,
   type RestoreStep,
   withAnswer,
+  withSaveResult,
 } from './restore-state.ts';
 import {
   describeFailedRestores,
@@ -43,7 +44,7 @@ export function previewRestore(observation: RestoreObservation, start: RestorePr
     const step = nextRestoreStep(observation, memory);
     if (step.kind === 'save') {
       saves.push(step);
-      memory = { ...memory, saved: new Map(memory.saved).set(step.controlPlane.address, step.canAsk) };
+      memory = withSaveResult(memory, step.controlPlane, step.canAsk);
     } else if (step.kind === 'give up' || step.kind === 'accept' || step.kind === 'choose') {
       questions.push(step);
       memory = withAnswer(memory, step);

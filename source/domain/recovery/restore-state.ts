@@ -1,5 +1,5 @@
 import { minuteMs } from '../base/duration.ts';
-import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
+import { type EtcdSummary, getFreshEtcdStatus } from '../cluster/etcd/etcd.ts';
 import type { DatedSnapshot } from '../cluster/etcd/snapshot-order.ts';
 import type { VolumeStatus } from '../cluster/nodes/disks.ts';
 import type { NodeRecord } from '../cluster/nodes/node.ts';
@@ -63,6 +63,8 @@ export type JoinProblem = 'old data' | 'gave up' | 'late';
 export interface RestoreProgress extends RestoreAnswers {
   /** This says, by address, whether a control plane's data was saved. There is no entry until that is tried. */
   readonly saved: ReadonlyMap<string, boolean>;
+  /** This holds, by address, the raft index of the saved data. A corrupt etcd with a leader has none, as it moves on. */
+  readonly savedIndexes: ReadonlyMap<string, number>;
   /** This lists, by address, what else a wipe deletes. An entry is null if the read failed. */
   readonly measured: ReadonlyMap<string, readonly string[] | null>;
   /** True once a restore command has started etcd, even if talosctl reported an error. */
@@ -76,6 +78,7 @@ export interface RestoreProgress extends RestoreAnswers {
 export const createRestoreProgress = (answers: RestoreAnswers = emptyRestoreAnswers): RestoreProgress => ({
   ...answers,
   saved: new Map(),
+  savedIndexes: new Map(),
   measured: new Map(),
   isRestored: false,
   reportedProblems: [],
@@ -151,6 +154,15 @@ export function withAnswer(memory: RestoreProgress, question: RestoreQuestion, t
     case 'choose':
       return { ...memory, choice: { revision: question.saved.revision, takesSaved } };
   }
+}
+
+/** Records an attempt to save this control plane's data. `node` must have been read before that attempt. */
+export function withSaveResult(memory: RestoreProgress, node: NodeRecord, isSaved: boolean): RestoreProgress {
+  const status = getFreshEtcdStatus(node);
+  const savedIndexes = new Map(memory.savedIndexes);
+  if (isSaved && status?.leaderId === null) savedIndexes.set(node.address, status.raftAppliedIndex);
+  else savedIndexes.delete(node.address);
+  return { ...memory, saved: new Map(memory.saved).set(node.address, isSaved), savedIndexes };
 }
 
 export const restoreTimeoutsMs = {

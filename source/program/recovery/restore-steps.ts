@@ -2,6 +2,7 @@ import type { MessageLine } from '../../domain/base/lines.ts';
 import { getFreshEtcdStatus } from '../../domain/cluster/etcd/etcd.ts';
 import { joinNodeNames, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { hasOwnEtcdVolume } from '../../domain/recovery/control-plane-state.ts';
+import { canContinueAfterFailedWipe } from '../../domain/recovery/next-restore.ts';
 import {
   type RestoreObservation,
   type RestoreOutcome,
@@ -10,6 +11,7 @@ import {
   type RestoreStep,
   type WipeStep,
   withAnswer,
+  withSaveResult,
 } from '../../domain/recovery/restore-state.ts';
 import {
   confirmationByRisk,
@@ -78,7 +80,7 @@ async function saveEtcdData(
   const name = nodeName(controlPlane);
   const recordResult = async (isSaved: boolean, lines: readonly MessageLine[]): StepResult => {
     await work.guide.notify(isSaved ? 'done' : 'failed', ...lines);
-    return { ...memory, saved: new Map(memory.saved).set(controlPlane.address, isSaved) };
+    return withSaveResult(memory, controlPlane, isSaved);
   };
   if (!canAsk) return recordResult(false, describeFailedSave(controlPlane));
   await work.guide.announce(`saving what etcd has on ${name}`);
@@ -131,9 +133,12 @@ async function wipeControlPlane(context: RestoreStepContext, step: WipeStep): St
   work.guide.setActivity(`working on the wipe of ${nodeName(controlPlane)}`);
   const unsaved = memory.saved.get(address) === false ? ['nothing of its data was saved'] : [];
   const isApart = hasOwnEtcdVolume(observation, controlPlane) === true;
-  const request = { kind: 'wipe etcd', address, isApart, isCorrupt: hasLeader } as const;
+  const savedIndex = memory.savedIndexes.get(address);
+  const request = { kind: 'wipe etcd', address, isApart, isCorrupt: hasLeader, savedIndex } as const;
   if (await confirmAndApplyChange({ ...work, warnings: [...unsaved, ...work.warnings] }, request)) return memory;
-  await explainFailedWipe(context, step, await reader.observe());
+  const latest = await reader.observe();
+  if (canContinueAfterFailedWipe(latest, memory)) return memory;
+  await explainFailedWipe(context, step, latest);
   return null;
 }
 

@@ -6,7 +6,7 @@ import { summarizeEtcd } from '../../domain/cluster/etcd/etcd.ts';
 import { type EtcdStatus, getNodeRole } from '../../domain/cluster/nodes/node.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import type { ClusterState } from '../cluster.ts';
-import { abortableDelay } from '../pause.ts';
+import { abortableDelay, detectSleep } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import { applyContactStatuses, applyReading, respondingContact } from '../updates.ts';
 import { isNodeObjectAction, readNodeObjects } from './node-objects.ts';
@@ -114,11 +114,16 @@ function createUnchangedTimer(): (observation: StepObservation) => number {
   };
 }
 
+interface StepOutcome {
+  readonly isGoalReached: boolean;
+  readonly text: string;
+}
+
 /** Polls until the request succeeds, can no longer succeed, or times out. */
-export async function awaitStepOutcome(
+async function pollStepOutcome(
   options: ActionDependencies,
   { request, effect, before, notify, signal }: StepWatchInput,
-): Promise<{ readonly isGoalReached: boolean; readonly text: string }> {
+): Promise<StepOutcome> {
   const { limits, now } = options;
   const { step, lost, startedAt } = effect;
   const limit = limits.watch[request.kind];
@@ -148,5 +153,13 @@ export async function awaitStepOutcome(
     }
     notify(text);
     await abortableDelay(limits.observe, signal);
+  }
+}
+
+/** A sleep of this computer uses up the time limit and makes readings old, so a failure after one is checked again. */
+export async function awaitStepOutcome(options: ActionDependencies, input: StepWatchInput): Promise<StepOutcome> {
+  for (;;) {
+    const { result, hasSlept } = await detectSleep(() => pollStepOutcome(options, input));
+    if (result.isGoalReached || !hasSlept || input.signal.aborted) return result;
   }
 }

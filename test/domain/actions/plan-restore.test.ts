@@ -54,6 +54,15 @@ it('nothing is wiped or restored while a member has a leader', () => {
   }
 });
 
+it('a member is not wiped if it has data that is newer than what was saved', () => {
+  const node = homelabNode('ryzen', { etcdStatus: status('ryzen', { leaderId: null, raftAppliedIndex: 501 }) });
+  const input = after({ ryzen: node, intel: gone('intel'), m1mac: gone('m1mac') });
+  expect(stepOf({ ...wipe, savedIndex: 501 }, input).blocked).toEqual([]);
+  expect(stepOf({ ...wipe, savedIndex: 500 }, input).blocked).toEqual([
+    'etcd on ryzen has new data since it was saved',
+  ]);
+});
+
 it('a control plane with data is wiped before another one is restored', () => {
   const nodes = { ryzen: empty('ryzen'), intel: leaderless('intel'), m1mac: empty('m1mac') };
   expect(stepOf(restore, after(nodes)).blocked).toEqual(['etcd still has data on intel; wipe it first']);
@@ -93,6 +102,20 @@ it('a wipe is complete once the machine is back and its etcd is waiting', () => 
   expect(is({ service: serviceOf('etcd') }, 600_000)).toBe('not yet');
   const stopped = { service: serviceOf('etcd', { state: 'Finished', changedAt: readAt + 5000 }) };
   expect([is(stopped, 60_000), is(stopped, 300_000)]).toEqual(['not yet', 'never']);
+});
+
+it.each([
+  ['Failed to run pre stage: failed to build initial etcd cluster: timeout', 50_000, 'so'],
+  ['Failed to run pre stage: failed to pull image "registry.k8s.io/etcd:v3.6.5"', 50_000, 'never'],
+  ['Failed to run pre stage: error recovering from the snapshot', -50_000, 'not yet'],
+])('a wipe is not awaited for longer once etcd has failed after it: %s', (message, afterMs, result) => {
+  const service = serviceOf('etcd', { state: 'Failed', message, changedAt: readAt + afterMs });
+  const looked = {
+    now: { ...createEmptyObservation(readAt + 60_000), answers: true, service },
+    before: { ...createEmptyObservation(readAt), service: serviceOf('etcd', { changedAt: readAt - 50_000 }) },
+    ...{ startedAt: readAt, isLost: false, heldMs: 10_000 },
+  };
+  expect(evaluateActionStep(wipe, stepOf(wipe), looked).is).toBe(result);
 });
 
 it('an etcd with a leader is wiped only for a restore of corrupt data, and only while it has the alarm', () => {
