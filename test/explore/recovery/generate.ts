@@ -57,9 +57,17 @@ const ownMishapsByJob: Partial<Record<RecoveryJob, readonly MishapName[]>> = {
 
 type Setting = Omit<RecoveryStory, 'events'>;
 
-function generateTime({ below, pick }: Dice, { recovery, node, damage, readsS }: Setting): RecoveryTime {
-  const kinds = node.startsWith('worker') ? (['delete Node'] as const) : questionsByJob[recovery];
-  const of = pick(recovery === 'restore' && damage.includes('dead') ? [...kinds, 'give up' as const] : kinds);
+function listQuestions({ recovery, node, damage, workers }: Setting): readonly QuestionKind[] {
+  if (node.startsWith('worker')) return ['delete Node'];
+  const kinds = [...questionsByJob[recovery]];
+  if (recovery === 'restore' && damage.includes('dead')) kinds.push('give up');
+  if (recovery === 'restore' && workers > 0) kinds.push('restart kubelet');
+  return kinds;
+}
+
+function generateTime({ below, pick }: Dice, setting: Setting): RecoveryTime {
+  const { recovery, readsS } = setting;
+  const of = pick(listQuestions(setting));
   const index = recovery === 'defragment all' ? below(3) : 0;
   if (below(2) === 0) return { stage: 'question', of, index, afterMs: below(readsS * 1000) };
   return { stage: 'step', of, index, afterMs: below(pick([600, 1500, 4000, 15_000])) };

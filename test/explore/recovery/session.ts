@@ -102,8 +102,8 @@ const keysByJob: Readonly<Record<RecoveryJob, readonly string[]>> = {
 const keyIntervalMs = 700;
 /** A machine that swallows packets counts as silent only after two timeouts. */
 const maxFirstReadMs = 40_000;
-const etcdPagePattern = /^ +MEMBER .*ROLE|etcd members found|Waiting for etcd status/m;
-const endPattern = /: (done|failed|refused|(\d+ \w+(, )?)+)\.( |$)|─ what happened/m;
+const listPattern = /^ +NODE {2}|^ +MEMBER .*ROLE|etcd members found|Waiting for etcd status/m;
+const endPattern = /: (done|failed|refused|(\d+ \w+(, )?)+)\.( |$)|─ what happened|^ r start again/m;
 
 function openScreen(terminal: Terminal, story: RecoveryStory): Session {
   let last: readonly string[] = [];
@@ -121,7 +121,8 @@ function openScreen(terminal: Terminal, story: RecoveryStory): Session {
         await pass(keyIntervalMs);
       }
       await pass(story.damage === 'it swallows packets' ? maxFirstReadMs : 6000);
-      await press('e');
+      // The etcd page no longer lists a machine whose member is removed.
+      if (story.recovery !== 'replace') await press('e');
       for (const key of listKeysToNode()) await press(key);
       // The user presses no key on another member.
       if (story.recovery !== 'restore' && findRow(new RegExp(`^ ▸ ${story.node} `)) < 0) return;
@@ -132,8 +133,8 @@ function openScreen(terminal: Terminal, story: RecoveryStory): Session {
       const news = lines.filter((line) => line !== '' && !last.includes(line));
       const text = lines.join('\n');
       last = lines;
-      // A key that is refused leaves the user on the etcd page.
-      const isOver = terminal.hasEnded() || etcdPagePattern.test(text) || endPattern.test(text);
+      // A key that is refused leaves the user on the list of nodes or members.
+      const isOver = terminal.hasEnded() || listPattern.test(text) || endPattern.test(text);
       return { news, question: isOver ? null : findQuestion(lines, story), isOver };
     },
     async type(word) {
