@@ -4,6 +4,8 @@ import { playOtherStory } from './others/play.ts';
 import { formatOtherTranscript, judgeOtherStory } from './others/rules.ts';
 import { describeOtherStory, generateOtherStory, isOtherSeed, type OtherStory } from './others/story.ts';
 import { formatTranscript, judgeStory, playStory } from './play.ts';
+import { recoveries } from './recovery/family.ts';
+import { rivals } from './rivals/family.ts';
 import { describeStory, listShorterStories, type Story } from './story.ts';
 
 const runs: StoryFamily<Story> = {
@@ -32,17 +34,21 @@ const others: StoryFamily<OtherStory> = {
   },
 };
 
-/** The commands that can destroy something take six seeds in eleven, in turn. Their stories are numbered without gaps. */
-const destructive: readonly StoryFamily[] = [];
-const seedCycle = { length: 11, destructive: 6 };
+/** Of every eleven seeds, the commands that can destroy something take the first six, and rivals the last. */
+const familiesInTurn: readonly (StoryFamily | null)[] = [
+  ...[recoveries, recoveries, recoveries, recoveries, recoveries, recoveries],
+  ...[null, null, null, null],
+  rivals,
+];
 
+/** A family of that list numbers its stories without gaps, so that it can take its tasks and faults in turn. */
 export function generateAnyStory(seed: number): object {
-  const place = seed % seedCycle.length;
-  const number = Math.floor(seed / seedCycle.length) * seedCycle.destructive + place;
-  const family = place < seedCycle.destructive ? destructive[number % destructive.length] : undefined;
-  if (family) return family.generate(Math.floor(number / destructive.length));
-  return (isOtherSeed(seed) ? others : runs).generate(seed);
+  const place = seed % familiesInTurn.length;
+  const family = familiesInTurn[place];
+  if (!family) return (isOtherSeed(seed) ? others : runs).generate(seed);
+  const share = familiesInTurn.filter((one) => one === family).length;
+  return family.generate(Math.floor(seed / familiesInTurn.length) * share + place - familiesInTurn.indexOf(family));
 }
 
 export const findFamily = (story: object): StoryFamily =>
-  [...destructive, others].find((family) => family.owns(story)) ?? runs;
+  [recoveries, rivals, others].find((family) => family.owns(story)) ?? runs;

@@ -10,10 +10,7 @@ function measureOutages({ moments, actions, getTruth }: StoryRecord, id: string)
     if (to - from <= precisionMs) return to;
     return isDownAt(middle) === isDown ? findChange(from, middle, isDown) : findChange(middle, to, isDown);
   }
-  const causes = actions.filter(
-    (one) => 'fault' in one || ('evictedPod' in one && one.evictedPod.startsWith(`${id}-`)),
-  );
-  const samples = [...moments.map(({ truth }) => truth), ...causes.map(({ at }) => getTruth(at + 1))]
+  const samples = [...moments.map(({ truth }) => truth), ...actions.map(({ at }) => getTruth(at + 1))]
     .map(({ at, readyPods }) => ({ at, isDown: readyPods.get(id) === 0 }))
     .toSorted((a, b) => a.at - b.at);
   const changes = samples.flatMap(({ at, isDown }, index) => {

@@ -109,8 +109,10 @@ export const fieldRules: Rules = {
       const own = look.run.plan.nodes.find((one) => one.name === name);
       if (!own || look.run.plan.task.kind === 'apply' || (mark !== 'done' && mark !== 'rolled back')) continue;
       const runsIt = isNode(name, ({ version }) => version === (mark === 'done' ? own.toVersion : own.fromVersion));
+      // A node that was switched off after its installation starts the new version when it is switched on.
+      const hasBooted = look.truth.nodes.some((one) => one.name === name && one.bootedAt > getBegunAt(record, look));
       yield failIf(
-        !hasHappened(record, look, 'reboot', name) || !wasTrue(record, at, lagsS.run, runsIt),
+        !(hasBooted || hasHappened(record, look, 'reboot', name)) || !wasTrue(record, at, lagsS.run, runsIt),
         at,
         `${name} is ${mark}`,
       );
