@@ -37,7 +37,7 @@ export function buildMachines(
   };
 }
 
-function buildScenario(story: Story): Partial<Scenario> {
+export function buildScenario(story: Story): Partial<Scenario> {
   const names = listNodeNames(story);
   const applications = story.applications.flatMap((name, index) =>
     storyApplications
@@ -59,9 +59,9 @@ function buildScenario(story: Story): Partial<Scenario> {
 
 const pacesBySlowPart: Readonly<Record<string, number>> = { reboots: 1.5, installations: 3 };
 
-export const openCluster = (story: Story): Promise<RunPractice> =>
+export const openCluster = (story: Story, scenario = buildScenario(story)): Promise<RunPractice> =>
   openRunPractice({
-    scenario: buildScenario(story),
+    scenario,
     talosctl: story.talosctl ?? '1.13.9',
     pace: pacesBySlowPart[story.slowPart ?? ''] ?? 0.4,
     faults: [

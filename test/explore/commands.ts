@@ -1,7 +1,7 @@
 import { canary } from '../helpers/canary.ts';
 import type { NodeTruth } from './cluster.ts';
 import { soakS } from './cluster.ts';
-import { canSplitStep } from './harm.ts';
+import { canSplitStep, namelessWords } from './harm.ts';
 import {
   hasHeld,
   hasSamePlan,
@@ -22,6 +22,9 @@ const verbsByPurpose: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^downgrade/, ['upgrade', 'rollback']],
   [/^roll /, ['rollback']],
   [/^reboot/, ['reboot']],
+  [/^wipe/, ['reset']],
+  [/^shut /, ['shutdown']],
+  [/^(apply|keep)/, []],
 ];
 
 /** The calls of talosctl that install on a node or take it down, each with the first look after it. */
@@ -57,7 +60,7 @@ function listShownCommands({ page: { lines } }: Moment): readonly string[] {
 }
 
 const getAskedName = ({ act, run }: Moment): string | undefined =>
-  act?.kind === 'confirms' && act.word !== 'y' ? act.word : run?.plan.nodes[run.at]?.name;
+  act?.kind === 'confirms' && !namelessWords.includes(act.word) ? act.word : run?.plan.nodes[run.at]?.name;
 
 const toWords = (command: string): string =>
   command

@@ -1,6 +1,7 @@
 import { pass } from '../helpers/computer.ts';
 import type { Terminal } from '../helpers/pty.ts';
 import type { RunPractice } from '../helpers/run-practice.ts';
+import type { Task } from './fault-kind.ts';
 import { type BuiltPage, followRunPage } from './page/follow.ts';
 import type { Story } from './story.ts';
 import { versionsByStep } from './story-cluster.ts';
@@ -34,14 +35,14 @@ export interface Console {
   quit(): Promise<void>;
 }
 
-export type Command = 'upgrade' | 'downgrade' | 'reboot' | 'Kubernetes upgrade' | 'resume';
+export type Command = Exclude<Task, 'upgrade and go back'> | 'resume';
 
 const toQuestion = (line = ''): Page['question'] => {
   const [, harmless] = /^ Press Enter to ([^:]*):/.exec(line) ?? [];
   if (harmless) return { word: '', purpose: harmless, isOfChoice: true };
   const [, word, purpose = ''] =
-    /^ ?Type ((?:go back|take over|all \d+)|[^\s"]+)(?: or [^\s"]+)* to ([^:,]*)/.exec(line) ?? [];
-  const isOfChoice = !/^(ryzen|intel|m1mac|worker-\d+|y)$/.test(word ?? '') || purpose.startsWith('override');
+    /^ ?Type ((?:go back|take over|break quorum|all \d+)|[^\s"]+)(?: or [^\s"]+)* to ([^:,]*)/.exec(line) ?? [];
+  const isOfChoice = !/^(ryzen|intel|m1mac|worker-\d+|homelab|y)$/.test(word ?? '') || purpose.startsWith('override');
   return word === undefined ? null : { word, purpose: purpose.trim(), isOfChoice };
 };
 
@@ -57,16 +58,20 @@ function listChoiceRows(lines: readonly string[]): readonly string[] {
   return below.slice(0, end < 0 ? undefined : end).filter((line) => /^ \w \S/.test(line));
 }
 
-function openScreen(terminal: Terminal, story: Story, command: Command): Console {
+export async function pressKeys(terminal: Terminal, keys: readonly string[]): Promise<void> {
+  terminal.resume();
+  for (const key of keys) {
+    terminal.write(key);
+    await pass(400);
+  }
+}
+
+export const getTerminalSize = ({ isSmall }: Story) => (isSmall ? { columns: 80, rows: 24 } : {});
+
+export function openScreen(terminal: Terminal, story: Story, command: Command): Console {
   const readBuilt = followRunPage();
   let last: readonly string[] = [];
-  async function press(...keys: readonly string[]): Promise<void> {
-    terminal.resume();
-    for (const key of keys) {
-      terminal.write(key);
-      await pass(400);
-    }
-  }
+  const press = (...keys: readonly string[]): Promise<void> => pressKeys(terminal, keys);
   let hasLeftLiveView = false;
   async function leaveLiveView(): Promise<void> {
     hasLeftLiveView = true;
@@ -126,7 +131,7 @@ function openScreen(terminal: Terminal, story: Story, command: Command): Console
   };
 }
 
-function openPlain(terminal: Terminal, story: Story): Console {
+export function openPlain(terminal: Terminal, story: Story): Console {
   let readUpTo = 0;
   let lines: readonly string[] = [];
   let answered: readonly string[] = [];
@@ -182,7 +187,7 @@ function openPlain(terminal: Terminal, story: Story): Console {
 
 export function openConsole(lab: RunPractice, story: Story, command: Command): Console {
   const isPlain = story.output === 'plain';
-  const size = story.isSmall ? { columns: 80, rows: 24 } : {};
+  const size = getTerminalSize(story);
   if (command === 'reboot' || command === 'Kubernetes upgrade') {
     if (!isPlain) return openScreen(lab.open([], size), story, command);
     const overrides = (story.databaseNodes ?? []).flatMap((node) => [

@@ -4,7 +4,10 @@ import type { Stage } from './times.ts';
 
 export const tasks = ['upgrade', 'downgrade', 'upgrade and go back', 'reboot', 'Kubernetes upgrade'] as const;
 
-export type Task = (typeof tasks)[number];
+/** These have stories of their own, which choose their faults by name. */
+export const changeTasks = ['apply', 'reset', 'shutdown'] as const;
+
+export type Task = (typeof tasks)[number] | (typeof changeTasks)[number];
 
 export interface FaultKind {
   /** The simulator's faults that make it happen. */

@@ -54,6 +54,7 @@ function getAuditPattern(action: RecordedAction, { moments }: StoryRecord): RegE
   if ('deletedPod' in action && action.deletedPod) return new RegExp(`"DELETE".*${toPodPath(action.deletedPod)}`);
   if ('releasedPod' in action) return new RegExp(`"PATCH".*${toPodPath(action.releasedPod)}`);
   if ('isTainted' in action) return new RegExp(`"PATCH","/api/v1/nodes/${name}".*upcoming-drain`);
+  if ('descent' in action) return new RegExp(`"${action.node}","${action.descent}"`);
   if ('install' in action || 'reboot' in action) return new RegExp(`"${action.node}","(upgrade|rollback|reboot)"`);
   return null;
 }

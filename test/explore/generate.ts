@@ -47,7 +47,7 @@ const whimNames: readonly UserWhim['does'][] = [
 ];
 
 /** The step is a prime that is larger than any list, so neighbours in the list are far apart in the seeds. */
-const takeInTurn = <T>(all: readonly T[], seed: number): T => all[(seed * 163) % all.length] as T;
+export const takeInTurn = <T>(all: readonly T[], seed: number): T => all[(seed * 163) % all.length] as T;
 
 /** The order of a plan: the etcd leader is the last of the control planes. */
 function listTurns(story: Story): readonly string[] {
@@ -82,7 +82,7 @@ function listCourses(kind: FaultKindName): readonly StoryFault['course'][] {
   return isHidden ? ['lasts', 'lasts', 'lasts', 'passes'] : ['lasts', 'lasts', 'passes', 'passes', 'comes and goes'];
 }
 
-function generateFault(dice: Dice, story: Story, kind: FaultKindName): StoryFault {
+export function generateFault(dice: Dice, story: Story, kind: FaultKindName): StoryFault {
   const { below, pick } = dice;
   const { on, isHidden, isBrief, stages = anyStage } = getFaultKind({ kind });
   const time = isHidden ? ([0, 'start', 0] as const) : generateTime(dice, story, stages);
@@ -98,7 +98,7 @@ function generateFault(dice: Dice, story: Story, kind: FaultKindName): StoryFaul
 }
 
 /** Most faults lie between two features, so a whim often comes while a fault is at work. */
-function generateWhim(dice: Dice, story: Story, does: UserWhim['does']): UserWhim {
+export function generateWhim(dice: Dice, story: Story, does: UserWhim['does']): UserWhim {
   const [confirmations, stage, seconds] = generateTime(dice, story, stagesByWhim[does] ?? []);
   const [near = 0] = story.faults[0]?.time ?? [];
   const isUndoing = does === 'rollback' || does === 'go back';
@@ -213,10 +213,12 @@ function generatePatience({ whims, seed }: Story): Pick<Story, 'patienceS'> {
   return leaves && below(5) < 2 ? { patienceS: pick([2, 2, 8, 60]) } : {};
 }
 
+export const generateStory = (seed: number): Story => addComputer(generateRun(seed));
+
 /** The user's computer has its own dice, too. */
-export function generateStory(seed: number): Story {
+export function addComputer(run: Story): Story {
+  const { seed } = run;
   const dice = createDice('computer', seed);
-  const run = generateRun(seed);
   const isSmall = run.output === 'screen' && createDice('terminal', seed).below(4) > 0;
   const hangsUp = run.whims.some(({ does }) => does === 'quits') && createDice('hangup', seed).below(3) === 0;
   const story: Story = {

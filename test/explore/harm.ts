@@ -17,9 +17,12 @@ const raceS = 30;
 /** The guard of a running talosctl needs this long to be sure that a member has gone. */
 const guardS = 15;
 /** The check before a command reads afresh, so it may miss only a fault that is younger than this. */
-const lastCheckMs = 3000;
+export const lastCheckMs = 3000;
 /** The user needs this long to type a confirmation. */
 const answerMs = 800;
+
+/** These confirm the current node: a worker, or the last control plane of the cluster. */
+export const namelessWords = ['y', 'homelab'];
 
 /** Whether talosctl can install on this node without rebooting it. */
 export const canSplitStep = ({ talosctl }: StoryRecord['story'], { version }: NodeTruth): boolean =>
@@ -44,9 +47,8 @@ export function listReboots({ actions, getTruth, moments }: StoryRecord) {
 function countConfirmations({ moments }: StoryRecord, { name }: NodeTruth, until: number): number {
   return moments.filter(({ at, act, run }) => {
     if (act?.kind !== 'confirms' || at > until) return false;
-    return (
-      act.word === name || act.word.startsWith('all ') || (act.word === 'y' && run?.plan.nodes[run.at]?.name === name)
-    );
+    const isCurrent = run?.plan.nodes[run.at]?.name === name;
+    return act.word === name || act.word.startsWith('all ') || (namelessWords.includes(act.word) && isCurrent);
   }).length;
 }
 
@@ -102,7 +104,7 @@ const getStartedAt = ({ events }: StoryRecord, at: number): number =>
   events.findLast((one) => one.at <= at && one.event.type === 'started')?.at ?? at;
 
 /** A command that the computer's sleep has held up goes on from what was known at its start. */
-function getDecidedAt(record: StoryRecord, at: number): number {
+export function getDecidedAt(record: StoryRecord, at: number): number {
   const startedAt = getStartedAt(record, at);
   return record.moments.some((one) => isAsleep(one) && one.at >= startedAt && one.at <= at) ? startedAt : at;
 }

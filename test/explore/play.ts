@@ -41,6 +41,7 @@ class Play {
   readonly moments: Moment[] = [];
   readonly #story: Story;
   readonly #lab: RunPractice;
+  readonly #openConsole: typeof openConsole;
   readonly #truth: ReturnType<typeof openTruth>;
   readonly #journal: ReturnType<typeof followJournal>;
   readonly #faults: FaultSchedule;
@@ -53,9 +54,10 @@ class Play {
   #hasFaults = false;
   #position = '';
 
-  constructor(story: Story, lab: RunPractice) {
+  constructor(story: Story, lab: RunPractice, open: typeof openConsole) {
     this.#story = story;
     this.#lab = lab;
+    this.#openConsole = open;
     this.#truth = openTruth(lab);
     this.#journal = followJournal(lab);
     this.#faults = new FaultSchedule(lab, story, this.#clock);
@@ -163,7 +165,7 @@ class Play {
     await pass(5000 + (this.moments.length % 4) * 10_000);
     await this.#awaitWaking();
     this.#note(emptyPage).act = { kind: 'stays away' };
-    this.#console = openConsole(this.#lab, this.#story, 'resume');
+    this.#console = this.#openConsole(this.#lab, this.#story, 'resume');
     await pass(3000);
     if (this.#truth.at(Date.now()).canReachTalos) return;
     // No run resumes before a node has reported the cluster's ID.
@@ -255,7 +257,7 @@ class Play {
   /** @param hasFaults - false for a run that only prepares the story */
   async run(command: Command, hasFaults: boolean): Promise<void> {
     await this.#console?.terminal.close();
-    this.#console = openConsole(this.#lab, this.#story, command);
+    this.#console = this.#openConsole(this.#lab, this.#story, command);
     for (let isFirst = true; await this.#plan(); isFirst = false) {
       this.#hasFaults = hasFaults;
       if (hasFaults && isFirst) this.#clock.mark();
@@ -298,8 +300,9 @@ class Play {
   }
 }
 
-export async function playStory(story: Story): Promise<StoryRecord> {
-  const play = new Play(story, await openCluster(story));
+/** @param open - starts talos-tui, and knows the way to the story's run */
+export async function playInCluster(story: Story, lab: RunPractice, open: typeof openConsole): Promise<StoryRecord> {
+  const play = new Play(story, lab, open);
   const api = watchApiWrites();
   try {
     if (story.task === 'upgrade and go back') await play.run('upgrade', false);
@@ -309,6 +312,9 @@ export async function playStory(story: Story): Promise<StoryRecord> {
   }
   return play.toRecord(api.writes);
 }
+
+export const playStory = async (story: Story): Promise<StoryRecord> =>
+  playInCluster(story, await openCluster(story), openConsole);
 
 export const judgeStory = (record: StoryRecord) => applyRules(storyRules, record);
 

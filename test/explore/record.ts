@@ -111,7 +111,8 @@ export const listFaultsAtWork = ({ faults, run }: Moment): readonly StoryFault[]
   });
 
 /** When the first fault or wilful act came. It is infinite if there was none. */
-export function getCalmEnd({ moments }: StoryRecord): number {
+export function getCalmEnd({ moments, story }: StoryRecord): number {
+  if (story.isDoomed) return 0;
   const index = moments.findIndex((one) => isWilful(one) || listFaultsAtWork(one).length > 0);
   return index < 0 ? Number.POSITIVE_INFINITY : Number(moments[Math.max(0, index - 1)]?.at);
 }
@@ -121,7 +122,8 @@ export const isCalm = (record: StoryRecord, at = Number.MAX_SAFE_INTEGER): boole
 /** Whether the step in progress is undisturbed, whatever has happened to earlier ones. */
 export function isStepCalm(record: StoryRecord, at: number): boolean {
   if (isCalm(record, at)) return true;
-  const { moments } = record;
+  const { moments, story } = record;
+  if (story.isDoomed) return false;
   const from = moments.findLastIndex((one) => one.at < at && one.act?.kind === 'confirms');
   const to = moments.findIndex((one) => one.at > at);
   const { run, truth } = moments[from] ?? {};

@@ -48,6 +48,8 @@ export interface Story extends StoryCluster {
   readonly hangsUp?: boolean;
   /** How long the user lets talos-tui stay for an uncordon. Then they press Ctrl+C, or reconnect after a hangup. */
   readonly patienceS?: number;
+  /** The task itself goes wrong, even without a fault. */
+  readonly isDoomed?: boolean;
   /** For what the user does by chance. */
   readonly seed: number;
 }
