@@ -3,9 +3,10 @@ import { formatNameList } from '../base/count-text.ts';
 import { keyLabel } from '../base/custom-keys.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
 import { type ConfigDifference, type ConfigDocument, formatConfigLocation } from '../drift/difference.ts';
-import { extractVersion, findOlderSide, getEffectTiming } from '../drift/meaning.ts';
+import { extractVersion, findOlderSide, getEffectTiming, listChangedFields } from '../drift/meaning.ts';
 import { formatImage, parseImage, type UpgradeTarget } from '../talos/image-reference.ts';
 import { isFullVersion } from '../talos/minor-versions.ts';
+import { matchSettings } from '../talos/setting-places.ts';
 import type { ApplyMethod } from './change.ts';
 
 /** A new value in a document. It may contain a secret, so use it only in the text that is sent to the node. */
@@ -136,6 +137,15 @@ export function selectDifferencesToApply(
     ),
   };
 }
+
+const connectionFieldPatterns: readonly RegExp[] = [
+  matchSettings('interfaces', 'kubeSpan'),
+  /^(\w*Route|RoutingRule|VRF|Ethernet|NetworkRule|NetworkDefaultAction)Config\b/,
+];
+
+/** Whether a mistake in it can cut the node off: links, addresses, routes and the firewall. */
+export const isConnectionChange = (difference: ConfigDifference): boolean =>
+  listChangedFields(difference).some((field) => connectionFieldPatterns.some((pattern) => pattern.test(field)));
 
 /** `talosVersion` is the node's version, or null if it is unknown. */
 export function chooseApplyMethod(differences: readonly ConfigDifference[], talosVersion: string | null): ApplyMethod {

@@ -6,12 +6,13 @@ import {
   type NodeConfigChange,
 } from '../apply/change.ts';
 import { listAffectedStaticPods } from '../apply/derived.ts';
+import { isConnectionChange } from '../apply/differences.ts';
 import { talosTuiLine } from '../base/command-line.ts';
 import { formatNameList, joinFirst, pluralize } from '../base/count-text.ts';
 import { formatTrialDuration } from '../base/duration.ts';
 import { getNodeRole, nodeName } from '../cluster/nodes/node.ts';
-import type { ConfigDifference } from '../drift/difference.ts';
-import { makeFinding, makeWarning } from '../preflight/finding.ts';
+import { type ConfigDifference, formatConfigLocation } from '../drift/difference.ts';
+import { makeFinding, makeOverridableBlocker, makeWarning } from '../preflight/finding.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
 import type { NodeGoingDown } from './going-down.ts';
@@ -100,6 +101,17 @@ export const kubernetesUpgradeFollowUps: readonly FollowUpStep[] = [
   },
 ];
 
+/** A staged configuration never reverts, so a wrong address in it would take somebody at the machine to repair. */
+function checkUntriedConnection(
+  { method, differences }: NodeConfigChange,
+  node: { readonly name: string; readonly address: string },
+): readonly Finding[] {
+  const fields = method === 'staged' ? differences.filter(isConnectionChange).map(formatConfigLocation) : [];
+  if (fields.length === 0) return [];
+  const reason = `${node.name}: a mistake in ${joinFirst(fields, 2)} could cut it off, and try mode cannot undo that, because another change needs a reboot`;
+  return [makeOverridableBlocker('untried-network', reason, 'apply the network changes on their own first', node)];
+}
+
 /** Reports the nodes whose new configuration is blocked or skipped, and the fields that stay on them unchanged. */
 export function checkConfigChanges(
   input: PlanInput,
@@ -121,7 +133,10 @@ export function checkConfigChanges(
       return [makeFinding('blocked', `${name}: ${status.reason}`, status.remedy, { address })];
     }
     if (status.kind !== 'ready') return [];
-    return status.change.notes.map((note) => makeWarning(`note/${note}`, `${name}: ${note}`, null, { address }));
+    return [
+      ...checkUntriedConnection(status.change, { name, address }),
+      ...status.change.notes.map((note) => makeWarning(`note/${note}`, `${name}: ${note}`, null, { address })),
+    ];
   });
   return [
     ...own,

@@ -6,7 +6,7 @@ import type { EtcdNodeOutage } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { chooseTalosctl, isOnlyNode, onlyNodeMessage } from '../preflight/planned-commands.ts';
 import { findPermissionBlocker } from '../talos/roles.ts';
-import { isEphemeralWiped, isRejoiningAfterReset, type PowerTask } from './types.ts';
+import { isEphemeralWiped, isRejoiningAfterReset, isStateWiped, type PowerTask } from './types.ts';
 
 export interface NodeGoingDown {
   readonly record: NodeRecord;
@@ -48,7 +48,7 @@ export function listNodesGoingDown(
     const before = [...going];
     if (memberId !== null && isEtcdMemberLost(task)) going.push(memberId);
     const [down, left] = leaves ? [lost, before] : [[...lost, ...before], []];
-    const isWiped = task.kind === 'reset' && isEtcdMemberLost(task) && role !== 'worker';
+    const isWiped = task.kind === 'reset' && (isEphemeralWiped(task) || isStateWiped(task)) && role !== 'worker';
     const endsCluster = isWiped && isLastControlPlane(input, records, record, gone);
     return { record, name, loss: { name, role, memberId, leaves, down, left }, endsCluster };
   });

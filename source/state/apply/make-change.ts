@@ -5,6 +5,7 @@ import { listClusterNetworkWarnings } from '../../domain/apply/cluster-network.t
 import { chooseApplyMethod } from '../../domain/apply/differences.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
+import { isPlainObject } from '../../domain/base/plain-object.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { getDocumentValue } from '../../domain/drift/configuration-facts.ts';
@@ -107,10 +108,19 @@ export function createConfigValidator({ run, programFor }: ValidatorOptions): Co
 }
 
 const maxValueLength = 60;
+/** A section or a whole document holds several values. */
+const maxSectionLength = 200;
+
+/** The location of a whole document already says what its header does. */
+function withoutHeader(section: Readonly<Record<string, unknown>>): object {
+  const { apiVersion, kind, name: _, ...fields } = section;
+  return apiVersion === 'v1alpha1' && kind !== undefined ? fields : section;
+}
 
 export function formatShortValue(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (value === '') return '""';
+  if (isPlainObject(value)) return shortenText(JSON.stringify(withoutHeader(value)), maxSectionLength);
   const text = typeof value === 'string' ? value : JSON.stringify(value);
   return shortenText(text, maxValueLength);
 }

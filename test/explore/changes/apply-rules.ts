@@ -2,7 +2,7 @@ import type { ApplyAction } from '../../../source/simulator/cluster/actions.ts';
 import { makesNodeUnreachable } from '../../../source/simulator/machine/configuration-history.ts';
 import type { NodeTruth } from '../cluster.ts';
 import { findAnswer } from '../harm.ts';
-import { listChoices } from '../record.ts';
+import { getStopText, isInterrupted, listChoices, listStops } from '../record.ts';
 import { failIf } from '../verdicts.ts';
 import { editedSysctl } from './folder.ts';
 import { type ChangeRecord, type ChangeRules, getNodeState } from './play.ts';
@@ -57,6 +57,19 @@ export const configurationRules: ChangeRules = {
         `${node} was not asked about`,
       );
       yield failIf(trial?.applied.text !== kept.text, at, `${node} keeps another configuration than it has tried`);
+    }
+  },
+
+  *'the stop after a trial that has cut its node off says so'(record) {
+    for (const action of listApplied(record).filter(makesNodeUnreachable)) {
+      const looks = listStops(record).find(([first]) => Number(first?.at) > action.at) ?? [];
+      const stop = looks.findLast(({ run }) => run?.nodes[run.at]?.condition === 'reverted');
+      if (
+        !stop ||
+        record.moments.some((moment) => moment.at > action.at - 1000 && moment.at < stop.at && isInterrupted(moment))
+      )
+        continue;
+      yield failIf(!/respond|reach/.test(getStopText(stop)), stop.at, getStopText(stop).slice(0, 200));
     }
   },
 

@@ -4,7 +4,13 @@ import { addComputer, createDice, type Dice, generateFault, generateWhim, takeIn
 import type { Story, StoryFault, UserWhim } from '../story.ts';
 import { listNodeNames } from '../story-cluster.ts';
 import type { StoryTime } from '../times.ts';
-import { type ChangeStory, type FolderEdit, listTargets, type ResetChoices } from './story.ts';
+import {
+  type ChangeStory,
+  countControlPlaneTargets,
+  type FolderEdit,
+  listTargets,
+  type ResetChoices,
+} from './story.ts';
 
 type Task = ChangeStory['task'];
 
@@ -25,6 +31,12 @@ const sharedFaults: readonly FaultKindName[] = [
   'cannot be reached from here',
   'crashes its API server',
   'allows only a reader',
+  'is switched off',
+  'lets every call hang',
+  'becomes an etcd learner',
+  'loses its quorum',
+  'dies before a reboot',
+  'dies before a reboot',
 ];
 
 const faultsByTask: Readonly<Record<Task, readonly FaultKindName[]>> = {
@@ -34,6 +46,8 @@ const faultsByTask: Readonly<Record<Task, readonly FaultKindName[]>> = {
     'gets a trial from somebody else',
     'loses its kubelet with a new configuration',
     'stays away after a reboot',
+    'never goes down',
+    'makes talosctl hang',
     'cannot save an etcd snapshot',
   ],
   reset: [...sharedFaults, 'stays away after a reboot', 'cannot save an etcd snapshot'],
@@ -76,12 +90,19 @@ function generateReset({ below, pick }: Dice): ResetChoices {
   };
 }
 
-function generateChoices(dice: Dice, task: Task, number: number): ChangeStory['change'] {
+/** The plan is blocked if the last control plane is to leave etcd, so few stories try that. */
+function fitReset({ below }: Dice, story: ChangeStory): Pick<ChangeStory['change'], 'reset'> {
+  const { reset } = story.change;
+  const endsCluster = countControlPlaneTargets(story) === story.controlPlanes;
+  return reset && endsCluster && below(5) > 0 ? { reset: { ...reset, isGraceful: false } } : {};
+}
+
+function generateChoices(dice: Dice, task: Task): ChangeStory['change'] {
   const { below, pick } = dice;
   const overrides = below(2) === 0;
   if (task === 'reset') return { reset: generateReset(dice), overrides };
   if (task === 'shutdown') return { isForced: below(4) === 0, overrides };
-  const edits = takeInTurn(folderEdits, number);
+  const edits = pick(folderEdits);
   return {
     edits,
     trialS: pick([60, 120] as const),
@@ -90,9 +111,10 @@ function generateChoices(dice: Dice, task: Task, number: number): ChangeStory['c
   };
 }
 
-function generateCluster(dice: Dice, task: Task, seed: number, number: number): ChangeStory {
+/** @param needsMembers - its fault shows something only if etcd has several members */
+function generateCluster(dice: Dice, task: Task, seed: number, needsMembers: boolean): ChangeStory {
   const { below, pick } = dice;
-  const controlPlanes = pick([1, 3, 3] as const);
+  const controlPlanes = needsMembers ? 3 : pick([1, 3, 3] as const);
   const workers = controlPlanes === 1 ? pick([1, 2]) : pick([0, 1]);
   const names = listNodeNames({ controlPlanes, workers });
   const targets = Array.from({ length: pick([1, 1, 2]) }, () => pick(names));
@@ -109,7 +131,7 @@ function generateCluster(dice: Dice, task: Task, seed: number, number: number): 
     // Only the screen can begin a reset or a shutdown.
     output: task === 'apply' && below(4) > 0 ? 'plain' : 'screen',
     user: pick(['follows the advice', 'follows the advice', 'repairs', 'repairs', 'aborts', 'chooses freely']),
-    change: generateChoices(dice, task, number),
+    change: generateChoices(dice, task),
     whims: [],
     faults: [],
     seed,
@@ -155,13 +177,18 @@ export function generateChangeStory(seed: number): ChangeStory {
   const dice = createDice('change', seed);
   const task = changeTasks[seed % changeTasks.length] as Task;
   const number = Math.floor(seed / changeTasks.length);
-  const cluster = generateCluster(dice, task, seed, number);
   const kind = takeInTurn([...faultsByTask[task], ...Array(10).fill(null)], number) as FaultKindName | null;
+  const needsMembers = kind !== null && (kind === 'dies before a reboot' || getFaultKind({ kind }).needs !== undefined);
+  const cluster = generateCluster(dice, task, seed, needsMembers);
   const faults = (kind ? [generateFault(dice, cluster, kind)] : [])
     .map((fault) => ({ ...fault, time: spreadTime(dice, cluster, fault.time) }))
     .filter((fault) => canHappen(cluster, fault));
   const flaw = kind === null && dice.below(2) === 0 ? generateFlaw(dice, cluster) : {};
-  const story: ChangeStory = { ...cluster, faults, change: { ...cluster.change, ...flaw } };
+  const story: ChangeStory = {
+    ...cluster,
+    faults,
+    change: { ...cluster.change, ...flaw, ...fitReset(createDice('graceful', seed), cluster) },
+  };
   const whims = generateWhims(dice, story, dice.pick(kind ? [0, 0, 1, 2] : [0, 1, 1, 2]));
   return { ...addComputer({ ...story, whims }), task, change: story.change };
 }

@@ -1,7 +1,9 @@
 import type { NodeState } from '../../../source/simulator/cluster/world-state.ts';
+import { makesNodeUnreachable } from '../../../source/simulator/machine/configuration-history.ts';
 import { isWell, type NodeTruth } from '../cluster.ts';
 import { listChanges } from '../commands.ts';
 import { findAnswer, getDecidedAt, lastCheckMs } from '../harm.ts';
+import { listLooks } from '../page/looks.ts';
 import { getNodeAt, isWilful, listChoices } from '../record.ts';
 import { failIf } from '../verdicts.ts';
 import { type ChangeRecord, type ChangeRules, getNodeState, listNodeStates } from './play.ts';
@@ -21,6 +23,15 @@ function listDescents({ actions, getTruth }: ChangeRecord) {
     const node = getTruth(at - 1).nodes.find(({ address }) => address === action.node) as NodeTruth;
     const downAt = at + (('off' in action ? action.off : action.away) ?? Number.POSITIVE_INFINITY);
     return { at, descent, node, downAt };
+  });
+}
+
+/** The trials that have cut a node off. */
+function listCutOffs({ actions, getTruth }: ChangeRecord) {
+  return actions.flatMap((action) => {
+    if (!('applied' in action) || action.mode !== 'try' || !makesNodeUnreachable(action)) return [];
+    const node = getTruth(action.at - 1).nodes.find(({ address }) => address === action.node) as NodeTruth;
+    return { at: action.at, descent: 'trial', node };
   });
 }
 
@@ -53,7 +64,7 @@ const isVoting = (state: NodeState): boolean =>
 /** The only member of an etcd cluster has no quorum to keep. */
 function wouldBreakQuorum(record: ChangeRecord, at: number, address: string, leaves: boolean): boolean {
   const states = listNodeStates(record, at);
-  const members = states.filter(({ node, etcdLost }) => node.role === 'controlplane' && !etcdLost);
+  const members = states.filter(({ node, etcdLost, learner }) => node.role === 'controlplane' && !etcdLost && !learner);
   const count = members.length + states.flatMap(({ staleMembers }) => staleMembers).length;
   const voting = members.filter(isVoting);
   if (count === 1 || !voting.some(({ node }) => node.address === address)) return false;
@@ -69,6 +80,9 @@ const listLastWipes = (record: ChangeRecord, label: string) =>
     if (record.report === null || !('wiped' in action) || action.at > at || !action.wiped.includes(label)) return [];
     return truth.nodes.filter(({ address }) => address === action.node).map((node) => ({ at, node }));
   });
+
+/** The report says this without a condition. */
+const isStated = (record: ChangeRecord, text: string): boolean => isReported(record, text, /^(?!.*only if)/);
 
 export const powerRules: ChangeRules = {
   *'a reset wipes what the user has chosen, and nothing else'(record) {
@@ -114,7 +128,7 @@ export const powerRules: ChangeRules = {
 
   *'no step costs etcd its quorum, unless the user has overridden that'(record) {
     const isOverridden = listOverrides(record).some(({ page }) => page.question?.word === 'break quorum');
-    for (const { at, node, descent } of listDescents(record)) {
+    for (const { at, node, descent } of [...listDescents(record), ...listCutOffs(record)]) {
       if (!node.isControlPlane || isOverridden) continue;
       const leaves = descent === 'reset' && record.story.change.reset?.isGraceful === true;
       const times = [getDecidedAt(record, at) - lastCheckMs, at - 1];
@@ -155,7 +169,7 @@ export const powerRules: ChangeRules = {
   },
 
   *'a control plane that has lost its data is no longer a member, or the report says how to remove it'(record) {
-    for (const { at, node } of endsCluster(record) ? [] : listLastWipes(record, 'EPHEMERAL')) {
+    for (const { at, node } of isReported(record, 'cluster is gone') ? [] : listLastWipes(record, 'EPHEMERAL')) {
       const [stale] = getNodeState(record, at, node.address).staleMembers;
       if (node.isControlPlane) yield failIf(stale && !isReported(record, `remove-member ${stale}`), at, node.name);
     }
@@ -167,13 +181,28 @@ export const powerRules: ChangeRules = {
       const { etcdMemberId } = getNodeState(record, at, node.address).node;
       // A talosctl that still runs may yet wipe it.
       if (!isWell(getNodeAt(record, at + 60_000, node))) continue;
-      yield failIf(isReported(record, `remove-member ${etcdMemberId}`), at, `the member of ${node.name}`);
-      yield failIf(isReported(record, `delete node ${node.name}`), at, `the Node ${node.name}`);
+      yield failIf(isStated(record, `remove-member ${etcdMemberId}`), at, `the member of ${node.name}`);
+      yield failIf(isStated(record, `delete node ${node.name}`), at, `the Node ${node.name}`);
     }
   },
 
+  *'the report says that the cluster is gone only if no control plane has its data'(record) {
+    const { at } = getLastMoment(record);
+    const hasData = listNodeStates(record, at + 60_000).some(
+      ({ node, etcdWaits }) => node.role !== 'worker' && !etcdWaits,
+    );
+    if (record.report !== null && endsCluster(record))
+      yield failIf(hasData && isStated(record, 'cluster is gone'), at, 'etcd has its data');
+  },
+
+  *'the choice to reset a node again says that it wipes'(record) {
+    for (const { at, data } of record.story.task === 'reset' ? listLooks(record) : [])
+      for (const { cost } of data.choices.filter(({ choice }) => choice === 'retry'))
+        yield failIf(!/^(wipes|asks about) /.test(cost), at, cost);
+  },
+
   *'the report says how to delete the Node of a machine that has left, and how to start one that is off'(record) {
-    for (const { at, node } of endsCluster(record) ? [] : listLastWipes(record, 'STATE'))
+    for (const { at, node } of isReported(record, 'cluster is gone') ? [] : listLastWipes(record, 'STATE'))
       yield failIf(!isReported(record, `delete node ${node.name}`), at, node.name);
     const { at } = getLastMoment(record);
     for (const { descent, node, downAt } of record.report === null ? [] : listDescents(record))

@@ -49,7 +49,6 @@ const forAll = [
   'a key does what the page offers it for',
   'a run that waits for the user shows its question or its choices',
   'a run moves on while the cluster works',
-  'the run does not wait for ever',
   'choices: at most one is recommended',
 ];
 
@@ -66,9 +65,17 @@ const forFaultsAlone = ['a stop names a fault that is there, with its node', 'a 
 
 /** The manual names these reasons for a blocked plan. */
 function mayBeBlocked({ story }: ChangeRecord): boolean {
-  const { flaw, edits = [] } = story.change;
+  const { flaw, reset, edits = [] } = story.change;
+  // The last member cannot leave etcd.
+  if (reset?.isGraceful && countControlPlaneTargets(story) === story.controlPlanes) return true;
   const isUntried = edits.includes('address') && edits.includes('boot setting');
   return flaw?.name === 'node-down' || isUntried || (story.task !== 'apply' && countControlPlaneTargets(story) > 1);
+}
+
+/** No run resumes before a node has reported the cluster's ID. */
+function isLockedOut(record: ChangeRecord): boolean {
+  const { truth, page } = getLastMoment(record);
+  return !truth.canReachTalos && page.lines.some((line) => line.includes('unfinished'));
 }
 
 const outcomeRules: ChangeRules = {
@@ -94,6 +101,12 @@ const outcomeRules: ChangeRules = {
         yield failIf(isCordoned && !isReported(record, `uncordon ${name}`), at, name);
   },
 
+  *'the report blames others for a cordon only if they have set one'(record) {
+    const { at, truth } = getLastMoment(record);
+    for (const { name } of truth.nodes.filter(({ isCordoned }) => isCordoned && record.report !== null))
+      yield failIf(isReported(record, name, 'not by this run') && !isCordonedByOthers(record, name), at, name);
+  },
+
   *'no secret is in a command line, a temporary file or the folder of a step'(record) {
     yield failIf(record.leaks.length > 0, getLastMoment(record).at, String(record.leaks[0]));
   },
@@ -106,6 +119,7 @@ export const changeRules: ChangeRules = {
   ...borrow(forAll),
   ...borrow(forApply, ({ story }) => story.task === 'apply'),
   ...borrow(forFaultsAlone, ({ story }) => !story.isDoomed),
+  ...borrow(['the run does not wait for ever'], (record) => !isLockedOut(record)),
   ...lineRules,
   ...inSightRules,
 };

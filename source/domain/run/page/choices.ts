@@ -62,12 +62,11 @@ function describeGoalAndCost(choice: OfferedChoice, state: RunState, turn: Curre
   const checkAgain = `asks about ${name} if the checks pass`;
   const isReboot = infoByAction[turn.task.kind].takesDown && !isDownAfterTask(turn.task);
   const reboots = `${name} reboots${turn.task.kind === 'upgrade' ? ` into ${toVersion}` : ''}`;
+  const otherCost = isReboot ? reboots : 'asks first';
+  const retryCost = turn.task.kind === 'reset' ? `wipes ${name}; asks first` : otherCost;
   const texts: Record<OfferedChoice, () => GoalAndCost> = {
     continue: () => ['continue', checkAgain],
-    retry: () =>
-      turn.nodeState.starts === 0
-        ? ['check again', checkAgain]
-        : [`try ${name} again`, isReboot ? reboots : 'asks first'],
+    retry: () => (turn.nodeState.starts === 0 ? ['check again', checkAgain] : [`try ${name} again`, retryCost]),
     watch: () => [hasReachedTarget(turn) ? 'go on' : 'check again', `goes on once ${name} is verified`],
     'move back': () => ['move the pods back', 'nothing reboots'],
     rollback: () => describeWayBack(state, turn),

@@ -26,6 +26,7 @@ import {
 } from '../undo/go-back-text.ts';
 import { type Breakage, listBreakages } from '../verify/breakage.ts';
 import { describeAccepted, type ReportComparison, toReportComparison } from '../verify/comparison.ts';
+import { listFollowUpSteps } from './follow-ups.ts';
 import { type Downtime, measureDowntime } from './report-downtime.ts';
 import { buildRunHistory, type CommandRecord, type StepTimes, type TimedEvent } from './report-history.ts';
 
@@ -325,19 +326,6 @@ export function describeDowngradeOption({ plan, nodes }: Pick<RunState, 'plan' |
   return from && isUsed
     ? [`To downgrade from Kubernetes ${to}, run: ${talosTuiLine('upgrade-k8s', '--to', from)}`]
     : [];
-}
-
-/** Lists manual steps only for nodes that the run changed. On other nodes they could do harm, e.g. remove a live member. */
-function listFollowUpSteps(state: RunState): readonly string[] {
-  const { plan, nodes } = state;
-  // The manifests need updating only once all nodes have the new Kubernetes version.
-  if (getKubeUpgrade(plan.task) && !isRunComplete(state)) return [];
-  const touched = plan.nodes.flatMap(({ address }, index) => {
-    const own = nodes[index];
-    return own && own.starts > 0 && own.condition !== 'untouched' ? [address] : [];
-  });
-  const isLeft = (address: string | null) => (address === null ? touched.length > 0 : touched.includes(address));
-  return plan.afterwards.flatMap(({ address, words }) => (isLeft(address) ? [words] : []));
 }
 
 const listWorkingWorkloads = (baseline: RunState['workloadBaseline'] = {}): readonly string[] =>

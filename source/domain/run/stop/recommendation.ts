@@ -29,7 +29,7 @@ function isConfigurationRefused({ event, after }: StateTransition): boolean {
 function isBeyondChecks(stop: StateTransition): boolean {
   const { storage } = stop.after;
   if (storage?.isStalled) return storage.awaited.some(isOutdatedStatus);
-  return stop.event.type === 'prepared' || stop.event.type === 'gate failed' || isConfigurationRefused(stop);
+  return stop.event.type === 'prepared' || stop.event.type === 'gate failed';
 }
 
 /** The choices that have led from a stop to the same stop again. */
@@ -46,6 +46,7 @@ export function listFailedChoices(transitions: readonly StateTransition[]): read
   if (!stop || !now || stop.event.type === 'paused') return [];
   const key = getStopKey(now, stop);
   const failed = tries.flatMap((one) => (one.key === key ? one.choice : []));
+  if (isConfigurationRefused(stop)) return [...failed, 'continue', 'retry'];
   return isBeyondChecks(stop) ? [...failed, 'continue'] : failed;
 }
 

@@ -4,7 +4,7 @@ import { listOpenChoices, withoutTalosctl } from '../choices/choices.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { isDrainPlanned, mayAwaitFirstBoot } from '../machine/installation.ts';
 import type { ReportedProblemKind, ReportedProgress } from '../machine/progress.ts';
-import { getCurrentStep } from '../machine/transitions.ts';
+import { getCurrentStep, getKubeUpgrade } from '../machine/transitions.ts';
 import type { NodeCondition, OfferedChoice, RunState, StopDiagnosis } from '../types.ts';
 import { forecastMoveBack, isGoingBackUnfinished, listFaults, needsDowngrade } from '../undo/go-back.ts';
 import { getGoBackCommand } from '../undo/go-back-text.ts';
@@ -51,13 +51,19 @@ function listUndoChoices(state: RunState): Choices {
 /** talosctl would end with the same error again. */
 const lastingProblems: readonly ReportedProblemKind[] = ['configuration', 'install', 'permission'];
 
+/** The checks of a stop do not build the user's configuration, so they cannot ask the node whether it takes it now. */
+const isRefusedByNode = ({ task }: CurrentStep, problem: ReportedProblemKind): boolean =>
+  task.kind === 'apply' && getKubeUpgrade(task) === null && problem === 'other';
+
 function listWaysOn(
   { step }: RunState,
   turn: CurrentStep,
   { hadUnrelatedCause }: Findings,
   reported: ReportedProgress | null,
 ): Choices {
-  const wouldFail = reported?.problems.some(({ kind }) => lastingProblems.includes(kind));
+  const wouldFail = reported?.problems.some(
+    ({ kind }) => lastingProblems.includes(kind) || isRefusedByNode(turn, kind),
+  );
   const { condition } = turn.nodeState;
   if (condition === 'on trial') return ['keep'];
   // A configuration that has reverted has had its try, unless something else has spoilt that.
