@@ -12,7 +12,7 @@ import { formatNameList, joinFirst, pluralize } from '../base/count-text.ts';
 import { formatTrialDuration } from '../base/duration.ts';
 import { getNodeRole, nodeName } from '../cluster/nodes/node.ts';
 import { type ConfigDifference, formatConfigLocation } from '../drift/difference.ts';
-import { makeFinding, makeOverridableBlocker, makeWarning } from '../preflight/finding.ts';
+import { makeFinding, makeWarning } from '../preflight/finding.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
 import type { NodeGoingDown } from './going-down.ts';
@@ -109,7 +109,8 @@ function checkUntriedConnection(
   const fields = method === 'staged' ? differences.filter(isConnectionChange).map(formatConfigLocation) : [];
   if (fields.length === 0) return [];
   const reason = `${node.name}: a mistake in ${joinFirst(fields, 2)} could cut it off, and try mode cannot undo that, because another change needs a reboot`;
-  return [makeOverridableBlocker('untried-network', reason, 'apply the network changes on their own first', node)];
+  const remedy = 'apply the network changes on their own first';
+  return [makeFinding('blocked', reason, remedy, { address: node.address, key: 'untried-network' })];
 }
 
 /** Reports the nodes whose new configuration is blocked or skipped, and the fields that stay on them unchanged. */

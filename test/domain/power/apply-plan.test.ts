@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ApplyMethod } from '../../../source/domain/apply/change.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
+import type { ConfigDifference } from '../../../source/domain/drift/difference.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import { buildPlanPage } from '../../../source/views/plan-page.ts';
 import { ok, readAt } from '../../helpers/nodes.ts';
@@ -9,9 +10,14 @@ import { controlPlanes, makeInput, workers } from '../../helpers/plans.ts';
 const worker = '10.0.1.1';
 
 /** A plan that gives the node a new configuration in this way. */
-function planFor(method: ApplyMethod, nodes: readonly NodeRecord[], address: string) {
+function planFor(
+  method: ApplyMethod,
+  nodes: readonly NodeRecord[],
+  address: string,
+  differences: readonly ConfigDifference[] = [],
+) {
   const input = makeInput({ nodes });
-  const change = { differences: [], lines: ['machine.env: A → B'], notes: [], method };
+  const change = { differences, lines: ['machine.env: A → B'], notes: [], method };
   const survey = { ...input.survey, changes: { [address]: { kind: 'ready', change } as const } };
   const task = { kind: 'apply', source: 'folder', trial: 120, kubernetes: false } as const;
   return buildPowerPlan({ ...input, survey }, { task, addresses: [address], overrides: [] });
@@ -47,6 +53,22 @@ it.each(['trial', 'staged'] as const)('allows applying a fix to a machine that i
   });
   expect(verdict).toBe('ready');
 });
+
+it.each([
+  ['staged', 'LinkConfig', [], undefined, ['untried-network']],
+  ['staged', 'NetworkDefaultActionConfig', [], undefined, ['untried-network']],
+  ['staged', 'v1alpha1', ['machine', 'network'], { interfaces: [] }, ['untried-network']],
+  ['staged', 'v1alpha1', ['machine', 'network'], { nameservers: [] }, []],
+  ['trial', 'LinkConfig', [], undefined, []],
+] as const)(
+  'blocks a network change only if no trial protects it (%s, %s %j %j)',
+  (method, kind, path, folder, keys) => {
+    const difference = { kind, name: null, path, folder, node: undefined, isSecret: false };
+    const { checks } = planFor(method, [...controlPlanes(3), ...workers(1)], worker, [difference]);
+    const blockers = checks.flatMap(({ findings }) => findings).filter(({ status }) => status === 'blocked');
+    expect(blockers.map(({ key }) => key)).toEqual(keys);
+  },
+);
 
 it('Talos in a container accepts only changes that need no reboot', () => {
   const version = ok({ talosVersion: 'v1.13.3', architecture: 'amd64', platform: 'container' });

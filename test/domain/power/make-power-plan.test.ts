@@ -437,6 +437,13 @@ describe('a reset', () => {
     expect(kept.nodes[0]?.does).toContain('It reboots with its configuration and waits for an etcd bootstrap.');
   });
 
+  it('of only the user disks of the last control plane does not end the cluster', () => {
+    const task = { ...reset, graceful: false, wipeMode: 'user-disks', userDisks: ['/dev/sdb'] } as PowerTask;
+    const plan = planOf(task, ['10.0.0.1'], { nodes: controlPlanes(1) });
+    expect(plan.nodes[0]?.confirmation).toBe('name');
+    expect(plan.afterwards).toEqual([]);
+  });
+
   it('of a worker also requires typing its name, and does not mention etcd', () => {
     const nodes = [...controlPlanes(3), ...workers(1)];
     const plan = planOf({ ...reset, graceful: false } as PowerTask, ['10.0.1.1'], { nodes });

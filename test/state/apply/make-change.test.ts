@@ -44,6 +44,15 @@ describe('a new configuration', () => {
     });
   });
 
+  it('shows the values of a new document instead of its header', () => {
+    const made = make(
+      `${node}---\napiVersion: v1alpha1\nkind: LinkConfig\nname: eth0\naddresses: [{address: 10.0.0.9/24}]\n`,
+    );
+    expect(made).toMatchObject({
+      status: { change: { lines: ['LinkConfig eth0: {"addresses":[{"address":"10.0.0.9/24"}]} (new)'] } },
+    });
+  });
+
   it('lists removed fields and replaced list entries before other changes', () => {
     const there = documentsOf(`${node}  time: {servers: [a, own]}\n`);
     const text = 'machine:\n  type: worker\n  sysctls: {vm.swappiness: "10"}\n  time: {servers: [a, b]}\n';

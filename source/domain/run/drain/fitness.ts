@@ -6,7 +6,7 @@ import type { NodeBaseline, WorkloadPod, WorkloadReading } from '../../judge/typ
 import { toWorkloadKey } from '../../kubernetes/workload.ts';
 import { stepDefinitionByKind } from '../kinds.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
-import type { NodeObservation, RunState, StepAttempt, WorkloadReport } from '../types.ts';
+import type { NodeCondition, NodeObservation, RunState, StepAttempt, WorkloadReport } from '../types.ts';
 import { isEmptied } from '../undo/undo-state.ts';
 import { hasRebooted, listHealthFaults } from '../verify/health.ts';
 import { isCordonedUntilFit, isCordonInherited } from './own-cordon.ts';
@@ -90,6 +90,9 @@ function wasUnfitBefore(step: StepAttempt): boolean {
   return isCordonInherited(step) && (condition === 'not as planned' || isAwaitingAgents(observation));
 }
 
+/** The node is back on its previous system, or has its previous configuration. */
+const previousConditions: readonly NodeCondition[] = ['rolled back', 'reverted'];
+
 /** Whether the current node may take pods again. What is unknown counts as unfit. */
 export function isFitForPods(run: RunState, seen: NodeObservation): boolean {
   const turn = getCurrentStep(run);
@@ -104,7 +107,7 @@ export function isFitForPods(run: RunState, seen: NodeObservation): boolean {
   const { judge, wanted } = stepDefinitionByKind[turn.task.kind];
   const { condition } = judge({ ...turn, step, before, now });
   const isOnPreviousSystem =
-    turn.task.kind === 'rollback' ? seen.version === before.version : condition === 'rolled back';
+    turn.task.kind === 'rollback' ? seen.version === before.version : previousConditions.includes(condition);
   return condition === wanted || isOnPreviousSystem;
 }
 

@@ -117,14 +117,14 @@ interface Replanned {
   readonly blocked: readonly string[];
   readonly warnings: readonly KeyedWarning[];
   readonly does?: readonly string[];
-  /** This check may stay unread. Any other blocks while it is being read. */
-  readonly optional?: RunCheck['id'];
+  /** These checks may stay unread. Any other blocks while it is being read. */
+  readonly optional?: readonly RunCheck['id'][];
 }
 
 function concludeRecheck({ node, input, bootId }: StepContext, own: Replanned): RecheckResult {
   const { checks, planned, does = [] } = own;
   const findings = checks.flatMap((check) => check.findings);
-  const reading = checks.filter(({ id, status }) => status === 'reading' && id !== own.optional);
+  const reading = checks.filter(({ id, status }) => status === 'reading' && !own.optional?.includes(id));
   const blocked = [
     ...own.blocked,
     ...describeBlockers(findings),
@@ -194,7 +194,8 @@ function recheckPower(context: StepContext, task: PowerStepTask, action: RunActi
       ...listUnknownCordon(context).map((text) => makeKeyedWarning('cordon-unknown', node.address, text)),
     ],
     does: [...describeConfigAfterReboot(run, task, action), ...(nodes[0]?.does ?? [])],
-    optional: 'kubernetes',
+    // A stop does not build the new configuration. Without that there is no command, so nothing can be confirmed.
+    optional: action === 'apply' ? ['kubernetes', 'configuration'] : ['kubernetes'],
   });
 }
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { describeRunChoice, listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import { advanceRun } from '../../../../source/domain/run/machine/state-machine.ts';
 import { getTrialDeadline } from '../../../../source/domain/run/machine/trial.ts';
+import { describeRunLeftovers } from '../../../../source/domain/run/recheck/leftovers.ts';
 import { saying } from '../../../helpers/reasons.ts';
 import { beforeApply, has } from '../apply-lab.ts';
 import type { Recorder } from '../recorder.ts';
@@ -17,6 +18,28 @@ function asked(): Recorder {
   run.check({ before: beforeApply('trial') });
   return run;
 }
+
+it('says that the configuration of a silent node is unknown, and how to find out', () => {
+  const run = applied('staged');
+  run.see(silent);
+  expect(describeRunLeftovers(run.state())).toContain(
+    'pi may have its new configuration in use, on trial or staged for its next reboot; check: talos-tui drift pi',
+  );
+});
+
+it.each([
+  ['until it reverts', [], ['during the trial: it did not respond, so the new configuration may have cut it off']],
+  ['only for a moment', [onTrial], []],
+])('blames a configuration for a silence only if that lasts: %s', (_, between, reasons) => {
+  const run = applied('trial');
+  run.see(silent);
+  for (const observation of between) {
+    run.see(observation);
+    run.choose('revert');
+  }
+  run.see(has('old', 'old'));
+  expect(run.state().nodes[0]).toMatchObject({ condition: 'reverted', reasons });
+});
 
 describe('when someone else ends a configuration trial, the run', () => {
   it("cancels the prompt to keep it, and reports the node's actual state", () => {

@@ -209,7 +209,7 @@ describe('a reset', () => {
       alsoLeft: [],
     });
     expect(report).toMatchObject({ task: 'reset', from: null, to: null });
-    expect(report.left).toContain('the Node object stays');
+    expect(report.left).toContain('This applies only if m1mac was wiped, so check that first. the Node object stays');
     expect(formatReportMarkdown(report)).toContain('# Reset of 3 nodes in homelab, ended early');
     expect(formatReportMarkdown(report)).not.toContain('Image:');
   });

@@ -115,12 +115,12 @@ describe('listFailedChoices', () => {
     expect(listFailed(...firstFailure, choose('retry'), ...attempt(5, 'yes', unchanged))).toEqual([]);
   });
 
-  it('has a continue after a refused configuration, which a stopped run does not offer to the node again', () => {
+  it('has a continue and a retry after a refused configuration, which a stopped run does not offer to the node again', () => {
     const stopAt = (found: object | null) => {
       const checked = { type: 'checked', blocked: ['refused'], found, address, ticket: 2 };
       return listFailedChoices(replay([prepared, checked], runPlan({ task: { ...apply, overrides: [] } })));
     };
-    expect(stopAt(foundAt(address))).toEqual(['continue']);
+    expect(stopAt(foundAt(address))).toEqual(['continue', 'retry']);
     expect(stopAt(null)).toEqual([]);
   });
 

@@ -1,0 +1,86 @@
+import { expect, it } from 'vitest';
+import { changes } from '../../explore/changes/family.ts';
+import type { ChangeStory } from '../../explore/changes/story.ts';
+import { lasting } from '../upgrade/play-story.ts';
+
+// Stories that the search has found, made as short as they can be. See docs/dev/tests.md.
+
+const shortest: ChangeStory = {
+  task: 'apply',
+  controlPlanes: 3,
+  workers: 0,
+  leftOut: ['ryzen', 'm1mac'],
+  applications: [],
+  hasStorage: false,
+  hasGate: false,
+  slowPart: null,
+  step: 'within 1.13',
+  output: 'screen',
+  user: 'follows the advice',
+  change: {},
+  faults: [],
+  whims: [],
+  seed: 0,
+};
+
+/** Expects the story to break no rule, and returns its transcript. */
+async function play(more: Partial<ChangeStory>): Promise<string> {
+  const { violations, transcript } = await changes.judge({ ...shortest, ...more });
+  expect(violations, transcript).toEqual([]);
+  return transcript;
+}
+
+it('lets a wrong address revert, and says that it has cut the node off', async () => {
+  const transcript = await play({ output: 'plain', change: { edits: ['address'], trialS: 60 } });
+  expect(transcript).toContain('LinkConfig eth0: {"addresses":[{"address":"192.0.2.9/24"}]} (new)');
+  expect(transcript).toContain('during the trial: it did not respond, so the new configuration may have cut it off');
+});
+
+it('recommends no retry of a configuration that its node refuses', async () => {
+  const transcript = await play({
+    change: { edits: ['sysctl'] },
+    faults: [lasting('refuses a configuration', 'intel', [0, 'question', 0])],
+  });
+  expect(transcript).toContain('Fix the cause, then choose "try intel again".');
+});
+
+it('uncordons a node that a reboot has taken back to its previous configuration', async () => {
+  const transcript = await play({
+    change: { edits: ['sysctl'] },
+    faults: [lasting('refuses a configuration', 'intel', [1, 'start', 0])],
+  });
+  expect(transcript).toMatch(/intel v1.13.2 down cordoned.*intel has reverted to its previous configuration/s);
+  expect(transcript).not.toContain('kubectl uncordon');
+});
+
+it('recommends going on with an apply that was resumed at a stop', async () => {
+  const transcript = await play({
+    output: 'plain',
+    change: { edits: ['sysctl'], trialS: 60 },
+    whims: [
+      { does: 'pauses', time: [0, 'question', 0] },
+      { does: 'is killed', time: [0, 'stop', 0] },
+    ],
+    faults: [{ ...lasting('dies', 'ryzen', [0, 'stop', 0]), course: 'passes', seconds: 60 }],
+  });
+  expect(transcript).not.toContain('still reading');
+  expect(transcript).toMatch(/^# .*, complete$/m);
+});
+
+it('says at the stop how to remove a member that a graceful reset has left, and that a retry wipes', async () => {
+  const transcript = await play({
+    task: 'reset',
+    change: {
+      reset: { isGraceful: true, reboots: false, system: 'EPHEMERAL', wipesUserDisk: true, savesSnapshot: true },
+      flaw: { name: 'etcd-stays', node: 'intel' },
+    },
+    whims: [{ does: 'stop waiting', time: [1, 'installation', 20] }],
+  });
+  expect(transcript).toMatch(/what now.*\n.*The etcd member of intel stays\. Remove it/);
+  expect(transcript).toMatch(/try intel again +wipes intel; asks first/);
+});
+
+it('shuts no control plane down once another has died during the question', async () => {
+  const transcript = await play({ task: 'shutdown', faults: [lasting('dies', 'ryzen', [0, 'question', 0])] });
+  expect(transcript).toContain('no node shut down');
+});
