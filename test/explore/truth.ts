@@ -138,11 +138,19 @@ export const truthRules: Rules = {
   },
 
   *'the header counts no broken node or etcd member as ready'(record) {
-    for (const { at, line, groups } of match(record, /nodes (?<nodes>\d+)\/\d.* etcd (?<etcd>\d+)\/\d/, 'lines')) {
-      const isTooHigh = ({ truth: { nodes } }: Moment): boolean =>
-        Number(groups.nodes) > nodes.filter((one) => one.isUp && one.hasKubelet).length ||
-        Number(groups.etcd) > nodes.filter((one) => one.isControlPlane && one.responds && one.hasEtcd).length;
-      yield failIf(hasHeld(record, at, lagsS.view, isTooHigh), at, line);
+    for (const { at, line, groups, moment } of match(
+      record,
+      /nodes (?<nodes>\d+)\/\d.* etcd (?<etcd>\d+)\/\d/,
+      'lines',
+    )) {
+      // Each node has a reading of its own, so one may come back just as another goes.
+      const countPossible = (isSo: (node: NodeTruth) => boolean): number =>
+        moment.truth.nodes.filter(({ name }) => !hasNodeBeen(record, at, lagsS.view, name, (node) => !isSo(node)))
+          .length;
+      const isTooHigh =
+        Number(groups.nodes) > countPossible((node) => node.isUp && node.hasKubelet) ||
+        Number(groups.etcd) > countPossible((node) => node.isControlPlane && node.responds && node.hasEtcd);
+      yield failIf(isTooHigh, at, line);
     }
   },
 

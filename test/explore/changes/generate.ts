@@ -118,12 +118,15 @@ function generateCluster(dice: Dice, task: Task, seed: number, needsMembers: boo
   const workers = controlPlanes === 1 ? pick([1, 2]) : pick([0, 1]);
   const names = listNodeNames({ controlPlanes, workers });
   const targets = Array.from({ length: pick([1, 1, 2]) }, () => pick(names));
+  const applications = pick([[], ['web'], ['web', 'valkey']] as const);
+  // The simulated budget of web counts nodes, so one that stays away would block the next.
+  const hasWeb = task === 'apply' || new Set(targets).size === 1;
   return {
     task,
     controlPlanes,
     workers,
     leftOut: names.filter((name) => !targets.includes(name)),
-    applications: pick([[], ['web'], ['web', 'valkey']] as const),
+    applications: applications.filter((name) => hasWeb || name !== 'web'),
     hasStorage: false,
     hasGate: false,
     slowPart: null,

@@ -102,9 +102,11 @@ const describerByCondition: Readonly<Record<NodeCondition, ConditionDescriber>> 
     'On trial: it has the new configuration.',
     'Unless you keep it, it reverts to its previous configuration.',
   ],
-  'on trial, without an end': () => [
+  'on trial, without an end': (_node, { action }) => [
     'On trial, no timeout: something else was applied, and that stopped the timer.',
     'The new configuration stays active until the next reboot, which brings back the previous one. Keep it, or reboot.',
+    // Talos stops the timer only after its lock and the role are checked (ApplyConfiguration, v1.13.3).
+    ...(action === 'keep' ? ['If the node never took up the request to keep it, it still reverts in time.'] : []),
   ],
   reverted: () => ['Reverted: it has its previous configuration again.', 'Its trial ended before it was kept.'],
   staged: () => ['Staged: the new configuration takes effect at the next reboot.'],

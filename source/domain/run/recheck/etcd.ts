@@ -82,10 +82,12 @@ export function findQuorumBlocker(run: RunState, { address, name }: RunPlanNode,
   if (!target) return null;
   const { unknown, breaks } = findEtcdBlockers(input.etcd, target.loss);
   const silent = (input.etcd.members ?? []).filter((member) => !member.healthy && member.address !== address);
+  const learners = (input.etcd.members ?? []).filter((member) => member.learner && member.healthy);
   const responding = input.nodes.filter(({ contact }) => contact.state === 'answering');
   const missing = findMissingMembers({ ...input, nodes: responding }).filter((problem) => problem.address !== address);
   const causes = [
     ...silent.map((member) => `${member.name} ${member.reason ?? 'is not healthy'}`),
+    ...learners.map((member) => `${member.name} is a learner without a vote`),
     ...missing.map(({ text }) => text),
   ].join(', ');
   if (breaks !== null && causes !== '') return `${causes}, so ${breaks}`;

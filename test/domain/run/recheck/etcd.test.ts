@@ -134,6 +134,14 @@ describe('the last check of the quorum', () => {
     );
   });
 
+  it('names a member that has no vote', () => {
+    const input = without();
+    const members = input.etcd.members?.map((member) => ({ ...member, learner: member.name === 'cp-3' })) ?? null;
+    expect(findQuorumBlocker(upgrade, second, { ...input, etcd: { ...input.etcd, members } })).toMatch(
+      /^cp-3 is a learner without a vote, so etcd would/,
+    );
+  });
+
   it('blocks a node that has left the cluster', () => {
     expect(findQuorumBlocker(upgrade, second, makeInput())).toContain('not a node of this cluster');
   });
