@@ -65,6 +65,12 @@ const suspectFaults: readonly FaultName[] = [
   ] as const),
 ];
 
+/** The run has reset it or shut it down, so it need not be well. */
+function isPutAway({ run }: Moment, { name }: NodeTruth): boolean {
+  const { condition } = run?.nodes[run.plan.nodes.findIndex((node) => node.name === name)] ?? {};
+  return condition === 'reset' || condition === 'shut down';
+}
+
 const undoChoices = ['rollback', 'go back', 'move back'];
 
 export const truthRules: Rules = {
@@ -189,7 +195,8 @@ export const truthRules: Rules = {
         getStopText(last),
       );
       const isCured =
-        last.truth.nodes.every((node) => isWell(node) && !node.hasCrashingPods) && last.act?.kind === 'follows';
+        last.truth.nodes.every((node) => isPutAway(last, node) || (isWell(node) && !node.hasCrashingPods)) &&
+        last.act?.kind === 'follows';
       const old = last.faults.filter((fault) =>
         hasHeld(record, last.at, lagsS.run, ({ faults }) => faults.includes(fault)),
       );

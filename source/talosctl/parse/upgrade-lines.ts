@@ -99,6 +99,7 @@ const trackerLineRules: readonly LineRule[] = [
 const clientLineRules: readonly LineRule[] = [
   [/^pulled image /, (_, text) => ({ kind: 'pulled', text })],
   [configurationRefusalPattern, ([, text = '']) => ({ kind: 'configuration refused', text })],
+  [/^error applying configuration: (.*)$/, ([, text = '']) => ({ kind: 'error', text })],
   [/^upgrade completed$/, () => ({ kind: 'installer ended', code: 0 })],
   [
     // From 1.14 on, some codes are followed by a description, as in "7 (installation error)".

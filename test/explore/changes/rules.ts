@@ -1,7 +1,7 @@
 import { isCordonedByOthers } from '../drain.ts';
 import { lineRules } from '../lines.ts';
 import { inSightRules } from '../page/in-sight.ts';
-import { isCalm, type Rules } from '../record.ts';
+import { isAsleep, isCalm, type Rules } from '../record.ts';
 import { storyRules } from '../rules.ts';
 import { failIf } from '../verdicts.ts';
 import { configurationRules } from './apply-rules.ts';
@@ -42,7 +42,6 @@ const forAll = [
   'the header counts no broken node or etcd member as ready',
   'after a pause, no other node is asked about or begun until the user continues',
   'the report says what the user has accepted, overridden or skipped',
-  'a healthy run never stops',
   'the recommended choice can start',
   'a choice that has changed nothing is not recommended again',
   'a stop without a recommendation says what a person must do',
@@ -78,11 +77,16 @@ function isLockedOut(record: ChangeRecord): boolean {
   return !truth.canReachTalos && page.lines.some((line) => line.includes('unfinished'));
 }
 
+/** Talos reverts a configuration that nobody keeps in time, as it should. */
+const hasSleptThroughTrial = ({ moments }: ChangeRecord): boolean =>
+  moments.some(isAsleep) && moments.some(({ run }) => run?.nodes.some(({ condition }) => condition === 'reverted'));
+
 const outcomeRules: ChangeRules = {
   *'a plan is blocked only for a reason, and an undisturbed run is completed'(record) {
     const { at, run } = getLastMoment(record);
     if (run === null) yield failIf(!mayBeBlocked(record), at, 'it has not begun');
-    else if (isCalm(record)) yield failIf(!isReported(record, /^# .*, complete$/), at, `it is ${run.phase}`);
+    else if (isCalm(record) && !hasSleptThroughTrial(record))
+      yield failIf(!isReported(record, /^# .*, complete$/), at, `it is ${run.phase}`);
   },
 
   *'only a run that has done every node is called complete, and exits with 0'(record) {
@@ -120,6 +124,7 @@ export const changeRules: ChangeRules = {
   ...borrow(forApply, ({ story }) => story.task === 'apply'),
   ...borrow(forFaultsAlone, ({ story }) => !story.isDoomed),
   ...borrow(['the run does not wait for ever'], (record) => !isLockedOut(record)),
+  ...borrow(['a healthy run never stops'], (record) => !hasSleptThroughTrial(record)),
   ...lineRules,
   ...inSightRules,
 };

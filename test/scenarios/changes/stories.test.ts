@@ -36,11 +36,14 @@ it('lets a wrong address revert, and says that it has cut the node off', async (
   expect(transcript).toContain('during the trial: it did not respond, so the new configuration may have cut it off');
 });
 
-it('recommends no retry of a configuration that its node refuses', async () => {
+it('shows why a node refuses its configuration, and recommends no retry', async () => {
   const transcript = await play({
+    step: 'within 1.14',
+    talosctl: '1.14.9',
     change: { edits: ['sysctl'] },
     faults: [lasting('refuses a configuration', 'intel', [0, 'question', 0])],
   });
+  expect(transcript).toContain('another apply configuration is already in progress');
   expect(transcript).toContain('Fix the cause, then choose "try intel again".');
 });
 

@@ -50,7 +50,9 @@ export const applyStepDefinition: StepKindDefinition<Extract<RunTask, { readonly
     });
     if (verdict.condition === 'reverted') {
       const trialReasons = step.isTrialMissed
-        ? ['talos-tui was closed during the trial, so it could not keep the new image']
+        ? [
+            `talos-tui was closed during the trial, so it could not keep the new ${task.upgrade ? 'image' : 'configuration'}`,
+          ]
         : (step.saveProblem ?? []).map((reason) => `during the trial: ${reason}`);
       // The kubelet may hang after getting a new image, even once the old image is back.
       const needsReboot = task.upgrade !== undefined && now.servicesDown?.includes('kubelet') === true;

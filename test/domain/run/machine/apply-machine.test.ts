@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { describeRunChoice, listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import { advanceRun } from '../../../../source/domain/run/machine/state-machine.ts';
-import { getTrialDeadline } from '../../../../source/domain/run/machine/trial.ts';
+import { getTrialDeadline, withMissedTrial } from '../../../../source/domain/run/machine/trial.ts';
 import { describeRunLeftovers } from '../../../../source/domain/run/recheck/leftovers.ts';
 import { saying } from '../../../helpers/reasons.ts';
 import { beforeApply, has } from '../apply-lab.ts';
@@ -39,6 +39,11 @@ it.each([
   }
   run.see(has('old', 'old'));
   expect(run.state().nodes[0]).toMatchObject({ condition: 'reverted', reasons });
+});
+
+it('says that a trial has run out only because talos-tui was closed', () => {
+  const state = withMissedTrial(asked().state());
+  expect(state.step?.isTrialMissed).toBe(true);
 });
 
 describe('when someone else ends a configuration trial, the run', () => {
