@@ -65,6 +65,12 @@ const suspectFaults: readonly FaultName[] = [
   ] as const),
 ];
 
+/** The run has reset it or shut it down, so it need not be well. */
+function isPutAway({ run }: Moment, { name }: NodeTruth): boolean {
+  const { condition } = run?.nodes[run.plan.nodes.findIndex((node) => node.name === name)] ?? {};
+  return condition === 'reset' || condition === 'shut down';
+}
+
 const undoChoices = ['rollback', 'go back', 'move back'];
 
 export const truthRules: Rules = {
@@ -138,11 +144,19 @@ export const truthRules: Rules = {
   },
 
   *'the header counts no broken node or etcd member as ready'(record) {
-    for (const { at, line, groups } of match(record, /nodes (?<nodes>\d+)\/\d.* etcd (?<etcd>\d+)\/\d/, 'lines')) {
-      const isTooHigh = ({ truth: { nodes } }: Moment): boolean =>
-        Number(groups.nodes) > nodes.filter((one) => one.isUp && one.hasKubelet).length ||
-        Number(groups.etcd) > nodes.filter((one) => one.isControlPlane && one.responds && one.hasEtcd).length;
-      yield failIf(hasHeld(record, at, lagsS.view, isTooHigh), at, line);
+    for (const { at, line, groups, moment } of match(
+      record,
+      /nodes (?<nodes>\d+)\/\d.* etcd (?<etcd>\d+)\/\d/,
+      'lines',
+    )) {
+      // Each node has a reading of its own, so one may come back just as another goes.
+      const countPossible = (isSo: (node: NodeTruth) => boolean): number =>
+        moment.truth.nodes.filter(({ name }) => !hasNodeBeen(record, at, lagsS.view, name, (node) => !isSo(node)))
+          .length;
+      const isTooHigh =
+        Number(groups.nodes) > countPossible((node) => node.isUp && node.hasKubelet) ||
+        Number(groups.etcd) > countPossible((node) => node.isControlPlane && node.responds && node.hasEtcd);
+      yield failIf(isTooHigh, at, line);
     }
   },
 
@@ -181,7 +195,8 @@ export const truthRules: Rules = {
         getStopText(last),
       );
       const isCured =
-        last.truth.nodes.every((node) => isWell(node) && !node.hasCrashingPods) && last.act?.kind === 'follows';
+        last.truth.nodes.every((node) => isPutAway(last, node) || (isWell(node) && !node.hasCrashingPods)) &&
+        last.act?.kind === 'follows';
       const old = last.faults.filter((fault) =>
         hasHeld(record, last.at, lagsS.run, ({ faults }) => faults.includes(fault)),
       );
