@@ -1,3 +1,4 @@
+import { changes } from './changes/family.ts';
 import type { StoryFamily } from './family.ts';
 import { generateStory } from './generate.ts';
 import { playOtherStory } from './others/play.ts';
@@ -36,7 +37,7 @@ const others: StoryFamily<OtherStory> = {
 
 /** Of every eleven seeds, the commands that can destroy something take the first six, and rivals the last. */
 const familiesInTurn: readonly (StoryFamily | null)[] = [
-  ...[recoveries, recoveries, recoveries, recoveries, recoveries, recoveries],
+  ...[changes, changes, changes, recoveries, recoveries, recoveries],
   ...[null, null, null, null],
   rivals,
 ];
@@ -51,4 +52,4 @@ export function generateAnyStory(seed: number): object {
 }
 
 export const findFamily = (story: object): StoryFamily =>
-  [recoveries, rivals, others].find((family) => family.owns(story)) ?? runs;
+  [changes, recoveries, rivals, others].find((family) => family.owns(story)) ?? runs;
