@@ -23,7 +23,7 @@ function isTrialPossiblyActive({ step, nodes, at }: RunState): boolean {
 export function withMissedTrial(state: RunState): RunState {
   const { step } = state;
   const turn = getCurrentStep(state);
-  if (!turn || turn.nodeState.before?.configuration?.method !== 'trial' || step?.action !== 'apply' || step.isTrialOver)
+  if (turn?.nodeState.before?.configuration?.method !== 'trial' || step?.action !== 'apply' || step.isTrialOver)
     return state;
   const { observation, state: status } = turn.nodeState;
   const hasFailed = status === 'failed' || observation?.answers === false || observation?.causes?.length;
