@@ -5,7 +5,7 @@ import { isPossible, type Story, type StoryFault, type UserWhim } from './story.
 import { applicationNames, isRareApplication, listNodeNames } from './story-cluster.ts';
 import type { Stage, StoryTime } from './times.ts';
 
-// Seeds take their first fault and their first whim in turn, and the rest by chance. So any 250 seeds in a row have them all.
+// Seeds take their first fault and their first whim in turn, and the rest by chance. So any 250 of these stories in a row have them all.
 
 export function createDice(...seed: readonly (string | number)[]) {
   let rolls = 0;

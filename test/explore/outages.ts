@@ -10,7 +10,10 @@ function measureOutages({ moments, actions, getTruth }: StoryRecord, id: string)
     if (to - from <= precisionMs) return to;
     return isDownAt(middle) === isDown ? findChange(from, middle, isDown) : findChange(middle, to, isDown);
   }
-  const samples = [...moments.map(({ truth }) => truth), ...actions.map(({ at }) => getTruth(at + 1))]
+  const causes = actions.filter(
+    (one) => 'fault' in one || ('evictedPod' in one && one.evictedPod.startsWith(`${id}-`)),
+  );
+  const samples = [...moments.map(({ truth }) => truth), ...causes.map(({ at }) => getTruth(at + 1))]
     .map(({ at, readyPods }) => ({ at, isDown: readyPods.get(id) === 0 }))
     .toSorted((a, b) => a.at - b.at);
   const changes = samples.flatMap(({ at, isDown }, index) => {
@@ -33,9 +36,22 @@ export function listOutages(record: StoryRecord, id: string) {
   return outages;
 }
 
+/** The pods of a node that does not respond count as down, although only its Talos API may be (docs/dev/runs.md). */
+const wasOnSilentNode = ({ moments }: StoryRecord, id: string): boolean =>
+  moments.some(({ truth, faults }) =>
+    truth.nodes.some(
+      ({ name, responds, isReady, applications }) =>
+        !responds &&
+        isReady &&
+        faults.some(({ node }) => node === name) &&
+        applications.some((one) => id.endsWith(`/${one}`)),
+    ),
+  );
+
 /** The run watches only what its own steps take down, and only while it is open. */
 export const isDowntimeKnown = (record: StoryRecord, id: string): boolean =>
   !record.moments.some(isInterrupted) &&
+  !wasOnSilentNode(record, id) &&
   listOutages(record, id).every(({ from }) => {
     const moment = record.moments.find(({ at }) => at >= from);
     return moment && listFaultsAtWork(moment).every((fault) => getFaultKind(fault).isOfVersion);

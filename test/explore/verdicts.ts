@@ -37,7 +37,7 @@ export function applyRules<T>(rules: RulesOf<T>, record: T) {
 }
 
 /** A search of this many stories has had every kind of fault about three times. */
-export const longSearchStories = 400;
+export const longSearchStories = 1000;
 
 /** Lists the rarest rule first. A rule that never applies proves nothing, so it fails a long search. */
 export function summarizeCounts(stories: readonly CountsByRule[]) {

@@ -1,3 +1,4 @@
+import { podStartMs } from '../applications/availability.ts';
 import { drainTaintKey } from '../applications/moves.ts';
 import {
   getAllocatableDevices,
@@ -13,7 +14,8 @@ import {
 } from '../applications/objects.ts';
 import { buildCrashLoopStatus } from '../applications/pod-status.ts';
 import { getPodCrashLoop, isSystemPodCrashing } from '../applications/runtime.ts';
-import { listTaintedNodes } from '../applications/schedule.ts';
+import { isCurrentPod, listTaintedNodes } from '../applications/schedule.ts';
+import type { ApplicationPod } from '../applications/types.ts';
 import { isFaultActive } from '../cluster/faults.ts';
 import { findFaultIntervals } from '../cluster/periods.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
@@ -246,6 +248,14 @@ export interface EvictablePod {
 const formatBudgetCause = (name: string, healthy: number, desired: number): string =>
   `The disruption budget ${name} needs ${desired} healthy pods and has ${healthy} currently`;
 
+/** The budget counts nodes, so it would otherwise let all replicas go at once if they share one. */
+function isLastStartedReplica({ applicationPods, now }: World, pod: ApplicationPod | undefined): boolean {
+  const others = applicationPods.filter(
+    (one) => one.application.id === pod?.application.id && one.id !== pod.id && isCurrentPod(one),
+  );
+  return others.length > 0 && others.every(({ from }) => now < from + podStartMs);
+}
+
 /** DaemonSet pods and static pods are left out, because a drain does not evict them. */
 export function listEvictablePods(world: World, state: NodeState): readonly EvictablePod[] {
   const { healthy, desired } = countWebPods(world);
@@ -263,7 +273,7 @@ export function listEvictablePods(world: World, state: NodeState): readonly Evic
     ...listBackupPods(state).map((name) => ({ name, isHeld: false, cause: '' })),
     ...web.map(({ pod: name, applicationPod }) => ({
       name,
-      isHeld: healthy <= desired,
+      isHeld: healthy <= desired || isLastStartedReplica(world, applicationPod),
       cause: formatBudgetCause('web', healthy, desired),
       ...(applicationPod && { isFollowed: true as const }),
     })),

@@ -1,3 +1,4 @@
+import { joinFirst } from '../../domain/base/count-text.ts';
 import { minuteMs, secondMs } from '../../domain/base/duration.ts';
 import {
   evaluateStorageWait,
@@ -68,7 +69,10 @@ async function waitForHealthyStorage(
   return {
     type: 'gate failed',
     ticket,
-    reason: `no progress for ${stallTimeoutMinutes} min: ${summarizeBlockers(last)}`,
+    reason: `no progress for ${stallTimeoutMinutes} min: ${joinFirst(
+      last.map(({ message }) => message),
+      1,
+    )}`,
   };
 }
 
