@@ -46,11 +46,23 @@ function canBeUncordoned({ truth, faults }: Moment, node: NodeTruth): boolean {
   return isFit(node) && !isInDoubt && hasApi && truth.canReachTalos;
 }
 
+/** The user has confirmed a skip whose question said that the cordon stays (docs/dev/safety.md). */
+const isSkippedWithCordon = ({ moments }: StoryRecord, { name, cordonedAt }: NodeTruth, until: number): boolean =>
+  moments.some(
+    ({ at, act, page }) =>
+      at > cordonedAt &&
+      at < until &&
+      act?.kind === 'confirms' &&
+      act.word === 'skip' &&
+      page.lines.join('').replaceAll(' ', '').includes(`${name}stayscordoned`),
+  );
+
 /** Whether the cordon has done its job: the node has rebooted, or the run has stopped before that. */
 function isCordonSpent(record: StoryRecord, moment: Moment, node: NodeTruth): boolean {
   const { at, run, talosctlPids } = moment;
   // The user has sent its pods away, until it is rolled back.
   if (listChoices(record, node.bootedAt, at).includes('move back')) return false;
+  if (isSkippedWithCordon(record, node, at)) return false;
   if (node.bootedAt > node.cordonedAt) return true;
   // A drain whose new pods crash stays as it is, because the old pods are still serving.
   return isStopped(run) && talosctlPids.length === 0 && !hasCrashes(moment);

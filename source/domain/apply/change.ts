@@ -53,6 +53,8 @@ export type ConfigChangeStatus =
       readonly remedy: string | null;
       /** True if the folder or the node could not be read fully, so the desired configuration is unknown. */
       readonly isUnread?: boolean;
+      /** The talosconfig's role may not read the node's configuration. */
+      readonly isForbidden?: boolean;
     }
   | { readonly kind: 'ready'; readonly change: NodeConfigChange };
 

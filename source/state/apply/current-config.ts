@@ -23,7 +23,16 @@ export async function readCurrentConfigs(
     if (configs && kept !== undefined) return [address, { ...configs, kept }];
     const failure = reading.errors.get(address) ?? reading.endpointFailure;
     const reason = `its configuration cannot be read: ${failure?.message ?? 'no response'}`;
-    return [address, { kind: 'blocked', reason, remedy: failure?.hint ?? null, isUnread: true }];
+    return [
+      address,
+      {
+        kind: 'blocked',
+        reason,
+        remedy: failure?.hint ?? null,
+        isUnread: true,
+        ...(failure?.kind === 'permission' && { isForbidden: true }),
+      },
+    ];
   });
   return new Map(entries);
 }

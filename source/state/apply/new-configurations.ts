@@ -49,7 +49,7 @@ export interface ConfigPreparer {
   readonly takeActive: (address: string, replacement: ConfigReplacement, signal: AbortSignal) => Promise<string | null>;
   /** Returns the text from the last `prepare` or `takeActive` for the node, or null if there is none. */
   readonly textFor: (address: string) => string | null;
-  /** Returns the digests of the node's configurations, or undefined if they cannot be read. */
+  /** Returns the digests of the node's configurations, or undefined if they cannot be read, unless the role forbids that. */
   readonly digests: (
     address: string,
     replacement: ConfigReplacement,
@@ -238,7 +238,10 @@ export function createConfigPreparer(options: ConfigPreparerOptions): ConfigPrep
     textFor: (address) => texts.get(address) ?? null,
     async digests(address, replacement, signal) {
       const current = (await readCurrentConfigs(options, [address], signal)).get(address);
-      return current && !('kind' in current) ? getConfigDigests(current, replacement) : undefined;
+      if (current && !('kind' in current)) return getConfigDigests(current, replacement);
+      return current?.kind === 'blocked' && current.isForbidden
+        ? { active: null, disk: null, isForbidden: true }
+        : undefined;
     },
   };
 }

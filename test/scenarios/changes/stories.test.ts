@@ -87,3 +87,12 @@ it('shuts no control plane down once another has died during the question', asyn
   const transcript = await play({ task: 'shutdown', faults: [lasting('dies', 'ryzen', [0, 'question', 0])] });
   expect(transcript).toContain('no node shut down');
 });
+
+it('names the role if that keeps it from reading the new configuration', async () => {
+  const transcript = await play({
+    ...{ controlPlanes: 1, workers: 1, leftOut: ['ryzen'], change: { edits: ['sysctl'], trialS: 120 } },
+    whims: [{ does: 'is killed', time: [1, 'installation', 0] }],
+    faults: [{ ...lasting('allows only a reader', '', [1, 'reboot', 7]), node: null }],
+  });
+  expect(transcript).toContain('Use a talosconfig with the role os:admin.');
+});

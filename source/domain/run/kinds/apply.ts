@@ -122,7 +122,8 @@ const identifyConfigVersion = ({ from, to }: ConfigReplacement, digest: string):
 export function assessApply(input: ApplyAssessmentInput): StepVerdict {
   const { before, now, step } = input;
   if (!now.answers) return createNoResponseVerdict(now);
-  const { active = null, disk = null } = now.configuration ?? {};
+  const { active = null, disk = null, isForbidden } = now.configuration ?? {};
+  if (isForbidden) return createPendingVerdict('on its way', ['the talosconfig’s role may not read its configuration']);
   if (active === null || !before.configuration) {
     return createPendingVerdict('on its way', ['its configuration cannot be read']);
   }

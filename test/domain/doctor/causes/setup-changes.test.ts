@@ -36,7 +36,10 @@ describe('a missing extension', () => {
   });
 
   it('is suspected of a failure with no other cause, only if that began at about the same time', () => {
-    expect(blame(intel, 'exit 1', unknown)?.remedy).toEqual({ next: expect.stringMatching(/^If the application worked before/), run: restore });
+    expect(blame(intel, 'exit 1', unknown)?.remedy).toEqual({
+      next: expect.stringMatching(/^If the application worked before/),
+      run: restore,
+    });
     expect(blame(intel, 'exit 1', unknown, 20)).toBeNull();
     expect(blame(intel, 'exit 1', unknown, -40)).toBeNull();
     expect(blame(intel, 'password authentication failed', known)).toBeNull();
