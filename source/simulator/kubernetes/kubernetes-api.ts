@@ -136,8 +136,10 @@ async function handleRequest(
     isAuthorized && ['PATCH', 'POST', 'PUT', 'DELETE'].includes(request.method ?? '')
       ? await readRequestBody(request)
       : '';
+  // A budget counts the evictions that were granted while the body was read.
+  const latest = url.pathname.endsWith('/eviction') ? getWorld(Date.now()) : world;
   const { code, value } = isAuthorized
-    ? (extension?.(request, body) ?? routeRequest(request, body, world, record))
+    ? (extension?.(request, body) ?? routeRequest(request, body, latest, record))
     : createErrorResponse(401, 'Unauthorized');
   if (typeof value === 'string') response.writeHead(code, { 'content-type': 'text/plain' }).end(value);
   else response.writeHead(code, { 'content-type': 'application/json' }).end(JSON.stringify(value));

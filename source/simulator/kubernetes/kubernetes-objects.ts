@@ -249,11 +249,11 @@ const formatBudgetCause = (name: string, healthy: number, desired: number): stri
   `The disruption budget ${name} needs ${desired} healthy pods and has ${healthy} currently`;
 
 /** The budget counts nodes, so it would otherwise let all replicas go at once if they share one. */
-function isLastStartedReplica({ applicationPods, now }: World, pod: ApplicationPod | undefined): boolean {
+function isLastStartedReplica({ applicationPods, now, scenario }: World, pod: ApplicationPod | undefined): boolean {
   const others = applicationPods.filter(
     (one) => one.application.id === pod?.application.id && one.id !== pod.id && isCurrentPod(one),
   );
-  return others.length > 0 && others.every(({ from }) => now < from + podStartMs);
+  return others.length > 0 && others.every(({ from }) => now < from + podStartMs * scenario.pace);
 }
 
 /** DaemonSet pods and static pods are left out, because a drain does not evict them. */
