@@ -43,7 +43,7 @@ const wasOnSilentNode = ({ moments }: StoryRecord, id: string): boolean =>
       ({ name, responds, isReady, applications }) =>
         !responds &&
         isReady &&
-        faults.some(({ node }) => node === name) &&
+        faults.some((fault) => fault.node === name && !getFaultKind(fault).isOfVersion) &&
         applications.some((one) => id.endsWith(`/${one}`)),
     ),
   );

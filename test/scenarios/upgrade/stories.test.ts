@@ -332,7 +332,8 @@ it('names a finished node that has left etcd while a resumed run checks the next
   const { record } = await play({
     output: 'screen',
     user: 'aborts',
-    faults: [lasting('does not join etcd', 'intel', [2, 'drain', 0])],
+    // A second earlier, the check before the drain would stop the run.
+    faults: [lasting('does not join etcd', 'intel', [2, 'drain', 1])],
     whims: [{ does: 'is killed', time: [2, 'drain', 0] }],
   });
   const lastCheck = record.moments.findLast(({ run }) => run?.phase === 'checking');
