@@ -221,7 +221,10 @@ function recheckUpgrade(context: RecheckContext): RecheckResult {
 /** Nothing can be overridden during a run, so the remedies do not offer an override. */
 function describeBlockers(findings: readonly Finding[]): readonly string[] {
   const blocked = findings.filter((one) => !isWarning(one));
-  const sentences = blocked.map((one) => formatFindingWithRemedy({ ...one, remedy: one.fix ?? one.remedy }));
+  // Two checks may share a rule.
+  const sentences = [
+    ...new Set(blocked.map((one) => formatFindingWithRemedy({ ...one, remedy: one.fix ?? one.remedy }))),
+  ];
   const isOverridable = blocked.length > 0 && blocked.every(({ canOverride }) => canOverride);
   return isOverridable ? [...sentences, 'continue once this has cleared, or override it in a new plan'] : sentences;
 }

@@ -17,7 +17,7 @@ import {
   withoutSilentNodes,
 } from '../../preflight/answers.ts';
 import { checkStage } from '../../preflight/check-nodes.ts';
-import { makeFinding, makeWarning } from '../../preflight/finding.ts';
+import { makeWarning } from '../../preflight/finding.ts';
 import { checkSurveyKnownPending } from '../../preflight/pending.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
@@ -70,12 +70,6 @@ export const stagesCheck: UpgradeRule = (input, draft) => {
 
 /** The clocks of the node and this computer may differ by this much. */
 const maxClockSkewMs = 60_000;
-
-function checkTransitionalStage({ name, address }: NodePlan, stage: string | undefined): readonly Finding[] {
-  if (stage === undefined || !isTransitionalStage(stage)) return [];
-  const reason = `${name} is ${stage}: somebody else may be upgrading`;
-  return [makeFinding('blocked', reason, 'wait until it is done, or find out who is working on it', { address })];
-}
 
 /** Whether a command from this computer explains the boot. */
 const isOwnReboot = ({ survey, nodes }: PlanInput, address: string, bootAt: number): boolean =>
@@ -136,9 +130,10 @@ export const otherUpgradeCheck: UpgradeRule = (input, draft) => {
     const record = input.nodes.find(({ address }) => address === node.address);
     // The `stages` check explains why the node is stuck.
     if (!record || explainStuckBoot(record, input.now) !== null) return [];
-    const stage = checkTransitionalStage(node, value.stage);
     // A node in a transitional stage is not also reported as recently rebooted, because both have the same cause.
-    return stage.length > 0 ? stage : checkRecentReboot(record, node.name, input);
+    return isTransitionalStage(value.stage)
+      ? checkStage(record, input.now, upgradePolicy)
+      : checkRecentReboot(record, node.name, input);
   });
   return {
     passed: 'no sign of another upgrade',

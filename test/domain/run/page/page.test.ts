@@ -244,6 +244,13 @@ describe('a stop', () => {
     expect(pageOf(failedIn(condition), { isPlain: true }).answer.text).toContain('trial');
   });
 
+  it('blames no other change for a lost timeout if its own request to keep has failed', () => {
+    const state = failedIn('on trial, without an end');
+    const page = pageOf({ ...state, step: state.step && { ...state.step, action: 'keep' } });
+    expect(page.answer.text).toBe('Stopped: the new configuration of m1mac was not kept.');
+    expect(itemsOf(page, 'cause')[0]).toContain('the request to keep it failed');
+  });
+
   const crashing = (name: string) =>
     failingOn('m1mac', {
       key: name,

@@ -194,7 +194,8 @@ describe('recheck of a retry', () => {
     const { blocked, found } = recheckOf({ ...scene, now: booting(63) });
     expect(blocked).toEqual([]);
     expect(found?.warnings).toContain('cp-2 is stuck: booting for 1 h: ext-iscsid waiting for file /dev/sdx to exist');
-    expect(recheckOf({ ...scene, now: booting(1) }).blocked.join()).toContain('wait until it is running');
+    const aboutStage = recheckOf({ ...scene, now: booting(1) }).blocked.filter((text) => text.includes('is booting'));
+    expect(aboutStage).toEqual([expect.stringContaining('wait until it is running')]);
   });
 
   it('drains again even though the previous attempt left the node cordoned', () => {

@@ -36,7 +36,7 @@ describe('other-upgrade', () => {
       const check = otherCheck(booted(30, stage));
       expect(check).toMatchObject({
         status: 'blocked',
-        summary: `m1mac is ${stage}: somebody else may be upgrading`,
+        summary: `m1mac is ${stage}`,
       });
       expect(check.findings).toHaveLength(1);
     },
