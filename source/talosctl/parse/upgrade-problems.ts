@@ -68,7 +68,7 @@ const kernelLogHint = "the installer's output is in the node's kernel log until 
 
 const getHintsByKind = (): Readonly<Record<ReportedProblemKind, string | null>> => ({
   etcd: `see \`${talosctlLine('etcd', 'status')}\` and \`${talosctlLine('etcd', 'members')}\`: every member must be started and healthy`,
-  image: `the tag, the name or the registry is wrong, or the node cannot reach it; try \`${talosctlLine('image', 'pull', 'IMAGE', '-n', 'NODE')}\``,
+  image: 'check the name and tag of the image, and that the node can reach its registry',
   permission: `a reboot or shutdown needs the role os:operator, and other changes os:admin; see \`${talosctlLine('config', 'info')}\``,
   install: null,
   configuration: `a retry fails until you correct the node's configuration; run: ${talosctlLine('edit', 'machineconfig', '-n', 'NODE')}`,

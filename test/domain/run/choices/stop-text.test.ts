@@ -289,7 +289,9 @@ it('advises on talosctl’s error only if that is the cause', () => {
     overviewOf(state, { reported: reportedWith('no space left', 'free some') }).stop?.notes.filter(
       ({ text }) => text === 'free some',
     );
-  expect(listAdvice(failedIn('untouched'))).toEqual([{ label: 'what to do', text: 'free some' }]);
+  expect(listAdvice(failedIn('untouched'))).toEqual([
+    { label: 'what to do', text: 'free some', screenText: 'Free some.' },
+  ]);
   expect(listAdvice(failedIn('does not answer', { reasons: ['not responding'] }))).toEqual([]);
 });
 
