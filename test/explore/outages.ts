@@ -41,9 +41,9 @@ const wasOnSilentNode = ({ moments }: StoryRecord, id: string): boolean =>
   moments.some(({ truth, faults }) =>
     truth.nodes.some(
       ({ name, responds, isReady, applications }) =>
-        !responds &&
+        !(responds && truth.canReachTalos) &&
         isReady &&
-        faults.some((fault) => fault.node === name && !getFaultKind(fault).isOfVersion) &&
+        faults.some((fault) => (fault.node ?? name) === name && !getFaultKind(fault).isOfVersion) &&
         applications.some((one) => id.endsWith(`/${one}`)),
     ),
   );

@@ -11,7 +11,7 @@ import { getFaultKind } from './faults.ts';
 import { followJournal } from './journal-reader.ts';
 import { paintMs } from './page/follow.ts';
 import { isStuck } from './progress.ts';
-import { type Act, isStopped, type Moment, type StoryRecord } from './record.ts';
+import { type Act, isClosed, isStopped, type Moment, type StoryRecord } from './record.ts';
 import { storyRules } from './rules.ts';
 import { SleepSchedule } from './sleep.ts';
 import type { Story } from './story.ts';
@@ -229,6 +229,8 @@ class Play {
       if (waitedMs > maxExitMs) throw new Error('The run has ended, but has no report.');
       await pass(lookIntervalsMs.busy);
       const moment = await this.#look();
+      // The next talos-tui writes the report, once a node responds.
+      if (this.moments.some(isClosed) && !moment.truth.canReachTalos) return false;
       const isCordoned = moment.truth.nodes.some((node) => node.isCordoned);
       if (isCordoned && waitedMs >= patienceS * 1000 && this.#readReport() === null) {
         moment.act = { kind: 'quits' };

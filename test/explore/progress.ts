@@ -141,6 +141,11 @@ export const progressRules: Rules = {
       );
       // Only the drain can show that the moved pods crash.
       const hasCrashed = next?.[0] && hasCrashes(next[0]) && !hasCrashes(moment);
+      // Only a dry run shows that the node refuses its configuration, and none has run yet.
+      const isRefusalNew =
+        moment.faults.some((fault) => getFaultKind(fault).failsDryRun) &&
+        !record.events.some(({ at, event }) => at < moment.at && event.type === 'checked' && event.blocked.length > 0);
+      if (isRefusalNew) continue;
       if (!hasCrashed && !wasInterrupted && isUnchanged(record, moment.at - stopTimesS.diagnosis * 1000, until))
         yield failIf(isRefused && !hasStarted && !isNewNode, moment.at, String(choice));
     }

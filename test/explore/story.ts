@@ -93,6 +93,8 @@ export const isPossible = (story: Story): boolean =>
     listNodeNames(story).includes(one),
   ) &&
   story.leftOut.length < listNodeNames(story).length &&
+  // A simulated node reads its Node only through its own API server, which is true only of a single control plane.
+  (story.slowPart !== 'API server' || story.controlPlanes === 1) &&
   story.faults
     .map(getFaultKind)
     .every(({ tasks, needs }) => tasks.includes(story.task) && isDeepStrictEqual({ ...story, ...needs }, story));

@@ -162,11 +162,14 @@ export class User {
     return { kind: 'follows', word: page.recommended };
   }
 
-  #extendWait({ run }: Moment): void {
+  #extendWait({ run, faults }: Moment): void {
     // The judge forgets a pattern after five quiet minutes.
     const hasFlapped = this.#story.faults.some(({ course }) => course === 'comes and goes');
+    const { status } = run?.diagnosis ?? {};
+    // The doctor's calls to a node that hangs must time out first.
+    const isHeldUp = status === 'checking' && faults.some(({ kind }) => kind === 'lets every call hang');
     if (this.#faults.willEnd) this.#wait = hasFlapped ? 'afterFlaps' : 'recovery';
-    else if (run?.diagnosis?.status === 'passing' && this.#wait === 'diagnosis') this.#wait = 'recovery';
+    else if ((status === 'passing' || isHeldUp) && this.#wait === 'diagnosis') this.#wait = 'recovery';
   }
 
   #waitAtStop(moment: Moment): Act | undefined {

@@ -120,7 +120,7 @@ function updateTurnTimes(
   const isStarted = (after?.confirmations ?? 0) > (before?.confirmations ?? 0);
   // A node that is waiting again has had no attempt, e.g. because another computer held the lease.
   if (isStarted && turn.startedAt !== null)
-    return before?.state === 'waiting' ? { ...turn, startedAt: at, watchMs: 0 } : { ...turn, retriedAt: at };
+    return before?.state === 'waiting' ? { ...turn, startedAt: at, watchMs: 0, userMs: 0 } : { ...turn, retriedAt: at };
   const startedAt = isStarted ? at : turn.startedAt;
   const isOverNow = isNodeFinished(after) || (hasEnded && startedAt !== null);
   const endedAt = turn.endedAt ?? (isOverNow ? at : null);

@@ -85,7 +85,7 @@ const outcomeRules: ChangeRules = {
   *'a plan is blocked only for a reason, and an undisturbed run is completed'(record) {
     const { at, run } = getLastMoment(record);
     if (run === null) yield failIf(!mayBeBlocked(record), at, 'it has not begun');
-    else if (isCalm(record) && !hasSleptThroughTrial(record))
+    else if (isCalm(record) && !hasSleptThroughTrial(record) && !isLockedOut(record))
       yield failIf(!isReported(record, /^# .*, complete$/), at, `it is ${run.phase}`);
   },
 

@@ -121,8 +121,7 @@ class RecoveryPlay {
   #look({ session, attempt }: Open) {
     const sight = session.look();
     if (sight.news.length > 0) attempt.sights.push({ at: Date.now(), lines: sight.news });
-    const address = /Wipe it in another terminal.*? -n (\S+)/.exec(unwrap(sight.news))?.[1];
-    if (address) {
+    for (const [, address = ''] of unwrap(sight.news).matchAll(/Wipe it in another terminal.*? -n (\S+)/g)) {
       this.#note(`the user wipes ${address}, as advised`);
       this.#cluster.wipeByHand(address);
     }

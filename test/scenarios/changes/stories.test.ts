@@ -96,3 +96,14 @@ it('names the role if that keeps it from reading the new configuration', async (
   });
   expect(transcript).toContain('Use a talosconfig with the role os:admin.');
 });
+
+it('recommends no retry of a staged configuration whose reboot a budget blocks', async () => {
+  const transcript = await play({
+    output: 'plain',
+    applications: ['web'],
+    change: { edits: ['boot setting'], trialS: 60 },
+    faults: [lasting('gets a budget that blocks its drain', 'intel', [0, 'question', 0])],
+  });
+  expect(transcript).toContain('Fix what blocks "reboot": the disruption budget');
+  expect(transcript).not.toContain('the user follows retry');
+});

@@ -11,7 +11,11 @@ const confirm = (ticket: number) => [
 ];
 
 it.each([
-  ['leaves out a wait for the lease', [{ type: 'lease awaited', holder: 'admin@laptop' }, refused], { startedAt: 6 }],
+  [
+    'leaves out a wait for the lease',
+    [{ type: 'lease awaited', holder: 'admin@laptop' }, refused],
+    { startedAt: 6, userMs: 0 },
+  ],
   [
     'includes a failed attempt',
     [refused, { type: 'chosen', choice: 'retry', address }],

@@ -67,8 +67,9 @@ function listWaysOn(
   const { condition } = turn.nodeState;
   if (condition === 'on trial') return ['keep'];
   // A configuration that has reverted has had its try, unless something else has spoilt that.
-  const mayRetry =
-    !wouldFail && condition !== 'not well' && (condition !== 'reverted' || hadUnrelatedCause || step?.isTrialMissed);
+  const hasHadItsTry = condition === 'reverted' && !hadUnrelatedCause && !step?.isTrialMissed;
+  // A staged configuration blocks every other one, so only its reboot leads on.
+  const mayRetry = !wouldFail && !hasHadItsTry && condition !== 'not well' && condition !== 'staged';
   return [
     ...(hasReachedTarget(turn) ? (['watch'] as const) : []),
     ...(mayRetry ? (['retry'] as const) : []),
