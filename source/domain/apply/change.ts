@@ -1,5 +1,6 @@
 import type { ConfigDifference } from '../drift/difference.ts';
 import type { UpgradeTarget } from '../talos/image-reference.ts';
+import type { BootFailure } from './boot-failures.ts';
 
 // - The modes are `try`, `staged` and `no-reboot`. `--mode=auto` is never used, because up to Talos 1.13 it may
 //   reboot without a drain. Talos 1.14 accepts some values that only take effect after a reboot; a table for each
@@ -29,6 +30,7 @@ export interface NodeConfigChange {
   readonly withMoves?: readonly ConfigDifference[] | undefined;
   /** Each note is a sentence about a risk, or about a setting that is not applied and how to apply it. */
   readonly notes: readonly string[];
+  readonly bootFailures?: readonly BootFailure[];
   readonly stays?: RetainedPaths | undefined;
   readonly method: ApplyMethod;
   /** The target of an upgrade, if some differences need one instead of a new configuration. */

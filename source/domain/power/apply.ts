@@ -136,6 +136,13 @@ export function checkConfigChanges(
     if (status.kind !== 'ready') return [];
     return [
       ...checkUntriedConnection(status.change, { name, address }),
+      // An override is needed to undo such a change, or to make it together with a wipe.
+      ...(status.change.bootFailures ?? []).map(({ reason, remedy }) =>
+        makeFinding('blocked', `${name} would not finish its next boot: ${reason}`, remedy, {
+          address,
+          key: 'boot-failure',
+        }),
+      ),
       ...status.change.notes.map((note) => makeWarning(`note/${note}`, `${name}: ${note}`, null, { address })),
     ];
   });

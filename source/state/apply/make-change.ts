@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
+import { listBootFailures } from '../../domain/apply/boot-failures.ts';
 import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
 import { listClusterNetworkWarnings } from '../../domain/apply/cluster-network.ts';
 import { chooseApplyMethod } from '../../domain/apply/differences.ts';
@@ -258,6 +259,10 @@ export function prepareConfigChange(
   const method = chooseApplyMethod(all, talosVersion);
   const lines = [...differences.map(formatDifference), ...describeMovedSettings(inForm, kept)];
   const warnings = [...listClusterNetworkWarnings(kept, read.documents), ...notes];
+  const bootFailures = listBootFailures(kept, read.documents).map((one) => ({
+    ...one,
+    reason: sanitizeLine(one.reason),
+  }));
   return {
     status: {
       kind: 'ready',
@@ -265,6 +270,7 @@ export function prepareConfigChange(
         differences,
         lines,
         notes: warnings,
+        ...(bootFailures.length > 0 && { bootFailures }),
         stays,
         method,
         upgrade,

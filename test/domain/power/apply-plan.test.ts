@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import type { BootFailure } from '../../../source/domain/apply/boot-failures.ts';
 import type { ApplyMethod } from '../../../source/domain/apply/change.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { ConfigDifference } from '../../../source/domain/drift/difference.ts';
@@ -15,9 +16,10 @@ function planFor(
   nodes: readonly NodeRecord[],
   address: string,
   differences: readonly ConfigDifference[] = [],
+  bootFailures: readonly BootFailure[] = [],
 ) {
   const input = makeInput({ nodes });
-  const change = { differences, lines: ['machine.env: A → B'], notes: [], method };
+  const change = { differences, lines: ['machine.env: A → B'], notes: [], bootFailures, method };
   const survey = { ...input.survey, changes: { [address]: { kind: 'ready', change } as const } };
   const task = { kind: 'apply', source: 'folder', trial: 120, kubernetes: false } as const;
   return buildPowerPlan({ ...input, survey }, { task, addresses: [address], overrides: [] });
@@ -69,6 +71,18 @@ it.each([
     expect(blockers.map(({ key }) => key)).toEqual(keys);
   },
 );
+
+it('blocks a change with which the node would not boot, until the user overrides that', () => {
+  const failure = { reason: 'Talos cannot encrypt STATE', remedy: 'leave it' };
+  const { checks } = planFor('staged', [...controlPlanes(3), ...workers(1)], worker, [], [failure]);
+  expect(checks.flatMap(({ findings }) => findings).filter(({ status }) => status === 'blocked')).toMatchObject([
+    {
+      key: 'boot-failure',
+      reason: 'w-1 would not finish its next boot: Talos cannot encrypt STATE',
+      canOverride: true,
+    },
+  ]);
+});
 
 it('Talos in a container accepts only changes that need no reboot', () => {
   const version = ok({ talosVersion: 'v1.13.3', architecture: 'amd64', platform: 'container' });
