@@ -43,7 +43,7 @@ export const listFindingKeys = (
 const graveChecksPattern = /^(etcd|quorum|api-servers|cluster-endpoint|storage|drain|wipe|extensions)/;
 /** These come from checks whose other warnings are harmless. */
 const graveTopicsPattern =
-  /^[^/]+\/(cluster-endpoint|only-endpoint|boot-default|upgrader\/|undrained|drain-unknown|pods-unknown)/;
+  /^[^/]+\/(cluster-endpoint|only-endpoint|boot-default|pending\/|upgrader\/|undrained|drain-unknown|pods-unknown)/;
 
 /** Whether a check, or a warning's key, is about an outage, the quorum or data. */
 export const isGrave = (id: string): boolean => graveChecksPattern.test(id) || graveTopicsPattern.test(id);

@@ -99,6 +99,7 @@ it.each([
   ['other-upgrade/upgrader/tuppr/talos/v1.13.3', true],
   ['kubernetes/undrained-pods', true],
   ['endpoint/only-endpoint', true],
+  ['nodes/pending/staged', true],
   ['endpoint/tunnel', false],
   ['other-upgrade/recent-reboot', false],
   ['images/schematic', false],
