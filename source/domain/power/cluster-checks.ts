@@ -171,7 +171,7 @@ export function checkUnreadyNodes(input: PlanInput, going: readonly NodeGoingDow
 /** Reports contradictions and risks in the choice of what to wipe. */
 export function checkWipeOptions(task: PowerTask, going: readonly NodeGoingDown[]): readonly Finding[] {
   if (task.kind !== 'reset') return [];
-  const leavesMember = going.some(({ loss, endsCluster }) => loss.role !== 'worker' && !endsCluster);
+  const leavesMember = going.some(({ loss, endsCluster }) => loss.role !== 'worker' && !loss.isOutside && !endsCluster);
   const member = leavesMember ? ', and its etcd member stays in the list' : '';
   const { wipeMode, userDisks, labels, reboot } = task;
   const bad = userDisks.filter((disk) => !/^\/dev\/[A-Za-z0-9/_.:-]+$/.test(disk));

@@ -1,7 +1,7 @@
 import { getLastValue, getLoadError } from '../base/loaded.ts';
 import { computeQuorum } from '../cluster/etcd/quorum.ts';
 import { getNodeRole, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
-import { findNodeMemberId, getTalosVersion, isKubeletStopped } from '../cluster/nodes/node-facts.ts';
+import { findNodeMemberId, getTalosVersion, isKubeletStopped, isOutsideEtcd } from '../cluster/nodes/node-facts.ts';
 import type { EtcdNodeOutage } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { chooseTalosctl, isOnlyNode, onlyNodeMessage } from '../preflight/planned-commands.ts';
@@ -50,7 +50,8 @@ export function listNodesGoingDown(
     const [down, left] = leaves ? [lost, before] : [[...lost, ...before], []];
     const isWiped = task.kind === 'reset' && (isEphemeralWiped(task) || isStateWiped(task)) && role !== 'worker';
     const endsCluster = isWiped && isLastControlPlane(input, records, record, gone);
-    return { record, name, loss: { name, role, memberId, leaves, down, left }, endsCluster };
+    const isOutside = isOutsideEtcd(record, input.etcd);
+    return { record, name, loss: { name, role, memberId, isOutside, leaves, down, left }, endsCluster };
   });
 }
 

@@ -12,6 +12,8 @@ export interface EtcdNodeOutage {
   readonly role: NodeRole | null;
   /** Null if the node has no etcd member or the member is unknown. */
   readonly memberId: string | null;
+  /** The node is known to have no member. */
+  readonly isOutside?: boolean;
   /** If true, the node's member leaves etcd before the node goes down. */
   readonly leaves: boolean;
   /** These members were powered off, or wiped without leaving etcd, before this node. */
@@ -90,13 +92,13 @@ function findWorkerEtcdBlockers(members: readonly EtcdMemberCondition[], { name,
 
 function computeRemainingQuorum(
   members: readonly EtcdMemberCondition[],
-  { memberId, leaves, down }: EtcdNodeOutage,
+  { memberId, isOutside, leaves, down }: EtcdNodeOutage,
 ): RemainingQuorum {
   const voters = members.filter(({ learner }) => !learner);
   const others = voters.filter(({ id }) => id !== memberId);
   const known = others.filter((member) => member.healthy && !down.includes(member.id)).length;
   // If the node's own member is unknown, it may be one of the healthy ones.
-  const healthy = Math.max(0, known - (memberId === null ? 1 : 0));
+  const healthy = Math.max(0, known - (memberId === null && !isOutside ? 1 : 0));
   const count = leaves ? others.length : voters.length;
   return { voters: count, healthy, ...computeQuorum(count, healthy) };
 }

@@ -43,6 +43,16 @@ export function findNodeMemberId(node: NodeRecord, etcd: EtcdSummary): string | 
   return findEtcdMemberId(node, null) ?? etcd.members?.find(({ address }) => address === node.address)?.id ?? null;
 }
 
+/** Whether the node responds and runs no member, while every listed member runs on another node. */
+export function isOutsideEtcd(node: NodeRecord, etcd: EtcdSummary): boolean {
+  const { etcdMemberId, etcdStatus } = node.facts;
+  const isRead =
+    node.contact.state === 'answering' && etcdMemberId.status !== 'loading' && etcdStatus.status !== 'loading';
+  if (!isRead || etcd.list !== 'read' || etcd.members === null) return false;
+  const ownId = findNodeMemberId(node, etcd);
+  return etcd.members.every(({ id, address }) => address !== null && id !== ownId);
+}
+
 /** Returns the address of the etcd leader's node, or null if it is unknown. */
 export function findLeaderAddress(nodes: readonly NodeRecord[], etcd: EtcdSummary): string | null {
   const { leaderId } = etcd;
