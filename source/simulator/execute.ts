@@ -131,9 +131,10 @@ export async function executeTalosctl(argv: readonly string[], environment: Simu
   };
   let call: TalosctlCall = { ...effects, world: readWorld(), line, hasTalosconfig, talosconfig, failInPart };
   const hasFault = (name: FaultName) => hasFaultForCall(call, name);
-  if (hasFault('hang')) await call.wait(Number.POSITIVE_INFINITY);
+  const asksNodes = !argv.includes('--client');
+  if (asksNodes && hasFault('hang')) await call.wait(Number.POSITIVE_INFINITY);
   const demand = getCallDemand(call);
-  if (demand.size > 0 && !argv.includes('--client')) {
+  if (asksNodes && demand.size > 0) {
     const delayed = await waitForProcessors(call, demand);
     if (!delayed) return 1;
     call = delayed;

@@ -87,7 +87,8 @@ export const gateRules: Rules = {
   },
 
   *'a resumed run holds the Lease under the same name as before'({ apiWrites, moments }) {
-    const holds = apiWrites.leases.filter(({ holderIdentity }) => holderIdentity !== undefined);
+    // Moving pods back is a short change, which has a name of its own.
+    const holds = apiWrites.leases.filter(({ holderIdentity }) => holderIdentity?.endsWith('-action') === false);
     for (const { at } of moments.filter(isClosed)) {
       const before = holds.findLast((write) => write.at <= at);
       for (const { holderIdentity, at: writtenAt } of before ? holds.filter((write) => write.at > at) : [])

@@ -35,7 +35,8 @@ export const inSightRules: Rules = {
       const [lead = ''] = [...look.data.facts, ...look.data.moreFacts]
         .filter(({ label }) => ['cause', 'error', 'log', 'blocked', 'also'].includes(label))
         .flatMap(({ items }) => items);
-      yield failIf(!isShown(look, lead), look.at, lead);
+      // The answer says "intel is …" for "intel: is …".
+      yield failIf(!isShown(look, lead) && !isShown(look, lead.replace(': ', ' ')), look.at, lead);
     }
   },
 

@@ -98,7 +98,8 @@ function listTimedSteps(
       startedAt,
       endedAt: steps[0]?.startedAt ?? null,
     },
-    ...steps.map(withLastDrain),
+    // A node that has rebooted by itself may pass its verification before its step has begun.
+    ...steps.map((one): TimedStep => (isMoving ? { ...one, state: 'waiting' } : withLastDrain(one))),
   ];
 }
 
