@@ -107,3 +107,12 @@ it('recommends no retry of a staged configuration whose reboot a budget blocks',
   expect(transcript).toContain('Fix what blocks "reboot": the disruption budget');
   expect(transcript).not.toContain('the user follows retry');
 });
+
+it("names somebody else's trial in the report, if the user skips its node", async () => {
+  const transcript = await play({
+    change: { edits: ['sysctl'] },
+    faults: [lasting('gets a trial from somebody else', 'intel')],
+    whims: [{ does: 'skip', time: [1, 'stop', 0] }],
+  });
+  expect(transcript).toContain('- intel has a configuration that is on trial, or staged for its next reboot');
+});
