@@ -339,3 +339,11 @@ it('names a finished node that has left etcd while a resumed run checks the next
   const lastCheck = record.moments.findLast(({ run }) => run?.phase === 'checking');
   expect(lastCheck?.page.lines.join('\n')).toContain('intel: not an etcd member');
 });
+
+it('uncordons an upgraded node although the etcd of the first other control plane has failed', async () => {
+  const { transcript } = await play({
+    leftOut: ['ryzen', 'm1mac'],
+    faults: [lasting('does not join etcd', 'ryzen', [1, 'reboot', 2])],
+  });
+  expect(transcript).toMatch(/^\S+ ryzen v1.13.2 no etcd, intel v1.13.3, m1mac/m);
+});
