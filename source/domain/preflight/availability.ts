@@ -12,6 +12,8 @@ export interface EtcdNodeIdentity {
   readonly role: NodeRole | null;
   /** Null if the node has no etcd member or the member is unknown. */
   readonly memberId: string | null;
+  /** The node is known to have no member. */
+  readonly isOutside?: boolean;
 }
 
 function formatEtcdQuorum(healthy: number, voters: number): string {
@@ -25,10 +27,11 @@ const countHealthy = (members: readonly EtcdMemberCondition[]) => members.filter
 
 function describeRemainingEtcd(
   { members, list }: EtcdSummary,
-  { role, memberId }: EtcdNodeIdentity,
+  { role, memberId, isOutside }: EtcdNodeIdentity,
 ): readonly string[] {
   if (role === 'worker') return [];
-  if (list !== 'read' || !members?.some(({ id }) => id === memberId)) return ['unknown how many etcd members stay up'];
+  const isKnown = isOutside || members?.some(({ id }) => id === memberId);
+  if (list !== 'read' || !members || !isKnown) return ['unknown how many etcd members stay up'];
   const voters = listVoters(members);
   return [formatEtcdQuorum(countHealthy(voters.filter(({ id }) => id !== memberId)), voters.length)];
 }

@@ -92,6 +92,15 @@ interface ResetTiming {
   readonly returnPollIntervalMs: number | null;
 }
 
+/** Without its old data, a node that etcd has removed joins as a new member. */
+function recordRejoin(call: TalosctlCall, state: NodeState, wiped: readonly string[], at: number): void {
+  const { address: node, etcdMemberId } = state.node;
+  if (etcdMemberId === null || !wiped.includes('EPHEMERAL') || !isFaultActive(call.world.faults, 'etcd-lost', node))
+    return;
+  call.record({ at, node, removedMember: etcdMemberId });
+  call.record({ at, node, clear: 'etcd-lost' });
+}
+
 export function recordReset(call: TalosctlCall, state: NodeState, plan: ResetPlan): ResetTiming {
   const { address: node, etcdMemberId } = state.node;
   const { pace } = withCurrentWorld(call).world.scenario;
@@ -110,6 +119,7 @@ export function recordReset(call: TalosctlCall, state: NodeState, plan: ResetPla
   // A member that leaves etcd always deletes its etcd data (internal/pkg/etcd, LeaveCluster).
   const wiped = plan.leavesEtcd ? [...plan.wiped, etcdWipeLabel] : plan.wiped;
   if (wiped.length > 0) call.record({ at: at + durationMs, node, wiped });
+  recordRejoin(call, state, wiped, at + durationMs);
   const losesConfig = plan.wiped.includes('STATE');
   if (!plan.reboots) {
     call.record({ at, node, descent: 'reset', off: durationMs });

@@ -5,7 +5,7 @@ import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { isOutsideEtcd } from '../../../source/domain/cluster/nodes/node-facts.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PowerPlan, PowerTask } from '../../../source/domain/power/types.ts';
-import { failingContact, member, ok } from '../../helpers/nodes.ts';
+import { failingContact, ok } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, membersOf } from '../../helpers/plans.ts';
 import { resetVar } from '../run/power-lab.ts';
 
@@ -25,11 +25,12 @@ const getQuorumStatus = ({ checks }: PowerPlan) => checks.find(({ id }) => id ==
 
 it('wipes a control plane that etcd has removed, and says nothing of its member', () => {
   expect(getQuorumStatus(planWipe(removed))).toBe('passed');
+  expect(planWipe(removed).nodes[0]?.meanwhile).toEqual(['etcd keeps quorum (2 of 2), with none to spare']);
   expect(JSON.stringify(planWipe(removed))).not.toContain('stays in the list');
 });
 
 it.each<[string, NodeRecord]>([
-  ['does not respond', { ...removed, contact: failingContact() }],
+  ['does not respond', { ...removed, contact: failingContact(3) }],
   ['has not reported its member yet', { ...removed, facts: { ...removed.facts, etcdMemberId: loadingState } }],
   ['has not reported its status yet', { ...removed, facts: { ...removed.facts, etcdStatus: loadingState } }],
 ])('is not sure that a control plane has no member if it %s', (_, node) => {
@@ -37,7 +38,7 @@ it.each<[string, NodeRecord]>([
 });
 
 it('is not sure that a control plane has no member if a listed one has no known node', () => {
-  const unknown = { ...member('ryzen'), id: 'f'.repeat(16), hostname: 'other', hosts: ['10.9.9.9'] };
+  const unknown = { id: 'f'.repeat(16), hostname: 'other', hosts: ['10.9.9.9'], clientHosts: [], learner: false };
   expect(isOutsideEtcd(removed, summarizeEtcd([first, second, removed], ok([...members, unknown])))).toBe(false);
 });
 
