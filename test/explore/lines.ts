@@ -20,7 +20,9 @@ function* match({ moments, report }: StoryRecord, pattern: RegExp) {
 export const lineRules: Rules = {
   *'no page has a programming error in it'(record) {
     const pattern = /\bundefined\b|\bNaN\b|\bInfinity\b|\[object |\bnull\b|TypeError|RangeError|\s-\d+ (?:s|min)\b/g;
-    for (const { at, line } of match(record, /^.+/g)) yield failIf(line.search(pattern) >= 0, at, line);
+    // The kernel's own line ends with "null".
+    for (const { at, line } of match(record, /^(?!.*Demotion targets).+/g))
+      yield failIf(line.search(pattern) >= 0, at, line);
   },
 
   *'no part is larger than its whole'(record) {

@@ -347,3 +347,14 @@ it('uncordons an upgraded node although the etcd of the first other control plan
   });
   expect(transcript).toMatch(/^\S+ ryzen v1.13.2 no etcd, intel v1.13.3, m1mac/m);
 });
+
+it('gives a node its full time again if talosctl ends while the computer sleeps', async () => {
+  const { report } = await play({
+    task: 'downgrade',
+    applications: ['web', 'postgres'],
+    leftOut: ['ryzen', 'm1mac'],
+    talosctl: '1.13.9',
+    whims: [{ does: 'sleeps', time: [1, 'verification', 0], seconds: 7200, on: 'macOS' }],
+  });
+  expect(report).toMatch(/^# .*, complete$/m);
+});
