@@ -1,5 +1,10 @@
 import { expect, it } from 'vitest';
-import { findControllerBlocker, type Upgrader } from '../../../source/domain/upgraders/controller.ts';
+import {
+  adviseRevertInGit,
+  findControllerBlocker,
+  namesVersion,
+  type Upgrader,
+} from '../../../source/domain/upgraders/controller.ts';
 
 const tuppr = (current: readonly string[]): Upgrader => ({
   ...{ program: 'tuppr', kind: 'TalosUpgrade', name: 'cluster', product: 'Talos', version: 'v1.14.9' },
@@ -22,4 +27,32 @@ it('does not block between two nodes', () => {
 
 it('leaves room for a repair once the work has taken ten minutes', () => {
   expect(findControllerBlocker([tuppr(['intel'])], 600_000)).toBeNull();
+});
+
+it('counts the ten minutes from the start of the work', () => {
+  const upgrader = tuppr(['intel']);
+  const late = { ...upgrader, progress: { ...upgrader.progress, since: 3_600_000 } };
+  expect(findControllerBlocker([late], 3_601_000)).not.toBeNull();
+});
+
+it.each<[Partial<Upgrader>, boolean, boolean]>([
+  [{}, false, false],
+  [{ isSuspended: true }, false, true],
+  [{ isBusy: true }, true, true],
+  [{ isBusy: true, isSuspended: true }, false, true],
+])(
+  'advises to suspend a controller only if it works, and to resume a suspended one (%j)',
+  (state, suspends, resumes) => {
+    const advice = adviseRevertInGit({ ...tuppr([]), ...state }, 'v1.14.8');
+    expect(advice.includes('annotate --field-manager=talos-tui talosupgrade cluster')).toBe(suspends);
+    expect(advice.includes('you remove the annotation')).toBe(resumes);
+  },
+);
+
+it.each([
+  ['v1.14.9', '1.14.9', true],
+  ['v1.14.9', null, false],
+  [null, 'v1.14.9', false],
+])('compares the version %j with %j, with or without its "v"', (version, other, isSame) => {
+  expect(namesVersion({ version }, other)).toBe(isSame);
 });

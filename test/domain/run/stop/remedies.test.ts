@@ -1,9 +1,25 @@
 import { describe, expect, it } from 'vitest';
+import type { ReportedProblemKind } from '../../../../source/domain/run/machine/progress.ts';
 import { isAwaitingDiagnosis, needsDiagnosis } from '../../../../source/domain/run/stop/diagnosis.ts';
-import { isGoingOn, isUndoing, listBudgetBlockers, listRemedies } from '../../../../source/domain/run/stop/remedies.ts';
-import type { RunState } from '../../../../source/domain/run/types.ts';
-import { afterFirstNode, comparing, diagnosed, failedIn, failingOn, stopAtGate } from '../overview-lab.ts';
-import { rolledBack, runPlan } from '../run-lab.ts';
+import {
+  isGoingOn,
+  isUndoing,
+  listBudgetBlockers,
+  listRemedies,
+  listRetryBlockers,
+} from '../../../../source/domain/run/stop/remedies.ts';
+import type { NodeCondition, RunNodeState, RunState } from '../../../../source/domain/run/types.ts';
+import { applyPlan } from '../apply-lab.ts';
+import {
+  afterFirstNode,
+  comparing,
+  diagnosed,
+  failedIn,
+  failingOn,
+  reportedWith,
+  stopAtGate,
+} from '../overview-lab.ts';
+import { rolledBack, runPlan, unchanged } from '../run-lab.ts';
 
 const list = (state: RunState, hadUnrelatedCause = false) =>
   listRemedies(state, { cause: null, hadUnrelatedCause }, null);
@@ -79,4 +95,41 @@ describe('a disruption budget that allows no eviction', () => {
   ] as const)('blocks %s', (_, condition, more, isDrainedFirst, expected) => {
     expect(listBudgetBlockers(failedIn(condition, {}, more), isDrainedFirst, refused)).toEqual(expected);
   });
+});
+
+const reported = (kind: ReportedProblemKind) => {
+  const { problems, ...rest } = reportedWith('refused');
+  return { ...rest, problems: problems.map((problem) => ({ ...problem, kind })) };
+};
+
+describe('a new configuration', () => {
+  const stop = (condition: NodeCondition, own: Partial<RunNodeState> = {}) =>
+    failedIn(condition, { observation: unchanged, ...own }, { plan: applyPlan(), action: 'apply' });
+
+  it('is not applied again while it is staged', () => {
+    expect(list(stop('staged'))).toEqual(['reboot']);
+  });
+
+  it.each([
+    ['connection', ['retry']],
+    ['other', []],
+  ] as const)('is applied again unless the node has refused it (%s)', (kind, remedies) => {
+    expect(listRemedies(stop('untouched'), { cause: null }, reported(kind))).toEqual(remedies);
+  });
+
+  it('is not tried again on a node that is unhealthy although it has reverted', () => {
+    const observation = { ...unchanged, member: 'gone' } as const;
+    expect(listRetryBlockers(stop('reverted', { observation }))).toEqual([
+      'm1mac is not healthy: its etcd member is gone',
+    ]);
+    expect(listRetryBlockers(stop('reverted'))).toEqual([]);
+    expect(listRetryBlockers(stop('reverted', { observation: null }))).toEqual([]);
+    expect(listRetryBlockers(stop('untouched', { observation }))).toEqual([]);
+  });
+});
+
+it("tries an upgrade again after an error that is not the node's refusal", () => {
+  expect(listRemedies(failedIn('untouched', { observation: unchanged }), { cause: null }, reported('other'))).toEqual([
+    'retry',
+  ]);
 });
