@@ -95,8 +95,9 @@ interface ResetTiming {
 /** Without its old data, a node that etcd has removed joins as a new member. */
 function recordRejoin(call: TalosctlCall, state: NodeState, wiped: readonly string[], at: number): void {
   const { address: node, etcdMemberId } = state.node;
-  if (etcdMemberId === null || !wiped.includes('EPHEMERAL') || !isFaultActive(call.world.faults, 'etcd-lost', node))
-    return;
+  const { faults, etcd } = call.world;
+  const canJoin = wiped.includes('EPHEMERAL') && etcd.leader !== null;
+  if (etcdMemberId === null || !canJoin || !isFaultActive(faults, 'etcd-lost', node)) return;
   call.record({ at, node, removedMember: etcdMemberId });
   call.record({ at, node, clear: 'etcd-lost' });
 }
