@@ -161,7 +161,12 @@ export const drainRules: Rules = {
       const isPulled = actions.some(
         (one) => 'image' in one && one.image === image && one.node === node?.address && one.at <= action.at,
       );
-      if (node) yield failIf(!isPulled, action.at, `${image} on ${node.name}`);
+      // Only three nodes pull an image, and the simulator's scheduler does not prefer them.
+      const isFar = getTruth(action.at).nodes.length > 4;
+      const cannotPull = record.story.faults.some(
+        (fault) => fault.node === node?.name && getFaultKind(fault).sets.includes('pull-fails'),
+      );
+      if (node && !isFar && !cannotPull) yield failIf(!isPulled, action.at, `${image} on ${node.name}`);
     }
   },
 

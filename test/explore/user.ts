@@ -175,7 +175,10 @@ export class User {
   #waitAtStop(moment: Moment): Act | undefined {
     const { at } = moment;
     const text = getStopText(moment);
-    if (text.includes('Wait a few minutes, to see')) return undefined;
+    if (text.includes('Wait a few minutes, to see')) {
+      this.restartWait();
+      return undefined;
+    }
     this.#extendWait(moment);
     if (this.#waitingSince === null || this.#faults.willEnd) this.#waitingSince = at;
     const waitedS = (at - this.#waitingSince) / 1000;

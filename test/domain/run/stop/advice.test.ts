@@ -5,7 +5,7 @@ import { getDiagnosisKey, pendingDiagnosis } from '../../../../source/domain/run
 import type { RunEvent, RunState } from '../../../../source/domain/run/types.ts';
 import { byCheck, disturbedBy } from '../../../helpers/reasons.ts';
 import { afterFirstNode, causeOn, comparing, diagnosed, failedIn, failingOn } from '../overview-lab.ts';
-import { rolledBack, unchanged } from '../run-lab.ts';
+import { rolledBack, unchanged, upgraded } from '../run-lab.ts';
 
 function textOf(state: RunState) {
   const { outlook, ...stop } = describeStop(state, null) ?? expect.unreachable();
@@ -211,6 +211,15 @@ it('advises to wait only if nothing but time can tell whether a fault returns', 
     adviceOf(failedIn('not well', {}, comparing(...differences)), { remedy: null, status: 'blocked' }).join();
   expect(advise(doubt)).toContain('Wait a few minutes');
   expect([advise(doubt, other), advise()].join()).not.toContain('Wait');
+});
+
+it('asks for nothing but patience while a node that is well again must stay so', () => {
+  const advise = (state: 'settling' | 'starting') => {
+    const observation = { ...upgraded, workloads: { state, problems: [] } };
+    return adviceOf(failedIn('on its way', { observation }), { remedy: null, status: 'blocked' }).join();
+  };
+  expect(advise('settling')).toContain('Wait a few minutes');
+  expect(advise('starting')).not.toContain('Wait');
 });
 
 it('takes back its recommendation once the user has chosen to end talosctl', () => {
