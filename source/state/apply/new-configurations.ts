@@ -45,6 +45,8 @@ export interface ConfigPreparer {
   readonly make: (task: ApplyTask, addresses: readonly string[], signal: AbortSignal) => Promise<void>;
   /** Rebuilds a node's configuration just before it is applied. */
   readonly prepare: (task: ApplyTask, address: string, signal: AbortSignal) => Promise<PreparedChange | UnreadyStatus>;
+  /** Returns why the node could take no new configuration now, whatever that is. Nothing is built. */
+  readonly findNodeBlocker: (address: string, signal: AbortSignal) => Promise<UnreadyStatus | null>;
   /** Fetches the configuration that is on trial from the node. Returns null on success, or else the reason. */
   readonly takeActive: (address: string, replacement: ConfigReplacement, signal: AbortSignal) => Promise<string | null>;
   /** Returns the text from the last `prepare` or `takeActive` for the node, or null if there is none. */
@@ -221,9 +223,16 @@ export function createConfigPreparer(options: ConfigPreparerOptions): ConfigPrep
       await buildChangePerNode(options, task, [address], signal, (_, prepared) => results.push(prepared));
       const [prepared] = results;
       if (!prepared) return { kind: 'blocked', reason: 'it is no longer a node of this cluster', remedy: null };
+      // A failure is not stored, or it would block the checks of a stopped run even after its repair.
+      if (!('text' in prepared)) return prepared;
       saveStatus(address, prepared);
-      if ('text' in prepared) texts.set(address, prepared.text);
+      texts.set(address, prepared.text);
       return prepared;
+    },
+    async findNodeBlocker(address, signal) {
+      const current = (await readCurrentConfigs(options, [address], signal)).get(address);
+      if (!current) return null;
+      return 'kind' in current ? current : findPendingConfigBlocker(current);
     },
     async takeActive(address, replacement, signal) {
       texts.delete(address);

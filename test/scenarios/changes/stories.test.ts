@@ -116,3 +116,16 @@ it("names somebody else's trial in the report, if the user skips its node", asyn
   });
   expect(transcript).toContain('- intel has a configuration that is on trial, or staged for its next reboot');
 });
+
+it('says that an apply can go on once the configuration of its next node can be read again', async () => {
+  const transcript = await play({
+    ...{ output: 'plain', user: 'repairs', leftOut: ['ryzen'], change: { edits: ['sysctl'], trialS: 60 } },
+    faults: [
+      { kind: 'allows only a reader', node: null, time: [1, 'drain', 4], course: 'comes and goes', seconds: 15 },
+    ],
+    whims: [{ does: 'mistypes', time: [2, 'question', 1] }],
+    seed: 4854654,
+  });
+  expect(transcript).toMatch(/its configuration cannot be read: not authorized.*The run can go on/s);
+  expect(transcript).toMatch(/^# .*, complete$/m);
+});

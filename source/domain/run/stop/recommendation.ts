@@ -18,11 +18,11 @@ function getStopKey(state: RunState, { event }: StateTransition): string {
   return JSON.stringify([state.at, condition, direction, reason]);
 }
 
-/** The checks found a command, but its configuration cannot be applied. A stopped run does not build that again. */
+/** The cause may lie in the new configuration, which a stopped run does not build again. */
 function isConfigurationRefused({ event, after }: StateTransition): boolean {
   const task = getCurrentStep(after)?.task;
   const isUserConfiguration = after.action === 'apply' && task !== undefined && getKubeUpgrade(task) === null;
-  return isUserConfiguration && event.type === 'checked' && event.blocked.length > 0 && Boolean(event.found);
+  return isUserConfiguration && event.type === 'checked' && event.blocked.length > 0;
 }
 
 /** No check shows whether a preparation or a gate would pass, or whether the storage would refresh its status. */

@@ -112,7 +112,7 @@ export function createConfigurationChecks(
       if (task.kind !== 'apply') throw new RangeError('no configuration is applied');
       report('generating the new configuration');
       const prepared = await configurations.prepare(task, node.address, signal);
-      if (!('status' in prepared)) return toBlockedResult(`${node.name}: ${explainNotReady(prepared)}`);
+      if (!('status' in prepared)) return toBlockedResult(explainNotReady(node, prepared));
       const result = await runStepCheck(options, state, node, 'apply', report, signal);
       if (result.blocked.length > 0 || !result.found) return result;
       const { change } = prepared.status;
@@ -187,10 +187,10 @@ const listNewFaults = (now: readonly HealthFault[], before: readonly HealthFault
   now.flatMap(({ key, text }) => (before.some((old) => old.key === key) ? [] : text));
 
 /** Explains why there is no configuration to apply, and adds the remedy if there is one. */
-function explainNotReady(prepared: UnreadyStatus): string {
-  if (!('reason' in prepared)) return 'still reading';
+export function explainNotReady({ name }: RunPlanNode, prepared: UnreadyStatus): string {
+  if (!('reason' in prepared)) return `${name}: still reading`;
   const remedy = 'remedy' in prepared ? prepared.remedy : null;
-  return remedy === null ? prepared.reason : `${prepared.reason}: ${remedy}`;
+  return `${name}: ${prepared.reason}${remedy === null ? '' : `: ${remedy}`}`;
 }
 
 const withChangedPods = (replacement: ConfigReplacement, pods: StaticPodGroups): ConfigReplacement =>

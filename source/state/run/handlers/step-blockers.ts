@@ -3,14 +3,31 @@ import { decide } from '../../../domain/judge/clock.ts';
 import { listRefusedEvictions } from '../../../domain/preflight/evictions.ts';
 import { handleChecked } from '../../../domain/run/machine/confirmation.ts';
 import { getCurrentStep, getKubeUpgrade } from '../../../domain/run/machine/transitions.ts';
+import { withCurrentAddress } from '../../../domain/run/plan-run.ts';
 import { listReasonTexts } from '../../../domain/run/stop/reasons.ts';
 import { listBudgetBlockers } from '../../../domain/run/stop/remedies.ts';
-import type { RunState } from '../../../domain/run/types.ts';
+import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { areOnlySignalsDue } from '../../../domain/run/verify/changed-nodes.ts';
 import { describeDecisiveDifferences, isComparisonDue } from '../../../domain/run/verify/comparison.ts';
+import { selectNodes } from '../../selectors.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import { runStepCheck } from './check.ts';
+import { explainNotReady } from './check-configuration.ts';
 import { getNodeObjectName } from './cordon.ts';
+
+/** A configuration from the user's folder is not built, because that runs their programs, which may ask for a key. */
+async function findApplyBlockers(
+  options: HandlerOptions,
+  run: RunState,
+  node: RunPlanNode,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const { blocked } = await runStepCheck({ ...options, patienceMs: 0 }, run, node, 'apply', () => {}, signal);
+  if (blocked.length > 0) return blocked;
+  const { address } = withCurrentAddress(node, selectNodes(options.cluster.getState().nodes));
+  const unready = await options.configurations.findNodeBlocker(address, signal);
+  return unready ? [explainNotReady(node, unready)] : [];
+}
 
 /** The comparison and the check before a question, without their waits. */
 async function findQuestionBlockers(
@@ -31,9 +48,7 @@ async function findQuestionBlockers(
     const differences = describeDecisiveDifferences({ ...comparison, differences: certain });
     if (differences.length > 0) return differences;
   }
-  // A configuration from the user's folder is not built, because that runs their programs, which may ask for a key.
-  if (action === 'apply' && getKubeUpgrade(task) === null)
-    return (await runStepCheck({ ...options, patienceMs: 0 }, run, node, action, () => {}, signal)).blocked;
+  if (action === 'apply' && getKubeUpgrade(task) === null) return findApplyBlockers(options, run, node, signal);
   const { blocked, found } = await check(run, node, action, () => {}, signal, true);
   const { reasons } = handleChecked(run, { type: 'checked', ticket, address: node.address, blocked, found }).state;
   const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);

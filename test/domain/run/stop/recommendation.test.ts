@@ -115,13 +115,13 @@ describe('listFailedChoices', () => {
     expect(listFailed(...firstFailure, choose('retry'), ...attempt(5, 'yes', unchanged))).toEqual([]);
   });
 
-  it('has a continue and a retry after a refused configuration, which a stopped run does not offer to the node again', () => {
+  it('has a continue and a retry after a blocked check of a configuration, which a stopped run does not build again', () => {
     const stopAt = (found: object | null) => {
       const checked = { type: 'checked', blocked: ['refused'], found, address, ticket: 2 };
       return listFailedChoices(replay([prepared, checked], runPlan({ task: { ...apply, overrides: [] } })));
     };
     expect(stopAt(foundAt(address))).toEqual(['continue', 'retry']);
-    expect(stopAt(null)).toEqual([]);
+    expect(stopAt(null)).toEqual(['continue', 'retry']);
   });
 
   it('tells a blocked check from a failed attempt', () => {

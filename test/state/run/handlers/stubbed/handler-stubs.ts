@@ -134,6 +134,7 @@ function createCollaborators() {
     },
     configurations: {
       prepare: vi.fn(),
+      findNodeBlocker: vi.fn().mockResolvedValue(null),
       textFor: vi.fn(),
       digests: vi.fn(),
       takeActive: vi.fn().mockResolvedValue(null),
