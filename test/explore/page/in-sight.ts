@@ -1,6 +1,7 @@
 import type { FactLabel } from '../../../source/domain/base/frame.ts';
 import type { Rules, StoryRecord } from '../record.ts';
 import { failIf } from '../verdicts.ts';
+import { paintMs } from './follow.ts';
 import { type Look, listItems, listLooks } from './looks.ts';
 
 // The other rules hold that the page's data is true and complete. These hold that the screen shows it.
@@ -47,10 +48,20 @@ export const inSightRules: Rules = {
   },
 
   *'the screen ticks only the steps that are done'(record) {
-    for (const { at, data, page } of listLooks(record).filter(
-      (one) => one.data.steps.length > 0 && isShown(one, `▸ ${one.current}`),
-    ))
+    const looks = listLooks(record).filter((one) => one.data.steps.length > 0);
+    for (const { at, page } of looks.filter((one) => isShown(one, `▸ ${one.current}`))) {
+      // A node that goes down again takes a tick back, and the screen follows with its next paint.
+      const steps = looks.flatMap((one) => (one.at <= at && one.at >= at - paintMs ? one.data.steps : []));
       for (const [line, name] of page.lines.join('\n').matchAll(/ {3}✔ (move pods|install|reboot|start|verify)\b/g))
-        yield failIf(!data.steps.some((one) => one.name === name && one.state === 'done'), at, line);
+        yield failIf(!steps.some((one) => one.name === name && one.state === 'done'), at, line);
+    }
+  },
+
+  *'no step is done while an earlier one runs'(record) {
+    for (const { at, data } of listLooks(record)) {
+      const states = data.steps.map(({ state }) => state);
+      if (states.includes('running'))
+        yield failIf(states.lastIndexOf('done') > states.indexOf('running'), at, states.join(', '));
+    }
   },
 };

@@ -129,3 +129,15 @@ it('says that an apply can go on once the configuration of its next node can be 
   expect(transcript).toMatch(/its configuration cannot be read: not authorized.*The run can go on/s);
   expect(transcript).toMatch(/^# .*, complete$/m);
 });
+
+it('does not tick the verification of a reset while its node is still shutting down', async () => {
+  const reset = { isGraceful: true, reboots: true, wipesUserDisk: false, savesSnapshot: true };
+  const transcript = await play({
+    ...{ task: 'reset', leftOut: ['intel', 'm1mac'], applications: ['web', 'valkey'], talosctl: '1.13.9' },
+    change: { reset: { ...reset, system: 'STATE and EPHEMERAL' } },
+    faults: [{ ...lasting('loses its quorum', '', [1, 'installation', 3]), node: null }],
+    whims: [{ does: 'quits', time: [1, 'verification', 0] }],
+    isSmall: true,
+  });
+  expect(transcript).toMatch(/shut down +\d+ s\n.*· verify/);
+});

@@ -98,9 +98,14 @@ function listTimedSteps(
       startedAt,
       endedAt: steps[0]?.startedAt ?? null,
     },
-    // A node that has rebooted by itself may pass its verification before its step has begun.
-    ...steps.map((one): TimedStep => (isMoving ? { ...one, state: 'waiting' } : withLastDrain(one))),
+    ...steps.map(withLastDrain),
   ];
+}
+
+/** A node may pass its verification while an earlier step still runs, for example if it has rebooted by itself. */
+function withLaterStepsWaiting(steps: readonly TimedStep[]): readonly TimedStep[] {
+  const running = steps.findIndex(({ state }) => state === 'running');
+  return steps.map((one, index) => (running >= 0 && index > running ? { ...one, state: 'waiting' } : one));
 }
 
 function getUsualMs({ name }: TimedStep, { state, turns, podWatchMs = 0 }: RunPageInput): number | null {
@@ -120,7 +125,7 @@ const getFirstSight = ({ name, state }: TimedStep, { step, milestones }: RunPage
 export function listPageSteps(input: RunPageInput, now: number): readonly PageStep[] {
   const turn = getCurrentStep(input.state);
   if (!turn || input.state.phase !== 'working') return [];
-  return listTimedSteps(input, turn).map((step, index, all) => {
+  return withLaterStepsWaiting(listTimedSteps(input, turn)).map((step, index, all) => {
     const usualMs = getUsualMs(step, input);
     // Verifying begins with the boot, but is not waited for until the node has started.
     const startedAt =
