@@ -45,7 +45,7 @@ export interface ConfigPreparer {
   readonly make: (task: ApplyTask, addresses: readonly string[], signal: AbortSignal) => Promise<void>;
   /** Rebuilds a node's configuration just before it is applied. */
   readonly prepare: (task: ApplyTask, address: string, signal: AbortSignal) => Promise<PreparedChange | UnreadyStatus>;
-  /** Returns why the node could take no new configuration now, whatever that is. Nothing is built. */
+  /** Returns a blocker if the node's configuration cannot be read, or another one is on trial or staged. */
   readonly findNodeBlocker: (address: string, signal: AbortSignal) => Promise<UnreadyStatus | null>;
   /** Fetches the configuration that is on trial from the node. Returns null on success, or else the reason. */
   readonly takeActive: (address: string, replacement: ConfigReplacement, signal: AbortSignal) => Promise<string | null>;
@@ -204,6 +204,8 @@ async function buildChangePerNode(
 export function createConfigPreparer(options: ConfigPreparerOptions): ConfigPreparer {
   const { surveyStore } = options;
   const texts = new Map<string, string>();
+  const readCurrent = async (address: string, signal: AbortSignal) =>
+    (await readCurrentConfigs(options, [address], signal)).get(address);
   const saveStatus = (address: string, prepared: PreparedChange | UnreadyStatus): void => {
     const status = 'status' in prepared ? prepared.status : prepared;
     updateStore(surveyStore, (survey) => ({
@@ -230,13 +232,13 @@ export function createConfigPreparer(options: ConfigPreparerOptions): ConfigPrep
       return prepared;
     },
     async findNodeBlocker(address, signal) {
-      const current = (await readCurrentConfigs(options, [address], signal)).get(address);
+      const current = await readCurrent(address, signal);
       if (!current) return null;
       return 'kind' in current ? current : findPendingConfigBlocker(current);
     },
     async takeActive(address, replacement, signal) {
       texts.delete(address);
-      const current = (await readCurrentConfigs(options, [address], signal)).get(address);
+      const current = await readCurrent(address, signal);
       if (!current || 'kind' in current) return current && 'reason' in current ? current.reason : 'no response';
       const text = current.active?.text;
       if (text === undefined || getConfigDigests(current, replacement).active !== replacement.to)
@@ -246,7 +248,7 @@ export function createConfigPreparer(options: ConfigPreparerOptions): ConfigPrep
     },
     textFor: (address) => texts.get(address) ?? null,
     async digests(address, replacement, signal) {
-      const current = (await readCurrentConfigs(options, [address], signal)).get(address);
+      const current = await readCurrent(address, signal);
       if (current && !('kind' in current)) return getConfigDigests(current, replacement);
       return current?.kind === 'blocked' && current.isForbidden
         ? { active: null, disk: null, isForbidden: true }

@@ -1,5 +1,5 @@
 import type { FactLabel } from '../../../source/domain/base/frame.ts';
-import type { Rules, StoryRecord } from '../record.ts';
+import { listRecent, type Rules, type StoryRecord } from '../record.ts';
 import { failIf } from '../verdicts.ts';
 import { paintMs } from './follow.ts';
 import { type Look, listItems, listLooks } from './looks.ts';
@@ -48,10 +48,10 @@ export const inSightRules: Rules = {
   },
 
   *'the screen ticks only the steps that are done'(record) {
-    const looks = listLooks(record).filter((one) => one.data.steps.length > 0);
-    for (const { at, page } of looks.filter((one) => isShown(one, `▸ ${one.current}`))) {
+    const looks = listLooks(record).filter((one) => one.data.steps.length > 0 && isShown(one, `▸ ${one.current}`));
+    for (const { at, page } of looks) {
       // A node that goes down again takes a tick back, and the screen follows with its next paint.
-      const steps = looks.flatMap((one) => (one.at <= at && one.at >= at - paintMs ? one.data.steps : []));
+      const steps = listRecent(record, at, paintMs / 1000).flatMap((one) => one.page.built?.data.steps ?? []);
       for (const [line, name] of page.lines.join('\n').matchAll(/ {3}✔ (move pods|install|reboot|start|verify)\b/g))
         yield failIf(!steps.some((one) => one.name === name && one.state === 'done'), at, line);
     }

@@ -141,3 +141,13 @@ it('does not tick the verification of a reset while its node is still shutting d
   });
   expect(transcript).toMatch(/shut down +\d+ s\n.*· verify/);
 });
+
+it("recommends no retry of an apply while somebody else's trial is in the way", async () => {
+  const trial = lasting('gets a trial from somebody else', 'intel', [0, 'question', 0]);
+  const transcript = await play({
+    ...{ output: 'plain', change: { edits: ['sysctl'], trialS: 60 } },
+    faults: [{ ...trial, course: 'passes', seconds: 200 }],
+  });
+  expect(transcript).toMatch(/another configuration is on trial.*the user follows reboot/s);
+  expect(transcript).not.toContain('the user follows retry');
+});

@@ -19,7 +19,7 @@ function getStopKey(state: RunState, { event }: StateTransition): string {
 }
 
 /** The cause may lie in the new configuration, which a stopped run does not build again. */
-function isConfigurationRefused({ event, after }: StateTransition): boolean {
+function isConfigurationCheckBlocked({ event, after }: StateTransition): boolean {
   const task = getCurrentStep(after)?.task;
   const isUserConfiguration = after.action === 'apply' && task !== undefined && getKubeUpgrade(task) === null;
   return isUserConfiguration && event.type === 'checked' && event.blocked.length > 0;
@@ -46,7 +46,7 @@ export function listFailedChoices(transitions: readonly StateTransition[]): read
   if (!stop || !now || stop.event.type === 'paused') return [];
   const key = getStopKey(now, stop);
   const failed = tries.flatMap((one) => (one.key === key ? one.choice : []));
-  if (isConfigurationRefused(stop)) return [...failed, 'continue', 'retry'];
+  if (isConfigurationCheckBlocked(stop)) return [...failed, 'continue', 'retry'];
   return isBeyondChecks(stop) ? [...failed, 'continue'] : failed;
 }
 
