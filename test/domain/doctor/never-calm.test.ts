@@ -312,6 +312,15 @@ describe('a healthy cluster in the middle of an upgrade', () => {
     expect(examine({ cluster })).toMatchObject({ code: 1, starting: [] });
   });
 
+  it.each([
+    ['shutting down', day],
+    ['resetting', day],
+    ['shutting down', minute],
+  ])('gets no grace period if it is %s after a new configuration, %i ms after its boot', (stage, uptimeMs) => {
+    const cluster = withRyzen({ machineStatus: status(uptimeMs, { stage, ready: false, changedAt: readAt }) });
+    expect(examine({ cluster, changes: patch(30_000) })).toMatchObject({ causes: ['ryzen: stage'], starting: [] });
+  });
+
   it('gets no grace period for a new API server that exits', () => {
     const cluster = withRyzen({}, { apiServer: { kind: 'stopped', exitCode: 1 } });
     expect(examine({ cluster, changes: patch(30_000) }).causes).toEqual(['ryzen: static-pods']);

@@ -21,6 +21,7 @@ import { asOfReading, type DiagnosedNode, hasJustBooted } from '../diagnosed-nod
 import { isWithinJoinTimeout } from '../etcd/etcd-member.ts';
 import { type DoctorFinding, type FindingPass, isPermanentFailure, toLocalClock } from '../finding.ts';
 import { getTalosLogTime } from '../logs/talos-log.ts';
+import { isGoingDown } from '../machine/machine.ts';
 import { findHealthFlapping } from '../machine/service-loop.ts';
 import { isLastingFlapping } from '../machine/services.ts';
 import { isDownForRestart } from './history.ts';
@@ -106,29 +107,35 @@ const isBeingRestarted = ({ node, now, isTakenDownByOther }: DiagnosedNode, chan
       at > (getBootTime(node) ?? 0),
   );
 
+function isAwayForRestart(diagnosed: DiagnosedNode, changes: readonly PastChange[]): boolean {
+  const { node, etcd } = diagnosed;
+  // Without a quorum, every missing control plane is part of the cause.
+  const isMissed = etcd.quorum?.held === false && getNodeRole(node) === 'controlplane';
+  const isShutDown = getLastValue(node.facts.machineStatus)?.stage === 'shutting down';
+  return !isMissed && !isShutDown && isDownForRestart(diagnosed, changes);
+}
+
 function detectTransition(
   diagnosed: DiagnosedNode,
   own: readonly DoctorFinding[],
   changes: readonly PastChange[],
 ): NodeTransition | null {
-  const { node, now, etcd } = diagnosed;
+  const { node, now } = diagnosed;
   const { stage, changedAt } = getLastValue(node.facts.machineStatus) ?? {};
   if (own.some((one) => one.name === 'reboots' && isPermanentFailure(one))) return null;
-  if (isUnresponsive(node)) {
-    // Without a quorum, every missing control plane is part of the cause.
-    const isMissed = etcd.quorum?.held === false && getNodeRole(node) === 'controlplane';
-    return !isMissed && stage !== 'shutting down' && isDownForRestart(diagnosed, changes) ? 'away' : null;
-  }
-  if (isRecent(getBootTime(node), maxBootDurationMs, now)) return 'booting';
+  if (isUnresponsive(node)) return isAwayForRestart(diagnosed, changes) ? 'away' : null;
+  const isEnding = stage === 'rebooting' || stage === 'upgrading';
+  // Neither a recent boot nor a new configuration explains a shutdown or a reset.
+  const isLeaving = isGoingDown(node) && !isEnding;
+  if (!isLeaving && isRecent(getBootTime(node), maxBootDurationMs, now)) return 'booting';
   // The stage's timestamp is reset whenever a condition changes, so the services' times are checked too.
   const hangs = ({ name, since }: DoctorFinding): boolean =>
     name === 'stuck' || (name === 'service' && now - (since ?? now) > maxGoingDownMs);
-  const isEnding = stage === 'rebooting' || stage === 'upgrading';
   const isInTime = isEnding
     ? isRecent(toLocalClock(node, changedAt), maxGoingDownMs, now)
     : isBeingRestarted(diagnosed, changes);
   if (isInTime && !own.some(hangs)) return 'going down';
-  if (isEnding) return null;
+  if (isGoingDown(node)) return null;
   const joins = (one: DoctorFinding): boolean =>
     one.name === 'etcd-join' && one.since != null && !isPermanentFailure(one) && isWithinJoinTimeout(one, now);
   if (own.some(joins)) return 'joining';
