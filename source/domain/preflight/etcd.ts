@@ -61,6 +61,9 @@ export function findEtcdBlockers(etcd: EtcdSummary, outage: EtcdNodeOutage): Etc
   const rest = computeRemainingQuorum(members, outage);
   const isOnly = members.filter(({ learner }) => !learner).every((member) => member === own);
   if (own && isOnly) {
+    // etcd does not let its last voter leave while it has a learner.
+    if (outage.leaves && members.length > 1)
+      return { ...noEtcdBlockers, breaks: `etcd would have no voting member without ${outage.name}`, rest };
     return {
       ...noEtcdBlockers,
       warnings: ['the only etcd member, so etcd and Kubernetes are down until it is back'],

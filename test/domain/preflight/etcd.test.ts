@@ -41,6 +41,8 @@ it.each<[string, Partial<EtcdNodeOutage>, string]>([
   ['VVS', { memberId: null }, '1 of 3 members'],
   ['VVS', { memberId: 'removed' }, ''],
   ['VL', {}, ''],
+  ['VL', { leaves: true }, 'no voting member'],
+  ['V', { leaves: true }, ''],
   ['VS', { leaves: true }, '0 of 1 member healthy'],
   ['VVS', worker, ''],
   ['VSL', worker, '1 of 2 members'],
