@@ -1,6 +1,7 @@
 import { getKeptForecast } from '../forecast/forecast.ts';
 import { getPlacementLookup } from '../forecast/lookup.ts';
 import type { Placement, PlacementNode, PlacementPod } from '../forecast/placement.ts';
+import { withoutAcceptedStarts } from '../forecast/start-first.ts';
 import type { DrainForecast, WorkloadForecast } from '../forecast/types.ts';
 import { formatImage, parseImage } from '../talos/image-reference.ts';
 import { hasFeature } from '../talos/talos-features.ts';
@@ -46,16 +47,18 @@ const mayRestartElsewhere = ({ outcome, startsFirst, isKeptByBudget }: WorkloadF
  * Lists the images of the pods that a drain takes down, for each node that they may go to and that lacks them.
  * @param preferred - the nodes that the drain sends pods to, if they have room
  * @param avoided - the nodes that it taints for that. A node that the run leaves out is in neither list, and may get pods.
+ * @param accepted - the workloads whose failure the user has accepted
  */
 export function planImagePulls(
   placement: Placement,
   drained: string,
   preferred: readonly string[] = [],
   avoided: readonly string[] = [],
+  accepted: readonly string[] = [],
 ): readonly AppImagePull[] {
   const lookup = getPlacementLookup(placement);
   const restarting = new Set(
-    getKeptForecast(placement, drained)
+    withoutAcceptedStarts(getKeptForecast(placement, drained), accepted)
       .filter(mayRestartElsewhere)
       .flatMap(({ pods }) => pods.flatMap(({ name, fate }) => (fate === 'moves' || fate === 'unknown' ? name : []))),
   );

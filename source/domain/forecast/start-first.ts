@@ -3,7 +3,7 @@ import { isSureToFit } from './fit.ts';
 import { cacheResults } from './lookup.ts';
 import type { PlacementPod } from './placement.ts';
 import type { DrainScene } from './scene.ts';
-import type { SurgeBlocker, WorkloadForecast } from './types.ts';
+import type { DrainForecast, SurgeBlocker, WorkloadForecast } from './types.ts';
 import { isStrategyBlocker } from './types.ts';
 
 // A Deployment's new pod starts before the old one is evicted if that spares it an outage, or lets a drain pass its
@@ -72,3 +72,10 @@ export function createStartFirstRule(
     return wouldGoDown ? { blocker } : {};
   };
 }
+
+/** A drain does not wait for the new pods of a workload whose failure the user has accepted. */
+export const withoutAcceptedStarts = (forecast: DrainForecast, accepted: readonly string[]): DrainForecast =>
+  forecast.map((one) => {
+    const { startsFirst, caveat: _, ...rest } = one;
+    return startsFirst && accepted.includes(one.key) ? rest : one;
+  });

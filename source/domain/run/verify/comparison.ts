@@ -270,3 +270,7 @@ export function describeComparison(comparison: ReportComparison | undefined, abo
   const { summary, details } = summarizeComparison(comparison);
   return [summary, ...details.map((one) => `${getPrefix(one)}${formatDifference(one, about)}`)];
 }
+
+/** A workload's difference has the workload's key. */
+export const listAcceptedKeys = ({ acceptedDifferences = [] }: RunState): readonly string[] =>
+  acceptedDifferences.map(({ key }) => key);

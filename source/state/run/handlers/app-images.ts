@@ -6,6 +6,7 @@ import { shouldPullAppImages } from '../../../domain/run/drain/drain-first.ts';
 import { listSteeringNodes } from '../../../domain/run/drain/moved-pods.ts';
 import { getTaskAt } from '../../../domain/run/machine/transitions.ts';
 import type { RunState } from '../../../domain/run/types.ts';
+import { listAcceptedKeys } from '../../../domain/run/verify/comparison.ts';
 import { AppImagePuller } from '../../drain/image-puller.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 import { getNodeObjectName } from './cordon.ts';
@@ -33,7 +34,13 @@ export class RunImagePuller {
     if (!node || !report?.placement || !shouldPullAppImages(run)) return [];
     const { preferred, avoided } = listSteeringNodes(run);
     const tainted = avoided.map((one) => getNodeObjectName(this.#options, one));
-    return planImagePulls(report.placement, getNodeObjectName(this.#options, node), preferred, tainted);
+    return planImagePulls(
+      report.placement,
+      getNodeObjectName(this.#options, node),
+      preferred,
+      tainted,
+      listAcceptedKeys(run),
+    );
   }
 
   /** Begins the pulls for a later step, as if those before it were done. */

@@ -4,6 +4,7 @@ import { listAwaitedWorkloads } from '../../../domain/forecast/backups.ts';
 import { withClients } from '../../../domain/forecast/clients.ts';
 import { getKeptForecast } from '../../../domain/forecast/forecast.ts';
 import type { Placement } from '../../../domain/forecast/placement.ts';
+import { withoutAcceptedStarts } from '../../../domain/forecast/start-first.ts';
 import type { DrainForecast } from '../../../domain/forecast/types.ts';
 import { toUnreadFinding } from '../../../domain/judge/findings.ts';
 import { listPastClients } from '../../../domain/preflight/survey.ts';
@@ -18,7 +19,7 @@ import { findApiServerBlocker, isStepStoppingApiServer } from '../../../domain/r
 import { getActiveOverrides } from '../../../domain/run/recheck/overrides.ts';
 import { findLaterWarnings, getOverrideObsoleteFlags } from '../../../domain/run/recheck/recheck.ts';
 import type { PendingConfirmation, RunAction, RunPlanNode, RunState } from '../../../domain/run/types.ts';
-import { getAbsences } from '../../../domain/run/verify/comparison.ts';
+import { getAbsences, listAcceptedKeys } from '../../../domain/run/verify/comparison.ts';
 import { listNewProblems } from '../../../domain/run/verify/final-check.ts';
 import { findApiRestartBlocker } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { refreshLiveData } from '../../preflight/read-live.ts';
@@ -97,7 +98,8 @@ export function createClusterChecker(
   function forecastNode(run: RunState, placement: Placement, node: RunPlanNode, isWaiting: boolean): DrainForecast {
     const away = getAbsences(currentRun(run), 'end').away.map(getName);
     const awaited = isWaiting && options.jobWaitMs ? listAwaitedWorkloads(placement, getName(node), options.now()) : [];
-    const forecast = getKeptForecast(placement, getName(node), away).filter(({ key }) => !awaited.includes(key));
+    const all = withoutAcceptedStarts(getKeptForecast(placement, getName(node), away), listAcceptedKeys(run));
+    const forecast = all.filter(({ key }) => !awaited.includes(key));
     return withClients(forecast, placement, [getName(node), ...away], listPastClients(surveyStore.getState()));
   }
 
