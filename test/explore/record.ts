@@ -143,12 +143,17 @@ export const listChoices = ({ events }: StoryRecord, from = 0, to = Number.POSIT
     return event.type === 'chosen' ? event.choice : event.type === 'continued' ? 'continue' : [];
   });
 
+/** A slow terminal may still show the step when the journal already has its stop. */
+const isPageBehind = ({ page: { built } }: Moment, before: Moment | undefined): boolean =>
+  !isStopped(before?.run ?? null) && built?.data.title === 'meanwhile' && !built.data.outlook;
+
 /** The looks at each stop, from its first until the user acts or the run goes on. */
 export function listStops({ moments }: StoryRecord): readonly (readonly Moment[])[] {
   const stops: Moment[][] = [];
   for (const [index, moment] of moments.entries()) {
     const before = moments[index - 1];
     if (!isStopped(moment.run) || moment.page.question || isAsleep(moment) || isAway(moment)) continue;
+    if (isPageBehind(moment, before)) continue;
     const isSame = before && stops.at(-1)?.at(-1) === before && (!before.act || before.act.kind === 'repairs');
     if (isSame) stops.at(-1)?.push(moment);
     else stops.push([moment]);

@@ -22,12 +22,14 @@ const isRestored = ({ actions, now }: World): boolean => actions.some((one) => '
 const hasAllMembers = ({ nodes }: World): boolean =>
   nodes.every(({ node, reachability, etcdLost }) => node.role === 'worker' || reachability !== 'answers' || !etcdLost);
 
+const restoredPattern = /etcd is restored/;
+
 const claims: readonly (readonly [RegExp, ClaimCheck])[] = [
   [/Nothing is left of (\S+) in etcd/, (world, _, story) => isGoalReached(story, world)],
   [/etcd has (\d) members? now/, (world, count) => listAllEtcdMembers(world).length === Number(count)],
   [/the Node object is deleted/, (world, name) => getNode(world, name).nodeDeleted],
   [/the etcd data is wiped/, (world, name) => getNode(world, name).etcdWaits],
-  [/etcd is restored/, (world) => isRestored(world) && hasQuorum(world)],
+  [restoredPattern, (world) => isRestored(world) && hasQuorum(world)],
   [/all control planes that respond are members/, hasAllMembers],
   [/etcd has quorum(?::| again)/, hasQuorum],
   [/so the snapshot was not restored/, (world) => !isRestored(world)],
@@ -63,8 +65,10 @@ export const claimRules: RulesOf<RecoveryRecord> = {
         const sight = sights.find(({ lines }) => pattern.test(unwrap(lines)));
         if (!sight) continue;
         const answer = answers.findLast(({ at }) => at < sight.at);
+        // The last words repeat this, however many kubelets have been restarted since.
+        const from = pattern === restoredPattern ? undefined : answer?.at;
         const [text = '', word = answer?.typed ?? ''] = pattern.exec(unwrap(sight.lines)) ?? [];
-        const worlds = listWorlds(record, answer?.at ?? startedAt, sight.at);
+        const worlds = listWorlds(record, from ?? startedAt, sight.at);
         yield failIf(!worlds.some((world) => isTrue(world, word, record.story)), sight.at, text);
       }
   },
