@@ -144,6 +144,8 @@ function stopLines(run: RunProgress, { isUnattended, readPage }: Audience): read
   const { stop, nodes } = getRunOverview(run);
   if (!stop) return [];
   const isPaused = run.state.phase === 'paused';
+  // An unattended run ends at its first stop.
+  const outlook = stop.outlook.filter(({ needsOpenRun }) => !(needsOpenRun && isUnattended));
   const lines = [
     ...(isPaused ? ['paused'] : []),
     stop.headline.text,
@@ -152,9 +154,7 @@ function stopLines(run: RunProgress, { isUnattended, readPage }: Audience): read
       .filter(({ node, mark }) => mark === 'faulty' && !stop.nodes.includes(node.name))
       .map(({ node, status }) => `${node.name}: ${status}`),
     ...failedNodeLines(run, stop),
-    ...[...stop.notes, ...stop.outlook].map(({ label, text }) =>
-      label === 'what to do' ? `what to do: ${text}` : text,
-    ),
+    ...[...stop.notes, ...outlook].map(({ label, text }) => (label === 'what to do' ? `what to do: ${text}` : text)),
     ...(stop.nodeToInspect
       ? [`what to do: run ${talosTuiLine('doctor')}, and ${talosTuiLine('logs', stop.nodeToInspect)}`]
       : []),

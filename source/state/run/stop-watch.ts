@@ -70,7 +70,9 @@ async function findBlockers(
     handlers.findStepBlockers(next, signal),
     findStorageBlockers(context, next, signal),
   ]);
-  return checks.length > 0 ? checks : storage;
+  // A node's own checks let it reboot while it is booting, because that may be the repair.
+  const stages = isGoingOn(choice) ? handlers.listUnfinishedStages(stopped) : [];
+  return [checks, storage, stages].find((some) => some.length > 0) ?? [];
 }
 
 /** Watches one stop: what has caused it, and whether a choice could help now. */
@@ -146,7 +148,7 @@ class StopWatch {
     clearTimeout(timer);
     const { outlook, memory } = weighRemedies(
       checked,
-      { hasCause: found.cause !== null, now: tools.now() },
+      { hasCause: found.cause !== null, now: tools.now(), changedAt: this.#changedAt },
       this.#memory,
     );
     this.#memory = memory;

@@ -358,3 +358,27 @@ it('gives a node its full time again if talosctl ends while the computer sleeps'
   });
   expect(report).toMatch(/^# .*, complete$/m);
 });
+
+it('says that an app restarts, and pulls its image first, once its failure has been accepted', async () => {
+  const { record } = await play({
+    ...{ controlPlanes: 1, workers: 2, applications: ['coredns', 'immich'], step: 'from 1.13', talosctl: '1.13.3' },
+    ...{ output: 'screen', user: 'presses any key', seed: 17900066, isSmall: true },
+    faults: [
+      { ...lasting('is reset by somebody', 'worker-001', [1, 'verification', 0]), course: 'passes', seconds: 55 },
+    ],
+    whims: [
+      { does: 'pauses', time: [1, 'question', 0] },
+      { does: 'rollback', time: [1, 'question', 3] },
+    ],
+  });
+  const question = record.moments.find(({ run }) => run?.phase === 'confirming' && run.acceptedDifferences);
+  expect(question?.page.lines.join('\n')).toMatch(/restarts +immich/);
+});
+
+it('does not say that the run can go on while the node that has paused it is still booting', async () => {
+  const { transcript } = await play({
+    ...{ task: 'reboot', output: 'screen', seed: 1, user: 'repairs' },
+    faults: [lasting('does not join etcd', 'ryzen', [1, 'verification', 3])],
+  });
+  expect(transcript).toContain('ryzen is still booting');
+});

@@ -133,6 +133,7 @@ export function createHandlers(world: World, watches: Set<Watcher>): LabHandlers
     manifestsLeft: async () => [],
     diagnose: async () => ({ cause: null }),
     findStepBlockers: async () => [],
+    listUnfinishedStages: () => [],
     watchProblems: () => () => {},
     openImagePulls: () => () => {},
     watchSignals: () => ({ noteRun() {}, stop() {} }),

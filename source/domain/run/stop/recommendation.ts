@@ -84,13 +84,18 @@ type Outlook = Pick<StopDiagnosis, 'remedy' | 'status' | 'blockers'>;
 export const isUsable = ({ choice, blockers }: CheckedRemedy, { failed }: RemedyMemory): boolean =>
   blockers.length === 0 && !failed.includes(choice);
 
-/**
- * @param checked - the remedies in order, up to the first that is usable
- * @param hasCause - the doctor has found something that keeps the run from going on
- */
+interface StopSituation {
+  /** The doctor has found something that keeps the run from going on. */
+  readonly hasCause: boolean;
+  /** When a problem has last come or gone. */
+  readonly changedAt: number;
+  readonly now: number;
+}
+
+/** @param checked - the remedies in order, up to the first that is usable */
 export function weighRemedies(
   checked: readonly CheckedRemedy[],
-  { hasCause, now }: { readonly hasCause: boolean; readonly now: number },
+  { hasCause, changedAt, now }: StopSituation,
   last: RemedyMemory,
 ): { readonly outlook: Outlook; readonly memory: RemedyMemory } {
   const isBlocked = (choice: OfferedChoice): boolean =>
@@ -102,7 +107,9 @@ export function weighRemedies(
   const needsCalm = usable && (isGoingOn(usable.choice) || blocked.includes(usable.choice));
   const passingSince = needsCalm ? (last.passingSince ?? now) : null;
   // A short outage may pass unseen, as a call that is only slow, so a fault that has come back must stay away for two.
-  const isEarly = passingSince !== null && now - passingSince < (last.hasRelapsed ? 2 : 1) * calmTimeMs;
+  // After as many quiet minutes as the judge asks for, it has done so.
+  const mayRelapse = last.hasRelapsed && now - changedAt < patternMemoryMs;
+  const isEarly = passingSince !== null && now - passingSince < (mayRelapse ? 2 : 1) * calmTimeMs;
   const unusable = remedy !== null && blockers.length === 0 ? 'failed' : 'blocked';
   const status = usable ? (isEarly ? 'passing' : 'ready') : unusable;
   return {

@@ -2,13 +2,14 @@ import { getCurrentApps } from '../../../domain/apps/summary.ts';
 import { minuteMs } from '../../../domain/base/duration.ts';
 import { getNodeRole, nodeName } from '../../../domain/cluster/nodes/node.ts';
 import { withCurrentAddresses } from '../../../domain/run/plan-run.ts';
+import { listUnfinishedStages, observeCluster } from '../../../domain/run/recheck/disturbances.ts';
 import { findRootCause } from '../../../domain/run/stop/root-cause.ts';
 import { listStoppingDifferences } from '../../../domain/run/undo/move-back.ts';
 import type { ClusterState } from '../../cluster.ts';
 import { selectDiagnosis } from '../../doctor/select-diagnosis.ts';
 import { selectFindings } from '../../findings.ts';
 import { stretchInterval } from '../../fully-read.ts';
-import { selectNodes } from '../../selectors.ts';
+import { selectEtcd, selectNodes } from '../../selectors.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import type { CrashLogs } from './crash-logs.ts';
 
@@ -23,7 +24,7 @@ const listProblemKeys = (cluster: ClusterState): readonly string[] => [
 export function createDiagnosisHandlers(
   options: HandlerOptions,
   crashes: CrashLogs,
-): Pick<EffectHandlers, 'diagnose' | 'watchProblems'> {
+): Pick<EffectHandlers, 'diagnose' | 'listUnfinishedStages' | 'watchProblems'> {
   const { cluster, now } = options;
   let doctor: ReturnType<HandlerOptions['openDoctor']> | undefined;
   let read = { key: '', at: 0 };
@@ -43,6 +44,10 @@ export function createDiagnosisHandlers(
         .filter((one) => getNodeRole(one) === 'controlplane')
         .map(nodeName);
       return { cause: findRootCause(run, { groups, controlPlanes, begunAt }), crash };
+    },
+    listUnfinishedStages({ disturbances }) {
+      const state = cluster.getState();
+      return listUnfinishedStages(disturbances, observeCluster(selectNodes(state.nodes), selectEtcd(state)));
     },
     watchProblems(onChange) {
       let known = new Set(listProblemKeys(cluster.getState()));

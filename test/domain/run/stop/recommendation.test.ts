@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { patternMemoryMs } from '../../../../source/domain/judge/streaks.ts';
 import { listTransitions } from '../../../../source/domain/run/report/report-history.ts';
 import { calmTimeMs } from '../../../../source/domain/run/stop/diagnosis.ts';
 import type { CheckedRemedy, RemedyMemory } from '../../../../source/domain/run/stop/recommendation.ts';
@@ -18,7 +19,7 @@ import { exit, foundAt, runPlan, silent, unchanged, upgraded } from '../run-lab.
 const fresh: RemedyMemory = { failed: [], blocked: [], passingSince: null };
 const passes = (choice: OfferedChoice) => ({ choice, blockers: [] });
 const weigh = (checked: readonly CheckedRemedy[], memory = fresh, now = 0, hasCause = false) =>
-  weighRemedies(checked, { hasCause, now }, memory);
+  weighRemedies(checked, { hasCause, changedAt: 0, now }, memory);
 
 describe('weighRemedies', () => {
   it('recommends the first remedy that passes its checks', () => {
@@ -62,6 +63,14 @@ describe('weighRemedies', () => {
       expect(statuses).toEqual(['passing', 'ready']);
     }
     expect(withRelapse(fresh)).toEqual(fresh);
+  });
+
+  it('asks for the usual calm time if a fault that came back has been away for five minutes', () => {
+    const relapsed = { ...fresh, hasRelapsed: true, passingSince: patternMemoryMs - calmTimeMs - 1 };
+    const statuses = [patternMemoryMs - 1, patternMemoryMs].map(
+      (at) => weigh([passes('continue')], relapsed, at).outlook.status,
+    );
+    expect(statuses).toEqual(['passing', 'ready']);
   });
 
   it('asks the calm time of any other remedy too, once that was blocked', () => {
