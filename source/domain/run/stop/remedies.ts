@@ -3,7 +3,7 @@ import { hasReachedTarget, isRolledBackByUser } from '../choices/choice-rules.ts
 import { listOpenChoices, withoutTalosctl } from '../choices/choices.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { isDrainPlanned, mayAwaitFirstBoot } from '../machine/installation.ts';
-import type { ReportedProblemKind, ReportedProgress } from '../machine/progress.ts';
+import type { ReportedProblem, ReportedProblemKind, ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep, getKubeUpgrade } from '../machine/transitions.ts';
 import type { NodeCondition, OfferedChoice, RunState, StopDiagnosis } from '../types.ts';
 import { forecastMoveBack, isGoingBackUnfinished, listFaults, needsDowngrade } from '../undo/go-back.ts';
@@ -51,9 +51,11 @@ function listUndoChoices(state: RunState): Choices {
 /** talosctl would end with the same error again. */
 const lastingProblems: readonly ReportedProblemKind[] = ['configuration', 'install', 'permission'];
 
-/** The checks of a stop do not build the user's configuration, so they cannot ask the node whether it takes it now. */
-const isRefusedByNode = ({ task }: CurrentStep, problem: ReportedProblemKind): boolean =>
-  task.kind === 'apply' && getKubeUpgrade(task) === null && problem === 'other';
+/** The checks of a stop cannot ask the node whether it now takes the user's configuration, or their disks to wipe. */
+function isRefusedByNode({ task }: CurrentStep, { kind, isRefusal }: ReportedProblem): boolean {
+  if (kind !== 'other') return false;
+  return task.kind === 'reset' ? isRefusal : task.kind === 'apply' && getKubeUpgrade(task) === null;
+}
 
 function listWaysOn(
   { step }: RunState,
@@ -62,7 +64,7 @@ function listWaysOn(
   reported: ReportedProgress | null,
 ): Choices {
   const wouldFail = reported?.problems.some(
-    ({ kind }) => lastingProblems.includes(kind) || isRefusedByNode(turn, kind),
+    (problem) => lastingProblems.includes(problem.kind) || isRefusedByNode(turn, problem),
   );
   const { condition } = turn.nodeState;
   if (condition === 'on trial') return ['keep'];

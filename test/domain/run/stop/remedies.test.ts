@@ -19,6 +19,7 @@ import {
   reportedWith,
   stopAtGate,
 } from '../overview-lab.ts';
+import { powerPlan, reset } from '../power-lab.ts';
 import { rolledBack, runPlan, unchanged } from '../run-lab.ts';
 
 const list = (state: RunState, hadUnrelatedCause = false) =>
@@ -99,7 +100,7 @@ describe('a disruption budget that allows no eviction', () => {
 
 const reported = (kind: ReportedProblemKind) => {
   const { problems, ...rest } = reportedWith('refused');
-  return { ...rest, problems: problems.map((problem) => ({ ...problem, kind })) };
+  return { ...rest, problems: problems.map((problem) => ({ ...problem, kind, isRefusal: kind === 'other' })) };
 };
 
 describe('a new configuration', () => {
@@ -128,8 +129,14 @@ describe('a new configuration', () => {
   });
 });
 
-it("tries an upgrade again after an error that is not the node's refusal", () => {
+it('tries an upgrade again after an error of an unknown kind', () => {
   expect(listRemedies(failedIn('untouched', { observation: unchanged }), { cause: null }, reported('other'))).toEqual([
     'retry',
   ]);
+});
+
+it('tries a reset again after a lost connection, but not after the node has refused it', () => {
+  const stop = failedIn('untouched', { observation: unchanged }, { plan: powerPlan(reset), action: 'reset' });
+  expect(listRemedies(stop, { cause: null }, reported('connection'))).toEqual(['retry']);
+  expect(listRemedies(stop, { cause: null }, reported('other'))).toEqual([]);
 });
