@@ -69,14 +69,14 @@ export async function finishRunReport(
   const installImages = isUpgrade
     ? await handlers.installImages({ ...plan, nodes: listUpgradedNodes(track.state) }, signal)
     : {};
-  const cordoned = await handlers.listCordons(signal);
+  const readOwnCordons = () => listOwnCordons(getJournalStateFolder(journal), plan.clusterId);
+  const cordoned = await handlers.listCordons(signal, readOwnCordons());
   const isPathDone = isUpgrade && isRunComplete(track.state) && describeNextUpgradeStep(track.state) === null;
   const manifests = isPathDone ? await handlers.manifestsLeft(signal) : [];
   if (signal.aborted) return;
   // Saves the cordons again, because the drain's cordon may have been removed since the node was last observed.
   if (isRunDrainingNode(track.state)) saveLeftoverCordons(live, cordoned);
-  const ours = listOwnCordons(getJournalStateFolder(journal), plan.clusterId);
-  live.alsoLeft = [...describeOtherCordons(track.state, cordoned, ours), ...manifests];
+  live.alsoLeft = [...describeOtherCordons(track.state, cordoned, readOwnCordons()), ...manifests];
   const endedAt = track.endedAt ?? begunAt;
   const report = buildRunReport({
     state: track.state,

@@ -188,7 +188,7 @@ export function createEffectHandlers(
     listDeletedWorkloads: (...rest) => listDeletedWorkloads(options, ...rest),
     expireApps: () => options.apps.expire(),
     listMissedOutages: (gaps) => listMissedOutages(options, gaps),
-    listCordons: (signal) => listCordons(options, signal),
+    listCordons: (signal, suspected) => listCordons(options, signal, suspected),
     manifestsLeft: (signal) => describeManifestsLeft(options, signal),
     watchCluster: (current, ...rest) => watchForDisturbances(options, () => now(current()), ...rest),
   };

@@ -72,3 +72,13 @@ it('keeps a node up for what has happened to another since its confirmation, but
     null,
   ]);
 });
+
+it("keeps an earlier run's cordon in mind, and names it, if a run could never read it", () => {
+  const state = failedIn('upgraded', { observation: { ...upgraded, cordoned: null } });
+  const nodes = state.nodes.map((own) => (own.before ? { ...own, before: { ...own.before, cordoned: null } } : own));
+  const blind = { ...state, nodes };
+  expect(getLeftoverCordons(blind).has(address)).toBe(false);
+  expect(describeOtherCordons(blind, [{ address, name: 'm1mac', isInDoubt: true }], [address])).toEqual([
+    'm1mac may still be cordoned, by an earlier run: kubectl uncordon m1mac',
+  ]);
+});
