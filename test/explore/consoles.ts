@@ -112,7 +112,11 @@ export function openScreen(terminal: Terminal, story: Story, command: Command): 
       };
     },
     type: (word) => press(word, '\r'),
-    mistype: (word) => press(word, '\r', ...Array(word.length).fill('\x7f')),
+    async mistype(word) {
+      // Nobody begins another word once their question has gone.
+      if (terminal.screen().some((line) => line.startsWith(' Type ')))
+        await press(word, '\r', ...Array(word.length).fill('\x7f'));
+    },
     choose: (key) => press(...(last.some((line) => line.includes('Esc: other keys')) ? ['\x1b'] : []), key),
     async goToRun({ lines }) {
       const text = lines.join('\n');
