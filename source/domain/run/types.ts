@@ -142,8 +142,8 @@ export interface StepAttempt {
   readonly isTrialOver?: boolean | undefined;
   /** The reasons why the configuration was not kept, as last observed during its trial. */
   readonly saveProblem?: readonly string[] | undefined;
-  /** If true, talos-tui was closed while a new image was starting, and has not seen the trial since. */
-  readonly isTrialMissed?: boolean | undefined;
+  /** Why the trial may have ended without a fault: talos-tui was closed or asleep, or its question stayed open. */
+  readonly missedTrial?: 'away' | 'unanswered' | undefined;
   /** If true, the user chose to let the trial revert and is not asked again. */
   readonly isRevertChosen?: boolean | undefined;
   /** If true, the user chose to stop talosctl. */

@@ -19,6 +19,11 @@ import {
 } from '../verify/health.ts';
 import type { ActionInfo, CurrentStep, StepKindDefinition } from './kind.ts';
 
+const explainMissedTrial = (reason: 'away' | 'unanswered', subject: string): string =>
+  reason === 'away'
+    ? `talos-tui was closed or asleep during the trial, so it could not keep the new ${subject}`
+    : `nobody confirmed the new ${subject} in time`;
+
 /** The `keep` action makes a trial configuration permanent. */
 export const keepActionInfo: ActionInfo = {
   noun: 'permanent configuration change',
@@ -49,10 +54,8 @@ export const applyStepDefinition: StepKindDefinition<Extract<RunTask, { readonly
       step: { action, end, isTrialOver },
     });
     if (verdict.condition === 'reverted') {
-      const trialReasons = step.isTrialMissed
-        ? [
-            `talos-tui was closed or asleep during the trial, so it could not keep the new ${task.upgrade ? 'image' : 'configuration'}`,
-          ]
+      const trialReasons = step.missedTrial
+        ? [explainMissedTrial(step.missedTrial, task.upgrade ? 'image' : 'configuration')]
         : (step.saveProblem ?? []).map((reason) => `during the trial: ${reason}`);
       // The kubelet may hang after getting a new image, even once the old image is back.
       const needsReboot = task.upgrade !== undefined && now.servicesDown?.includes('kubelet') === true;

@@ -51,7 +51,7 @@ import {
   withReportEffect,
   withStorageWait,
 } from './transitions.ts';
-import { withMissedTrial } from './trial.ts';
+import { withMissedTrial, withUnansweredTrial } from './trial.ts';
 import { withRowReviewed } from './worker-row.ts';
 
 const retryStep = (state: RunState, turn: CurrentStep): RunTransition =>
@@ -376,7 +376,7 @@ function handlePrepared(
 function handleTrialOver(state: RunState, { ticket }: RunEventOfType<'trial over'>): RunTransition {
   const { step, phase } = state;
   if (step?.ticket !== ticket || step.action !== 'apply' || step.isTrialOver) return withoutEffects(state);
-  const next = { ...state, step: { ...step, isTrialOver: true } };
+  const next = withUnansweredTrial({ ...state, step: { ...step, isTrialOver: true } });
   if (phase === 'failed') return withoutEffects(next);
   return resumeWatchingNode(phase === 'paused' ? { ...next, pauseWanted: state.reasons } : next);
 }
@@ -385,7 +385,7 @@ function handleTrialOver(state: RunState, { ticket }: RunEventOfType<'trial over
 function handleTrialChanged(state: RunState, { ticket }: RunEventOfType<'trial changed'>): RunTransition {
   if (state.step?.ticket !== ticket) return withoutEffects(state);
   if (state.phase === 'paused') return resumeWatchingNode({ ...state, pauseWanted: state.reasons });
-  return state.phase === 'confirming' ? resumeWatchingNode(state) : withoutEffects(state);
+  return state.phase === 'confirming' ? resumeWatchingNode(withUnansweredTrial(state)) : withoutEffects(state);
 }
 
 function pauseRun(state: RunState, reasons: readonly StopReason[]): RunTransition {

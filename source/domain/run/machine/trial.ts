@@ -27,7 +27,14 @@ export function withMissedTrial(state: RunState): RunState {
     return state;
   const { observation, state: status } = turn.nodeState;
   const hasFailed = status === 'failed' || observation?.answers === false || observation?.causes?.length;
-  return hasFailed ? state : { ...state, step: { ...step, isTrialMissed: true } };
+  return hasFailed ? state : { ...state, step: { ...step, missedTrial: 'away' } };
+}
+
+/** For a trial that ends. Its node has passed every check if the user is being asked to keep it. */
+export function withUnansweredTrial(state: RunState): RunState {
+  const { step, phase, action } = state;
+  const isAsking = phase === 'confirming' && action === 'keep';
+  return step && isAsking ? { ...state, step: { ...step, missedTrial: step.missedTrial ?? 'unanswered' } } : state;
 }
 
 /**

@@ -69,7 +69,7 @@ function listWaysOn(
   const { condition } = turn.nodeState;
   if (condition === 'on trial') return ['keep'];
   // A configuration that has reverted has had its try, unless something else has spoilt that.
-  const hasHadItsTry = condition === 'reverted' && !hadUnrelatedCause && !step?.isTrialMissed;
+  const hasHadItsTry = condition === 'reverted' && !hadUnrelatedCause && !step?.missedTrial;
   // A staged configuration blocks every other one, so only its reboot leads on.
   const mayRetry = !wouldFail && !hasHadItsTry && condition !== 'not well' && condition !== 'staged';
   return [

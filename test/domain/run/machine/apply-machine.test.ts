@@ -43,7 +43,7 @@ it.each([
 
 it('says that a trial has run out only because talos-tui was closed', () => {
   const state = withMissedTrial(asked().state());
-  expect(state.step?.isTrialMissed).toBe(true);
+  expect(state.step?.missedTrial).toBe('away');
 });
 
 describe('when someone else ends a configuration trial, the run', () => {
