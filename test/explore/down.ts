@@ -71,7 +71,9 @@ function createRules(label: string, list: (record: StoryRecord) => Iterable<Stat
       for (const { at, truth, items } of listFresh(record, lagsS.apps).filter((one) => !one.isStanding))
         for (const { id } of findNamedApps(truth, items)) {
           // Kubernetes calls the pods of a dead node ready for a while.
-          const isStranded = truth.nodes.some((node) => !isWell(node) && node.applications.includes(toBareName(id)));
+          const isStranded = wasTrue(record, at, lagsS.apps, ({ nodes }) =>
+            nodes.some((node) => !isWell(node) && node.applications.includes(toBareName(id))),
+          );
           yield failIf(!wasDown(record, id, at) && !isStranded, at, id);
         }
     },

@@ -165,6 +165,7 @@ class Play {
     await pass(5000 + (this.moments.length % 4) * 10_000);
     await this.#awaitWaking();
     this.#note(emptyPage).act = { kind: 'stays away' };
+    this.#user.restartWait();
     this.#console = this.#openConsole(this.#lab, this.#story, 'resume');
     await pass(3000);
     if (this.#truth.at(Date.now()).canReachTalos) return;

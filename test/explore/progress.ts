@@ -35,6 +35,8 @@ const maxIdleS = 420;
 const lullS = 25;
 /** A question expires after this time, which only a sleep lets pass. */
 const maxQuestionS = 600;
+/** The shortest trial takes a minute, which a user who hesitates may let pass. */
+const minTrialWaitS = 45;
 
 const passingFields = ['movablePods', 'applications', 'bootedAt', 'cordonedAt'];
 
@@ -91,13 +93,17 @@ export const progressRules: Rules = {
     const isResumed = ({ at }: Moment): boolean => record.moments.some((one) => one.at < at && isClosed(one));
     function hasExpired({ at }: Moment): boolean {
       const before = record.moments.findLast((one) => one.at < at && !isStopped(one.run));
-      return hasHeld(record, before?.at ?? 0, maxQuestionS, ({ run }) => run?.phase === 'confirming');
+      const isAsking = ({ run }: Moment): boolean => run?.phase === 'confirming';
+      const asked = record.moments.findLast((one) => one.at < at && isAsking(one));
+      const isTrialUnanswered =
+        asked?.run?.action === 'keep' && at - asked.at < 30_000 && hasHeld(record, asked.at, minTrialWaitS, isAsking);
+      return isTrialUnanswered || hasHeld(record, before?.at ?? 0, maxQuestionS, isAsking);
     }
     // A command must not start on a check from before a sleep (docs/dev/safety.md).
     const hasOverslept = ({ at, run }: Moment): boolean =>
       record.moments.some((one) => one.at < at && isAsleep(one) && one.run?.at === run?.at) &&
       // Nor can a trial be kept once a sleep has outlasted it.
-      (run?.step?.isTrialMissed ||
+      (run?.step?.missedTrial === 'away' ||
         run?.reasons.some(({ text }) => text.includes('stood still after the last check'))) === true;
     const stop = record.moments.find(
       (one) =>

@@ -1,3 +1,4 @@
+import { maxBootDurationMs } from '../../source/domain/cluster/status/transitions.ts';
 import { listOpenChoices, runChoices } from '../../source/domain/run/choices/choices.ts';
 import type { OfferedChoice, RunState } from '../../source/domain/run/types.ts';
 import type { FaultSchedule } from './fault-schedule.ts';
@@ -8,7 +9,7 @@ import type { Story, StoryFault, UserWhim } from './story.ts';
 import type { StoryClock } from './times.ts';
 
 /** How long a stop may take to name its cause, and to notice that it has gone. In seconds. */
-export const stopTimesS = { diagnosis: 45, recovery: 150, afterFlaps: 400 };
+export const stopTimesS = { diagnosis: 45, recovery: 150, afterFlaps: 400, boot: 330 };
 /** After this many choices the story has gone in a circle, or is long enough. */
 const maxChoices = 7;
 const maxFreeChoices = 3;
@@ -162,13 +163,18 @@ export class User {
     return { kind: 'follows', word: page.recommended };
   }
 
-  #extendWait({ run, faults }: Moment): void {
+  #extendWait({ run, faults, truth, at }: Moment, text: string): void {
     // The judge forgets a pattern after five quiet minutes.
     const hasFlapped = this.#story.faults.some(({ course }) => course === 'comes and goes');
     const { status } = run?.diagnosis ?? {};
     // The doctor's calls to a node that hangs must time out first.
     const isHeldUp = status === 'checking' && faults.some(({ kind }) => kind === 'lets every call hang');
+    // For five minutes, a boot that is stuck looks like a slow one.
+    const isBooting = truth.nodes.some(
+      ({ name, bootedAt }) => at - bootedAt < maxBootDurationMs && text.includes(`${name} is booting`),
+    );
     if (this.#faults.willEnd) this.#wait = hasFlapped ? 'afterFlaps' : 'recovery';
+    else if (isBooting && this.#wait === 'diagnosis') this.#wait = 'boot';
     else if ((status === 'passing' || isHeldUp) && this.#wait === 'diagnosis') this.#wait = 'recovery';
   }
 
@@ -179,7 +185,7 @@ export class User {
       this.restartWait();
       return undefined;
     }
-    this.#extendWait(moment);
+    this.#extendWait(moment, text);
     if (this.#waitingSince === null || this.#faults.willEnd) this.#waitingSince = at;
     const waitedS = (at - this.#waitingSince) / 1000;
     if (text.includes('Paused.')) return waitedS > 10 ? this.#press('goes on', 'continue') : undefined;
