@@ -5,8 +5,10 @@ import type { PowerRequest } from '../../domain/power/types.ts';
 import { defaultUpgradeChoices, type PlanInput, type UpgradeChoices } from '../../domain/preflight/plan.ts';
 import { summarizeLastRun } from '../../domain/run/last-run.ts';
 import { reportsGoingDown } from '../../domain/run/machine/progress.ts';
+import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import { buildPowerRunPlan, buildUpgradeRunPlan } from '../../domain/run/plan-run.ts';
 import type { RunPhase, RunState } from '../../domain/run/types.ts';
+import { hasRebooted } from '../../domain/run/verify/health.ts';
 import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
@@ -91,11 +93,16 @@ function markRunBusy({ store }: Engine, runner: RunDriver): () => void {
 /** A node stops without an event, and a read of it then takes half a minute to fail. */
 function markNodeTakenDown({ store }: Engine, runner: RunDriver): () => void {
   let marked: string | null = null;
+  let returnedTicket: number | null = null;
   return runner.subscribe(() => {
     const { state, step } = getRunProgress(runner.getState()) ?? {};
     // The talosctl of the node before may have been left hanging.
     const isRunning = state?.phase === 'working' && step?.endedAt === null && step.ticket === state.step?.ticket;
-    const address = isRunning && reportsGoingDown(step.reported) ? step.address : null;
+    const { before, observation } = (state && getCurrentStep(state)?.nodeState) ?? {};
+    // A talosctl that has lost its endpoint never reports the node's return.
+    if (isRunning && before && observation && hasRebooted(before, observation)) returnedTicket = step.ticket;
+    const address =
+      isRunning && step.ticket !== returnedTicket && reportsGoingDown(step.reported) ? step.address : null;
     if (address === marked) return;
     marked = address;
     updateStore(store, (cluster) => applyTakenDown(cluster, address, Date.now()));
