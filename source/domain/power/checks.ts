@@ -127,7 +127,7 @@ function runSharedRules(
     nodes: checkNodes(input, nodes, repairPolicy),
     endpoint: checkEndpoints(input, nodes, repairPolicy),
     etcd: checkEtcdMembers(input.etcd, nodes, repairPolicy),
-    quorum: checkQuorum(input.etcd, nodes, repairPolicy, (node, text) => buildQuorumWarnings(input, task, node, text)),
+    quorum: checkQuorum(input, nodes, repairPolicy, (node, text) => buildQuorumWarnings(input, task, node, text)),
   };
 }
 

@@ -1,10 +1,13 @@
 import { talosctlLine } from '../base/command-line.ts';
 import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
+import { nodeName } from '../cluster/nodes/node.ts';
+import { listNodesOutsideEtcd } from '../cluster/nodes/node-facts.ts';
 import { checkEtcdQuorum, explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd/etcd.ts';
 import { formatRemedyClause } from '../doctor/finding.ts';
 import { createGroupFinding } from './answers.ts';
 import { etcdUnknownFindingKey, findEtcdBlockers } from './etcd.ts';
 import { makeFinding, makeWarning } from './finding.ts';
+import type { PlanInput } from './plan.ts';
 import type { DownNode, NodeDownPolicy, RuleResult } from './policy.ts';
 import type { Finding } from './survey.ts';
 
@@ -71,13 +74,14 @@ export function checkEtcdMembers(etcd: EtcdSummary, nodes: readonly DownNode[], 
 }
 
 /** The remedy depends on why the other members have no quorum. */
-function chooseQuorumRemedy(etcd: EtcdSummary, { loss }: DownNode, policy: NodeDownPolicy): string {
+function chooseQuorumRemedy(etcd: EtcdSummary, { loss }: DownNode, policy: NodeDownPolicy, outsider?: string): string {
   const alternative = policy.canOverrideQuorum ? ', or confirm that etcd loses quorum' : '';
   if (findEtcdBlockers(etcd, loss).unhealthy.length > 0) return `bring the other members back first${alternative}`;
   if (loss.down.length > 0) return `leave more control planes running first${alternative}`;
   if (etcd.members?.some(({ healthy, learner }) => learner || !healthy)) {
     return `get every etcd member healthy and voting first${alternative}`;
   }
+  if (outsider) return `get ${outsider} to join etcd first${alternative}`;
   return `add a third control plane${alternative ? ` first${alternative}` : ', or remove one of the two'}`;
 }
 
@@ -93,7 +97,16 @@ function checkLastMember(etcd: EtcdSummary, { name, loss, isLast, losesMember }:
   return makeWarning('no-quorum-left', 'no other etcd member is up, so there is no quorum to keep', null);
 }
 
-function findQuorumRisk(etcd: EtcdSummary, node: DownNode, policy: NodeDownPolicy): Finding | null {
+type QuorumInput = Pick<PlanInput, 'nodes' | 'etcd'>;
+
+/** Returns the names of the other control planes that respond, but are not members. */
+const listOutsiders = ({ nodes, etcd }: QuorumInput, { address }: DownNode): readonly string[] =>
+  listNodesOutsideEtcd(nodes, etcd)
+    .filter((one) => one.address !== address && one.contact.state === 'answering')
+    .map(nodeName);
+
+function findQuorumRisk(input: QuorumInput, node: DownNode, policy: NodeDownPolicy): Finding | null {
+  const { etcd } = input;
   const { name, loss } = node;
   const { unknown, breaks } = findEtcdBlockers(etcd, loss);
   const isMember = loss.role !== 'worker';
@@ -107,7 +120,9 @@ function findQuorumRisk(etcd: EtcdSummary, node: DownNode, policy: NodeDownPolic
   if (lost) return makeFinding('blocked', lost.text, formatRemedyClause(lost));
   if (breaks !== null) {
     const key = policy.canOverrideQuorum ? 'break-quorum' : undefined;
-    return makeFinding('blocked', breaks, chooseQuorumRemedy(etcd, node, policy), { key });
+    const [outsider] = listOutsiders(input, node);
+    const reason = outsider ? `${outsider} is not an etcd member, so ${breaks}` : breaks;
+    return makeFinding('blocked', reason, chooseQuorumRemedy(etcd, node, policy, outsider), { key });
   }
   if (policy.needsWorkingNode && isMember && !etcd.members?.some(({ id }) => id === loss.memberId)) {
     const remedy = `check its etcd: ${talosctlLine('etcd', 'status')}, ${talosctlLine('service', 'etcd')}`;
@@ -121,14 +136,15 @@ function findQuorumRisk(etcd: EtcdSummary, node: DownNode, policy: NodeDownPolic
  * @param warn - turns a warning, e.g. that the node has the only member, into the task's findings
  */
 export function checkQuorum<N extends DownNode>(
-  etcd: EtcdSummary,
+  input: QuorumInput,
   nodes: readonly N[],
   policy: NodeDownPolicy,
   warn: (node: N, warning: string) => readonly Finding[],
 ): RuleResult {
+  const { etcd } = input;
   if (isReading(etcd)) return stillReadingResult;
   const all = nodes.flatMap((node) => {
-    const risk = checkLastMember(etcd, node) ?? findQuorumRisk(etcd, node, policy);
+    const risk = checkLastMember(etcd, node) ?? findQuorumRisk(input, node, policy);
     const warnings = risk ? [] : findEtcdBlockers(etcd, node.loss).warnings.flatMap((one) => warn(node, one));
     return (risk ? [risk] : warnings).map((found) => ({ node, found }));
   });

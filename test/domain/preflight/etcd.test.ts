@@ -95,5 +95,17 @@ it.each([
   ],
   ['a worker at the end', node({ ...worker, leaves: true }, { isLast: true }), []],
 ])('checks the quorum without %s', (_, one, findings) => {
-  expect(checkQuorum(etcdOf('VVV'), [one], repairPolicy, () => []).findings).toMatchObject(findings);
+  expect(checkQuorum({ etcd: etcdOf('VVV'), nodes: [] }, [one], repairPolicy, () => []).findings).toMatchObject(
+    findings,
+  );
+});
+
+it.each([
+  [2, /^etcd would have no quorum/, /^add a third control plane/],
+  [3, /^cp-3 is not an etcd member, so etcd would have no quorum/, /^get cp-3 to join etcd first/],
+])('explains why two members of %i control planes are too few', (count, reason, remedy) => {
+  const { etcd } = makeInput({ nodes: controlPlanes(2) });
+  const own = node({ memberId: etcd.members?.[0]?.id ?? null });
+  const [found] = checkQuorum({ etcd, nodes: controlPlanes(count) }, [own], repairPolicy, () => []).findings;
+  expect([found?.reason, found?.remedy]).toEqual([expect.stringMatching(reason), expect.stringMatching(remedy)]);
 });

@@ -77,3 +77,10 @@ export function getLastUpgrade(node: NodeRecord): VersionChange | null {
   if (change?.to !== getTalosVersion(node)) return null;
   return change.from === null || compareVersions(change.from, change.to) < 0 ? change : null;
 }
+
+/** Returns the control planes that etcd does not list, or none if its members are unknown. */
+export function listNodesOutsideEtcd(nodes: readonly NodeRecord[], etcd: EtcdSummary): readonly NodeRecord[] {
+  if (etcd.members === null || etcd.list !== 'read') return [];
+  const ids = new Set<string | null>(etcd.members.map(({ id }) => id));
+  return nodes.filter((node) => getNodeRole(node) === 'controlplane' && !ids.has(findNodeMemberId(node, etcd)));
+}

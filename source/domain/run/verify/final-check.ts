@@ -1,6 +1,6 @@
 import { getLastList, getLastValue } from '../../base/loaded.ts';
-import { getNodeRole, isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
-import { findNodeMemberId } from '../../cluster/nodes/node-facts.ts';
+import { isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
+import { listNodesOutsideEtcd } from '../../cluster/nodes/node-facts.ts';
 import { hasHealthCheckTimedOut } from '../../cluster/status/flaps.ts';
 import { describeServiceProblem, hasServiceFailed } from '../../cluster/status/health.ts';
 import { explainUnknownEtcdState, listEtcdMemberProblems } from '../../doctor/etcd/etcd.ts';
@@ -45,15 +45,11 @@ function findEtcdProblems({ etcd }: PlanInput): readonly ClusterProblem[] {
 
 /** A member that has left is no longer listed, so etcd looks healthy without it. */
 export function findMissingMembers({ nodes, etcd }: Pick<PlanInput, 'nodes' | 'etcd'>): readonly ClusterProblem[] {
-  if (etcd.members === null || etcd.list !== 'read') return [];
-  const ids = new Set<string | null>(etcd.members.map(({ id }) => id));
-  return nodes
-    .filter((node) => getNodeRole(node) === 'controlplane' && !ids.has(findNodeMemberId(node, etcd)))
-    .map((node) => ({
-      key: `no-etcd-member/${nodeName(node)}`,
-      address: node.address,
-      text: `${nodeName(node)} is not an etcd member`,
-    }));
+  return listNodesOutsideEtcd(nodes, etcd).map((node) => ({
+    key: `no-etcd-member/${nodeName(node)}`,
+    address: node.address,
+    text: `${nodeName(node)} is not an etcd member`,
+  }));
 }
 
 function findApiServerProblems({ survey }: PlanInput): readonly ClusterProblem[] {

@@ -56,12 +56,9 @@ function quorumPassedText({ etcd }: PlanInput, draft: PlanDraft): string {
 }
 
 export const quorumCheck: UpgradeRule = (input, draft) => {
-  const { findings, reading } = checkQuorum(
-    input.etcd,
-    listTargetsGoingDown(input, draft),
-    upgradePolicy,
-    (node, text) => [makeWarning('no-spare-member', `${node.name}: ${text}`, formatSoleMemberRemedy(node))],
-  );
+  const { findings, reading } = checkQuorum(input, listTargetsGoingDown(input, draft), upgradePolicy, (node, text) => [
+    makeWarning('no-spare-member', `${node.name}: ${text}`, formatSoleMemberRemedy(node)),
+  ]);
   return {
     passed: quorumPassedText(input, draft),
     findings: reading === null ? [...findings, ...checkLeaderIsLast(input, draft)] : [],
