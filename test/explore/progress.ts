@@ -96,7 +96,9 @@ export const progressRules: Rules = {
       const isAsking = ({ run }: Moment): boolean => run?.phase === 'confirming';
       const asked = record.moments.findLast((one) => one.at < at && isAsking(one));
       const isTrialUnanswered =
-        asked?.run?.action === 'keep' && at - asked.at < 30_000 && hasHeld(record, asked.at, minTrialWaitS, isAsking);
+        asked?.run?.action === 'keep' &&
+        Number(before?.at) - asked.at < 15_000 &&
+        hasHeld(record, asked.at, minTrialWaitS, isAsking);
       return isTrialUnanswered || hasHeld(record, before?.at ?? 0, maxQuestionS, isAsking);
     }
     // A command must not start on a check from before a sleep (docs/dev/safety.md).

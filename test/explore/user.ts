@@ -38,6 +38,7 @@ export class User {
   #idleUntil = 0;
   #mustRetry = false;
   #hasGivenUp = false;
+  #hasResumed = false;
 
   constructor(story: Story, faults: FaultSchedule, clock: StoryClock) {
     this.#story = story;
@@ -113,7 +114,10 @@ export class User {
   /** Returns nothing if that is not possible now. */
   #toAct({ does }: UserWhim, moment: Moment): Act | undefined {
     const { run, page } = moment;
-    if (does === 'quits' || does === 'is killed') return { kind: does };
+    if (does === 'quits' || does === 'is killed') {
+      this.#hasResumed = true;
+      return { kind: does };
+    }
     if (does === 'mistypes') return this.#mistype(moment);
     if (!run || !this.#canChoose(run, page)) return undefined;
     if (does === 'pauses') return isStopped(run) ? undefined : this.#press(does, 'pause');
@@ -167,8 +171,9 @@ export class User {
     // The judge forgets a pattern after five quiet minutes.
     const hasFlapped = this.#story.faults.some(({ course }) => course === 'comes and goes');
     const { status } = run?.diagnosis ?? {};
-    // The doctor's calls to a node that hangs must time out first.
-    const isHeldUp = status === 'checking' && faults.some(({ kind }) => kind === 'lets every call hang');
+    // The doctor's calls to a node that hangs must time out first, and so must the `talosctl health` of a resumed run.
+    const isHeldUp =
+      status === 'checking' && (this.#hasResumed || faults.some(({ kind }) => kind === 'lets every call hang'));
     // For five minutes, a boot that is stuck looks like a slow one.
     const isBooting = truth.nodes.some(
       ({ name, bootedAt }) => at - bootedAt < maxBootDurationMs && text.includes(`${name} is booting`),
