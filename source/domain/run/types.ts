@@ -142,6 +142,8 @@ export interface StepAttempt {
   readonly isTrialOver?: boolean | undefined;
   /** The reasons why the configuration was not kept, as last observed during its trial. */
   readonly saveProblem?: readonly string[] | undefined;
+  /** What blocked the last check before keeping the configuration. */
+  readonly keepBlockers?: readonly string[] | undefined;
   /** Why the trial may have ended without a fault: talos-tui was closed or asleep, or its question stayed open. */
   readonly missedTrial?: 'away' | 'unanswered' | undefined;
   /** If true, the user chose to let the trial revert and is not asked again. */

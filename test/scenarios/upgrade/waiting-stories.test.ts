@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { play } from './play-story.ts';
+import { lasting, play } from './play-story.ts';
 
 // Stories that the search has found, in which a run waits for longer than it should. See docs/dev/tests.md.
 
@@ -29,4 +29,24 @@ it('does not call a node verified, or mark it as failed, if the run was ended ju
     ],
   });
   expect(transcript).toMatch(/Ended early: .*\n.*\n.* intel +upgraded /);
+});
+
+it('pauses between its checks while something blocks keeping a new image', async () => {
+  const { record } = await play({
+    ...{ applications: [], task: 'Kubernetes upgrade', user: 'aborts' },
+    faults: [lasting('becomes an etcd learner', 'intel', [1, 'question', 2])],
+  });
+  const times = record.events.flatMap(({ at, event }) => (event.type === 'checked' && event.blocked[0] ? at : []));
+  expect(times.length).toBeGreaterThan(5);
+  expect(Math.min(...times.slice(1).map((at, index) => at - Number(times[index])))).toBeGreaterThan(2000);
+});
+
+it('counts a node that is back, although its talosctl still waits for a dead endpoint', async () => {
+  const { record } = await play({
+    ...{ output: 'screen', step: 'from 1.13', talosctl: '1.14.9', leftOut: ['m1mac'], user: 'aborts' },
+    ...{ slowPart: 'reboots', lateNode: 'ryzen' },
+    faults: [lasting('dies while another reboots', 'ryzen')],
+  });
+  const waiting = record.moments.filter(({ run, talosctlPids }) => run?.phase === 'working' && talosctlPids[0]);
+  expect(waiting.at(-1)?.page.lines[0]).toMatch(/nodes 2\/3.*etcd 2\/3/);
 });

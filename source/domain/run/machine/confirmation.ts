@@ -29,6 +29,7 @@ import {
   withoutEffects,
   withStorageWait,
 } from './transitions.ts';
+import { withKeepBlockers } from './trial.ts';
 import { isCoveredByRow, listRowWorkers } from './worker-row.ts';
 
 /** Returns the word that confirms the node. It is "y" only if the node is known to be a worker. */
@@ -41,7 +42,8 @@ export function getConfirmationWord(
 }
 
 /** Asks the user to confirm the step, unless the check found a blocker. */
-export function handleChecked(state: RunState, event: RunEventOfType<'checked'>): RunTransition {
+export function handleChecked(checked: RunState, event: RunEventOfType<'checked'>): RunTransition {
+  const state = withKeepBlockers(checked, event.blocked);
   const { found } = event;
   const blocked = toRefusals(state, event.blocked, event.isByJudge);
   const turn = getCurrentStep(state);

@@ -30,6 +30,12 @@ export function withMissedTrial(state: RunState): RunState {
   return hasFailed ? state : { ...state, step: { ...step, missedTrial: 'away' } };
 }
 
+/** They are saved because they explain a trial that reverts although its node has passed. */
+export function withKeepBlockers(state: RunState, keepBlockers: readonly string[]): RunState {
+  const { step, action } = state;
+  return step && action === 'keep' ? { ...state, step: { ...step, keepBlockers } } : state;
+}
+
 /** For a trial that ends. Its node has passed every check if the user is being asked to keep it. */
 export function withUnansweredTrial(state: RunState): RunState {
   const { step, phase, action } = state;

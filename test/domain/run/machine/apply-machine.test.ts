@@ -46,6 +46,24 @@ it('says that a trial has run out only because talos-tui was closed', () => {
   expect(state.step?.missedTrial).toBe('away');
 });
 
+it.each(['trial over', 'trial changed'] as const)(
+  'says that nobody answered if the question ends with "%s"',
+  (type) => {
+    const run = asked();
+    run.send({ type, address, ticket: run.state().step?.ticket ?? -1 });
+    run.see(has('old', 'old'));
+    expect(run.state().nodes[0]?.reasons).toEqual(['nobody confirmed the new configuration in time']);
+  },
+);
+
+it('says what kept a trial from being kept, once that has reverted', () => {
+  const run = applied('trial');
+  run.see(onTrial);
+  run.send({ type: 'checked', address, ticket: run.state().ticket, blocked: ['etcd lags'], found: null });
+  run.see(has('old', 'old'));
+  expect(run.state().nodes[0]?.reasons).toEqual(['during the trial: etcd lags']);
+});
+
 describe('when someone else ends a configuration trial, the run', () => {
   it("cancels the prompt to keep it, and reports the node's actual state", () => {
     const run = asked();
