@@ -80,8 +80,8 @@ export class DisruptionLog {
   readonly changed: Set<string>;
   /** An application leaves the record while it has no pod. */
   #known: Set<string> | null = null;
-  /** The nodes that were seen going down on request, until Kubernetes reports their boot. */
-  readonly #askedBoots = new Set<string>();
+  /** The nodes that were seen going down on request, until Kubernetes reports their boot; each with the boot that a step had caused by then. */
+  readonly #askedBoots = new Map<string, NodeStep['bootId']>();
   failingJobs: readonly string[];
 
   constructor(saved: Disruptions = { steps: [], outages: [], changed: [], failingJobs: [] }) {
@@ -122,7 +122,7 @@ export class DisruptionLog {
 
   /** Somebody has asked this node to reboot. A crash shows no such stage. */
   noteAskedBoot(node: string): void {
-    this.#askedBoots.add(node);
+    this.#askedBoots.set(node, this.#steps.findLast((one) => one.node === node)?.bootId);
   }
 
   /**
@@ -138,7 +138,8 @@ export class DisruptionLog {
     const isPast = (one: NodeStep): boolean => own.includes(one) && one.ticket <= Number(step?.ticket);
     if (step && !step.isBootReported)
       this.#steps = this.#steps.map((one) => (isPast(one) ? { ...one, isBootReported: true } : one));
-    const isAsked = isChange && this.#askedBoots.delete(node);
+    // Kubernetes may report a step's boot after the request that ends it.
+    const isAsked = isChange && this.#askedBoots.get(node) !== bootId && this.#askedBoots.delete(node);
     return step !== undefined || isAsked;
   }
 

@@ -136,3 +136,12 @@ it('accounts for one boot of a node that was seen going down on request, but not
   expect(log.claimBoot('intel', 'boot 2', true)).toBe(true);
   expect(log.claimBoot('intel', 'boot 3', true)).toBe(false);
 });
+
+it("accounts for a requested boot although Kubernetes reports the step's own boot after the request", () => {
+  const log = new DisruptionLog();
+  log.noteStep({ ticket: 1, node: 'intel', isControlPlane: true, isStarted: true }, 0);
+  log.noteBoot(1, 'boot 2');
+  log.noteAskedBoot('intel');
+  const claims = ['boot 2', 'boot 3', 'boot 4'].map((id) => log.claimBoot('intel', id, true));
+  expect(claims).toEqual([true, true, false]);
+});
