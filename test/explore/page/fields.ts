@@ -37,7 +37,9 @@ function isStepOver(record: StoryRecord, look: Look, name: PageStep['name']): bo
   // Up to 1.12, the simulator records an installation a moment after the installer's last line.
   const leadMs = record.story.step === 'from 1.12' ? 3000 : 0;
   if (name === 'install') return hasHappened(record, { ...look, at: look.at + leadMs }, 'install');
-  if (name === 'reboot') return hasHappened(record, look, 'reboot');
+  // Somebody else may have rebooted it into the new version.
+  if (name === 'reboot')
+    return hasHappened(record, look, 'reboot') || was((node) => node.bootedAt > getBegunAt(record, look));
   if (!isStepCalm(record, look.at)) return undefined;
   if (name === 'start') return hasHappened(record, look, 'reboot') && was((node) => node.responds);
   if (name === 'move pods')
