@@ -382,3 +382,15 @@ it('does not say that the run can go on while the node that has paused it is sti
   });
   expect(transcript).toContain('ryzen is still booting');
 });
+
+it('does not blame the version if a run stops just as an upgraded node begins to refuse its talosconfig', async () => {
+  const refusal = lasting('gets the secrets of another cluster', 'intel', [2, 'installation', 2]);
+  const { record } = await play({
+    ...{ applications: ['web', 'valkey', 'immich', 'intel-gpu-plugin', 'grafana'], databaseNodes: ['m1mac'] },
+    ...{ step: 'within 1.14', talosctl: '1.14.9', hasDocuments: true, hasGate: true, output: 'screen' },
+    ...{ user: 'aborts', seed: 18200123, isSmall: true },
+    faults: [{ ...refusal, course: 'comes and goes', seconds: 24 }],
+  });
+  const [first] = record.events.flatMap(({ event }) => (event.type === 'diagnosed' ? event.diagnosis : []));
+  expect(first?.cause?.kind).toBe('other-secrets');
+});

@@ -1,20 +1,25 @@
 import { getCurrentApps } from '../../../domain/apps/summary.ts';
-import { minuteMs } from '../../../domain/base/duration.ts';
+import { minuteMs, secondMs } from '../../../domain/base/duration.ts';
 import { getNodeRole, nodeName } from '../../../domain/cluster/nodes/node.ts';
 import { withCurrentAddresses } from '../../../domain/run/plan-run.ts';
 import { listUnfinishedStages, observeCluster } from '../../../domain/run/recheck/disturbances.ts';
 import { findRootCause } from '../../../domain/run/stop/root-cause.ts';
+import type { RunState } from '../../../domain/run/types.ts';
 import { listStoppingDifferences } from '../../../domain/run/undo/move-back.ts';
 import type { ClusterState } from '../../cluster.ts';
 import { selectDiagnosis } from '../../doctor/select-diagnosis.ts';
 import { selectFindings } from '../../findings.ts';
 import { stretchInterval } from '../../fully-read.ts';
+import { abortableDelay } from '../../pause.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import type { CrashLogs } from './crash-logs.ts';
 
 /** While the live view sees nothing new, the doctor's own readings are used for this long. */
 const maxReadingAgeMs = minuteMs;
+
+/** The live view tries a failing node again within this time. */
+const secondLookMs = 5 * secondMs;
 
 const listProblemKeys = (cluster: ClusterState): readonly string[] => [
   ...selectFindings(cluster).map(({ key, node }) => `${key} ${node}`),
@@ -28,22 +33,35 @@ export function createDiagnosisHandlers(
   const { cluster, now } = options;
   let doctor: ReturnType<HandlerOptions['openDoctor']> | undefined;
   let read = { key: '', at: 0 };
+  /** The stop for which the doctor has had a second look. */
+  let retriedTicket = -1;
+
+  async function examine(planned: RunState, begunAt: number, signal: AbortSignal) {
+    doctor ??= options.openDoctor();
+    const run = withCurrentAddresses(planned, selectNodes(cluster.getState().nodes));
+    const key = [run.ticket, ...listProblemKeys(cluster.getState())].join();
+    const isDue = key !== read.key || now() - read.at >= stretchInterval(cluster, maxReadingAgeMs);
+    const [crash] = await Promise.all([
+      run.diagnosis?.crash ?? crashes.read(run, begunAt, listStoppingDifferences(run), signal),
+      isDue && doctor.read(signal),
+    ]);
+    if (isDue && !signal.aborted) read = { key, at: now() };
+    const { groups } = selectDiagnosis(cluster.getState(), doctor.store.getState());
+    const controlPlanes = selectNodes(cluster.getState().nodes)
+      .filter((one) => getNodeRole(one) === 'controlplane')
+      .map(nodeName);
+    const hasUnreadNode = groups.some(({ cause }) => cause.name === 'unknown');
+    return { found: { cause: findRootCause(run, { groups, controlPlanes, begunAt }), crash }, hasUnreadNode };
+  }
+
   return {
-    async diagnose(planned, begunAt, signal) {
-      doctor ??= options.openDoctor();
-      const run = withCurrentAddresses(planned, selectNodes(cluster.getState().nodes));
-      const key = [run.ticket, ...listProblemKeys(cluster.getState())].join();
-      const isDue = key !== read.key || now() - read.at >= stretchInterval(cluster, maxReadingAgeMs);
-      const [crash] = await Promise.all([
-        run.diagnosis?.crash ?? crashes.read(run, begunAt, listStoppingDifferences(run), signal),
-        isDue && doctor.read(signal),
-      ]);
-      if (isDue && !signal.aborted) read = { key, at: now() };
-      const { groups } = selectDiagnosis(cluster.getState(), doctor.store.getState());
-      const controlPlanes = selectNodes(cluster.getState().nodes)
-        .filter((one) => getNodeRole(one) === 'controlplane')
-        .map(nodeName);
-      return { cause: findRootCause(run, { groups, controlPlanes, begunAt }), crash };
+    async diagnose(run, begunAt, signal) {
+      const { found, hasUnreadNode } = await examine(run, begunAt, signal);
+      if (found.cause || !hasUnreadNode || retriedTicket === run.ticket) return found;
+      // A node that has only just failed is no cause yet, so the version would be blamed for it.
+      retriedTicket = run.ticket;
+      await abortableDelay(secondLookMs, signal);
+      return (await examine(run, begunAt, signal)).found;
     },
     listUnfinishedStages({ disturbances }) {
       const state = cluster.getState();
