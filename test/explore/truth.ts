@@ -62,6 +62,7 @@ const suspectFaults: readonly FaultName[] = [
     'etcd-not-joining',
     'etcd-behind',
     'reboot-hangs',
+    'powered-off',
   ] as const),
 ];
 
