@@ -394,3 +394,12 @@ it('does not blame the version if a run stops just as an upgraded node begins to
   const [first] = record.events.flatMap(({ event }) => (event.type === 'diagnosed' ? event.diagnosis : []));
   expect(first?.cause?.kind).toBe('other-secrets');
 });
+
+it('recommends no downgrade, whose plan would be blocked, if etcd has lost its quorum', async () => {
+  const { transcript } = await play({
+    ...{ step: 'from 1.13', talosctl: '1.13.9', applications: [] },
+    faults: [{ ...lasting('loses its quorum', '', [3, 'reboot', 0]), node: null }],
+  });
+  expect(transcript).toMatch(/Stopped: etcd has no quorum.*what to do: etcd has not started/s);
+  expect(transcript).not.toContain('Recommended.');
+});
