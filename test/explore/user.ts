@@ -186,7 +186,7 @@ export class User {
   #waitAtStop(moment: Moment): Act | undefined {
     const { at } = moment;
     const text = getStopText(moment);
-    if (text.includes('Wait a few minutes, to see')) {
+    if (/Wait a few minutes, to see|a few minutes to start/.test(text)) {
       this.restartWait();
       return undefined;
     }

@@ -109,7 +109,9 @@ class StopWatch {
       dispatch({ type: 'diagnosed', ticket, diagnosis });
   }
 
-  async #findCause(signal: AbortSignal): Promise<Pick<StopDiagnosis, 'cause' | 'crash' | 'hadUnrelatedCause'>> {
+  async #findCause(
+    signal: AbortSignal,
+  ): Promise<Pick<StopDiagnosis, 'cause' | 'crash' | 'starting' | 'hadUnrelatedCause'>> {
     const { tools, state } = this.#context;
     const last = state().diagnosis;
     // The run's own account of the stop is still shown if the doctor fails.
@@ -119,7 +121,13 @@ class StopWatch {
     if (cause?.isUnrelated)
       this.#blameFrom = tools.now() + getBlameDelayMs(listStoppingDifferences(state()), tools.limits.patience);
     const hadUnrelatedCause = last?.hadUnrelatedCause || cause?.isUnrelated;
-    return { cause, ...(crash && { crash }), ...(hadUnrelatedCause && { hadUnrelatedCause }) };
+    const starting = !cause && found?.starting?.length ? found.starting : null;
+    return {
+      cause,
+      ...(crash && { crash }),
+      ...(starting && { starting }),
+      ...(hadUnrelatedCause && { hadUnrelatedCause }),
+    };
   }
 
   async #checkRemedies(found: StopDiagnosis, signal: AbortSignal): Promise<readonly CheckedRemedy[]> {

@@ -25,6 +25,8 @@ export const diagnosisSchema = z.object({
   cause: causeSchema.nullable(),
   /** The last words of a pod that has stopped the run. They outlive the pod. */
   crash: z.object({ pod: z.string(), error: z.string() }).optional(),
+  /** The names of the nodes that are not healthy, but may only be starting, so that the doctor names no cause yet. */
+  starting: textsSchema.optional(),
   /** An unrelated cause was found at this stop, and may have caused all else. */
   hadUnrelatedCause: z.boolean().optional(),
   /** The best choice. Null if none can help, or none has been checked yet. */

@@ -56,7 +56,9 @@ export const applyStepDefinition: StepKindDefinition<Extract<RunTask, { readonly
     if (verdict.condition === 'reverted') {
       const trialReasons = step.missedTrial
         ? [explainMissedTrial(step.missedTrial, task.upgrade ? 'image' : 'configuration')]
-        : [...(step.saveProblem ?? []), ...(step.keepBlockers ?? [])].map((reason) => `during the trial: ${reason}`);
+        : [...new Set([...(step.saveProblem ?? []), ...(step.keepBlockers ?? [])])].map(
+            (reason) => `during the trial: ${reason}`,
+          );
       // The kubelet may hang after getting a new image, even once the old image is back.
       const needsReboot = task.upgrade !== undefined && now.servicesDown?.includes('kubelet') === true;
       const stuck = 'its kubelet does not run with the previous image either: reboot it';

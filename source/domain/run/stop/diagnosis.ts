@@ -41,7 +41,15 @@ export function withCurrentDiagnosis(before: RunState, event: RunEvent, next: Ru
 /** Ages and counts change with every reading, and are no news. */
 export const getDiagnosisKey = ({ cause, crash, blockers, ...rest }: StopDiagnosis): string =>
   JSON.stringify([
-    [rest.remedy, rest.status, rest.hadUnrelatedCause, cause?.key, cause?.nodes, cause?.error !== undefined],
+    [
+      rest.remedy,
+      rest.status,
+      rest.hadUnrelatedCause,
+      rest.starting,
+      cause?.key,
+      cause?.nodes,
+      cause?.error !== undefined,
+    ],
     [cause?.cure ?? '', crash?.error ?? '', ...blockers].map((text) => getPatternKey(text)),
   ]);
 

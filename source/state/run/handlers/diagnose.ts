@@ -11,6 +11,7 @@ import { selectDiagnosis } from '../../doctor/select-diagnosis.ts';
 import { selectFindings } from '../../findings.ts';
 import { stretchInterval } from '../../fully-read.ts';
 import { abortableDelay } from '../../pause.ts';
+import { selectNodeVerdict } from '../../problems.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import type { CrashLogs } from './crash-logs.ts';
@@ -25,6 +26,11 @@ const listProblemKeys = (cluster: ClusterState): readonly string[] => [
   ...selectFindings(cluster).map(({ key, node }) => `${key} ${node}`),
   ...(getCurrentApps(cluster) ? [] : ['apps']),
 ];
+
+const listUnhealthy = (cluster: ClusterState, names: readonly string[]): readonly string[] =>
+  selectNodes(cluster.nodes)
+    .filter((node) => names.includes(nodeName(node)) && selectNodeVerdict(cluster, node.address).health !== 'healthy')
+    .map(nodeName);
 
 export function createDiagnosisHandlers(
   options: HandlerOptions,
@@ -46,12 +52,13 @@ export function createDiagnosisHandlers(
       isDue && doctor.read(signal),
     ]);
     if (isDue && !signal.aborted) read = { key, at: now() };
-    const { groups } = selectDiagnosis(cluster.getState(), doctor.store.getState());
+    const { groups, starting } = selectDiagnosis(cluster.getState(), doctor.store.getState());
     const controlPlanes = selectNodes(cluster.getState().nodes)
       .filter((one) => getNodeRole(one) === 'controlplane')
       .map(nodeName);
     const hasUnreadNode = groups.some(({ cause }) => cause.name === 'unknown');
-    return { found: { cause: findRootCause(run, { groups, controlPlanes, begunAt }), crash }, hasUnreadNode };
+    const cause = findRootCause(run, { groups, controlPlanes, begunAt });
+    return { found: { cause, crash, starting: listUnhealthy(cluster.getState(), starting) }, hasUnreadNode };
   }
 
   return {

@@ -251,3 +251,10 @@ it('advises to fix what has interrupted a step from outside, and keeps watching'
   const found = { remedy: null, status: 'blocked' };
   expect([adviceOf(state, found), isWatching(state, found)]).toEqual([['Fix that first.'], true]);
 });
+
+it('advises waiting, not a repair, while a node that has reverted may only be starting', () => {
+  const reverted = failedIn('reverted', { observation: unchanged });
+  const found = { status: 'blocked', remedy: null };
+  expect(adviceOf(reverted, found)).toEqual([expect.stringMatching(/^Fix the cause/)]);
+  expect(adviceOf(reverted, { ...found, starting: ['m1mac'] })).toEqual(['Give m1mac a few minutes to start.']);
+});
