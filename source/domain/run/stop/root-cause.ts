@@ -30,6 +30,12 @@ function canStopRun({ name }: DoctorFinding): boolean {
   return holdsRun && !vagueKinds.includes(name) && !hasTrait(name, 'lasting');
 }
 
+/** Static pods stop no run. But if they still fail once a trial has reverted, they have spoilt it. */
+function hasOutlastedTrial(state: RunState, { cause, addresses }: FindingGroup): boolean {
+  const { node, nodeState } = getCurrentStep(state) ?? {};
+  return cause.name === 'static-pods' && nodeState?.condition === 'reverted' && addresses.includes(node?.address ?? '');
+}
+
 const listChangedAddresses = (state: RunState): readonly string[] =>
   [
     ...(state.plan.upgradedBefore ?? []),
@@ -107,14 +113,16 @@ export function findRootCause(state: RunState, { groups, controlPlanes, begunAt 
     controlPlanes.length === 1 && node?.role === 'controlplane' && nodeState?.condition === 'does not answer';
   const keptDown = listKeptDown(state);
   const candidates = isOnlyWayIn ? [...groups, ...groups.flatMap(listRefusals)] : groups;
-  const found = candidates.find(
-    ({ cause, follows, addresses }) =>
+  const found = candidates.find((group) => {
+    const { cause, follows, addresses } = group;
+    return (
       !vagueKinds.includes(cause.name) &&
       (!isOnlyWayIn || addresses.includes(node.address)) &&
-      [cause, ...follows.map(({ finding }) => finding)].some(canStopRun) &&
+      ([cause, ...follows.map(({ finding }) => finding)].some(canStopRun) || hasOutlastedTrial(state, group)) &&
       (cause.since ?? begunAt) >= begunAt - clockErrorMs &&
-      !addresses.some((address) => keptDown.includes(address)),
-  );
+      !addresses.some((address) => keptDown.includes(address))
+    );
+  });
   if (!found) return null;
   const isAboutEndpoint = found.cause.name === 'access' && found.cause.isSilence && controlPlanes.length === 1;
   return toStopCause(isAboutEndpoint ? { ...found, nodes: controlPlanes } : found, state);

@@ -152,3 +152,9 @@ describe('findCrashedPod', () => {
     expect(findPod([], ['intel'])).toBeUndefined();
   });
 });
+
+it('takes failing static pods for the cause only on a node whose trial has reverted', () => {
+  expect(find([group('static-pods', changed)], failedIn('reverted'))?.kind).toBe('static-pods');
+  expect(find([group('static-pods', untouched)], failedIn('reverted'))).toBeNull();
+  expect(find([group('static-pods', changed)], failedIn('on its way'))).toBeNull();
+});
