@@ -94,6 +94,13 @@ export class LeaseKeeper {
     this.#keep(tools.handlers.changeGate.reenter(toGatedChange(state())));
   }
 
+  /** Releases the lease that a killed talos-tui took for a step that turns out to be over, or never started. */
+  releaseLeftover(): void {
+    const { tools, state } = this.#context;
+    if (!this.#turn && !isLeaseNeeded(state()))
+      this.#leaving = tools.handlers.changeGate.reenter(toGatedChange(state())).leave();
+  }
+
   #keep(turn: GateTurn): void {
     const { tasks, state } = this.#context;
     this.#turn = turn;

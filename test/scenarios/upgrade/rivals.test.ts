@@ -72,3 +72,25 @@ it('lets another computer take over the Lease of a killed talos-tui, which later
   });
   expect(transcript).toMatch(/bob answers take over.*bob starts talosctl upgrade on m1mac/s);
 });
+
+it('releases the Lease of a killed talos-tui if the resumed run finds that its step never started', async () => {
+  const transcript = await play({
+    controlPlanes: 3,
+    workers: 0,
+    step: 'within 1.13',
+    talosctl: '1.13.3',
+    isSlow: false,
+    first: { does: 'upgrade', nodes: ['intel', 'ryzen'], output: 'screen' },
+    rival: {
+      by: 'talos-tui',
+      wish: { does: 'upgrade', nodes: ['intel', 'ryzen'], output: 'plain' },
+      computer: 'another computer without Kubernetes',
+      isPrepared: false,
+      takesOver: false,
+    },
+    time: [1, 'drain', 0],
+    hesitatesS: 20,
+    absence: { kind: 'is killed', seconds: 200 },
+  });
+  expect(transcript).toMatch(/was killed.*alice releases the Lease.*exited before talosctl started/s);
+});
