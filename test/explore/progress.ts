@@ -145,7 +145,7 @@ export const progressRules: Rules = {
       );
       const isNewNode = next?.[0]?.run?.at !== moment.run?.at && choice !== 'rollback';
       const wasInterrupted = listRecent(record, until, (until - moment.at) / 1000).some(
-        (one) => isInterrupted(one) || isWilful(one),
+        (one) => isInterrupted(one) || isWilful(one) || one.act?.kind === 'pauses',
       );
       // Only the drain can show that the moved pods crash.
       const hasCrashed = next?.[0] && hasCrashes(next[0]) && !hasCrashes(moment);

@@ -112,7 +112,9 @@ export const powerRules: ChangeRules = {
   *'a shutdown skips the drain only if the user has chosen that, or its question says so'(record) {
     for (const { call, at } of listChanges(record).filter(({ verb }) => verb === 'shutdown')) {
       const answer = findAnswer(record, at);
-      const isAgreed = record.story.change.isForced || (answer !== undefined && hasText(answer, 'not drained'));
+      const isAgreed =
+        record.story.change.isForced ||
+        (answer !== undefined && hasText(answer, 'not drained') && !hasText(answer, 'not drained after'));
       yield failIf(call.includes('--force') !== isAgreed, at, call);
     }
   },
