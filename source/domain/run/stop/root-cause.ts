@@ -21,7 +21,7 @@ const vagueKinds: readonly FindingName[] = ['unknown', 'unexplained', 'boot-defa
 /** The old version would have these too, or a rollback cannot reach the node. */
 const unrelatedKinds: readonly FindingName[] = [
   ...(['talosconfig', 'access', 'other-secrets', 'maintenance', 'not-responding'] as const),
-  ...(['etcd-split', 'etcd-data', 'etcd-leftover', 'etcd-alarm', 'disk-full'] as const),
+  ...(['etcd-split', 'etcd-data', 'etcd-leftover', 'etcd-alarm', 'disk-full', 'clock'] as const),
 ];
 
 function canStopRun({ name }: DoctorFinding): boolean {

@@ -19,8 +19,9 @@ import type { CrashLogs } from './crash-logs.ts';
 /** While the live view sees nothing new, the doctor's own readings are used for this long. */
 const maxReadingAgeMs = minuteMs;
 
-/** The live view tries a failing node again within this time. */
-const secondLookMs = 5 * secondMs;
+/** The live view needs a few attempts to find out why a node fails. */
+const maxUnreadWaitMs = 20 * secondMs;
+const lookIntervalMs = 4 * secondMs;
 
 const listProblemKeys = (cluster: ClusterState): readonly string[] => [
   ...selectFindings(cluster).map(({ key, node }) => `${key} ${node}`),
@@ -39,8 +40,7 @@ export function createDiagnosisHandlers(
   const { cluster, now } = options;
   let doctor: ReturnType<HandlerOptions['openDoctor']> | undefined;
   let read = { key: '', at: 0 };
-  /** The stop for which the doctor has had a second look. */
-  let retriedTicket = -1;
+  let stop = { ticket: -1, since: 0 };
 
   async function examine(planned: RunState, begunAt: number, signal: AbortSignal) {
     doctor ??= options.openDoctor();
@@ -63,12 +63,13 @@ export function createDiagnosisHandlers(
 
   return {
     async diagnose(run, begunAt, signal) {
-      const { found, hasUnreadNode } = await examine(run, begunAt, signal);
-      if (found.cause || !hasUnreadNode || retriedTicket === run.ticket) return found;
-      // A node that has only just failed is no cause yet, so the version would be blamed for it.
-      retriedTicket = run.ticket;
-      await abortableDelay(secondLookMs, signal);
-      return (await examine(run, begunAt, signal)).found;
+      if (stop.ticket !== run.ticket) stop = { ticket: run.ticket, since: now() };
+      for (; ; await abortableDelay(lookIntervalMs, signal)) {
+        const { found, hasUnreadNode } = await examine(run, begunAt, signal);
+        // A node that has only just failed is no cause yet, so the version would be blamed for it.
+        const isEarly = hasUnreadNode && !found.cause && now() - stop.since < maxUnreadWaitMs;
+        if (!isEarly || signal.aborted) return found;
+      }
     },
     listUnfinishedStages({ disturbances }) {
       const state = cluster.getState();
