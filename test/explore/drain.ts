@@ -102,7 +102,11 @@ export const drainRules: Rules = {
         // `reboot NODE` shows what `--override` has passed above its only question.
         const isOverride = question?.purpose.startsWith('override') || hasFlags;
         const isTyped = at < action.at && act?.kind === 'confirms' && act.word === node?.name;
-        return isTyped && isOverride && text.includes(`never allows the eviction of ${pod} `);
+        // A database may also appear during the run, whose wait the user then overrides.
+        const isNamed =
+          text.includes(`never allows the eviction of ${pod} `) ||
+          text.includes(`the database ${pod.replace(/-\d+$/, '')} has only one instance. If ${node?.name} goes down`);
+        return isTyped && isOverride && isNamed;
       });
       yield failIf(!isConfirmed, action.at, pod);
     }

@@ -28,8 +28,10 @@ export function damageToBlocker({ key, gravity, extent = 0, message, remedy }: D
   return { key: `${key} ${gravity}`, extent, message, remedy };
 }
 
+export const toHazardBlockerKey = (key: string, node: string): string => `${key} on ${node}`;
+
 export function hazardToBlocker({ key, node, message, remedy }: NodeHazard): StorageBlocker {
-  return { key: `${key} on ${node}`, extent: 0, message, remedy };
+  return { key: toHazardBlockerKey(key, node), extent: 0, message, remedy };
 }
 
 export function makeUnreadableBlocker(id: string, title: string, problem: string): StorageBlocker {

@@ -403,3 +403,13 @@ it('recommends no downgrade, whose plan would be blocked, if etcd has lost its q
   expect(transcript).toMatch(/Stopped: etcd has no quorum.*what to do: etcd has not started/s);
   expect(transcript).not.toContain('Recommended.');
 });
+
+it('stops a database with one instance if the user overrides the wait that it has caused', async () => {
+  const { record, report } = await play({
+    ...{ hasStorage: true, leftOut: ['m1mac'], talosctl: '1.13.9', output: 'screen' },
+    faults: [lasting('gets a database with one instance', 'ryzen', [1, 'installation', 0])],
+    whims: [{ does: 'override', time: [1, 'checks', 240] }],
+  });
+  expect(record.moments.flatMap(({ page }) => page.lines).join('\n')).toContain('home/wiki-1 is stopped gracefully');
+  expect(report).toMatch(/^# .*, complete$/m);
+});

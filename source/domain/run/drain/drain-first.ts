@@ -6,6 +6,7 @@ import { describeDrainWaits } from '../../preflight/drain-waits.ts';
 import { describeStoppedPod, listAllStoppablePods } from '../../preflight/stop-pods.ts';
 import type { KubernetesReport } from '../../preflight/survey.ts';
 import { makeKeyedWarning } from '../../preflight/warning-keys.ts';
+import { toHazardBlockerKey } from '../../storage/blockers.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
 import { shouldDrainForStep } from '../../upgrade-k8s/images.ts';
 import { isDownAfterTask } from '../kinds.ts';
@@ -15,7 +16,6 @@ import { getActiveOverrides } from '../recheck/overrides.ts';
 import { listKeyedWarnings, toQuestionWarnings } from '../recheck/question-warnings.ts';
 import type { PendingConfirmation, RunAction, RunPlan, RunState, RunTask, StepAttempt } from '../types.ts';
 import { hasNodeToTry } from '../verify/comparison.ts';
-import { listAcceptedBlockers } from './storage-wait.ts';
 
 // - The run drains, checks, and starts a bare reboot. Only an upgrade that cannot install apart ends with a drain by
 //   talosctl.
@@ -131,8 +131,9 @@ function describeMainWait(
 
 /** The pods that the user has confirmed, as long as they may still be stopped. */
 function listStoppedPods(run: RunState, report: KubernetesReport, node: string): readonly string[] {
-  const keys = [...getActiveOverrides(run.plan), ...listAcceptedBlockers(run)].map(({ key }) => key);
-  return listAllStoppablePods(report, node).flatMap(({ key, pod }) => (keys.includes(key) ? pod : []));
+  const keys = [...getActiveOverrides(run.plan), ...(run.storage?.overridden ?? [])].map(({ key }) => key);
+  const isConfirmed = (key: string): boolean => keys.includes(key) || keys.includes(toHazardBlockerKey(key, node));
+  return listAllStoppablePods(report, node).flatMap(({ key, pod }) => (isConfirmed(key) ? pod : []));
 }
 
 function allowsDrain(

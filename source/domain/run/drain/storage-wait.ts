@@ -51,7 +51,7 @@ export function buildStoragePlan({ survey }: Pick<PlanInput, 'survey'>): Pick<Ru
   };
 }
 
-export const listAcceptedBlockers = ({ plan, storage }: RunState): readonly AcceptedStorageBlocker[] => [
+const listAcceptedBlockers = ({ plan, storage }: RunState): readonly AcceptedStorageBlocker[] => [
   ...(plan.storage?.accepted ?? []),
   ...(storage?.overridden ?? []),
 ];
