@@ -86,8 +86,6 @@ export interface NodeState {
   readonly kubeletFailed: boolean;
   /** The time at which the kubelet last failed or recovered, or null if it has run since the boot. */
   readonly kubeletChangedAt: number | null;
-  /** When a fault made etcd wait to join, if that was after the start of the practice cluster. */
-  readonly etcdWaitsSince: number | null;
   /** Whether the machine's clock is hours behind. */
   readonly clockOff: boolean;
   readonly cordoned: boolean;

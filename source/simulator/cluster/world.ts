@@ -175,7 +175,6 @@ function buildNodeState(original: SimulatedNode, index: number, past: WorldHisto
     serviceTransitions: transitions,
     kubeletFailed,
     kubeletChangedAt: changes('service-failed').at(-1) ?? null,
-    etcdWaitsSince: changes('etcd-not-joining').findLast((at) => at > scenario.startedAt) ?? null,
     clockOff: now('clock-off'),
     cordoned: now('cordoned'),
     kubernetesReady: !notReadyFaults.some(now) && withoutCluster === null,

@@ -145,9 +145,7 @@ export function listServiceBootEvents(state: NodeState, id: string): readonly Se
   }
   const reached =
     state.booting && state.withoutCluster ? findFirstBootEventIndex(id, all) : findBootingEventIndex(id, all);
-  if (state.booting) return all.slice(reached);
-  if (id === 'etcd' && state.etcdWaits)
-    return all.slice(reached).map((event) => ({ ...event, at: Math.max(event.at, state.etcdWaitsSince ?? 0) }));
+  if (state.booting || (id === 'etcd' && state.etcdWaits)) return all.slice(reached);
   const { bootFinishedAt } = state;
   if (bootFinishedAt === null) return all;
   return all.map((event, index) => (index < reached ? { ...event, at: Math.max(event.at, bootFinishedAt) } : event));
