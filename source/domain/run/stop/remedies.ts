@@ -111,7 +111,7 @@ function listCandidates(
   const finishing = repairs.filter((one) => !isUndoing(one) && one !== 'abort');
   const isBlind = !found.cause && isApiLost(state);
   // The plan of a downgrade is blocked without a quorum, and ending the run for it would hide the doctor's advice.
-  if (found.cause?.kind === 'etcd-quorum' && repairs.includes('go back')) return finishing;
+  if (found.cause?.kind === 'etcd-quorum' && repairs.some((one) => one === 'go back')) return finishing;
   if (found.cause?.isUnrelated || (isBlind && listFaults(state).length > 0)) return finishing;
   // Only a drain shows whether an application can try the new version.
   const waysOn = found.cause || isStoppedAsUntried(state) ? [] : listWaysOn(state, turn, found, reported);
