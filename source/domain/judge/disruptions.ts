@@ -80,7 +80,10 @@ export class DisruptionLog {
   readonly changed: Set<string>;
   /** An application leaves the record while it has no pod. */
   #known: Set<string> | null = null;
-  /** The nodes that were seen going down on request, until Kubernetes reports their boot; each with the boot that a step had caused by then. */
+  /**
+   * The nodes that were seen going down on request, until Kubernetes reports their boot. Each has the boot that a step
+   * had caused by then.
+   */
   readonly #askedBoots = new Map<string, NodeStep['bootId']>();
   failingJobs: readonly string[];
 

@@ -99,6 +99,8 @@ function markNodeTakenDown({ store }: Engine, runner: RunDriver): () => void {
     // The talosctl of the node before may have been left hanging.
     const isRunning = state?.phase === 'working' && step?.endedAt === null && step.ticket === state.step?.ticket;
     const { before, observation } = (state && getCurrentStep(state)?.nodeState) ?? {};
+    // The next run uses the same tickets.
+    if (step?.ticket !== returnedTicket) returnedTicket = null;
     // A talosctl that has lost its endpoint never reports the node's return.
     if (isRunning && before && observation && hasRebooted(before, observation)) returnedTicket = step.ticket;
     const address =

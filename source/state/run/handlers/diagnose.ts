@@ -40,7 +40,7 @@ export function createDiagnosisHandlers(
   const { cluster, now } = options;
   let doctor: ReturnType<HandlerOptions['openDoctor']> | undefined;
   let read = { key: '', at: 0 };
-  let stop = { ticket: -1, since: 0 };
+  let stop = { ticket: -1, begunAt: 0, since: 0 };
 
   async function examine(planned: RunState, begunAt: number, signal: AbortSignal) {
     doctor ??= options.openDoctor();
@@ -63,7 +63,7 @@ export function createDiagnosisHandlers(
 
   return {
     async diagnose(run, begunAt, signal) {
-      if (stop.ticket !== run.ticket) stop = { ticket: run.ticket, since: now() };
+      if (stop.ticket !== run.ticket || stop.begunAt !== begunAt) stop = { ticket: run.ticket, begunAt, since: now() };
       for (; ; await abortableDelay(lookIntervalMs, signal)) {
         const { found, hasUnreadNode } = await examine(run, begunAt, signal);
         // A node that has only just failed is no cause yet, so the version would be blamed for it.
