@@ -204,6 +204,7 @@ export function planRemoveMember(input: PlanInput, memberId: string): ActionStep
     name: `etcd member ${member.name}`,
     command: requestNode && buildNodeCommand(input, requestNode, ['etcd', 'remove-member', memberId]),
     does: describeRemovalEffects(member, membership),
+    ...(node?.contact.state === 'answering' && { isMachineUp: true }),
     blocked: [
       ...denied,
       ...findLiveMemberBlockers(member, node),

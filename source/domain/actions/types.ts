@@ -96,6 +96,8 @@ export interface ActionStep {
   readonly warnings: readonly string[];
   /** The exact text to type as confirmation, which is "y" or a name. */
   readonly word: string;
+  /** Set if an etcd member is removed although its machine responds. */
+  readonly isMachineUp?: true;
 }
 
 export interface ActionPlan {

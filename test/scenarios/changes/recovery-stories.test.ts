@@ -57,3 +57,16 @@ it('defragments no member if another one dies during the question, and does so o
   expect(transcript).toContain('intel is not responding');
   expect(changes).toEqual(['defragment: m1mac']);
 });
+
+it('removes no member whose machine has begun to boot just before the answer', async () => {
+  const time = { stage: 'question', of: 'remove member', index: 0, afterMs: 821 } as const;
+  const { transcript, changes } = await play({
+    ...{ recovery: 'replace', place: 'shell', node: 'ryzen', damage: 'it is dead', readsS: 27 },
+    events: [
+      { does: 'heals', time, seconds: 5 },
+      { does: 'goes wrong', mishap: 'reboots by itself', node: 'ryzen', time },
+    ],
+  });
+  expect(transcript).toContain('ryzen responds again');
+  expect(changes).toEqual([]);
+});
