@@ -44,8 +44,9 @@ it('pauses between its checks while something blocks keeping a new image', async
 it('counts a node that is back, although its talosctl still waits for a dead endpoint', async () => {
   const { record } = await play({
     ...{ output: 'screen', step: 'from 1.13', talosctl: '1.14.9', leftOut: ['m1mac'], user: 'aborts' },
-    ...{ slowPart: 'reboots', lateNode: 'ryzen' },
+    ...{ slowPart: 'reboots', lateNode: 'ryzen', hangsUp: true, patienceS: 8 },
     faults: [lasting('dies while another reboots', 'ryzen')],
+    whims: [{ does: 'quits', time: [1, 'reboot', 0] }],
   });
   const waiting = record.moments.filter(({ run, talosctlPids }) => run?.phase === 'working' && talosctlPids[0]);
   expect(waiting.at(-1)?.page.lines[0]).toMatch(/nodes 2\/3.*etcd 2\/3/);
