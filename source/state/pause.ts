@@ -91,16 +91,23 @@ const heartbeatMs = 1000;
 /** A busy computer delays a timer too, but not for this long. */
 const minSleepMs = 5000;
 
-/** Tells whether this process stood still during the work, as in a sleep or after Ctrl+Z. */
-export async function detectSleep<T>(work: () => Promise<T>): Promise<{ result: T; hasSlept: boolean }> {
+/** Lets the work ask how long this process has stood still since it began, as in a sleep or after Ctrl+Z. */
+async function measureSleep<T>(work: (getSleptMs: () => number) => Promise<T>): Promise<T> {
   let beatAt = Date.now();
-  let hasSlept = false;
-  function beat(): void {
-    hasSlept ||= Date.now() - beatAt > minSleepMs;
-    beatAt = Date.now();
+  let sleptMs = 0;
+  function beat(): number {
+    const gapMs = Date.now() - beatAt;
+    if (gapMs > minSleepMs) sleptMs += gapMs;
+    beatAt += gapMs;
+    return sleptMs;
   }
   const timer = setInterval(beat, heartbeatMs);
-  const result = await work().finally(() => clearInterval(timer));
-  beat();
-  return { result, hasSlept };
+  return work(beat).finally(() => clearInterval(timer));
 }
+
+export const detectSleep = <T>(work: () => Promise<T>): Promise<{ result: T; hasSlept: boolean }> =>
+  measureSleep(async (getSleptMs) => ({ result: await work(), hasSlept: getSleptMs() > 0 }));
+
+/** Passes the work a clock that stops during a sleep, for a time limit that a sleep must not use up. */
+export const withAwakeClock = <T>(now: () => number, work: (awakeNow: () => number) => Promise<T>): Promise<T> =>
+  measureSleep((getSleptMs) => work(() => now() - getSleptMs()));

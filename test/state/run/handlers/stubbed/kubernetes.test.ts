@@ -151,6 +151,19 @@ describe('a drain', () => {
     expect([await drain(), evictionsByStage, warn.mock.calls]).toEqual([null, [0, 0, 0, 1], []]);
   });
 
+  it('does not count a sleep towards the wait for a new primary', async () => {
+    const storage = database('shop-1', 'shop-2');
+    const { drain, readStorage, evictPods } = open(withReport({ storage }));
+    let hasSlept = false;
+    readStorage.mockImplementation(async () => {
+      if (hasSlept) return database('shop-2', 'shop-2');
+      hasSlept = evictPods.mock.calls.length > 0;
+      if (hasSlept) vi.setSystemTime(Date.now() + 3_600_000);
+      return storage;
+    });
+    expect([await drain(), hasSlept]).toEqual([null, true]);
+  });
+
   it('keeps the node up if its database gets no new primary', async () => {
     const storage = database('shop-1', 'shop-2');
     const { drain, readStorage } = open(withReport({ storage }));
@@ -232,6 +245,16 @@ describe('moving pods back', () => {
     expect(await evict()).toBeNull();
     evictPods.mockResolvedValue([{ pod: 'shop/db-0', uid: '1', refusal: 'its budget' }]);
     expect(await evict()).toMatch(/^m1mac: not drained after 5 min/);
+  });
+
+  it('does not count a sleep towards the drain timeout', async () => {
+    const { handlers, evictPods, report } = stubHandlers();
+    evictPods.mockImplementationOnce(async () => {
+      vi.setSystemTime(Date.now() + 3_600_000);
+      return [{ pod: 'shop/db-0', uid: '1', refusal: null }];
+    });
+    const job = { permit, record: createMemoryRecord(), notify: report };
+    expect(await finish(handlers.evict(runPlan(), m1mac, job, signal))).toBeNull();
   });
 });
 
