@@ -3,6 +3,7 @@ import { formatCoarseDuration, minuteMs } from '../../base/duration.ts';
 import { isTransitionalStage } from '../../cluster/status/transitions.ts';
 import { infoByAction } from '../kinds.ts';
 import type { ClusterObservation } from '../recheck/disturbances.ts';
+import { isTalosctlOnlyWaiting } from '../stop/absence.ts';
 import type { LeaseHolder, RunState } from '../types.ts';
 import { getCurrentStep } from './transitions.ts';
 
@@ -100,7 +101,10 @@ export function isLeaseNeeded(run: RunState): boolean {
   if (!step || own?.state === 'done') return false;
   // A trial that is not kept in time changes the node again.
   if (own?.condition === 'on trial' && phase !== 'ended') return true;
-  return phase === 'working' || (step.isStarted && (step.end === null || own?.condition === 'on its way'));
+  return (
+    phase === 'working' ||
+    (step.isStarted && ((step.end === null && !isTalosctlOnlyWaiting(run)) || own?.condition === 'on its way'))
+  );
 }
 
 export type PeerState = Pick<ClusterObservation['nodes'][string], 'name' | 'stage' | 'cordoned'>;

@@ -1,4 +1,5 @@
 import { infoByAction, isDownAfterTask } from '../kinds.ts';
+import { isBeforeReboot } from '../machine/installation.ts';
 import type { ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import type { RunState } from '../types.ts';
@@ -14,6 +15,14 @@ export function isSilentSinceReboot(state: RunState, reported: ReportedProgress 
   if (step.action === 'rollback') return isSuccessfulExit(step.end);
   const hasBegun = (name: string) => reported?.steps.some((row) => row.name === name && row.state !== 'waiting');
   return Boolean(hasBegun('down') && !hasBegun('services'));
+}
+
+/** Once the node has rebooted, a talosctl that still runs only waits for it. */
+export function isTalosctlOnlyWaiting(state: RunState): boolean {
+  const { step } = state;
+  const { before, observation } = getCurrentStep(state)?.nodeState ?? {};
+  if (step?.end !== null || isBeforeReboot(step) || !before || !observation) return false;
+  return hasRebooted(before, observation) === true;
 }
 
 /** At these stops no choice helps: the node is `missing` since its reboot, or is `starting` after the run gave up. */

@@ -10,8 +10,9 @@ import { forecastMoveBack, isGoingBackUnfinished, listFaults, needsDowngrade } f
 import { getGoBackCommand } from '../undo/go-back-text.ts';
 import { isUnread, listBlamedNodes, listStoppingDifferences } from '../undo/move-back.ts';
 import { isEmptied, listEmptied, needsInstallation } from '../undo/undo-state.ts';
-import { hasRebooted, listHealthProblems } from '../verify/health.ts';
+import { listHealthProblems } from '../verify/health.ts';
 import { isStoppedAsUntried } from '../verify/tried.ts';
+import { isTalosctlOnlyWaiting } from './absence.ts';
 import { isApiLost } from './root-cause.ts';
 
 // What may help at a stop, best first. Accepting, overriding and skipping are never among them.
@@ -121,13 +122,9 @@ function listCandidates(
   return isVersionSuspect(state) ? [...repairs, 'abort'] : [...repairs, ...waysOn];
 }
 
-/** Once the node has rebooted, talosctl only waits for it. But no other command starts meanwhile. */
-function isTalosctlInTheWay(state: RunState, found: Findings, { nodeState }: CurrentStep): boolean {
-  const { step } = state;
-  const { before, observation } = nodeState;
-  if (step?.end !== null || !before || !observation || !hasRebooted(before, observation)) return false;
-  return listRemedies(withoutTalosctl(state), found, null).length > 0;
-}
+/** No other command starts while talosctl waits. */
+const isTalosctlInTheWay = (state: RunState, found: Findings): boolean =>
+  isTalosctlOnlyWaiting(state) && listRemedies(withoutTalosctl(state), found, null).length > 0;
 
 /**
  * A step's checks only warn of a budget if the run drains the node itself, but that drain would fail. The reboot that
@@ -164,6 +161,6 @@ export function listRemedies(state: RunState, found: Findings, reported: Reporte
   const open = listOpenChoices(state);
   const candidates = listRestOfGoingBack(state, turn) ?? listCandidates(state, turn, found, reported);
   const all = [...new Set(candidates)].filter((one) => open.includes(one));
-  if (all[0] !== 'watch' && isTalosctlInTheWay(state, found, turn)) return ['end talosctl'];
+  if (all[0] !== 'watch' && isTalosctlInTheWay(state, found)) return ['end talosctl'];
   return all[0] === 'abort' ? ['abort'] : all.filter((one) => one !== 'abort');
 }

@@ -9,7 +9,7 @@ import {
   isLeaseNeeded,
   type PeerState,
 } from '../../../../source/domain/run/machine/lease.ts';
-import { exit, runPlan, working } from '../run-lab.ts';
+import { before, exit, runPlan, upgraded, working } from '../run-lab.ts';
 import { runWith } from '../state-lab.ts';
 
 const holder = { identity: 'admin@laptop_2', node: 'intel', since: minuteMs, until: 36 * minuteMs };
@@ -57,6 +57,7 @@ it.each([
   ['a step that is about to start', true, 'working', unstarted, {}],
   ['a step that never started', false, 'failed', unstarted, {}],
   ['a failed node whose talosctl still runs', true, 'failed', running, {}],
+  ['a rebooted node whose talosctl only waits', false, 'failed', running, { before, observation: upgraded }],
   ['an aborted run whose node is expected back', true, 'ended', exited, { condition: 'on its way' }],
   ['a failed node at rest', false, 'failed', exited, { condition: 'not well' }],
   ['a node that is done', false, 'working', running, { state: 'done' }],
