@@ -15,7 +15,7 @@ import { abortableDelay } from '../pause.ts';
 import type { EffectContext } from './effect-context.ts';
 import type { StatusReporter } from './effect-handlers.ts';
 
-const toGatedChange = (run: RunState): GatedChange => ({
+export const toGatedChange = (run: RunState): GatedChange => ({
   subject: getCurrentStep(run)?.node.name ?? '',
   stepLeaseMs: getStepLeaseMs(run),
   takeFrom: run.leaseTakenFrom,

@@ -4,7 +4,13 @@ import { findLastingBlockers } from '../../domain/run/drain/storage-wait.ts';
 import { advanceRun } from '../../domain/run/machine/state-machine.ts';
 import { getCurrentStep, shouldAwaitStorage } from '../../domain/run/machine/transitions.ts';
 import { listTransitions } from '../../domain/run/report/report-history.ts';
-import { getDiagnosisKey, isSameStop, needsDiagnosis, pendingDiagnosis } from '../../domain/run/stop/diagnosis.ts';
+import {
+  getDiagnosisKey,
+  isSameStop,
+  listAwaitedStarts,
+  needsDiagnosis,
+  pendingDiagnosis,
+} from '../../domain/run/stop/diagnosis.ts';
 import {
   type CheckedRemedy,
   createRemedyMemory,
@@ -16,11 +22,12 @@ import {
   withRelapse,
 } from '../../domain/run/stop/recommendation.ts';
 import { isGoingOn, isUndoing, listRemedies, listRetryBlockers } from '../../domain/run/stop/remedies.ts';
-import type { OfferedChoice, RunState, StopDiagnosis } from '../../domain/run/types.ts';
+import type { LeaseHolder, OfferedChoice, RunState, StopDiagnosis } from '../../domain/run/types.ts';
 import { listStoppingDifferences, planMoveBack } from '../../domain/run/undo/move-back.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
 import type { EffectContext } from './effect-context.ts';
+import { toGatedChange } from './lease-keeper.ts';
 import { checkEmptiedNodes } from './move-back.ts';
 import type { LiveRun } from './run-progress.ts';
 import { getOwnStep } from './run-summary.ts';
@@ -70,9 +77,14 @@ async function findBlockers(
     handlers.findStepBlockers(next, signal),
     findStorageBlockers(context, next, signal),
   ]);
-  // A node's own checks let it reboot while it is booting, because that may be the repair.
-  const stages = isGoingOn(choice) ? handlers.listUnfinishedStages(stopped) : [];
-  return [checks, storage, stages].find((some) => some.length > 0) ?? [];
+  return checks.length > 0 ? checks : storage;
+}
+
+/** Another talos-tui may be why a node has disturbed the run. */
+async function findLeaseHolder({ tools, state }: WatchContext, signal: AbortSignal): Promise<LeaseHolder | null> {
+  if (state().disturbances.length === 0) return null;
+  const reading = await tools.handlers.changeGate.read(toGatedChange(state()), signal);
+  return 'holder' in reading ? reading.holder : null;
 }
 
 /** Watches one stop: what has caused it, and whether a choice could help now. */
@@ -109,13 +121,14 @@ class StopWatch {
       dispatch({ type: 'diagnosed', ticket, diagnosis });
   }
 
-  async #findCause(
-    signal: AbortSignal,
-  ): Promise<Pick<StopDiagnosis, 'cause' | 'crash' | 'starting' | 'hadUnrelatedCause'>> {
+  async #findCause(signal: AbortSignal): Promise<Omit<StopDiagnosis, 'remedy' | 'status' | 'blockers'>> {
     const { tools, state } = this.#context;
     const last = state().diagnosis;
-    // The run's own account of the stop is still shown if the doctor fails.
-    const found = await tools.handlers.diagnose(state(), this.#begunAt, signal).catch(() => null);
+    const [found, leaseHolder] = await Promise.all([
+      // The run's own account of the stop is still shown if the doctor fails.
+      tools.handlers.diagnose(state(), this.#begunAt, signal).catch(() => null),
+      findLeaseHolder(this.#context, signal),
+    ]);
     const cause = found?.cause ?? null;
     const crash = last?.crash ?? found?.crash;
     if (cause?.isUnrelated)
@@ -126,6 +139,7 @@ class StopWatch {
       cause,
       ...(crash && { crash }),
       ...(starting && { starting }),
+      ...(leaseHolder && { leaseHolder }),
       ...(hadUnrelatedCause && { hadUnrelatedCause }),
     };
   }
@@ -137,7 +151,11 @@ class StopWatch {
     for (const choice of listRemedies(state(), found, reported)) {
       if (signal.aborted || checked.some((one) => isUsable(one, this.#memory))) break;
       if (isUndoing(choice) && tools.now() < this.#blameFrom) continue;
-      const blockers = await findBlockers(this.#context, choice, signal).catch((error) => [explainError(error)]);
+      const starts = isGoingOn(choice) ? listAwaitedStarts(state(), found) : [];
+      const blockers =
+        starts.length > 0
+          ? starts.map((name) => `${name} is still starting`)
+          : await findBlockers(this.#context, choice, signal).catch((error) => [explainError(error)]);
       checked.push({ choice, blockers });
     }
     return checked;

@@ -94,3 +94,20 @@ it('releases the Lease of a killed talos-tui if the resumed run finds that its s
   });
   expect(transcript).toMatch(/was killed.*alice releases the Lease.*exited before talosctl started/s);
 });
+
+it('names the holder of the Lease at a stop that its reboot has caused', async () => {
+  const transcript = await play({
+    ...{ workers: 1, time: [1, 'verification', 0] },
+    rival: bob({ does: 'reset', nodes: ['worker-001'], output: 'screen' }),
+  });
+  expect(transcript).toMatch(/bob \|.*alice@\S+ is changing intel, and holds the cluster's lease/);
+});
+
+it('releases the Lease if a reboot ends at a stop while its talosctl only waits', async () => {
+  const transcript = await play({
+    ...{ workers: 1, step: 'within 1.13', talosctl: '1.13.9', first: reboot('ryzen'), rival: { by: 'talosctl' } },
+    ...{ time: [1, 'reboot', 3], absence: { kind: 'sleeps', seconds: 200, on: 'macOS' } },
+  });
+  expect(transcript).toContain('talosctl still waits for ryzen');
+  expect(transcript).toContain('alice releases the Lease');
+});

@@ -380,7 +380,7 @@ it('does not say that the run can go on while the node that has paused it is sti
     ...{ task: 'reboot', output: 'screen', seed: 1, user: 'repairs' },
     faults: [lasting('does not join etcd', 'ryzen', [1, 'verification', 3])],
   });
-  expect(transcript).toContain('ryzen is still booting');
+  expect(transcript).toContain('Stopped: etcd has not joined on ryzen.');
 });
 
 it('does not blame the version if a run stops just as an upgraded node begins to refuse its talosconfig', async () => {

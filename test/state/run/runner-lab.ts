@@ -133,7 +133,6 @@ export function createHandlers(world: World, watches: Set<Watcher>): LabHandlers
     manifestsLeft: async () => [],
     diagnose: async () => ({ cause: null }),
     findStepBlockers: async () => [],
-    listUnfinishedStages: () => [],
     watchProblems: () => () => {},
     openImagePulls: () => () => {},
     watchSignals: () => ({ noteRun() {}, stop() {} }),

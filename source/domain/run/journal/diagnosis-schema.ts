@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { runUserChoices } from '../choices/choice-words.ts';
-import { textsSchema } from './fields.ts';
+import { leaseHolderSchema, textsSchema } from './fields.ts';
 
 /** The doctor's root cause. */
 const causeSchema = z.object({
@@ -27,6 +27,8 @@ export const diagnosisSchema = z.object({
   crash: z.object({ pod: z.string(), error: z.string() }).optional(),
   /** The names of the nodes that are not healthy, but may only be starting, so that the doctor names no cause yet. */
   starting: textsSchema.optional(),
+  /** Somebody else holds the lease, at a stop that another node has caused. */
+  leaseHolder: leaseHolderSchema.optional(),
   /** An unrelated cause was found at this stop, and may have caused all else. */
   hadUnrelatedCause: z.boolean().optional(),
   /** The best choice. Null if none can help, or none has been checked yet. */

@@ -6,7 +6,7 @@ import type { BlockerOverride } from '../../preflight/plan.ts';
 import type { StorageBlocker } from '../../storage/blockers.ts';
 import { runUserChoices } from '../choices/choice-words.ts';
 import { diagnosisSchema } from './diagnosis-schema.ts';
-import { nullableSchemas, schemaOf, textsSchema } from './fields.ts';
+import { leaseHolderSchema, nullableSchemas, schemaOf, textsSchema } from './fields.ts';
 import { comparisonSchema, confirmationSchema, observationSchema } from './reading-schemas.ts';
 
 /** `isStopped` means that talos-tui has killed talosctl. */
@@ -172,10 +172,7 @@ export const eventSchema = z.discriminatedUnion('type', [
     type: z.literal('storage improved'),
     reduced: z.array(z.object({ key: z.string(), extent: z.number().nullable() })),
   }),
-  z.object({
-    type: z.literal('lease awaited'),
-    holder: z.object({ identity: z.string(), node: z.string(), since: z.number(), until: z.number() }).nullable(),
-  }),
+  z.object({ type: z.literal('lease awaited'), holder: leaseHolderSchema.nullable() }),
   z.object({ type: z.literal('compared'), comparison: comparisonSchema }),
   z.object({ type: z.literal('jobs awaited'), isWaiting: z.boolean() }),
   /** It lists all of them, and is written before one is made. */

@@ -5,6 +5,13 @@ import * as z from 'zod';
 export const textsSchema = z.array(z.string());
 export const nullableSchemas = { text: z.string().nullable(), yes: z.boolean().nullable() };
 
+export const leaseHolderSchema = z.object({
+  identity: z.string(),
+  node: z.string(),
+  since: z.number(),
+  until: z.number(),
+});
+
 /** E.g. "target" and "target.version". The members of a union are told apart by their `kind`. */
 type FieldPaths<Value, Prefix extends string = ''> = Value extends readonly (infer Item)[]
   ? FieldPaths<Item, Prefix>

@@ -8,7 +8,7 @@ import { computeQuorum } from '../../cluster/etcd/quorum.ts';
 import { failureThreshold, getBootMarker, type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
 import { isEtcdStalling } from '../../cluster/status/flaps.ts';
 import { isTransitionalStage } from '../../cluster/status/transitions.ts';
-import type { BareReason, KeyedReason } from '../stop/reasons.ts';
+import type { KeyedReason } from '../stop/reasons.ts';
 
 /** A field is null if the node did not report it. */
 interface NodeObservation {
@@ -142,12 +142,6 @@ function describeNodeDisturbance(before: NodeObservation, { name, ...now }: Node
     ? about('cordon', 'was cordoned: somebody else may be about to upgrade it')
     : null;
 }
-
-/** Describes the nodes that have paused the run with a stage, such as booting, and are still in it. */
-export const listUnfinishedStages = (disturbances: readonly BareReason[], now: ClusterObservation): readonly string[] =>
-  Object.values(now.nodes)
-    .filter(({ name, stage }) => disturbances.some(({ key }) => key === `${stage} ${name}`))
-    .map(({ name, stage }) => `${name} is still ${stage}`);
 
 /** Ignores the node in progress, which is expected to be down. It may even be the only member. */
 function hasLostQuorum(voters: ClusterObservation['voters'], activeAddress: string | null): boolean {

@@ -38,6 +38,12 @@ export function withCurrentDiagnosis(before: RunState, event: RunEvent, next: Ru
   return { ...next, state: { ...next.state, diagnosis: kept } };
 }
 
+/** The nodes that have stopped the run and are still starting. Their own checks would let the run reboot them. */
+export const listAwaitedStarts = (
+  { disturbances }: RunState,
+  { starting = [] }: Pick<StopDiagnosis, 'starting'> = {},
+): readonly string[] => starting.filter((name) => disturbances.some(({ node }) => node === name));
+
 /** Ages and counts change with every reading, and are no news. */
 export const getDiagnosisKey = ({ cause, crash, blockers, ...rest }: StopDiagnosis): string =>
   JSON.stringify([
@@ -46,6 +52,7 @@ export const getDiagnosisKey = ({ cause, crash, blockers, ...rest }: StopDiagnos
       rest.status,
       rest.hadUnrelatedCause,
       rest.starting,
+      rest.leaseHolder && [rest.leaseHolder.identity, rest.leaseHolder.node],
       cause?.key,
       cause?.nodes,
       cause?.error !== undefined,

@@ -30,10 +30,11 @@ function canStopRun({ name }: DoctorFinding): boolean {
   return holdsRun && !vagueKinds.includes(name) && !hasTrait(name, 'lasting');
 }
 
-/** Static pods stop no run. But if they still fail once a trial has reverted, they have spoilt it. */
+/** What a node's verification waits for has spoilt its trial, if it still fails after the revert. */
 function hasOutlastedTrial(state: RunState, { cause, addresses }: FindingGroup): boolean {
   const { node, nodeState } = getCurrentStep(state) ?? {};
-  return cause.name === 'static-pods' && nodeState?.condition === 'reverted' && addresses.includes(node?.address ?? '');
+  const isAwaited = findingRulesByName[cause.name].afterStep === 'wait';
+  return isAwaited && nodeState?.condition === 'reverted' && addresses.includes(node?.address ?? '');
 }
 
 const listChangedAddresses = (state: RunState): readonly string[] =>
@@ -89,6 +90,10 @@ function toStopCause({ cause, each, nodes, addresses }: FindingGroup, state: Run
 /** The clocks of the nodes date most problems, and may be a little off. */
 export const clockErrorMs = minuteMs;
 
+/** If the run has seen a node fail, that counts for more than the node's own date. */
+const isNew = ({ disturbances }: RunState, { cause, nodes }: FindingGroup, begunAt: number): boolean =>
+  (cause.since ?? begunAt) >= begunAt - clockErrorMs || disturbances.some(({ node }) => node && nodes.includes(node));
+
 interface DiagnosedRun {
   /** The doctor's problems, the most basic first. */
   readonly groups: readonly FindingGroup[];
@@ -119,7 +124,7 @@ export function findRootCause(state: RunState, { groups, controlPlanes, begunAt 
       !vagueKinds.includes(cause.name) &&
       (!isOnlyWayIn || addresses.includes(node.address)) &&
       ([cause, ...follows.map(({ finding }) => finding)].some(canStopRun) || hasOutlastedTrial(state, group)) &&
-      (cause.since ?? begunAt) >= begunAt - clockErrorMs &&
+      isNew(state, group, begunAt) &&
       !addresses.some((address) => keptDown.includes(address))
     );
   });

@@ -2,7 +2,6 @@ import { getCurrentApps } from '../../../domain/apps/summary.ts';
 import { minuteMs, secondMs } from '../../../domain/base/duration.ts';
 import { getNodeRole, nodeName } from '../../../domain/cluster/nodes/node.ts';
 import { withCurrentAddresses } from '../../../domain/run/plan-run.ts';
-import { listUnfinishedStages, observeCluster } from '../../../domain/run/recheck/disturbances.ts';
 import { findRootCause } from '../../../domain/run/stop/root-cause.ts';
 import type { RunState } from '../../../domain/run/types.ts';
 import { listStoppingDifferences } from '../../../domain/run/undo/move-back.ts';
@@ -12,7 +11,7 @@ import { selectFindings } from '../../findings.ts';
 import { stretchInterval } from '../../fully-read.ts';
 import { abortableDelay } from '../../pause.ts';
 import { selectNodeVerdict } from '../../problems.ts';
-import { selectEtcd, selectNodes } from '../../selectors.ts';
+import { selectNodes } from '../../selectors.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import type { CrashLogs } from './crash-logs.ts';
 
@@ -36,7 +35,7 @@ const listUnhealthy = (cluster: ClusterState, names: readonly string[]): readonl
 export function createDiagnosisHandlers(
   options: HandlerOptions,
   crashes: CrashLogs,
-): Pick<EffectHandlers, 'diagnose' | 'listUnfinishedStages' | 'watchProblems'> {
+): Pick<EffectHandlers, 'diagnose' | 'watchProblems'> {
   const { cluster, now } = options;
   let doctor: ReturnType<HandlerOptions['openDoctor']> | undefined;
   let read = { key: '', at: 0 };
@@ -70,10 +69,6 @@ export function createDiagnosisHandlers(
         const isEarly = hasUnreadNode && !found.cause && now() - stop.since < maxUnreadWaitMs;
         if (!isEarly || signal.aborted) return found;
       }
-    },
-    listUnfinishedStages({ disturbances }) {
-      const state = cluster.getState();
-      return listUnfinishedStages(disturbances, observeCluster(selectNodes(state.nodes), selectEtcd(state)));
     },
     watchProblems(onChange) {
       let known = new Set(listProblemKeys(cluster.getState()));

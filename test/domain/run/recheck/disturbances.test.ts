@@ -5,7 +5,6 @@ import type { NodeRecord } from '../../../../source/domain/cluster/nodes/node.ts
 import {
   type ClusterObservation,
   listDisturbances,
-  listUnfinishedStages,
   observeCluster,
 } from '../../../../source/domain/run/recheck/disturbances.ts';
 import { denied, type FactOverrides, failingContact, makeNode, ok, readAt } from '../../../helpers/nodes.ts';
@@ -164,12 +163,4 @@ describe('an etcd quorum problem during a run', () => {
     expect(look.voters).toBeNull();
     expect(listTexts(baseline, look, null)).toEqual(['cp-1 stopped responding', 'cp-2 stopped responding']);
   });
-});
-
-it('names a node that is still in the stage for which it has paused the run, and no other', () => {
-  const booting = lookAt(withFacts(1, status('booting')));
-  const disturbances = listDisturbances(baseline, booting, null);
-  expect(listUnfinishedStages(disturbances, booting)).toEqual(['cp-2 is still booting']);
-  expect(listUnfinishedStages(disturbances, baseline)).toEqual([]);
-  expect(listUnfinishedStages(disturbances, lookAt(withFacts(2, status('booting'))))).toEqual([]);
 });

@@ -258,3 +258,25 @@ it('advises waiting, not a repair, while a node that has reverted may only be st
   expect(adviceOf(reverted, found)).toEqual([expect.stringMatching(/^Fix the cause/)]);
   expect(adviceOf(reverted, { ...found, starting: ['m1mac'] })).toEqual(['Give m1mac a few minutes to start.']);
 });
+
+it('advises waiting for a starting node only if it has stopped the run', () => {
+  const state = { ...disturbed(), disturbances: [{ key: null, origin: 'cluster', node: 'ryzen', text: '' }] as const };
+  const found = { status: 'blocked', remedy: 'continue', blockers: ['a gate'] };
+  expect(adviceOf(state, { ...found, starting: ['intel', 'ryzen'] })).toEqual(['Give ryzen a few minutes to start.']);
+  expect(adviceOf(state, { ...found, starting: ['intel'] })).toEqual(['Fix what blocks "continue": a gate']);
+});
+
+it('marks all advice to wait, so that a command that ends at the stop leaves it out', () => {
+  const doubt = failedIn('not well', {}, comparing(failingOn('m1mac', { verdict: 'settling', isInDoubt: true })));
+  const notes = [
+    ...stopOf(doubt, { remedy: null, status: 'blocked' }).notes,
+    ...stopOf(disturbed(), { remedy: 'continue', status: 'passing' }).notes,
+  ].filter(({ text }) => text.startsWith('Wait'));
+  expect(notes.map(({ needsOpenRun }) => needsOpenRun)).toEqual([true, true]);
+});
+
+it.each(['blocked', 'passing', 'ready'])('names the holder of the lease at a stop whose remedy is %s', (status) => {
+  const leaseHolder = { identity: 'admin@laptop_1a2b', node: 'ryzen', since: 0, until: 1 };
+  const { notes } = stopOf(disturbed(), { remedy: 'continue', status, leaseHolder });
+  expect(notes.map(({ text }) => text)).toContain("admin@laptop is changing ryzen, and holds the cluster's lease.");
+});

@@ -81,6 +81,7 @@ describe('findRootCause', () => {
     ['is a removed etcd member', group('etcd-member', changed, { key: 'etcd:removed' }), true],
     ['is an etcd learner', group('etcd-join', changed, { key: 'etcd:learner' }), true],
     ['is an etcd that has not joined', group('etcd-join', changed, { key: 'etcd:member' }), false],
+    ['is a wrong clock', group('clock', changed, {}, 'kubernetes'), true],
     ['is a shutdown', group('stage', changed, { isShutdown: true }), true],
     ['needs a wipe', group('cni', changed, { fix: { action: 'wipe' } }), true],
   ])('knows whether going back can help if the cause %s', (_, one, isUnrelated) => {
@@ -153,8 +154,18 @@ describe('findCrashedPod', () => {
   });
 });
 
-it('takes failing static pods for the cause only on a node whose trial has reverted', () => {
+it('takes what delays a verification for the cause only on a node whose trial has reverted', () => {
+  expect(find([group('bond', changed), group('memory', changed)], failedIn('reverted'))).toBeNull();
+  expect(find([group('extension', changed)], failedIn('reverted'))?.kind).toBe('extension');
   expect(find([group('static-pods', changed)], failedIn('reverted'))?.kind).toBe('static-pods');
   expect(find([group('static-pods', untouched)], failedIn('reverted'))).toBeNull();
   expect(find([group('static-pods', changed)], failedIn('on its way'))).toBeNull();
+});
+
+it('takes a problem with an old date for the cause only if the run has seen its node fail', () => {
+  const old = group('etcd-join', untouched, { since: 0 });
+  const disturbedOn = (node: string | null) =>
+    failedIn('not well', {}, { disturbances: [{ key: null, origin: 'cluster', node, text: 'is booting' }] });
+  expect(find([old], disturbedOn(untouched.name))?.kind).toBe('etcd-join');
+  expect([find([old], disturbedOn(changed.name)), find([old], disturbedOn(null))]).toEqual([null, null]);
 });
