@@ -221,6 +221,18 @@ describe('a node in progress', () => {
 });
 
 describe('a stop', () => {
+  it("says what a failed drain has left beside the doctor's cause, which replaces any other check", () => {
+    const reason = 'm1mac: not drained after 5 min: 1 pod left: db/pg-1';
+    const listCauses = (isDrainFailed: boolean) => {
+      const run = working();
+      const { step, plan } = run.state();
+      run.send({ type: 'not started', reason, isDrainFailed, ticket: step?.ticket, address: plan.nodes[0]?.address });
+      return itemsOf(pageOf(diagnosed(run.state(), { cause: causeOn('intel') })), 'cause');
+    };
+    expect(listCauses(true)).toContain(reason);
+    expect(listCauses(false)).not.toContain(reason);
+  });
+
   it('gives the error of a failed pull once, with its remedy', () => {
     const run = drive();
     run.send({ type: 'prepared', problems: ['m1mac cannot pull a:1: no such host'], snapshot: null, ticket: 1 });
