@@ -204,7 +204,7 @@ function buildNodeState(original: SimulatedNode, index: number, past: WorldHisto
         ...etcdUnhealthy.flatMap(({ from, to }) => [from, to]),
       ].filter((at) => at > bootedAt && at <= past.now),
     ]),
-    nodeStatusChange: toResourceRevision(bootedAt, changes('cordoned', 'not-ready', 'booting')),
+    nodeStatusChange: toResourceRevision(bootedAt, changes('cordoned', ...notReadyFaults)),
     reachabilityChanges: changes(...unreachableFaults),
   };
 }
