@@ -13,8 +13,8 @@ import { isGoingOn } from './remedies.ts';
 /** How far the run had got when it stopped. */
 function getStopKey(state: RunState, { event }: StateTransition): string {
   const { condition, direction } = getCurrentStep(state)?.nodeState ?? {};
-  // A node's failure shows in an observation, or by the lack of one.
-  const reason = event.type === 'time is up' ? 'observed' : event.type;
+  // A step's failure shows in an observation, by the lack of one, or before talosctl starts.
+  const reason = event.type === 'time is up' || event.type === 'not started' ? 'observed' : event.type;
   return JSON.stringify([state.at, condition, direction, reason]);
 }
 

@@ -1,6 +1,7 @@
 import type { BlockedEviction } from '../../preflight/survey.ts';
 import { hasReachedTarget, isRolledBackByUser } from '../choices/choice-rules.ts';
 import { listOpenChoices, withoutTalosctl } from '../choices/choices.ts';
+import { listKeptPods } from '../drain/moved-pods.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { isDrainPlanned, mayAwaitFirstBoot } from '../machine/installation.ts';
 import type { ReportedProblem, ReportedProblemKind, ReportedProgress } from '../machine/progress.ts';
@@ -96,7 +97,9 @@ function listRepairs(state: RunState, { node, nodeState: { condition } }: Curren
   const undo = listUndoChoices(state);
   // The cordon of a node whose pods were moved back is meant to stay.
   if (condition === 'left cordoned' && isEmptied(state, node)) return undo;
-  if (condition !== 'not well') return [...undo, ...(remediesByCondition[condition] ?? []), 'reboot'];
+  // The reboot's drain would wait for the same new pods that have stopped the run.
+  const reboot: Choices = cause && listKeptPods(state).length > 0 ? [] : ['reboot'];
+  if (condition !== 'not well') return [...undo, ...(remediesByCondition[condition] ?? []), ...reboot];
   // Moving pods does nothing for a machine that is broken itself.
   if (cause) return ['rollback', ...undo];
   return listFaults(state).length > 0 ? [...undo, 'rollback'] : undo;

@@ -133,6 +133,11 @@ describe('listFailedChoices', () => {
     expect(stopAt(null)).toEqual(['continue', 'retry']);
   });
 
+  it('has a retry that did not start, after an attempt that had left the node untouched too', () => {
+    const refused = [...attempt(5, 'no').slice(0, 2), { type: 'not started', reason: 'a pod', address, ticket: 7 }];
+    expect(listFailed(...firstFailure, choose('retry'), ...refused)).toEqual(['retry']);
+  });
+
   it('tells a blocked check from a failed attempt', () => {
     const blocked = { type: 'checked', blocked: ['quorum'], found: null, address, ticket: 5 };
     expect(listFailed(...firstFailure, choose('retry'), blocked)).toEqual([]);

@@ -12,6 +12,7 @@ import type { NodeCondition, RunNodeState, RunState } from '../../../../source/d
 import { applyPlan } from '../apply-lab.ts';
 import {
   afterFirstNode,
+  causeOn,
   comparing,
   diagnosed,
   failedIn,
@@ -139,4 +140,13 @@ it('tries a reset again after a lost connection, but not after the node has refu
   const stop = failedIn('untouched', { observation: unchanged }, { plan: powerPlan(reset), action: 'reset' });
   expect(listRemedies(stop, { cause: null }, reported('connection'))).toEqual(['retry']);
   expect(listRemedies(stop, { cause: null }, reported('other'))).toEqual([]);
+});
+
+it('has no reboot while the cause of the stop keeps a moved pod from starting', () => {
+  const failing = failedIn('installed, not rebooted', {}, comparing(failingOn('intel')));
+  const temporary = { nodes: [], pods: [{ name: 'apps/web-1', workload: 'Deployment apps/web', hash: 'a' }] };
+  const cause = causeOn('intel', { isUnrelated: true });
+  expect(listRemedies({ ...failing, temporary }, { cause }, null)).toEqual([]);
+  expect(listRemedies(failing, { cause }, null)).toEqual(['reboot']);
+  expect(list({ ...failing, temporary }, true)).toContain('reboot');
 });
