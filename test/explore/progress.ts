@@ -107,9 +107,15 @@ export const progressRules: Rules = {
       // Nor can a trial be kept once a sleep has outlasted it.
       (run?.step?.missedTrial === 'away' ||
         run?.reasons.some(({ text }) => text.includes('stood still after the last check'))) === true;
+    // A run taints no node that its plan leaves out, so the pods may all go there and leave the version untried.
+    const isRightlyUntried = ({ run, truth }: Moment): boolean =>
+      run !== null &&
+      isStoppedAsUntried(run) &&
+      truth.nodes.some(({ name, movablePods }) => record.story.leftOut.includes(name) && movablePods.length > 0) &&
+      truth.nodes.every(({ version, movablePods }) => version !== run.plan.step?.to || movablePods.length === 0);
+    const excuses = [isResumed, hasExpired, hasOverslept, isRightlyUntried];
     const stop = record.moments.find(
-      (one) =>
-        isStopped(one.run) && needsDiagnosis(one.run) && !isResumed(one) && !hasExpired(one) && !hasOverslept(one),
+      (one) => isStopped(one.run) && needsDiagnosis(one.run) && !excuses.some((applies) => applies(one)),
     );
     // What the user does at the stop cannot have caused it.
     const moments = record.moments.filter(({ at }) => at < Number(stop?.at));

@@ -42,7 +42,10 @@ export const factRules: Rules = {
     for (const look of listLooks(record))
       for (const { id } of listNamedApps(look, 'failing')) {
         const isHarmed = wasTrue(record, look.at, (look.at - getBegunAt(record, look)) / 1000, ({ nodes }) =>
-          nodes.some((node) => (node.hasCrashingPods || !isWell(node)) && node.applications.includes(toBareName(id))),
+          nodes.some(
+            (node) =>
+              (node.hasCrashingPods || !node.isReady || !isWell(node)) && node.applications.includes(toBareName(id)),
+          ),
         );
         yield failIf(!isHarmed && !listOutages(record, id).some(({ from }) => from <= look.at), look.at, id);
       }
