@@ -208,7 +208,10 @@ class Play {
       await this.#stayAway(maxHurriedExitMs, tickMs, () => terminal.hasEnded());
     }
     await terminal.waitForExit({ timeoutMs: tickMs });
-    await this.#look();
+    await this.#awaitWaking();
+    // A closed terminal shows nothing of the pages that talos-tui has built since.
+    if (this.#story.hangsUp) this.#note(emptyPage);
+    else await this.#look();
   }
 
   #readReport(): string | null {
