@@ -34,6 +34,8 @@ import { getOwnStep } from './run-summary.ts';
 
 type WatchContext = Pick<EffectContext, 'tools' | 'tasks' | 'state' | 'dispatch' | 'isStuck' | 'stepHandler'>;
 
+type StopFindings = Omit<StopDiagnosis, 'remedy' | 'status' | 'blockers'>;
+
 /** A stop is shown with its diagnosis. If that takes longer than this, it is shown with what is known. */
 const firstResultMs = 15 * secondMs;
 /** Changes come in bursts. */
@@ -121,7 +123,7 @@ class StopWatch {
       dispatch({ type: 'diagnosed', ticket, diagnosis });
   }
 
-  async #findCause(signal: AbortSignal): Promise<Omit<StopDiagnosis, 'remedy' | 'status' | 'blockers'>> {
+  async #findCause(signal: AbortSignal): Promise<StopFindings> {
     const { tools, state } = this.#context;
     const last = state().diagnosis;
     const [found, leaseHolder] = await Promise.all([
@@ -144,7 +146,7 @@ class StopWatch {
     };
   }
 
-  async #checkRemedies(found: StopDiagnosis, signal: AbortSignal): Promise<readonly CheckedRemedy[]> {
+  async #checkRemedies(found: StopFindings, signal: AbortSignal): Promise<readonly CheckedRemedy[]> {
     const { tools, state, stepHandler } = this.#context;
     const reported = getOwnStep({ step: stepHandler.followed(), state: state() })?.reported ?? null;
     const checked: CheckedRemedy[] = [];
@@ -170,7 +172,7 @@ class StopWatch {
     );
     const found = await this.#findCause(signal);
     if (known.status === 'checking' || found.cause?.key !== known.cause?.key) known = { ...pendingDiagnosis, ...found };
-    const checked = await this.#checkRemedies(known, signal);
+    const checked = await this.#checkRemedies(found, signal);
     clearTimeout(timer);
     const { outlook, memory } = weighRemedies(
       checked,

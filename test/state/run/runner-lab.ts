@@ -31,7 +31,7 @@ export interface Lab {
   readonly world: World;
   readonly handlers: LabHandlers;
   /** What the run's watch of the cluster is told. */
-  readonly disturb: (reasons: readonly string[]) => void;
+  readonly disturb: (reasons: readonly string[], node?: string) => void;
   /** A talos-tui, as yet without a run. */
   readonly open: (isReadOnly?: boolean) => RunDriver;
   readonly entries: () => readonly TimedEvent[];
@@ -154,8 +154,8 @@ export function openLab(): Lab {
     folder,
     world,
     handlers,
-    disturb: (texts) => {
-      for (const watch of watches) watch(texts.map((text) => ({ key: text, node: null, text })));
+    disturb: (texts, node) => {
+      for (const watch of watches) watch(texts.map((text) => ({ key: text, node: node ?? null, text })));
     },
     open(isReadOnly = false) {
       const runner = createRunDriver({

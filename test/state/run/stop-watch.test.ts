@@ -38,7 +38,7 @@ async function stop() {
   runner.open(plan.clusterId);
   runner.begin(plan);
   await until(runner, 'confirming');
-  lab.disturb(['ryzen stopped responding']);
+  lab.disturb(['ryzen stopped responding'], 'ryzen');
   await pass(1);
   return runner;
 }
@@ -130,4 +130,17 @@ it.each([
   expect(findRecommended(runner)).toBe(recommended);
   await pass(90);
   expect(findRecommended(runner)).toBe('continue');
+});
+
+it('blocks going on while the node that has stopped the run is starting, and not a check longer', async () => {
+  let starting = ['ryzen'];
+  lab.handlers.diagnose = async () => ({ cause: null, starting });
+  const runner = await stop();
+  await pass(120);
+  expect(stateOf(runner).diagnosis).toMatchObject({ status: 'blocked', starting });
+  const recorded = countRecorded();
+  starting = [];
+  change(null);
+  await pass(20);
+  expect([stateOf(runner).diagnosis?.status, countRecorded() - recorded]).toEqual(['passing', 1]);
 });

@@ -46,3 +46,10 @@ export function explainStuckBoot(node: NodeRecord, now: number): string | null {
   const detail = cause ? describeServiceProblem(cause) : conditions;
   return `booting for ${formatTimeSince(since, now)}${detail === '' ? '' : `: ${detail}`}`;
 }
+
+/** Whether Talos says that the node has finished starting. An older problem may still make it unhealthy. */
+export const hasFinishedStarting = ({ contact, facts: { machineStatus } }: NodeRecord): boolean =>
+  contact.failures === 0 &&
+  machineStatus.status === 'ok' &&
+  machineStatus.value.stage === 'running' &&
+  machineStatus.value.ready;

@@ -1,6 +1,7 @@
 import { getCurrentApps } from '../../../domain/apps/summary.ts';
 import { minuteMs, secondMs } from '../../../domain/base/duration.ts';
 import { getNodeRole, nodeName } from '../../../domain/cluster/nodes/node.ts';
+import { hasFinishedStarting } from '../../../domain/cluster/status/transitions.ts';
 import { withCurrentAddresses } from '../../../domain/run/plan-run.ts';
 import { findRootCause } from '../../../domain/run/stop/root-cause.ts';
 import type { RunState } from '../../../domain/run/types.ts';
@@ -10,7 +11,6 @@ import { selectDiagnosis } from '../../doctor/select-diagnosis.ts';
 import { selectFindings } from '../../findings.ts';
 import { stretchInterval } from '../../fully-read.ts';
 import { abortableDelay } from '../../pause.ts';
-import { selectNodeVerdict } from '../../problems.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import type { CrashLogs } from './crash-logs.ts';
@@ -27,9 +27,10 @@ const listProblemKeys = (cluster: ClusterState): readonly string[] => [
   ...(getCurrentApps(cluster) ? [] : ['apps']),
 ];
 
-const listUnhealthy = (cluster: ClusterState, names: readonly string[]): readonly string[] =>
+/** The doctor gives a node five minutes after a boot, although most need less. */
+const listStillStarting = (cluster: ClusterState, names: readonly string[]): readonly string[] =>
   selectNodes(cluster.nodes)
-    .filter((node) => names.includes(nodeName(node)) && selectNodeVerdict(cluster, node.address).health !== 'healthy')
+    .filter((node) => names.includes(nodeName(node)) && !hasFinishedStarting(node))
     .map(nodeName);
 
 export function createDiagnosisHandlers(
@@ -57,7 +58,7 @@ export function createDiagnosisHandlers(
       .map(nodeName);
     const hasUnreadNode = groups.some(({ cause }) => cause.name === 'unknown');
     const cause = findRootCause(run, { groups, controlPlanes, begunAt });
-    return { found: { cause, crash, starting: listUnhealthy(cluster.getState(), starting) }, hasUnreadNode };
+    return { found: { cause, crash, starting: listStillStarting(cluster.getState(), starting) }, hasUnreadNode };
   }
 
   return {

@@ -1,8 +1,12 @@
 import { expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/base/loaded.ts';
 import type { MachineStatus, TalosService } from '../../../../source/domain/cluster/nodes/node.ts';
-import { explainStuckBoot, getBootTime } from '../../../../source/domain/cluster/status/transitions.ts';
-import { homelabNode, readAt } from '../../../helpers/nodes.ts';
+import {
+  explainStuckBoot,
+  getBootTime,
+  hasFinishedStarting,
+} from '../../../../source/domain/cluster/status/transitions.ts';
+import { failingContact, homelabNode, makeNode, readAt } from '../../../helpers/nodes.ts';
 
 const minute = 60_000;
 const booted = (minutes: number): string => new Date(readAt - minutes * minute).toISOString();
@@ -57,4 +61,17 @@ it('does not infer the boot time from a health check while the machine status is
     services: [service('apid', 'Running', 'Health check successful', 0.5)],
   });
   expect(getBootTime({ ...node, facts: { ...node.facts, machineStatus: loadingState } })).toBeNull();
+});
+
+it('takes a node for started only while it responds, runs and is ready', () => {
+  const nodeWith = (stage: string, ready: boolean) =>
+    makeNode('10.0.0.1', { machineStatus: { stage, ready, unmetConditions: [], bootMarker: null } });
+  const started = nodeWith('running', true);
+  const others = [
+    nodeWith('booting', true),
+    nodeWith('running', false),
+    { ...started, contact: failingContact(1) },
+    { ...started, facts: { ...started.facts, machineStatus: loadingState } },
+  ];
+  expect([hasFinishedStarting(started), others.some(hasFinishedStarting)]).toEqual([true, false]);
 });
