@@ -226,7 +226,13 @@ describe('a stop', () => {
     const listCauses = (isDrainFailed: boolean) => {
       const run = working();
       const { step, plan } = run.state();
-      run.send({ type: 'not started', reason, isDrainFailed, ticket: step?.ticket, address: plan.nodes[0]?.address });
+      run.send({
+        type: 'not started',
+        reason,
+        isDrainFailed,
+        ticket: step?.ticket ?? 0,
+        address: plan.nodes[0]?.address ?? '',
+      });
       return itemsOf(pageOf(diagnosed(run.state(), { cause: causeOn('intel') })), 'cause');
     };
     expect(listCauses(true)).toContain(reason);
