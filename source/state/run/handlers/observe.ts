@@ -24,6 +24,10 @@ interface EndpointReading {
   readonly via: RequestOptions;
 }
 
+/** A control plane whose own calls hang may still forward the live view's calls to this node. */
+const getForwardingEndpoint = (address: string, { nodes, endpoint }: PlanInput): string | null =>
+  nodes.some((one) => one.address === address && one.contact.failures === 0) ? endpoint : null;
+
 /**
  * Reads the machine status through a working endpoint, preferring another control plane to the node itself. Returns
  * null if no endpoint is up.
@@ -37,7 +41,9 @@ async function readStatusViaAnyEndpoint(
   let { endpoints } = input;
   let fallback: EndpointReading | null = null;
   for (let tries = 0; tries < maxEndpointAttempts && !signal.aborted; tries += 1) {
-    const { endpoint } = chooseEndpointForNode(address, { ...input, endpoints });
+    const endpoint =
+      chooseEndpointForNode(address, { ...input, endpoints }).endpoint ??
+      (tries === 0 ? getForwardingEndpoint(address, input) : null);
     if (endpoint === null) return fallback;
     const via = { endpoint, timeoutMs: statusTimeoutMs, priority: 'guard', signal } as const;
     const reading = await client.read('machineStatus', [address], via);

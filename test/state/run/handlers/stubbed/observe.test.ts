@@ -6,7 +6,8 @@ import { checkMemberRemoved } from '../../../../../source/state/run/handlers/etc
 import { observeRunNode } from '../../../../../source/state/run/handlers/observe.ts';
 import { before, exit, newVersion, oldVersion, silent, upgraded } from '../../../../domain/run/run-lab.ts';
 import { homelabNodes } from '../../../../helpers/cluster.ts';
-import { etcdStatusOf, homelabMembers, member, ok, silentMember } from '../../../../helpers/nodes.ts';
+import { etcdStatusOf, failingContact, homelabMembers, member, ok, silentMember } from '../../../../helpers/nodes.ts';
+import { workers } from '../../../../helpers/plans.ts';
 import {
   failing,
   type HandlerStubs,
@@ -171,6 +172,21 @@ describe('an observation', () => {
     expect([answers, through, member]).toEqual([false, certain ? undefined : ryzen.address, 'not known']);
     expect(reads.map(({ endpoint }) => endpoint)).toEqual([ryzen.address, intel.address, m1mac.address]);
   });
+
+  it.each([
+    [true, 0],
+    [false, 2],
+  ])(
+    'uses the only endpoint, whose own calls hang, if the live view reaches the node: %s',
+    async (answers, failures) => {
+      const nodes = [...homelabNodes, ...workers(1)].map((node) => {
+        const count = node.address === worker.address ? failures : 2;
+        return count > 0 ? { ...node, contact: failingContact(count) } : node;
+      });
+      const { see } = open({ nodes }, { endpoints: [ryzen.address], endpoint: ryzen.address });
+      expect((await see(working(over), worker)).answers).toBe(answers);
+    },
+  );
 
   it('names no endpoint if the silent node is the only one', async () => {
     const { see, responses } = open({}, { endpoints: [m1mac.address], endpoint: m1mac.address });
