@@ -78,7 +78,9 @@ const listLastWipes = (record: ChangeRecord, label: string) =>
   record.actions.flatMap((action) => {
     const { at, truth } = getLastMoment(record);
     if (record.report === null || !('wiped' in action) || action.at > at || !action.wiped.includes(label)) return [];
-    return truth.nodes.filter(({ address }) => address === action.node).map((node) => ({ at, node }));
+    return truth.nodes
+      .filter(({ address }) => address === action.node)
+      .map((node) => ({ at, node, wipedAt: action.at }));
   });
 
 /** The report says this without a condition. */
@@ -171,9 +173,12 @@ export const powerRules: ChangeRules = {
   },
 
   *'a control plane that has lost its data is no longer a member, or the report says how to remove it'(record) {
-    for (const { at, node } of isReported(record, 'cluster is gone') ? [] : listLastWipes(record, 'EPHEMERAL')) {
-      const [stale] = getNodeState(record, at, node.address).staleMembers;
-      if (node.isControlPlane) yield failIf(stale && !isReported(record, `remove-member ${stale}`), at, node.name);
+    const wipes = isReported(record, 'cluster is gone') ? [] : listLastWipes(record, 'EPHEMERAL');
+    for (const { at, node, wipedAt } of wipes.filter((one) => one.node.isControlPlane)) {
+      // A fault may later take the data of the member that has joined since.
+      const { staleMembers: left } = getNodeState(record, wipedAt, node.address);
+      const stale = getNodeState(record, at, node.address).staleMembers.find((id) => left.includes(id));
+      yield failIf(stale && !isReported(record, `remove-member ${stale}`), at, node.name);
     }
   },
 
