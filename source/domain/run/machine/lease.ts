@@ -101,10 +101,8 @@ export function isLeaseNeeded(run: RunState): boolean {
   if (!step || own?.state === 'done') return false;
   // A trial that is not kept in time changes the node again.
   if (own?.condition === 'on trial' && phase !== 'ended') return true;
-  return (
-    phase === 'working' ||
-    (step.isStarted && ((step.end === null && !isTalosctlOnlyWaiting(run)) || own?.condition === 'on its way'))
-  );
+  const mayTalosctlAct = step.end === null && !isTalosctlOnlyWaiting(run);
+  return phase === 'working' || (step.isStarted && (mayTalosctlAct || own?.condition === 'on its way'));
 }
 
 export type PeerState = Pick<ClusterObservation['nodes'][string], 'name' | 'stage' | 'cordoned'>;
