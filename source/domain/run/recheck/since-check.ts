@@ -1,8 +1,10 @@
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
+import { listNodesOutsideEtcd } from '../../cluster/nodes/node-facts.ts';
 import { isServiceFlapping } from '../../cluster/status/flaps.ts';
 import { describeServiceProblem, isServiceDown } from '../../cluster/status/health.ts';
 import { isTransitionalStage } from '../../cluster/status/transitions.ts';
+import type { PlanInput } from '../../preflight/plan.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import type { RunState } from '../types.ts';
 
@@ -49,4 +51,13 @@ export function findFaultSinceCheck(checked: readonly NodeRecord[], nodes: reado
     if (fault) return `${nodeName(node)} changed after the check: ${fault}`;
   }
   return null;
+}
+
+type EtcdView = Pick<PlanInput, 'nodes' | 'etcd'>;
+
+/** The etcd of a removed member keeps restarting, so its service may look no worse than a flap. */
+export function findMemberLostSinceCheck(checked: EtcdView, now: EtcdView): string | null {
+  const known = listNodesOutsideEtcd(checked.nodes, checked.etcd).map(({ address }) => address);
+  const lost = listNodesOutsideEtcd(now.nodes, now.etcd).find(({ address }) => !known.includes(address));
+  return lost ? `${nodeName(lost)} changed after the check: no longer an etcd member` : null;
 }

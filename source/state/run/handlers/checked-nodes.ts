@@ -1,8 +1,8 @@
 import { type NodeRecord, nodeName } from '../../../domain/cluster/nodes/node.ts';
-import { findFaultSinceCheck } from '../../../domain/run/recheck/since-check.ts';
+import { findFaultSinceCheck, findMemberLostSinceCheck } from '../../../domain/run/recheck/since-check.ts';
 import type { RunPlanNode } from '../../../domain/run/types.ts';
 import { refreshLiveData } from '../../preflight/read-live.ts';
-import { selectNodes } from '../../selectors.ts';
+import { selectEtcd, selectNodes } from '../../selectors.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 
 /** A node that has been quiet for this long is asked again. */
@@ -10,12 +10,14 @@ const maxViewAgeMs = 30_000;
 
 /** Remembers the nodes of the last check. The journal does not need them, because a resumed run checks again. */
 export function trackCheckedNodes({ cluster, client, feed }: HandlerOptions) {
-  const getNodes = () => selectNodes(cluster.getState().nodes);
-  let checked: readonly NodeRecord[] = [];
+  const getView = () => ({ nodes: selectNodes(cluster.getState().nodes), etcd: selectEtcd(cluster.getState()) });
+  let checked: ReturnType<typeof getView> | undefined;
 
   function findUnheard(since: number): NodeRecord | undefined {
     const { answeredAt } = cluster.getState();
-    return checked.find(({ address, contact }) => contact.state === 'answering' && Number(answeredAt[address]) < since);
+    return checked?.nodes.find(
+      ({ address, contact }) => contact.state === 'answering' && Number(answeredAt[address]) < since,
+    );
   }
 
   /** The live view needs several failures before it calls a node silent. */
@@ -29,7 +31,7 @@ export function trackCheckedNodes({ cluster, client, feed }: HandlerOptions) {
 
   return {
     note(): void {
-      checked = getNodes();
+      checked = getView();
     },
     /** Only this node's services are read again. Events and polls keep the rest up to date, unless the computer has slept. */
     async findNewFault({ address }: RunPlanNode, signal: AbortSignal): Promise<string | null> {
@@ -38,7 +40,10 @@ export function trackCheckedNodes({ cluster, client, feed }: HandlerOptions) {
         priority: 'guard',
       });
       feed.note('services', values);
-      return (await findUnnoticedSilence(signal)) ?? findFaultSinceCheck(checked, getNodes());
+      const silence = await findUnnoticedSilence(signal);
+      if (silence !== null || !checked) return silence;
+      const now = getView();
+      return findFaultSinceCheck(checked.nodes, now.nodes) ?? findMemberLostSinceCheck(checked, now);
     },
   };
 }

@@ -3,13 +3,14 @@ import { loadingState, mapLoaded } from '../../../../source/domain/base/loaded.t
 import type { NodeRecord, TalosService } from '../../../../source/domain/cluster/nodes/node.ts';
 import {
   findFaultSinceCheck,
+  findMemberLostSinceCheck,
   getBootIdToKeep,
   needsUnchangedNodes,
 } from '../../../../source/domain/run/recheck/since-check.ts';
 import type { RunPlan, RunState, StepAttempt } from '../../../../source/domain/run/types.ts';
 import { crashedService, timedOutService } from '../../../helpers/flaps.ts';
 import { ok } from '../../../helpers/nodes.ts';
-import { controlPlanes } from '../../../helpers/plans.ts';
+import { controlPlanes, makeInput } from '../../../helpers/plans.ts';
 import { powerPlan, reboot, shutdown } from '../power-lab.ts';
 import { drive, runPlan } from '../run-lab.ts';
 
@@ -70,4 +71,11 @@ it.each<[string, RunState, boolean, string | null]>([
   ['a run without a node left', confirmed(runPlan(), { at: 3 }), false, null],
 ])('decides whether %s needs unchanged nodes, and which boot', (_, run, needsNodes, bootId) => {
   expect([needsUnchangedNodes(run), getBootIdToKeep(run)]).toEqual([needsNodes, bootId]);
+});
+
+it('holds the start for a control plane that has left etcd since the check, but not before it', () => {
+  const whole = makeInput({ nodes: controlPlanes(3) });
+  const without = { ...whole, etcd: { ...whole.etcd, members: whole.etcd.members?.slice(1) ?? [] } };
+  expect(findMemberLostSinceCheck(whole, without)).toBe('cp-1 changed after the check: no longer an etcd member');
+  expect([findMemberLostSinceCheck(without, without), findMemberLostSinceCheck(whole, whole)]).toEqual([null, null]);
 });
