@@ -153,7 +153,7 @@ class StopWatch {
     for (const choice of listRemedies(state(), found, reported)) {
       if (signal.aborted || checked.some((one) => isUsable(one, this.#memory))) break;
       if (isUndoing(choice) && tools.now() < this.#blameFrom) continue;
-      const starts = isGoingOn(choice) ? listAwaitedStarts(state(), found) : [];
+      const starts = isGoingOn(choice) || choice === 'reboot' ? listAwaitedStarts(state(), found) : [];
       const blockers =
         starts.length > 0
           ? starts.map((name) => `${name} is still starting`)

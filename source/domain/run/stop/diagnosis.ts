@@ -38,11 +38,18 @@ export function withCurrentDiagnosis(before: RunState, event: RunEvent, next: Ru
   return { ...next, state: { ...next.state, diagnosis: kept } };
 }
 
-/** The nodes that have stopped the run and are still starting. Their own checks would let the run reboot them. */
-export const listAwaitedStarts = (
-  { disturbances }: RunState,
+/**
+ * The nodes that may have stopped the run and are still starting. The checks alone would let it go on.
+ * A disturbance that names no node may be about any but the current one.
+ */
+export function listAwaitedStarts(
+  { disturbances, plan, at }: RunState,
   { starting = [] }: Pick<StopDiagnosis, 'starting'> = {},
-): readonly string[] => starting.filter((name) => disturbances.some(({ node }) => node === name));
+): readonly string[] {
+  const mayHaveDisturbed = (name: string): boolean =>
+    disturbances.some(({ node }) => (node === null ? name !== plan.nodes[at]?.name : node === name));
+  return starting.filter(mayHaveDisturbed);
+}
 
 /** Ages and counts change with every reading, and are no news. */
 export const getDiagnosisKey = ({ cause, crash, blockers, ...rest }: StopDiagnosis): string =>

@@ -266,6 +266,11 @@ it('advises waiting for a starting node only if it has stopped the run', () => {
   expect(adviceOf(state, { ...found, starting: ['intel'] })).toEqual(['Fix what blocks "continue": a gate']);
 });
 
+it('advises waiting for any other node that is starting if the disturbance names none', () => {
+  const found = { status: 'blocked', remedy: 'continue', blockers: ['a gate'], starting: ['intel', 'ryzen'] };
+  expect(adviceOf(disturbed(), found)).toEqual(['Give ryzen a few minutes to start.']);
+});
+
 it('marks all advice to wait, so that a command that ends at the stop leaves it out', () => {
   const doubt = failedIn('not well', {}, comparing(failingOn('m1mac', { verdict: 'settling', isInDoubt: true })));
   const notes = [
