@@ -100,10 +100,18 @@ function checkLastMember(etcd: EtcdSummary, { name, loss, isLast, losesMember }:
 type QuorumInput = Pick<PlanInput, 'nodes' | 'etcd'>;
 
 /** Returns the names of the other control planes that respond, but are not members. */
-const listOutsiders = ({ nodes, etcd }: QuorumInput, { address }: DownNode): readonly string[] =>
+const listOutsiders = ({ nodes, etcd }: QuorumInput, address: string): readonly string[] =>
   listNodesOutsideEtcd(nodes, etcd)
     .filter((one) => one.address !== address && one.contact.state === 'answering')
     .map(nodeName);
+
+/** Describes the other control planes that respond, but have no vote. */
+export const describeNonVoters = (input: QuorumInput, address: string): readonly string[] => [
+  ...(input.etcd.members ?? [])
+    .filter((member) => member.learner && member.healthy)
+    .map(({ name }) => `${name} is a learner without a vote`),
+  ...listOutsiders(input, address).map((name) => `${name} is not an etcd member`),
+];
 
 function findQuorumRisk(input: QuorumInput, node: DownNode, policy: NodeDownPolicy): Finding | null {
   const { etcd } = input;
@@ -120,8 +128,9 @@ function findQuorumRisk(input: QuorumInput, node: DownNode, policy: NodeDownPoli
   if (lost) return makeFinding('blocked', lost.text, formatRemedyClause(lost));
   if (breaks !== null) {
     const key = policy.canOverrideQuorum ? 'break-quorum' : undefined;
-    const [outsider] = listOutsiders(input, node);
-    const reason = outsider ? `${outsider} is not an etcd member, so ${breaks}` : breaks;
+    const [outsider] = listOutsiders(input, node.address);
+    const causes = describeNonVoters(input, node.address);
+    const reason = causes.length > 0 ? `${causes.join(', ')}, so ${breaks}` : breaks;
     return makeFinding('blocked', reason, chooseQuorumRemedy(etcd, node, policy, outsider), { key });
   }
   if (policy.needsWorkingNode && isMember && !etcd.members?.some(({ id }) => id === loss.memberId)) {

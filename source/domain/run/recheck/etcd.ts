@@ -2,6 +2,7 @@ import type { EtcdSummary } from '../../cluster/etcd/etcd.ts';
 import { isEtcdMemberLost, listNodesGoingDown, type NodeTakenDown } from '../../power/going-down.ts';
 import type { PowerOverride, PowerTask } from '../../power/types.ts';
 import { findLastApiServerBlocker } from '../../preflight/api-servers.ts';
+import { describeNonVoters } from '../../preflight/check-etcd.ts';
 import { etcdUnknownFindingKey, findEtcdBlockers } from '../../preflight/etcd.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import type { ApiServerStatus } from '../../preflight/survey.ts';
@@ -9,7 +10,6 @@ import { infoByAction, isPowerTask } from '../kinds.ts';
 import type { ProgressStepName, ReportedProgress } from '../machine/progress.ts';
 import { getTaskAt } from '../machine/transitions.ts';
 import type { RunPlanNode, RunState, RunTask } from '../types.ts';
-import { findMissingMembers } from '../verify/final-check.ts';
 import { getActiveOverrides } from './overrides.ts';
 
 /**
@@ -82,13 +82,9 @@ export function findQuorumBlocker(run: RunState, { address, name }: RunPlanNode,
   if (!target) return null;
   const { unknown, breaks } = findEtcdBlockers(input.etcd, target.loss);
   const silent = (input.etcd.members ?? []).filter((member) => !member.healthy && member.address !== address);
-  const learners = (input.etcd.members ?? []).filter((member) => member.learner && member.healthy);
-  const responding = input.nodes.filter(({ contact }) => contact.state === 'answering');
-  const missing = findMissingMembers({ ...input, nodes: responding }).filter((problem) => problem.address !== address);
   const causes = [
     ...silent.map((member) => `${member.name} ${member.reason ?? 'is not healthy'}`),
-    ...learners.map((member) => `${member.name} is a learner without a vote`),
-    ...missing.map(({ text }) => text),
+    ...describeNonVoters(input, address),
   ].join(', ');
   if (breaks !== null && causes !== '') return `${causes}, so ${breaks}`;
   // An unknown state blocks only an upgrade. Other tasks show it as a warning before the confirmation.

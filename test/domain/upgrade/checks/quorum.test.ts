@@ -53,7 +53,8 @@ describe('quorum', () => {
     expect(findings).toMatchObject([
       {
         status: 'blocked',
-        reason: 'etcd would have no quorum without intel: 1 of 2 members healthy, 2 needed',
+        reason:
+          'm1mac is a learner without a vote, so etcd would have no quorum without intel: 1 of 2 members healthy, 2 needed',
         remedy: 'get every etcd member healthy and voting first',
       },
       { status: 'blocked', address: '192.168.1.101' },
