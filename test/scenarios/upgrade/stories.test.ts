@@ -413,3 +413,8 @@ it('stops a database with one instance if the user overrides the wait that it ha
   expect(record.moments.flatMap(({ page }) => page.lines).join('\n')).toContain('home/wiki-1 is stopped gracefully');
   expect(report).toMatch(/^# .*, complete$/m);
 });
+
+it('starts no upgrade on a control plane that has lost its etcd member during its question', async () => {
+  const { transcript } = await play({ faults: [lasting('loses its etcd member', 'intel', [0, 'question', 1])] });
+  expect(transcript).toContain('intel changed after the check: no longer an etcd member');
+});
