@@ -418,3 +418,11 @@ it('starts no upgrade on a control plane that has lost its etcd member during it
   const { transcript } = await play({ faults: [lasting('loses its etcd member', 'intel', [0, 'question', 1])] });
   expect(transcript).toContain('intel changed after the check: no longer an etcd member');
 });
+
+it('advises waiting for a reverted node that is ready without its static pods, and then names them', async () => {
+  const { transcript } = await play({
+    task: 'Kubernetes upgrade',
+    faults: [lasting('loses its static pods', 'intel', [0, 'last check', 0.25])],
+  });
+  expect(transcript).toMatch(/Give intel a few minutes to start.*Stopped: intel: /s);
+});

@@ -25,7 +25,7 @@ export const diagnosisSchema = z.object({
   cause: causeSchema.nullable(),
   /** The last words of a pod that has stopped the run. They outlive the pod. */
   crash: z.object({ pod: z.string(), error: z.string() }).optional(),
-  /** The names of the nodes that are not ready, but may only be starting, so that the doctor names no cause yet. */
+  /** The names of the nodes that are not healthy, but may only be starting, so that the doctor names no cause yet. */
   starting: textsSchema.optional(),
   /** Somebody else holds the lease, at a stop that another node has caused. */
   leaseHolder: leaseHolderSchema.optional(),

@@ -1,6 +1,7 @@
 import { getCurrentApps } from '../../../domain/apps/summary.ts';
 import { minuteMs, secondMs } from '../../../domain/base/duration.ts';
 import { getNodeRole, nodeName } from '../../../domain/cluster/nodes/node.ts';
+import { findingRulesByName } from '../../../domain/cluster/status/finding-kinds.ts';
 import { hasFinishedStarting } from '../../../domain/cluster/status/transitions.ts';
 import { withCurrentAddresses } from '../../../domain/run/plan-run.ts';
 import { findRootCause } from '../../../domain/run/stop/root-cause.ts';
@@ -11,6 +12,7 @@ import { selectDiagnosis } from '../../doctor/select-diagnosis.ts';
 import { selectFindings } from '../../findings.ts';
 import { stretchInterval } from '../../fully-read.ts';
 import { abortableDelay } from '../../pause.ts';
+import { selectProblems } from '../../problems.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import type { CrashLogs } from './crash-logs.ts';
@@ -27,10 +29,17 @@ const listProblemKeys = (cluster: ClusterState): readonly string[] => [
   ...(getCurrentApps(cluster) ? [] : ['apps']),
 ];
 
+/** Talos may call a node ready while its static pods still start. */
+const hasStartingProblem = (cluster: ClusterState, address: string): boolean =>
+  selectProblems(cluster)
+    .filter(({ subject, excuse }) => subject.kind === 'node' && subject.address === address && excuse !== 'muted')
+    .some(({ finding }) => !finding || findingRulesByName[finding.name].normalWhile !== undefined);
+
 /** The doctor gives a node five minutes after a boot, although most need less. */
 const listStillStarting = (cluster: ClusterState, names: readonly string[]): readonly string[] =>
   selectNodes(cluster.nodes)
-    .filter((node) => names.includes(nodeName(node)) && !hasFinishedStarting(node))
+    .filter((node) => names.includes(nodeName(node)))
+    .filter((node) => !hasFinishedStarting(node) || hasStartingProblem(cluster, node.address))
     .map(nodeName);
 
 export function createDiagnosisHandlers(
