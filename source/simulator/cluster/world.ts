@@ -204,7 +204,10 @@ function buildNodeState(original: SimulatedNode, index: number, past: WorldHisto
         ...etcdUnhealthy.flatMap(({ from, to }) => [from, to]),
       ].filter((at) => at > bootedAt && at <= past.now),
     ]),
-    nodeStatusChange: toResourceRevision(bootedAt, changes('cordoned', ...notReadyFaults)),
+    nodeStatusChange: toResourceRevision(bootedAt, [
+      ...changes('cordoned', 'not-ready', 'booting'),
+      ...changes('cni-missing', 'image-missing', 'reboot-hangs').filter((at) => at > scenario.startedAt),
+    ]),
     reachabilityChanges: changes(...unreachableFaults),
   };
 }
