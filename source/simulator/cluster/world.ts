@@ -155,6 +155,7 @@ function buildNodeState(original: SimulatedNode, index: number, past: WorldHisto
   const healthTimeouts = listTimeoutsSinceBoot(bootedAt, past, address, transitions);
   const restoredAt = getLastRestoreTime(actions, past.now);
   const podsAt = getStaticPodsReadyTime({ ...scenario, node, has: now }, scenario, bootFinishedAt) ?? bootedAt;
+  const unreadyTimes = changes('cni-missing', 'image-missing', 'reboot-hangs').filter((at) => at > scenario.startedAt);
   return {
     node,
     declared,
@@ -204,10 +205,7 @@ function buildNodeState(original: SimulatedNode, index: number, past: WorldHisto
         ...etcdUnhealthy.flatMap(({ from, to }) => [from, to]),
       ].filter((at) => at > bootedAt && at <= past.now),
     ]),
-    nodeStatusChange: toResourceRevision(bootedAt, [
-      ...changes('cordoned', 'not-ready', 'booting'),
-      ...changes('cni-missing', 'image-missing', 'reboot-hangs').filter((at) => at > scenario.startedAt),
-    ]),
+    nodeStatusChange: toResourceRevision(bootedAt, [...changes('cordoned', 'not-ready', 'booting'), ...unreadyTimes]),
     reachabilityChanges: changes(...unreachableFaults),
   };
 }
