@@ -2,12 +2,13 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
 import { findingNames } from '../../../source/domain/cluster/status/finding-kinds.ts';
+import type { DoctorFinding } from '../../../source/domain/doctor/finding.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { recordRefused } from '../../helpers/apps.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
 import { pastChange } from '../../helpers/history.ts';
-import { failingContact, homelabNode, ok, readAt } from '../../helpers/nodes.ts';
+import { etcdStatusOf, failingContact, homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 import { controlPlanes, membersOf, workers } from '../../helpers/plans.ts';
 
 const hour = 3_600_000;
@@ -434,6 +435,38 @@ describe('no harmful advice', () => {
       etcdStatus: { status: 'failed', at: readAt, error: { kind: 'other', message: 'x', hint: null } },
     });
     expect(causesOf({ cluster: clusterOf([node]) })).toContain('bootstrap');
+  });
+
+  describe('if etcd was seen running, and now waits on every control plane,', () => {
+    const minute = 60_000;
+    function diagnose(waitedMs: number, upMs: number) {
+      const bootMarker = new Date(readAt - upMs).toISOString();
+      const error = { kind: 'other', message: 'x', hint: null } as const;
+      const nodes = (['ryzen', 'intel', 'm1mac'] as const).map((name) =>
+        homelabNode(name, {
+          machineStatus: { stage: 'running', ready: false, unmetConditions: [], bootMarker },
+          services: [{ ...service('etcd', 'Preparing', 'Running pre state'), changedAt: readAt - waitedMs }],
+          etcdStatus: { status: 'stale', value: etcdStatusOf(name), at: readAt - waitedMs, error },
+        }),
+      );
+      const { cluster, viewState } = doctorInput({ cluster: clusterOf(nodes) });
+      return selectDiagnosis(cluster, viewState).groups.map(({ cause }) => cause);
+    }
+    const isLostEverywhere = ({ kindDetails }: DoctorFinding) => kindDetails === 'it runs on no control plane';
+
+    it('the cause is the lost quorum, and the cure a restore instead of a bootstrap', () => {
+      expect(diagnose(3 * minute, hour)).toMatchObject([
+        { name: 'etcd-quorum', run: expect.stringContaining('etcd restore') },
+      ]);
+      expect(diagnose(3 * minute, hour).some(isLostEverywhere)).toBe(true);
+    });
+
+    it.each([
+      ['etcd has only just restarted', minute, hour],
+      ['all have just booted, as after a power cut', 3 * minute, 4 * minute],
+    ])('its data is not given up while %s', (_, waitedMs, upMs) => {
+      expect(diagnose(waitedMs, upMs).some(isLostEverywhere)).toBe(false);
+    });
   });
 
   it("a certificate that lacks the node's address is not reported as mismatched secrets", () => {

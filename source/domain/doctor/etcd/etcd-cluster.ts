@@ -3,11 +3,11 @@ import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
-import { isEtcdWaitingToJoin } from '../../cluster/etcd/bootstrap.ts';
+import { isAwaitingBootstrap, isEtcdWaitingToJoin } from '../../cluster/etcd/bootstrap.ts';
 import { type EtcdMember, type EtcdSummary, getFreshEtcdStatus } from '../../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../../cluster/etcd/quorum.ts';
 import { getHostname, getNodeRole, isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
-import { type DiagnosedNode, seesLeader } from '../diagnosed-node.ts';
+import { type DiagnosedNode, hasJustBooted, seesLeader } from '../diagnosed-node.ts';
 import {
   buildCheckIfFound,
   completeFindings,
@@ -26,6 +26,7 @@ import {
 } from './etcd.ts';
 import { findEtcdDataProblems } from './etcd-data.ts';
 import { getEtcdLogEntries, getEtcdLogTime, padMemberId } from './etcd-log.ts';
+import { isEtcdOverdueEverywhere } from './etcd-member.ts';
 import { findEtcdPeerProblems } from './etcd-peers.ts';
 import { findEtcdNearQuota } from './etcd-space.ts';
 
@@ -54,9 +55,26 @@ function getWipedMembersRemedy(missing: readonly DiagnosedNode[]): Partial<Pick<
   };
 }
 
+/** A cluster whose etcd was seen running must not be taken for a new one, which needs a bootstrap. */
+function findEtcdLostEverywhere(controlPlanes: readonly DiagnosedNode[]): FindingDraft | null {
+  const nodes = controlPlanes.map(({ node }) => node);
+  // After a boot, etcd may still be pulling its image.
+  if (controlPlanes.every(hasJustBooted)) return null;
+  if (!isEtcdOverdueEverywhere(controlPlanes) || isAwaitingBootstrap(nodes)) return null;
+  return {
+    ...lostQuorumFields,
+    ...describeNoQuorum('it runs on no control plane'),
+    next: getLostQuorumRemedy(nodes.map(nodeName)),
+    ...getWipedMembersRemedy(controlPlanes),
+    concerns: nodes.map(({ address }) => address),
+  };
+}
+
 /** Checks the quorum even if the members cannot be listed. */
 function checkQuorumWithLogs(controlPlanes: readonly DiagnosedNode[], etcd: EtcdSummary): DoctorCheck {
   const check = checkEtcdQuorum(etcd);
+  const lost = findEtcdLostEverywhere(controlPlanes);
+  if (lost) return { ...check, state: 'read', error: null, findings: completeFindings(lost) };
   const running = controlPlanes.filter(({ node }) => getFreshEtcdStatus(node) !== null);
   const isLeaderless = running.length > 0 && running.every(({ node }) => getFreshEtcdStatus(node)?.leaderId === null);
   if (!isLeaderless || etcd.isPending) return check;

@@ -42,13 +42,20 @@ function getPreparingSince({ node }: DiagnosedNode): number | null {
 /** An etcd that has data starts within this time. */
 const etcdStartTimeoutMs = 2 * minuteMs;
 
+const getLatestPreparation = (controlPlanes: readonly DiagnosedNode[]): number =>
+  Math.max(...controlPlanes.map((one) => getPreparingSince(one) ?? 0));
+
+/** Whether every control plane responds, and has waited for longer than an etcd with data takes to start. */
+export const isEtcdOverdueEverywhere = (controlPlanes: readonly DiagnosedNode[]): boolean =>
+  controlPlanes.every(({ node }) => node.contact.state === 'answering' && isEtcdWaitingToJoin(node)) &&
+  controlPlanes.some(({ now }) => now - getLatestPreparation(controlPlanes) > etcdStartTimeoutMs);
+
 /** Reports a cluster in which no control plane has etcd data, so each one waits for the others. */
 export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): DoctorCheck {
   const controlPlanes = diagnosedNodes.filter(({ node }) => getNodeRole(node) === 'controlplane');
   const [first] = controlPlanes;
   if (!first) return createCheck('bootstrap', 'service etcd', null, { state: 'not read' });
-  const since = Math.max(...controlPlanes.map((one) => getPreparingSince(one) ?? 0));
-  const isDue = isAwaitingBootstrap(controlPlanes.map(({ node }) => node)) && first.now - since > etcdStartTimeoutMs;
+  const isDue = isAwaitingBootstrap(controlPlanes.map(({ node }) => node)) && isEtcdOverdueEverywhere(controlPlanes);
   const finding: FindingDraft = {
     name: 'bootstrap',
     concerns: controlPlanes.map(({ node }) => node.address),
@@ -56,7 +63,7 @@ export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): Doctor
     text: withDetails('etcd has not started on any control plane', 'a new cluster waits for its bootstrap'),
     next: 'If the cluster is new, bootstrap etcd once, on one control plane. If it had data before, restore a snapshot instead.',
     run: talosctlLine('-n', first.node.address, 'bootstrap'),
-    since: since || null,
+    since: getLatestPreparation(controlPlanes) || null,
   };
   return createCheck('bootstrap', 'service etcd', isDue && finding, { summary: 'done' });
 }
