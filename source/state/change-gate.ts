@@ -40,6 +40,8 @@ export interface GateTurn {
 export interface ChangeGate {
   /** Writes nothing. */
   read(change: GatedChange, signal: AbortSignal): Promise<LeaseReading>;
+  /** Null if the lease is free, belongs to this computer, or cannot be read. */
+  findHolder(signal: AbortSignal): Promise<LeaseHolder | null>;
   enter(
     change: GatedChange,
     signal: AbortSignal,
@@ -148,6 +150,10 @@ export function createChangeGate(options: ChangeGateOptions): ChangeGate {
 
   return {
     read: (change, signal) => createSender(options, change)('read', signal),
+    async findHolder(signal) {
+      const reading = await createSender(options, { subject: '' })('find', signal);
+      return 'holder' in reading ? reading.holder : null;
+    },
     async enter(change, signal) {
       const send = createSender(options, change);
       const reading = await send('hold', signal);

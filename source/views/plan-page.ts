@@ -65,6 +65,14 @@ function describeReboots(nodes: readonly PlanRow[]): string {
   return ` It needs ${count === 1 ? 'a reboot' : `${count} reboots`}.`;
 }
 
+function explainBlock({ checks }: AnyPlan, blockerCount: number, goal: string): string {
+  if (blockerCount === 0) return '--nodes, --leave-out or --canary names an unknown node';
+  const other = checks.flatMap(({ findings }) => findings).find(({ isOtherChange }) => isOtherChange);
+  return other
+    ? `${other.brief}. Wait until that is done`
+    : `fix ${pluralize(blockerCount, 'problem')} before you ${goal}`;
+}
+
 function buildAnswer(input: PlanPageInput, nodes: readonly PlanRow[], blockerCount: number): Answer {
   const goal = describeGoal(input, nodes);
   switch (input.plan.verdict) {
@@ -76,12 +84,7 @@ function buildAnswer(input: PlanPageInput, nodes: readonly PlanRow[], blockerCou
     case 'ready':
       return { mood: 'done', text: `Ready to ${goal}.${describeReboots(nodes)}`, aside: describeAside(input) };
     case 'blocked':
-      if (blockerCount === 0)
-        return { mood: 'failure', text: 'Blocked: --nodes, --leave-out or --canary names an unknown node.' };
-      return {
-        mood: 'failure',
-        text: `Blocked: fix ${pluralize(blockerCount, 'problem')} before you ${goal}.`,
-      };
+      return { mood: 'failure', text: `Blocked: ${explainBlock(input.plan, blockerCount, goal)}.` };
   }
 }
 

@@ -32,6 +32,7 @@ export interface SurveyLabOptions {
   readonly run?: (call: RunnerCall) => Promise<CallResult> | undefined;
   readonly follow?: (call: StreamCall) => Promise<StreamResult> | undefined;
   readonly readProgramVersion?: SurveyReaderOptions['readProgramVersion'];
+  readonly findLeaseHolder?: NonNullable<SurveyReaderOptions['findLeaseHolder']>;
   readonly programs?: Parameters<typeof createSurveyStore>[0];
 }
 
@@ -86,6 +87,7 @@ export function startSurveyLab(options: SurveyLabOptions = {}): SurveyLab {
     },
     readProgramVersion: options.readProgramVersion ?? (async () => ({ value: 'v1.13.3' })),
     readKubernetes,
+    ...(options.findLeaseHolder && { findLeaseHolder: options.findLeaseHolder }),
   });
   return { survey, cluster, reader, calls, running, readKubernetes };
 }

@@ -9,6 +9,7 @@ import type { PastClient } from '../forecast/clients.ts';
 import type { Placement } from '../forecast/placement.ts';
 import type { NodeTaint } from '../forecast/types.ts';
 import type { HealthReport } from '../health/types.ts';
+import type { LeaseHolder } from '../run/types.ts';
 import type { UncheckedStorage } from '../storage/drivers.ts';
 import type { StorageReading } from '../storage/types.ts';
 import type { UpgradeControllerObject } from '../upgraders/controller.ts';
@@ -321,6 +322,8 @@ export interface Finding {
   readonly isOverridden: boolean;
   /** The blocker may clear by itself (see flaps.ts). */
   readonly isSettling?: true;
+  /** The warning names somebody else's change, which may be what blocks the plan. */
+  readonly isOtherChange?: true;
   /** The reason names a field of the node's configuration, and shows its place once `fieldPlaces` has it. */
   readonly quotesField?: true;
 }
@@ -332,6 +335,8 @@ export interface PlanSurvey {
   readonly cluster: ClusterSurvey;
   /** What only the doctor's own reads reveal. Null until they have ended, and absent if nobody makes them. */
   readonly diagnosed?: readonly DatedFinding[] | null;
+  /** Another talos-tui that holds the lease while a node is down or not ready. */
+  readonly leaseHolder?: LeaseHolder | null;
   /** An interrupted talos-tui run left the nodes with these addresses cordoned. */
   readonly ownCordons: readonly string[];
   /** The keys are node addresses. An entry is valid only for its `image`; another image must be pulled again. */

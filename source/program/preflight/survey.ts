@@ -24,6 +24,7 @@ export interface OpenSurveyOptions {
   readonly beforeKubernetes: () => Promise<void>;
   readonly cluster: ClusterStore;
   readonly channel: SurveyReaderOptions['channel'];
+  readonly findLeaseHolder: NonNullable<SurveyReaderOptions['findLeaseHolder']>;
 }
 
 /** Creates the store for the data that a plan needs, and the reader that fills it once started. */
@@ -50,6 +51,7 @@ export function openSurvey(options: OpenSurveyOptions): {
       return 'version' in result ? { value: result.version } : result;
     },
     readKubernetes: kubernetesCalls.readKubernetes,
+    findLeaseHolder: options.findLeaseHolder,
     readPast: createNodeHistoryReader(options.stateFolder, cluster, () =>
       readChangeHistory(options, cluster.getState()),
     ),

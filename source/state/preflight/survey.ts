@@ -7,6 +7,7 @@ import { dateFinding } from '../../domain/preflight/dated-findings.ts';
 import type { RecordedHistory } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { isSafeImageName } from '../../talosctl/run-client.ts';
+import type { ChangeGate } from '../change-gate.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { runWithTimeout } from '../pause.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
@@ -17,6 +18,7 @@ import {
   type TalosctlVersionReader,
 } from './cluster-sources.ts';
 import { type KeptKubeconfig, keepKubeconfig } from './kept-kubeconfig.ts';
+import { createLeaseReader } from './lease-reader.ts';
 import { createNodeSurveyReader, type NodeReaderOptions } from './node-reader.ts';
 import { type ClusterFactName, type SurveyStore, withImagePull } from './survey-store.ts';
 
@@ -135,6 +137,7 @@ export interface SurveyReaderOptions {
   readonly readProgramVersion: TalosctlVersionReader;
   readonly readKubernetes: KubernetesReportReader;
   readonly readApiServers: ApiServerReader;
+  readonly findLeaseHolder?: ChangeGate['findHolder'];
   readonly readPast?: () => RecordedHistory;
   readonly readDiagnosis?: (signal: AbortSignal) => Promise<readonly DoctorFinding[]>;
 }
@@ -163,6 +166,7 @@ function startSurveySession(
   const parts = { ...options, signal: abort.signal, onIdle: onChange };
   const nodes = createNodeSurveyReader(parts);
   const clusterReader = createClusterSurveyReader({ ...parts, kubeconfig });
+  const lease = createLeaseReader(parts);
   let diagnosedAt = Number.NEGATIVE_INFINITY;
   async function diagnose(): Promise<void> {
     if (!options.readDiagnosis) return;
@@ -178,6 +182,7 @@ function startSurveySession(
     timer = null;
     nodes.scan();
     clusterReader.scan();
+    lease.scan();
     onChange();
   };
   const unsubscribe = cluster.subscribe(() => {
@@ -187,6 +192,7 @@ function startSurveySession(
     again(isForced = false, isHealthKept = false) {
       nodes.again(!isForced);
       clusterReader.again(isHealthKept);
+      lease.again();
       const isDue = survey.getState().diagnosed?.length || Date.now() - diagnosedAt > maxDiagnosisAgeMs;
       if (isForced || (isDue && cluster.getState().allowance.background)) void doctor.begin();
     },
@@ -197,11 +203,12 @@ function startSurveySession(
       unsubscribe();
       abort.abort();
     },
-    isComplete: () => nodes.isComplete() && clusterReader.isComplete() && !doctor.isBusy(),
+    isComplete: () => nodes.isComplete() && clusterReader.isComplete() && !doctor.isBusy() && !lease.isBusy(),
     listPending: () => [
       ...nodes.listPending(),
       ...clusterReader.listPending(),
       ...(doctor.isBusy() ? ['the doctor'] : []),
+      ...(lease.isBusy() ? ['the lease'] : []),
     ],
   };
 }

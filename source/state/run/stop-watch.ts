@@ -22,12 +22,11 @@ import {
   withRelapse,
 } from '../../domain/run/stop/recommendation.ts';
 import { isGoingOn, isUndoing, listRemedies, listRetryBlockers } from '../../domain/run/stop/remedies.ts';
-import type { LeaseHolder, OfferedChoice, RunState, StopDiagnosis } from '../../domain/run/types.ts';
+import type { OfferedChoice, RunState, StopDiagnosis } from '../../domain/run/types.ts';
 import { listStoppingDifferences, planMoveBack } from '../../domain/run/undo/move-back.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
 import type { EffectContext } from './effect-context.ts';
-import { toGatedChange } from './lease-keeper.ts';
 import { checkEmptiedNodes } from './move-back.ts';
 import type { LiveRun } from './run-progress.ts';
 import { getOwnStep } from './run-summary.ts';
@@ -82,13 +81,6 @@ async function findBlockers(
   return checks.length > 0 ? checks : storage;
 }
 
-/** Another talos-tui may be why a node has disturbed the run. */
-async function findLeaseHolder({ tools, state }: WatchContext, signal: AbortSignal): Promise<LeaseHolder | null> {
-  if (state().disturbances.length === 0) return null;
-  const reading = await tools.handlers.changeGate.read(toGatedChange(state()), signal);
-  return 'holder' in reading ? reading.holder : null;
-}
-
 /** Watches one stop: what has caused it, and whether a choice could help now. */
 class StopWatch {
   readonly #context: WatchContext;
@@ -129,7 +121,8 @@ class StopWatch {
     const [found, leaseHolder] = await Promise.all([
       // The run's own account of the stop is still shown if the doctor fails.
       tools.handlers.diagnose(state(), this.#begunAt, signal).catch(() => null),
-      findLeaseHolder(this.#context, signal),
+      // Another talos-tui may be why a node has disturbed the run.
+      state().disturbances.length > 0 ? tools.handlers.changeGate.findHolder(signal) : null,
     ]);
     const cause = found?.cause ?? null;
     const crash = last?.crash ?? found?.crash;

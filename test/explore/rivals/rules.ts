@@ -46,15 +46,6 @@ const listRefused = (record: RivalRecord): readonly Session[] =>
     return isHeld && from < endedAt && !isKilled && wish.nodes.length > 0 && !hasStartedTalosctl(record, session);
   });
 
-/** A repair or a plan is blocked by a node that is down before anybody asks for the Lease. */
-const wasBlockedByNode = (record: RivalRecord, session: Session): boolean =>
-  getText(session).includes('every other voting member must be healthy') ||
-  session.looks.some(
-    ({ at, lines }) =>
-      lines.some((line) => line.includes('Cannot start a run: a check blocks it')) &&
-      record.getTruth(at).nodes.some(({ isUp }) => !isUp),
-  );
-
 /** A reset takes a node away for good, and without Kubernetes much is blocked for other reasons. */
 const listReachableWishes = ({ story, calls }: RivalRecord): readonly (readonly [UserName, Wish])[] => {
   const { first, rival } = story;
@@ -94,7 +85,8 @@ const rules: RulesOf<RivalRecord> = {
         record.getTruth(Math.max(session.at, record.rivalAt) + 5000).canReachKubernetes;
       if (!canKnow || isFulfilled(record, by, wish, endedAt)) continue;
       const text = getText(session);
-      if (wasBlockedByNode(record, session)) continue;
+      // A repair of etcd is blocked by a node that is down before anybody asks for the Lease.
+      if (text.includes('every other voting member must be healthy')) continue;
       yield failIf(!holderPattern.test(text), endedAt, `${by} is not told who`);
       yield failIf(!remedyPattern.test(text), endedAt, `${by} is not told what to do`);
     }

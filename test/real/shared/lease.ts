@@ -44,6 +44,13 @@ describe.skipIf(lacksKubernetes)('the lease, on a real API server', () => {
     expect((await cluster.request('GET', path)).status).toBe(404);
   });
 
+  it('is found only while somebody else holds it, and stays as it is', async () => {
+    expect(await send('a', 'find')).toBeNull();
+    expect((await cluster.request('GET', path)).status).toBe(404);
+    await send('a', 'hold');
+    expect([await send('a', 'find'), await send('b', 'find')]).toMatchObject([null, { identity: 'a' }]);
+  });
+
   it('keeps its acquireTime on renewal, and is free once it has expired', async () => {
     const past = '2020-01-01T00:00:00.000000Z';
     await send('a', 'hold');

@@ -111,3 +111,11 @@ it('releases the Lease if a reboot ends at a stop while its talosctl only waits'
   expect(transcript).toContain('talosctl still waits for ryzen');
   expect(transcript).toContain('alice releases the Lease');
 });
+
+it('says who is changing the node that blocks a plan', async () => {
+  const transcript = await play({
+    ...{ step: 'within 1.13', talosctl: '1.13.9', isSlow: true, first: reboot('m1mac'), time: [1, 'reboot', 3] },
+    rival: bob({ does: 'upgrade', nodes: ['m1mac'], output: 'screen' }, { isPrepared: false }),
+  });
+  expect(transcript).toMatch(/bob .*Blocked: alice@\S+ is changing m1mac/);
+});

@@ -454,3 +454,42 @@ describe('pulling an image', () => {
     expect(callsOf(lab, 'image pull')).toEqual([]);
   });
 });
+
+describe('the holder of the lease', () => {
+  const holder = { identity: 'alice@laptop_1', node: 'm1mac', since: 0, until: 1 };
+  const withM1mac = (node: NodeRecord) => [...homelabNodes.slice(0, 2), node];
+  const silent = homelabNode('m1mac', {}, { contact: failingContact(3) });
+  const booting = homelabNode('m1mac', {
+    machineStatus: { stage: 'booting', ready: false, unmetConditions: [], bootMarker: '2026-11-21T01:00:00Z' },
+  });
+
+  it.each([
+    ['does not respond', silent],
+    ['is booting', booting],
+  ])('is read once a node %s, and forgotten when that node is back', async (_, node) => {
+    const findLeaseHolder = vi.fn(async () => holder);
+    const lab = begin({ findLeaseHolder });
+    await complete(lab);
+    expect(findLeaseHolder).not.toHaveBeenCalled();
+    setNodes(lab, withM1mac(node));
+    await complete(lab);
+    expect(lab.survey.getState().leaseHolder).toBe(holder);
+    setNodes(lab, homelabNodes);
+    await complete(lab);
+    expect(lab.survey.getState().leaseHolder).toBeNull();
+    expect(findLeaseHolder).toHaveBeenCalledOnce();
+  });
+
+  it('is read again at a refresh while the node stays down, and the survey waits for that', async () => {
+    const second = Promise.withResolvers<null>();
+    const findLeaseHolder = vi.fn().mockResolvedValueOnce(holder).mockReturnValue(second.promise);
+    const lab = begin({ findLeaseHolder, cluster: clusterOf(withM1mac(silent)) });
+    await complete(lab);
+    lab.reader.refresh();
+    await vi.advanceTimersByTimeAsync(1000);
+    expect([lab.reader.isComplete(), lab.reader.listPending()]).toEqual([false, ['the lease']]);
+    second.resolve(null);
+    await complete(lab);
+    expect(lab.survey.getState().leaseHolder).toBeNull();
+  });
+});

@@ -20,9 +20,9 @@ export const getStepLeaseMs = ({ action, plan }: RunState): number =>
 /** Any other change ends with talos-tui, so a killed one must not hold up the others for long. */
 export const shortLeaseDurationMs = 2 * minuteMs;
 
-/** `hold` takes the lease or renews it. `read` also tries whether a free one could be written. */
+/** `hold` takes the lease or renews it. `read` also tries whether a free one could be written, which `find` does not. */
 export interface LeaseRequest extends Pick<LeaseHolder, 'identity' | 'node'> {
-  readonly action: 'read' | 'hold' | 'release';
+  readonly action: 'find' | 'read' | 'hold' | 'release';
   readonly durationMs: number;
   /** The user has chosen to take the lease from this holder. */
   readonly takeFrom?: LeaseHolder | undefined;
@@ -51,8 +51,11 @@ export const isHeldByOther = (holder: LeaseHolder, { identity, takeFrom }: Lease
 /** Returns e.g. "admin@laptop". The identity ends with a hash. */
 export const formatLeaseOwner = ({ identity }: LeaseHolder): string => identity.replace(/_[^_]+$/, '');
 
+export const describeLeasedChange = (holder: LeaseHolder): string =>
+  `${formatLeaseOwner(holder)} is changing ${holder.node}`;
+
 export const describeLeaseHolder = (holder: LeaseHolder): string =>
-  `${formatLeaseOwner(holder)} is changing ${holder.node}, and holds the cluster's lease`;
+  `${describeLeasedChange(holder)}, and holds the cluster's lease`;
 
 /** Whole minutes, so that plain output does not repeat the line at every renewal. */
 function describeHeldLease(holder: LeaseHolder, { now, renewedAt = holder.since }: LeaseResponse): string {
