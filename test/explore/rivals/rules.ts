@@ -85,8 +85,6 @@ const rules: RulesOf<RivalRecord> = {
         record.getTruth(Math.max(session.at, record.rivalAt) + 5000).canReachKubernetes;
       if (!canKnow || isFulfilled(record, by, wish, endedAt)) continue;
       const text = getText(session);
-      // A repair of etcd is blocked by a node that is down before anybody asks for the Lease.
-      if (text.includes('every other voting member must be healthy')) continue;
       yield failIf(!holderPattern.test(text), endedAt, `${by} is not told who`);
       yield failIf(!remedyPattern.test(text), endedAt, `${by} is not told what to do`);
     }
