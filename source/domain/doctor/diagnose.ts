@@ -295,6 +295,8 @@ export interface Diagnosis {
   readonly muted: Readonly<Partial<Record<FindingName, number>>>;
   /** These machines are starting or restarting, so what they still wait for is not a problem. */
   readonly starting: readonly string[];
+  /** Those of them that still wait for something. Most machines need less time than they are given. */
+  readonly unsettled: readonly string[];
   /** These texts describe missing data replicas that a rebuild or a planned restart explains. */
   readonly recovering: readonly string[];
   readonly unread: UnreadParts;
@@ -343,13 +345,14 @@ function collectCurrentFindings(cluster: DiagnosedCluster, found: readonly Docto
       upgradeSources,
     ),
   );
-  const { starting, left } = withoutTransientFindings(
+  const { starting, unsettled, left } = withoutTransientFindings(
     withBlockedApps(withFailingJobs(blamed, nodes, getLastList(warnings), getReadTime(warnings, now))),
     nodes,
     changes,
   );
   return {
     starting,
+    unsettled,
     left: markUnseenStarts(withFreshTimeoutsAsNotices(left, cluster.diagnosedNodes), cluster.diagnosedNodes),
   };
 }
@@ -422,7 +425,7 @@ export function diagnoseCluster(
     withSilentMachinesExplained(collectFindings(checks), cluster),
     cluster.diagnosedNodes,
   );
-  const { starting, left: current } = collectCurrentFindings(cluster, all);
+  const { starting, unsettled, left: current } = collectCurrentFindings(cluster, all);
   const advised = withFittingRemedies(withTellingNotices(current, cluster.diagnosedNodes), cluster.diagnosedNodes);
   const left = advised.map((one) => withUsedPlaces(one, cluster.diagnosedNodes));
   const { open, hidden } = splitMutedFindings(left, cluster, mutedKinds, mutes);
@@ -449,6 +452,7 @@ export function diagnoseCluster(
     chains,
     muted: Object.fromEntries([...Map.groupBy(hidden, ({ name }) => name)].map(([name, all]) => [name, all.length])),
     starting: starting.map(nodeName),
+    unsettled: unsettled.map(nodeName),
     recovering: all.filter(isRecoveringData).map(({ text }) => text),
     podReach: context.podReach,
     unread: listUnreadParts(checks, cluster),

@@ -301,6 +301,22 @@ describe('the doctor', () => {
     expect(reported(during(2, []))[0]).toMatch(/^m1mac: not responding/);
   });
 
+  const overlap = { message: 'host network overlaps pod network', details: [], id: 'address-overlap' };
+
+  it.each<[string, boolean, NonNullable<Case['read']>['intel'], readonly string[]]>([
+    ['is not ready', false, {}, ['intel']],
+    ['is ready without its static pods', true, { staticPods: [] }, ['intel']],
+    ['is ready', true, {}, []],
+    ['is ready, with an older problem', true, { diagnostics: [overlap] }, []],
+  ])('knows whether a machine has settled if it has just booted and %s', (_, ready, intel, unsettled) => {
+    const bootMarker = new Date(readAt - 180_000).toISOString();
+    const booted = homelabNode('intel', {
+      machineStatus: { stage: 'running', ready, unmetConditions: [], bootMarker },
+    });
+    const cluster = clusterOf([homelabNode('ryzen'), booted, homelabNode('m1mac')]);
+    expect(examine({ cluster, read: { intel: intel ?? {} } })).toMatchObject({ starting: ['intel'], unsettled });
+  });
+
   it("reports mismatched secrets instead of the endpoint's certificate error", () => {
     const error = { kind: 'certificate', message: 'x509: unknown authority', hint: null } as const;
     const nodes = homelabNodes.map((node) => ({ ...node, contact: { ...failingContact(3), error } }));

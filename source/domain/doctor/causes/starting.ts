@@ -16,7 +16,7 @@ import {
   isOnlyMissingControlPlane,
   notReadyFindingKeys,
 } from '../../cluster/status/planned-outage.ts';
-import { getBootTime, maxBootDurationMs } from '../../cluster/status/transitions.ts';
+import { getBootTime, hasFinishedStarting, maxBootDurationMs } from '../../cluster/status/transitions.ts';
 import { asOfReading, type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
 import { isWithinJoinTimeout } from '../etcd/etcd-member.ts';
 import { type DoctorFinding, type FindingPass, isPermanentFailure, toLocalClock } from '../finding.ts';
@@ -217,15 +217,21 @@ function listWaitingForSoleControlPlane(
   return new Set(waiting.map(({ address }) => address));
 }
 
-/**
- * Returns the machines that are known to be starting or restarting, and the findings that those starts do not explain.
- * A finding about a lost quorum is always kept.
- */
+interface TransientFindings {
+  /** The machines that are known to be starting or restarting. */
+  readonly starting: readonly NodeRecord[];
+  /** Those of them that are not ready yet, or have a problem that only their start excuses. */
+  readonly unsettled: readonly NodeRecord[];
+  /** The findings that those starts do not explain. */
+  readonly left: readonly DoctorFinding[];
+}
+
+/** A finding about a lost quorum is always kept. */
 export function withoutTransientFindings(
   findings: readonly DoctorFinding[],
   diagnosedNodes: readonly DiagnosedNode[],
   changes: readonly PastChange[],
-): { readonly starting: readonly NodeRecord[]; readonly left: readonly DoctorFinding[] } {
+): TransientFindings {
   const byNode = Map.groupBy(findings.filter(isProblemFinding), ({ node }) => node);
   const transitioning = new Map(
     diagnosedNodes.flatMap((diagnosed) => {
@@ -260,8 +266,12 @@ export function withoutTransientFindings(
   const endsGrace = (one: DoctorFinding): boolean =>
     one.name === 'task' || (one.name === 'controller' && isProblemFinding(one)) || isPermanentFailure(one);
   const failed = new Set(left.filter(endsGrace).map(({ node }) => node));
-  const starting = [...transitioning.values()].map(({ diagnosedNode }) => diagnosedNode.node);
-  return { starting: starting.filter(({ address }) => !failed.has(address)), left };
+  const starting = [...transitioning.values()]
+    .map(({ diagnosedNode }) => diagnosedNode.node)
+    .filter(({ address }) => !failed.has(address));
+  const isExcused = ({ address }: NodeRecord): boolean =>
+    (byNode.get(address) ?? []).some((one) => !left.includes(one));
+  return { starting, unsettled: starting.filter((node) => !hasFinishedStarting(node) || isExcused(node)), left };
 }
 
 /** On overloaded machines, checks passed again within 20 s. */

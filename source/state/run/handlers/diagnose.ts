@@ -1,8 +1,6 @@
 import { getCurrentApps } from '../../../domain/apps/summary.ts';
 import { minuteMs, secondMs } from '../../../domain/base/duration.ts';
 import { getNodeRole, nodeName } from '../../../domain/cluster/nodes/node.ts';
-import { findingRulesByName } from '../../../domain/cluster/status/finding-kinds.ts';
-import { hasFinishedStarting } from '../../../domain/cluster/status/transitions.ts';
 import { withCurrentAddresses } from '../../../domain/run/plan-run.ts';
 import { findRootCause } from '../../../domain/run/stop/root-cause.ts';
 import type { RunState } from '../../../domain/run/types.ts';
@@ -12,7 +10,6 @@ import { selectDiagnosis } from '../../doctor/select-diagnosis.ts';
 import { selectFindings } from '../../findings.ts';
 import { stretchInterval } from '../../fully-read.ts';
 import { abortableDelay } from '../../pause.ts';
-import { selectProblems } from '../../problems.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import type { CrashLogs } from './crash-logs.ts';
@@ -28,19 +25,6 @@ const listProblemKeys = (cluster: ClusterState): readonly string[] => [
   ...selectFindings(cluster).map(({ key, node }) => `${key} ${node}`),
   ...(getCurrentApps(cluster) ? [] : ['apps']),
 ];
-
-/** Talos may call a node ready while its static pods still start. */
-const hasStartingProblem = (cluster: ClusterState, address: string): boolean =>
-  selectProblems(cluster)
-    .filter(({ subject, excuse }) => subject.kind === 'node' && subject.address === address && excuse !== 'muted')
-    .some(({ finding }) => !finding || findingRulesByName[finding.name].normalWhile !== undefined);
-
-/** The doctor gives a node five minutes after a boot, although most need less. */
-const listStillStarting = (cluster: ClusterState, names: readonly string[]): readonly string[] =>
-  selectNodes(cluster.nodes)
-    .filter((node) => names.includes(nodeName(node)))
-    .filter((node) => !hasFinishedStarting(node) || hasStartingProblem(cluster, node.address))
-    .map(nodeName);
 
 export function createDiagnosisHandlers(
   options: HandlerOptions,
@@ -61,13 +45,13 @@ export function createDiagnosisHandlers(
       isDue && doctor.read(signal),
     ]);
     if (isDue && !signal.aborted) read = { key, at: now() };
-    const { groups, starting } = selectDiagnosis(cluster.getState(), doctor.store.getState());
+    const { groups, unsettled } = selectDiagnosis(cluster.getState(), doctor.store.getState());
     const controlPlanes = selectNodes(cluster.getState().nodes)
       .filter((one) => getNodeRole(one) === 'controlplane')
       .map(nodeName);
     const hasUnreadNode = groups.some(({ cause }) => cause.name === 'unknown');
     const cause = findRootCause(run, { groups, controlPlanes, begunAt });
-    return { found: { cause, crash, starting: listStillStarting(cluster.getState(), starting) }, hasUnreadNode };
+    return { found: { cause, crash, starting: unsettled }, hasUnreadNode };
   }
 
   return {
