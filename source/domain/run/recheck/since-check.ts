@@ -43,21 +43,19 @@ function describeNewFault(checked: NodeRecord, now: NodeRecord): string | null {
   return isNotReady(now) && !isNotReady(checked) ? 'not ready in Kubernetes' : null;
 }
 
-/** @param checked - the nodes as the check before the question saw them */
-export function findFaultSinceCheck(checked: readonly NodeRecord[], nodes: readonly NodeRecord[]): string | null {
-  for (const node of nodes) {
-    const before = checked.find(({ address }) => address === node.address);
-    const fault = before && describeNewFault(before, node);
+type ClusterView = Pick<PlanInput, 'nodes' | 'etcd'>;
+
+const listOutsiders = ({ nodes, etcd }: ClusterView): readonly string[] =>
+  listNodesOutsideEtcd(nodes, etcd).map(({ address }) => address);
+
+/** @param checked - the cluster as the check before the question saw it */
+export function findFaultSinceCheck(checked: ClusterView, now: ClusterView): string | null {
+  const known = listOutsiders(checked);
+  const lost = listOutsiders(now).filter((address) => !known.includes(address));
+  for (const node of now.nodes) {
+    const before = checked.nodes.find(({ address }) => address === node.address);
+    const fault = lost.includes(node.address) ? 'no longer an etcd member' : before && describeNewFault(before, node);
     if (fault) return `${nodeName(node)} changed after the check: ${fault}`;
   }
   return null;
-}
-
-type EtcdView = Pick<PlanInput, 'nodes' | 'etcd'>;
-
-/** The etcd of a removed member keeps restarting, so its service may look no worse than a flap. */
-export function findMemberLostSinceCheck(checked: EtcdView, now: EtcdView): string | null {
-  const known = listNodesOutsideEtcd(checked.nodes, checked.etcd).map(({ address }) => address);
-  const lost = listNodesOutsideEtcd(now.nodes, now.etcd).find(({ address }) => !known.includes(address));
-  return lost ? `${nodeName(lost)} changed after the check: no longer an etcd member` : null;
 }

@@ -1,5 +1,5 @@
 import { type NodeRecord, nodeName } from '../../../domain/cluster/nodes/node.ts';
-import { findFaultSinceCheck, findMemberLostSinceCheck } from '../../../domain/run/recheck/since-check.ts';
+import { findFaultSinceCheck } from '../../../domain/run/recheck/since-check.ts';
 import type { RunPlanNode } from '../../../domain/run/types.ts';
 import { refreshLiveData } from '../../preflight/read-live.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
@@ -42,8 +42,7 @@ export function trackCheckedNodes({ cluster, client, feed }: HandlerOptions) {
       feed.note('services', values);
       const silence = await findUnnoticedSilence(signal);
       if (silence !== null || !checked) return silence;
-      const now = getView();
-      return findFaultSinceCheck(checked.nodes, now.nodes) ?? findMemberLostSinceCheck(checked, now);
+      return findFaultSinceCheck(checked, getView());
     },
   };
 }

@@ -3,7 +3,6 @@ import { loadingState, mapLoaded } from '../../../../source/domain/base/loaded.t
 import type { NodeRecord, TalosService } from '../../../../source/domain/cluster/nodes/node.ts';
 import {
   findFaultSinceCheck,
-  findMemberLostSinceCheck,
   getBootIdToKeep,
   needsUnchangedNodes,
 } from '../../../../source/domain/run/recheck/since-check.ts';
@@ -26,6 +25,10 @@ const rebooting = withFacts({
   machineStatus: mapLoaded(well.facts.machineStatus, (status) => ({ ...status, stage: 'rebooting' })),
 });
 
+const { etcd } = makeInput({ nodes: controlPlanes(2) });
+const compare = (checked: readonly NodeRecord[], now: readonly NodeRecord[]) =>
+  findFaultSinceCheck({ nodes: checked, etcd }, { nodes: now, etcd });
+
 it.each<[string, string | null, NodeRecord, NodeRecord]>([
   ['a kubelet that has crashed', 'kubelet', well, crashed],
   ['one that waits for its image', 'kubelet', well, having({ ...crashedService('kubelet'), state: 'Preparing' })],
@@ -38,16 +41,16 @@ it.each<[string, string | null, NodeRecord, NodeRecord]>([
   ['a health check that flaps', null, well, having(timedOutService('kubelet'))],
   ['the service of an extension', null, well, having(crashedService('ext-iscsid'))],
 ])('%s holds the start with %j', (_, text, checked, now) => {
-  expect(findFaultSinceCheck([checked], [now])).toEqual(text && expect.stringContaining(text));
+  expect(compare([checked], [now])).toEqual(text && expect.stringContaining(text));
 });
 
 it('compares each node with its own earlier state, and knows nothing of one that has not been read', () => {
   const other = controlPlanes(2)[1] ?? expect.unreachable();
   const unread = withFacts({ kubernetes: loadingState, machineStatus: loadingState });
-  expect(findFaultSinceCheck([crashed, other], [crashed, other])).toBeNull();
-  expect(findFaultSinceCheck([other, crashed], [crashed])).toBeNull();
-  expect(findFaultSinceCheck([unread], [well])).toBeNull();
-  expect(findFaultSinceCheck([well], [unread])).toBeNull();
+  expect(compare([crashed, other], [crashed, other])).toBeNull();
+  expect(compare([other, crashed], [crashed])).toBeNull();
+  expect(compare([unread], [well])).toBeNull();
+  expect(compare([well], [unread])).toBeNull();
 });
 
 function confirmed(plan: RunPlan, more: Partial<RunState> = {}, step: Partial<StepAttempt> = {}): RunState {
@@ -76,6 +79,6 @@ it.each<[string, RunState, boolean, string | null]>([
 it('holds the start for a control plane that has left etcd since the check, but not before it', () => {
   const whole = makeInput({ nodes: controlPlanes(3) });
   const without = { ...whole, etcd: { ...whole.etcd, members: whole.etcd.members?.slice(1) ?? [] } };
-  expect(findMemberLostSinceCheck(whole, without)).toBe('cp-1 changed after the check: no longer an etcd member');
-  expect([findMemberLostSinceCheck(without, without), findMemberLostSinceCheck(whole, whole)]).toEqual([null, null]);
+  expect(findFaultSinceCheck(whole, without)).toBe('cp-1 changed after the check: no longer an etcd member');
+  expect([findFaultSinceCheck(without, without), findFaultSinceCheck(whole, whole)]).toEqual([null, null]);
 });
