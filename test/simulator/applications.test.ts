@@ -85,3 +85,11 @@ it.each([
     expect((await print(`${log} -n ${node}`)).match(namePattern)?.filter((name) => !listed.includes(name))).toEqual([]);
   }
 });
+
+it('a taint steers the pods of a drain, even if it is removed in the same millisecond', () => {
+  const taint = (isTainted: boolean, time: number): RecordedAction => ({ at: time, node: m1mac, isTainted });
+  const listAfterDrain = (removedAt: number) =>
+    listOn('m1mac', [taint(true, start), taint(false, removedAt), ...drain(ryzen)]);
+  expect(listAfterDrain(at)).toEqual(listOn('m1mac', []));
+  expect(listAfterDrain(at - 1)).not.toEqual(listOn('m1mac', []));
+});

@@ -4,13 +4,7 @@ import { findLastingBlockers } from '../../domain/run/drain/storage-wait.ts';
 import { advanceRun } from '../../domain/run/machine/state-machine.ts';
 import { getCurrentStep, shouldAwaitStorage } from '../../domain/run/machine/transitions.ts';
 import { listTransitions } from '../../domain/run/report/report-history.ts';
-import {
-  getDiagnosisKey,
-  isSameStop,
-  listAwaitedStarts,
-  needsDiagnosis,
-  pendingDiagnosis,
-} from '../../domain/run/stop/diagnosis.ts';
+import { getDiagnosisKey, isSameStop, needsDiagnosis, pendingDiagnosis } from '../../domain/run/stop/diagnosis.ts';
 import {
   type CheckedRemedy,
   createRemedyMemory,
@@ -21,7 +15,13 @@ import {
   weighRemedies,
   withRelapse,
 } from '../../domain/run/stop/recommendation.ts';
-import { isGoingOn, isUndoing, listRemedies, listRetryBlockers } from '../../domain/run/stop/remedies.ts';
+import {
+  isGoingOn,
+  isUndoing,
+  listRemedies,
+  listRetryBlockers,
+  listStartBlockers,
+} from '../../domain/run/stop/remedies.ts';
 import type { OfferedChoice, RunState, StopDiagnosis } from '../../domain/run/types.ts';
 import { listStoppingDifferences, planMoveBack } from '../../domain/run/undo/move-back.ts';
 import { explainError } from '../../text/file-text.ts';
@@ -146,10 +146,10 @@ class StopWatch {
     for (const choice of listRemedies(state(), found, reported)) {
       if (signal.aborted || checked.some((one) => isUsable(one, this.#memory))) break;
       if (isUndoing(choice) && tools.now() < this.#blameFrom) continue;
-      const starts = isGoingOn(choice) || choice === 'reboot' ? listAwaitedStarts(state(), found) : [];
+      const starts = listStartBlockers(state(), found, choice);
       const blockers =
         starts.length > 0
-          ? starts.map((name) => `${name} is still starting`)
+          ? starts
           : await findBlockers(this.#context, choice, signal).catch((error) => [explainError(error)]);
       checked.push({ choice, blockers });
     }

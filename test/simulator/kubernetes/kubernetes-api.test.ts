@@ -89,6 +89,15 @@ describe('the Kubernetes API of the practice cluster', () => {
     expect(m1mac?.changedAt).toBeGreaterThan(begun - 60_000);
   });
 
+  it('reports a node without its pod network as NotReady from the time of that fault', async () => {
+    const { practice, kubeconfig } = await open({ scenario: { startedAt: Date.now() - 3_600_000 } });
+    const begun = Date.now();
+    practice.applyFault(parseFault('cni-missing:m1mac'));
+    const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
+    const [, , m1mac] = await listKubernetesMachines(toAccess(kubeconfig, limits));
+    expect(m1mac?.changedAt).toBeGreaterThan(begun - 60_000);
+  });
+
   it('budget: a pod of this node may not be evicted', async () => {
     const { practice, read } = await open(faults('budget:intel'));
     const { evictable, blocked } = await read();

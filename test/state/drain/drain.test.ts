@@ -109,3 +109,14 @@ it('deletes a confirmed pod once its eviction is refused, logs that, and deletes
     outcome: 'begun',
   });
 });
+
+it('does not count a sleep towards the wait for a new pod', async () => {
+  let hasSlept = false;
+  const [, , reason] = await drain({}, (_, seconds) => {
+    if (seconds > 3610) return 'responds';
+    if (!hasSlept) vi.setSystemTime(Date.now() + 3_600_000);
+    hasSlept = true;
+    return 'refuses';
+  });
+  expect([reason, hasSlept]).toEqual([null, true]);
+});

@@ -14,6 +14,7 @@ import { isEmptied, listEmptied, needsInstallation } from '../undo/undo-state.ts
 import { listHealthProblems } from '../verify/health.ts';
 import { isStoppedAsUntried } from '../verify/tried.ts';
 import { isTalosctlOnlyWaiting } from './absence.ts';
+import { listAwaitedStarts } from './diagnosis.ts';
 import { isApiLost } from './root-cause.ts';
 
 // What may help at a stop, best first. Accepting, overriding and skipping are never among them.
@@ -167,3 +168,13 @@ export function listRemedies(state: RunState, found: Findings, reported: Reporte
   if (all[0] !== 'watch' && isTalosctlInTheWay(state, found)) return ['end talosctl'];
   return all[0] === 'abort' ? ['abort'] : all.filter((one) => one !== 'abort');
 }
+
+/** Going on, or the reboot that finishes an upgrade, would take a second node down while another still starts. */
+export const listStartBlockers = (
+  state: RunState,
+  found: Pick<StopDiagnosis, 'starting'>,
+  choice: OfferedChoice,
+): readonly string[] =>
+  isGoingOn(choice) || choice === 'reboot'
+    ? listAwaitedStarts(state, found).map((name) => `${name} is still starting`)
+    : [];

@@ -7,6 +7,7 @@ import {
   listBudgetBlockers,
   listRemedies,
   listRetryBlockers,
+  listStartBlockers,
 } from '../../../../source/domain/run/stop/remedies.ts';
 import type { NodeCondition, RunNodeState, RunState } from '../../../../source/domain/run/types.ts';
 import { applyPlan } from '../apply-lab.ts';
@@ -149,4 +150,17 @@ it('has no reboot while the cause of the stop keeps a moved pod from starting', 
   expect(listRemedies({ ...failing, temporary }, { cause }, null)).toEqual([]);
   expect(listRemedies(failing, { cause }, null)).toEqual(['reboot']);
   expect(list({ ...failing, temporary }, true)).toContain('reboot');
+});
+
+it.each([
+  ['continue', 'ryzen', ['ryzen is still starting']],
+  ['reboot', 'ryzen', ['ryzen is still starting']],
+  ['rollback', 'ryzen', []],
+  ['continue', 'm1mac', []],
+] as const)('after ryzen has stopped the run, "%s" waits for a starting %s with %j', (choice, name, blockers) => {
+  const state = {
+    ...afterFirstNode().state(),
+    disturbances: [{ key: 'silent ryzen', node: 'ryzen', text: 'x' }],
+  } as RunState;
+  expect(listStartBlockers(state, { starting: [name] }, choice)).toEqual(blockers);
 });
