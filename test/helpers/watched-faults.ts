@@ -172,8 +172,10 @@ async function beginFault(name: FaultName, nodeCount: number) {
   return lab;
 }
 
-export function testWatchedFaults(nodeCount: number): void {
-  it.each(faultsToHearOf)(
+/** @param only - limits the test to these faults */
+export function testWatchedFaults(nodeCount: number, only?: readonly FaultName[]): void {
+  const isTried = (name: FaultName): boolean => only?.includes(name) ?? true;
+  it.each(faultsToHearOf.filter(isTried))(
     `with ${nodeCount} nodes, notifies of %s within six minutes, and of its end`,
     async (name) => {
       const { practice, watch, pass, notifications, doctor } = await beginFault(name, nodeCount);
@@ -201,7 +203,7 @@ export function testWatchedFaults(nodeCount: number): void {
     },
   );
 
-  it.each(harmlessFaults)(`with ${nodeCount} nodes, stays silent about %s`, async (name) => {
+  it.each(harmlessFaults.filter(isTried))(`with ${nodeCount} nodes, stays silent about %s`, async (name) => {
     const { watch } = await beginFault(name, nodeCount);
     const { notifications, lines, state } = await watch(sixMinutes);
     expect(notifications).toEqual([]);

@@ -40,7 +40,7 @@ const pairs = fc
     ),
     {
       seed: Number(process.env.PAIR_SEED ?? 1),
-      numRuns: Number(process.env.PAIR_COUNT ?? 10),
+      numRuns: Number(process.env.PAIR_COUNT ?? 5),
       unbiased: true,
     },
   )

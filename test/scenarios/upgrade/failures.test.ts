@@ -62,10 +62,11 @@ it('the first page marks a version that has just broken the cluster', async () =
   await run.sees('latest patch of 1.13, failed here before');
 });
 
-it('a node that stays away gets advice before and after the run gives up, and the stop notices its return', async () => {
+it('a node that stays away gets advice, a skip ends its talosctl, and the next node waits for its return', async () => {
   const run = await driveRun({
-    args: only('intel'),
+    args: only('intel', 'm1mac'),
     faults: ['upgrade-never-comes-back:intel'],
+    pace: 1,
     terminal: { columns: 80, rows: 24 },
   });
   await run.begin();
@@ -75,20 +76,11 @@ it('a node that stays away gets advice before and after the run gives up, and th
   await run.sees(/✖ Stopped: intel has not come back from its reboot\..*error +dial/s);
   await run.sees(/─ what now .*\n +Look at intel’s console\. /);
   expect(run.terminal.text()).not.toContain('talosctl');
-  run.lab.practice.clearFaults();
-  await run.sees(/^ [wU] .* recommended/m);
-});
-
-it('skipping a node that stays away ends its talosctl, and the checks then hold the next node', async () => {
-  const run = await driveRun({ args: only('intel', 'm1mac'), faults: ['upgrade-never-comes-back:intel'], pace: 1 });
-  await run.begin();
-  await run.confirm('intel');
-  await run.sees('check its console; the run gives up after');
-  await pass(14 * 60_000);
-  await run.sees('Stopped: intel has not come back');
   expect(run.lab.events()).not.toContain('step ended');
   await run.choose('s', 'skip');
   await run.sees(/Stopped: intel is not responding.*▸ m1mac +not upgraded/s);
   expect(run.lab.events()).toContain('step ended');
   expect(run.lab.upgradeCalls()).toEqual({ [intel]: 1 });
+  run.lab.practice.clearFaults();
+  await run.sees(/^ \w .* recommended/m);
 });
