@@ -144,6 +144,3 @@ export const dormantFaults: readonly FaultName[] = [
   'upgrade-rolls-back',
   'volume-never-detaches',
 ];
-
-/** The damage of these stays when the practice cluster's faults are cleared. */
-export const lastingFaults: readonly FaultName[] = [];

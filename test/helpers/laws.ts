@@ -128,5 +128,5 @@ export async function openOnlooker(nodeCount: number, hasStorage: boolean) {
   }
 
   const expectLawsKept = (): void => expect(broken.size, [...broken, ''].join('\n')).toBe(0);
-  return { begin: lab.practice.applyFault, pass, watch, expectAll, compareWithLateView, repair, expectLawsKept };
+  return { lab, begin: lab.practice.applyFault, pass, watch, expectAll, compareWithLateView, repair, expectLawsKept };
 }

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect } from 'vitest';
 import { buildNodesJsonOutput, buildNodesTableOutput } from '../../source/commands/nodes/run.ts';
 import { startNotifying } from '../../source/commands/shared/notify.ts';
 import { printNews } from '../../source/commands/view/plain/follow.ts';
@@ -24,7 +24,7 @@ import { listExplanationChoices } from '../../source/ui/overview/explanation-cho
 import { selectExplanation } from '../../source/ui/overview/select-explanation.ts';
 import { buildSharedReport } from '../../source/views/share/report.ts';
 import { labStartTime, openEngineLab } from './engine-lab.ts';
-import { dormantFaults, faultsToHearOf, harmlessFaults, lastingFaults, repairsByFault } from './fault-expectations.ts';
+import { repairsByFault } from './fault-expectations.ts';
 
 const listAlarms = (state: ClusterState) => selectProblems(state).filter(({ excuse }) => excuse === null);
 
@@ -161,64 +161,49 @@ function expectNextStep(name: FaultName, state: ClusterState): void {
   expect(repair?.goal, 'recommended repair').toBe(repairsByFault[name]?.[0]?.goal);
 }
 
-const sixMinutes = 360_000;
+export const sixMinutes = 360_000;
 
-async function beginFault(name: FaultName, nodeCount: number) {
+type WatchedCluster = Awaited<ReturnType<typeof openWatchedCluster>>;
+
+/** Expects every output to have told of the fault once, and alike. */
+export async function expectAlarm(name: FaultName, { watch, doctor }: WatchedCluster): Promise<void> {
+  const { notifications, lines, state, ongoing } = await watch(0);
+  const [alarm, ...updates] = notifications;
+  expect(alarm).toMatch(/^(?!.*(?:healthy again|Update|flapping))/);
+  // Half answers hit one node after another, and each is a subject of its own.
+  const next = expect.stringContaining(name === 'half' ? 'health unknown' : ': Update: ');
+  expect(updates).toEqual(updates.slice(0, name === 'half' ? 2 : 1).map(() => next));
+  expect(lines, '--plain').not.toEqual([]);
+  expectSameVerdicts(state, doctor.store.getState());
+  expectNextStep(name, state);
+  expectSameTimeline(state, ongoing);
+}
+
+/** Expects every output to tell of the fault's end, within this time. */
+export async function expectAllClear(
+  ms: number,
+  { watch, pass, notifications, doctor }: WatchedCluster,
+): Promise<void> {
+  for (let waited = 0; waited < ms && notifications.length === 0; waited += 10_000) await pass(10_000);
+  const ended = await watch(30_000);
+  expect(ended.notifications).toEqual([expect.stringMatching(/ again.* No alarm is left/)]);
+  expect(ended.lines, '--plain').not.toEqual([]);
+  expectSameVerdicts(ended.state, doctor.store.getState());
+  expectSameTimeline(ended.state, ended.ongoing);
+}
+
+export async function beginFault(name: FaultName, nodeCount: number): Promise<WatchedCluster> {
   const lab = await openWatchedCluster(nodeCount, {
     ...(isStorageFault(name) && { storage: true }),
     ...(/application (tied|has|is)|CronJob/.test(faultDescriptions[name]) && { applications: homelabApplications }),
   });
-  lab.practice.applyFault({ name, node: name.startsWith('tied-app') ? 'intel' : null });
+  lab.practice.applyFault({ name, node: null });
   return lab;
 }
 
-/** @param only - limits the test to these faults */
-export function testWatchedFaults(nodeCount: number, only?: readonly FaultName[]): void {
-  const isTried = (name: FaultName): boolean => only?.includes(name) ?? true;
-  it.each(faultsToHearOf.filter(isTried))(
-    `with ${nodeCount} nodes, notifies of %s within six minutes, and of its end`,
-    async (name) => {
-      const { practice, watch, pass, notifications, doctor } = await beginFault(name, nodeCount);
-      const begun = await watch(sixMinutes);
-      const [alarm, ...updates] = begun.notifications;
-      expect(alarm).toMatch(/^(?!.*(?:healthy again|Update|flapping))/);
-      // Half answers hit one node after another, and each is a subject of its own.
-      const next = expect.stringContaining(name === 'half' ? 'health unknown' : ': Update: ');
-      expect(updates).toEqual(updates.slice(0, name === 'half' ? 2 : 1).map(() => next));
-      expect(begun.lines, '--plain').not.toEqual([]);
-      expectSameVerdicts(begun.state, doctor.store.getState());
-      expectNextStep(name, begun.state);
-      // For some minutes, the timeline lists an application's outage as a part of its node's reboot.
-      const later = name === 'morning-after' ? await watch(120_000) : begun;
-      expectSameTimeline(later.state, later.ongoing);
-
-      practice.clearFaults();
-      for (let waited = 0; waited < sixMinutes && notifications.length === 0; waited += 10_000) await pass(10_000);
-      const ended = await watch(30_000);
-      const isOver = !lastingFaults.includes(name);
-      expect(ended.notifications).toEqual(isOver ? [expect.stringMatching(/ again.* No alarm is left/)] : []);
-      expect(ended.lines.length > 0, '--plain').toBe(isOver);
-      expectSameVerdicts(ended.state, doctor.store.getState());
-      expectSameTimeline(ended.state, ended.ongoing);
-    },
-  );
-
-  it.each(harmlessFaults.filter(isTried))(`with ${nodeCount} nodes, stays silent about %s`, async (name) => {
-    const { watch } = await beginFault(name, nodeCount);
-    const { notifications, lines, state } = await watch(sixMinutes);
-    expect(notifications).toEqual([]);
-    expect(lines, '--plain').toEqual([]);
-    expect(listAlarms(state)).toEqual([]);
-  });
-
-  it(`with ${nodeCount} nodes, stays silent about all the faults that wait for an operation`, async () => {
-    const { practice, watch } = await openWatchedCluster(nodeCount, {
-      storage: true,
-      applications: homelabApplications,
-    });
-    for (const name of dormantFaults) practice.applyFault({ name, node: null });
-    const { notifications, state } = await watch(2 * sixMinutes);
-    expect(notifications).toEqual([]);
-    expect(selectProblems(state)).toEqual([]);
-  });
+export async function expectSilence(ms: number, { watch }: WatchedCluster): Promise<void> {
+  const { notifications, lines, state } = await watch(ms);
+  expect(notifications).toEqual([]);
+  expect(lines, '--plain').toEqual([]);
+  expect(listAlarms(state)).toEqual([]);
 }

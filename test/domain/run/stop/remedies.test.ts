@@ -158,9 +158,7 @@ it.each([
   ['rollback', 'ryzen', []],
   ['continue', 'm1mac', []],
 ] as const)('after ryzen has stopped the run, "%s" waits for a starting %s with %j', (choice, name, blockers) => {
-  const state = {
-    ...afterFirstNode().state(),
-    disturbances: [{ key: 'silent ryzen', node: 'ryzen', text: 'x' }],
-  } as RunState;
+  const disturbances = [{ origin: 'cluster', key: null, node: 'ryzen', text: 'ryzen stopped responding' }] as const;
+  const state = { ...afterFirstNode().state(), disturbances };
   expect(listStartBlockers(state, { starting: [name] }, choice)).toEqual(blockers);
 });
