@@ -1,6 +1,6 @@
 import type { ChangePermit, Clearance } from '../domain/cluster/history/change-permit.ts';
+import { describeLeaseHolder, type LeaseHolder } from '../domain/cluster/history/lease-holder.ts';
 import {
-  describeLeaseHolder,
   describeLeaseRefusal,
   describeMissingLease,
   type LeaseReading,
@@ -8,7 +8,6 @@ import {
   type LeaseResponse,
   shortLeaseDurationMs,
 } from '../domain/run/machine/lease.ts';
-import type { LeaseHolder } from '../domain/run/types.ts';
 import { explainError } from '../text/file-text.ts';
 import type { AuditEntry } from './audit.ts';
 import type { ApiCallLimits } from './call-limits.ts';

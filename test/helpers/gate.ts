@@ -1,6 +1,6 @@
 import type { ChangePermit } from '../../source/domain/cluster/history/change-permit.ts';
-import { isHeldByOther, isSameHolder, leaseDurationMs } from '../../source/domain/run/machine/lease.ts';
-import type { LeaseHolder } from '../../source/domain/run/types.ts';
+import { isSameHolder, type LeaseHolder } from '../../source/domain/cluster/history/lease-holder.ts';
+import { isHeldByOther, leaseDurationMs } from '../../source/domain/run/machine/lease.ts';
 import { type ChangeGateOptions, createChangeGate } from '../../source/state/change-gate.ts';
 
 /** For tests of what comes after the gate. */

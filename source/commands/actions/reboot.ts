@@ -1,7 +1,8 @@
 import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
+import { describeLeaseHolder } from '../../domain/cluster/history/lease-holder.ts';
 import type { PowerRequest } from '../../domain/power/types.ts';
-import { assessLease, describeLeaseHolder, isAwaitingLease, leaseDurationMs } from '../../domain/run/machine/lease.ts';
+import { assessLease, isAwaitingLease, leaseDurationMs } from '../../domain/run/machine/lease.ts';
 import { isInFinalCheck, isStopped } from '../../domain/run/machine/transitions.ts';
 import { isAwaitingDiagnosis } from '../../domain/run/stop/diagnosis.ts';
 import type { RunState } from '../../domain/run/types.ts';

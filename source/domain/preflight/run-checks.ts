@@ -1,4 +1,4 @@
-import { describeLeasedChange, describeLeaseHolder } from '../run/machine/lease.ts';
+import { describeLeasedChange, describeLeaseHolder } from '../cluster/history/lease-holder.ts';
 import { foldSingleNodeWarnings } from './check-endpoints.ts';
 import { type CheckedTask, type CheckId, checkList, type PowerCheckId } from './check-list.ts';
 import { buildCheck, type CheckResult, makeWarning } from './finding.ts';

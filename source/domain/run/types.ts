@@ -1,4 +1,5 @@
 import type * as z from 'zod';
+import type { LeaseHolder } from '../cluster/history/lease-holder.ts';
 import type { TemporaryChanges } from '../drain/temporary-changes.ts';
 import type { AcceptedDifference, Comparison } from '../judge/findings.ts';
 import type { RecordedItem, WorkloadBaseline, WorkloadOwners } from '../judge/types.ts';
@@ -48,9 +49,6 @@ export interface StorageWaitState {
 
 /** An accepted blocker that has shrunk. `extent` is null if it is gone. */
 export type HealedStorageBlocker = RunEventOfType<'storage improved'>['reduced'][number];
-
-/** Times are by the API server's clock, in ms since the epoch. */
-export type LeaseHolder = NonNullable<RunEventOfType<'lease awaited'>['holder']>;
 
 /** A service or static pod whose state does not count against its node. */
 export type ExcusedItem = Pick<RecordedItem, 'kind' | 'id'>;

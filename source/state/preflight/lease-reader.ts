@@ -1,7 +1,7 @@
 import { getLastValue } from '../../domain/base/loaded.ts';
+import { isSameHolder } from '../../domain/cluster/history/lease-holder.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { hasFinishedStarting } from '../../domain/cluster/status/transitions.ts';
-import { isSameHolder } from '../../domain/run/machine/lease.ts';
 import type { ChangeGate } from '../change-gate.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';

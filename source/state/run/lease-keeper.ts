@@ -1,15 +1,9 @@
 import type { Clearance } from '../../domain/cluster/history/change-permit.ts';
+import { describeLeaseHolder, isSameHolder, type LeaseHolder } from '../../domain/cluster/history/lease-holder.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
-import {
-  assessLease,
-  describeLeaseHolder,
-  getLeaseWait,
-  getStepLeaseMs,
-  isLeaseNeeded,
-  isSameHolder,
-} from '../../domain/run/machine/lease.ts';
+import { assessLease, getLeaseWait, getStepLeaseMs, isLeaseNeeded } from '../../domain/run/machine/lease.ts';
 import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
-import type { LeaseHolder, RunState } from '../../domain/run/types.ts';
+import type { RunState } from '../../domain/run/types.ts';
 import type { GatedChange, GateTurn } from '../change-gate.ts';
 import { abortableDelay } from '../pause.ts';
 import type { EffectContext } from './effect-context.ts';

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
+import type { LeaseHolder } from '../../../source/domain/cluster/history/lease-holder.ts';
 import { getLeaseWait, leaseDurationMs } from '../../../source/domain/run/machine/lease.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/machine/transitions.ts';
-import type { LeaseHolder } from '../../../source/domain/run/types.ts';
 import { openGate, otherRun } from '../../helpers/gate.ts';
 import { passUntil } from '../../helpers/handler-lab.ts';
 import { countDownServers, isReported, openWholeLab, runToEnd, stateIn, talosRun } from '../../helpers/whole-lab.ts';

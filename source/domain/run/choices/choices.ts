@@ -1,9 +1,9 @@
 import { formatNameList, pluralize } from '../../base/count-text.ts';
+import { formatLeaseOwner } from '../../cluster/history/lease-holder.ts';
 import { listDecisiveDifferences } from '../../judge/findings.ts';
 import { summarizeBlockers } from '../../storage/blockers.ts';
 import { isCordonedAsUnfit } from '../drain/fitness.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
-import { formatLeaseOwner } from '../machine/lease.ts';
 import type { ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep, isInFinalCheck, isStopped } from '../machine/transitions.ts';
 import { canConfirmRow, listRowWorkers } from '../machine/worker-row.ts';

@@ -1,10 +1,11 @@
 import { kubectlLine } from '../../base/command-line.ts';
 import { formatCoarseDuration, minuteMs } from '../../base/duration.ts';
+import { describeLeaseHolder, isSameHolder, type LeaseHolder } from '../../cluster/history/lease-holder.ts';
 import { isTransitionalStage } from '../../cluster/status/transitions.ts';
 import { infoByAction } from '../kinds.ts';
 import type { ClusterObservation } from '../recheck/disturbances.ts';
 import { isTalosctlOnlyWaiting } from '../stop/absence.ts';
-import type { LeaseHolder, RunState } from '../types.ts';
+import type { RunState } from '../types.ts';
 import { getCurrentStep } from './transitions.ts';
 
 /** Outlasts talosctl's timeout of 30 minutes, because nobody renews the lease of a step that outlives talos-tui. */
@@ -42,20 +43,8 @@ export interface LeaseResponse {
 
 export type LeaseReading = LeaseResponse | { readonly problem: string };
 
-export const isSameHolder = (a: LeaseHolder | null | undefined, b: LeaseHolder | null | undefined): boolean =>
-  a?.identity === b?.identity && a?.node === b?.node && a?.since === b?.since;
-
 export const isHeldByOther = (holder: LeaseHolder, { identity, takeFrom }: LeaseRequest, now: number): boolean =>
   holder.identity !== identity && holder.until > now && !isSameHolder(holder, takeFrom);
-
-/** Returns e.g. "admin@laptop". The identity ends with a hash. */
-export const formatLeaseOwner = ({ identity }: LeaseHolder): string => identity.replace(/_[^_]+$/, '');
-
-export const describeLeasedChange = (holder: LeaseHolder): string =>
-  `${formatLeaseOwner(holder)} is changing ${holder.node}`;
-
-export const describeLeaseHolder = (holder: LeaseHolder): string =>
-  `${describeLeasedChange(holder)}, and holds the cluster's lease`;
 
 /** Whole minutes, so that plain output does not repeat the line at every renewal. */
 function describeHeldLease(holder: LeaseHolder, { now, renewedAt = holder.since }: LeaseResponse): string {
