@@ -439,7 +439,7 @@ describe('no harmful advice', () => {
 
   describe('if etcd was seen running, and now waits on every control plane,', () => {
     const minute = 60_000;
-    function diagnose(waitedMs: number, upMs: number) {
+    function diagnose(waitedMs: number, upMs: number, shown = 3) {
       const bootMarker = new Date(readAt - upMs).toISOString();
       const error = { kind: 'other', message: 'x', hint: null } as const;
       const nodes = (['ryzen', 'intel', 'm1mac'] as const).map((name) =>
@@ -449,7 +449,7 @@ describe('no harmful advice', () => {
           etcdStatus: { status: 'stale', value: etcdStatusOf(name), at: readAt - waitedMs, error },
         }),
       );
-      const { cluster, viewState } = doctorInput({ cluster: clusterOf(nodes) });
+      const { cluster, viewState } = doctorInput({ cluster: clusterOf(nodes.slice(0, shown)) });
       return selectDiagnosis(cluster, viewState).groups.map(({ cause }) => cause);
     }
     const isLostEverywhere = ({ kindDetails }: DoctorFinding) => kindDetails === 'it runs on no control plane';
@@ -462,10 +462,11 @@ describe('no harmful advice', () => {
     });
 
     it.each([
-      ['etcd has only just restarted', minute, hour],
-      ['all have just booted, as after a power cut', 3 * minute, 4 * minute],
-    ])('its data is not given up while %s', (_, waitedMs, upMs) => {
-      expect(diagnose(waitedMs, upMs).some(isLostEverywhere)).toBe(false);
+      ['etcd has only just restarted', minute, hour, 3],
+      ['all have just booted, as after a power cut', 3 * minute, 4 * minute, 3],
+      ['a member is not among the nodes shown', 3 * minute, hour, 2],
+    ])('its data is not given up while %s', (_, waitedMs, upMs, shown) => {
+      expect(diagnose(waitedMs, upMs, shown).some(isLostEverywhere)).toBe(false);
     });
   });
 

@@ -11,6 +11,7 @@ import { type DiagnosedNode, hasJustBooted, seesLeader } from '../diagnosed-node
 import {
   buildCheckIfFound,
   completeFindings,
+  createCheck,
   type DoctorCheck,
   type DoctorFinding,
   type FindingDraft,
@@ -56,8 +57,13 @@ function getWipedMembersRemedy(missing: readonly DiagnosedNode[]): Partial<Pick<
 }
 
 /** A cluster whose etcd was seen running must not be taken for a new one, which needs a bootstrap. */
-function findEtcdLostEverywhere(controlPlanes: readonly DiagnosedNode[]): FindingDraft | null {
+function findEtcdLostEverywhere(
+  controlPlanes: readonly DiagnosedNode[],
+  members: readonly EtcdMember[],
+): FindingDraft | null {
   const nodes = controlPlanes.map(({ node }) => node);
+  // With -n, the members that are not shown may have a quorum.
+  if (members.length === 0 || members.length > controlPlanes.length) return null;
   // After a boot, etcd may still be pulling its image.
   if (controlPlanes.every(hasJustBooted)) return null;
   if (!isEtcdOverdueEverywhere(controlPlanes) || isAwaitingBootstrap(nodes)) return null;
@@ -73,8 +79,6 @@ function findEtcdLostEverywhere(controlPlanes: readonly DiagnosedNode[]): Findin
 /** Checks the quorum even if the members cannot be listed. */
 function checkQuorumWithLogs(controlPlanes: readonly DiagnosedNode[], etcd: EtcdSummary): DoctorCheck {
   const check = checkEtcdQuorum(etcd);
-  const lost = findEtcdLostEverywhere(controlPlanes);
-  if (lost) return { ...check, state: 'read', error: null, findings: completeFindings(lost) };
   const running = controlPlanes.filter(({ node }) => getFreshEtcdStatus(node) !== null);
   const isLeaderless = running.length > 0 && running.every(({ node }) => getFreshEtcdStatus(node)?.leaderId === null);
   if (!isLeaderless || etcd.isPending) return check;
@@ -169,8 +173,9 @@ export function runEtcdClusterChecks(
   members: readonly EtcdMember[],
 ): readonly DoctorCheck[] {
   const controlPlanes = diagnosedNodes.filter(({ node }) => getNodeRole(node) !== 'worker');
+  const lost = findEtcdLostEverywhere(controlPlanes, members);
   return [
-    checkQuorumWithLogs(controlPlanes, etcd),
+    lost ? createCheck('etcd quorum', 'etcd status', lost) : checkQuorumWithLogs(controlPlanes, etcd),
     ...checkClusterAlarms(etcd),
     ...buildCheckIfFound('size of etcd', 'etcd status', findEtcdNearQuota(controlPlanes, etcd)),
     ...buildCheckIfFound('etcd members', 'etcd members', [
