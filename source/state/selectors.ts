@@ -71,13 +71,17 @@ export function withLinkLoss(state: ClusterState, verdict: HealthVerdict): Healt
   return loss ? { health: 'unknown', reasons: [describeLinkLoss(loss)] } : verdict;
 }
 
-/** The result depends on two parts of the state, so it is memoised on both. */
+/** The result depends on three parts of the state, so it is memoised on each. */
 const memoizedEtcdSummary = memoize((nodes: ClusterState['nodes']) =>
-  memoize((etcdMembers: ClusterState['etcdMembers']) => summarizeEtcd(selectNodes(nodes), etcdMembers)),
+  memoize((etcdMembers: ClusterState['etcdMembers']) =>
+    memoize((discovered: ClusterState['members']) =>
+      summarizeEtcd(selectNodes(nodes), etcdMembers, getLastList(discovered)),
+    ),
+  ),
 );
 
 export const selectEtcd: (state: ClusterState) => EtcdSummary = memoizeStable((state) =>
-  memoizedEtcdSummary(state.nodes)(state.etcdMembers),
+  memoizedEtcdSummary(state.nodes)(state.etcdMembers)(state.members),
 );
 
 export const selectEtcdDoubt: (state: ClusterState) => EtcdDoubt | null = memoizeStable((state) =>

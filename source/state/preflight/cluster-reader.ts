@@ -1,15 +1,11 @@
 import type { Failure } from '../../domain/base/failure.ts';
 import type { ReadResult } from '../../domain/base/freshness.ts';
-import {
-  awaitingBootstrapMessage,
-  formatBootstrapHint,
-  isAwaitingBootstrap,
-} from '../../domain/cluster/etcd/bootstrap.ts';
+import { awaitingBootstrapMessage, formatBootstrapHint } from '../../domain/cluster/etcd/bootstrap.ts';
 import { getNodeRole } from '../../domain/cluster/nodes/node.ts';
 import type { ApiServerStatus, ClusterSurvey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
-import { selectNodes } from '../selectors.ts';
+import { selectEtcd, selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import {
   type ClusterFactSourcesOptions,
@@ -111,7 +107,7 @@ function areServicesLoading(state: ClusterState): boolean {
 
 /** Returns a reason to skip `talosctl health` if it would only wait until its timeout. */
 function findHealthCheckBlocker(state: ClusterState): Failure | null {
-  if (isAwaitingBootstrap(selectNodes(state.nodes))) {
+  if (selectEtcd(state).needsBootstrap) {
     return { kind: 'unavailable', message: `not run: ${awaitingBootstrapMessage}`, hint: formatBootstrapHint() };
   }
   if (areServicesLoading(state)) return servicesLoadingFailure;

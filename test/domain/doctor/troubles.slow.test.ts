@@ -4,6 +4,7 @@ import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
 import { findingNames } from '../../../source/domain/cluster/status/finding-kinds.ts';
 import type { DoctorFinding } from '../../../source/domain/doctor/finding.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
+import { selectEtcd } from '../../../source/state/selectors.ts';
 import { recordRefused } from '../../helpers/apps.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
@@ -435,6 +436,23 @@ describe('no harmful advice', () => {
       etcdStatus: { status: 'failed', at: readAt, error: { kind: 'other', message: 'x', hint: null } },
     });
     expect(causesOf({ cluster: clusterOf([node]) })).toContain('bootstrap');
+  });
+
+  it.each([
+    ['controlplane', false],
+    ['worker', true],
+  ] as const)('if --nodes leaves out a discovered %s, a waiting etcd needs a bootstrap: %s', (role, isNeeded) => {
+    const node = homelabNode('ryzen', {
+      services: [service('etcd', 'Preparing', 'Running pre state')],
+      etcdStatus: { status: 'failed', at: readAt, error: { kind: 'other', message: 'x', hint: null } },
+    });
+    const members = ok([
+      { nodeId: 'identity-ryzen', hostname: 'ryzen', role: 'controlplane', addresses: [addresses.ryzen] },
+      { nodeId: 'identity-intel', hostname: 'intel', role, addresses: [addresses.intel] },
+    ] as const);
+    const cluster = clusterOf([node], { members });
+    expect(causesOf({ cluster }).includes('bootstrap')).toBe(isNeeded);
+    expect(selectEtcd(cluster).error?.hint?.includes('bootstrap') ?? false).toBe(isNeeded);
   });
 
   describe('if etcd was seen running, and now waits on every control plane,', () => {

@@ -1,6 +1,6 @@
 import { talosctlLine } from '../../base/command-line.ts';
 import { getLastValue } from '../../base/loaded.ts';
-import { getNodeRole, type NodeRecord, type TalosService } from '../nodes/node.ts';
+import { getNodeRole, type NodeRecord, type NodeRole, type TalosService } from '../nodes/node.ts';
 
 /** This message is meant for a new cluster, but also appears briefly while all nodes of an existing one boot. */
 export const awaitingBootstrapMessage =
@@ -32,8 +32,15 @@ export function hasNoEtcdYet(node: NodeRecord): boolean {
   );
 }
 
-/** Returns true if all control planes respond and none of them has started etcd. */
-export function isAwaitingBootstrap(nodes: readonly NodeRecord[]): boolean {
+/**
+ * Returns true if all control planes respond and none of them has started etcd.
+ * @param discovered - a control plane that `--nodes` leaves out may run etcd, and a bootstrap would make a second cluster
+ */
+export function isAwaitingBootstrap(
+  nodes: readonly NodeRecord[],
+  discovered: readonly { readonly role: NodeRole | null }[],
+): boolean {
   const controlPlanes = nodes.filter((node) => getNodeRole(node) === 'controlplane');
-  return controlPlanes.length > 0 && controlPlanes.every(hasNoEtcdYet);
+  const isOneLeftOut = discovered.filter(({ role }) => role === 'controlplane').length > controlPlanes.length;
+  return controlPlanes.length > 0 && !isOneLeftOut && controlPlanes.every(hasNoEtcdYet);
 }

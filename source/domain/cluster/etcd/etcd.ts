@@ -71,6 +71,8 @@ export interface EtcdSummary {
   readonly error: Failure | null;
   /** Set if `members` is null because a read failed, even if other members have reported. */
   readonly unread?: Failure;
+  /** Set if etcd has started on no control plane, as in a new cluster. */
+  readonly needsBootstrap?: true;
   /** True while a control plane may still report its first status. */
   readonly isPending: boolean;
   /**
@@ -269,7 +271,12 @@ function findUnreadMember(nodes: readonly NodeRecord[]): Failure | null {
   return errors.find((error) => error !== null && error.kind !== 'permission') ?? null;
 }
 
-export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]>): EtcdSummary {
+export function summarizeEtcd(
+  nodes: readonly NodeRecord[],
+  listed: Loaded<readonly EtcdMember[]>,
+  discovered: Parameters<typeof isAwaitingBootstrap>[1] = [],
+): EtcdSummary {
+  const needsBootstrap = isAwaitingBootstrap(nodes, discovered);
   const list = getLastValue(listed);
   const nodesByMember = new Map(nodes.map((node) => [getMemberKey(node, list), node]));
   const statuses = nodes.map(getFreshEtcdStatus).filter((status) => status !== null);
@@ -284,7 +291,8 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
     alarms: null,
     leaderId: findLeaderId(statuses) ?? findLastKnownLeader(nodes, statuses),
     notAllowed,
-    error: notAllowed || statuses.length > 0 ? null : findStatusError(nodes),
+    error: notAllowed || statuses.length > 0 ? null : findStatusError(nodes, needsBootstrap),
+    ...(needsBootstrap && { needsBootstrap }),
     isPending: nodes.some(isAwaitingFirstStatus),
     list: getMemberListState(nodes, listed),
   };
@@ -370,8 +378,8 @@ export function describeTooFewRead({ members, quorum, readVoters }: EtcdSummary)
 }
 
 /** Prefers the etcd error of a responding control plane to the connection error of a silent one. */
-function findStatusError(nodes: readonly NodeRecord[]): Failure | null {
-  if (isAwaitingBootstrap(nodes)) {
+function findStatusError(nodes: readonly NodeRecord[], needsBootstrap: boolean): Failure | null {
+  if (needsBootstrap) {
     return { kind: 'unavailable', message: awaitingBootstrapMessage, hint: formatBootstrapHint() };
   }
   const controlPlanes = nodes.filter((node) => getNodeRole(node) === 'controlplane');

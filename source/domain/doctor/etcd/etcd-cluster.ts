@@ -3,7 +3,7 @@ import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
-import { isAwaitingBootstrap, isEtcdWaitingToJoin } from '../../cluster/etcd/bootstrap.ts';
+import { hasNoEtcdYet, isEtcdWaitingToJoin } from '../../cluster/etcd/bootstrap.ts';
 import { type EtcdMember, type EtcdSummary, getFreshEtcdStatus } from '../../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../../cluster/etcd/quorum.ts';
 import { getHostname, getNodeRole, isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
@@ -66,7 +66,7 @@ function findEtcdLostEverywhere(
   if (members.length === 0 || members.length > controlPlanes.length) return null;
   // After a boot, etcd may still be pulling its image.
   if (controlPlanes.every(hasJustBooted)) return null;
-  if (!isEtcdOverdueEverywhere(controlPlanes) || isAwaitingBootstrap(nodes)) return null;
+  if (!isEtcdOverdueEverywhere(controlPlanes) || nodes.every(hasNoEtcdYet)) return null;
   return {
     ...lostQuorumFields,
     ...describeNoQuorum('it runs on no control plane'),

@@ -3,7 +3,7 @@ import { formatNameList } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLastList, getLoadError } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
-import { getEtcdService, isAwaitingBootstrap, isEtcdWaitingToJoin } from '../../cluster/etcd/bootstrap.ts';
+import { getEtcdService, isEtcdWaitingToJoin } from '../../cluster/etcd/bootstrap.ts';
 import { type EtcdSummary, getFreshEtcdStatus, hasEtcdPartition } from '../../cluster/etcd/etcd.ts';
 import type { EtcdMemberView } from '../../cluster/etcd/etcd-members.ts';
 import { etcdNotAllowedMessage, isCorruptEverywhere } from '../../cluster/etcd/etcd-text.ts';
@@ -55,7 +55,7 @@ export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): Doctor
   const controlPlanes = diagnosedNodes.filter(({ node }) => getNodeRole(node) === 'controlplane');
   const [first] = controlPlanes;
   if (!first) return createCheck('bootstrap', 'service etcd', null, { state: 'not read' });
-  const isDue = isAwaitingBootstrap(controlPlanes.map(({ node }) => node)) && isEtcdOverdueEverywhere(controlPlanes);
+  const isDue = first.etcd.needsBootstrap === true && isEtcdOverdueEverywhere(controlPlanes);
   const finding: FindingDraft = {
     name: 'bootstrap',
     concerns: controlPlanes.map(({ node }) => node.address),
