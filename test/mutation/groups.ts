@@ -61,7 +61,7 @@ export const mutationGroups = [
   group('secrets in messages', ['domain/secrets/secrets'], ['domain/secrets/secrets'], 80),
   group(
     'Lease',
-    ['domain/run/machine/lease', 'state/change-gate', 'state/run/lease-keeper'],
+    ['domain/cluster/history/lease-holder', 'domain/run/machine/lease', 'state/change-gate', 'state/run/lease-keeper'],
     ['domain/run/machine/lease', 'state/gate-turn', 'state/run/lease-keeper'],
   ),
   group('problems', ['domain/problems/list-problems'], ['state/problems'], 85),
