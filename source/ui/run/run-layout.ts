@@ -97,6 +97,12 @@ const withShortTexts = (sections: RunSections, maxLength: number): RunSections =
   ),
 });
 
+/** As a last resort, only risks and outages keep more than a row. */
+const withOneRowFacts = (sections: RunSections): RunSections => ({
+  ...sections,
+  facts: sections.facts.map((fact) => (fact.label === 'risk' || fact.label === 'down' ? fact : { ...fact, keep: 0 })),
+});
+
 /** The offer for all workers gives way first, then the steps that are not running, then the facts that may be cut. */
 function fitSections(whole: RunSections, columns: number, rows: number, noteRows = 0, logRows = 0): RunSections {
   const withoutRow = { ...whole, rowFacts: [] };
@@ -108,7 +114,7 @@ function fitSections(whole: RunSections, columns: number, rows: number, noteRows
     whole.choices.length > 0 ? [5, 4, 3, 2].map((count) => withShortTexts(fewest, count * (columns - factIndent))) : [];
   const fitsIn = (max: number) => (one: RunSections) => getHeight(one, columns) <= max;
   const uncovered = whole.choices.length > 0 ? rows - noteRows : rows;
-  const smallest = [fewest, ...shorter];
+  const smallest = [fewest, ...shorter, ...shorter.slice(-1).map(withOneRowFacts)];
   return (
     [whole, withoutRow, least, ...fewer, ...shorter].find(fitsIn(uncovered - logRows)) ??
     smallest.find(fitsIn(uncovered)) ??

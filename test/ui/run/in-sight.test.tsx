@@ -66,6 +66,18 @@ it('shortens a text that would push the choices out of sight, but not on a large
   expect(JSON.stringify(layoutRunPage(screen, run, 200, 48, screen.now()).facts)).toContain(text);
 });
 
+it('cuts a fact to one row if its short texts would still push the choices out of sight', async () => {
+  const run = { ...paused, meanwhile: ['first '.repeat(50), 'second '.repeat(50)] };
+  const { screen } = (await openRunPage(run.state, {}, run)).app;
+  const layouts = [22, 20, 18, 16, 15, 14, 13, 12, 11].map((rows) =>
+    layoutRunPage(screen, run, 80, rows, screen.now()),
+  );
+  const kept = layouts
+    .filter(({ visibleRows, height }) => visibleRows === height)
+    .map(({ facts }) => facts.find(({ label }) => label === 'changed')?.keep);
+  expect([kept[0], kept.at(-1)]).toEqual([2, 0]);
+});
+
 it.each([
   ['a note', false],
   ['a note and the log', true],
