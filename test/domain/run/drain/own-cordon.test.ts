@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { describeLastUncordon } from '../../../../source/domain/run/drain/cordon-text.ts';
 import { isCordonedAsUnfit, isFitForPods } from '../../../../source/domain/run/drain/fitness.ts';
 import {
   holdsOwnCordon,
@@ -10,7 +11,10 @@ import {
   withCordonLifted,
   withoutStrandedCordon,
 } from '../../../../source/domain/run/drain/own-cordon.ts';
+import { buildChoiceTopic } from '../../../../source/domain/run/page/question.ts';
+import type { RunPageInput } from '../../../../source/domain/run/page/types.ts';
 import type { NodeObservation, RunState } from '../../../../source/domain/run/types.ts';
+import { withGoBackStatus } from '../../../../source/domain/run/undo/undo-state.ts';
 import { unchanged, upgraded, working } from '../run-lab.ts';
 
 /** A run that has drained its first node. */
@@ -79,11 +83,21 @@ it.each([
   [{ state: 'failed', condition: 'not well' }, {}, true, false],
   [{ state: 'failed', condition: 'not as planned' }, {}, false, false],
   [{ state: 'failed', condition: 'rolled back' }, {}, true, true],
-  [{ state: 'failed', condition: 'rolled back' }, { undo: { nodes: { status: 'downgrade chosen' } } }, true, false],
 ])('for a node in %j with %j, a quit stays: %s, and an abort: %s', (node, run, onQuit, onAbort) => {
   const state = drained({ step: { command: byRun }, node, run });
   expect(shouldUncordonOnQuit(state)).toBe(onQuit);
   expect(shouldUncordonOnAbort(state)).toBe(onAbort);
+});
+
+it.each([
+  ['upgrade', true],
+  ['rollback', false],
+])('if its %s has left a node on the old version, a downgrade first waits to uncordon it: %s', (action, waits) => {
+  const node = { state: 'failed', condition: 'rolled back' };
+  const state = drained({ step: { command: byRun, action }, node, run: { phase: 'failed' } });
+  expect(shouldUncordonOnAbort(withGoBackStatus(state, 'downgrade chosen'))).toBe(waits);
+  const question = buildChoiceTopic({ state, reported: null } as RunPageInput, 'go back');
+  expect(question.facts.flatMap(({ items }) => items).includes(describeLastUncordon(state))).toBe(waits);
 });
 
 it.each([
