@@ -7,7 +7,7 @@ import { isDrainPlanned, mayAwaitFirstBoot } from '../machine/installation.ts';
 import type { ReportedProblem, ReportedProblemKind, ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep, getKubeUpgrade } from '../machine/transitions.ts';
 import type { NodeCondition, OfferedChoice, RunState, StopDiagnosis } from '../types.ts';
-import { forecastMoveBack, isGoingBackUnfinished, listFaults, needsDowngrade } from '../undo/go-back.ts';
+import { forecastMoveBack, hasFailingApp, isGoingBackUnfinished, listFaults, needsDowngrade } from '../undo/go-back.ts';
 import { getGoBackCommand } from '../undo/go-back-text.ts';
 import { isUnread, listBlamedNodes, listStoppingDifferences } from '../undo/move-back.ts';
 import { isEmptied, listEmptied, needsInstallation } from '../undo/undo-state.ts';
@@ -98,11 +98,13 @@ function listRepairs(state: RunState, { node, nodeState: { condition } }: Curren
   const undo = listUndoChoices(state);
   // The cordon of a node whose pods were moved back is meant to stay.
   if (condition === 'left cordoned' && isEmptied(state, node)) return undo;
+  // Moving pods does nothing for an upgraded machine that is broken itself, and a reboot would upgrade one more.
+  const isMachineBroken = cause !== null && undo.includes('move back') && !hasFailingApp(state);
+  const useful = undo.filter((choice) => choice !== 'move back' || !isMachineBroken);
   // The reboot's drain would wait for the same new pods that have stopped the run.
-  const reboot: Choices = cause && listKeptPods(state).length > 0 ? [] : ['reboot'];
-  if (condition !== 'not well') return [...undo, ...(remediesByCondition[condition] ?? []), ...reboot];
-  // Moving pods does nothing for a machine that is broken itself.
-  if (cause) return ['rollback', ...undo];
+  const reboot: Choices = isMachineBroken || (cause && listKeptPods(state).length > 0) ? [] : ['reboot'];
+  if (condition !== 'not well') return [...useful, ...(remediesByCondition[condition] ?? []), ...reboot];
+  if (cause) return ['rollback', ...useful];
   return listFaults(state).length > 0 ? [...undo, 'rollback'] : undo;
 }
 

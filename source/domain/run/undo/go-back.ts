@@ -166,6 +166,10 @@ function isFaultOfNodePod({ subject }: Difference, blamed: readonly PlacedStep[]
   );
 }
 
+/** Without that, moving pods cures nothing, and working applications afterwards prove nothing. */
+export const hasFailingApp = ({ comparison }: RunState): boolean =>
+  comparison?.differences.some(({ verdict, subject }) => verdict !== 'fine' && subject.app !== undefined) ?? false;
+
 /** What moving the pods back would do for the applications that fail. The names are NAMESPACE/NAME. */
 export function forecastMoveBack(state: RunState): { readonly restores: boolean; readonly leaves: readonly string[] } {
   const blamed = listBlamedSteps(state);
@@ -205,7 +209,7 @@ export function assessMovedApps(
   );
   const apps = { total: found.workloads.total, failing, ...(since !== undefined && { tookMs: now - since }) };
   return {
-    apps: failing.length === 0 && leaves.length > 0 ? null : apps,
+    apps: failing.length === 0 && (leaves.length > 0 || !hasFailingApp(stopped)) ? null : apps,
     awaited: failing.filter((app) => !leaves.includes(app)),
   };
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ReportedProblemKind } from '../../../../source/domain/run/machine/progress.ts';
+import { withNodeState } from '../../../../source/domain/run/machine/transitions.ts';
 import { isAwaitingDiagnosis, needsDiagnosis } from '../../../../source/domain/run/stop/diagnosis.ts';
 import {
   isGoingOn,
@@ -22,7 +23,7 @@ import {
   stopAtGate,
 } from '../overview-lab.ts';
 import { powerPlan, reset } from '../power-lab.ts';
-import { rolledBack, runPlan, unchanged } from '../run-lab.ts';
+import { exit, rolledBack, runPlan, unchanged } from '../run-lab.ts';
 
 const list = (state: RunState, hadUnrelatedCause = false) =>
   listRemedies(state, { cause: null, hadUnrelatedCause }, null);
@@ -31,6 +32,22 @@ const stopFor = (more = {}) => stopAtGate(afterFirstNode(), failingOn('m1mac', m
 it('never falls back on going on while the version is suspect, unless another cause may explain the damage', () => {
   expect(list(stopFor())).toEqual(['move back', 'rollback']);
   expect(list(stopFor(), true)).toEqual(['continue', 'move back', 'rollback']);
+});
+
+it('advises neither a move nor another upgrade for a broken machine, unless an application fails', () => {
+  const run = afterFirstNode();
+  run.toQuestion();
+  run.confirm();
+  run.end(exit(1), 'yes');
+  const installed = withNodeState(run.state(), { state: 'failed', condition: 'installed, not rebooted' });
+  const advise = (more = {}) =>
+    listRemedies(
+      { ...installed, phase: 'failed', ...comparing(failingOn('m1mac', more)) },
+      { cause: causeOn('m1mac') },
+      null,
+    );
+  expect(advise()).toEqual(['move back', 'reboot']);
+  expect(advise({ subject: { kind: 'service' } })).toEqual(['abort']);
 });
 
 it('only moves the pods if they may still recover, and undoes nothing for what could not be read', () => {

@@ -490,6 +490,12 @@ it.each([
   expect(assessMovedApps(stopped, null, 0).apps).toBeNull();
 });
 
+it('draws no conclusion from a move if no application had failed', () => {
+  const service = failingOn('w0', { subject: { kind: 'service' } });
+  const stopped = stopAtGate(afterFirstNode(workersPlan(2)), service).state();
+  expect(assessMovedApps(stopped, { workloads: { back: 3, total: 3 }, findings: [] }, 0).apps).toBeNull();
+});
+
 it('calls going back unfinished while a fault, a suspect or an emptied node is left', () => {
   const calm = stopAfterTwo().state();
   const pending = withGoBack(calm, { status: 'rolling back', plan: { steps: [0], reserve: [], hasFault: true } });
