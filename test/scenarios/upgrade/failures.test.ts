@@ -82,5 +82,5 @@ it('a node that stays away gets advice, a skip ends its talosctl, and the next n
   expect(run.lab.events()).toContain('step ended');
   expect(run.lab.upgradeCalls()).toEqual({ [intel]: 1 });
   run.lab.practice.clearFaults();
-  await run.sees(/^ \w .* recommended/m);
+  await run.sees(/^ p continue .* recommended/m);
 });
