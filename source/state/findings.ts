@@ -119,6 +119,7 @@ export const selectReportedDiagnosis = memoize((state: ClusterState): LiveDiagno
   const from = [
     nodes,
     etcdMembers,
+    selectEtcd(state).needsBootstrap,
     kubernetesNodes,
     state.isKubernetesLost,
     storage,

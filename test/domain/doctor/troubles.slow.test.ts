@@ -4,6 +4,7 @@ import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
 import { findingNames } from '../../../source/domain/cluster/status/finding-kinds.ts';
 import type { DoctorFinding } from '../../../source/domain/doctor/finding.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
+import { selectReportedDiagnosis } from '../../../source/state/findings.ts';
 import { selectEtcd } from '../../../source/state/selectors.ts';
 import { recordRefused } from '../../helpers/apps.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -451,6 +452,12 @@ describe('no harmful advice', () => {
       { nodeId: 'identity-intel', hostname: 'intel', role, addresses: [addresses.intel] },
     ] as const);
     const cluster = clusterOf([node], { members });
+    const isReported = (state: typeof cluster) =>
+      selectReportedDiagnosis(state).problems.some(({ cause }) => cause.name === 'bootstrap');
+    expect([isReported(clusterOf([node])), isReported(cluster)], 'before and after discovery').toEqual([
+      true,
+      isNeeded,
+    ]);
     expect(causesOf({ cluster }).includes('bootstrap')).toBe(isNeeded);
     expect(selectEtcd(cluster).error?.hint?.includes('bootstrap') ?? false).toBe(isNeeded);
   });
