@@ -8,7 +8,7 @@ type Outputs = Metafile['outputs'];
 export const forNode = {
   bundle: true,
   platform: 'node',
-  target: 'node22',
+  target: 'node26',
   format: 'esm',
   // Names stay for the traces of --debug. esbuild's keepNames sets each when it is loaded, which is slow.
   minifyWhitespace: true,

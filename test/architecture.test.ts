@@ -90,7 +90,7 @@ const staticImports = (file: string): readonly string[] =>
 function inCircles(needs: ReadonlyMap<string, readonly string[]>): readonly string[] {
   let open = needs;
   // Whoever needs nobody that is left is in no circle.
-  for (let size = 0; size !== open.size; ) {
+  for (let size = 0; size !== open.size;) {
     size = open.size;
     const left = open;
     open = new Map([...left].filter(([, needed]) => needed.some((name) => left.has(name))));

@@ -9,13 +9,7 @@ export interface SshFailure extends Failure {
 
 /** These causes of a closed connection are known without reading ssh's output. */
 export type SshFailureCause =
-  | 'not-started'
-  | 'no-commands'
-  | 'no-space'
-  | 'silent'
-  | 'login-refused'
-  | 'cancelled'
-  | 'dropped';
+  'not-started' | 'no-commands' | 'no-space' | 'silent' | 'login-refused' | 'cancelled' | 'dropped';
 
 /** This code always means that ssh itself failed, because remote programs never exit with it (scripts.ts). */
 export const sshFailureExitCode = 255;

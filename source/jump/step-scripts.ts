@@ -166,7 +166,7 @@ export function createFrameReader(onFrame: (frame: StepFrame) => void): (chunk: 
   }
 
   return (chunk) => {
-    for (let rest = chunk; rest.length > 0; ) {
+    for (let rest = chunk; rest.length > 0;) {
       rest = rest.subarray(open === null ? takeHead(rest) : takeBytes(open, rest));
     }
   };

@@ -210,7 +210,7 @@ type ParserState = { readonly args: string[]; readonly values: Map<string, strin
 /** Parses arguments as cobra does: flags anywhere, `--flag=value`, and comma-separated or repeated lists. */
 export function parseTalosctlArguments(argv: readonly string[]): CommandLine | { readonly problem: string } {
   const parserState: ParserState = { args: [], values: new Map() };
-  for (let at = 0; at < argv.length; ) {
+  for (let at = 0; at < argv.length;) {
     const consumed = consumeArgument(argv, at, parserState);
     if (typeof consumed === 'string') return { problem: consumed };
     at += consumed;

@@ -105,7 +105,7 @@ export async function readInBatches<T>(addresses: readonly string[], job: BatchJ
     return { open, requestedAt, isHung: values.size === 0 && !dropped.signal.aborted };
   }
 
-  for (let batches = job.plan(addresses); batches.length > 0; ) {
+  for (let batches = job.plan(addresses); batches.length > 0;) {
     const results = await Promise.all(batches.map(readBatch));
     const isOver =
       job.signal?.aborted || (!job.isPersistent && results.length > 1 && results.every(({ isHung }) => isHung));

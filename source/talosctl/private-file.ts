@@ -40,7 +40,7 @@ export function openPrivateInput(text: string): PrivateInput | null {
   const bytes = Buffer.from(text);
   try {
     // Positional writes leave the file offset at 0, so the child reads from the start.
-    for (let at = 0; at < bytes.length; ) at += writeSync(descriptor, bytes, at, bytes.length - at, at);
+    for (let at = 0; at < bytes.length;) at += writeSync(descriptor, bytes, at, bytes.length - at, at);
   } catch (error) {
     close();
     throw error;

@@ -64,9 +64,7 @@ export type TabName =
 
 /** A row can link to a tab, the log of a Talos service, or a resource by type and ID. */
 export type LinkTarget =
-  | { readonly tab: TabName }
-  | { readonly log: string }
-  | { readonly type: string; readonly id: string };
+  { readonly tab: TabName } | { readonly log: string } | { readonly type: string; readonly id: string };
 
 export interface SheetRow {
   /** The key is unique in the sheet and stable between readings, so that the cursor stays on the row. */

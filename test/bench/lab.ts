@@ -96,7 +96,7 @@ export function openLab(options: LabOptions = {}): Lab {
     talosctlStarts,
     usage: () => usageOf(terminal.pid),
     async whenQuiet() {
-      for (let before = -1; before !== talosctlStarts(); ) {
+      for (let before = -1; before !== talosctlStarts();) {
         before = talosctlStarts();
         await delay(1000);
       }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseJsonWithComments, withJsonKey } from '../../source/config/json.ts';
 import { cases } from '../helpers/property-seed.ts';
@@ -38,8 +38,8 @@ describe('parseJsonWithComments', () => {
     expect(mistakeIn(text)).toBe(expected);
   });
 
-  it('reads what JSON.stringify writes', () => {
-    fc.assert(
+  it('reads what JSON.stringify writes', async () => {
+    await fc.assert(
       fc.property(fc.json({ maxDepth: 5 }), fc.constantFrom(0, 2), (text, indent) => {
         const value = JSON.parse(text);
         expect(parseJsonWithComments(JSON.stringify(value, null, indent))).toEqual({ value });
@@ -57,7 +57,7 @@ describe('parseJsonWithComments', () => {
     });
   });
 
-  it('rejects the same input as JSON.parse, apart from duplicate keys and trailing commas', () => {
+  it('rejects the same input as JSON.parse, apart from duplicate keys and trailing commas', async () => {
     const pieces = fc.constantFrom(
       '{',
       '}',
@@ -78,7 +78,7 @@ describe('parseJsonWithComments', () => {
       ' ',
       '\n',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pieces, { maxLength: 9 }), (parts) => {
         const text = parts.join('');
         const parsed = parseJsonWithComments(text);

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { mkdirSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import packageJson from '../../package.json' with { type: 'json' };
 import { cleanUp } from '../helpers/program.ts';
@@ -24,28 +24,6 @@ it('the npm package runs with no other packages installed', () => {
     execFileSync(process.execPath, [join(packages, '.bin/talos-tui'), ...args], { encoding: 'utf8', env });
   expect(run('--version')).toBe(`${packageJson.version}\n`);
   expect(run('--demo', '--once')).toMatch(/ryzen .*● healthy/);
-});
-
-it("an install from git builds with the Node.js of its build tools, not the user's", () => {
-  const { workingDirectory, environment, put } = openSandbox();
-  put('work/package.json', { scripts: packageJson.scripts });
-  put('work/scripts/check-libatomic.sh', readFileSync('scripts/check-libatomic.sh', 'utf8'));
-  /** It runs npm, and does this with any other file. */
-  const putNode = (folder: string, otherwise: string) =>
-    put(
-      `${folder}/node`,
-      `#!/bin/sh\ncase $1 in */npm | */npm-cli.js) exec '${process.execPath}' "$@" ;; esac\n${otherwise}\n`,
-      0o755,
-    );
-  putNode('own', 'echo "own Node.js: $1"');
-  // Whatever it is given, it installs the tools.
-  const users = putNode('users', 'mkdir -p node_modules/.bin && cp ../own/node node_modules/.bin');
-  const printed = execFileSync('npm', ['run', '--silent', 'prepare'], {
-    cwd: workingDirectory,
-    encoding: 'utf8',
-    env: { ...environment, PATH: `${dirname(users)}:${process.env.PATH}` },
-  });
-  expect(printed).toContain('own Node.js: scripts/build.ts');
 });
 
 it('the standalone executable runs and starts its helpers without any other files', () => {

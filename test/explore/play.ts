@@ -86,7 +86,7 @@ class Play {
   }
 
   async #awaitWaking(): Promise<void> {
-    for (const from = Date.now(); this.#sleep.leftMs > 0; ) {
+    for (const from = Date.now(); this.#sleep.leftMs > 0;) {
       const { leftMs } = this.#sleep;
       const isDeep = Date.now() - from > sleepEdgeMs && leftMs > sleepEdgeMs;
       const ms = isDeep ? Math.min(sleepEdgeMs, leftMs - sleepEdgeMs) : Math.min(lookIntervalsMs.calm, leftMs);
@@ -247,7 +247,7 @@ class Play {
 
   /** Returns whether the run has ended. */
   async #attend(): Promise<boolean> {
-    for (let calmLooks = 0; Date.now() < this.#endAt; ) {
+    for (let calmLooks = 0; Date.now() < this.#endAt;) {
       const before = this.moments.at(-1);
       const moment = await this.#look();
       if (moment.run?.phase === 'ended') return this.#awaitReport();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { seededRandom } from '../../source/simulator/seeded-random.ts';
 
 // vitest.config.ts has replaced SEED=random with a number, so that one number repeats the whole run.

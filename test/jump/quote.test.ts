@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { quoteRemoteCommand, quoteRemoteWord } from '../../source/domain/base/shell-quote.ts';
 
@@ -29,8 +29,8 @@ function readBack(shell: string, words: readonly string[]): unknown {
 describe.each(shells)('quoting for %s', (shell) => {
   it.skipIf(!isThere(shell))(
     `round-trips every hostile argument${isThere(shell) ? '' : ': it is not installed'}`,
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(fc.array(wordFor(shell), { minLength: 100, maxLength: 500 }), (words) => {
           expect(readBack(shell, words)).toEqual(words);
         }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createFrameReader, type StepFrame } from '../../source/jump/step-scripts.ts';
 
@@ -17,11 +17,11 @@ function read(pieces: readonly Buffer[]) {
 describe('the output of a step on the jump host', () => {
   const whole = Buffer.from('out 5\nab\ncderr 3\nexit.\nout 1\n\nexit 7\n', 'latin1');
 
-  it('parses the same however it is split into chunks', () => {
+  it('parses the same however it is split into chunks', async () => {
     const expected = { out: 'ab\ncd\n', err: 'exi', ends: [] };
     // The bytes of a frame may look like a frame.
     expect(read([Buffer.from('out 5\nab\ncderr 3\nexiout 1\n\n')])).toEqual(expected);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat(30), { maxLength: 12 }), (cuts) => {
         const source = Buffer.from('out 7\nexit 1\nerr 4\ngone.\nexit 12\n');
         const places = [0, ...cuts.toSorted((a, b) => a - b), source.length];

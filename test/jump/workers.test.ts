@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createMarkedOutputReader } from '../../source/jump/workers.ts';
 
-it('emits the output between markers immediately, however it is split into chunks', () => {
+it('emits the output between markers immediately, however it is split into chunks', async () => {
   const output = Buffer.from('a\x1e\x1eab\x1eabd é\n\x1e');
   const source = Buffer.concat([Buffer.from('Welcome\n\x1eabc '), output, Buffer.from('\x1eabc 12\nlate')]);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.nat(source.length), { maxLength: 12 }), (cuts) => {
       const heard: Buffer[] = [];
       const ends: number[] = [];

@@ -9,7 +9,7 @@ import {
   type TestRunner,
   TestStatus,
 } from '@stryker-mutator/api/test-runner';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { mutationGroups } from './groups.ts';
 import { cleanUps, declaredTests, hooks } from './vitest-stand-in.ts';
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { PowerTask } from '../../source/domain/power/types.ts';
 import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
@@ -240,7 +240,7 @@ describe.each(Object.entries(runKinds))('%s', (_, kind) => {
 
   it('never takes down the last healthy instance or verifies a broken node, whenever a fault occurs', async () => {
     await fc.assert(
-      fc.asyncProperty(anyTrouble, async (trouble) => expectSafe(kind, trouble, (await play(kind, trouble)).moments)),
+      fc.property(anyTrouble, async (trouble) => expectSafe(kind, trouble, (await play(kind, trouble)).moments)),
       { numRuns: Number(process.env.TALOS_TUI_PROPERTY_RUNS ?? cases(8)), endOnFailure: true },
     );
   });

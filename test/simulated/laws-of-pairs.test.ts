@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FaultName } from '../../source/simulator/cluster/fault-catalogue.ts';
 import { openOnlooker, type PlacedFault } from '../helpers/laws.ts';
@@ -32,22 +32,22 @@ const placedArbitrary = fc.constantFrom(
   ...groups.flatMap((faults, group) => faults.map((fault) => ({ fault, group }))),
 );
 
-const pairs = fc
-  .sample(
-    fc.tuple(
-      fc.uniqueArray(placedArbitrary, { minLength: 2, maxLength: 2, selector: ({ group }) => group }),
-      fc.constantFrom(0, 60, 360),
-    ),
-    {
-      seed: Number(process.env.PAIR_SEED ?? 1),
-      numRuns: Number(process.env.PAIR_COUNT ?? 5),
-      unbiased: true,
-    },
-  )
-  .map(([placed, seconds]) => {
-    const [first = expect.unreachable(), second = expect.unreachable()] = placed.map(({ fault }) => fault);
-    return { first, second, seconds };
-  });
+const samples = await fc.sample(
+  fc.tuple(
+    fc.uniqueArray(placedArbitrary, { minLength: 2, maxLength: 2, selector: ({ group }) => group }),
+    fc.constantFrom(0, 60, 360),
+  ),
+  {
+    seed: Number(process.env.PAIR_SEED ?? 1),
+    numRuns: Number(process.env.PAIR_COUNT ?? 5),
+    plugins: [fc.unbiased()],
+  },
+);
+
+const pairs = samples.map(([placed, seconds]) => {
+  const [first = expect.unreachable(), second = expect.unreachable()] = placed.map(({ fault }) => fault);
+  return { first, second, seconds };
+});
 
 /** What each fault gives alone. A test has only one cluster, so the tests before the pair's fill this. */
 const alone = new Map<PlacedFault, readonly string[]>();

@@ -24,7 +24,7 @@ function follow(runner: SimulatedRunner, command: string, nodes: readonly string
     signal: controller.signal,
     onBytes: (piece) => lines.push(...splitter.push(piece)),
   };
-  runner.follow(call).then((end) => {
+  void runner.follow(call).then((end) => {
     stream.end = end;
   });
   return { lines, stream, cancel: () => controller.abort() };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ReadingValues } from '../../source/domain/base/freshness.ts';
 import { getLastList, getLastValue, withError } from '../../source/domain/base/loaded.ts';
@@ -424,9 +424,9 @@ it.each(faults.flatMap((fault) => (fault.kind ? [[fault.kind, fault] as const] :
   },
 );
 
-it('every check reports random faults unless their rule says "ignore", and header and exit code agree', () => {
+it('every check reports random faults unless their rule says "ignore", and header and exit code agree', async () => {
   const fault = fc.constantFrom(...faults);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.record({ ryzen: fault, intel: fault, m1mac: fault }, { requiredKeys: [] }), (faultOf) => {
       const now = examined(faultOf);
       const kinds = names.flatMap((name) => (faultOf[name]?.kind ? [[name, faultOf[name].kind] as const] : []));

@@ -26,7 +26,7 @@ describe('a process started early', () => {
   });
 
   it('says why it could not be started', async () => {
-    startEarlyChild('/does/not/exist', []);
+    void startEarlyChild('/does/not/exist', []);
     expect(await takeEarlyChild('/does/not/exist', [])?.ended).toEqual({
       exitCode: null,
       signal: null,
@@ -42,7 +42,7 @@ describe('a process started early', () => {
       setInterval(() => {}, 1000); ${write('running')};`;
     const stateIs = (state: string) =>
       vi.waitFor(() => expect(readFileSync(file, 'utf8')).toBe(state), { timeout: 60_000 });
-    startEarlyChild(process.execPath, ['-e', forever]);
+    void startEarlyChild(process.execPath, ['-e', forever]);
     await stateIs('running');
     expect(takeEarlyChild(process.execPath, ['-e', 'another'])).toBeNull();
     stopEarlyChild();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLogMemory } from '../../source/talosctl/log-memory.ts';
 import type { NodeFailure, RequestOptions } from '../../source/talosctl/reading.ts';
@@ -183,7 +183,7 @@ it.each([
     fc.constantFrom(1, 45, 350, 700),
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 25, size: 'max' }), fc.boolean(), async (steps, hasKernelTail) => {
+    fc.property(fc.array(step, { maxLength: 25, size: 'max' }), fc.boolean(), async (steps, hasKernelTail) => {
       const lab = createLab(name, { ringLines: 600, hasKernelTail });
       let seen = new Set<string>();
       const listErrors = (lines: readonly string[]) => lines.flatMap((line) => /fault \d+/.exec(line) ?? []);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { getPaintIntervalMs, type PaintConditions } from '../../source/terminal/paint-throttle.ts';
 
@@ -26,7 +26,7 @@ describe('the minimum interval between paints', () => {
     expect(getPaintIntervalMs({ ...atRest, ...moment })).toBe(expected);
   });
 
-  it('never exceeds 5 s at 0.2 fps or more, and never shrinks as the terminal gets slower', () => {
+  it('never exceeds 5 s at 0.2 fps or more, and never shrinks as the terminal gets slower', async () => {
     const moment = fc.record({
       sinceKeyMs: fc.nat(10_000),
       isUserActive: fc.boolean(),
@@ -34,7 +34,7 @@ describe('the minimum interval between paints', () => {
       framesPerSecond: fc.double({ min: 0.2, max: 30, noNaN: true }),
       lateMs: fc.nat(100_000),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(moment, fc.nat(1000), (one, more) => {
         expect(getPaintIntervalMs(one)).toBeLessThanOrEqual(5000);
         expect(getPaintIntervalMs({ ...one, lateMs: one.lateMs + more })).toBeGreaterThanOrEqual(

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sanitizeLine, sanitizeText } from '../../source/text/sanitize.ts';
 
@@ -101,8 +101,8 @@ describe('sanitizeLine', () => {
     expect(sanitizeLine('a \u200b \x1b[31m b')).toBe('a b');
   });
 
-  it('removes all control, bidi and zero-width characters, and is idempotent', () => {
-    fc.assert(
+  it('removes all control, bidi and zero-width characters, and is idempotent', async () => {
+    await fc.assert(
       fc.property(hostile, (text) => {
         const clean = sanitizeLine(text);
         expect(clean).not.toMatch(forbidden);
@@ -134,8 +134,8 @@ describe('sanitizeText', () => {
     expect(sanitizeText('a\tb\n节点\tb\n12345678\tb\n\tb')).toBe('a       b\n节点    b\n12345678        b\n        b');
   });
 
-  it('keeps no control characters except line feeds, and is idempotent', () => {
-    fc.assert(
+  it('keeps no control characters except line feeds, and is idempotent', async () => {
+    await fc.assert(
       fc.property(hostile, (text) => {
         const clean = sanitizeText(text);
         expect(clean.replaceAll('\n', '')).not.toMatch(forbidden);

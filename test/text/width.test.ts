@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sanitizeLine } from '../../source/text/sanitize.ts';
 import {
@@ -52,8 +52,8 @@ describe('truncateMiddle', () => {
     expect(truncateMiddle(text, width)).toBe(clipped);
   });
 
-  it('never exceeds the given width', () => {
-    fc.assert(
+  it('never exceeds the given width', async () => {
+    await fc.assert(
       fc.property(cleanText, columns, (text, width) => {
         expect(displayWidth(truncateMiddle(text, width))).toBeLessThanOrEqual(width);
       }),
@@ -66,8 +66,8 @@ describe('splitGraphemes', () => {
     expect(splitGraphemes('ae\u0301🇩🇪👨‍👩‍👧b')).toEqual(['a', 'e\u0301', '🇩🇪', '👨‍👩‍👧', 'b']);
   });
 
-  it('returns pieces that join back into the original text', () => {
-    fc.assert(
+  it('returns pieces that join back into the original text', async () => {
+    await fc.assert(
       fc.property(cleanText, (text) => {
         expect(splitGraphemes(text).join('')).toBe(text);
       }),
@@ -98,8 +98,8 @@ describe('truncate', () => {
     expect(truncate(text, width)).toBe(clipped);
   });
 
-  it('never exceeds the given width, and leaves text that fits unchanged', () => {
-    fc.assert(
+  it('never exceeds the given width, and leaves text that fits unchanged', async () => {
+    await fc.assert(
       fc.property(cleanText, columns, (text, width) => {
         const clipped = truncate(text, width);
         expect(displayWidth(clipped)).toBeLessThanOrEqual(width);
@@ -108,8 +108,8 @@ describe('truncate', () => {
     );
   });
 
-  it('keeps the longest prefix of whole graphemes that fits', () => {
-    fc.assert(
+  it('keeps the longest prefix of whole graphemes that fits', async () => {
+    await fc.assert(
       fc.property(cleanText, fc.integer({ min: 1, max: 40 }), (text, width) => {
         fc.pre(displayWidth(text) > width);
         const kept = splitGraphemes(truncate(text, width).slice(0, -1));
@@ -146,8 +146,8 @@ describe('fitToWidth', () => {
     expect(fitToWidth(text, width, align)).toBe(fitted);
   });
 
-  it('is exactly as wide as asked', () => {
-    fc.assert(
+  it('is exactly as wide as asked', async () => {
+    await fc.assert(
       fc.property(cleanText, columns, fc.constantFrom('left', 'right'), (text, width, align) => {
         expect(displayWidth(fitToWidth(text, width, align))).toBe(width);
       }),
@@ -181,8 +181,8 @@ describe('sliceColumns', () => {
     expect(sliced(text, start, width)).toBe(slice);
   });
 
-  it('is never wider than asked, and never cuts a character', () => {
-    fc.assert(
+  it('is never wider than asked, and never cuts a character', async () => {
+    await fc.assert(
       fc.property(cleanText, columns, fc.integer({ min: 1, max: 40 }), (text, start, width) => {
         const { from, to, halfBefore } = sliceColumns(text, start, width);
         expect(displayWidth(sliced(text, start, width))).toBeLessThanOrEqual(Math.max(width, halfBefore));
@@ -194,8 +194,8 @@ describe('sliceColumns', () => {
     );
   });
 
-  it('returns adjacent slices that join into the original, for single-column characters', () => {
-    fc.assert(
+  it('returns adjacent slices that join into the original, for single-column characters', async () => {
+    await fc.assert(
       fc.property(
         fc.string({ unit: fc.constantFrom('a', 'é', 'e\u0301', ' ') }),
         fc.integer({ min: 1, max: 9 }),

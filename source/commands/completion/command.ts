@@ -5,8 +5,7 @@ const supportedShells = ['bash', 'zsh', 'fish'] as const;
 
 /** Requests either a shell's completion script, or completions for a line whose last word is incomplete. */
 export type CompletionRequest =
-  | { readonly shell: (typeof supportedShells)[number] }
-  | { readonly line: readonly string[] };
+  { readonly shell: (typeof supportedShells)[number] } | { readonly line: readonly string[] };
 
 export const completionCommand: AnyCommand = defineCommand({
   name: 'completion',

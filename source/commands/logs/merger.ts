@@ -94,7 +94,7 @@ function listMatchingLines(
     if (since === null || (chunk.times[line] ?? since) >= since) lines.push(chunk.first + line);
   });
   const count = lines.length;
-  for (let line = chunk.levels.indexOf(markLevelCode, from); line >= 0 && line < to; ) {
+  for (let line = chunk.levels.indexOf(markLevelCode, from); line >= 0 && line < to;) {
     lines.push(chunk.first + line);
     line = chunk.levels.indexOf(markLevelCode, line + 1);
   }

@@ -269,7 +269,7 @@ async function openOtherContext({ others, settings }: ClusterSetup, context: str
 /** Shows one cluster at a time until the user quits. Each is shut down fully before the next is opened. */
 export async function showClusters(first: ClusterToShow, viewContext: LiveViewContext): Promise<void> {
   const { shutdown, viewTerminal } = viewContext;
-  for (let cluster = first; ; ) {
+  for (let cluster = first; ;) {
     const { setup } = cluster;
     const chosen = Promise.withResolvers<string>();
     const endPart = shutdown.startScope();

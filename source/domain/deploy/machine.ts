@@ -151,8 +151,7 @@ export const listInstallDisks = ({ disks }: BareMachine): readonly DiskView[] =>
 
 /** Identifies a disk. A device path is the last resort, because it may refer to another disk after the next boot. */
 export type DiskIdentifier =
-  | { readonly by: 'serial' | 'wwid'; readonly value: string }
-  | { readonly by: 'path'; readonly value: string };
+  { readonly by: 'serial' | 'wwid'; readonly value: string } | { readonly by: 'path'; readonly value: string };
 
 /** Talos before 1.14 treats a serial number as a glob. */
 const globCharacterPattern = /[*?[\]{}\\!]/;

@@ -78,7 +78,7 @@ export function parseUserRegex(source: string): LineMatcher | SearchProblem {
       test: (line) => (lowerCase && !line.includes('İ') ? lowerCase.test(line.toLowerCase()) : regex.test(line)),
       findAll(line) {
         const ranges = [];
-        for (const matcher = regex.matcher(line); matcher.find(); )
+        for (const matcher = regex.matcher(line); matcher.find();)
           ranges.push({ from: matcher.start(), to: matcher.end() });
         return ranges;
       },

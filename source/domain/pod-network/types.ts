@@ -53,5 +53,4 @@ export interface NetworkPath {
 }
 
 export type PathVerdict =
-  | { readonly kind: 'reached' | 'untested' | 'unknown' }
-  | { readonly kind: 'lost'; readonly pods: readonly string[] };
+  { readonly kind: 'reached' | 'untested' | 'unknown' } | { readonly kind: 'lost'; readonly pods: readonly string[] };

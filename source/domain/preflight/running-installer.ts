@@ -4,8 +4,7 @@
  */
 
 export type InstallerStatus =
-  | { readonly kind: 'running' | 'none' }
-  | { readonly kind: 'unknown'; readonly reason: string };
+  { readonly kind: 'running' | 'none' } | { readonly kind: 'unknown'; readonly reason: string };
 
 export const describeUnknownInstaller = (name: string, reason: string): string =>
   `unknown whether an installer is running on ${name}: ${reason}`;

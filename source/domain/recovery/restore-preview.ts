@@ -40,7 +40,7 @@ export interface RestorePreview {
 export function previewRestore(observation: RestoreObservation, start: RestoreProgress): RestorePreview {
   const questions: RestoreQuestion[] = [];
   const saves: SaveStep[] = [];
-  for (let memory = start; ; ) {
+  for (let memory = start; ;) {
     const step = nextRestoreStep(observation, memory);
     if (step.kind === 'save') {
       saves.push(step);

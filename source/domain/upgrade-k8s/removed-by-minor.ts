@@ -1,9 +1,5 @@
 export type KubernetesComponent =
-  | 'kube-apiserver'
-  | 'kube-controller-manager'
-  | 'kube-scheduler'
-  | 'kube-proxy'
-  | 'kubelet';
+  'kube-apiserver' | 'kube-controller-manager' | 'kube-scheduler' | 'kube-proxy' | 'kubelet';
 
 interface RemovedFeatures {
   /** A component does not start if it is given one of its removed flags. */

@@ -24,8 +24,7 @@ export type ReadyzResult =
 
 /** `unasked` means that `/readyz` gave no information, so only the pod shows the state of the server. */
 export type ApiServerState =
-  | { readonly kind: 'serving' }
-  | { readonly kind: 'down' | 'unasked'; readonly reason: string };
+  { readonly kind: 'serving' } | { readonly kind: 'down' | 'unasked'; readonly reason: string };
 
 /** A restart within this time does not count as recovered, as a server that cannot reach etcd exits after about 20 s. */
 const recentRestartWindowMs = 60_000;

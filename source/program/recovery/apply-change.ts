@@ -47,7 +47,7 @@ export async function confirmAndApplyChange(work: RecoveryContext, request: Acti
     return false;
   }
   let isConfirmed = false;
-  for (let tries = 1; ; ) {
+  for (let tries = 1; ;) {
     const pending = await waitForActionPhase(actions, 'confirming', 'failed');
     if ((!isConfirmed || getActionPhase(pending) === 'failed') && !(await confirmStep(work, pending))) {
       actions.close();

@@ -70,7 +70,7 @@ async function runReplacementStep(
 /** Removes what is left of a dead machine, one confirmed step at a time. */
 export async function replaceMachine(work: RecoveryContext, node: NodeRecord): Promise<RecoveryResult> {
   const { engine, actions, guide } = work;
-  for (let history = emptyReplacementHistory; ; ) {
+  for (let history = emptyReplacementHistory; ;) {
     await engine.kubernetesNodes.read();
     const now = Date.now();
     const step = nextReplacementStep(findNodeRemains(engine.store.getState(), node, actions.plan), history, now);

@@ -65,7 +65,7 @@ async function occupyMachines(
   const addresses = [...demand.keys()];
   const getLoad = (address: string) => [...demands].reduce((sum, one) => sum + (one.get(address) ?? 0), 0);
   try {
-    for (let leftMs = durationMs; leftMs > 0; ) {
+    for (let leftMs = durationMs; leftMs > 0;) {
       const before = call.readActionLog().now;
       if (!(await call.pause(sliceMs))) return false;
       leftMs -= sliceMs / (canLag ? Math.max(1, ...addresses.map(getLoad)) : 1);

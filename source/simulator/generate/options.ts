@@ -20,7 +20,7 @@ export function parseOfflineOptions(
   const state: ParserState = { args: [], values: new Map(), valued, switches };
   const end = argv.indexOf('--');
   const flags = end < 0 ? argv : argv.slice(0, end);
-  for (let at = 0; at < flags.length; ) {
+  for (let at = 0; at < flags.length;) {
     const consumed = consumeArgument(flags, at, state);
     if (typeof consumed === 'string') return { problem: consumed };
     at += consumed;

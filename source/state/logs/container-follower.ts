@@ -8,7 +8,7 @@ const drainSilenceMs = 2500;
 const lastReadDelaysMs = [0, 2000, 10_000];
 
 async function waitForSilence(track: LogTrack, signal: AbortSignal): Promise<void> {
-  for (let before = -1; before !== track.receivedLines && !signal.aborted; ) {
+  for (let before = -1; before !== track.receivedLines && !signal.aborted;) {
     before = track.receivedLines;
     await abortableDelay(drainSilenceMs, signal);
   }

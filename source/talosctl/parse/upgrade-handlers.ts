@@ -87,15 +87,7 @@ export function createClientLineHandlers(state: UpgradeParserState): UpgradeLine
 }
 
 type NodeLineKind =
-  | 'request'
-  | 'phase'
-  | 'sequence'
-  | 'stage'
-  | 'detail'
-  | 'unavailable'
-  | 'going down'
-  | 'ready'
-  | 'post check';
+  'request' | 'phase' | 'sequence' | 'stage' | 'detail' | 'unavailable' | 'going down' | 'ready' | 'post check';
 
 /** Phases not listed here belong to the "stop" step. The names are from machined's "Upgrade" sequence and recordings. */
 const legacyStepsByPhase: Readonly<Record<string, ProgressStepName>> = {

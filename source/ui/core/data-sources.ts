@@ -140,8 +140,7 @@ export interface SupportBundleSource extends DataSource<BundleCollectorState> {
 }
 
 export type FileWriteResult =
-  | { readonly sentences: readonly string[] }
-  | { readonly problem: string; readonly isRefused?: true };
+  { readonly sentences: readonly string[] } | { readonly problem: string; readonly isRefused?: true };
 
 /** Provides the data for the node screen's tabs, which is only read while a tab is visible. */
 export interface TabsSource extends DataSource<TabsState> {

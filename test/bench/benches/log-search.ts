@@ -106,7 +106,7 @@ async function measure(archive: LogArchive, search: Search, path: string): Promi
   const selection = createFilteredSequence(archive, compileLogFilter({ ...read, level: search.level ?? 0 }, null));
   const slices: number[] = [];
   let firstMs = 0;
-  for (let isMore = true; isMore; ) {
+  for (let isMore = true; isMore;) {
     const sliceStartedAt = now();
     isMore = selection.advance(sliceMs, now);
     slices.push(now() - sliceStartedAt);
@@ -127,7 +127,7 @@ async function measure(archive: LogArchive, search: Search, path: string): Promi
 function measureGrouping(name: string, { rings }: LogArchive): readonly Figure[] {
   const table = createPatternTable(rings, compileLogFilter({ include: [], exclude: [], level: 0 }, null));
   const slices: number[] = [];
-  for (let isMore = true; isMore; ) {
+  for (let isMore = true; isMore;) {
     const startedAt = performance.now();
     isMore = table.advance(sliceMs, () => performance.now());
     slices.push(performance.now() - startedAt);

@@ -44,7 +44,7 @@ export function stall(): Promise<readonly Figure[]> {
 }
 
 async function whenStill(terminal: Terminal): Promise<void> {
-  for (let before = -1; before !== terminal.bytes(); ) {
+  for (let before = -1; before !== terminal.bytes();) {
     before = terminal.bytes();
     await delay(500);
   }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
 import {
@@ -144,9 +144,9 @@ function claims(before: ActionState, event: ActionEvent, { state, effects }: Act
   );
 }
 
-it('the action state machine keeps its invariants for any sequence of events', () => {
+it('the action state machine keeps its invariants for any sequence of events', async () => {
   const reached = { over: 0, done: 0, started: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(draws, { minLength: 1, maxLength: 80, size: 'max' }), (sequence) => {
       const seen: Onlooker = { started: new Map(), confirmed: new Map() };
       let { state } = createInitialActionState(plan);

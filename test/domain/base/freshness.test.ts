@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Failure } from '../../../source/domain/base/failure.ts';
 import { forgetAtBoot, type ReadingName, type ReadResult, withResult } from '../../../source/domain/base/freshness.ts';
@@ -28,8 +28,8 @@ const { address } = ryzen;
 const nextBoot = { stage: 'running', ready: true, unmetConditions: [], bootMarker: '2026-11-23T04:59:00Z' } as const;
 const rebooted = homelabNode('ryzen', { machineStatus: nextBoot });
 
-it('keeps the last value through failed reads, and calls it current only if none has failed since', () => {
-  fc.assert(
+it('keeps the last value through failed reads, and calls it current only if none has failed since', async () => {
+  await fc.assert(
     fc.property(results, (all) => {
       const last = all.findLast((one) => 'value' in one || one.problem === timeout);
       expect(getLastValue(readAll(all))).toBe(all.findLast((one) => 'value' in one)?.value ?? null);
@@ -38,8 +38,8 @@ it('keeps the last value through failed reads, and calls it current only if none
   );
 });
 
-it('forgets values and errors at a boot, unless the table says that they outlive it', () => {
-  fc.assert(
+it('forgets values and errors at a boot, unless the table says that they outlive it', async () => {
+  await fc.assert(
     fc.property(names, results, (name, all) => {
       const expected = getReadingTerms(name).outlivesBoot ? readAll(all) : loadingState;
       expect(forgetAtBoot({ [name]: readAll(all) }, getReadingTerms)).toEqual({ [name]: expected });
@@ -47,8 +47,8 @@ it('forgets values and errors at a boot, unless the table says that they outlive
   );
 });
 
-it("keeps a tab's values and errors for exactly one boot", () => {
-  fc.assert(
+it("keeps a tab's values and errors for exactly one boot", async () => {
+  await fc.assert(
     fc.property(results, (all) => {
       const state = all.reduce(
         (known, one, at) => withPartResult(known, address, 'links', one, at),

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { quoteForShell } from '../../../source/domain/base/shell-quote.ts';
 import { cases } from '../../helpers/property-seed.ts';
@@ -16,13 +16,13 @@ it.each([
   expect(quoteForShell(words)).toBe(shown);
 });
 
-it('quoted arguments survive a round trip through sh', () => {
+it('quoted arguments survive a round trip through sh', async () => {
   const hostile = fc.string({
     unit: fc.constantFrom(...'ab\'"\\ $`!*?[]{}()<>|&;#~=%\n\té節'),
     maxLength: 8,
   });
   const any = fc.string({ unit: 'grapheme', maxLength: 8 }).map((word) => word.replaceAll('\0', ''));
-  const words = fc.sample(fc.oneof(hostile, any), { numRuns: cases(1000) });
+  const words = await fc.sample(fc.oneof(hostile, any), { numRuns: cases(1000) });
   const read = execFileSync('/bin/sh', ['-c', `printf '%s\\0' ${quoteForShell(['', ...words])}`]).toString();
   expect(read.split('\0').slice(0, -1)).toEqual(['', ...words]);
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { MachineStatus, NodeRecord, TalosService } from '../../../source/domain/cluster/nodes/node.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
@@ -114,7 +114,7 @@ function isBroken({ has: [fault, second], bootedMs, wasRebooted }: Machine): boo
   return fault === 'off' ? !wasRebooted : (bootedMs !== minute && !wasRebooted) || fault.endsWith('crashes');
 }
 
-it('the doctor never reports better health than the live view, whatever fails', () => {
+it('the doctor never reports better health than the live view, whatever fails', async () => {
   const holds = (...machines: readonly [Machine, Machine, Machine]): void => {
     const all = machines.map((one, at) => ({ ...one, node: nodeOf(names[at] as Name, one) }));
     const cluster = clusterOf(all.map(({ node }) => node));
@@ -139,7 +139,7 @@ it('the doctor never reports better health than the live view, whatever fails', 
     );
     expect(ill).toEqual(expect.arrayContaining(named.map(({ node }) => node.address)));
   };
-  fc.assert(fc.property(machine, machine, machine, holds), { numRuns: cases(300) });
+  await fc.assert(fc.property(machine, machine, machine, holds), { numRuns: cases(300) });
 });
 
 const withRyzen = (facts: FactOverrides, rest: Partial<NodeRecord> = {}) =>

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
 import { findingNames } from '../../../source/domain/cluster/status/finding-kinds.ts';
@@ -310,12 +310,12 @@ describe('unrelated and finished faults hide neither the finding nor its cure', 
     return selectDiagnosis(cluster, viewState).groups.map(({ cause: { name, key, next } }) => ({ name, key, next }));
   };
 
-  it.each(troubles)('%s', (_name, _text, wanted) => {
+  it.each(troubles)('%s', async (_name, _text, wanted) => {
     const [expected] = listCauses(wanted);
     const property = fc.property(bystanderArbitrary, (noise) => {
       expect(listCauses(withBystanders(wanted, noise))).toContainEqual(expected);
     });
-    fc.assert(property, { numRuns: 10 });
+    await fc.assert(property, { numRuns: 10 });
   });
 });
 

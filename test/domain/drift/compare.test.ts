@@ -81,9 +81,9 @@ function leaves(value: Json, path: readonly (string | number)[] = []): readonly 
 describe.each(versions)('a configuration of %s', (version) => {
   const text = recorded(version, 'controlplane.yaml');
 
-  it('compares equal regardless of YAML formatting', () => {
-    fc.assert(
-      fc.property(fc.infiniteStream(fc.double({ min: 0, max: 1, noNaN: true })), (numbers) => {
+  it('compares equal regardless of YAML formatting', async () => {
+    await fc.assert(
+      fc.property(fc.iterator(fc.double({ min: 0, max: 1, noNaN: true }), { minLength: Infinity }), (numbers) => {
         expect(
           reported(
             text,

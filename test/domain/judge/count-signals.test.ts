@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { SignalInput } from '../../../source/domain/judge/count-signals.ts';
 import {
@@ -233,8 +233,8 @@ describe('warnings with any reason that go on', () => {
   const listVerdicts = (signals: TimedSignal[], from: number) =>
     every(45, from, 2000).map((now) => verdictAt(now, signals));
 
-  it('hold the run from their second time, and stop it, on new nodes only', () => {
-    fc.assert(
+  it('hold the run from their second time, and stop it, on new nodes only', async () => {
+    await fc.assert(
       fc.property(anyWarning, (drawn) => {
         const verdicts = listVerdicts([emit(drawn, 'intel')], drawn.start + Math.max(drawn.gap, 10));
         expect(new Set([...verdicts, 'wait'])).toEqual(new Set(['wait', 'stop']));
@@ -243,8 +243,8 @@ describe('warnings with any reason that go on', () => {
     );
   });
 
-  it('never stop it if every node has them, or this one had them before', () => {
-    fc.assert(
+  it('never stop it if every node has them, or this one had them before', async () => {
+    await fc.assert(
       fc.property(anyWarning, fc.boolean(), (drawn, isBefore) => {
         const signals = isBefore
           ? [emit(drawn, 'intel', drawn.start - 1000)]

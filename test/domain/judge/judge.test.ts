@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { PodFate } from '../../../source/domain/forecast/types.ts';
 import { type Clock, decide } from '../../../source/domain/judge/clock.ts';
@@ -273,10 +273,10 @@ describe('with several faults at once', () => {
       world.items.ryzen.push({ kind: 'finding', id: 'disk', source: 'dmesg', problem: 'I/O errors', isFinal: true }),
   ];
 
-  it('adding one never improves the verdict, and any that lasts stops the run', () => {
+  it('adding one never improves the verdict, and any that lasts stops the run', async () => {
     const ranks = (changes: readonly Change[]) =>
       watch(() => changes, 300).map((one) => differenceVerdicts.indexOf(one));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.subarray(all), fc.constantFrom(...all), (faults, added) => {
         const fewer = ranks(faults);
         const more = ranks([...faults, added]);
@@ -286,9 +286,9 @@ describe('with several faults at once', () => {
     );
   });
 
-  it('faults that clear within the patience period never stop the run', () => {
+  it('faults that clear within the patience period never stop the run', async () => {
     const period = fc.record({ change: fc.constantFrom(...healing), from: fc.nat(400), length: fc.nat(299) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(period, { selector: ({ change }) => change }), (periods) => {
         const verdicts = watch(
           (at) => periods.filter(({ from, length }) => at >= from && at < from + length).map(({ change }) => change),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   type LabelRequirement,
@@ -49,8 +49,8 @@ describe('a label selector', () => {
   const someLabels = fc.dictionary(key, value);
   const values = fc.array(value, { minLength: 1 });
 
-  it('treats NotIn and DoesNotExist as the negations of In and Exists', () => {
-    fc.assert(
+  it('treats NotIn and DoesNotExist as the negations of In and Exists', async () => {
+    await fc.assert(
       fc.property(someLabels, key, values, (some, name, list) => {
         const holds = (...words: [string, ...string[]]) =>
           matchesLabelSelector(selector({}, needs(name, ...words)), some);
@@ -60,8 +60,8 @@ describe('a label selector', () => {
     );
   });
 
-  it('treats a label like In with that value, and combines requirements with AND', () => {
-    fc.assert(
+  it('treats a label like In with that value, and combines requirements with AND', async () => {
+    await fc.assert(
       fc.property(someLabels, key, value, someLabels, (some, name, wanted, others) => {
         const byLabel = matchesLabelSelector(selector(Object.fromEntries([[name, wanted]])), some);
         expect(byLabel).toBe(matchesLabelSelector(selector({}, needs(name, 'In', wanted)), some));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createLogArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
 import type { LogLevel } from '../../../source/domain/logs/level.ts';
 import type { LinePosition } from '../../../source/domain/logs/order.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { createKernelLogSource, createServiceLogSource } from '../../../source/domain/logs/source.ts';
@@ -9,8 +9,8 @@ const etcd = createServiceLogSource('10.0.0.1', 'etcd');
 const hourMs = 3_600_000;
 
 describe('archive', () => {
-  it('keeps the newest lines of each log unchanged, within its memory limit', () => {
-    fc.assert(
+  it('keeps the newest lines of each log unchanged, within its memory limit', async () => {
+    await fc.assert(
       fc.property(memoryBytes, steps, (limit, all) => {
         const { archive, given, apply } = createLab(limit);
         for (const step of all) {

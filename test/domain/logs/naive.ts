@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type LogFilter, parseSearch, type SearchPattern } from '../../../source/domain/logs/filter.ts';
 import type { LogLevel } from '../../../source/domain/logs/level.ts';
 import { loadRegexEngine } from '../../../source/domain/logs/regex.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { createFullSequence, type LinePosition } from '../../../source/domain/logs/order.ts';
@@ -9,8 +9,8 @@ import { appendText, createLab, memoryBytes, steps } from './archive-lab.ts';
 const plain = ({ ring, line }: LinePosition): LinePosition => ({ ring, line });
 
 describe('the merged sequence of all lines', () => {
-  it('matches a stable sort by time', () => {
-    fc.assert(
+  it('matches a stable sort by time', async () => {
+    await fc.assert(
       fc.property(memoryBytes, steps, fc.nat(), fc.nat({ max: 30 }), (limit, all, chance, count) => {
         const { archive, apply, kept } = createLab(limit);
         const order = createFullSequence(archive);
@@ -33,8 +33,8 @@ describe('the merged sequence of all lines', () => {
     );
   });
 
-  it('places a dropped line just before the first line left in its log', () => {
-    fc.assert(
+  it('places a dropped line just before the first line left in its log', async () => {
+    await fc.assert(
       fc.property(steps, fc.nat({ max: 3 }), (all, number) => {
         const { archive, apply, kept } = createLab(20_000);
         const order = createFullSequence(archive);

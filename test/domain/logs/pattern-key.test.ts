@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { getPatternKey, splitVariableParts } from '../../../source/domain/logs/pattern-key.ts';
 
@@ -22,7 +22,7 @@ describe('getPatternKey', () => {
     expect(getPatternKey(message)).toBe(key);
   });
 
-  it('loses no text when it splits a message', () => {
-    fc.assert(fc.property(fc.string(), (text) => splitVariableParts(text).join('') === text));
+  it('loses no text when it splits a message', async () => {
+    await fc.assert(fc.property(fc.string(), (text) => splitVariableParts(text).join('') === text));
   });
 });

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { compileLogFilter, compileTextSearch, type SearchPattern } from '../../../source/domain/logs/filter.ts';
@@ -51,9 +51,9 @@ describe('searching the shown text', () => {
     expect(patternOf(typed).mayMatchShown('{"msg":"Started","pid":273}')).toBe(false);
   });
 
-  it('finds any shown part of a recorded line, as text and as a regular expression', () => {
+  it('finds any shown part of a recorded line, as text and as a regular expression', async () => {
     const lines = gunzipSync(readFileSync('test/fixtures/service-logs.txt.gz')).toString().trim().split('\n');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...lines), fc.nat(), fc.integer({ min: 1, max: 40 }), (raw, at, length) => {
         const shown = joinShownText(parseLogLine(raw, 0));
         fc.pre(shown !== '');

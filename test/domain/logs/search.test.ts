@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compileTextSearch, findMatchRanges, matchesSearch, parseSearch } from '../../../source/domain/logs/filter.ts';
 import { cases } from '../../helpers/property-seed.ts';
@@ -22,8 +22,8 @@ function isValidRegex(source: string, flags = ''): boolean {
 }
 
 describe('searches', () => {
-  it('match as the naive way does', () => {
-    fc.assert(
+  it('match as the naive way does', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...typedPatterns), lineText, (typed, line) => {
         const found = findMatchRanges(patternOf(typed), line);
         const has = naivelyHas(typed, line);
@@ -157,10 +157,10 @@ describe('searches', () => {
     ]);
   });
 
-  it('never throw, whatever is typed', () => {
+  it('never throw, whatever is typed', async () => {
     // Without signs of two halves, which JavaScript's own expressions take apart: see above.
     const piece = fc.constantFrom(...'ab(){}[]|*+?.^$\\/-:=!<>,k1920 é'.split(''), '(?', '(?:', '(?<', '[^', '{20}');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 12 }), lineText, (pieces, line) => {
         const source = pieces.join('');
         const pattern = parseSearch(`/${source}/`);
@@ -175,10 +175,10 @@ describe('searches', () => {
     );
   });
 
-  it('match in a class what JavaScript matches', () => {
+  it('match in a class what JavaScript matches', async () => {
     const member = fc.constantFrom(...'az19 !._`~é-^'.split(''), '-', '-', '\\-', '\\d', '\\s', '\\W', '\\\\');
     const line = fc.constantFrom(...'aAmMzZ5 ,-_^\\éÉöÖ'.split(''));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(member, { maxLength: 5 }), line, (members, text) => {
         const source = `[${members.join('')}]`;
         fc.pre(isValidRegex(source));

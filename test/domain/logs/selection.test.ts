@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { compileLogFilter } from '../../../source/domain/logs/filter.ts';
@@ -18,9 +18,9 @@ function stepClock(): () => number {
 }
 
 describe('the filtered sequence', () => {
-  it('contains exactly the matching lines, even if lines are added or dropped during the scan', () => {
+  it('contains exactly the matching lines, even if lines are added or dropped during the scan', async () => {
     const chunks = fc.array(fc.tuple(steps, fc.nat({ max: 3 })), { maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(memoryBytes, steps, chunks, filters, fc.boolean(), (limit, first, then, filter, withMarks) => {
         const { archive, apply, kept } = createLab(limit);
         for (const step of first) apply(step);
@@ -46,9 +46,9 @@ describe('the filtered sequence', () => {
     );
   });
 
-  it("combines matches from a chunk's backward scan with those appended later", () => {
+  it("combines matches from a chunk's backward scan with those appended later", async () => {
     const turn = fc.record({ lines: fc.nat({ max: 2500 }), budget: fc.nat({ max: 2 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(turn, { minLength: 1, maxLength: 5 }), (turns) => {
         const archive = createLogArchive(1e8);
         const ring = archive.open(createServiceLogSource('10.0.0.1', 'etcd'));
@@ -95,8 +95,8 @@ describe('the filtered sequence', () => {
     expect(selection.after(null, 1e6)).toEqual(ordered);
   });
 
-  it('iterates from any position, whether or not that line matches', () => {
-    fc.assert(
+  it('iterates from any position, whether or not that line matches', async () => {
+    await fc.assert(
       fc.property(steps, filters, fc.nat(), (all, filter, chance) => {
         const { archive, apply, kept } = createLab(1e6);
         for (const step of all) apply(step);

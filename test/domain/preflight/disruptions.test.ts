@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   buildDisruptionReport,
@@ -148,8 +148,8 @@ describe('blocked evictions', () => {
     canEvictUnhealthy: fc.boolean(),
   });
 
-  it('never outnumber evictable pods, and require an exhausted or a second budget', () => {
-    fc.assert(
+  it('never outnumber evictable pods, and require an exhausted or a second budget', async () => {
+    await fc.assert(
       fc.property(fc.array(anyPod), fc.array(anyBudget, { maxLength: 4 }), (pods, budgets) => {
         const { evictable, blocked } = report(pods, budgets);
         for (const { name } of nodes) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
 import type { Loaded } from '../../../source/domain/base/loaded.ts';
@@ -139,14 +139,14 @@ function play(world: World, all: readonly Moment[]): readonly string[] {
   });
 }
 
-it('checks everything before a step that cannot be undone, and finishes once the machine is dead', () => {
+it('checks everything before a step that cannot be undone, and finishes once the machine is dead', async () => {
   const worlds = fc.record({
     hasMember: mostly(true, false),
     hasObject: mostly(true, false),
     objectName: fc.constantFrom('m1mac', 'm1mac.lan'),
   });
   const met = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(worlds, fc.array(moments, { maxLength: 12 }), (world, all) => {
       const kinds = play({ ...world }, [...all, calm, calm, calm, calm]);
       for (const kind of kinds.slice(0, all.length)) met.add(kind);

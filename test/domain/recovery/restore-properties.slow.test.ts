@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { nextRestoreStep, updateRestoreProgress } from '../../../source/domain/recovery/next-restore.ts';
 import {
@@ -206,9 +206,9 @@ function play(world: World): readonly string[] {
   return kinds;
 }
 
-it('everything that can be checked is checked before a step that cannot be undone', () => {
+it('everything that can be checked is checked before a step that cannot be undone', async () => {
   const counts = new Map<string, number>();
-  fc.assert(
+  await fc.assert(
     fc.property(worlds, (world) => {
       for (const kind of new Set(play(world))) counts.set(kind, (counts.get(kind) ?? 0) + 1);
     }),

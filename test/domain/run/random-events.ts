@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { pendingDiagnosis } from '../../../source/domain/run/stop/diagnosis.ts';
 import type {
   NodeObservation,

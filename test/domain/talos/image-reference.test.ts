@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   formatImage,
@@ -50,7 +50,7 @@ describe('parseImage', () => {
     expect(parseImage(text)).toBeNull();
   });
 
-  it('round-trips every reference with formatImage', () => {
+  it('round-trips every reference with formatImage', async () => {
     const part = fc.stringMatching(/^[a-z0-9]{1,6}([._-][a-z0-9]{1,4})?$/);
     const some = fc.record({
       registry: fc.constantFrom(null, 'ghcr.io', 'harbor.lan:8443', 'localhost'),
@@ -58,7 +58,7 @@ describe('parseImage', () => {
       tag: fc.option(fc.stringMatching(/^[a-z0-9][A-Za-z0-9._-]{0,12}$/)),
       digest: fc.option(fc.constant(digest)),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(some, ({ path, ...rest }) => {
         // Without a registry, the first part must not look like one.
         fc.pre(rest.registry !== null || !path[0]?.includes('.'));

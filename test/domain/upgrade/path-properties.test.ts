@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { getMinorDistance, getMinorVersion, getNextMinor } from '../../../source/domain/talos/minor-versions.ts';
 import { findRelease } from '../../../source/domain/talos/releases.ts';
@@ -68,7 +68,7 @@ function walk({ talosVersions, kubernetesVersions, target }: Case): void {
 }
 
 describe('every path', () => {
-  it('reaches the target one minor at a time, with Kubernetes always supported by Talos', () => {
-    fc.assert(fc.property(journeys, walk), { numRuns: cases(500) });
+  it('reaches the target one minor at a time, with Kubernetes always supported by Talos', async () => {
+    await fc.assert(fc.property(journeys, walk), { numRuns: cases(500) });
   });
 });

@@ -94,7 +94,7 @@ class RecoveryPlay {
   }
 
   async #awaitWaking(): Promise<void> {
-    for (let leftMs = 1; leftMs > 0; ) {
+    for (let leftMs = 1; leftMs > 0;) {
       leftMs = (this.wakeTimes.at(-1) ?? 0) + paintMs - Date.now();
       if (leftMs > 0) await pass(Math.min(leftMs, maxPassMs));
     }

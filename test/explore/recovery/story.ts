@@ -10,14 +10,7 @@ export type RecoveryJob = 'replace' | 'restore' | Repair;
 
 /** The changes that talos-tui asks about. */
 export type ChangeKind =
-  | 'wipe'
-  | 'restore'
-  | 'restart kubelet'
-  | 'remove member'
-  | 'delete Node'
-  | 'defragment'
-  | 'disarm'
-  | 'hand over';
+  'wipe' | 'restore' | 'restart kubelet' | 'remove member' | 'delete Node' | 'defragment' | 'disarm' | 'hand over';
 
 export type QuestionKind = ChangeKind | 'give up' | 'accept' | 'choose data' | 'add a machine';
 

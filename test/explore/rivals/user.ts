@@ -167,7 +167,7 @@ export class Visit {
 
   async attend(): Promise<void> {
     const endAt = Date.now() + patienceS.session * 1000;
-    for (let isPlanning = true; Date.now() < endAt && !this.#console.terminal.hasEnded(); ) {
+    for (let isPlanning = true; Date.now() < endAt && !this.#console.terminal.hasEnded();) {
       if (this.#direction.isAsleep()) this.#actedAt = Date.now();
       else {
         const page = await this.#look();

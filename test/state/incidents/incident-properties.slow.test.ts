@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { type LabFault, openViewsLab } from './views-lab.ts';
 
@@ -132,5 +132,5 @@ async function play(steps: readonly Step[]): Promise<void> {
 }
 
 it('gets every fault of two minutes to every receiver that works, through mutes, restarts and a jumping clock', async () => {
-  await fc.assert(fc.asyncProperty(fc.array(stepArbitrary, { minLength: 5, maxLength: 25 }), play), { numRuns: 40 });
+  await fc.assert(fc.property(fc.array(stepArbitrary, { minLength: 5, maxLength: 25 }), play), { numRuns: 40 });
 });

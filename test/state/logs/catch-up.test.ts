@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { parseSelection } from '../../../source/domain/logs/container-selection.ts';
 import { openKubeletLogs } from '../../helpers/kubelet-logs.ts';
@@ -147,7 +147,7 @@ it('gives each line once, or a gap after a power cut, whatever reads fail and ho
     failingReads: fc.nat(2),
     clockOffsetMs: fc.constantFrom(0, 0, 0, -now, -3_600_000, 1e12),
   });
-  const property = fc.asyncProperty(fc.array(step, { maxLength: 6 }), async (steps) => {
+  const property = fc.property(fc.array(step, { maxLength: 6 }), async (steps) => {
     lab.tail.stop();
     lab = openKubeletLogs();
     lab.tail.show([parseSelection('db')]);

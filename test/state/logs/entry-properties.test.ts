@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { listEntryLines } from '../../../source/domain/logs/entry.ts';
@@ -136,7 +136,7 @@ function expectWholeEntries(
 
 it('delivers each entry once and whole, or marks a gap where it is missing', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       pieces,
       fc.array(outage, { maxLength: 4 }),
       fc.integer({ min: 1, max: 500 }),
@@ -166,8 +166,8 @@ it('delivers each entry once and whole, or marks a gap where it is missing', asy
   );
 });
 
-it('decodes a file into the lines that were written', () => {
-  fc.assert(
+it('decodes a file into the lines that were written', async () => {
+  await fc.assert(
     fc.property(pieces, (all) => {
       expect(decodeLogFile(Buffer.concat(all.map(toRecord)))).toEqual(listWritten(all).map(({ text }) => text));
     }),

@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { describeQuietLogs, loadHistory } from '../../../source/commands/logs/history.ts';
 import type { LogMergerOptions } from '../../../source/commands/logs/merger.ts';
@@ -75,7 +75,7 @@ describe('a service that is asked for an earlier time', () => {
   it('has each line once, wherever the tail, the buffer and the files begin', async () => {
     const place = fc.integer({ min: 1, max: 25 });
     await fc.assert(
-      fc.asyncProperty(place, place, place, fc.nat(3), fc.nat(40), async (a, b, rotated, unsaved, cutAt) => {
+      fc.property(place, place, place, fc.nat(3), fc.nat(40), async (a, b, rotated, unsaved, cutAt) => {
         const buffer = range(Math.min(a, b), 30);
         buffer[0] = serviceLine(Math.min(a, b)).slice(cutAt);
         const files = { [`${file}.1`]: range(0, rotated), [file]: range(rotated, 30 - unsaved) };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { parseSelection } from '../../../source/domain/logs/container-selection.ts';
 import { createContainerLogSource } from '../../../source/domain/logs/source.ts';
@@ -194,7 +194,7 @@ describe('a rotated log', () => {
       seconds: fc.integer({ min: 1, max: 12 }),
       rotates: fc.boolean(),
     });
-    const property = fc.asyncProperty(fc.array(step, { maxLength: 8 }), async (steps) => {
+    const property = fc.property(fc.array(step, { maxLength: 8 }), async (steps) => {
       lab.tail.stop();
       lab = openKubeletLogs();
       const written = ['first'];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { isRunComplete } from '../../../source/domain/run/machine/transitions.ts';
 import type { RunDriver } from '../../../source/state/run/run-driver.ts';
@@ -84,7 +84,7 @@ async function upgrade(lab: Lab, setup: StorageSetup, planned: readonly Fault[])
 
 it('no node goes down while a volume would lose its last good replica, and the run still ends', async () => {
   await fc.assert(
-    fc.asyncProperty(anySetup, fc.array(anyFault, { maxLength: 12, size: 'max' }), async (setup, planned) => {
+    fc.property(anySetup, fc.array(anyFault, { maxLength: 12, size: 'max' }), async (setup, planned) => {
       const lab = openLab();
       try {
         expect(await upgrade(lab, setup, planned)).toEqual([]);

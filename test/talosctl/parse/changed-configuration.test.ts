@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { toValueChanges, type ValueChange } from '../../../source/domain/apply/differences.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
@@ -136,18 +136,21 @@ const written = (recording: string, { drawn, documents }: FcValue<typeof drafts>
     ...documents,
   ]);
 
-it.each(['v1.13.3', 'v1.14.0-rc.1'])('applied differences are gone, and nothing else has changed (%s)', (version) => {
-  const recording = recorded(version, 'worker.yaml');
-  const selections = fc.array(fc.boolean(), { minLength: 20, maxLength: 20 });
-  const property = fc.property(drafts, drafts, selections, (one, other, isChosen) => {
-    const wanted = written(recording, one);
-    const there = written(recording, other);
-    const all = compare(wanted, there);
-    const applied = all.filter((_, at) => isChosen[at % isChosen.length]);
-    const changed = applyConfigurationChanges(there, toValueChanges(applied, documentsOf(wanted)));
-    // A list is replaced as a whole.
-    const done = new Set(applied.map(fieldOf));
-    expect(compare(wanted, changed)).toEqual(all.filter((difference) => !done.has(fieldOf(difference))));
-  });
-  fc.assert(property, { numRuns: cases(30) });
-});
+it.each(['v1.13.3', 'v1.14.0-rc.1'])(
+  'applied differences are gone, and nothing else has changed (%s)',
+  async (version) => {
+    const recording = recorded(version, 'worker.yaml');
+    const selections = fc.array(fc.boolean(), { minLength: 20, maxLength: 20 });
+    const property = fc.property(drafts, drafts, selections, (one, other, isChosen) => {
+      const wanted = written(recording, one);
+      const there = written(recording, other);
+      const all = compare(wanted, there);
+      const applied = all.filter((_, at) => isChosen[at % isChosen.length]);
+      const changed = applyConfigurationChanges(there, toValueChanges(applied, documentsOf(wanted)));
+      // A list is replaced as a whole.
+      const done = new Set(applied.map(fieldOf));
+      expect(compare(wanted, changed)).toEqual(all.filter((difference) => !done.has(fieldOf(difference))));
+    });
+    await fc.assert(property, { numRuns: cases(30) });
+  },
+);

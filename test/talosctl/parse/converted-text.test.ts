@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { NodeRole } from '../../../source/domain/cluster/nodes/node.ts';
 import { planConversion } from '../../../source/domain/convert/plan.ts';
@@ -176,8 +176,8 @@ describe('any part of a configuration', () => {
   const names = convertibleSubsystems.map(({ name }) => name);
   const comments = (of: string): readonly string[] => (of.match(/# note \d+\./g) ?? []).toSorted();
 
-  it('is converted idempotently, keeping all comments and all other lines', () => {
-    fc.assert(
+  it('is converted idempotently, keeping all comments and all other lines', async () => {
+    await fc.assert(
       fc.property(fc.subarray(names), (only) => {
         const after = converted(text, 'controlplane', only);
         expect(converted(after, 'controlplane', only)).toBe(after);

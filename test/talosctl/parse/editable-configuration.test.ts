@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseConfigDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
 import {
@@ -221,7 +221,7 @@ describe('an unedited configuration', () => {
       lineWidth: fc.constantFrom(0, 20),
       collectionStyle: fc.constantFrom('any' as const, 'flow' as const),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(document, styles, (made, style) => {
         const whole = stringify(made, { ...style, aliasDuplicateObjects: false });
         const before = parseConfigDocuments(whole.replace(/\r\n?/g, '\n'));

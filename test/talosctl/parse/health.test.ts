@@ -32,10 +32,10 @@ describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('health as recorded with %s', (ve
     );
   });
 
-  it('gives the same steps for any chunk size', () => {
+  it('gives the same steps for any chunk size', async () => {
     const text = recorded(version, 'no-quorum');
     const whole = stepsOf(text);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat(text.length)), (cuts) => {
         const places = [0, ...cuts.toSorted((a, b) => a - b), text.length];
         const pieces = places.slice(1).map((end, index) => text.slice(places[index], end));

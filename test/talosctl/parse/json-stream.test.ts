@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseInitialNodeStates, parseJsonStream } from '../../../source/talosctl/parse/json-stream.ts';
 import degraded from '../../fixtures/talosctl/v1.13.3/degraded/get-machinestatus-n-192.168.1.101-192.168.1.102-192.168.1.103-o-json.json' with {
@@ -27,8 +27,8 @@ describe('parseJsonStream', () => {
     expect(parseJsonStream(text)).toEqual({ objects, broken });
   });
 
-  it('round-trips arbitrary objects', () => {
-    fc.assert(
+  it('round-trips arbitrary objects', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.dictionary(fc.string(), fc.jsonValue())), fc.constantFrom(0, 4), (list, indent) => {
         const printed = list.map((object) => JSON.stringify(object, null, indent)).join('\n');
         const expected = list.map((object) => JSON.parse(JSON.stringify(object)));
@@ -37,8 +37,8 @@ describe('parseJsonStream', () => {
     );
   });
 
-  it('never throws, and keeps the complete objects before trailing garbage', () => {
-    fc.assert(
+  it('never throws, and keeps the complete objects before trailing garbage', async () => {
+    await fc.assert(
       fc.property(fc.string(), fc.nat(40), (text, cut) => {
         const whole = '{"whole": true}';
         const { objects } = parseJsonStream(`${whole}${text.slice(0, cut)}`);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseTableCells, parseTalosctlTable } from '../../../source/talosctl/parse/table.ts';
 import { cases } from '../../helpers/property-seed.ts';
@@ -50,7 +50,7 @@ function padTogether(rows: readonly (readonly string[])[]): readonly string[] {
 }
 
 describe('rows that are padded apart from the header', () => {
-  it('read the same in every recorded table, wherever it is split', () => {
+  it('read the same in every recorded table, wherever it is split', async () => {
     const outputs = recordedVersions().flatMap((version) =>
       recordedScenarios(version).flatMap((name) => readRecordings(version, name)),
     );
@@ -69,7 +69,7 @@ describe('rows that are padded apart from the header', () => {
         const lines = [0, ...ends.sort((a, b) => a - b)].flatMap((from, at) => padTogether(all.slice(from, ends[at])));
         expect(parseTableCells(lines.join('\n'), ['NODE'])?.rows).toEqual(rows);
       });
-      fc.assert(property, { numRuns: cases(10), seed: 1 });
+      await fc.assert(property, { numRuns: cases(10), seed: 1 });
     }
   });
 

@@ -491,9 +491,9 @@ describe.each(all.map((one) => ({ ...one, name: nameOf(one) })))('$name', ({ ver
   const command = commandOf(version, recording);
   const text = recording.stderr;
 
-  it('gives the same progress however it is chunked', () => {
+  it('gives the same progress however it is chunked', async () => {
     const whole = atOnce(command, [text]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat(text.length), { maxLength: 40 }), (cuts) => {
         expect(atOnce(command, cutAt(text, cuts))).toEqual(whole);
       }),
@@ -501,8 +501,8 @@ describe.each(all.map((one) => ({ ...one, name: nameOf(one) })))('$name', ({ ver
     );
   });
 
-  it('never reports progress that later output reverts, wherever it is split', () => {
-    fc.assert(
+  it('never reports progress that later output reverts, wherever it is split', async () => {
+    await fc.assert(
       fc.property(fc.nat(text.length), (end) => {
         expectForward(command, [text.slice(0, end), text.slice(end)]);
       }),
@@ -548,8 +548,8 @@ describe('lines in any order, with garbage among them', () => {
     isDrained: fc.boolean(),
   });
 
-  it('never move a step backward', () => {
-    fc.assert(
+  it('never move a step backward', async () => {
+    await fc.assert(
       fc.property(commands, fc.array(line, { maxLength: 60 }), (command, some) => {
         expectForward(command, lines(...some));
       }),

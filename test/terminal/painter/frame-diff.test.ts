@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { diffFrames, type Frame } from '../../../source/terminal/painter/frame-diff.ts';
 import { parsePaintedLine } from '../../../source/terminal/painter/line.ts';
@@ -93,7 +93,7 @@ describe('diffFrames', () => {
         plain.dispose();
       }
     };
-    await fc.assert(fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 8 }), run), { numRuns: cases(60) });
+    await fc.assert(fc.property(fc.array(step, { minLength: 1, maxLength: 8 }), run), { numRuns: cases(60) });
   });
 
   it('keeps columns aligned when the terminal draws a wide character as narrow', async () => {

@@ -43,7 +43,7 @@ const lines: Draw = (output) => {
 };
 
 describe('a frame with cached rows', () => {
-  it('matches Ink’s own output for any content', () => {
+  it('matches Ink’s own output for any content', async () => {
     const text = constantFrom(
       'a',
       'text',
@@ -67,7 +67,7 @@ describe('a frame with cached rows', () => {
     const both = tuple(columns, rows).map(([across, down]) => ({ ...across, ...down }));
     const clip = oneof(columns, rows, both);
     const box = tuple(clip, array(write, { maxLength: 4 }));
-    that(
+    await that(
       property(array(write, { maxLength: 4 }), box, array(box, { maxLength: 2 }), (free, outer, inner) => {
         const writeAll = (output: InkOutput, all: typeof free): void => {
           for (const [x, y, what, how] of all) output.write(x, y, what, { transformers: how });

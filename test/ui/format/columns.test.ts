@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { columnHeadingsLine, layoutNodeColumns, type TableLayoutInput } from '../../../source/ui/format/columns.ts';
 
@@ -30,14 +30,14 @@ describe('columns', () => {
     expect(titles({ columns: 48, urgent: ['uptime'] })).toBe('NODE HEALTH UP');
   });
 
-  it('never exceed the terminal width, and never become fewer as it widens', () => {
+  it('never exceed the terminal width, and never become fewer as it widens', async () => {
     const shapes = fc.record({
       columns: fc.integer({ min: 16, max: 300 }),
       nodes: fc.integer({ min: 0, max: 60 }),
       name: fc.integer({ min: 1, max: 70 }),
       address: fc.integer({ min: 7, max: 39 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(shapes, (shape) => {
         const placed = layoutNodeColumns({ ...shape, urgent: [] });
         expect(placed.reduce((sum, { width }) => sum + width + 2, 2)).toBeLessThanOrEqual(shape.columns);

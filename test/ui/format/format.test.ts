@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { displayWidth, wrapWords } from '../../../source/text/width.ts';
 
@@ -10,8 +10,8 @@ describe('wrapping', () => {
     expect(wrapWords('', 10)).toEqual(['']);
   });
 
-  it('drops only spaces, and never exceeds the width', () => {
-    fc.assert(
+  it('drops only spaces, and never exceeds the width', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.stringMatching(/^[a-z]{1,12}$/)), fc.integer({ min: 2, max: 30 }), (words, columns) => {
         const lines = wrapWords(words.join(' '), columns);
         expect(lines.join('').replaceAll(' ', '')).toBe(words.join(''));

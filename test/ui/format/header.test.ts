@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { displayWidth } from '../../../source/text/width.ts';
@@ -15,9 +15,9 @@ function textOf(state: ClusterState, columns: number): string {
 }
 
 describe('the header', () => {
-  it('shows the three counts from 70 columns on, and never exceeds the width', () => {
+  it('shows the three counts from 70 columns on, and never exceeds the width', async () => {
     const state = fc.constantFrom(...Object.values(states));
-    fc.assert(
+    await fc.assert(
       fc.property(state, fc.integer({ min: 16, max: 220 }), (one, columns) => {
         const placed = fitHeaderParts(selectHeader(one).parts, columns);
         if (columns >= 70) expect(placed.slice(-3).map(({ kind }) => kind)).toEqual(['nodes', 'apps', 'etcd']);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatTimeSince } from '../../../source/domain/base/age.ts';
 import { serviceStateLine } from '../../../source/ui/core/services.ts';
@@ -23,8 +23,8 @@ const needs: ScreenLayoutInput = {
 };
 
 describe('the layout', () => {
-  it('always fills the terminal and keeps the focused pane visible', () => {
-    fc.assert(
+  it('always fills the terminal and keeps the focused pane visible', async () => {
+    await fc.assert(
       fc.property(
         fc.record({
           columns: fc.integer({ min: 1, max: 300 }),

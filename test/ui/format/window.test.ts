@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { getRowsAroundCursor } from '../../../source/ui/format/layout.ts';
 
@@ -18,9 +18,9 @@ describe('the visible range of a list', () => {
     expect(getRowsAroundCursor(heights, cursor, previous, height)).toEqual({ top, end });
   });
 
-  it('always includes the entire cursor row, and never exceeds the height', () => {
+  it('always includes the entire cursor row, and never exceeds the height', async () => {
     const heights = fc.array(fc.constantFrom(1, 2), { minLength: 1, maxLength: 60 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         heights,
         fc.nat(70),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { splitGraphemes } from '../../../source/text/width.ts';
 import type { KeyName } from '../../../source/ui/input/keys.ts';
@@ -105,12 +105,12 @@ describe('pasteIntoField', () => {
   });
 });
 
-it('keeps the cursor within the text for any key sequence', () => {
+it('keeps the cursor within the text for any key sequence', async () => {
   const key = fc.constantFrom<KeyName>(
     ...['left', 'right', 'home', 'end', 'backspace', 'delete', 'ctrl+w', 'alt+d', 'ctrl+u', 'ctrl+k', 'alt+b'],
     ...['a', ' ', '节', '👍', '\u0301', '🇩', '🇪', 'é', '\u1161', '\u11a8', '각'],
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(key, { maxLength: 30 }), (keys) => {
       let state = createTextField('');
       for (const pressed of keys) state = applyKeyToField(state, pressed) as TextFieldState;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sanitizeLine } from '../../../source/text/sanitize.ts';
 import { displayWidth, splitGraphemes } from '../../../source/text/width.ts';
@@ -72,8 +72,8 @@ describe('a truncated line', () => {
     expect(shown(buildTruncatedRow(plain(all), [], shift, width))).toBe(row);
   });
 
-  it('never exceeds its width, and is complete if it fits', () => {
-    fc.assert(
+  it('never exceeds its width, and is complete if it fits', async () => {
+    await fc.assert(
       fc.property(bodies, hitPlaces, fc.nat(80), columns, (body, places, shift, width) => {
         const row = buildTruncatedRow(body, hitsIn(body.text, places), shift, width);
         expect(widthOf(row)).toBeLessThanOrEqual(width);
@@ -107,8 +107,8 @@ describe('a wrapped line', () => {
     expect(buildWrappedRows(plain(''), [], 10, 5)).toHaveLength(1);
   });
 
-  it('keeps all its text, and fits the width', () => {
-    fc.assert(
+  it('keeps all its text, and fits the width', async () => {
+    await fc.assert(
       fc.property(bodies, hitPlaces, columns, (body, places, width) => {
         const rows = buildWrappedRows(body, hitsIn(body.text, places), width, 200);
         expect(rows.map(textOf).join('')).toBe(body.text);
@@ -117,8 +117,8 @@ describe('a wrapped line', () => {
     );
   });
 
-  it('never exceeds the row limit', () => {
-    fc.assert(
+  it('never exceeds the row limit', async () => {
+    await fc.assert(
       fc.property(bodies, columns, fc.integer({ min: 1, max: 4 }), (body, width, max) => {
         const rows = buildWrappedRows(body, [], width, max);
         expect(rows.length).toBeLessThanOrEqual(max);
@@ -144,9 +144,9 @@ describe('a search match', () => {
     expect(shown(buildTruncatedRow(plain('abcdefgh'), [{ from: 2, to: 6 }], 3, 3))).toBe('<sign …><hit e><sign …>');
   });
 
-  it('never splits a grapheme', () => {
+  it('never splits a grapheme', async () => {
     expect(shown(buildTruncatedRow(plain('e\u0301e'), [{ from: 0, to: 1 }], 0, 9))).toBe('<hit e\u0301>e');
-    fc.assert(
+    await fc.assert(
       fc.property(text, hitPlaces, columns, (all, places, width) => {
         for (const row of buildWrappedRows(plain(all), hitsIn(all, places), width, 99)) {
           expect(row.flatMap((piece) => splitGraphemes(piece.text))).toEqual(splitGraphemes(textOf(row)));

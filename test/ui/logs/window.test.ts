@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { createFullSequence, type LinePosition } from '../../../source/domain/logs/order.ts';
@@ -51,8 +51,8 @@ function naiveFill(list: readonly number[], line: number, rows: number): readonl
 }
 
 describe('the lines of a window', () => {
-  it('fill the available rows from the top, clipping the last line if needed', () => {
-    fc.assert(
+  it('fill the available rows from the top, clipping the last line if needed', async () => {
+    await fc.assert(
       fc.property(sizes, ({ heights: list, rows, line }) => {
         const window = fillWindowFromTop(log.order, log.at(line), rows, heightsBy(list));
         const naive = naiveFill(list, line, rows);
@@ -63,8 +63,8 @@ describe('the lines of a window', () => {
     );
   });
 
-  it('start as early as fits when they must end at a given line', () => {
-    fc.assert(
+  it('start as early as fits when they must end at a given line', async () => {
+    await fc.assert(
       fc.property(sizes, ({ heights: list, rows, line }) => {
         const top = findTopLine(log.order, log.at(line), rows, heightsBy(list));
         const first = top ? numberOf(top) : -1;
@@ -92,8 +92,8 @@ describe('the lines of a window', () => {
 });
 
 describe('scrollToCursor', () => {
-  it('makes the cursor line fully visible, scrolling only when needed', () => {
-    fc.assert(
+  it('makes the cursor line fully visible, scrolling only when needed', async () => {
+    await fc.assert(
       fc.property(sizes, fc.boolean(), ({ heights: list, rows, line, cursor }, isUpwards) => {
         const size = { rows, heightOf: heightsBy(list) };
         const before = { top: log.at(line), cursor: log.at(cursor) };
@@ -176,8 +176,8 @@ describe('the window of a followed log', () => {
     expect(places.length).toBeGreaterThanOrEqual(26);
   });
 
-  it('always shows the newest lines without overflowing, whatever their heights', () => {
-    fc.assert(
+  it('always shows the newest lines without overflowing, whatever their heights', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 40 }),
         fc.integer({ min: 4, max: 12 }),

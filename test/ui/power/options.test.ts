@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { PowerTask, ResetTask } from '../../../source/domain/power/types.ts';
 import { listPowerOptions } from '../../../source/ui/power/options.ts';
@@ -45,7 +45,7 @@ it('offers the removal and Kubernetes options when applying a folder, but not an
 
 it.each(Object.entries(defaultTasksByKind))(
   'the options of a %s each have one value, and never form a combination Talos rejects',
-  (_, first) => {
+  async (_, first) => {
     const property = fc.property(presses, (keys) => {
       let task: PowerTask = first;
       for (const key of keys) {
@@ -54,7 +54,7 @@ it.each(Object.entries(defaultTasksByKind))(
         expectSound(task, abilities);
       }
     });
-    fc.assert(property, { numRuns: cases(300) });
+    await fc.assert(property, { numRuns: cases(300) });
   },
 );
 

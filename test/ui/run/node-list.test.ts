@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { NodeMark } from '../../../source/domain/run/overview/overview.ts';
 import { buildRunPage } from '../../../source/domain/run/page/page.ts';
@@ -31,7 +31,7 @@ const anyMark = fc.constantFrom<NodeMark>(
 );
 const anyMarks = fc.array(anyMark, { minLength: 1, maxLength: 20 });
 
-it('fits any nodes into its lines, counts those that it folds, and folds a faulty one last', () => {
+it('fits any nodes into its lines, counts those that it folds, and folds a faulty one last', async () => {
   const lists = fc.property(anyMarks, fc.nat(20), fc.integer({ min: 3, max: 12 }), (marks, turn, space) => {
     const at = turn % marks.length;
     const { height, shown, folded } = listNodes(marks, at, space);
@@ -41,7 +41,7 @@ it('fits any nodes into its lines, counts those that it folds, and folds a fault
     const isFaultFolded = marks.some((mark, index) => mark === 'faulty' && !shown.includes(index));
     if (isFaultFolded) expect(shown.filter((index) => index !== at && marks[index] !== 'faulty')).toEqual([]);
   });
-  fc.assert(lists, { numRuns: cases(1000) });
+  await fc.assert(lists, { numRuns: cases(1000) });
 });
 
 const halfway = (): NodeMark[] => [...Array(10).fill('done'), 'current', ...Array(9).fill('waiting')];

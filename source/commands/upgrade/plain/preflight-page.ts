@@ -147,8 +147,7 @@ async function planWhenSettled(
 const preflightMenuOptions = ['continue', 'refresh', 'override', 'quit', 'back'].map((label) => createOption(label));
 
 type PreflightPageResult =
-  | { readonly next: 'commands' | 'nodes'; readonly choices: UpgradeChoices }
-  | { readonly next: 'quit' };
+  { readonly next: 'commands' | 'nodes'; readonly choices: UpgradeChoices } | { readonly next: 'quit' };
 
 /** Prints check results as they arrive. Returns when the user quits, goes back, or continues without blockers. */
 export async function runPreflightPage(context: PlanningContext, given: UpgradeChoices): Promise<PreflightPageResult> {

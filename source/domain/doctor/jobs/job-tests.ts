@@ -38,8 +38,7 @@ export type JobTarget = { readonly name: string; readonly path: string | null } 
 );
 
 export type JobCallResult =
-  | { readonly kind: 'ok' | 'unknown' }
-  | { readonly kind: 'failed'; readonly error: string; readonly isSilent?: true };
+  { readonly kind: 'ok' | 'unknown' } | { readonly kind: 'failed'; readonly error: string; readonly isSilent?: true };
 
 export interface TestedTarget {
   readonly target: JobTarget;

@@ -29,8 +29,7 @@ import { isEmptied } from '../undo/undo-state.ts';
 
 /** `node` is the Kubernetes name of the next node. `problem` is set if the Kubernetes API cannot be reached. */
 export type StorageReadResult =
-  | { readonly readings: readonly StorageReading[]; readonly node: string }
-  | { readonly problem: string };
+  { readonly readings: readonly StorageReading[]; readonly node: string } | { readonly problem: string };
 
 /** Returns an empty list if the last read failed. */
 export function getFreshStorageReadings({ cluster: { kubernetes } }: PlanInput['survey']): readonly StorageReading[] {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { computeQuorum } from '../../../../source/domain/cluster/etcd/quorum.ts';
 
@@ -21,8 +21,8 @@ describe('etcd quorum', () => {
     expect(computeQuorum(voters, healthy)).toEqual({ needed, held, tolerates });
   });
 
-  it('survives the tolerated number of failures, but not one more', () => {
-    fc.assert(
+  it('survives the tolerated number of failures, but not one more', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 99 }), fc.nat(99), (voters, lost) => {
         const healthy = Math.max(0, voters - lost);
         const { held, tolerates } = computeQuorum(voters, healthy);

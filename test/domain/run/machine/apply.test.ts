@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ApplyMethod } from '../../../../source/domain/apply/change.ts';
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
@@ -268,7 +268,7 @@ function holdAll(previous: RunState, event: RunEvent, { state, effects }: Return
   hold(describeRunPhase(state) !== '', 'words for where it stands');
 }
 
-it('no event sequence leaves a node in an undefined state or starts an unconfirmed command', () => {
+it('no event sequence leaves a node in an undefined state or starts an unconfirmed command', async () => {
   const reached = new Set<string>();
   const plan = applyPlan();
   const property = fc.property(draws, (sequence) => {
@@ -285,7 +285,7 @@ it('no event sequence leaves a node in an undefined state or starts an unconfirm
     }
     expect(replayRun(plan, past)).toEqual(state);
   });
-  fc.assert(property, { numRuns: cases(1000) });
+  await fc.assert(property, { numRuns: cases(1000) });
   for (const what of [
     ...['start apply', 'start keep', 'start reboot', 'on trial', 'on trial, without an end'],
     ...['reverted', 'staged', 'configured', 'not as planned', 'untouched', 'not well'],

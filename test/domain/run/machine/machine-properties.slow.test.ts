@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import { advanceRun, initRunState } from '../../../../source/domain/run/machine/state-machine.ts';
@@ -294,14 +294,14 @@ function follow(plan: RunPlan, sequence: readonly Draw[], tally: Tally): void {
 }
 
 describe('any sequence of events', () => {
-  it("preserves the run's invariants at every step, including after a resume", () => {
+  it("preserves the run's invariants at every step, including after a resume", async () => {
     const reached = new Map<string, number>();
     const tally: Tally = (what) => reached.set(what, count(reached, what) + 1);
     const runs = fc.property(plans, draws, (plan, sequence) => follow(plan, sequence, tally));
-    fc.assert(runs, { numRuns: cases(6000) });
+    await fc.assert(runs, { numRuns: cases(6000) });
     // A rollback is rare, so some seeds need more runs to reach enough of them.
     for (let round = 0; round < 20 && count(reached, 'start rollback') <= 10; round++) {
-      fc.assert(runs, { numRuns: 2000, seed: randomFor(round) });
+      await fc.assert(runs, { numRuns: 2000, seed: randomFor(round) });
     }
     const phases = ['preparing', 'checking', 'confirming', 'working', 'between', 'paused', 'failed', 'ended'];
     const conditions = ['untouched', 'installed, not rebooted', 'perhaps installed', 'left cordoned', 'on its way'];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { PowerTask } from '../../../../source/domain/power/types.ts';
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
@@ -54,8 +54,8 @@ function holdAll(previous: RunState, event: RunEvent, now: ReturnType<typeof adv
   });
 }
 
-it('no event sequence starts two commands at once, or an unconfirmed one', () => {
-  fc.assert(
+it('no event sequence starts two commands at once, or an unconfirmed one', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(...plans), draws, (plan, events) => {
       let now = initRunState(plan);
       const past: RunEvent[] = [];

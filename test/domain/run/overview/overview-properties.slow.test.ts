@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { advanceRun, initRunState } from '../../../../source/domain/run/machine/state-machine.ts';
 import type { RunOverview } from '../../../../source/domain/run/overview/overview.ts';
@@ -49,7 +49,7 @@ const inSteps = [nodesOfLab[0], nodesOfLab[1], nodesOfLab[0], nodesOfLab[2]].fla
 const plans = fc.constantFrom(nodesOfLab, nodesOfLab, inSteps).map((nodes) => runPlan({ nodes }));
 const silentNodes = fc.constantFrom(undefined, ...nodesOfLab.map(({ address }) => address));
 
-it('after any events, the marks are about their nodes, and a stop has a cause and one recommendation', () => {
+it('after any events, the marks are about their nodes, and a stop has a cause and one recommendation', async () => {
   const reached = new Set<string>();
   const runs = fc.property(plans, draws, silentNodes, (plan, sequence, silent) => {
     const nodeProblems = new Map(silent ? [[silent, 'not responding']] : []);
@@ -66,7 +66,7 @@ it('after any events, the marks are about their nodes, and a stop has a cause an
       for (const { choice, isRecommended } of overview.offers) if (isRecommended) reached.add(choice);
     }
   });
-  fc.assert(runs, { numRuns: cases(5000) });
+  await fc.assert(runs, { numRuns: cases(5000) });
   const wanted = ['done', 'faulty', 'skipped', 'move back', 'rollback', 'reboot', 'retry', 'watch'];
   expect(wanted.filter((one) => !reached.has(one))).toEqual([]);
 }, 120_000);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { getLastValue, loadingState } from '../../../../source/domain/base/loaded.ts';
 import { summarizeEtcd } from '../../../../source/domain/cluster/etcd/etcd.ts';
@@ -116,9 +116,9 @@ describe('quorum', () => {
     });
   });
 
-  it('passes together with the etcd check only for three or more members, all healthy', () => {
+  it('passes together with the etcd check only for three or more members, all healthy', async () => {
     const fault = fc.constantFrom('none', 'none', 'none', 'lost', 'learner');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fault, { minLength: 1, maxLength: 7 }), (faults) => {
         const nodes = controlPlanes(faults.length).map((node, index) => {
           const status = getLastValue(node.facts.etcdStatus);

@@ -74,11 +74,7 @@ export const failing = (more: Partial<NodeFailure> & { endpointFailure?: { certa
   Object.assign(new Error('timed out'), { kind: 'timeout', hint: null, connection: true, isFromNode: false }, more);
 
 type Response =
-  | ((address: string, via: RequestOptions, nodes: readonly string[]) => unknown)
-  | object
-  | string
-  | boolean
-  | null;
+  ((address: string, via: RequestOptions, nodes: readonly string[]) => unknown) | object | string | boolean | null;
 
 /** Responds with what is in `responses` under the name of the reading, and else with `getUsual`. */
 function createClient(getUsual: (name: string, address: string) => unknown) {
