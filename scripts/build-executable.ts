@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, mkdirSync, mkdtempDisposableSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
@@ -10,9 +10,8 @@ import { join, resolve } from 'node:path';
  * `--this-node FILE` takes the Node that runs this instead, so that a test downloads nothing.
  */
 
-/** Node 24 has long-term support. Later ones need libatomic, which Debian and Ubuntu do not install by default. */
-const nodeVersion = '24.23.0';
-const postject = resolve('node_modules/.bin/postject');
+/** The newest release that npm has for every platform. */
+const nodeVersion = '26.15.0';
 const thisPlatform = `${process.platform}-${process.arch}`;
 
 interface Runtime {
@@ -47,52 +46,42 @@ function strip(program: string): void {
   console.error('The executable is larger than necessary, because llvm-strip is not installed.');
 }
 
-/** What Node puts into the executable, made by the same version for every platform. */
-function makeBlob(node: string, folder: string): string {
+/** `maker` runs here, and must have the version of `runtime`, which may be for another platform. */
+function addBundle(maker: string, runtime: string, output: string): void {
   const files = readdirSync('dist').filter((name) => /\.(js|txt)$/.test(name));
   const config = {
     // Relative, because the executable keeps this path.
     main: 'executable-main.cjs',
-    output: join(folder, 'blob'),
+    executable: runtime,
+    output,
     disableExperimentalSEAWarning: true,
     // NODE_OPTIONS is for the machine's own Node.
     execArgvExtension: 'none',
     assets: Object.fromEntries(files.map((name) => [name, resolve('dist', name)])),
   };
-  writeFileSync(join(folder, 'config.json'), JSON.stringify(config));
-  execFileSync(node, ['--experimental-sea-config', join(folder, 'config.json')], {
-    cwd: 'scripts',
-    stdio: 'ignore',
-  });
-  return config.output;
+  writeFileSync(`${output}.json`, JSON.stringify(config));
+  execFileSync(maker, ['--build-sea', `${output}.json`], { cwd: 'scripts', stdio: 'pipe' });
 }
 
 /** @param node - null: npm gets it */
 function buildExecutable(platform: string, output: string, node: Runtime | null): void {
-  const folder = mkdtempSync(join(tmpdir(), 'talos-tui-executable-'));
-  try {
-    const maker = node ?? downloadNode(thisPlatform, folder);
-    const runtime = platform === thisPlatform ? maker : downloadNode(platform, folder);
-    if (runtime.licence) copyFileSync(runtime.licence, 'dist/LICENSE-node.txt');
-    const blob = makeBlob(maker.program, folder);
-    const executable = join(folder, 'talos-tui');
-    copyFileSync(runtime.program, executable);
-    chmodSync(executable, 0o755);
-    const isForMac = platform.startsWith('darwin');
-    if (isForMac) execFileSync('codesign', ['--remove-signature', executable]);
-    else strip(executable);
-    const fuse = ['--sentinel-fuse', 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2'];
-    const segment = isForMac ? ['--macho-segment-name', 'NODE_SEA'] : [];
-    execFileSync(postject, [executable, 'NODE_SEA_BLOB', blob, ...fuse, ...segment], { stdio: 'ignore' });
-    // macOS starts only signed programs. This signature needs no account.
-    if (isForMac) execFileSync('codesign', ['--sign', '-', executable]);
-    // The old one may be running: it keeps its file.
-    rmSync(output, { force: true });
-    copyFileSync(executable, output);
-    console.log(output);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'talos-tui-executable-'));
+  const maker = node ?? downloadNode(thisPlatform, folder.path);
+  const runtime = platform === thisPlatform ? maker : downloadNode(platform, folder.path);
+  if (runtime.licence) copyFileSync(runtime.licence, 'dist/LICENSE-node.txt');
+  const bareNode = join(folder.path, 'node');
+  copyFileSync(runtime.program, bareNode);
+  chmodSync(bareNode, 0o755);
+  const isForMac = platform.startsWith('darwin');
+  if (!isForMac) strip(bareNode);
+  const executable = join(folder.path, 'talos-tui');
+  addBundle(maker.program, bareNode, executable);
+  // macOS starts only signed programs. This signature needs no account.
+  if (isForMac) execFileSync('codesign', ['--force', '--sign', '-', executable]);
+  // The old one may be running: it keeps its file.
+  rmSync(output, { force: true });
+  copyFileSync(executable, output);
+  console.log(output);
 }
 
 const [first, file = ''] = process.argv.slice(2);

@@ -24,6 +24,9 @@ jobs:
       FILE: dist/talos-tui-${{ matrix.platform }}
     steps:
       - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
       - run: npm ci && npm run build:executable
       - name: Try the executable on the practice cluster
         run: |
@@ -47,6 +50,9 @@ jobs:
       contents: write
     steps:
       - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
       - uses: actions/download-artifact@v8
         with:
           path: ${{ runner.temp }}/executables

@@ -22,6 +22,9 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
       - if: matrix.group == 'processes'
         uses: mamba-org/setup-micromamba@v3
       - name: Allow the network namespace that keeps the tests on loopback
@@ -35,6 +38,9 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
       - run: npm ci
       - run: npm test
       - name: Upgrade the practice cluster in a real terminal

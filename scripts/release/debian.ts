@@ -36,7 +36,7 @@ Architecture: ${architecture}
 Maintainer: the talos-tui authors <talos-tui@localhost>
 Section: admin
 Priority: optional
-Depends: libc6 (>= 2.28), libgcc-s1, libstdc++6 (>= 9)
+Depends: libatomic1, libc6 (>= 2.28), libgcc-s1, libstdc++6 (>= 9)
 Suggests: openssh-client
 Description: ${description}
 `,
