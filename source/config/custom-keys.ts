@@ -31,7 +31,7 @@ function findKeyConflicts(customKeys: CustomKeysByAction): ReadonlyMap<string, R
   const owners = new Map<string, string | null>();
   const found = new Map<string, Set<string | null>>();
   const addConflict = (name: string | null, other: string | null): void => {
-    if (name !== null) found.set(name, (found.get(name) ?? new Set()).add(other));
+    if (name !== null) found.getOrInsertComputed(name, () => new Set()).add(other);
   };
   for (const { name = null, keys, focus } of withCustomKeys(defaultBindings, customKeys)) {
     for (const at of keys.flatMap((key) => focus.map((focusName) => `${focusName} ${key}`))) {

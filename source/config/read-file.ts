@@ -43,17 +43,13 @@ export async function readConfigurationFile(
 
 async function readRegularTextFile(path: string, maxMebibytes: number): Promise<string> {
   // Without O_NONBLOCK, opening a pipe waits until somebody writes to it.
-  const handle = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
-  try {
-    const { size, isFile } = await handle.stat().then((stat) => ({ size: stat.size, isFile: stat.isFile() }));
-    if (!isFile) throw Object.assign(new Error('no file'), { code: 'no-file' });
-    if (size > maxMebibytes * bytesPerMebibyte) throw Object.assign(new Error('too large'), { code: 'too-large' });
-    const decoded = decodeText(await handle.readFile());
-    if ('text' in decoded) return decoded.text;
-    throw Object.assign(new Error(decoded.problem), { code: 'no-text' });
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  const { size, isFile } = await handle.stat().then((stat) => ({ size: stat.size, isFile: stat.isFile() }));
+  if (!isFile) throw Object.assign(new Error('no file'), { code: 'no-file' });
+  if (size > maxMebibytes * bytesPerMebibyte) throw Object.assign(new Error('too large'), { code: 'too-large' });
+  const decoded = decodeText(await handle.readFile());
+  if ('text' in decoded) return decoded.text;
+  throw Object.assign(new Error(decoded.problem), { code: 'no-text' });
 }
 
 function describeReadError(error: NodeJS.ErrnoException, maxMebibytes: number): [string, string] {

@@ -33,8 +33,7 @@ function createTextCache(folder: string) {
     async lines(file: string): Promise<readonly string[]> {
       const relativePath = path.relative(folder, file);
       const bytes = known.has(relativePath) ? null : await readFile(file).catch(() => null);
-      const text = known.get(relativePath) ?? (bytes && isUtf8(bytes) ? bytes.toString() : '');
-      known.set(relativePath, text);
+      const text = known.getOrInsertComputed(relativePath, () => (bytes && isUtf8(bytes) ? bytes.toString() : ''));
       return text.split(lineEndPattern).filter((_, index) => index % 2 === 0);
     },
   };

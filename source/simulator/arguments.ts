@@ -317,7 +317,7 @@ function consumeArgument(argv: readonly string[], at: number, { args, values }: 
   if (name) {
     const value = rest.length > 0 ? rest.join('=') : argv[at + 1];
     if (value === undefined) return formatMissingValue(flag);
-    values.set(name, [...(values.get(name) ?? []), value]);
+    values.getOrInsert(name, []).push(value);
     return rest.length > 0 ? 1 : 2;
   }
   const choice = findSwitchKey(word, argv);

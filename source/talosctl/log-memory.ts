@@ -137,8 +137,7 @@ export function createLogMemory(call: ReadFunction): LogMemory {
       else if (boots.get(node)?.name !== name) boots.set(node, { name });
     },
     async read(name, nodes, via) {
-      const known = knownByLog.get(name) ?? new Map<string, KnownLog>();
-      knownByLog.set(name, known);
+      const known = knownByLog.getOrInsertComputed(name, () => new Map<string, KnownLog>());
       const isFleet = new Set([...known.keys(), ...nodes]).size > maxDetailedNodes;
       const read = { name, terms: getLogTerms(name), known, ringBytes, isFleet, via, waitForTurn };
       // Too little is kept of a fleet's logs for a plan, a run or a report.

@@ -142,9 +142,7 @@ function createTheme(
   };
   return (style) => {
     if (style === '') return style;
-    const result = cache.get(style) ?? replaceStyle(style);
-    cache.set(style, result);
-    return result;
+    return cache.getOrInsertComputed(style, () => replaceStyle(style));
   };
 }
 

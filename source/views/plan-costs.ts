@@ -22,9 +22,7 @@ const forecastsByRequest = new WeakMap<ForecastRequest, readonly Interruption[] 
 
 function getForecast(request: ForecastRequest | undefined): readonly Interruption[] | null {
   if (!request) return null;
-  const forecast = forecastsByRequest.get(request) ?? forecastInterruptions(request);
-  forecastsByRequest.set(request, forecast);
-  return forecast;
+  return forecastsByRequest.getOrInsertComputed(request, () => forecastInterruptions(request));
 }
 
 /** The time of a forecast grows with the pods of the whole cluster. This allows e.g. 50 nodes with 5,000 pods. */
@@ -32,9 +30,7 @@ const maxNodesTimesPods = 250_000;
 const pointsByRequest = new WeakMap<ForecastRequest, number>();
 
 function getPoints(request: ForecastRequest): number {
-  const points = pointsByRequest.get(request) ?? estimateDrainCost(request.placement, request.node).points;
-  pointsByRequest.set(request, points);
-  return points;
+  return pointsByRequest.getOrInsertComputed(request, () => estimateDrainCost(request.placement, request.node).points);
 }
 
 /** In a very large cluster, only the nodes whose drain seems to cost most get a forecast. */

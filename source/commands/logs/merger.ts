@@ -212,8 +212,7 @@ export function createLogMerger(options: LogMergerOptions): LogMerger {
 
   return {
     admit(ring, isGrowing = false) {
-      const cursor = cursors.get(ring) ?? createRingCursor(ring, options);
-      cursors.set(ring, cursor);
+      const cursor = cursors.getOrInsertComputed(ring, () => createRingCursor(ring, options));
       cursor.admit(isGrowing);
     },
     forget(ring) {

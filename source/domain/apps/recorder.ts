@@ -67,8 +67,13 @@ export class AppRecorder {
   }
 
   #open(key: string): WorkloadEntry {
-    const entry = this.#entries.get(key) ?? { pods: new Map(), refusal: null, failures: [], images: [], evictions: [] };
-    this.#entries.set(key, entry);
+    const entry = this.#entries.getOrInsertComputed(key, () => ({
+      pods: new Map(),
+      refusal: null,
+      failures: [],
+      images: [],
+      evictions: [],
+    }));
     this.#changed.add(key);
     return entry;
   }

@@ -22,8 +22,7 @@ export class ServiceIndex {
         before.stillServing?.join() !== service.stillServing?.join()
       );
     });
-    for (const key of changed)
-      this.#servicesByWorkload.set(key, (this.#servicesByWorkload.get(key) ?? new Map()).set(name, service));
+    for (const key of changed) this.#servicesByWorkload.getOrInsertComputed(key, () => new Map()).set(name, service);
     if (workloads.size === 0) this.#workloadsByService.delete(name);
     else this.#workloadsByService.set(name, workloads);
     return [...former, ...changed];

@@ -124,8 +124,7 @@ export class ServiceRecorder {
     // A pod's own Service says no more than the pod does.
     if (service.pods.every((pod) => isNamedAfterPod(name, pod))) return recovered;
     service.emptySince = now;
-    for (const key of service.workloads)
-      this.#emptyByWorkload.set(key, (this.#emptyByWorkload.get(key) ?? new Set()).add(name));
+    for (const key of service.workloads) this.#emptyByWorkload.getOrInsertComputed(key, () => new Set()).add(name);
     return [...recovered, ...service.workloads];
   }
 

@@ -40,10 +40,9 @@ const troubledByRecord = new WeakMap<AppRecord, readonly Application[]>();
 function listReportedApps(sources: AppSources): readonly Application[] {
   const record = getCurrentApps(sources);
   if (!record) return [];
-  const all =
-    troubledByRecord.get(record) ?? [...record.values()].filter((one) => one.isTroubled).sort(compareByTrouble);
-  troubledByRecord.set(record, all);
-  return all;
+  return troubledByRecord.getOrInsertComputed(record, () =>
+    [...record.values()].filter((one) => one.isTroubled).sort(compareByTrouble),
+  );
 }
 
 const isCalm = (app: Application, { kubernetesNodes }: AppSources): boolean =>

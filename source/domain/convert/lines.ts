@@ -51,7 +51,7 @@ function fileLines(files: readonly ConvertedFile[]): readonly ConversionPreviewL
   const filesByText = new Map<string, string[]>();
   for (const file of files) {
     const text = subsystemLines(file).join('\n');
-    if (text !== '') filesByText.set(text, [...(filesByText.get(text) ?? []), file.file]);
+    if (text !== '') filesByText.getOrInsert(text, []).push(file.file);
   }
   return [...filesByText].flatMap(([text, names]) => [
     headingLine(''),

@@ -25,8 +25,7 @@ export function keepChecks(
   run: () => readonly DoctorCheck[],
 ): readonly DoctorCheck[] {
   const { node, getDetail } = diagnosed;
-  const byNode = keptByReadings.get(getDetail) ?? new WeakMap<NodeRecord, KeptChecks>();
-  keptByReadings.set(getDetail, byNode);
+  const byNode = keptByReadings.getOrInsertComputed(getDetail, () => new WeakMap<NodeRecord, KeptChecks>());
   const inputs = [...Object.entries(diagnosed).flat(), ...otherInputs];
   const kept = byNode.get(node);
   if (kept && areSame(kept.inputs, inputs)) return kept.checks;

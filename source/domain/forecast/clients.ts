@@ -17,7 +17,7 @@ function getCallers(placement: Placement): ReadonlyMap<string, ReadonlySet<strin
   const callers = new Map<string, Set<string>>();
   for (const { workload, calledServices = [], isTerminating } of placement.pods) {
     if (isTerminating || workload.kind === 'Job') continue;
-    for (const service of calledServices) callers.set(service, (callers.get(service) ?? new Set()).add(workload.key));
+    for (const service of calledServices) callers.getOrInsertComputed(service, () => new Set()).add(workload.key);
   }
   callersByPlacement.set(placement, callers);
   return callers;

@@ -16,9 +16,9 @@ const limitsByScene = new WeakMap<DrainScene, (pod: PlacementPod) => readonly Pl
 const rules = [listAntiAffinityLimits, listPortLimits, listRoomLimits, listAffinityLimits, listSpreadLimits];
 
 export function listPlacementLimits(scene: DrainScene, pod: PlacementPod): readonly PlacementLimit[] {
-  const list =
-    limitsByScene.get(scene) ?? cacheResults((one: PlacementPod) => rules.flatMap((rule) => rule(scene, one)));
-  limitsByScene.set(scene, list);
+  const list = limitsByScene.getOrInsertComputed(scene, () =>
+    cacheResults((one: PlacementPod) => rules.flatMap((rule) => rule(scene, one))),
+  );
   return list(pod);
 }
 

@@ -159,7 +159,5 @@ export type PlacementLookup = ReturnType<typeof buildLookup>;
 const lookups = new WeakMap<Placement, PlacementLookup>();
 
 export function getPlacementLookup(placement: Placement): PlacementLookup {
-  const lookup = lookups.get(placement) ?? buildLookup(placement);
-  lookups.set(placement, lookup);
-  return lookup;
+  return lookups.getOrInsertComputed(placement, () => buildLookup(placement));
 }

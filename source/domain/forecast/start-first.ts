@@ -28,9 +28,7 @@ const scenesBeforeEvictions = new WeakMap<DrainScene, DrainScene>();
 
 function getSceneBeforeEvictions(scene: DrainScene): DrainScene {
   const gone = () => new Set([...scene.gone].filter(({ node }) => node !== scene.drained));
-  const before = scenesBeforeEvictions.get(scene) ?? { ...scene, gone: gone() };
-  scenesBeforeEvictions.set(scene, before);
-  return before;
+  return scenesBeforeEvictions.getOrInsertComputed(scene, () => ({ ...scene, gone: gone() }));
 }
 
 type StartFirstVerdict = Pick<WorkloadForecast, 'startsFirst' | 'blocker' | 'caveat'>;

@@ -44,9 +44,7 @@ function createEndLookup(periods: readonly Pick<Outage, 'from' | 'to'>[]): (at: 
   const bySecond = new Map<number, number>();
   return (at) => {
     const second = Math.round(at / secondMs);
-    const end = bySecond.get(second) ?? findEnd(periods, second * secondMs);
-    bySecond.set(second, end);
-    return end;
+    return bySecond.getOrInsertComputed(second, () => findEnd(periods, second * secondMs));
   };
 }
 

@@ -18,8 +18,10 @@ export function scanLines(
     if (start < line) scanSingleLines(test, chunk, start, line, report);
     start = line + 1;
     const head = getEntryHead(chunk, line);
-    const matches = matchesByHead.get(head) ?? new Set(matchEntry(test, chunk, listChunkEntry(chunk, line)));
-    matchesByHead.set(head, matches);
+    const matches = matchesByHead.getOrInsertComputed(
+      head,
+      () => new Set(matchEntry(test, chunk, listChunkEntry(chunk, line))),
+    );
     if (matches.has(line)) report(line);
   }
   scanSingleLines(test, chunk, start, to, report);

@@ -1,5 +1,3 @@
-import { escapePattern } from '../base/escape-pattern.ts';
-
 /*
  * Formatting a line costs far more than searching it. The shown text consists of pieces of the raw line, joined by
  * spaces and "=", and of decoded escapes. So the raw line mostly tells that its shown text cannot match.
@@ -19,7 +17,7 @@ const nonQuoteEscapePattern = /\\[^"]/;
 /** A match has all the words of one of the `alternatives`. */
 function buildClues(alternatives: readonly string[], canSpanFields: boolean): SearchClues {
   const words = alternatives.map((text) =>
-    [...(text.match(stableWordPattern) ?? [])].sort((a, b) => b.length - a.length).map(escapePattern),
+    [...(text.match(stableWordPattern) ?? [])].sort((a, b) => b.length - a.length).map(RegExp.escape),
   );
   const patterns = words.map((all) => all.map((word) => new RegExp(word, 'i')));
   return {
@@ -32,9 +30,10 @@ function buildClues(alternatives: readonly string[], canSpanFields: boolean): Se
 
 /** Returns a regex source that also finds the text as JSON writes it: `pid=273` as `pid":273`, and `"` as `\"`. */
 export function toJsonTolerantSource(text: string): string {
-  return escapePattern(text).replace(/="?|"/g, (part) => {
+  return text.replace(/="?|"|[^="]+/g, (part) => {
     if (part === '"') return '\\\\?"';
-    return part === '=' ? '(?:="?|" ?: ?"?)' : '(?:=\\\\?|" ?: ?)"';
+    if (part === '=') return '(?:="?|" ?: ?"?)';
+    return part === '="' ? '(?:=\\\\?|" ?: ?)"' : RegExp.escape(part);
   });
 }
 

@@ -54,8 +54,11 @@ export function createSelectionMatcher(selection: ContainerSelection) {
 
   function matchNode(address: string, listed: readonly ListedContainer[], isMatch: IdMatcher, isLate: boolean) {
     const started = listed.filter(({ isPending }) => !isPending);
-    const node = nodes.get(address) ?? { firstIds: new Set(started.map(({ id }) => id)), isLate, seen: new Map() };
-    nodes.set(address, node);
+    const node = nodes.getOrInsertComputed(address, () => ({
+      firstIds: new Set(started.map(({ id }) => id)),
+      isLate,
+      seen: new Map(),
+    }));
     const { firstIds, seen } = node;
     const matching = started.filter(({ id }) => isMatch(id));
     const current = new Set(pickCurrentContainers(matching).map(({ id }) => id));

@@ -36,9 +36,9 @@ export function createFilteredSequence(
 
   function getHits(ring: LogRing): RingHits {
     const own = test.byAddress?.get(ring.source.address) ?? test;
-    const hits = hitsByRing.get(ring) ?? createRingHits(ring, own, options.withMarks, starts.get(ring) ?? 0);
-    hitsByRing.set(ring, hits);
-    return hits;
+    return hitsByRing.getOrInsertComputed(ring, () =>
+      createRingHits(ring, own, options.withMarks, starts.get(ring) ?? 0),
+    );
   }
 
   function syncRings(): readonly RingHits[] {

@@ -61,9 +61,7 @@ export function getVirtualIps({ nodes }: PlanSurvey): ReadonlySet<string> {
 const hostIndexCache = new WeakMap<PlanInput, HostIndex>();
 
 function getHostIndex(input: PlanInput): HostIndex {
-  const hosts = hostIndexCache.get(input) ?? buildHostIndex(input);
-  hostIndexCache.set(input, hosts);
-  return hosts;
+  return hostIndexCache.getOrInsertComputed(input, () => buildHostIndex(input));
 }
 
 function buildHostIndex({ nodes, survey, memberAddresses }: PlanInput): HostIndex {

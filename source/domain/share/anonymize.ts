@@ -1,4 +1,3 @@
-import { escapePattern } from '../base/escape-pattern.ts';
 import { hasHardwareAddress, isPublicIpv4, isPublicIpv6, parseIpv6Groups } from './addresses.ts';
 import { findPrivateHost, listOwnerNames } from './domains.ts';
 import { findSerialsInNames } from './serial-names.ts';
@@ -31,7 +30,7 @@ const reverseLabels = (name: string): string => name.split('.').reverse().join('
 function replaceAll(text: string, replacements: ReadonlyMap<string, string>, boundary = String.raw`[a-z\d]`): string {
   const values = [...replacements.keys()].sort((a, b) => b.length - a.length);
   if (values.length === 0) return text;
-  const pattern = new RegExp(`(?<!${boundary})(?:${values.map(escapePattern).join('|')})(?!${boundary})`, 'gi');
+  const pattern = new RegExp(`(?<!${boundary})(?:${values.map(RegExp.escape).join('|')})(?!${boundary})`, 'gi');
   return text.replace(pattern, (found) => replacements.get(found.toLowerCase()) ?? found);
 }
 

@@ -1,4 +1,3 @@
-import { escapePattern } from '../base/escape-pattern.ts';
 import { isPlainObject } from '../base/plain-object.ts';
 import { type MachineSetting, placesBySetting } from './setting-table.ts';
 
@@ -65,7 +64,7 @@ export const formatFieldKey = ({ kind, path }: { readonly kind: string; readonly
   `${kind} ${path.filter((step) => typeof step === 'string').join('.')}`;
 
 function toFieldExpression({ kind, path }: SettingPlace): string {
-  return `${kind} ${path.map((key) => (key === '*' ? '.+' : escapePattern(key))).join('\\.')}`.trimEnd();
+  return `${kind} ${path.map((key) => (key === '*' ? '.+' : RegExp.escape(key))).join('\\.')}`.trimEnd();
 }
 
 /** Matches the fields at or below these places, written as "v1alpha1 machine.time.servers" or "TimeSyncConfig ntp". */

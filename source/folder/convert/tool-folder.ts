@@ -160,8 +160,7 @@ export async function readToolFolderSources(
   async function getBase({ role, wanted }: ToolFolderNode): Promise<SourceFile> {
     // If the folder names no Talos version, assume the last one that generates the old configuration form.
     const contract = wanted.talos ?? lastLegacyContract;
-    const base = bases.get(contract) ?? generateBaseSources(contract, null, tools);
-    bases.set(contract, base);
+    const base = bases.getOrInsertComputed(contract, () => generateBaseSources(contract, null, tools));
     return (await base)[role ?? 'controlplane'];
   }
 

@@ -92,8 +92,9 @@ export function createConversionValidator({
     const talosctl = talosctlFor(version);
     const text = stringifyDocuments(documents.map(({ value }) => value));
     const key = `${talosctl.file}\n${text}`;
-    const result = resultsByText.get(key) ?? validateConfiguration(text, null, { talosctl, run, signal });
-    resultsByText.set(key, result);
+    const result = resultsByText.getOrInsertComputed(key, () =>
+      validateConfiguration(text, null, { talosctl, run, signal }),
+    );
     const errors = await result;
     // Line numbers are removed: they refer to a merged text that the user never sees, and shift with each conversion.
     return 'problem' in errors

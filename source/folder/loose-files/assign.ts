@@ -73,7 +73,7 @@ function mergeTargets(parts: readonly PatchNodes[], nodes: readonly RunningNode[
 
 /** Returns the files that a command argument refers to. If several have that name, the one nearest the top wins. */
 function findMatchingPatches(pattern: string, patches: readonly LoosePatch[]): readonly LoosePatch[] {
-  const escaped = pattern.replace(/[^\w*]/g, '\\$&').replace(/\*+/g, '[^/]*');
+  const escaped = pattern.split(/\*+/).map(RegExp.escape).join('[^/]*');
   const suffixPattern = new RegExp(`/${escaped}$`);
   const all = patches.filter((patch) => suffixPattern.test(patch.path.replaceAll(path.sep, '/')));
   return pattern.includes('*') ? all : all.toSorted((a, b) => a.file.length - b.file.length).slice(0, 1);

@@ -144,10 +144,9 @@ export function createOwnerReader(
   let discovery: ReturnType<typeof discoverApiGroups> | undefined;
 
   async function read(key: string, version: string): Promise<OwnerState | null> {
-    const resources =
-      resourcesByApi.get(version) ??
-      readObject(api, getApiPath(version), `the API ${version}`, resourcesSchema).then((list) => list?.resources ?? []);
-    resourcesByApi.set(version, resources);
+    const resources = resourcesByApi.getOrInsertComputed(version, () =>
+      readObject(api, getApiPath(version), `the API ${version}`, resourcesSchema).then((list) => list?.resources ?? []),
+    );
     return readOwnerFrom(api, key, version, await resources);
   }
 

@@ -65,9 +65,7 @@ const cataloguesBySetup = new WeakMap<ReleasesSetup, ReleaseCatalogue>();
 
 /** Merges the built-in, configured and last downloaded releases, once per setup. It makes no request. */
 export function getReleaseCatalogue(setup: ReleasesSetup): ReleaseCatalogue {
-  const releases = cataloguesBySetup.get(setup) ?? createReleaseCatalogue(setup);
-  cataloguesBySetup.set(setup, releases);
-  return releases;
+  return cataloguesBySetup.getOrInsertComputed(setup, () => createReleaseCatalogue(setup));
 }
 
 const refreshIntervalMs = 15 * minuteMs;

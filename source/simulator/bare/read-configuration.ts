@@ -127,7 +127,7 @@ function matchesDiskSelector(disk: AttachedDisk, name: string, value: unknown): 
     wwid: disk.wwid,
     busPath: disk.busPath,
   };
-  const pattern = expected.replaceAll(/[.+?^${}()|[\]\\]/g, '\\$&').replaceAll('*', '.*');
+  const pattern = expected.split('*').map(RegExp.escape).join('.*');
   return new RegExp(`^${pattern}$`).test(attributes[name] ?? '');
 }
 

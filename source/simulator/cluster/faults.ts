@@ -40,7 +40,7 @@ function getFaultIndex(faults: readonly ActiveFault[]): FaultIndex {
   const known = faultIndexCache.get(faults);
   if (known) return known;
   const index = new Map<FaultName, Set<string | null>>();
-  for (const { name, node } of faults) index.set(name, (index.get(name) ?? new Set()).add(node));
+  for (const { name, node } of faults) index.getOrInsertComputed(name, () => new Set()).add(node);
   faultIndexCache.set(faults, index);
   return index;
 }

@@ -59,7 +59,7 @@ function consumeArgument(argv: readonly string[], at: number, state: ParserState
   if (name === null) return 1;
   const value = rest.length > 0 ? rest.join('=') : argv[at + 1];
   if (value === undefined) return `flag needs an argument: ${flag}`;
-  values.set(name, [...(values.get(name) ?? []), value]);
+  values.getOrInsert(name, []).push(value);
   return rest.length > 0 ? 1 : 2;
 }
 

@@ -29,8 +29,7 @@ const clockOffsetByAddress = new Map<string, number>();
 
 /** Returns the time in seconds, offset per machine so that the nodes' loads do not move in step. */
 function getShiftedUptimeSeconds({ address, bootedAt }: LoadInputs, at: number): number {
-  const offset = clockOffsetByAddress.get(address) ?? seededRandom(address, 'load') % 100_000;
-  clockOffsetByAddress.set(address, offset);
+  const offset = clockOffsetByAddress.getOrInsertComputed(address, () => seededRandom(address, 'load') % 100_000);
   return (at - bootedAt) / 1000 + offset;
 }
 

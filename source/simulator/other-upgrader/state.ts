@@ -51,12 +51,10 @@ export function withTuppr(scenario: Scenario, actions: readonly RecordedAction[]
     ...createTuppr(scenario.nodes.map(({ hostname }) => hostname)),
     ...(later && !isInitial && { createdAt: later.at }),
   };
-  const result = scenariosWithTuppr.get(scenario) ?? {
+  return scenariosWithTuppr.getOrInsertComputed(scenario, () => ({
     ...scenario,
     applications: [...(scenario.applications ?? []), tuppr],
-  };
-  scenariosWithTuppr.set(scenario, result);
-  return result;
+  }));
 }
 
 export const listUnreachableNodes = ({ byName }: World, { remaining }: OtherUpgrade): readonly string[] =>

@@ -53,9 +53,7 @@ function createCachingPlanner({
     if (now.some((part, index) => part !== cachedInputs[index])) plansByRequest.clear();
     cachedInputs = now;
     const key = JSON.stringify(request);
-    const plan = plansByRequest.get(key) ?? planAction(request, input());
-    plansByRequest.set(key, plan);
-    return plan;
+    return plansByRequest.getOrInsertComputed(key, () => planAction(request, input()));
   };
 }
 

@@ -62,8 +62,7 @@ export function createLatencyTracker(countNodes: () => number = () => 0): Latenc
     recordResponse: responseTimes.note,
     recordBatch(kind, durationMs, nodes) {
       if (!isGetCall(kind)) {
-        const median = batches.get(kind) ?? createRollingMedian(sampleWindowSize);
-        batches.set(kind, median);
+        const median = batches.getOrInsertComputed(kind, () => createRollingMedian(sampleWindowSize));
         median.note(durationMs);
         return;
       }

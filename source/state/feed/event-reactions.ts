@@ -80,7 +80,7 @@ export function createEventReadScheduler(
       if (at > now) continue;
       waiting.delete(node);
       budgets.set(node, { readAt: now, left: getRemainingReads(node, now) - 1 });
-      for (const fact of facts) due.set(fact, [...(due.get(fact) ?? []), node]);
+      for (const fact of facts) due.getOrInsert(fact, []).push(node);
     }
     return due;
   }

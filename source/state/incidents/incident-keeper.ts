@@ -90,8 +90,7 @@ export class IncidentKeeper {
         this.#lockedSince.delete(receiver);
         return () => releaseQuietly(unlock);
       }
-      const since = this.#lockedSince.get(receiver) ?? performance.now();
-      this.#lockedSince.set(receiver, since);
+      const since = this.#lockedSince.getOrInsertComputed(receiver, () => performance.now());
       if (performance.now() - since < maxLockWaitsMs[receiver === undefined ? 'change' : 'message']) return null;
     } catch {
       // The write then fails too, and says why.

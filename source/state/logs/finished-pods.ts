@@ -52,8 +52,11 @@ export function createFinishedPodFinder(
   }
 
   function completeNode(address: string, containers: readonly ListedContainer[]): readonly ListedContainer[] {
-    const node: NodePods = nodes.get(address) ?? { listed: new Set(), seen: new Set(), folders: null };
-    nodes.set(address, node);
+    const node: NodePods = nodes.getOrInsertComputed(address, () => ({
+      listed: new Set(),
+      seen: new Set(),
+      folders: null,
+    }));
     node.listed = new Set(containers.map(({ id }) => parseContainerId(id).pod));
     for (const { id, isPending } of containers) if (!isPending) node.seen.add(stripContainerHash(id));
     const finished: string[] = [];

@@ -128,9 +128,7 @@ export class GaugeReader {
 
   #getEntry(node: NodeRecord): NodeGaugeState {
     const { address } = node;
-    const entry = this.#entries.get(address) ?? { address, bootMarker: getBootMarker(node), dueAt: {} };
-    this.#entries.set(address, entry);
-    return entry;
+    return this.#entries.getOrInsertComputed(address, () => ({ address, bootMarker: getBootMarker(node), dueAt: {} }));
   }
 
   #dropStaleEntries({ nodes }: ClusterState): void {

@@ -9,15 +9,11 @@ const armorMarkers = { begin: '-----BEGIN AGE ENCRYPTED FILE-----', end: '-----E
 
 /** Detects the format by content, not by name. Returns null if unencrypted. @throws a file system error. */
 export async function detectAgeFormat(file: string): Promise<'binary' | 'armored' | null> {
-  const handle = await open(file, 'r');
-  try {
-    const { buffer, bytesRead } = await handle.read(Buffer.alloc(1024), 0, 1024, 0);
-    const start = buffer.toString('latin1', 0, bytesRead);
-    if (start.startsWith(binaryHeaderLine)) return 'binary';
-    return start.trimStart().startsWith(armorMarkers.begin) ? 'armored' : null;
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(file, 'r');
+  const { buffer, bytesRead } = await handle.read(Buffer.alloc(1024), 0, 1024, 0);
+  const start = buffer.toString('latin1', 0, bytesRead);
+  if (start.startsWith(binaryHeaderLine)) return 'binary';
+  return start.trimStart().startsWith(armorMarkers.begin) ? 'armored' : null;
 }
 
 const linesPerChunk = 4096;

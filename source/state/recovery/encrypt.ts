@@ -31,19 +31,15 @@ const openFileStream = (file: string, signal: AbortSignal): ByteStream =>
 /** The file is written in chunks, because a database can be gigabytes in size. */
 async function writePrivateFile(to: string, chunks: ByteStream, expected: number | null): Promise<RunSnapshot> {
   const hash = createHash('sha256');
-  const file = await open(to, 'wx', 0o600);
-  try {
-    for await (const chunk of chunks as unknown as AsyncIterable<Uint8Array>) {
-      hash.update(chunk);
-      await file.writeFile(chunk);
-    }
-    await file.sync();
-    const { size: bytes } = await file.stat();
-    if (expected !== null && bytes !== expected) throw new Error(`the encrypted file has ${bytes} bytes`);
-    return { path: to, bytes, sha256: hash.digest('hex') };
-  } finally {
-    await file.close();
+  await using file = await open(to, 'wx', 0o600);
+  for await (const chunk of chunks as unknown as AsyncIterable<Uint8Array>) {
+    hash.update(chunk);
+    await file.writeFile(chunk);
   }
+  await file.sync();
+  const { size: bytes } = await file.stat();
+  if (expected !== null && bytes !== expected) throw new Error(`the encrypted file has ${bytes} bytes`);
+  return { path: to, bytes, sha256: hash.digest('hex') };
 }
 
 /**

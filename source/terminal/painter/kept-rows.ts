@@ -122,9 +122,7 @@ export function keepRows(Output: InkOutputClass): void {
     if (cachedWidth !== width || cache.size > maxCachedRows) cache.clear();
     cachedWidth = width;
     const texts = collectRows(this).map(({ key, spans }) => {
-      const text = cache.get(key) ?? renderPlainRow(spans, width) ?? renderWithInk(spans, width);
-      cache.set(key, text);
-      return text;
+      return cache.getOrInsertComputed(key, () => renderPlainRow(spans, width) ?? renderWithInk(spans, width));
     });
     return { output: texts.join('\n'), height: texts.length };
   };

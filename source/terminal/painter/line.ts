@@ -157,8 +157,7 @@ export function isWidthUncertain(glyph: string, width: number): boolean {
 const plainCellCache = new Map<SgrStyle, Map<number, Cell>>();
 
 function addPlainCells(cells: Cell[], text: string, style: SgrStyle, columns: number): void {
-  const cache = plainCellCache.get(style) ?? new Map<number, Cell>();
-  plainCellCache.set(style, cache);
+  const cache = plainCellCache.getOrInsertComputed(style, () => new Map<number, Cell>());
   for (let at = 0; at < text.length && cells.length < columns; at++) {
     let cell = cache.get(text.charCodeAt(at));
     if (!cell) {

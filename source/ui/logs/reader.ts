@@ -79,9 +79,7 @@ function createSequenceIdGetter(): (order: LogSequence) => number {
   const numbers = new WeakMap<LogSequence, number>();
   let last = 0;
   return (order) => {
-    const number = numbers.get(order) ?? ++last;
-    numbers.set(order, number);
-    return number;
+    return numbers.getOrInsertComputed(order, () => ++last);
   };
 }
 

@@ -187,15 +187,12 @@ interface TextVariants {
 const textVariantsCache = new WeakMap<ResourceYaml, Map<boolean, TextVariants>>();
 
 function getTextVariants(resource: ResourceYaml, isAllSecret: boolean): TextVariants {
-  const known = textVariantsCache.get(resource) ?? new Map<boolean, TextVariants>();
-  textVariantsCache.set(resource, known);
+  const known = textVariantsCache.getOrInsertComputed(resource, () => new Map<boolean, TextVariants>());
   const { text, specText } = resource;
-  const shown = known.get(isAllSecret) ?? {
+  return known.getOrInsertComputed(isAllSecret, () => ({
     hidden: maskResourceText(resource, isAllSecret),
     whole: specText === null ? text : appendSpecBlock(getTextBeforeSpec(text), specText),
-  };
-  known.set(isAllSecret, shown);
-  return shown;
+  }));
 }
 
 function getVisibleLines(

@@ -35,8 +35,7 @@ export function rankAddresses(
   { shared, etcdHosts, near }: AddressHints,
 ): readonly string[] {
   if (addresses.length < 2) return addresses;
-  const nearPrefixes = prefixesByHosts.get(near) ?? new Set(near.flatMap(listPrefixes));
-  prefixesByHosts.set(near, nearPrefixes);
+  const nearPrefixes = prefixesByHosts.getOrInsertComputed(near, () => new Set(near.flatMap(listPrefixes)));
   const worth = (address: string): readonly number[] => {
     const host = toCanonicalHost(address);
     return [shared.has(host) ? 0 : 1, countSharedPrefixes(host, nearPrefixes), etcdHosts.has(host) ? 1 : 0];

@@ -24,9 +24,7 @@ export function memoizeByLog<Log extends readonly unknown[], T>(read: (log: Log)
   const empty: readonly unknown[] = [];
   return (log) => {
     const key = log.length === 0 ? empty : log;
-    const value = cache.get(key) ?? read(log);
-    cache.set(key, value);
-    return value;
+    return cache.getOrInsertComputed(key, () => read(log));
   };
 }
 
@@ -39,9 +37,7 @@ export function memoizeByLogAnd<Log extends readonly unknown[], Key, T>(
     // The entry of the empty log is never freed, so it must not collect keys.
     if (log.length === 0) return read(log, key);
     const results = getResults(log);
-    const value = results.get(key) ?? read(log, key);
-    results.set(key, value);
-    return value;
+    return results.getOrInsertComputed(key, () => read(log, key));
   };
 }
 

@@ -141,8 +141,7 @@ function createRecoveryTest(messages: readonly KernelMessage[]): (message: Match
     );
   const byRule = new Map<KernelErrorRule, ReadonlyMap<string, number>>();
   return ({ rule, subject, at }) => {
-    const recoveredAt = byRule.get(rule) ?? findRecoveries(rule);
-    byRule.set(rule, recoveredAt);
+    const recoveredAt = byRule.getOrInsertComputed(rule, () => findRecoveries(rule));
     return at <= (recoveredAt.get(subject) ?? -Infinity);
   };
 }

@@ -1,4 +1,3 @@
-import { escapePattern } from '../../base/escape-pattern.ts';
 import type { ConfigDifference, ConfigDocument, ConfigDocuments, KeyPathSegment } from '../../drift/difference.ts';
 import type { FolderLocation } from '../../drift/drift-state.ts';
 import { listPlaces } from '../../talos/setting-places.ts';
@@ -71,6 +70,6 @@ export const listNamedSettings = memoizeByLog((documents: ConfigDocuments): read
 
 /** Whether the text has the whole name. A flag may have its dashes, and a path may go on. */
 export function mentions(text: string, name: string): boolean {
-  const escaped = escapePattern(name);
+  const escaped = RegExp.escape(name);
   return text.includes(name) && new RegExp(String.raw`(?<![\w.])(?<!\w-)${escaped}(?![\w-]|\.\w)`).test(text);
 }

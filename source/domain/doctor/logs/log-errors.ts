@@ -91,17 +91,15 @@ const isNotRepeatedPanic = ({ text }: LogEntry, index: number, all: readonly Log
 const entryCache = new WeakMap<readonly string[], readonly LogEntry[]>();
 
 function getRelevantEntries(lines: readonly string[], now: number): readonly LogEntry[] {
-  const entries =
-    entryCache.get(lines) ??
+  return entryCache.getOrInsertComputed(lines, () =>
     withoutUsageText(parseLogEntries(lines, now))
       .filter(isNotRepeatedPanic)
       .filter(
         ({ text, weight }) =>
           weight === 'fatal' ||
           !(isHarmlessMessage('service', text) || crashBackOffPattern.test(text) || shutdownMessagePattern.test(text)),
-      );
-  entryCache.set(lines, entries);
-  return entries;
+      ),
+  );
 }
 
 /** A running program's errors count as resolved after this time, unless the problem itself began that long ago. */

@@ -59,7 +59,7 @@ function groupNodesByTalosctl({ survey }: PlanInput, draft: PlanDraft): readonly
   const assignments = new Map<TalosctlProgram, NodePlan[]>();
   for (const node of getUpgradeTargets(draft)) {
     const program = chooseTalosctl(node.from, survey.cluster.programs);
-    assignments.set(program, [...(assignments.get(program) ?? []), node]);
+    assignments.getOrInsert(program, []).push(node);
   }
   return [...assignments].map(([program, nodes]) => ({ program, nodes }));
 }
