@@ -32,17 +32,16 @@ const placedArbitrary = fc.constantFrom(
   ...groups.flatMap((faults, group) => faults.map((fault) => ({ fault, group }))),
 );
 
-const samples = await fc.sample(
-  fc.tuple(
-    fc.uniqueArray(placedArbitrary, { minLength: 2, maxLength: 2, selector: ({ group }) => group }),
-    fc.constantFrom(0, 60, 360),
-  ),
-  {
-    seed: Number(process.env.PAIR_SEED ?? 1),
-    numRuns: Number(process.env.PAIR_COUNT ?? 5),
-    plugins: [fc.unbiased()],
-  },
+const pairArbitrary = fc.tuple(
+  fc.uniqueArray(placedArbitrary, { minLength: 2, maxLength: 2, selector: ({ group }) => group }),
+  fc.constantFrom(0, 60, 360),
 );
+
+const samples = await fc.sample<[{ fault: PlacedFault }[], number]>(pairArbitrary, {
+  seed: Number(process.env.PAIR_SEED ?? 1),
+  numRuns: Number(process.env.PAIR_COUNT ?? 5),
+  plugins: [fc.unbiased()],
+});
 
 const pairs = samples.map(([placed, seconds]) => {
   const [first = expect.unreachable(), second = expect.unreachable()] = placed.map(({ fault }) => fault);

@@ -236,7 +236,7 @@ function runningVersionsText(nodes: readonly NodeRecord[], program: 'Talos' | 'K
         ? [getTalosVersion(node), node.facts.version]
         : [getKubernetesVersion(node), node.facts.kubernetesVersion];
     const version = known ?? (isBeingRead(node, loaded) ? 'loading' : 'unknown');
-    names.getOrInsert(version, []).push(nodeName(node));
+    names.set(version, [...(names.get(version) ?? []), nodeName(node)]);
   }
   const parts = [...names].map(([version, on]) => {
     if (on.length === nodes.length)
