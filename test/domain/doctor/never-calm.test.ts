@@ -115,7 +115,7 @@ function isBroken({ has: [fault, second], bootedMs, wasRebooted }: Machine): boo
 }
 
 it('the doctor never reports better health than the live view, whatever fails', async () => {
-  const holds = (...machines: readonly [Machine, Machine, Machine]): void => {
+  const holds = (machines: readonly Machine[]): void => {
     const all = machines.map((one, at) => ({ ...one, node: nodeOf(names[at] as Name, one) }));
     const cluster = clusterOf(all.map(({ node }) => node));
     const changes = all.flatMap(({ wasRebooted, node }) =>
@@ -139,7 +139,7 @@ it('the doctor never reports better health than the live view, whatever fails', 
     );
     expect(ill).toEqual(expect.arrayContaining(named.map(({ node }) => node.address)));
   };
-  await fc.assert(fc.property(machine, machine, machine, holds), { numRuns: cases(300) });
+  await fc.assert(fc.property(fc.tuple(machine, machine, machine), holds), { numRuns: cases(300) });
 });
 
 const withRyzen = (facts: FactOverrides, rest: Partial<NodeRecord> = {}) =>
