@@ -41,25 +41,21 @@ const socksPort = 1080;
 
 /** Returns a line that runs talosctl from this machine, even if the cluster is behind a jump host. */
 function formatTalosctlCommand([program = '', ...words]: ShellWords, { jump }: TalosctlIdentity): string {
-  const localLine = quoteForShell([program, ...words]);
-  if (!jump) return localLine;
-  // These subcommands read or edit the talosconfig itself.
-  const isConfigCommand = words[0] === 'config' && words[1] !== 'new';
-  if (jump.mode === 'forward') {
-    // The tunnel closes after a minute, or once talosctl has finished with it.
-    const tunnel = quoteForShell(['ssh', '-fD', String(socksPort), ...jump.ssh, 'sleep', '60']);
-    return isConfigCommand ? localLine : `${tunnel}; HTTPS_PROXY=socks5://127.0.0.1:${socksPort} ${localLine}`;
+  if (!jump) return quoteForShell([program, ...words]);
+  if (jump.mode === 'remote' && jump.sentFrom === undefined) {
+    // The remote shell expands "~/" only outside quotes.
+    const remoteLine = program.startsWith('~/')
+      ? `~/${quoteForShell([program.slice(2), ...words])}`
+      : quoteForShell([program, ...words]);
+    return quoteForShell(['ssh', ...jump.ssh, remoteLine]);
   }
-  const { ssh, sentFrom } = jump;
-  // The remote shell expands "~/" only outside quotes.
-  const formatRemote = (args: ShellWords): string =>
-    program.startsWith('~/') ? `~/${quoteForShell([program.slice(2), ...args])}` : quoteForShell([program, ...args]);
-  if (sentFrom === undefined) return quoteForShell(['ssh', ...ssh, formatRemote(words)]);
-  if (isConfigCommand) return quoteForShell(['talosctl', ...words]);
-  // talosctl opens its talosconfig more than once, so it cannot read it from a pipe.
-  const args = words.toSpliced(words.indexOf('--talosconfig'), 2);
-  const script = `f=$(mktemp) && trap "rm $f" EXIT && cat >$f && ${formatRemote(args)} --talosconfig $f`;
-  return `${quoteForShell(['ssh', ...ssh, script])} < ${quoteForShell([sentFrom])}`;
+  // A talosconfig on this machine stays here, because it may hold the keys of other clusters.
+  const localLine = quoteForShell([jump.mode === 'remote' ? 'talosctl' : program, ...words]);
+  // These subcommands read or edit the talosconfig itself.
+  if (words[0] === 'config' && words[1] !== 'new') return localLine;
+  // The tunnel closes after a minute, or once talosctl has finished with it.
+  const tunnel = quoteForShell(['ssh', '-fD', String(socksPort), ...jump.ssh, 'sleep', '60']);
+  return `${tunnel}; HTTPS_PROXY=socks5://127.0.0.1:${socksPort} ${localLine}`;
 }
 
 /** The first word is the program. */

@@ -1,5 +1,4 @@
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
@@ -118,36 +117,13 @@ describe('with a jump host', () => {
     node: '10.0.0.2',
   };
 
-  /** Runs a line with an ssh that runs its command here, and a talosctl that prints its talosconfig and arguments. */
-  function pasted(line: string): readonly string[] {
-    const bin = path.join(home, 'bin');
-    mkdirSync(bin, { recursive: true });
-    const script = (name: string, text: string) =>
-      writeFileSync(path.join(bin, name), `#!/bin/sh\n${text}\n`, { mode: 0o700 });
-    script('ssh', 'shift 3; exec sh -c "$*"');
-    script('talosctl', 'for word; do echo "$word"; done; cat "$word"');
-    writeFileSync(odd, 'the talosconfig');
-    const env = { HOME: home, TMPDIR: home, PATH: `${bin}:${process.env.PATH}` };
-    return execFileSync('sh', ['-c', line], { env, encoding: 'utf8' }).split('\n');
-  }
-
-  it.each(['talosctl', '~/bin/talosctl'])(
-    'a %s command sends the talosconfig again, and deletes the copy afterwards',
-    (program) => {
-      const identity = open({
-        ...sent,
-        context: 'my lab',
-        contextNames: ['my lab', 'work'],
-        talosctlPath: program,
-      });
-      for (const line of [formatPlannedCommand({ ...defragment, program }, identity), talosctlLine('etcd', 'defrag')]) {
-        const printed = pasted(line);
-        expect(printed).toEqual(expect.arrayContaining(['defrag', 'my lab', 'the talosconfig']));
-        expect(existsSync(printed.at(-2) ?? home)).toBe(false);
-        expect(line).not.toContain(copy);
-      }
-    },
-  );
+  it.each(['talosctl', '~/bin/talosctl'])('a command of %s there keeps the talosconfig on this machine', (program) => {
+    const identity = open({ ...sent, jump: { ...sent.jump, sentFrom: '/c/t' }, talosctlPath: program });
+    for (const line of [formatPlannedCommand({ ...defragment, program }, identity), talosctlLine('etcd', 'defrag')]) {
+      expect(line).toMatch(/^ssh -fD 1080 -p 2222 kim@bastion sleep 60; HTTPS_PROXY=\S+ talosctl etcd defrag /);
+      expect(line).toContain('--talosconfig /c/t');
+    }
+  });
 
   it('a talos-tui command includes --jump and the local talosconfig', () => {
     const identity = open({
