@@ -1,3 +1,4 @@
+import { hideCommandArguments } from './command-arguments.ts';
 import { passwordNameSource, secretNameSource } from './secret-names.ts';
 
 /*
@@ -217,11 +218,13 @@ const hideByFormatOrName = (text: string): string =>
   hideNamedValues(secretPatterns.reduce((rest, shape) => rest.replace(shape, `$1${hiddenSecretText}`), text));
 
 /** Whether `hideSecrets` would hide anything but bare base64, which may as well be an ID or a public key. */
-export const hasSecretFormatOrName = (text: string): boolean => hasClue(text) && hideByFormatOrName(text) !== text;
+export const hasSecretFormatOrName = (text: string): boolean =>
+  hideCommandArguments(text) !== text || (hasClue(text) && hideByFormatOrName(text) !== text);
 
-/** Hides passwords, tokens and keys, and is idempotent. Use it only on messages, as an ID can look like a key. */
+/** Hides passwords, tokens, keys and arguments, and is idempotent. Use it only on messages, as an ID can look like a key. */
 export function hideSecrets(line: string): string {
-  const rest = hasClue(line) ? hideByFormatOrName(line) : line;
+  const text = hideCommandArguments(line);
+  const rest = hasClue(text) ? hideByFormatOrName(text) : text;
   if (!base64CluePattern.test(rest)) return rest;
   return rest.replace(base64Pattern, (text) => (isBase64Key(text) ? hiddenSecretText : text));
 }

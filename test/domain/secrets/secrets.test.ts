@@ -8,6 +8,15 @@ const random = 'q7Zk2LpX9vRt4NwB8yHs3JdF6gMc1VaE';
 
 /** Each secret stands between « and ». */
 const withSecrets = [
+  String.raw`Readiness probe failed: command timed out: "mosquitto_sub «-u home -P sunflower -t \"a\"»" timed out after 1s`,
+  'Liveness probe failed: command "sh «-c check sunflower»" timed out',
+  'Readiness probe failed: command timed out: "check «sunflower and the rest is cut off…»',
+  String.raw`{"err":"command timed out: \"check «sunflower»\" timed out after 1s"}`,
+  `Exec lifecycle hook ([sh «-c login sunflower»]) for Container "a" failed - error: command 'sh «-c login sunflower»' exited with 1`,
+  String.raw`"ExecSync cmd from runtime service failed" containerID="09f" cmd=["sh","«-c","test [\"a\"] sunflower»"]`,
+  '{"msg":"ExecSync cmd from runtime service failed","cmd":["check","«sunflower»"],"v":0}',
+  '"ExecSync cmd from runtime service failed" cmd=[/bin/sh «-c [ -f a ] sunflower»]',
+  'ExecSync for "09f" with command [check «sunflower»] and timeout 1 (s)',
   'pull "https://«bob:hunter2»@registry.example/v2/blob?X-Amz-Signature=«ab12»": 403',
   'proxy http://«bob:p@ss/w#rd»@proxy.example:3128 refused',
   'clone https://«hunter»@git.example/a.git',
@@ -98,6 +107,8 @@ const withSecrets = [
 const ordinary = [
   'token expired',
   'pod operator-tskey-rotation-5d78c9869d',
+  'Readiness probe failed: command timed out: "/bin/check" timed out after 1s',
+  'unknown command "get pods" for "kubectl"; cmd=["check"]',
   '+ mkdir -p /var/myApp2 && ssh -p 2222 nas && cp -a backup2027 b && mysql -h db -P 3306 --protocol=tcp',
   'invalid bearer token: expired',
   'invalid token: malformed',
