@@ -1,5 +1,5 @@
 import { listChanges } from './commands.ts';
-import { findApplication, getAnsweredAt, isCordonedByOthers } from './drain.ts';
+import { findApplication, getAnsweredAt } from './drain.ts';
 import { listOurEvictions } from './gate.ts';
 import { canSplitStep, listReboots } from './harm.ts';
 import { getNodeAt, hasHeld, isCalm, isStepCalm, type Moment, type Rules, type StoryRecord } from './record.ts';
@@ -16,7 +16,7 @@ function listBareReboots(record: StoryRecord) {
   return listReboots(record)
     .filter(({ at, node, run }) => {
       const isBare = run?.action === 'reboot' || (run?.action === 'upgrade' && canSplitStep(record.story, node));
-      return isBare && isStepCalm(record, at) && !isCordonedByOthers(record, node.name);
+      return isBare && isStepCalm(record, at);
     })
     .map((reboot) => ({ ...reboot, answeredAt: getAnsweredAt(record, reboot.at) }));
 }

@@ -1,4 +1,4 @@
-import { getLastValue, getLoadError } from '../base/loaded.ts';
+import { getLoadError } from '../base/loaded.ts';
 import { computeQuorum } from '../cluster/etcd/quorum.ts';
 import { getNodeRole, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { findNodeMemberId, getTalosVersion, isKubeletStopped, isOutsideEtcd } from '../cluster/nodes/node-facts.ts';
@@ -113,12 +113,6 @@ export function findDrainBlocker(input: PlanInput, record: NodeGoingDown['record
     return findPermissionBlocker(input, 'kubeconfig') ?? 'the Kubernetes API cannot be reached from here';
   }
   if (isKubeletStopped(record)) return 'its kubelet is not running, so its pods could not be stopped';
-  const own = getLastValue(record.facts.kubernetes);
-  const name = own?.name ?? nodeName(record);
-  const listed = getLastValue(survey.cluster.kubernetes)?.nodes.find((node) => node.name === name);
-  if (own?.cordoned || listed?.cordoned) {
-    return 'it is already cordoned';
-  }
   return isOnlyNode(input, record) ? onlyNodeMessage : null;
 }
 

@@ -15,7 +15,7 @@ import type {
   UpgradePath,
   UpgradePlan,
 } from '../preflight/plan.ts';
-import { isCordoned, planCommandOnNode, planUpgradeCommand, planUpgradeSteps } from '../preflight/planned-commands.ts';
+import { planCommandOnNode, planUpgradeCommand, planUpgradeSteps } from '../preflight/planned-commands.ts';
 import { runChecks } from '../preflight/run-checks.ts';
 import { getNodeSurvey } from '../preflight/survey.ts';
 import { isFullVersion } from '../talos/minor-versions.ts';
@@ -87,11 +87,11 @@ function buildBaseNodePlan({ production }: PlanInput, node: NodeRecord, part: No
 
 const evictedByDrainMode = { talosctl: 'all', node: 'owned', run: 'owned', nobody: 'none' } as const;
 
-/** If pods have failed since the upgrade, a drain would only move them to another suspect. A cordon is the user's. */
+/** If pods have failed since the upgrade, a drain would only move them to another suspect. */
 function shouldDrainForRollback(input: PlanInput, node: NodeRecord): boolean {
   const { kubernetes } = input.survey.cluster;
   const isWanted = input.isRollbackDrained ?? listFailingSinceUpgrade(input).length === 0;
-  if (!isWanted || isCordoned(input, node) || getLoadError(kubernetes) !== null) return false;
+  if (!isWanted || getLoadError(kubernetes) !== null) return false;
   const report = getLastValue(kubernetes);
   // The drain check waits for the report.
   if (report === null) return input.nodes.length > 1;

@@ -1,7 +1,6 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { describeStartFirst } from '../../domain/drain/moves.ts';
 import type { UpgradePlan } from '../../domain/preflight/plan.ts';
-import { talosTuiProgramName } from '../../domain/preflight/planned-commands.ts';
 import { describePlannedSteps, formatStepsAsScript } from '../../domain/run/machine/dialogue.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { listOverriddenFindings } from '../../views/check-text.ts';
@@ -16,9 +15,7 @@ import { describeKubernetesSteps, kubernetesScriptLines } from './kubernetes/pla
 import { getKubernetesPlan, getWizardPlan } from './kubernetes/planned-upgrade.ts';
 import { upgradeTargetText } from './target-page.ts';
 
-/** A plan that upgrades Kubernetes first contains a talos-tui command, which asks before it changes anything. */
-const isKubernetesFirst = ({ steps }: UpgradePlan): boolean =>
-  steps.some(({ commands }) => commands.some(({ program }) => program === talosTuiProgramName));
+const isKubernetesFirst = ({ path }: UpgradePlan): boolean => path.steps[0]?.kind === 'kubernetes';
 
 /** Returns null if the start key simply starts the run. */
 function startKeyHint(screen: Screen): { readonly text: string; readonly tone: Tone } | null {

@@ -163,12 +163,12 @@ describe('a reboot plan', () => {
     expect(check(plan, 'kubernetes').summary).toContain('no other node could take its pods');
   });
 
-  it('drains with any talosctl, unless the node is cordoned', () => {
+  it('drains with any talosctl, also if the node is cordoned', () => {
     expect(planOf(drained, ['10.0.0.2']).nodes[0]?.command?.drainByRun).toBe('all');
     const old = { nodes: controlPlanes(3), cluster: { programs: [talosctl('v1.12.1')] } };
     expect(planOf(drained, ['10.0.0.2'], old).nodes[0]?.command?.drainByRun).toBe('all');
     const cordoned = controlPlanes(3, { kubernetes: { name: 'cp-2', ready: true, cordoned: true } });
-    expect(planOf(drained, ['10.0.0.2'], { nodes: cordoned }).nodes[0]?.command?.drainByRun).toBeUndefined();
+    expect(planOf(drained, ['10.0.0.2'], { nodes: cordoned }).nodes[0]?.command?.drainByRun).toBe('all');
   });
 
   it('warns of pods that cannot run elsewhere only when the node is drained', () => {

@@ -284,7 +284,7 @@ const withKubernetes = (input: PlanInput, kubernetes: Loaded<KubernetesReport>):
 
 it.each([
   ['is ready', {}, true],
-  ['is cordoned', { cordoned: true }, false],
+  ['is cordoned', { cordoned: true }, true],
   ['is not ready', { ready: false }, false],
   ['is not ready, but has volumes', { ready: false, hasVolumes: true as const }, true],
 ])('drains before a rollback as planned, if the node %s', (_, state, isDrained) => {

@@ -326,7 +326,7 @@ describe('a dry run on the practice clusters', () => {
     expect(ended.stdout).not.toContain('reading');
   });
 
-  it('does not drain a node that is already cordoned', async () => {
+  it('does not let talosctl drain a cordoned node', async () => {
     const lab = openLab({ faults: ['cordoned:intel'] });
     const { stdout, exitCode } = await lab.run('upgrade', '--to', '1.13', '--nodes', 'intel', '--dry-run');
     expect(exitCode).toBe(0);

@@ -17,6 +17,13 @@ async function seesScreenOfManual(run: RunDriver, name: ManualScreen): Promise<v
   for (const text of [...titles, ...keys]) await run.sees(text);
 }
 
+async function listCordoned({ lab }: RunDriver): Promise<readonly string[]> {
+  const nodes: { kubernetes: { name: string; cordoned: boolean } }[] = JSON.parse(
+    (await lab.run('--json')).stdout,
+  ).nodes;
+  return nodes.flatMap(({ kubernetes }) => (kubernetes.cordoned ? kubernetes.name : []));
+}
+
 it('the first page goes back after a finished upgrade, and names the version as the cause', async () => {
   const run = await driveRun({ args: ['upgrade', '--to', 'v1.13.3', '--nodes', 'intel'] });
   await run.begin();
@@ -131,6 +138,33 @@ it('a rollback that leaves the kubelet in its restart loop stops as early as the
   await run.choose('x', 'abort');
   await run.sees('intel: kubelet');
   await run.sees(/cause +all \d+ applications work again, but the rollback alone did not/);
+  await run.quit();
+});
+
+it('a downgrade takes over the cordon of a node that was rolled back, and leaves that of the user', async () => {
+  const run = await driveRun({
+    args: ['upgrade', '--to', 'v1.13.3', '--nodes', 'intel,m1mac'],
+    faults: ['upgrade-not-ready-after:m1mac'],
+    config: { upgrade: { patience: 40 } },
+  });
+  await run.begin();
+  await run.confirm('intel');
+  await run.confirm('m1mac');
+  await run.sees(/Z roll back .* recommended/);
+  run.key('Z');
+  await run.confirm('m1mac');
+  await run.sees('The rollback did not help');
+  await run.choose('D', 'go back');
+  await run.sees('↵ see the checks');
+  expect(await listCordoned(run)).toEqual(['m1mac']);
+  run.lab.practice.clearFaults();
+  run.lab.fault('cordoned:ryzen');
+  await pass(90_000);
+  await run.begin();
+  await run.confirm('intel');
+  await run.sees('✔ Complete: 1 node downgraded');
+  await run.sees('read the report');
+  expect(await listCordoned(run)).toEqual(['ryzen']);
   await run.quit();
 });
 

@@ -125,6 +125,7 @@ export function createHandlers(world: World, watches: Set<Watcher>): LabHandlers
       calls.push('listCordons');
       return [];
     },
+    assessEarlierCordons: async () => [],
     listJobs: async () => [],
     listDeletedWorkloads: async () => [],
     expireApps: () => {},

@@ -25,8 +25,7 @@ import { hasNodeToTry } from '../verify/comparison.ts';
 //   new confirmation then names the pods and the data.
 // - If the step is aborted or fails before the reboot, the node is uncordoned. See also own-cordon.ts.
 // - A downgrade's rollback is drained if its plan says so.
-// - A node that the user has cordoned is drained only if Talos would drain it or a pod must be stopped, and keeps
-//   its cordon.
+// - A node that the user has cordoned is drained like any other, because a cordon moves no pod. It keeps its cordon.
 
 type StepCommand = Pick<StepAttempt, 'action' | 'command'>;
 
@@ -136,17 +135,10 @@ function listStoppedPods(run: RunState, report: KubernetesReport, node: string):
   return listAllStoppablePods(report, node).flatMap(({ key, pod }) => (isConfirmed(key) ? pod : []));
 }
 
-function allowsDrain(
-  run: RunState,
-  step: StepCommand,
-  pending: PendingConfirmation,
-  stoppedPods: readonly string[],
-): boolean {
-  // On a retry, the original cordon state counts, because the earlier attempt may have left a cordon.
+/** On a retry, the first attempt's reading counts, because a node that has failed may not see its Node. */
+function isRegistered(run: RunState, pending: PendingConfirmation): boolean {
   const { starts = 0, before } = run.nodes[run.at] ?? {};
-  const { cordoned } = starts > 0 && before ? before : pending.before;
-  // Talos drains a cordoned node too, so its budgets need the same protection.
-  return cordoned === false || (cordoned === true && (isDrainedByTalos(step) || stoppedPods.length > 0));
+  return (starts > 0 && before ? before : pending.before).cordoned !== null;
 }
 
 /** Describes what the user accepts by continuing after a failed drain. */
@@ -183,8 +175,7 @@ export function withDrainFirst(
     ...(hasPulls ? [pullFirstText] : []),
     ...stoppedPods.map(describeStoppedPod),
   ];
-  const isUseful =
-    waits.length > 0 && allowsDrain(run, step, pending, stoppedPods) && isWorthDraining(run, step, report, node);
+  const isUseful = waits.length > 0 && isRegistered(run, pending) && isWorthDraining(run, step, report, node);
   if (!isRequired && !isUseful) return pending;
   // The plan of a reboot already includes these sentences, so duplicates are removed.
   const does = [...new Set([...pending.does, ...waits])];

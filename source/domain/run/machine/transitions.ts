@@ -46,9 +46,9 @@ export const getTaskAt = ({ task, nodes }: Pick<RunPlan, 'task' | 'nodes'>, at: 
 export const getKubeUpgrade = (task: RunTask): KubernetesUpgrade | null =>
   (task.kind === 'apply' && task.upgrade) || null;
 
-/** A node that was already cordoned is not drained: whoever cordoned it has drained it or wants its pods to stay. */
+/** A node that is not registered has no pods. */
 export const shouldDrainForKubelet = ({ plan, nodes, at }: Pick<RunState, 'plan' | 'nodes' | 'at'>): boolean =>
-  shouldDrainForStep(getKubeUpgrade(getTaskAt(plan, at))) && nodes[at]?.before?.cordoned === false;
+  shouldDrainForStep(getKubeUpgrade(getTaskAt(plan, at))) && typeof nodes[at]?.before?.cordoned === 'boolean';
 
 /**
  * Storage is not watched if the run takes the whole cluster down, or for a shutdown from an older journal (no

@@ -30,26 +30,15 @@ import { getUpgradeTargets, type PlanDraft, type UpgradeRule } from './check.ts'
 
 const cordonSubjectText = 'the cordon';
 
-/**
- * A node that drains itself keeps a cordon that it did not set (Client.Uncordon without force and
- * NodeApplyController.ApplyCordoned in Talos). talosctl 1.13 and newer uncordons every node that it drained
- * (docs/dev/talos.md, "Upgrades").
- */
+/** The run never lets talosctl drain a cordoned node, and Talos lifts only its own cordons (docs/dev/talos.md). */
 function buildCordonedTargetWarning(node: NodePlan, input: PlanInput): Finding {
-  const { name, address, command } = node;
-  const mode = getDrainMode(node);
-  const cordonCommand = kubectlLine('cordon', getKubernetesNodeName(input, node));
-
-  if (mode === 'talosctl' && command !== null) {
-    const reason = `${name} is cordoned, but talosctl uncordons every node it drains`;
-    return makeWarning('cordon-removed', reason, `cordon it again afterwards: ${cordonCommand}`, { address });
-  }
-  const why =
-    mode === 'node'
-      ? 'Talos removes only its own cordons, so this one'
-      : `it is ${node.isRollback ? 'not drained' : 'upgraded with --drain=false'}, so its cordon`;
-  const reason = `${name} is cordoned; ${why} stays`;
-  return makeWarning('cordon-stays', reason, `check afterwards; if it is gone: ${cordonCommand}`, { address });
+  const { name, address } = node;
+  const reason =
+    getDrainMode(node) === 'nobody'
+      ? `${name} is cordoned, and stays cordoned`
+      : `${name} is cordoned; it is drained and stays cordoned, so pods that can run only there stay down`;
+  const command = kubectlLine('uncordon', getKubernetesNodeName(input, node));
+  return makeWarning('cordon-stays', reason, `to let pods return: ${command}`, { address });
 }
 
 /** Warns about a cordon that an interrupted run left behind. All other checks treat that node as uncordoned. */

@@ -202,7 +202,8 @@ function withConfigToConfirm(
   configuration: ConfigReplacement,
   upgrade?: KubernetesUpgrade,
 ): PendingConfirmation {
-  const evicted = shouldDrainForStep(upgrade) ? ['Its pods are evicted first. It is uncordoned afterwards.'] : [];
+  const cordon = found.before.cordoned ? 'It stays cordoned.' : 'It is uncordoned afterwards.';
+  const evicted = shouldDrainForStep(upgrade) ? [`Its pods are evicted first. ${cordon}`] : [];
   return { ...found, does: [...evicted, ...found.does], before: { ...found.before, configuration } };
 }
 

@@ -33,28 +33,17 @@ it('passes where no node is cordoned', () => {
 
 it.each<{ name: string; rest: Partial<NodePlan>; reason: string; remedy: string | null }>([
   {
-    name: '1.13: not drained, so not uncordoned',
+    name: 'that cannot be drained',
     rest: { command: commandWith('--drain=false') },
-    reason: 'intel is cordoned; it is upgraded with --drain=false, so its cordon stays [192.168.1.102]',
-    remedy: 'check afterwards; if it is gone: kubectl cordon k8s-intel',
+    reason: 'intel is cordoned, and stays cordoned [192.168.1.102]',
+    remedy: 'to let pods return: kubectl uncordon k8s-intel',
   },
   {
-    name: '1.13 without a command yet',
-    rest: { command: null },
-    reason: 'intel is cordoned; it is upgraded with --drain=false, so its cordon stays [192.168.1.102]',
-    remedy: 'check afterwards; if it is gone: kubectl cordon k8s-intel',
-  },
-  {
-    name: '1.13, drained all the same',
-    rest: { command: commandWith('--drain-timeout', '300s') },
-    reason: 'intel is cordoned, but talosctl uncordons every node it drains [192.168.1.102]',
-    remedy: 'cordon it again afterwards: kubectl cordon k8s-intel',
-  },
-  {
-    name: 'below 1.13',
+    name: 'that is drained',
     rest: { command: commandWith('--wait'), from: 'v1.12.11' },
-    reason: 'intel is cordoned; Talos removes only its own cordons, so this one stays [192.168.1.102]',
-    remedy: 'check afterwards; if it is gone: kubectl cordon k8s-intel',
+    reason:
+      'intel is cordoned; it is drained and stays cordoned, so pods that can run only there stay down [192.168.1.102]',
+    remedy: 'to let pods return: kubectl uncordon k8s-intel',
   },
   {
     name: 'not upgraded',

@@ -60,8 +60,10 @@ it('a pod that cannot be evicted keeps the step from starting', async () => {
   expect(cordons).toEqual([true]);
 });
 
-it('an already cordoned node is not cordoned again', async () => {
-  expect(await drain(async () => [], true)).toEqual({ reason: null, cordons: [] });
+it('a node that the user has cordoned is drained too', async () => {
+  const { reason, cordons } = await drain(async () => [{ pod: 'default/db-0', uid: '1', refusal: 'its budget' }], true);
+  expect(reason).toContain('default/db-0 cannot be evicted');
+  expect(cordons).toEqual([true]);
 });
 
 describe('a drain with a forecast', () => {
