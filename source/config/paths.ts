@@ -1,5 +1,6 @@
 import { homedir } from 'node:os';
-import { isAbsolute, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
+import { getOwnXdgFolder, getXdgStateFolder } from '../text/user-folders.ts';
 
 /** The process environment is passed as a parameter, so that tests and the practice cluster can supply their own. */
 export interface HostEnv {
@@ -26,18 +27,12 @@ export function expandProgramPath(program: string, folder: string, homeDirectory
 
 /** Returns `$XDG_CONFIG_HOME/talos-tui/config.json`, where the variable defaults to ~/.config. */
 export function getUserConfigPath(host: HostEnv): string {
-  return join(getXdgFolder(host, 'XDG_CONFIG_HOME', '.config'), 'talos-tui', 'config.json');
+  return join(getOwnXdgFolder(host, 'XDG_CONFIG_HOME', '.config'), 'config.json');
 }
 
 /** Returns the private folder `$XDG_STATE_HOME/talos-tui`, where the variable defaults to ~/.local/state. */
 export function getStateFolder(host: HostEnv): string {
-  return join(getXdgFolder(host, 'XDG_STATE_HOME', '.local/state'), 'talos-tui');
-}
-
-/** The XDG base directory specification requires relative paths to be ignored. */
-function getXdgFolder(host: HostEnv, name: string, fallback: string): string {
-  const value = getEnvVariable(host, name);
-  return value && isAbsolute(value) ? value : join(host.homeDirectory, fallback);
+  return getXdgStateFolder(host);
 }
 
 export function getHostEnv(): HostEnv {

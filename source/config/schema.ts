@@ -283,7 +283,7 @@ const jumpHostSchema = z.strictObject({
     .describe('The talosctl program on the jump host.'),
   talosconfig: buildPatternSchema(/^[A-Za-z0-9_./~][A-Za-z0-9_./~+-]*$/, 'a path (letters, digits and . _ / ~ + -)')
     .optional()
-    .describe('The path of a talosconfig on the jump host. Default: use this machine’s talosconfig there.'),
+    .describe('The path of a talosconfig on the jump host. Default: copy the context in use there.'),
 });
 
 const customKeySchema = z
@@ -390,7 +390,7 @@ export const configSchema = z
       .enum(jumpModes)
       .default('auto')
       .describe(
-        'Where talosctl runs: `remote` on the jump host, `forward` on this machine, `auto` on the jump host if it has talosctl.',
+        'Where talosctl runs: `remote` on the jump host, `forward` on this machine, `auto` on the jump host if it has talosctl and you agree.',
       ),
     keys: keyBindingsSchema
       .default({})

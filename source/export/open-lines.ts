@@ -1,4 +1,4 @@
-import { type FileHandle, mkdtemp, open, readFile, rm, stat } from 'node:fs/promises';
+import { type FileHandle, open, readFile, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { HostEnv } from '../config/paths.ts';
 import { describeFileError } from '../text/file-text.ts';
@@ -59,8 +59,8 @@ export type ProgramKind = 'pager' | 'editor';
 
 export interface OpenerOptions {
   readonly places: HostEnv;
-  /** This is normally `os.tmpdir()`. */
-  readonly temporaryFolder: string;
+  /** Creates a private folder, as the lines may hold secrets. @throws a file system error */
+  readonly makeFolder: () => string;
   /** Releases the terminal while the callback runs. The callback is skipped if another program has the terminal. */
   readonly handOver: (callback: () => Promise<void>) => Promise<void>;
   readonly start: StartProgram;
@@ -116,7 +116,7 @@ const maxTitleLength = 60;
 const busyMessage = 'another program is already opening';
 
 /** Opens lines in the user's pager or editor through a temporary file. Only one program runs at a time. */
-export function createPagerEditorOpener({ places, temporaryFolder, handOver, start }: OpenerOptions): Opener {
+export function createPagerEditorOpener({ places, makeFolder, handOver, start }: OpenerOptions): Opener {
   let isOpening = false;
   let isClosed = false;
   let folder: string | null = null;
@@ -142,7 +142,7 @@ export function createPagerEditorOpener({ places, temporaryFolder, handOver, sta
   };
 
   const write = async (lines: ExportedLines, fileName: string): Promise<string> => {
-    folder = await mkdtemp(join(temporaryFolder, 'talos-tui-'));
+    folder = makeFolder();
     const path = join(folder, fileName);
     const file = await open(path, 'wx', 0o600);
     try {
@@ -178,7 +178,7 @@ export function createPagerEditorOpener({ places, temporaryFolder, handOver, sta
     } catch (error) {
       // Closing the opener may have deleted the temporary folder.
       if (isClosed) return null;
-      return `not opened: cannot write to ${sanitizeLine(temporaryFolder)}: ${describeFileError(error).reason}`;
+      return `not opened: cannot write a temporary file: ${describeFileError(error).reason}`;
     }
     return openIt(path);
   };

@@ -69,7 +69,7 @@ export async function readFolderTalosVersion(folder: string): Promise<string | n
 const controlPlanePatchPath = 'patches/controlplane.yaml';
 
 /** These files must not be committed in clear text. A schematic with an embedded configuration may also hold secrets. */
-const secretFileNames = ['secrets.yaml', 'talosconfig', 'kubeconfig'];
+const secretFileNames = ['secrets.yaml', 'talosconfig', 'kubeconfig', 'kubeconfig-*'];
 
 function buildMachineFiles(
   choices: DeployChoices,

@@ -1,6 +1,7 @@
 import { readFile, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { createFileAtomically, pathExists, replaceFileAtomically } from '../config/private-file.ts';
+import { saveBackup } from '../config/backups.ts';
+import { replaceFileAtomically } from '../config/private-file.ts';
 import type { ConvertedFile } from '../domain/convert/conversion.ts';
 import type { ProgramRunner } from '../talosctl/child-process.ts';
 import { AppError } from '../text/errors.ts';
@@ -8,9 +9,6 @@ import { AppError } from '../text/errors.ts';
 type FileChange = NonNullable<ConvertedFile['change']>;
 
 const gitTimeoutMs = 10_000;
-
-/** Neither talos-tui nor talosctl reads a file with this suffix as a configuration. */
-const getBackupPath = (file: string): string => `${file}.before-convert`;
 
 /** Finds the files that differ from the last commit: they are ignored, new, changed or not in a repository. */
 export async function findUncommittedFiles(
@@ -55,22 +53,15 @@ export async function replaceFileContents(changes: readonly FileChange[]): Promi
   }
 }
 
-async function findFreeBackupPath(file: string): Promise<string> {
-  const name = getBackupPath(file);
-  for (let count = 1; ; count++) {
-    const one = count === 1 ? name : `${name}-${count}`;
-    if (!(await pathExists(one))) return one;
-  }
-}
-
 /**
  * Writes all the files or none, and returns the paths of the backups.
- * @param copied - the files whose old text is backed up next to them
+ * @param copied - the files whose old text is backed up in the state folder
  * @throws AppError if a file has changed since it was read, or a file system error
  */
 export async function writeConvertedFiles(
   changes: readonly FileChange[],
   copied: readonly string[],
+  stateFolder: string,
 ): Promise<readonly string[]> {
   for (const { path: file, before } of changes) {
     if ((await readFile(file, 'utf8')) === before) continue;
@@ -79,10 +70,7 @@ export async function writeConvertedFiles(
   }
   const copies: string[] = [];
   for (const { path: file, before } of changes) {
-    if (!copied.includes(file)) continue;
-    const copy = await findFreeBackupPath(file);
-    await createFileAtomically(copy, (handle) => handle.writeFile(before));
-    copies.push(copy);
+    if (copied.includes(file)) copies.push(await saveBackup(stateFolder, file, before));
   }
   await replaceFileContents(changes);
   return copies;

@@ -217,6 +217,8 @@ export type JumpStepRequest =
       readonly arguments: readonly string[];
       /** The path of the local talosconfig, or null if the jump host has its own. */
       readonly talosconfig: string | null;
+      /** The jump host gets only this context of the talosconfig. */
+      readonly context: string;
       /** If true, talosctl reads the file that is open as descriptor 3, copied to `getStepInputPath(step)` on the jump host. */
       readonly hasInput?: boolean;
     }
@@ -226,6 +228,7 @@ export type JumpStepRequest =
       readonly sshTarget: SshTarget;
       readonly program: string;
       readonly arguments: readonly string[];
+      readonly context: string;
       /** If true, talosctl reads the file that is open as descriptor 3. */
       readonly hasInput?: boolean;
     };

@@ -1,10 +1,5 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { promises, type Readable, type Writable } from 'node:stream';
-import { removeFolderOnExit } from '../talosctl/cleanup-guard.ts';
-import { decodeText } from '../text/decode.ts';
 import { buildSessionArgs, type SshTarget } from './jump-host.ts';
 import { createMarkerFilter, getOutputAfterMarker, outputStartMarker } from './scripts.ts';
 import { trackTraffic } from './traffic.ts';
@@ -75,23 +70,4 @@ export function runRemoteCommand(
     ssh.stdin.on('error', () => {});
     ssh.stdin.end(input);
   });
-}
-
-const proxyUrlPattern = /(\bproxy-url["']?:)[ \t]*(?:"[^"]*"|'[^']*'|\S*[^\s,}])/g;
-
-/** Decodes a local talosconfig so that it can be sent to the jump host as UTF-8. Returns "" if it is not text. */
-export function readTalosconfigText(path: string): string {
-  const decoded = decodeText(readFileSync(path));
-  // The jump host replaces a proxy, which would lead talosctl around it.
-  return 'text' in decoded ? decoded.text.replaceAll(proxyUrlPattern, '$1 ""') : '';
-}
-
-/** Returns the talosconfig for a local talosctl that must use our tunnel: a private copy, if it names a proxy. */
-export function withoutProxyUrl(file: string): string {
-  const text = existsSync(file) ? readTalosconfigText(file) : '';
-  if (!text.match(proxyUrlPattern)) return file;
-  const folder = mkdtempSync(join(tmpdir(), 'talos-tui-'));
-  removeFolderOnExit(folder);
-  writeFileSync(join(folder, 'talosconfig'), text, { mode: 0o600 });
-  return join(folder, 'talosconfig');
 }

@@ -4,7 +4,7 @@ import { tryOpenUnlinkedFile } from './unlinked-file.ts';
 
 /**
  * This shell script cleans up after us. However we exit, its standard input closes, and it then stops the registered
- * process groups and deletes the registered directories. Input lines are "+PID", "-PID" or "/FOLDER". On Linux, it
+ * process groups and deletes the registered paths. Input lines are "+PID", "-PID" or "/PATH". On Linux, it
  * also finds the children whose standard input is its own standard output, a file that it never writes to.
  */
 const cleanupScript = `
@@ -70,7 +70,9 @@ export function killGroupOnExit(pid: number | undefined): () => void {
 }
 
 /**
- * Makes sure that a private directory is deleted when we exit, even if we are killed. `folder` must be an absolute
- * path.
+ * Makes sure that a private directory or file is deleted when we exit, even if we are killed. The path must be absolute.
  */
-export const removeFolderOnExit = (folder: string): void => sendToGuard(folder);
+export function removeOnExit(path: string): void {
+  // The shell reads lines, and would take the first line of such a path for a whole one.
+  if (!path.includes('\n')) sendToGuard(path);
+}

@@ -1,9 +1,11 @@
-import { closeSync, fstatSync, readSync, writeSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { closeSync, fstatSync, mkdirSync, mkdtempSync, readSync, writeSync } from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
 import path from 'node:path';
 import { configDescriptorPath } from '../domain/apply/change.ts';
-import { removeFolderOnExit } from './cleanup-guard.ts';
-import { listTempFolders, tryOpenUnlinkedFile } from './unlinked-file.ts';
+import { getXdgStateFolder } from '../text/user-folders.ts';
+import { removeOnExit } from './cleanup-guard.ts';
+import { listMemoryFolders, tryOpenUnlinkedFile } from './unlinked-file.ts';
 
 /** A child process opens the file by this path, which is its file descriptor 3. */
 export const privateFileChildPath = configDescriptorPath;
@@ -72,17 +74,29 @@ export function openPrivateOutputFile(): PrivateOutputFile | null {
   };
 }
 
-async function createPrivateFolder(): Promise<string> {
-  let lastError: unknown;
-  for (const parent of listTempFolders()) {
+/** Only the current user can access a folder that mkdtemp creates. */
+function createPrivateFolder(): string {
+  for (const parent of listMemoryFolders()) {
     try {
-      // Only the current user can access a folder that mkdtemp creates.
-      return await mkdtemp(path.join(parent, 'talos-tui-'));
-    } catch (error) {
-      lastError = error;
+      return mkdtempSync(path.join(parent, 'talos-tui-'));
+    } catch {
+      // The folder does not exist, or belongs to another user.
     }
   }
-  throw lastError;
+  const parent = path.join(getXdgStateFolder({ environment: process.env, homeDirectory: homedir() }), 'tmp');
+  mkdirSync(parent, { recursive: true, mode: 0o700 });
+  return mkdtempSync(path.join(parent, 'talos-tui-'));
+}
+
+/**
+ * Creates a private folder for secrets: in memory, or else in the state folder, because TMPDIR may be anywhere. It is
+ * removed when we exit, even if we are killed.
+ * @throws the file system's error
+ */
+export function makeTemporaryFolder(): string {
+  const folder = createPrivateFolder();
+  removeOnExit(folder);
+  return folder;
 }
 
 /**
@@ -90,8 +104,7 @@ async function createPrivateFolder(): Promise<string> {
  * @throws the file system's error if the folder cannot be created, and whatever `use` throws
  */
 export async function withPrivateFolder<T>(use: (folder: string) => Promise<T>): Promise<T> {
-  const folder = await createPrivateFolder();
-  removeFolderOnExit(folder);
+  const folder = makeTemporaryFolder();
   try {
     return await use(folder);
   } finally {

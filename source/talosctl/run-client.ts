@@ -95,8 +95,6 @@ export function parseSupportProblems(stderr: string): readonly SupportProblem[] 
 
 interface SupportReport {
   readonly problems: readonly SupportProblem[];
-  /** True if talosctl wrote the file but exited with an error, so the file may be truncated. */
-  readonly hasFailed: boolean;
 }
 
 /**
@@ -185,7 +183,7 @@ export function createRunClient({ run }: ClientOptions): RunClient {
       const response = await run(onOutput ? { ...call, onOutput } : call);
       // The bundle is written even if the node did not respond. Without Kubernetes, 1.14 writes it but exits with 1.
       const isWritten = response.exitCode === 0 || (response.failure === null && isBundleWritten(response.stderr));
-      const report = { problems: parseSupportProblems(response.stderr), hasFailed: response.exitCode !== 0 };
+      const report = { problems: parseSupportProblems(response.stderr) };
       return attribute(response, node, via, () => toParsedOutput(isWritten ? [[node, report]] : []));
     },
   };

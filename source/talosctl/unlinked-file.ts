@@ -2,10 +2,10 @@ import { closeSync, openSync, unlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 
-/** Memory-backed folders come first, so that secrets stay off the disk if possible. */
-export function listTempFolders(): readonly string[] {
+/** These keep secrets off the disk. A Mac has none. */
+export function listMemoryFolders(): readonly string[] {
   const runtime = process.env.XDG_RUNTIME_DIR;
-  return [...(runtime && path.isAbsolute(runtime) ? [runtime] : []), '/dev/shm', tmpdir()];
+  return [...(runtime && path.isAbsolute(runtime) ? [runtime] : []), '/dev/shm'];
 }
 
 function openUnlinkedFile(folder: string): number {
@@ -22,7 +22,7 @@ function openUnlinkedFile(folder: string): number {
 
 /** Returns null if no folder is writable. */
 export function tryOpenUnlinkedFile(): number | null {
-  for (const folder of listTempFolders()) {
+  for (const folder of [...listMemoryFolders(), tmpdir()]) {
     try {
       return openUnlinkedFile(folder);
     } catch {

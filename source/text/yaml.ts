@@ -1,4 +1,4 @@
-import { type Document, isScalar, parseAllDocuments, parseDocument, visit, YAMLParseError } from 'yaml';
+import { type Document, isScalar, parseAllDocuments, parseDocument, stringify, visit, YAMLParseError } from 'yaml';
 
 type YamlOptions = Parameters<typeof parseDocument>[1];
 
@@ -28,3 +28,15 @@ export const parseYamlDocument = (text: string, options?: YamlOptions): Document
 
 export const parseYamlDocuments = (text: string, options: YamlOptions): readonly Document.Parsed[] =>
   [...parseAllDocuments(replaceLoneCarriageReturns(text), { ...options, ...baseOptions })].map(withDuplicateKeyErrors);
+
+/** Applies `change` to the value of each document. Comments are lost. Returns null if the text is not valid YAML. */
+export function changeYamlDocuments(text: string, change: (value: unknown) => unknown): string | null {
+  const documents = parseYamlDocuments(text, { intAsBigInt: true });
+  if (documents.some(({ errors }) => errors.length > 0)) return null;
+  try {
+    return documents.map((document) => stringify(change(document.toJS()), { lineWidth: 0 })).join('---\n');
+  } catch {
+    // Its aliases cannot be resolved.
+    return null;
+  }
+}

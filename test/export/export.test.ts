@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { mkdtempSync } from 'node:fs';
 import { chmod, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
@@ -39,7 +40,7 @@ async function setUp({
   };
   const exporter = createExporter({
     places,
-    temporaryFolder,
+    makeFolder: () => mkdtempSync(join(temporaryFolder, 'talos-tui-')),
     handOver,
     start: start ?? startNoted,
     write: (sequence) => written.push(sequence),
@@ -321,7 +322,7 @@ describe('open', () => {
       throw Object.assign(new Error('full'), { code: 'ENOSPC' });
     }
     expect(await exporter.open('editor', lines(), 'log', () => 1)).toBe(
-      `not opened: cannot write to ${temporaryFolder}: the disk is full`,
+      'not opened: cannot write a temporary file: the disk is full',
     );
     expect(started).toEqual([]);
     expect(await readdir(temporaryFolder)).toEqual([]);

@@ -20,13 +20,15 @@ export async function openJumpLab({
   jump.install(lab.sandbox);
   const state = `${lab.sandbox.environment.XDG_STATE_HOME}/talos-tui`;
   const accepted = getUseRecord(state, { destination: jump.destination, port: null }, 'remote');
-  if (!isNew) {
+  function allowCopy(): void {
     mkdirSync(dirname(accepted), { recursive: true, mode: 0o700 });
     writeFileSync(accepted, '');
   }
+  if (!isNew) allowCopy();
   return {
     jump,
     lab,
+    allowCopy,
     open: (...args: readonly string[]) => lab.open([...args, '--jump', jump.destination]),
     run: (...args: readonly string[]) => lab.run(...args, '--jump', jump.destination),
     /** The server reads its settings again. */

@@ -39,6 +39,7 @@ function startRelay(
     program,
     arguments: args,
     talosconfig: null,
+    context: 'homelab',
   };
   const env = { ...process.env, PATH: `${cwd}:${process.env.PATH}` };
   const relay = spawn(process.execPath, ['-r', './clock.cjs', relayPath, JSON.stringify(request)], { cwd, env });

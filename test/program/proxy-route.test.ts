@@ -1,12 +1,10 @@
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { parse } from 'yaml';
 import { resolveSettings } from '../../source/config/resolve.ts';
 import { explainEndpointFailure, type Route } from '../../source/domain/cluster/inventory/endpoint-failure.ts';
-import { withoutProxyUrl } from '../../source/jump/session.ts';
 import { listDialledAddresses } from '../../source/program/dialled-addresses.ts';
 import { findProxyRoute } from '../../source/program/proxy-route.ts';
 import { openLocalTransport } from '../../source/program/transport.ts';
@@ -47,21 +45,6 @@ it('names the Local Network permission only on a Mac', () => {
   expect([explain({ kind: 'macOS' }), explain(undefined)].map((one) => one.includes('Local Network'))).toEqual([
     true,
     false,
-  ]);
-});
-
-it.each([
-  'proxy-url: http://a:b,c@d # office\r\nca: x',
-  '{"proxy-url":"http://d","ca":"x"}',
-  '{proxy-url: direct, ca: x}',
-])('keeps %j from leading talosctl around the jump host', (text) => {
-  const folder = mkdtempSync(`${tmpdir()}/proxy-`);
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(`${folder}/config`, text);
-  const copy = withoutProxyUrl(`${folder}/config`);
-  expect([parse(readFileSync(copy, 'utf8')), statSync(copy).mode & 0o777]).toEqual([
-    { 'proxy-url': '', ca: 'x' },
-    0o600,
   ]);
 });
 

@@ -11,7 +11,7 @@ const guard = path.resolve('source/talosctl/cleanup-guard.ts');
 /** Three children in groups of their own: one that goes on, one that is deaf to TERM, one that was let go; and a folder. */
 const parent = (folder: string) => `
   import { spawn } from 'node:child_process';
-  import { removeFolderOnExit, killGroupOnExit } from ${JSON.stringify(guard)};
+  import { removeOnExit, killGroupOnExit } from ${JSON.stringify(guard)};
   const start = (script) => spawn('/bin/sh', ['-c', 'PATH=/usr/bin:/bin; ' + script], { detached: true, stdio: 'ignore' }).pid;
   const left = start('sleep 1000 & sleep 1000');
   const deaf = start('trap "" TERM; while :; do sleep 1; done');
@@ -19,7 +19,7 @@ const parent = (folder: string) => `
   killGroupOnExit(left);
   killGroupOnExit(deaf);
   killGroupOnExit(released)();
-  removeFolderOnExit(${JSON.stringify(folder)});
+  removeOnExit(${JSON.stringify(folder)});
   console.log(JSON.stringify([left, deaf, released]));
   setInterval(() => {}, 1000);`;
 

@@ -64,7 +64,6 @@ it('collects a support bundle with or without --no-encryption, and reports a fai
   const plain = clientThat('support -O /s.zip -w 4 --no-encryption', answer({}));
   expect((await plain.collectSupport(ryzen, '/s.zip', true, via)).values.get(ryzen)).toEqual({
     problems: [],
-    hasFailed: false,
   });
   const failed = clientThat('support -O /s.zip -w 4', answer({ exitCode: 1, stderr: 'error: full\n' }));
   const { values, errors } = await failed.collectSupport(ryzen, '/s.zip', false, via);

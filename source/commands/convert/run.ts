@@ -1,4 +1,3 @@
-import path from 'node:path';
 import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import {
@@ -67,7 +66,7 @@ async function confirmAndWriteFiles(
   const copies = await writing;
   await print([
     ...listChangedFiles(shown).map(({ file }) => `written: ${file}`),
-    ...copies.map((file) => `copy: ${path.relative(shown.folder, file)}`),
+    ...copies.map((file) => `copy: ${file}`),
     ...(demo === null ? nextStepLines() : practiceHintLines()),
   ]);
   return exitCodes.healthy;

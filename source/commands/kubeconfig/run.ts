@@ -122,7 +122,7 @@ async function exportKubeconfig(
   }
   const engine = startEngine({ ...setup, keepUpdated: false });
   shutdown.stopOnExit(engine);
-  const files = openKubeconfigExporter(engine);
+  const files = openKubeconfigExporter(engine, setup.stateFolder);
   await files.open();
   const { offered, failure } = files.getState();
   if (offered === null) {

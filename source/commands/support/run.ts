@@ -127,7 +127,7 @@ async function collectSupportBundles(
   const nodes = await resolveSupportNodes(program, flags, setup);
   const engine = startEngine({ ...setup, keepUpdated: false });
   shutdown.stopOnExit(engine);
-  const files = openSupportBundleCollector(engine);
+  const files = openSupportBundleCollector(engine, setup.stateFolder);
   await files.open();
   const { version } = files.getState();
   const isEncrypted = flags.encrypts && canEncryptBundles(version);
@@ -138,8 +138,7 @@ async function collectSupportBundles(
   const { parts } = files.getState();
   for (const part of parts) for (const problem of listBundleProblems(part)) printWarning(`${part.name}: ${problem}`);
   if (parts.some((part) => getBundle(part) !== null)) {
-    printWarning(sharingWarningText);
-    if (isEncrypted) printWarning(encryptedBundleText);
+    printWarning(isEncrypted ? encryptedBundleText : sharingWarningText);
   }
   return { text: program.json ? formatBundlesJson(parts) : formatBundlePaths(parts), exitCode: getExitCode(parts) };
 }

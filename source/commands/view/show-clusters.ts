@@ -1,5 +1,4 @@
 import module from 'node:module';
-import { tmpdir } from 'node:os';
 import { setTimeout as delay, setImmediate } from 'node:timers/promises';
 import { getHostEnv } from '../../config/paths.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
@@ -12,6 +11,7 @@ import { type RememberedNodes, toSavedNodeNames } from '../../program/remembered
 import { speedUpWhenBusy } from '../../program/save-memory.ts';
 import { getInitialNodes } from '../../program/transport.ts';
 import { parseInitialNodeStates } from '../../talosctl/parse/json-stream.ts';
+import { makeTemporaryFolder } from '../../talosctl/private-file.ts';
 import type { InkTerminal } from '../../terminal/ink-terminal.ts';
 import { enterAltScreenSequence } from '../../terminal/painter/ink-writes.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
@@ -208,7 +208,7 @@ async function showCluster(
     exporter: (handOver) => {
       const takeAway = createExporter({
         places: getHostEnv(),
-        temporaryFolder: tmpdir(),
+        makeFolder: makeTemporaryFolder,
         start: link ? startForegroundJob : startForegroundProgram,
         write: (sequence) => process.stdout.write(sequence),
         handOver: (callback) => shutdown.withInterruptsIgnored(() => handOver(callback)),

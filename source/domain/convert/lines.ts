@@ -99,7 +99,9 @@ export function conversionWarningLines(report: ConversionReport): readonly strin
 /** @param copied - the paths of the files that are backed up */
 export function backupNoticeLines({ folder }: ConversionReport, copied: readonly string[]): readonly string[] {
   const names = copied.map((file) => file.slice(folder.length + 1));
-  return names.length === 0 ? [] : [`Files with uncommitted changes are backed up: ${names.join(', ')}`];
+  return names.length === 0
+    ? []
+    : [`Files with uncommitted changes are backed up in the state directory: ${names.join(', ')}`];
 }
 
 function explainNothingToConvert(report: ConversionReport): string {

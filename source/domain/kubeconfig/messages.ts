@@ -40,7 +40,7 @@ export function listSideEffects({ kept, affected, sameServer, replaces }: Kubeco
     [affected.length > 0, `this also changes ${formatNames(affected)}, which use the replaced entries`, true],
     [sameServer.length > 0, `the same server is already configured as ${formatNames(sameServer)}`, false],
     [kept > 0, unchanged, false],
-    [replaces, 'the old file is kept next to it as .bak-…', true],
+    [replaces, 'the old file is kept in talos-tui’s state directory', true],
   ];
   return all.flatMap(([applies, text, isRisky]) => (applies ? [{ text, isRisky }] : []));
 }

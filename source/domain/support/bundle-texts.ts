@@ -1,8 +1,7 @@
 /**
  * `talosctl support` collects the same data from Talos 1.6 to 1.14. The texts and archive paths come from
  * cmd/talosctl/cmd/talos/support.go in siderolabs/talos, and support/collectors/collectors.go in
- * siderolabs/go-talos-support (`GetTalosNodeCollectors`, `GetKubernetesCollectors`). `talosResource` in talos.go omits
- * the content of sensitive resources, but Talos does not mark its manifests as sensitive (v1.13.9, v1.14.0-rc.1).
+ * siderolabs/go-talos-support (`GetTalosNodeCollectors`, `GetKubernetesCollectors`).
  */
 export const bundleContentLines: readonly string[] = [
   'logs and state of all services (service-logs/)',
@@ -14,10 +13,10 @@ export const bundleContentLines: readonly string[] = [
 ];
 
 export const sharingWarningText =
-  "Check a bundle before you share it. A control plane's bundle has the bootstrap token and the Secrets of your manifests in plain text, in resources/manifests.kubernetes.talos.dev.yaml. Other resources and the logs may hold secrets too.";
+  'Manifests, arguments and whatever looks like a secret are left out. A log may still hold a secret in other words, so check the bundle before you share it.';
 
 export const encryptedBundleText =
-  'Encrypted for Sidero Labs, the makers of Talos; only they can read it. --no-encryption turns this off.';
+  'Encrypted for Sidero Labs, the makers of Talos; only they can read it. It cannot be filtered, so they may see the bootstrap token and your inline Secrets. Without encryption (--no-encryption), it is filtered.';
 
 export const encryptionHelpText =
-  'Since 1.14, talosctl encrypts a bundle for Sidero Labs, the makers of Talos, unless you turn that off. An encrypted bundle cannot be read by anyone else, including you.';
+  'Since 1.14, talosctl encrypts a bundle for Sidero Labs, the makers of Talos, unless you turn that off. Nobody else can read an encrypted bundle, so it is not filtered.';

@@ -1,13 +1,13 @@
 import { getHostEnv } from '../../config/paths.ts';
-import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
 import { quoteForShell } from '../../domain/base/shell-quote.ts';
 import { buildConfigNewArgs, talosconfigPlaceholder } from '../../domain/talos/talosconfig.ts';
 import { createCertificateRenewer } from '../../state/certificate/renewal.ts';
-import { describeFileError, formatDisplayPath, formatFileTimestamp } from '../../text/file-text.ts';
+import { describeFileError, formatDisplayPath } from '../../text/file-text.ts';
 import type { CertificateSource } from '../../ui/core/data-sources.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import { isTalosconfigOnJumpHost } from '../contexts/other-contexts.ts';
 import type { Engine } from '../engine.ts';
+import { createFileWriters } from '../file-writers.ts';
 
 /** Returns why the talosconfig cannot be replaced from this computer, or null if it can. */
 function findRenewalBlocker({ settings }: Pick<ClusterSetup, 'settings'>): string | null {
@@ -31,9 +31,8 @@ export function openCertificateSource(
     // This is imported lazily, because it is only needed once a year.
     replaceIn: async (text, certificate) =>
       (await import('../../config/edit-talosconfig.ts')).withNewCertificate(text, context, certificate),
-    writers: { createFile: createFileAtomically, replaceFile: replaceFileAtomically },
+    writers: createFileWriters(setup.stateFolder),
     describeFileError,
-    backupSuffix: () => `.bak-${formatFileTimestamp(Date.now())}`,
   });
   beforeStop(renewal.close);
   return {

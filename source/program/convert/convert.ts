@@ -147,7 +147,7 @@ export async function prepareConversion(
     shown: { ...conversion, folder, others, unread: machineInfo.unread },
     uncommitted: () => findUncommittedFiles(changes, runLocalProgram, signal),
     async write(copied) {
-      const copies = await writeConvertedFiles(changes, copied);
+      const copies = await writeConvertedFiles(changes, copied, setup.stateFolder);
       if ('store' in machines) await saveBaselines(machines, setup, conversion);
       return copies;
     },

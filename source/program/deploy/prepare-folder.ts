@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { mergeTalosconfig } from '../../config/edit-talosconfig.ts';
-import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
+import { createFileAtomically } from '../../config/private-file.ts';
 import { type DeployChoices, listChosenControlPlanes } from '../../domain/deploy/choices.ts';
 import { type BareMachine, describeDiskContents, getDiskId, summarizeDisk } from '../../domain/deploy/machine.ts';
 import type { DeployFile } from '../../domain/deploy/patches.ts';
@@ -13,19 +13,22 @@ import { encryptIfSopsConfigured } from '../../folder/sops.ts';
 import type { DeployedMachineRecord, DeployRecord } from '../../state/deploy/record.ts';
 import { readTargetFile, writeTargetFile } from '../../state/kubeconfig/kubeconfig-target.ts';
 import type { ValidationTools } from '../../talosctl/validate-configuration.ts';
-import { formatFileTimestamp } from '../../text/file-text.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
+import { createFileWriters } from '../file-writers.ts';
 
 /** Adds the cluster's context to the talosconfig, and backs up the file if a context is replaced. */
-async function addTalosconfigContext({ talosconfig, name, machines }: DeployRecord, generated: string): Promise<void> {
+async function addTalosconfigContext(
+  { talosconfig, name, machines }: DeployRecord,
+  generated: string,
+  { stateFolder }: ClusterSetup,
+): Promise<void> {
   const target = await readTargetFile(talosconfig);
   const text = mergeTalosconfig(target.text, generated, {
     name,
     endpoints: machines.filter(({ role }) => role === 'controlplane').map(({ address }) => address),
     nodes: machines.map(({ address }) => address),
   });
-  const writers = { createFile: createFileAtomically, replaceFile: replaceFileAtomically };
-  await writeTargetFile(target, text, { writers, backupSuffix: `.bak-${formatFileTimestamp(Date.now())}` });
+  await writeTargetFile(target, text, { writers: createFileWriters(stateFolder), needsBackup: true });
 }
 
 /** Control planes come first, because workers need one in order to join. */
@@ -117,7 +120,7 @@ export async function prepareTalosconfig(
     isPrepared: true,
     inFolder: folderControlPlanes.map(({ name }) => name),
   });
-  if (generated) await addTalosconfigContext(record, generated.text);
+  if (generated) await addTalosconfigContext(record, generated.text, options.setup);
   return record;
 }
 
@@ -142,6 +145,6 @@ export async function prepareFolder(options: PrepareFolderOptions): Promise<Depl
     // The patches do not say which of these machines are control planes.
     inFolder: readNodePatches(folder).map((patch) => patch.name),
   });
-  if (!joins) await addTalosconfigContext(record, await renderTalosconfig(folder, tools));
+  if (!joins) await addTalosconfigContext(record, await renderTalosconfig(folder, tools), options.setup);
   return record;
 }

@@ -9,16 +9,19 @@ import { hasControllingTerminal } from './log-in.ts';
 /** These notices describe each mode's side effects. The screen shows only one line, so the key fact comes first. */
 const noticesByMode = {
   remote: (host: string) =>
-    `your talosconfig is copied to ${host}:/tmp until you disconnect; --jump-mode forward avoids that`,
+    `this context’s key is copied to ${host}:/tmp until you disconnect; --jump-mode forward avoids that`,
   forward: (host: string, hasOneSession: boolean) =>
     `${host} ${hasOneSession ? 'allows only one session (MaxSessions), so talosctl' : 'cannot run talosctl, so it'} runs on this machine and connects through SSH; nothing is copied to the jump host`,
 } as const;
 
-/** An empty file records that a mode was used with a jump host, or that the user has declined the copy. */
+/** `remote` and `declined` are the user's answers. `forward` and `remote-notice` say that a notice was shown. */
+type JumpHostUse = 'remote' | 'declined' | 'forward' | 'remote-notice';
+
+/** An empty file records each use of a jump host. */
 export function getUseRecord(
   stateFolder: string,
   { destination, port }: Pick<JumpHostSettings, 'destination' | 'port'>,
-  use: JumpHostSettings['mode'] | 'declined',
+  use: JumpHostUse,
 ): string {
   const host = createHash('sha256')
     .update(JSON.stringify([destination, port]))
@@ -44,7 +47,10 @@ export async function takeFirstUseNotices(
   isConnected: boolean,
   hasOneSession = false,
 ): Promise<readonly string[]> {
-  const file = getUseRecord(stateFolder, jumpHost, jumpHost.mode);
+  const isRemote = jumpHost.mode === 'remote';
+  // Whoever has said yes knows of the copy. But choosing the mode for one command is no yes for the next.
+  if (isRemote && (await isRecorded(getUseRecord(stateFolder, jumpHost, 'remote')))) return [];
+  const file = getUseRecord(stateFolder, jumpHost, isRemote ? 'remote-notice' : 'forward');
   if (await isRecorded(file)) return [];
   if (isConnected) await record(file);
   return [noticesByMode[jumpHost.mode](sanitizeLine(jumpHost.destination), hasOneSession)];
@@ -54,15 +60,15 @@ const canAsk = (): boolean =>
   [process.stdin, process.stdout, process.stderr].every(({ isTTY }) => isTTY) && hasControllingTerminal();
 
 const formatCopyQuestion = (host: string, canForward: boolean): readonly string[] => [
-  `The talosctl on ${host} needs a copy of your talosconfig.`,
+  `The talosctl on ${host} needs a copy of the context in use, with its key.`,
   'It stays in a private folder until you disconnect, but root can read it.',
   ...(canForward ? ['If you say no, talosctl runs on this machine and connects through SSH.'] : []),
   'Copy it, now and in future?',
 ];
 
 /**
- * Asks once for each jump host whether the talosconfig may be copied there. Without a terminal it may, unless the user
- * has declined before.
+ * Asks once for each jump host whether the context in use may be copied there. Without a terminal, only an earlier yes
+ * allows it.
  * @param canForward - talosctl is installed here, so there is another way
  * @throws AppError if it may not be copied, and there is no other way
  */
@@ -76,8 +82,8 @@ export async function mayCopyTalosconfig(
   const declined = getUseRecord(stateFolder, jumpHost, 'declined');
   const accepted = getUseRecord(stateFolder, jumpHost, 'remote');
   if (!(await isRecorded(declined))) {
-    if ((await isRecorded(accepted)) || !canAsk()) return true;
-    const answer = await confirm(formatCopyQuestion(host, canForward));
+    if (await isRecorded(accepted)) return true;
+    const answer = canAsk() ? await confirm(formatCopyQuestion(host, canForward)) : null;
     if (answer || (answer === false && canForward)) await record(answer ? accepted : declined);
     if (answer) return true;
   }

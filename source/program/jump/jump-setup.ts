@@ -1,6 +1,7 @@
 import { getStateFolder } from '../../config/paths.ts';
 import { type ResolveSettingsInput, resolveSettings } from '../../config/resolve.ts';
 import type { JumpHostSettings, Settings, SettingsFlags } from '../../config/settings.ts';
+import type { Talosconfig } from '../../config/talosconfig.ts';
 import { isSessionRefused, sessionLimitFailure } from '../../jump/failures.ts';
 import type { SshLink } from '../../jump/link.ts';
 import { AppError } from '../../text/errors.ts';
@@ -131,15 +132,15 @@ export async function resolveJumpSetup(
     withRemoteTalosctl(await settle(shouldForward ? { ...flags, jumpMode: 'forward' } : flags), flags);
   const settings = shouldForward ? await resolveInMode(input.flags) : asRequested;
   const jumpHost = settings.jumpHost ?? requested;
-  const { readTalosconfigText } = await import('../../jump/session.ts');
+  const { extractContext } = await import('../../jump/one-context.ts');
   const { createJumpTransport } = await import('./jump-transport.ts');
   const { remoteTalosctlMissingFailure } = await import('../../jump/link-runner.ts');
   const isSent = jumpHost.mode === 'remote' && jumpHost.talosconfig === null;
-  const send = (path: string): void => open.sendTalosconfig(readTalosconfigText(path));
-  if (isSent) send(talosconfig.path);
+  const send = ({ path, contextName }: Talosconfig): void => open.sendTalosconfig(extractContext(path, contextName));
+  if (isSent) send(talosconfig);
   const isUp = open.getState().kind === 'up';
   const notes =
-    isSent || mustForward
+    (isSent && !requested.mayForward) || mustForward
       ? await takeFirstUseNotices(getStateFolder(input), jumpHost, isUp, remoteStatus === 'one session')
       : [];
   // A warning is added because some commands do not print why their nodes could not be read.
@@ -153,7 +154,7 @@ export async function resolveJumpSetup(
     transport: await createJumpTransport(settings, jumpHost, open),
     async settle(flags) {
       const renewed = await resolveInMode(flags);
-      if (isSent && renewed.talosconfig) send(renewed.talosconfig.path);
+      if (isSent && renewed.talosconfig) send(renewed.talosconfig);
       return renewed;
     },
   };

@@ -12,11 +12,11 @@ import { getControlSocketPath, type JumpStepRequest, makeControlFolder, type Ssh
 import { createSshLink, type SshLink } from '../../jump/link.ts';
 import { withFileTransfer, withReconnect } from '../../jump/link-runner.ts';
 import { isLoginRefused, recordLoginRefusal } from '../../jump/logins.ts';
+import { withoutProxyUrl } from '../../jump/one-context.ts';
 import { createRemoteRunner } from '../../jump/remote-runner.ts';
-import { withoutProxyUrl } from '../../jump/session.ts';
 import { inspectSshConfig } from '../../jump/ssh-config.ts';
 import { getStepInputPath, getStepTalosconfigPath } from '../../jump/step-scripts.ts';
-import { removeFolderOnExit } from '../../talosctl/cleanup-guard.ts';
+import { removeOnExit } from '../../talosctl/cleanup-guard.ts';
 import { buildTalosctlArguments } from '../../talosctl/commands.ts';
 import { privateFileChildPath } from '../../talosctl/private-file.ts';
 import { createProcessRunner } from '../../talosctl/process-runner.ts';
@@ -37,7 +37,7 @@ function findSocketFolder(): string {
 export function prepareSshLink({ destination, port, mode, mayForward }: JumpHostSettings): SshLink {
   const host = { destination, port };
   const folder = makeControlFolder(findSocketFolder(), host);
-  removeFolderOnExit(folder);
+  removeOnExit(folder);
   // Steps still need it after the socket's folder is gone.
   const askpassPath = path.join(getStateFolder(getHostEnv()), 'refuse-prompt');
   const sshTarget = { host, askpassPath, controlPath: getControlSocketPath(folder), ...inspectSshConfig(host, folder) };
@@ -72,7 +72,7 @@ const buildRelayCommand = (carried: JumpStepRequest) => ({
 
 const createStepId = (): string => randomBytes(8).toString('hex');
 
-/** Runs talosctl on the jump host. Unless `isConfigRemote`, the talosconfig is copied there until we exit. */
+/** Runs talosctl on the jump host. Unless `isConfigRemote`, the context is copied there until we exit. */
 function createRemoteTransport(settings: Settings, link: SshLink, isConfigRemote: boolean): Transport {
   const { sshTarget } = link;
   const jump = { mode: 'remote', ssh: buildSshArguments(sshTarget) } as const;
@@ -102,6 +102,7 @@ function createRemoteTransport(settings: Settings, link: SshLink, isConfigRemote
         program,
         arguments: buildTalosctlArguments(words, target, stepIdentity),
         talosconfig: isConfigRemote ? null : own.talosconfig,
+        context: own.context,
         hasInput,
       });
     },
@@ -135,7 +136,10 @@ async function createForwardTransport(settings: Settings, link: SshLink): Promis
       };
       return withReconnect(
         withForwarder(
-          createProcessRunner(program, { ...identity, talosconfig: withoutProxyUrl(identity.talosconfig) }),
+          createProcessRunner(program, {
+            ...identity,
+            talosconfig: withoutProxyUrl(identity.talosconfig, identity.context),
+          }),
           forwarder,
           settings.endpoints,
         ),
@@ -148,6 +152,7 @@ async function createForwardTransport(settings: Settings, link: SshLink): Promis
         sshTarget,
         program,
         arguments: buildTalosctlArguments(command, target, identity),
+        context: identity.context,
         ...getStepInputOption(command),
       }),
     dial: (to) => dialViaJumpHost(sshTarget, to),

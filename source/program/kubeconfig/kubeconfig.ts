@@ -2,25 +2,24 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { listKubeconfigPaths } from '../../config/kubectl-context.ts';
 import { expandPath, getHostEnv, type HostEnv } from '../../config/paths.ts';
-import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { createKubeconfigExporter, type KubeconfigExporter } from '../../state/kubeconfig/kubeconfig.ts';
 import { describeFileError, formatDisplayPath, toFileNamePart } from '../../text/file-text.ts';
 import type { KubeconfigFormValues, KubeconfigSource } from '../../ui/core/data-sources.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
+import { createFileWriters } from '../file-writers.ts';
 
-export function openKubeconfigExporter({ store, survey, beforeStop }: Engine): KubeconfigExporter {
+export function openKubeconfigExporter({ store, survey, beforeStop }: Engine, stateFolder: string): KubeconfigExporter {
   const files = createKubeconfigExporter({
     cluster: store,
     survey,
     // This is imported lazily, because TLS is not needed earlier.
     openOffer: async (text) =>
       (await import('../../kubernetes/kubeconfig/kubeconfig-merge.ts')).parseClusterKubeconfig(text),
-    writers: { createFile: createFileAtomically, replaceFile: replaceFileAtomically },
+    writers: createFileWriters(stateFolder),
     listed: listKubeconfigPaths(getHostEnv()),
     describeFileError,
-    now: Date.now,
   });
   beforeStop(async () => files.close());
   return files;
@@ -33,7 +32,7 @@ export function findUserKubeconfig(places: HostEnv): string {
 }
 
 export function openKubeconfigSource(engine: Engine, { faults, stateFolder }: ClusterSetup): KubeconfigSource {
-  const files = openKubeconfigExporter(engine);
+  const files = openKubeconfigExporter(engine, stateFolder);
   const places = getHostEnv();
   const { workingDirectory, homeDirectory } = places;
   const toRequest = ({ typed, ...options }: KubeconfigFormValues) => ({

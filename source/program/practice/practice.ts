@@ -24,7 +24,7 @@ import {
   type Scenario,
 } from '../../simulator/practice/practice.ts';
 import { withHashedSchematics } from '../../simulator/upgrade/schematics.ts';
-import { removeFolderOnExit } from '../../talosctl/cleanup-guard.ts';
+import { removeOnExit } from '../../talosctl/cleanup-guard.ts';
 import type { TalosctlExecutable } from '../../talosctl/commands.ts';
 import { openProgramServer } from '../../talosctl/program-server.ts';
 import { AppError } from '../../text/errors.ts';
@@ -87,7 +87,7 @@ function startPracticeCluster(
     faults: [...scenario.faults, ...faults],
     neighbours: others,
   });
-  removeFolderOnExit(practice.directory);
+  removeOnExit(practice.directory);
   let api: Promise<SimulatedKubernetesApi | null> | null = null;
   let isRemoved = false;
   const program: TalosctlExecutable = {

@@ -3,8 +3,14 @@ import { parseTalosconfigDocument } from '../../config/edit-talosconfig.ts';
 import { findTalosconfig, getDefaultTalosconfigPath } from '../../config/find-talosconfig.ts';
 import { loadConfig } from '../../config/load.ts';
 import { type RenewedTalosconfig, renewCredentials } from '../../config/lost-talosconfig.ts';
-import { expandPath, expandProgramPath, getEnvVariable, getHostEnv, type HostEnv } from '../../config/paths.ts';
-import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
+import {
+  expandPath,
+  expandProgramPath,
+  getEnvVariable,
+  getHostEnv,
+  getStateFolder,
+  type HostEnv,
+} from '../../config/paths.ts';
 import type { Config } from '../../config/schema.ts';
 import type { SettingsFlags } from '../../config/settings.ts';
 import type { SecretsFile } from '../../domain/talos/talosconfig.ts';
@@ -13,9 +19,9 @@ import { readTalosAuthority } from '../../folder/talos-authority.ts';
 import { readTargetFile, writeTargetFile } from '../../state/kubeconfig/kubeconfig-target.ts';
 import { runLocalProgram } from '../../talosctl/child-process.ts';
 import { AppError } from '../../text/errors.ts';
-import { formatFileTimestamp } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { checkTalosctlInstalled } from '../cluster-setup.ts';
+import { createFileWriters } from '../file-writers.ts';
 
 export interface RecreatedTalosconfig extends Omit<RenewedTalosconfig, 'text'> {
   readonly path: string;
@@ -104,10 +110,7 @@ export async function recreateTalosconfig(
   if (config.contexts[created.context]?.readOnly) {
     throw createReadOnlyError(`config.json sets readOnly for the context ${sanitizeLine(created.context)}`);
   }
-  const writers = { createFile: createFileAtomically, replaceFile: replaceFileAtomically };
-  const backup = await writeTargetFile(target, text, {
-    writers,
-    backupSuffix: `.bak-${formatFileTimestamp(Date.now())}`,
-  });
+  const writers = createFileWriters(getStateFolder(locations));
+  const backup = await writeTargetFile(target, text, { writers, needsBackup: true });
   return { path: target.path, backup, ...created, from: path.resolve(secrets.path) };
 }

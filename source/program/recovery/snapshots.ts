@@ -28,6 +28,7 @@ import {
 import { chooseSnapshotToRestore } from '../../state/recovery/choose-snapshot.ts';
 import { listSnapshotNodeNames } from '../../state/recovery/etcd-database.ts';
 import { checkRestorable, type SnapshotFailure } from '../../state/recovery/etcd-snapshot-file.ts';
+import { removeOnExit } from '../../talosctl/cleanup-guard.ts';
 import { explainError, toFileNamePart } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
@@ -214,7 +215,7 @@ const toAbsolutePath = (typed: string): string => {
   return path.resolve(expandPath(typed, workingDirectory, homeDirectory));
 };
 
-/** Deletes copies left by killed processes. Each name holds a PID, so that a running restore keeps its copy. */
+/** Deletes copies left by a power cut. Each name holds a PID, so that a running restore keeps its copy. */
 async function removeStaleDecryptedFiles(folder: string): Promise<void> {
   for (const name of (await readdir(folder)).filter((one) => one.endsWith('.decrypted'))) {
     const pid = /\.(\d+)-[0-9a-f]+\.decrypted$/.exec(name)?.[1];
@@ -237,6 +238,7 @@ async function decryptSnapshot(
   await mkdir(folder, { recursive: true, mode: 0o700 });
   await removeStaleDecryptedFiles(folder);
   beforeStop(remove);
+  removeOnExit(to);
   const { decryptFile } = await import('../../state/recovery/encrypt.ts');
   const problem = await decryptFile(toAbsolutePath(ageIdentity), file, to, signal);
   return problem === null ? { file: to } : { problem };

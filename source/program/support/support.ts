@@ -14,8 +14,16 @@ import type { SupportBundlePlan, SupportBundleRequest, SupportBundleSource } fro
 import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
 
-export function openSupportBundleCollector({ client, feed, survey, beforeStop }: Engine): BundleCollector {
-  const files = createBundleCollector({ client, channel: feed, survey });
+export function openSupportBundleCollector(
+  { client, feed, survey, beforeStop }: Engine,
+  stateFolder: string,
+): BundleCollector {
+  const files = createBundleCollector({
+    client,
+    channel: feed,
+    survey,
+    supportFolder: path.join(stateFolder, 'support'),
+  });
   // A partly written bundle is deleted before the program exits.
   beforeStop(files.close);
   return files;
@@ -23,7 +31,7 @@ export function openSupportBundleCollector({ client, feed, survey, beforeStop }:
 
 export function openSupportSource(engine: Engine, { settings, stateFolder }: ClusterSetup): SupportBundleSource {
   const { workingDirectory, homeDirectory } = getHostEnv();
-  const files = openSupportBundleCollector(engine);
+  const files = openSupportBundleCollector(engine, stateFolder);
 
   function canEncrypt(): boolean | null {
     const { version } = files.getState();

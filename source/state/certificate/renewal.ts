@@ -39,8 +39,6 @@ export interface RenewalOptions {
   readonly writers: AtomicFileWriters;
   /** Explains why a file could not be written. @throws the error itself if it is not a file system error. */
   readonly describeFileError: (error: unknown) => { readonly reason: string; readonly next: string };
-  /** Returns the suffix that is appended to the old file's name for the backup. */
-  readonly backupSuffix: () => string;
 }
 
 const renewalTimeoutMs = 30_000;
@@ -89,8 +87,7 @@ export function createCertificateRenewer(options: RenewalOptions): CertificateRe
     if (node === null || roles === null) throw new AppError('unavailable', 'no control plane responds');
     const target = await readTargetFile(talosconfig);
     const text = await options.replaceIn(target.text ?? '', await generateTalosconfig(node, roles));
-    const { writers, backupSuffix } = options;
-    const backup = await writeTargetFile(target, text, { writers, backupSuffix: backupSuffix() });
+    const backup = await writeTargetFile(target, text, { writers: options.writers, needsBackup: true });
     return { kind: 'done', backup };
   }
 

@@ -19,6 +19,8 @@ export interface KubeconfigTarget {
 export interface AtomicFileWriters {
   readonly createFile: (path: string, fill: (file: FileHandle) => Promise<void>) => Promise<void>;
   readonly replaceFile: (path: string, fill: (file: FileHandle) => Promise<void>) => Promise<void>;
+  /** Saves the old content in the state folder, and returns the path of the copy. */
+  readonly saveBackup: (original: string, content: Uint8Array) => Promise<string>;
 }
 
 /** This is enough for hundreds of clusters. */
@@ -92,11 +94,7 @@ async function withKubectlLock<T>(file: string, work: () => Promise<T>): Promise
 }
 
 /** @throws a file system error if the file belonged to another user and that owner cannot be restored. */
-async function writeWithOwner(
-  file: FileHandle,
-  content: string | Uint8Array,
-  owner: KubeconfigTarget['owner'],
-): Promise<void> {
+async function writeWithOwner(file: FileHandle, content: string, owner: KubeconfigTarget['owner']): Promise<void> {
   await file.writeFile(content);
   const own = await file.stat();
   if (owner && owner.uid !== own.uid) await file.chown(owner.uid, owner.gid);
@@ -104,8 +102,7 @@ async function writeWithOwner(
 
 export interface TargetWriteOptions {
   readonly writers: AtomicFileWriters;
-  /** The suffix that is appended to the file's name for its backup, or null for no backup. */
-  readonly backupSuffix: string | null;
+  readonly needsBackup: boolean;
 }
 
 /**
@@ -115,7 +112,7 @@ export interface TargetWriteOptions {
 export async function writeTargetFile(
   target: KubeconfigTarget,
   text: string,
-  { writers, backupSuffix }: TargetWriteOptions,
+  { writers, needsBackup }: TargetWriteOptions,
 ): Promise<string | null> {
   const folder = path.dirname(target.path);
   makePrivateFolderSync(folder);
@@ -125,10 +122,7 @@ export async function writeTargetFile(
       throw createFileError('the file has changed since it was checked', 'the file was not changed; check it again');
     }
     const isNew = target.text === null;
-    const backup = isNew || backupSuffix === null ? null : `${target.path}${backupSuffix}`;
-    if (backup !== null) {
-      await writers.createFile(backup, (file) => writeWithOwner(file, target.bytes, target.owner));
-    }
+    const backup = needsBackup && !isNew ? await writers.saveBackup(target.path, target.bytes) : null;
     const put = isNew ? writers.createFile : writers.replaceFile;
     await put(target.path, (file) => writeWithOwner(file, text, target.owner));
     syncFolder(folder);

@@ -10,7 +10,6 @@ import type {
   OtherKubeconfigFile,
 } from '../../domain/kubeconfig/types.ts';
 import { AppError } from '../../text/errors.ts';
-import { formatFileTimestamp } from '../../text/file-text.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { DataSource } from '../data-source.ts';
 import { waitForState } from '../pause.ts';
@@ -72,7 +71,6 @@ export interface ExporterOptions {
   /** Explains why a file could not be read or written, and what to do about it. */
   readonly describeFileError: (error: unknown) => { readonly reason: string; readonly next: string };
   /** Returns the time in ms since the epoch. */
-  readonly now: () => number;
 }
 
 const initialKubeconfigState: KubeconfigState = { isReading: false, offered: null, failure: null, preview: null };
@@ -146,7 +144,7 @@ async function withPathInErrors<T>(file: string, work: () => Promise<T>): Promis
 }
 
 export function createKubeconfigExporter(options: ExporterOptions): KubeconfigExporter {
-  const { writers, listed, describeFileError, now } = options;
+  const { writers, listed, describeFileError } = options;
   const store = createStore<KubeconfigState>()(() => initialKubeconfigState);
   let offer: AdminKubeconfig | null = null;
   let checked: { readonly target: KubeconfigTarget; readonly plan: KubeconfigPlan } | null = null;
@@ -190,8 +188,7 @@ export function createKubeconfigExporter(options: ExporterOptions): KubeconfigEx
     const isOwn = store.getState().preview?.request.mode === 'own';
     try {
       const text = offer.merged(isOwn ? null : target.text, plan);
-      const backupSuffix = plan.replaces ? `.bak-${formatFileTimestamp(now())}` : null;
-      const backup = await writeTargetFile(target, text, { writers, backupSuffix });
+      const backup = await writeTargetFile(target, text, { writers, needsBackup: plan.replaces });
       return { path: target.path, backup, plan };
     } catch (error) {
       return { problem: `not written: ${describeError(error)}` };

@@ -22,6 +22,7 @@ import {
   tryReadJson,
   writeTextAtomically,
 } from '../../run-step/durable-files.ts';
+import { removeOnExit } from '../../talosctl/cleanup-guard.ts';
 import { explainError } from '../../text/file-text.ts';
 import { readSnapshotRevision } from './etcd-database.ts';
 import {
@@ -161,7 +162,9 @@ export async function takeBackup(job: BackupJob): Promise<CompletedBackup | Snap
       makePrivateFolderSync(one);
       await removeFiles(one, listAbandonedSnapshots(await readdir(one), cluster, now));
     }
-    const taken = await takeEtcdSnapshot({ ...job, path: path.join(at, buildUnfinishedFileName(cluster, now)) });
+    const unfinished = path.join(at, buildUnfinishedFileName(cluster, now));
+    removeOnExit(unfinished);
+    const taken = await takeEtcdSnapshot({ ...job, path: unfinished });
     if ('snapshot' in taken) return await finalizeBackup(job, taken);
     return 'writeError' in taken ? await toFolderWriteFailure(job, at, taken.writeError) : taken;
   } catch (error) {

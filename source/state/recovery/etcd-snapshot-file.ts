@@ -5,6 +5,7 @@ import path from 'node:path';
 import { minuteMs } from '../../domain/base/duration.ts';
 import type { RunSnapshot } from '../../domain/run/types.ts';
 import { pathExistsSync, syncFolder } from '../../run-step/durable-files.ts';
+import { removeOnExit } from '../../talosctl/cleanup-guard.ts';
 import type { Reading, RequestOptions } from '../../talosctl/reading.ts';
 import type { SavedSnapshot, SnapshotInfo } from '../../talosctl/run-client.ts';
 import { explainError } from '../../text/file-text.ts';
@@ -233,12 +234,14 @@ export async function takeEtcdSnapshot(job: SnapshotJob): Promise<VerifiedSnapsh
   const unverified = `${job.path}.unverified`;
   const refused = await prepareSnapshotPath(job.path, unverified);
   if (refused !== null) return { problem: refused, isRefused: true };
+  // talosctl's own temporary file is removed too, because half a snapshot is worse than none.
+  const temporaryFiles = [unverified, `${unverified}.part`];
+  for (const file of temporaryFiles) removeOnExit(file);
   try {
     return await saveAndVerify(job, unverified);
   } catch (error) {
     return { problem: describeSnapshotSaveError(job.path, error), writeError: error };
   } finally {
-    // talosctl's own temporary file is removed too, because half a snapshot is worse than none.
-    await Promise.all([unverified, `${unverified}.part`].map((file) => rm(file, { force: true })));
+    await Promise.all(temporaryFiles.map((file) => rm(file, { force: true })));
   }
 }

@@ -1,9 +1,11 @@
-import { chmod, open, rm } from 'node:fs/promises';
+import { constants } from 'node:fs';
+import { chmod, copyFile, mkdtemp, open, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { createStore } from 'zustand/vanilla';
 import { minuteMs } from '../../domain/base/duration.ts';
 import { hasFeature } from '../../domain/talos/talos-features.ts';
 import { makePrivateFolderSync, pathExistsSync, syncFolder } from '../../run-step/durable-files.ts';
+import { removeOnExit } from '../../talosctl/cleanup-guard.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { stripErrorPrefixes } from '../../talosctl/failures.ts';
 import type { SupportProblem } from '../../talosctl/run-client.ts';
@@ -12,7 +14,8 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DataSource } from '../data-source.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
-import { readZipEntries, type ZipEntry } from './zip-entries.ts';
+import { filterBundle } from './filter-bundle.ts';
+import { readZipEntries, type ZipEntry } from './zip-reader.ts';
 
 // An age file (https://age-encryption.org/v1) has header lines, a nonce, and 64 KiB chunks with a tag each.
 const ageHeaderPrefix = 'age-encryption.org/v1\n';
@@ -75,6 +78,8 @@ type CollectResult = { readonly bundle: SupportBundle } | { readonly problem: st
 interface BundleOptions {
   readonly client: Pick<TalosClient, 'collectSupport'>;
   readonly channel: Pick<FailoverChannel, 'readFromNodes'>;
+  /** In the state folder. talosctl writes there, because its bundle has secrets until it is filtered. */
+  readonly supportFolder: string;
 }
 
 /** Turns a talosctl progress bar into "100 % · intel: collect dmesg.log". Returns null for other lines. */
@@ -97,14 +102,10 @@ function createProgressParser(report: (text: string) => void): (chunk: string) =
   };
 }
 
-/** Makes the file private and flushes it to disk. Returns its size, or 0 if it does not exist. */
-async function makePrivateAndSync(file: string): Promise<number> {
-  try {
-    await chmod(file, 0o600);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return 0;
-    throw error;
-  }
+/** Copies a finished bundle to the user's file, and returns its size. An existing file is never replaced. */
+async function saveBundle(from: string, file: string): Promise<number> {
+  await chmod(from, 0o600);
+  await copyFile(from, file, constants.COPYFILE_EXCL);
   const handle = await open(file, 'r');
   try {
     await handle.sync();
@@ -119,12 +120,17 @@ async function makePrivateAndSync(file: string): Promise<number> {
 const emptyZipBytes = 22;
 
 /**
- * Estimates whether an archive that cannot be listed holds any files. For a node that does not respond, talosctl writes
- * an empty archive and encrypts that too.
+ * Returns the file that the user may have, or null if talosctl's is incomplete or empty. For a node that does not
+ * respond, talosctl writes an empty archive and encrypts that too.
  */
-async function isLikelyNonEmpty(file: string, hasFailed: boolean): Promise<boolean> {
-  const encrypted = await readEncryptedPayloadSize(file);
-  return encrypted === null ? !hasFailed : encrypted > emptyZipBytes;
+async function prepareBundle(collected: string, hasEnded: boolean, signal: AbortSignal): Promise<string | null> {
+  if (!pathExistsSync(collected)) return null;
+  const encryptedBytes = await readEncryptedPayloadSize(collected);
+  if (encryptedBytes !== null) return hasEnded && encryptedBytes > emptyZipBytes ? collected : null;
+  if (!(await readZipEntries(collected))?.length) return null;
+  const filtered = `${collected}.filtered`;
+  await filterBundle(collected, filtered, signal);
+  return filtered;
 }
 
 /** For an unresponsive node, talosctl 1.14 repeats one reason with ever more text around it. The shortest is kept. */
@@ -133,51 +139,49 @@ function listDistinctReasons(problems: readonly SupportProblem[]): readonly stri
   return all.filter((one) => !all.some((other) => other !== one && one.includes(other)));
 }
 
-async function runCollection({ client, channel }: BundleOptions, job: BundleJob): Promise<CollectResult> {
+async function runCollection(
+  { client, channel }: BundleOptions,
+  job: BundleJob,
+  folder: string,
+): Promise<CollectResult> {
   const { address, file, isPlain, signal } = job;
+  const collected = path.join(folder, 'support.zip');
   const onOutput = createProgressParser(job.notify);
   const { values, errors } = await channel.readFromNodes(
     [address],
     async (_, via) => {
       // An earlier endpoint may have left a file, and talosctl would hang at its prompt to overwrite it.
-      await rm(file, { force: true });
-      return client.collectSupport(address, file, isPlain, via, onOutput);
+      await rm(collected, { force: true });
+      return client.collectSupport(address, collected, isPlain, via, onOutput);
     },
     { signal, timeoutMs: collectTimeoutMs },
   );
-  const bytes = await makePrivateAndSync(file);
   const reported = values.get(address);
   const lacking = listDistinctReasons(reported?.problems ?? []).join('; ');
-  const problem = errors.get(address)?.message ?? (lacking || 'talosctl wrote no file');
-  const entries = bytes > 0 ? await readZipEntries(file) : null;
-  const isBundle =
-    entries === null
-      ? bytes > 0 && reported !== undefined && (await isLikelyNonEmpty(file, reported.hasFailed))
-      : entries.length > 0;
-  if (isBundle && !signal.aborted) {
-    return {
-      bundle: { file, bytes, entries, problems: reported?.problems ?? [{ source: address, message: problem }] },
-    };
-  }
-  // Incomplete or empty bundles are useless.
-  await rm(file, { force: true });
-  return { problem };
+  const problem = errors.get(address)?.message ?? (lacking || 'talosctl wrote no complete bundle');
+  const prepared = await prepareBundle(collected, reported !== undefined, signal);
+  if (signal.aborted) return { problem: 'it was cancelled' };
+  if (prepared === null) return { problem };
+  const bytes = await saveBundle(prepared, file);
+  const problems = reported?.problems ?? [{ source: address, message: problem }];
+  return { bundle: { file, bytes, entries: await readZipEntries(file), problems } };
 }
 
 /** Collects one node's support bundle into a new, private file. Cancelling leaves no file behind. */
 export async function collectBundle(options: BundleOptions, job: BundleJob): Promise<CollectResult> {
+  let folder: string | null = null;
   try {
     makePrivateFolderSync(path.dirname(job.file));
     if (pathExistsSync(job.file)) return { problem: `the file already exists: ${job.file}` };
-  } catch (error) {
-    return { problem: explainError(error) };
-  }
-  try {
-    return await runCollection(options, job);
+    makePrivateFolderSync(options.supportFolder);
+    folder = await mkdtemp(path.join(options.supportFolder, 'unfinished-'));
+    removeOnExit(folder);
+    return await runCollection(options, job, folder);
   } catch (error) {
     if (typeof (error as NodeJS.ErrnoException).code !== 'string') throw error;
-    await rm(job.file, { force: true }).catch(() => {});
     return { problem: explainError(error) };
+  } finally {
+    if (folder !== null) await rm(folder, { recursive: true, force: true });
   }
 }
 

@@ -113,7 +113,7 @@ function renewalPromptLines(screen: Screen, columns: number): readonly Line[] {
     'A control plane creates a certificate with the same roles, valid for a year.',
     `${talosconfigPlaceholder} is a private temporary file.`,
     `The certificate goes into ${certificate.file}.`,
-    'Its other contexts stay as they are, and a backup is kept next to it.',
+    'Its other contexts stay as they are, and a backup goes to the state directory.',
   ];
   return [
     ...factLines([toWholeFact('effect', 'plain', effects)], columns),

@@ -1,7 +1,12 @@
 import { pluralize } from '../../domain/base/count-text.ts';
 import type { Answer } from '../../domain/base/frame.ts';
 import { describeBundle } from '../../domain/support/bundle-summary.ts';
-import { bundleContentLines, encryptionHelpText, sharingWarningText } from '../../domain/support/bundle-texts.ts';
+import {
+  bundleContentLines,
+  encryptedBundleText,
+  encryptionHelpText,
+  sharingWarningText,
+} from '../../domain/support/bundle-texts.ts';
 import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import type { BundleStatus } from '../../state/support/support-bundle.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -148,13 +153,13 @@ export function getSelectedSupportValue(screen: Screen): string {
   return plan ? screen.upgrade.shown(plan.command) : '';
 }
 
-const sharingWarningLines = (columns: number): readonly Line[] =>
-  wrapHanging(` ${statusGlyphs.warning} `, sharingWarningText, columns, 'warning');
+const sharingWarningLines = (isEncrypted: boolean, columns: number): readonly Line[] =>
+  wrapHanging(` ${statusGlyphs.warning} `, isEncrypted ? encryptedBundleText : sharingWarningText, columns, 'warning');
 
 function aboutBundleLines(screen: Screen, columns: number): readonly Line[] {
   const canEncrypt = screen.sources.files.support.canEncrypt() === true;
   return [
-    ...sharingWarningLines(columns),
+    ...sharingWarningLines(canEncrypt && getSupportSettings(screen).encrypts, columns),
     blankLine,
     ...bundleContentLines.flatMap((text) => wrapHanging(' • ', text, columns)),
     ...(canEncrypt ? wrapHanging(' ', encryptionHelpText, columns) : []),
@@ -180,7 +185,7 @@ function bundleResultLines({ collected }: BundleStatus, columns: number): readon
         'warning',
       ),
     ),
-    ...sharingWarningLines(columns),
+    ...sharingWarningLines(entries === null, columns),
     ...(entries ?? []).map(({ name }) => toLine(`   ${name}`, 'dim')),
   ];
 }

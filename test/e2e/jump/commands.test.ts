@@ -9,10 +9,15 @@ afterAll(closeJumpLabs);
 
 describe.skipIf(whyNoJumpServer !== null).concurrent('commands through a jump host', () => {
   it('run talosctl there with any names and either talosconfig, and download files despite a greeting', async () => {
-    const { jump, lab, run, restart } = await openJumpLab({ isNew: true });
+    const { jump, lab, run, restart, allowCopy } = await openJumpLab({ isNew: true });
     const { sandbox, talosctl, practice } = lab;
-    expect((await run('etcd', 'members')).stderr).toContain('your talosconfig is copied to jump:/tmp');
-    expect(talosctl.calls()[0]).toMatch(/--talosconfig \/tmp\/talos-tui-\w{16}\/talosconfig/);
+    const copyPattern = /--talosconfig \/tmp\/talos-tui-\w{16}\/talosconfig/;
+    expect((await run('etcd', 'members', '--jump-mode', 'remote')).stderr).toContain('key is copied to jump:/tmp');
+    expect(talosctl.calls()[0]).toMatch(copyPattern);
+    // Nobody can be asked, and the mode of the last command was no yes.
+    await run('etcd', 'members');
+    expect(talosctl.calls().at(-1)).not.toMatch(copyPattern);
+    allowCopy();
     expect(await run('etcd', 'members')).toMatchObject({ exitCode: 0, stderr: '' });
 
     /** Runs `--once`, expects this in every call of talosctl, and returns the output. */

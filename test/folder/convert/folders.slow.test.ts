@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
@@ -302,10 +302,10 @@ describe('writing', () => {
     git('config', 'status.showUntrackedFiles', 'no');
     expect(await findUncommittedFiles(changes, runLocalProgram, signal)).toEqual(open);
     const before = copy.text('ryzen.yaml');
-    expect(await writeConvertedFiles(changes, open)).toEqual([join(top, 'ryzen.yaml.before-convert')]);
-    expect(copy.text('ryzen.yaml.before-convert')).toBe(before);
+    const backups = await writeConvertedFiles(changes, open, join(top, 'state'));
+    expect(backups).toEqual([expect.stringContaining(join(top, 'state', 'backups', 'ryzen.yaml.bak-'))]);
+    expect(readFileSync(backups[0] ?? '', 'utf8')).toBe(before);
     expect(copy.text('ryzen.yaml')).toContain('kind: SysctlConfig');
-    expect(existsSync(join(top, 'intel.yaml.before-convert'))).toBe(false);
   });
 
   it('writes nothing if a file has changed meanwhile', async () => {
@@ -313,7 +313,9 @@ describe('writing', () => {
     const { files } = await convertedFolder(copy.top, {}, ['sysctls']);
     copy.put('ryzen.yaml', 'other: text');
     const changes = files.flatMap(({ change }) => change ?? []);
-    await expect(writeConvertedFiles(changes, [])).rejects.toThrow('ryzen.yaml has changed since it was read');
+    await expect(writeConvertedFiles(changes, [], copy.top)).rejects.toThrow(
+      'ryzen.yaml has changed since it was read',
+    );
     expect(copy.text('intel.yaml')).not.toContain('kind: SysctlConfig');
   });
 });

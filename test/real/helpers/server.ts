@@ -6,7 +6,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { killGroupOnExit, removeFolderOnExit } from '../../../source/talosctl/cleanup-guard.ts';
+import { killGroupOnExit, removeOnExit } from '../../../source/talosctl/cleanup-guard.ts';
 import { findProgram, type RealProgram } from './programs.ts';
 
 export function pathOf(program: RealProgram): string {
@@ -18,7 +18,7 @@ export function pathOf(program: RealProgram): string {
 /** A private directory that is deleted when this process ends, even if it is killed. */
 export function scratchDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'talos-tui-real-'));
-  removeFolderOnExit(directory);
+  removeOnExit(directory);
   return directory;
 }
 

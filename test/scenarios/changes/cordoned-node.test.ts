@@ -26,7 +26,7 @@ it('a disruption budget blocks the upgrade of a cordoned node', async () => {
   expect(exitCode).toBe(1);
 });
 
-it.each(['1.13.3', '1.13.9'])(
+it.each(['1.13.3', '1.13.9'] as const)(
   'with talosctl %s, an upgrade drains a cordoned node and keeps the cordon',
   async (talosctl) => {
     const args = ['upgrade', '--to', 'v1.13.3', '--nodes', 'intel'];

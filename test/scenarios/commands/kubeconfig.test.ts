@@ -89,7 +89,7 @@ describe('the kubeconfig page', () => {
     await terminal.waitFor(/Type y to replace .* y/);
     terminal.write('\r');
     await terminal.waitFor(/the old file is \//);
-    expect(readdirSync(homeOf(sandbox)).filter((name) => name.startsWith('kubeconfig.bak-'))).toHaveLength(1);
+    expect(readdirSync(homeOf(sandbox)).filter((name) => name.startsWith('kubeconfig.bak-'))).toEqual([]);
     terminal.write('qq');
     expect((await terminal.waitForExit()).exitCode).toBe(0);
     for (const secret of secretsOf(readFileSync(file, 'utf8'))) expect(terminal.raw()).not.toContain(secret);

@@ -36,7 +36,8 @@ it('a new talosconfig is made from the secrets in the folder, and the old contex
   expect(stdout).toContain('It grants os:reader');
   expect(stdout).toContain('It is not the current context');
   const files = readdirSync(path.dirname(talosconfigPath)).filter((name) => name.includes('.bak-'));
-  expect(files).toHaveLength(2);
+  expect(files).toEqual([]);
+  expect(readdirSync(`${lab.sandbox.environment.XDG_STATE_HOME}/talos-tui/backups`)).toHaveLength(2);
 });
 
 it('uses only the Talos CA from a control plane config to renew the certificate', async () => {

@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { backgroundColourQuery } from '../../../source/terminal/queries.ts';
 import { eventually, isRunning } from '../../helpers/computer.ts';
@@ -75,8 +75,10 @@ describe('the log page', () => {
   });
 
   it('hands the terminal to the pager and takes it back', async () => {
+    let shownFile = '';
     const lab = openLab({ scenario: { hasVaryingLoad: true } });
     installPager(lab.sandbox, ([option, file = '']) => {
+      shownFile = file;
       const hasLines = readFileSync(file, 'utf8').split('\n').length > 6;
       return `PAGER ${option} ${hasLines} ${(statSync(file).mode & 0o777).toString(8)}`;
     });
@@ -89,8 +91,7 @@ describe('the log page', () => {
     expect(terminal.isAlternateScreen()).toBe(true);
     expect(terminal.raw()).toContain('KEY x');
     // Its file goes with it.
-    const files = () => readdirSync(lab.sandbox.temporary).filter((name) => name.startsWith('talos-tui-'));
-    await eventually(() => expect(files()).toEqual([]));
+    await eventually(() => expect(existsSync(dirname(shownFile))).toBe(false));
     terminal.write('\x03');
     await terminal.waitForExit();
   });

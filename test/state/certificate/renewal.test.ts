@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { withNewCertificate } from '../../../source/config/edit-talosconfig.ts';
-import { createFileAtomically, replaceFileAtomically } from '../../../source/config/private-file.ts';
+import { createFileWriters } from '../../../source/program/file-writers.ts';
 import { createCertificateRenewer, type RenewalOptions } from '../../../source/state/certificate/renewal.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import type { Reading, RequestOptions } from '../../../source/talosctl/reading.ts';
@@ -41,9 +41,8 @@ async function setUp(options: Partial<RenewalOptions> = {}) {
     },
     talosconfig,
     replaceIn: async (text, text2) => withNewCertificate(text, 'work', text2),
-    writers: { createFile: createFileAtomically, replaceFile: replaceFileAtomically },
+    writers: createFileWriters(path.join(folder, 'state')),
     describeFileError: () => ({ reason: 'the disk is full', next: 'Free some space.' }),
-    backupSuffix: () => '.bak-1',
     ...options,
   });
   const end = async () => {
@@ -56,9 +55,12 @@ async function setUp(options: Partial<RenewalOptions> = {}) {
 
 describe('the renewal of the client certificate', () => {
   it('calls one control plane and backs up the old talosconfig, both files with mode 0600', async () => {
-    const { talosconfig, asked, end } = await setUp();
-    const backup = `${talosconfig}.bak-1`;
-    expect(await end()).toEqual({ kind: 'done', backup });
+    const { folder, talosconfig, asked, end } = await setUp();
+    const state = await end();
+    const backups = path.join(folder, 'state', 'backups');
+    const backup = path.join(backups, readdirSync(backups).join());
+    expect(state).toEqual({ kind: 'done', backup });
+    expect(readdirSync(folder)).toEqual(['config', 'state']);
     expect(asked).toEqual(['192.168.1.101 os:admin']);
     expect(readFileSync(talosconfig, 'utf8')).toBe(before.replaceAll('b2xk', 'bmV3'));
     expect(readFileSync(backup, 'utf8')).toBe(before);
@@ -81,7 +83,7 @@ describe('the renewal of the client certificate', () => {
     const full = async () => {
       throw Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' });
     };
-    const { talosconfig, end } = await setUp({ writers: { createFile: full, replaceFile: full } });
+    const { talosconfig, end } = await setUp({ writers: { createFile: full, replaceFile: full, saveBackup: full } });
     expect(await end()).toEqual({
       kind: 'failed',
       problem: `${talosconfig} could not be replaced: the disk is full`,

@@ -14,9 +14,10 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createFileAtomically, replaceFileAtomically } from '../../../source/config/private-file.ts';
+import { replaceFileAtomically } from '../../../source/config/private-file.ts';
 import { createNodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { parseClusterKubeconfig } from '../../../source/kubernetes/kubeconfig/kubeconfig-merge.ts';
+import { createFileWriters } from '../../../source/program/file-writers.ts';
 import {
   createKubeconfigExporter,
   type ExporterOptions,
@@ -31,7 +32,6 @@ import { failingContact } from '../../helpers/nodes.ts';
 const secret = 'bm90LWEtc2VjcmV0';
 const server = 'https://192.168.1.101:6443';
 const text = kubeconfigOf({ server, client: null, authority: null, token: secret });
-const now = Date.parse('2026-11-23T05:50:00Z');
 
 let folder = '';
 beforeEach(() => {
@@ -48,10 +48,9 @@ function filesWith(changes: Partial<ExporterOptions> = {}) {
     cluster: createClusterStore(clusterOf(homelabNodes)),
     survey: { programVersion: async () => 'v1.13.3', readKubeconfig: async () => ({ value: text }) },
     openOffer: parseClusterKubeconfig,
-    writers: { createFile: createFileAtomically, replaceFile: replaceFileAtomically },
+    writers: createFileWriters(at('state')),
     listed: [],
     describeFileError,
-    now: () => now,
     ...changes,
   });
 }
@@ -103,7 +102,8 @@ describe('writing a kubeconfig', () => {
   it('backs up the file if an entry is replaced', async () => {
     writeFileSync(at('config'), `${other}users:\n- name: admin@homelab\n  user: {token: old}\n`);
     const { result } = await write('config', { overwrites: true });
-    const backup = 'config.bak-2026-11-23T05-50-00.000Z';
+    const backup = `state/backups/${readdirSync(at('state/backups')).join()}`;
+    expect(readdirSync(folder)).toEqual(['config', 'state']);
     expect(result).toMatchObject({ backup: at(backup) });
     expect(read(backup)).toContain('token: old');
     expect(modeOf(backup)).toBe(0o600);
@@ -214,7 +214,7 @@ describe('nothing is written to', () => {
         await fill(handle);
         throw Object.assign(new Error('write'), { code: 'ENOSPC' });
       });
-    const { result } = await write('config', {}, { writers: { createFile: createFileAtomically, replaceFile: full } });
+    const { result } = await write('config', {}, { writers: { ...createFileWriters(at('state')), replaceFile: full } });
     expect(result).toMatchObject({ problem: expect.stringContaining('the disk is full') });
     expect(read('config')).toBe(other);
     expect(readdirSync(folder)).toEqual(['config']);
@@ -222,7 +222,7 @@ describe('nothing is written to', () => {
 
   it('a path without write permission', async () => {
     const denied = () => Promise.reject(Object.assign(new Error('open'), { code: 'EACCES' }));
-    const writers = { createFile: denied, replaceFile: denied };
+    const writers = { createFile: denied, replaceFile: denied, saveBackup: denied };
     const { result } = await write('config', {}, { writers });
     expect(result).toMatchObject({ problem: expect.stringContaining('permission denied') });
     expect(readdirSync(folder)).toEqual([]);

@@ -10,6 +10,7 @@ import {
   collectBundle,
   createBundleCollector,
 } from '../../../source/state/support/support-bundle.ts';
+import { readZipFiles } from '../../../source/state/support/zip-reader.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import type { CallResult, RunnerCall } from '../../../source/talosctl/runner.ts';
 import { answer } from '../../helpers/fake-runner.ts';
@@ -18,10 +19,16 @@ const intel = '192.168.1.102';
 const m1mac = '192.168.1.103';
 
 let folder = '';
+let supportFolder = '';
 beforeEach(() => {
   folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-test-'));
+  supportFolder = mkdtempSync(path.join(tmpdir(), 'talos-tui-test-'));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => {
+  const unfiltered = readdirSync(supportFolder);
+  for (const one of [folder, supportFolder]) rmSync(one, { recursive: true });
+  expect(unfiltered).toEqual([]);
+});
 
 const table = `Processed with errors:
    SOURCE          ERROR
@@ -46,7 +53,7 @@ function talosctl(run: (call: RunnerCall) => CallResult | Promise<CallResult>, e
   });
   const unheard = { onAnswer: () => {}, onFailure: () => {} };
   const channel = createFailoverChannel(client, createEndpointSelector(endpoints), unheard);
-  return { calls, options: { client, channel } };
+  return { calls, options: { client, channel, supportFolder } };
 }
 
 const fileOf = ({ command }: RunnerCall): string => command[2] ?? '';
@@ -70,7 +77,7 @@ describe('a bundle', () => {
     expect(collected).toEqual({
       bundle: {
         file: at('b.zip'),
-        bytes: archive.length,
+        bytes: statSync(at('b.zip')).size,
         entries: [{ name: 'dmesg.log', size: 2 }],
         problems: [
           {
@@ -86,6 +93,43 @@ describe('a bundle', () => {
     expect(calls[0]).toMatchObject({ nodes: [intel], timeoutMs: 600_000 });
   });
 
+  it('loses the secrets of manifests, resources, pods, processes and logs, and keeps the rest', async () => {
+    const longName = 'kube-controller-manager-control-plane-number-one';
+    const pod =
+      'spec: {env: [{name: DB, value: sunflower}], command: [mqtt, -P, sunflower, --user=sunflower], image: mqtt:2}';
+    const textsByName = {
+      'resources/manifests.kubernetes.talos.dev.yaml': 'spec: [{kind: ConfigMap, data: {a: sunflower}}]',
+      'resources/extramanifestsconfigs.kubernetes.talos.dev.yaml': 'spec: {extraManifests: [{url: sunflower}]}',
+      'resources/uniquemachinetokens.runtime.talos.dev.yaml':
+        'spec: {token: sunflower}\n---\nspec: {size: 9007199254740993}',
+      'resources/broken.yaml': 'a: [sunflower',
+      'kubernetesResources/systemPods.yaml': `items:\n- metadata: {name: ${longName}}\n  ${pod}`,
+      processes: 'PID      STATE   COMMAND\n   412   S       /bin/mqtt -P sunflower\nsunflower\n',
+      'service-logs/kubelet.log':
+        'up\nlogin with password=sunflower\n-----BEGIN EC PRIVATE KEY-----\nsunflower\n-----END',
+    };
+    const { options } = talosctl((call) => {
+      const files = Object.entries(textsByName).map(([name, text]) => ({ name: `${intel}/${name}`, text }));
+      writeFileSync(fileOf(call), createZipArchive(files));
+      return answer({});
+    });
+    await collectBundle(options, job());
+    const files = await Array.fromAsync(readZipFiles(at('b.zip')));
+    const text = files.map(({ content }) => content.toString()).join('\n');
+    expect(files).toHaveLength(7);
+    expect(text).not.toContain('sunflower');
+    for (const kept of [
+      'size: 9007199254740993',
+      'name: DB',
+      longName,
+      '--user=',
+      'image: mqtt:2',
+      '412   S       /bin/mqtt\n',
+      'up\n',
+    ])
+      expect(text).toContain(kept);
+  });
+
   it('never overwrites an existing file', async () => {
     writeFileSync(at('b.zip'), 'mine');
     const { calls, options } = talosctl(() => answer({}));
@@ -99,7 +143,7 @@ describe('a bundle', () => {
     const { calls, options } = talosctl(
       (call) => {
         expect(existsSync(fileOf(call))).toBe(false);
-        writeFileSync(fileOf(call), 'PK');
+        writeFileSync(fileOf(call), archive);
         const dial = 'transport: Error while dialing: dial tcp 192.168.1.101:50000: connect: no route to host';
         const stderr = `error: rpc error: code = Unavailable desc = connection error: desc = "${dial}"\n`;
         return call.endpoint === '192.168.1.101' ? answer({ exitCode: 1, stderr }) : answer({});
@@ -164,8 +208,9 @@ describe('a bundle', () => {
       writeFileSync(fileOf(call), content);
       return withoutKubernetes;
     });
-    expect(await collectBundle(options, job())).toMatchObject({
-      bundle: { bytes: content.length, problems: [{ source: 'cluster' }] },
+    const collected = await collectBundle(options, job());
+    expect(collected).toMatchObject({
+      bundle: { bytes: statSync(at('b.zip')).size, problems: [{ source: 'cluster' }] },
     });
   });
 
@@ -206,7 +251,14 @@ describe('a bundle', () => {
     expect([null, 'v1.13.9', 'v1.14.0'].map(canEncryptBundles)).toEqual([false, false, true]);
     const { calls, options } = talosctl(() => answer({}));
     await collectBundle(options, job({ isPlain: true }));
-    expect(calls[0]?.command).toEqual(['support', '-O', at('b.zip'), '-w', '4', '--no-encryption']);
+    expect(calls[0]?.command).toEqual([
+      'support',
+      '-O',
+      expect.stringContaining(supportFolder),
+      '-w',
+      '4',
+      '--no-encryption',
+    ]);
   });
 
   it('fails if its parent path is a file', async () => {

@@ -138,8 +138,8 @@ describe('the support bundle page', () => {
 
   it('describes the bundle’s contents, and advises checking it before sharing', async () => {
     const frame = await open(lab());
-    expect(shown(frame)).toContain('resources/manifests.kubernetes.talos.dev.yaml');
-    expect(shown(frame)).toContain('Check a bundle before you share it');
+    expect(shown(frame)).toContain('Manifests, arguments and whatever looks like a secret are left out');
+    expect(shown(frame)).toContain('check the bundle before you share it');
   });
 
   it('lets the user turn off encryption', async () => {

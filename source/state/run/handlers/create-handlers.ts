@@ -75,11 +75,11 @@ async function collectSupportBundle(
   const isPlain = canEncryptBundles(program ? getLastValue(program.version) : null);
   const file = path.join(supportFolder, buildBundleFileName(name, now(), false));
   const job = { address, file, isPlain, signal, notify: () => {} };
-  const collected = await collectBundle({ client, channel: feed }, job);
+  const collected = await collectBundle({ client, channel: feed, supportFolder }, job);
   if ('problem' in collected) return `no support bundle from ${name}: ${collected.problem}`;
   const [problem] = collected.bundle.problems;
   const caveat = problem ? `; it may be incomplete: ${problem.message}` : '';
-  return `the support bundle of ${name}, which may hold secrets, is in ${file}${caveat}. ${sharingWarningText}`;
+  return `the support bundle of ${name} is in ${file}${caveat}. ${sharingWarningText}`;
 }
 
 async function describeManifestsLeft(

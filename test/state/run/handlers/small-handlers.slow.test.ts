@@ -237,14 +237,14 @@ describe('a support bundle', () => {
     lab.intercept = ({ command }) => {
       if (command[0] !== 'support') return undefined;
       expect(command).not.toContain('--no-encryption');
-      writeFileSync(command[2] ?? '', 'PK');
+      writeFileSync(command[2] ?? '', archive);
       return Promise.resolve(answer({}));
     };
     const words = await collect(lab);
     const [file = ''] = files(lab);
     expect(file).toMatch(/^support-..-in-tel-2026-11-23T05-.*Z\.zip$/);
     expect(words).toBe(
-      `the support bundle of ../in tel, which may hold secrets, is in ${path.join(lab.folder, 'support', file)}. ${sharingWarningText}`,
+      `the support bundle of ../in tel is in ${path.join(lab.folder, 'support', file)}. ${sharingWarningText}`,
     );
     expect(statSync(path.join(lab.folder, 'support', file)).mode & 0o777).toBe(0o600);
     expect(lab.calls.find(({ text }) => text.startsWith('support'))?.timeoutMs).toBe(600_000);

@@ -1,4 +1,5 @@
 import { type FileHandle, open } from 'node:fs/promises';
+import { inflateRawSync } from 'node:zlib';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
 export interface ZipEntry {
@@ -7,11 +8,27 @@ export interface ZipEntry {
   readonly size: number;
 }
 
-// The layout is from PKWARE's APPNOTE.TXT, sections 4.3.12 and 4.3.16. All numbers are little-endian.
-const endRecordSignature = 0x06054b50;
-const endRecordBytes = 22;
+export interface ZipFile {
+  readonly name: string;
+  /** The time and the date, in the format of MS-DOS. */
+  readonly modified: number;
+  readonly content: Buffer;
+}
+
+interface DirectoryEntry extends ZipEntry, Pick<ZipFile, 'modified'> {
+  readonly method: number;
+  readonly packedSize: number;
+  readonly headerOffset: number;
+}
+
+// The layout is from PKWARE's APPNOTE.TXT, sections 4.3.7, 4.3.12 and 4.3.16. All numbers are little-endian.
+export const deflatedMethod = 8;
+const storedMethod = 0;
+const localHeaderBytes = 30;
+export const endRecordSignature = 0x06054b50;
+export const endRecordBytes = 22;
 const maxCommentBytes = 0xffff;
-const entrySignature = 0x02014b50;
+export const entrySignature = 0x02014b50;
 const entryHeaderBytes = 46;
 const folderSuffix = '/';
 
@@ -26,21 +43,29 @@ async function readBytesAt(file: FileHandle, position: number, length: number): 
 }
 
 /** Returns null if the data is not a valid central directory. */
-function parseCentralDirectory(directory: Buffer, count: number): readonly ZipEntry[] | null {
-  const entries: ZipEntry[] = [];
+function parseCentralDirectory(directory: Buffer, count: number): readonly DirectoryEntry[] | null {
+  const entries: DirectoryEntry[] = [];
   let at = 0;
   for (let index = 0; index < count; index += 1) {
     if (at + entryHeaderBytes > directory.length || directory.readUInt32LE(at) !== entrySignature) return null;
     const nameLength = directory.readUInt16LE(at + 28);
     const name = directory.toString('utf8', at + entryHeaderBytes, at + entryHeaderBytes + nameLength);
-    const size = directory.readUInt32LE(at + 24);
-    if (!name.endsWith(folderSuffix)) entries.push({ name: sanitizeLine(name), size });
+    if (!name.endsWith(folderSuffix)) {
+      entries.push({
+        name,
+        method: directory.readUInt16LE(at + 10),
+        modified: directory.readUInt32LE(at + 12),
+        packedSize: directory.readUInt32LE(at + 20),
+        size: directory.readUInt32LE(at + 24),
+        headerOffset: directory.readUInt32LE(at + 42),
+      });
+    }
     at += entryHeaderBytes + nameLength + directory.readUInt16LE(at + 30) + directory.readUInt16LE(at + 32);
   }
   return at > directory.length ? null : entries;
 }
 
-async function readCentralDirectory(file: FileHandle): Promise<readonly ZipEntry[] | null> {
+async function readCentralDirectory(file: FileHandle): Promise<readonly DirectoryEntry[] | null> {
   const { size } = await file.stat();
   const tailLength = Math.min(size, endRecordBytes + maxCommentBytes);
   const tail = await readBytesAt(file, size - tailLength, tailLength);
@@ -61,7 +86,27 @@ async function readCentralDirectory(file: FileHandle): Promise<readonly ZipEntry
 export async function readZipEntries(path: string): Promise<readonly ZipEntry[] | null> {
   const file = await open(path, 'r');
   try {
-    return await readCentralDirectory(file);
+    const entries = await readCentralDirectory(file);
+    return entries?.map(({ name, size }) => ({ name: sanitizeLine(name), size })) ?? null;
+  } finally {
+    await file.close();
+  }
+}
+
+async function readContent(file: FileHandle, { headerOffset, packedSize, method }: DirectoryEntry): Promise<Buffer> {
+  const header = await readBytesAt(file, headerOffset, localHeaderBytes);
+  const start = headerOffset + localHeaderBytes + header.readUInt16LE(26) + header.readUInt16LE(28);
+  const packed = await readBytesAt(file, start, packedSize);
+  return method === storedMethod ? packed : inflateRawSync(packed);
+}
+
+/** Yields the files that `readZipEntries` lists, one at a time. @throws an error of the file system or of zlib */
+export async function* readZipFiles(path: string): AsyncGenerator<ZipFile> {
+  const file = await open(path, 'r');
+  try {
+    for (const entry of (await readCentralDirectory(file)) ?? []) {
+      yield { name: entry.name, modified: entry.modified, content: await readContent(file, entry) };
+    }
   } finally {
     await file.close();
   }
