@@ -87,9 +87,11 @@ function formatDatabaseSizes(world: World, state: NodeState): readonly [size: st
 /** Member IDs are decimal in the ERRORS column, but hexadecimal elsewhere. Each alarm's text ends with a space. */
 function listStatusErrors({ nodes }: World, state: NodeState, leader: string | null): readonly string[] {
   // With `life` on, a member reports all members' alarms, as real ones do. Recorded machines reported only their own.
+  // A build of etcd 3.7 has one or two spaces between the fields (protobuf-go, internal/detrand).
+  const gap = hasNewerEtcd(state) ? '  ' : ' ';
   const raised = (state.hasVaryingLoad ? nodes : [state])
     .filter(({ alarm, node }) => alarm && node.etcdMemberId !== null)
-    .map(({ node }) => `memberID:${BigInt(`0x${node.etcdMemberId}`)} alarm:NOSPACE `);
+    .map(({ node }) => `memberID:${BigInt(`0x${node.etcdMemberId}`)}${gap}alarm:NOSPACE `);
   return leader ? raised : [...raised, 'etcdserver: no leader'];
 }
 

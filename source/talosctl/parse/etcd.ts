@@ -5,7 +5,7 @@ import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import type { TalosctlRow } from './table.ts';
 
 const hexIdPattern = /^[0-9a-f]{1,16}$/;
-const alarmPattern = /(?:memberID:(\d+) )?\balarm:([A-Z]+)\s*/g;
+const alarmPattern = /(?:memberID:(\d+) +)?\balarm:([A-Z]+)\s*/g;
 const zeroIdPattern = /^0+$/;
 const isBooleanCell = (cell: string | undefined): boolean => cell === 'true' || cell === 'false';
 
@@ -17,7 +17,8 @@ export function normalizeMemberId(id: string): string {
 /**
  * The ERRORS cell has alarms as `memberID:DECIMAL alarm:NAME`, and other errors as free text. A member also reports the
  * alarms of others, so each alarm names its member (status handler of etcd 3.5 and 3.6). The member ID 0 is omitted
- * from the text; see `isClusterWideAlarm`.
+ * from the text; see `isClusterWideAlarm`. Since etcd 3.7, a build may put two spaces between the fields (protobuf-go,
+ * internal/detrand).
  */
 export function parseErrorsCell(cell: string): Pick<EtcdStatus, 'alarms' | 'errors'> {
   const alarms = [...cell.matchAll(alarmPattern)].map((match) => ({

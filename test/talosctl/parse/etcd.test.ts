@@ -51,6 +51,13 @@ describe('etcd status', () => {
     });
   });
 
+  it('keeps the member of an alarm that has two spaces, as some builds of etcd 3.7 print it', () => {
+    expect(parseErrorsCell('memberID:1  alarm:CORRUPT')).toEqual({
+      alarms: [{ memberId: '0000000000000001', alarm: 'CORRUPT' }],
+      errors: [],
+    });
+  });
+
   it('keeps error messages that appear between alarms', () => {
     expect(parseErrorsCell('memberID:1 alarm:CORRUPT etcdserver: no leader memberID:2 alarm:NOSPACE ')).toEqual({
       alarms: [
