@@ -165,6 +165,7 @@ export function findNodeRemains(
     node: nodes.byId[knownNode.address] ?? knownNode,
     nodes: selectNodes(nodes),
     member: selectMembers(state).find(({ address }) => address === knownNode.address) ?? null,
+    members: selectMembers(state),
     listed: etcdMembers.status === 'ok' ? etcdMembers.value.map(({ id }) => id) : null,
     objects: kubernetesNodes,
     patienceMs: state.patienceMs,

@@ -6,12 +6,14 @@ import {
 } from '../actions/dead-machine.ts';
 import type { ActionRequest } from '../actions/types.ts';
 import { talosTuiLine } from '../base/command-line.ts';
+import { formatNameList } from '../base/count-text.ts';
 import { formatDuration } from '../base/duration.ts';
 import type { Loaded } from '../base/loaded.ts';
 import type { EtcdMemberView } from '../cluster/etcd/etcd-members.ts';
 import type { KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts';
 import { getNodeRole, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { hasContactTimedOut } from '../cluster/nodes/node-facts.ts';
+import { compareVersions } from '../talos/versions.ts';
 
 export type RemovalRequest = Extract<ActionRequest, { readonly kind: 'remove member' | 'delete node' }>;
 
@@ -21,6 +23,7 @@ export interface ReplacementObservation {
   readonly nodes: readonly NodeRecord[];
   /** The machine's etcd member, even if it has been removed. It is null for a worker. */
   readonly member: EtcdMemberView | null;
+  readonly members: readonly EtcdMemberView[];
   /** The ids of the current etcd members, or null if the list cannot be read now. */
   readonly listed: readonly string[] | null;
   /** All Kubernetes Node objects. A stale list counts as unknown. */
@@ -59,8 +62,8 @@ export type ReplacementStep =
   | { readonly kind: 'wait' | 'ask'; readonly message: string; readonly request: RemovalRequest }
   /** `snapshot` saves etcd before `request` changes it. `remove` cannot be undone. */
   | { readonly kind: 'snapshot' | 'remove'; readonly request: RemovalRequest }
-  /** Nothing is left of the machine, so its successor can join. */
-  | { readonly kind: 'join' };
+  /** Nothing is left of the machine. Its successor can join, but only once the `awaited` members are back or removed. */
+  | { readonly kind: 'join'; readonly awaited: readonly string[] };
 
 /** Kubernetes needs up to 50 s to notice a dead node (node-monitor-grace-period), or more if it led the controllers. */
 const notReadyTimeoutMs = 120_000;
@@ -100,6 +103,23 @@ export function listPendingRemovals(
   ];
   return all.filter((request) => !removed.map(getRemovalKey).includes(getRemovalKey(request)));
 }
+
+/** An older etcd adds a member only while it is connected to every voter (etcdserver, mayAddMember). */
+const firstEtcdToAddWithQuorum = '3.6.11';
+
+/** Talos reports etcd's version since 1.11, and no earlier Talos has an etcd that is new enough. */
+function listAwaitedMembers({ node, member, members }: ReplacementObservation): readonly string[] {
+  if (getNodeRole(node) === 'worker') return [];
+  const voters = members.filter(({ id, role }) => id !== member?.id && (role === 'leader' || role === 'member'));
+  const healthy = voters.filter(({ health }) => health === 'healthy');
+  const needsAll = healthy.some(
+    ({ status }) => compareVersions(status?.protocolVersion ?? '0.0.0', firstEtcdToAddWithQuorum) < 0,
+  );
+  return needsAll ? voters.filter(({ health }) => health === 'unhealthy').map(({ name }) => name) : [];
+}
+
+export const describeAwaitedMembers = (names: readonly string[]): string =>
+  `This etcd accepts a new member only while all its members run. First bring back or replace ${formatNameList(names)}.`;
 
 function getKubernetesReadError({ objects }: ReplacementObservation): string | null {
   if (objects.status === 'ok') return null;
@@ -143,7 +163,7 @@ export function nextReplacementStep(
   const readError = getKubernetesReadError(observation);
   const [request] = listPendingRemovals(observation, history);
   if (!request) {
-    if (readError === null) return { kind: 'join' };
+    if (readError === null) return { kind: 'join', awaited: listAwaitedMembers(observation) };
     const message = `Kubernetes cannot be read (${readError}), so the Node object of ${name} may be left; try again later`;
     return createBlockedStep('kubernetes unknown', message);
   }

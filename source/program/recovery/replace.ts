@@ -3,6 +3,7 @@ import type { MessageLine } from '../../domain/base/lines.ts';
 import { getNodeRole, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { RecoveryResult } from '../../domain/recovery/guide.ts';
 import {
+  describeAwaitedMembers,
   emptyReplacementHistory,
   nextReplacementStep,
   type ReplacementStep,
@@ -29,8 +30,9 @@ async function saveSafetySnapshot({ engine, setup, guide }: RecoveryContext): Pr
   return 'snapshot' in taken;
 }
 
-const buildJoinInstructions = (node: NodeRecord): readonly MessageLine[] => [
+const buildJoinInstructions = (node: NodeRecord, awaited: readonly string[]): readonly MessageLine[] => [
   `Nothing is left of ${nodeName(node)} in etcd and Kubernetes.`,
+  ...(awaited.length === 0 ? [] : [describeAwaitedMembers(awaited)]),
   'Boot the new machine from the Talos image. This command asks for its address and adds it:',
   { command: talosTuiLine('deploy') },
   ...(getNodeRole(node) === 'worker'
@@ -76,7 +78,7 @@ export async function replaceMachine(work: RecoveryContext, node: NodeRecord): P
     const step = nextReplacementStep(findNodeRemains(engine.store.getState(), node, actions.plan), history, now);
     // The etcd member is gone, so any blocker from here on concerns the Node object.
     if (step.kind !== 'join' && history.removed.length > 0) guide.phase('delete node');
-    if (step.kind === 'join') return { kind: 'complete', lines: buildJoinInstructions(node) };
+    if (step.kind === 'join') return { kind: 'complete', lines: buildJoinInstructions(node, step.awaited) };
     if (step.kind === 'blocked') await guide.notify('blocked', step.message);
     if (step.kind === 'blocked' || !(await runReplacementStep(work, node, step))) {
       // A removal that reported failure may still have taken effect.

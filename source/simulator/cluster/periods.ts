@@ -72,7 +72,7 @@ function buildWholeHistory(scenario: Scenario, actions: readonly RecordedAction[
     const before = result.at(-1) ?? first;
     const { at } = action;
     const faults = isFaultAction(action) ? applyFaultAction(before.faults, action, scenario) : before.faults;
-    const members = applyActionToMembers(before.members, action, faults);
+    const members = applyActionToMembers(before.members, action, faults, scenario);
     result.push({ at, faults, members, ...('forfeit' in action && { forfeit: action.node }) });
   }
   return result;

@@ -2,7 +2,7 @@ import type { BootstrapAction } from '../bare/life-cycle-actions.ts';
 import type { EtcdMembership, FaultPeriod, RecordedAction, TimeInterval } from '../cluster/actions.ts';
 import type { ActiveFault } from '../cluster/fault-catalogue.ts';
 import { getReachability, isFaultActive } from '../cluster/faults.ts';
-import type { Scenario } from '../cluster/scenario.ts';
+import { parseMinorVersion, type Scenario } from '../cluster/scenario.ts';
 import { seededRandom } from '../seeded-random.ts';
 
 export function getInitialMemberships({ nodes, bare, faults, startedAt }: Scenario): readonly EtcdMembership[] {
@@ -27,12 +27,13 @@ export function applyActionToMembers(
   before: readonly EtcdMembership[],
   action: RecordedAction,
   faults: readonly ActiveFault[],
+  scenario: Scenario,
 ): readonly EtcdMembership[] {
   if ('fault' in action && action.fault === 'quorum-lost') return withQuorumLost(before, action.at);
   const isOver = 'clear' in action && ['quorum-lost', 'all'].includes(action.clear);
   const current = isOver ? before.map(withDataRecovered) : before;
   const changed = current.map((one) =>
-    joinIfPossible(applyActionToMember(one, action, current, faults), current, faults),
+    joinIfPossible(applyActionToMember(one, action, current, faults), { members: current, faults }, scenario),
   );
   return changed.every((one, at) => one === before[at]) ? before : changed;
 }
@@ -104,18 +105,33 @@ const notRunningFaults = ['booting', 'rebooting', 'resetting', 'shutting-down', 
 /** With any of these faults, the node is not a member or has no vote. */
 const nonVotingFaults = ['etcd-learner', 'etcd-lost', 'etcd-not-joining'] as const;
 
+/**
+ * Up to 3.6.10, etcd adds a member only while it is connected to every voter (etcdserver, mayAddMember). The simulated
+ * etcd is 3.6.5 if the cluster began with a Talos older than 1.14.
+ */
+function acceptsNewMember(
+  { faults, members }: Pick<FaultPeriod, 'faults' | 'members'>,
+  { nodes }: Scenario,
+  address: string,
+): boolean {
+  if (nodes.every(({ talosVersion }) => parseMinorVersion(talosVersion) >= 14)) return true;
+  const others = members.filter((one) => one.address !== address);
+  return others.every((one) => one.stale.length === 0 && (!isVoter(one, faults) || isEtcdRunning(one, faults)));
+}
+
 /** Talos adds the member once its machine runs, no stale member has its address, and a cluster exists. */
 function joinIfPossible(
   one: EtcdMembership,
-  all: readonly EtcdMembership[],
-  faults: readonly ActiveFault[],
+  period: Pick<FaultPeriod, 'faults' | 'members'>,
+  scenario: Scenario,
 ): EtcdMembership {
   if (one.state !== 'waits' || one.stale.length > 0) return one;
+  const { faults, members: all } = period;
   const isRunning =
     getReachability(faults, one.address) === 'answers' &&
     !notRunningFaults.some((name) => isFaultActive(faults, name, one.address));
   const hasOthers = all.some(({ address, state }) => address !== one.address && state === 'member');
-  return isRunning && hasOthers ? { ...one, state: 'member' } : one;
+  return isRunning && hasOthers && acceptsNewMember(period, scenario, one.address) ? { ...one, state: 'member' } : one;
 }
 
 export interface SimulatedRaftState {
@@ -169,19 +185,20 @@ function electLeader(leader: string | null, voters: readonly string[] | null): s
   return leader && voters?.includes(leader) ? leader : (voters?.[0] ?? null);
 }
 
+const isVoter = ({ address, state }: EtcdMembership, faults: readonly ActiveFault[]): boolean =>
+  state === 'member' && !nonVotingFaults.some((name) => isFaultActive(faults, name, address));
+
+const stoppingFaults = ['booting', 'shutting-down', 'resetting', 'reboot-hangs'] as const;
+
+const isEtcdRunning = ({ address }: EtcdMembership, faults: readonly ActiveFault[]): boolean =>
+  getReachability(faults, address) === 'answers' &&
+  !stoppingFaults.some((name) => isFaultActive(faults, name, address));
+
 /** Returns the running voters' IDs, or null without quorum. Stale members raise the quorum but never run. */
 function listRunningVoters({ faults, members }: Pick<FaultPeriod, 'faults' | 'members'>): readonly string[] | null {
-  const isVoter = ({ address, state }: EtcdMembership) =>
-    state === 'member' && !nonVotingFaults.some((name) => isFaultActive(faults, name, address));
-  const voters = members.filter(isVoter);
+  const voters = members.filter((one) => isVoter(one, faults));
   const count = voters.length + members.flatMap(({ stale }) => stale).length;
-  const running = voters.filter(
-    ({ address }) =>
-      getReachability(faults, address) === 'answers' &&
-      !(['booting', 'shutting-down', 'resetting', 'reboot-hangs'] as const).some((name) =>
-        isFaultActive(faults, name, address),
-      ),
-  );
+  const running = voters.filter((one) => isEtcdRunning(one, faults));
   if (running.length < Math.floor(count / 2) + 1) return null;
   return running.map(({ id }) => id);
 }

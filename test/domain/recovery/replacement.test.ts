@@ -20,6 +20,7 @@ const remains: ReplacementObservation = {
   node: dead,
   nodes: [homelabNode('intel'), dead],
   member,
+  members: [member],
   listed: ['b985', 'dfd3'],
   objects: ok([object('m1mac'), object('intel', true)]),
   findBlockers: () => [],
@@ -40,6 +41,20 @@ function stepsFor(seen: Partial<ReplacementObservation>, history = emptyReplacem
 
 it('saves a snapshot, removes the member, deletes the Node object; then the new machine can join', () => {
   expect(stepsFor({})).toEqual(['snapshot', 'remove member', 'delete node', 'join']);
+});
+
+it.each([
+  { version: null, health: 'unhealthy', awaited: ['ryzen'] },
+  { version: '3.6.10', health: 'unhealthy', awaited: ['ryzen'] },
+  { version: '3.6.11', health: 'unhealthy', awaited: [] },
+  { version: '3.6.10', health: 'healthy', awaited: [] },
+])('with etcd $version and another member that is $health, the new one waits for $awaited', (one) => {
+  const members = [
+    member,
+    { id: 'dfd3', name: 'intel', role: 'leader', health: 'healthy', status: { protocolVersion: one.version } },
+    { id: 'f629', name: 'ryzen', role: 'member', health: one.health, status: null },
+  ] as EtcdMemberView[];
+  expect(next({ members, listed: ['dfd3', 'f629'], objects: ok([]) })).toEqual({ kind: 'join', awaited: one.awaited });
 });
 
 it('waits two minutes for a Node that is Ready, then blocks', () => {

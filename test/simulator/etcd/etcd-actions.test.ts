@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createHomelabScenario } from '../../../source/simulator/cluster/scenario.ts';
+import { applyActionToMembers, getInitialMemberships } from '../../../source/simulator/etcd/etcd-membership.ts';
 import { type Practised, practised } from '../../helpers/practised.ts';
 import { start } from '../../helpers/simulate.ts';
 
@@ -20,6 +21,34 @@ async function sizesOf(cluster: Practised, node: string): Promise<string | undef
   const { stdout } = await cluster.run(`etcd status -n ${node}`);
   return /\d+ MB +\d+ MB \([\d.]+%\)/.exec(stdout)?.[0].replaceAll(/ +/g, ' ');
 }
+
+describe('a wiped control plane, while another of five is down', () => {
+  const spare = '192.168.1.110';
+  function countMembers(talosVersion: string): number {
+    const homelab = createHomelabScenario(start);
+    const more = homelab.nodes.slice(1).map((node, index) => ({
+      ...node,
+      address: `192.168.1.11${index}`,
+      hostname: `spare-${index}`,
+      etcdMemberId: `a00000000000000${index}`,
+    }));
+    const scenario = { ...homelab, nodes: [...homelab.nodes, ...more].map((node) => ({ ...node, talosVersion })) };
+    const faults = [{ name: 'node-down', node: spare }] as const;
+    const removed = applyActionToMembers(
+      getInitialMemberships(scenario),
+      { at: start, node: ryzen, removedMember: id.m1mac },
+      faults,
+      scenario,
+    );
+    const wiped = applyActionToMembers(removed, { at: start, node: m1mac, wiped: ['EPHEMERAL'] }, faults, scenario);
+    return wiped.filter(({ state }) => state === 'member').length;
+  }
+
+  it('joins etcd 3.7, but not 3.6.5, which needs every voter', () => {
+    expect(countMembers('v1.14.2')).toBe(5);
+    expect(countMembers('v1.12.6')).toBe(4);
+  });
+});
 
 describe('etcd defrag', () => {
   it('shrinks the database to its in-use size, and prints nothing', async () => {
