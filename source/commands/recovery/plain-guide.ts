@@ -40,14 +40,17 @@ export function createPlainRecoveryUi(prompter: RecoveryPrompter, onActivity?: (
       else for (const line of lines) printWarning(typeof line === 'string' ? line : line.command);
     },
     confirm: prompter.confirm,
-    async confirmChange({ title, word, does, command, warnings }) {
+    async confirmChange({ title, word, does, commands, warnings }) {
       await prompter.print([
         title,
         ...does,
-        ...(command === null ? [] : [{ command }]),
+        ...commands.map((command) => ({ command })),
         ...warnings.map((reason) => `warning: ${reason}`),
       ]);
       await prompter.confirm(word, title);
+    },
+    async startChange({ does, commands }) {
+      await prompter.print([...does, ...commands.map((command) => ({ command }))]);
     },
     async chooseData() {
       for (;;) {

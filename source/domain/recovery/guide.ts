@@ -27,9 +27,16 @@ export interface RecoveryChange {
   /** The user types this word to confirm the change. */
   readonly word: string;
   readonly does: readonly string[];
-  /** The command as typed in a shell, or null if there is none. */
-  readonly command: string | null;
+  /** As typed in a shell. */
+  readonly commands: readonly string[];
   readonly warnings: readonly string[];
+}
+
+/** A change, with the node ID of the machine that it is aimed at, and talosctl's arguments. */
+export interface CheckedChange {
+  readonly change: RecoveryChange;
+  readonly identity: string | null;
+  readonly args: readonly string[];
 }
 
 export interface RecoveryResult {
@@ -61,6 +68,8 @@ export interface RecoveryUi {
   confirm(word: string, purpose: string): Promise<void>;
   /** Shows the change and resolves once the user has typed its confirmation word. */
   confirmChange(change: RecoveryChange): Promise<void>;
+  /** Shows a change that is about to run, and that the user has confirmed together with others. */
+  startChange(change: RecoveryChange): Promise<void>;
   /** Asks whether to restore the snapshot that the user named, or newer data that was saved from a control plane. */
   chooseData(): Promise<'mine' | 'newest'>;
 }

@@ -4,6 +4,7 @@ import type { DatedSnapshot } from '../cluster/etcd/snapshot-order.ts';
 import type { VolumeStatus } from '../cluster/nodes/disks.ts';
 import type { NodeRecord } from '../cluster/nodes/node.ts';
 import type { PendingConfiguration } from '../preflight/pending.ts';
+import type { ConfirmedWipes } from './confirmed-wipes.ts';
 import type { RestoreCommandHistory } from './restore-history.ts';
 
 /** A restore reads these from each control plane. A field is null if it could not be read. */
@@ -67,6 +68,7 @@ export interface RestoreProgress extends RestoreAnswers {
   readonly savedIndexes: ReadonlyMap<string, number>;
   /** This lists, by address, what else a wipe deletes. An entry is null if the read failed. */
   readonly measured: ReadonlyMap<string, readonly string[] | null>;
+  readonly confirmedWipes: ConfirmedWipes | null;
   /** True once a restore command has started etcd, even if talosctl reported an error. */
   readonly isRestored: boolean;
   /** These problems have already been reported to the user. */
@@ -80,6 +82,7 @@ export const createRestoreProgress = (answers: RestoreAnswers = emptyRestoreAnsw
   saved: new Map(),
   savedIndexes: new Map(),
   measured: new Map(),
+  confirmedWipes: null,
   isRestored: false,
   reportedProblems: [],
   unchanged: null,

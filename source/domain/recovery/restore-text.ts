@@ -211,7 +211,7 @@ export const describeFailedRestores = (observation: RestoreObservation): readonl
 /** Explains why these control planes must be wiped again, and how urgent that is. */
 export function explainWipe(
   observation: RestoreObservation,
-  { controlPlanes, hasLeader }: RestoreStepOfKind<'wipe'>,
+  { controlPlanes }: RestoreStepOfKind<'wipe'>,
 ): readonly string[] {
   const again = controlPlanes.filter(
     (node) => getNodeEtcdState(observation, node) === 'reports' && isRestartingAfterWipe(observation, node),
@@ -219,11 +219,6 @@ export function explainWipe(
   return [
     ...again.map((node) => `${nodeName(node)} started again with old data, so it must be wiped again.`),
     ...describeFailedRestores(observation),
-    ...(hasLeader && controlPlanes.length > 1
-      ? [
-          'Wipe the control planes in quick succession: while the corrupt etcd has a leader, a wiped machine rejoins it and must be wiped again.',
-        ]
-      : []),
   ];
 }
 

@@ -1,4 +1,5 @@
 import type { ActionRequest, ActionState } from '../../domain/actions/types.ts';
+import type { CheckedChange } from '../../domain/recovery/guide.ts';
 import { abortableDelay } from '../../state/pause.ts';
 import { getActionPhase, waitForActionPhase } from '../actions/wait-for-phase.ts';
 import { formatPlannedCommand } from '../command-lines.ts';
@@ -20,36 +21,53 @@ function startProgressReports({ actions, guide }: RecoveryContext): () => void {
 const maxAttempts = 60;
 const retryDelayMs = 2000;
 
-/** Shows a step's command and risks, and asks for the typed confirmation. Returns false if it is blocked. */
-async function confirmStep({ setup, guide, warnings }: RecoveryContext, pending: ActionState): Promise<boolean> {
+/** Returns null if the step is blocked, and says why. */
+async function toCheckedChange(work: RecoveryContext, pending: ActionState): Promise<CheckedChange | null> {
+  const { setup, guide, warnings } = work;
   const [step] = pending.plan.steps;
   if (!step || getActionPhase(pending) === 'failed') {
     const text = pending.progress[0]?.text ?? null;
     await guide.notify('blocked', step?.blocked.join('; ') || (text ?? 'it cannot be done'));
-    return false;
+    return null;
   }
-  await guide.confirmChange({
+  const command = step.command ? formatPlannedCommand(step.command, setup.transport.identity) : step.instead;
+  const change = {
     title: pending.plan.title,
     word: step.word,
     does: step.does,
-    command: step.command ? formatPlannedCommand(step.command, setup.transport.identity) : step.instead,
+    commands: command === null ? [] : [command],
     warnings: [...step.warnings, ...warnings],
-  });
-  return true;
+  };
+  return { change, identity: step.machine?.identity ?? null, args: step.command?.command ?? [] };
 }
 
-/** Checks a step and runs it once the user has confirmed. Returns whether it succeeded. */
-export async function confirmAndApplyChange(work: RecoveryContext, request: ActionRequest): Promise<boolean> {
-  const { guide, actions } = work;
+async function beginChange({ guide, actions }: RecoveryContext, request: ActionRequest): Promise<boolean> {
   const refusal = actions.begin(request);
-  if (refusal !== null) {
-    await guide.notify('refused', refusal);
-    return false;
-  }
+  if (refusal !== null) await guide.notify('refused', refusal);
+  return refusal === null;
+}
+
+/** Checks a step without running it. Returns null if it is blocked. */
+export async function checkChange(work: RecoveryContext, request: ActionRequest): Promise<CheckedChange | null> {
+  if (!(await beginChange(work, request))) return null;
+  const checked = await toCheckedChange(work, await waitForActionPhase(work.actions, 'confirming', 'failed'));
+  work.actions.close();
+  return checked;
+}
+
+/** Checks a step, and runs it if `approve` resolves with true. Returns whether it succeeded. */
+export async function applyChange(
+  work: RecoveryContext,
+  request: ActionRequest,
+  approve: (checked: CheckedChange) => Promise<boolean>,
+): Promise<boolean> {
+  const { guide, actions } = work;
+  if (!(await beginChange(work, request))) return false;
   let isConfirmed = false;
   for (let tries = 1; ;) {
     const pending = await waitForActionPhase(actions, 'confirming', 'failed');
-    if ((!isConfirmed || getActionPhase(pending) === 'failed') && !(await confirmStep(work, pending))) {
+    const checked = await toCheckedChange(work, pending);
+    if (!checked || !(isConfirmed || (await approve(checked)))) {
       actions.close();
       return false;
     }
@@ -71,3 +89,10 @@ export async function confirmAndApplyChange(work: RecoveryContext, request: Acti
     actions.retry();
   }
 }
+
+/** Checks a step and runs it once the user has confirmed. Returns whether it succeeded. */
+export const confirmAndApplyChange = (work: RecoveryContext, request: ActionRequest): Promise<boolean> =>
+  applyChange(work, request, async ({ change }) => {
+    await work.guide.confirmChange(change);
+    return true;
+  });

@@ -1,7 +1,6 @@
 import type { MessageLine } from '../../domain/base/lines.ts';
 import { getFreshEtcdStatus } from '../../domain/cluster/etcd/etcd.ts';
 import { joinNodeNames, nodeName } from '../../domain/cluster/nodes/node.ts';
-import { hasOwnEtcdVolume } from '../../domain/recovery/control-plane-state.ts';
 import { canContinueAfterFailedWipe } from '../../domain/recovery/next-restore.ts';
 import {
   type RestoreObservation,
@@ -20,18 +19,17 @@ import {
   describeRestoreWait,
   directTalosctlLine,
   explainRestoreQuestion,
-  explainWipe,
   findRestoreRetryReason,
   formatJoinAdvice,
   type RestoreStepOfKind,
 } from '../../domain/recovery/restore-text.ts';
-import { describeWipeLosses } from '../../domain/recovery/wipe-loss.ts';
 import { abortableDelay } from '../../state/pause.ts';
 import { confirmAndApplyChange } from './apply-change.ts';
 import { takeBackupFromAny } from './back-up.ts';
 import type { RecoveryContext } from './recovery-context.ts';
 import type { RestoreReader } from './restore-reader.ts';
 import { getSafetyBackupArgs, type OpenedSnapshot, openSnapshot, openSnapshotService } from './snapshots.ts';
+import { wipeControlPlanes } from './wipe-control-planes.ts';
 
 /* Is passed to each step that `nextRestoreStep` chooses. A step returns the updated `memory`, or null to stop. */
 
@@ -121,23 +119,11 @@ async function explainFailedWipe(
   );
 }
 
-async function wipeControlPlane(context: RestoreStepContext, step: WipeStep): StepResult {
-  const { work, observation, memory, reader } = context;
-  const { controlPlane, controlPlanes, hasLeader } = step;
-  const { address } = controlPlane;
-  await work.guide.notify(
-    'loss',
-    ...explainWipe(observation, step),
-    ...describeWipeLosses(observation, memory, controlPlanes),
-  );
-  work.guide.setActivity(`working on the wipe of ${nodeName(controlPlane)}`);
-  const unsaved = memory.saved.get(address) === false ? ['nothing of its data was saved'] : [];
-  const isApart = hasOwnEtcdVolume(observation, controlPlane) === true;
-  const savedIndex = memory.savedIndexes.get(address);
-  const request = { kind: 'wipe etcd', address, isApart, isCorrupt: hasLeader, savedIndex } as const;
-  if (await confirmAndApplyChange({ ...work, warnings: [...unsaved, ...work.warnings] }, request)) return memory;
-  const latest = await reader.observe();
-  if (canContinueAfterFailedWipe(latest, memory)) return memory;
+async function wipeEtcd(context: RestoreStepContext, step: WipeStep): StepResult {
+  const progress = await wipeControlPlanes(context, step);
+  if (progress) return progress;
+  const latest = await context.reader.observe();
+  if (canContinueAfterFailedWipe(latest, context.memory)) return { ...context.memory, confirmedWipes: null };
   await explainFailedWipe(context, step, latest);
   return null;
 }
@@ -152,7 +138,7 @@ async function recoverEtcd(
   const { file, isCopy } = snapshot;
   work.guide.setActivity(`working on the restore on ${nodeName(controlPlane)}`);
   if (await confirmAndApplyChange(work, { kind: 'restore etcd', address: controlPlane.address, file, isCopy })) {
-    return { ...memory, isRestored: true };
+    return { ...memory, confirmedWipes: null, isRestored: true };
   }
   const retry = findRestoreRetryReason(await reader.observe(), controlPlane, observation.now);
   if (retry !== null) await work.guide.notify('info', retry);
@@ -170,7 +156,8 @@ export async function runRestoreStep(
     case 'choose': {
       const answered = await askRestoreQuestion(context, step);
       if (answered) reader.answers.write(answered, Date.now());
-      return answered;
+      // A new question means that the cluster is no longer as the user saw it.
+      return answered && { ...answered, confirmedWipes: null };
     }
     case 'wait':
       await work.guide.announce(describeRestoreWait(step));
@@ -182,7 +169,7 @@ export async function runRestoreStep(
       await work.guide.announce(`checking what else a wipe deletes on ${joinNodeNames(step.controlPlanes)}`);
       return reader.measure(observation, memory, step.controlPlanes);
     case 'wipe':
-      return wipeControlPlane(context, step);
+      return wipeEtcd(context, step);
     case 'recover':
       return recoverEtcd(context, step);
     case 'advise':

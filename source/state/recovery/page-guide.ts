@@ -61,6 +61,7 @@ export function createRecoveryPageUi({ change, nextTicket, signal }: RecoveryPag
     async confirmChange(step) {
       await ask({ word: [step.word], purpose: step.title, change: step });
     },
+    startChange: (running) => show((session) => ({ ...session, running })),
     async chooseData() {
       const typed = await ask({
         word: ['mine', 'newest'],

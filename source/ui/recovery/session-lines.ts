@@ -53,9 +53,9 @@ function noteLines({ kind, lines }: RecoveryNote, columns: number): readonly Lin
 }
 
 /** The command comes last, right above the field that confirms it. */
-function commandLines(command: string | null, columns: number): readonly Line[] {
-  if (command === null) return [];
-  return [sectionLine('command', '', columns), ...compactCommandLines([sanitizeLine(command)], columns)];
+function commandLines(commands: readonly string[], columns: number): readonly Line[] {
+  if (commands.length === 0) return [];
+  return [sectionLine('command', '', columns), ...compactCommandLines(commands.map(sanitizeLine), columns)];
 }
 
 function getVerdict({ kind, lines: [first] }: RecoveryResult): string | null {
@@ -112,7 +112,7 @@ export function recoverySessionLines(session: RecoverySession, columns: number):
   return joinParagraphs([
     ...notes.slice(answered).map((note) => noteLines(shortenDoneNote(note), columns)),
     factLines(facts, columns),
-    commandLines(change?.command ?? null, columns),
+    commandLines(change?.commands ?? [], columns),
   ]);
 }
 

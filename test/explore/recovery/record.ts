@@ -48,7 +48,7 @@ export interface Change {
   /** The name of the node that it changed. */
   readonly node: string;
   readonly action: RecordedAction;
-  /** The answer that allowed it. No answer allows two changes. */
+  /** The answer that allowed it. No answer allows two changes, except one wipe of each node that it names. */
   readonly answer: Answer | undefined;
   /** When its command was sent, by the audit log. */
   readonly sentAt: number | undefined;
@@ -84,19 +84,30 @@ function findChangedNode(action: RecordedAction, world: World): string {
   );
 }
 
+const listWipedTogether = ({ question }: Answer): readonly string[] =>
+  /Type \S+ to wipe etcd on ((?:[\w-]+, )+[\w-]+)/.exec(question.text)?.[1]?.split(', ') ?? [];
+
 /** Any member can disarm all alarms, and a worker needs only a `y`. */
-const isAnswerFor = ({ question, typed }: Answer, kind: ChangeKind, node: string): boolean =>
-  question.kind === kind && typed === question.word && (typed === node || ['disarm', 'restart kubelet'].includes(kind));
+function isAnswerFor(answer: Answer, kind: ChangeKind, node: string): boolean {
+  const { question, typed } = answer;
+  const isNamed = typed === node || listWipedTogether(answer).includes(node);
+  return question.kind === kind && typed === question.word && (isNamed || ['disarm', 'restart kubelet'].includes(kind));
+}
 
 export function listChanges({ actions, attempts, audited, getWorld, startedAt }: RecoveryRecord): readonly Change[] {
-  const unused = new Set(attempts.flatMap(({ answers }) => answers).toSorted((a, b) => a.at - b.at));
+  const answers = attempts.flatMap((attempt) => attempt.answers).toSorted((a, b) => a.at - b.at);
+  const usedOn = new Map<Answer, readonly string[]>();
+  function isUnused(answer: Answer, node: string): boolean {
+    const nodes = usedOn.get(answer);
+    return !nodes || (listWipedTogether(answer).includes(node) && !nodes.includes(node));
+  }
   return actions.flatMap((action) => {
     const { at } = action;
     const kind = findChangeKind(action);
     if (kind === null || at <= startedAt) return [];
     const node = findChangedNode(action, getWorld(at - 1));
-    const answer = [...unused].findLast((one) => one.at <= at && isAnswerFor(one, kind, node));
-    if (answer) unused.delete(answer);
+    const answer = answers.findLast((one) => one.at <= at && isUnused(one, node) && isAnswerFor(one, kind, node));
+    if (answer) usedOn.set(answer, [...(usedOn.get(answer) ?? []), node]);
     const sentAt = audited.findLast((one) => one.at <= at && commandPatternsByKind[kind].test(one.command))?.at;
     return { kind, at, node, action, answer, sentAt };
   });

@@ -2,12 +2,14 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { expect, it } from 'vitest';
+import { createHomelabScenario } from '../../../source/simulator/cluster/scenario.ts';
 import { buildSnapshotFile } from '../../../source/simulator/etcd/etcd-data.ts';
 import { parseFault } from '../../../source/simulator/practice/practice.ts';
 import { getPracticePaths } from '../../../source/simulator/practice/practice-folder.ts';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
 import { createCurrentCluster } from '../../helpers/current-cluster.ts';
 import { openLab } from '../../helpers/lab.ts';
+import { scenarioStart } from '../../helpers/simulation/computer.ts';
 
 const cordonOf = ({ hostname, kubernetes }: { hostname: string; kubernetes: { cordoned: boolean } }) => [
   hostname,
@@ -59,6 +61,36 @@ it('restores an encrypted snapshot on Talos 1.14 exactly once, even if talos-tui
     ['ryzen', false],
     ['intel', true],
     ['m1mac', false],
+  ]);
+});
+
+it('confirms the wipes of several control planes together, and shows each again before it runs', async () => {
+  const { nodes } = createHomelabScenario(scenarioStart);
+  const more = nodes.slice(1).map((node, index) => ({
+    ...node,
+    address: `192.168.1.11${index}`,
+    hostname: `spare-${index}`,
+    etcdMemberId: `a00000000000000${index}`,
+    nodeId: `identityOfSpare${index}`,
+  }));
+  const dead = ['m1mac', 'spare-0', 'spare-1'];
+  const lab = openLab({ scenario: { nodes: [...nodes, ...more] } });
+  const { snapshot } = JSON.parse((await lab.run('etcd', 'snapshot', 'backups/', '--json')).stdout);
+  lab.fault(...dead.map((name) => `node-down:${name}`));
+  const listResets = () => lab.talosctl.calls().filter((call) => call.startsWith('reset '));
+
+  const terminal = lab.view({ args: ['etcd', 'restore', snapshot.path] });
+  await answerPlainly(terminal, /Type m1mac to continue/, 'm1mac', /Type spare-0/);
+  await answerPlainly(terminal, /Type spare-0 to continue/, 'spare-0', /Type spare-1/);
+  await answerPlainly(terminal, /Type spare-1 to continue/, 'spare-1', /Type homelab to wipe etcd on ryzen, intel/);
+  expect(terminal.text().match(/talosctl reset /g)).toHaveLength(2);
+  expect(listResets()).toEqual([]);
+
+  await answerPlainly(terminal, /Type homelab to wipe/, 'homelab', /Type ryzen to restore etcd/);
+  expect(terminal.text().match(/talosctl reset /g)).toHaveLength(4);
+  expect(listResets()).toEqual([
+    expect.stringContaining(' -n 192.168.1.101 '),
+    expect.stringContaining(' -n 192.168.1.102 '),
   ]);
 });
 

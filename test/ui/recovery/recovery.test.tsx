@@ -21,7 +21,7 @@ const wipe: RecoveryChange = {
   title: 'wipe etcd on ryzen',
   word: 'ryzen',
   does: ['ryzen restarts without its etcd data.'],
-  command: 'talosctl reset --system-labels-to-wipe EPHEMERAL -n 192.168.1.101',
+  commands: ['talosctl reset --system-labels-to-wipe EPHEMERAL -n 192.168.1.101'],
   warnings: ['nothing of its data was saved'],
 };
 
@@ -136,7 +136,7 @@ describe('a recovery step', () => {
   it('shows its command and warnings, and requires the typed word and a separate Enter', async () => {
     const { start, type, screen, done, lastFrame } = await open();
     await start();
-    expect(lastFrame()).toContain(wipe.command);
+    expect(lastFrame()).toContain(wipe.commands[0]);
     expect(lastFrame()).toContain('risk        nothing of its data was saved');
     await type('\r', 'intel', '\r');
     handlePaste('ryzen', screen);
@@ -172,9 +172,9 @@ describe('a recovery step', () => {
     await start();
     expect(lastFrame()).toContain('read to the end, then confirm');
     await type('ryzen', '\r');
-    expect([done, lastFrame().includes(wipe.command ?? '')]).toEqual([[], false]);
+    expect([done, lastFrame().includes(wipe.commands[0] ?? '')]).toEqual([[], false]);
     await type('\u001b[6~', '\u001b[6~');
-    expect(lastFrame()).toContain(wipe.command);
+    expect(lastFrame()).toContain(wipe.commands[0]);
     await type('ryzen', '\r');
     expect(done).toEqual(['first']);
   });
