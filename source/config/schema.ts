@@ -269,7 +269,7 @@ const doctorSchema = z.strictObject({
     .array(z.enum(findingNames))
     .default([])
     .describe(
-      'Problems to mute, e.g. ["cni"]. They are counted but not listed. `talos-tui docs problems` lists the names.',
+      'Problems to mute, e.g. ["cni"]. The live view only counts them, but reports still fail. `talos-tui docs problems` lists the names.',
     ),
 });
 

@@ -58,6 +58,13 @@ export interface DoctorReadings extends Partial<DiagnosedCluster> {
   readonly getNodeDetails: (node: NodeRecord) => Partial<DiagnosedNode>;
 }
 
+export interface FailedReading {
+  readonly name: string;
+  /** The node's address. */
+  readonly node: string;
+  readonly error: Failure;
+}
+
 export interface RoundResult {
   readonly readings: DoctorReadings;
   /** The IDs of the findings that count. */
@@ -70,6 +77,8 @@ export interface RoundResult {
   /** Null while a node that responds has not been checked in its current boot. */
   readonly fullCheck: FullCheck | null;
   readonly failedChecks: readonly FailedCheck[];
+  /** Only a report has these. */
+  readonly failedReadings?: readonly FailedReading[];
 }
 
 /** The current data about the cluster. Derived values are in selectors.ts. */
@@ -110,6 +119,8 @@ export interface ClusterState {
   readonly meters?: ClusterMeters;
   /** The known releases. Commands that show no release notice leave this undefined. */
   readonly releases?: ReleaseTable;
+  /** A command prints this state once. Mutes then hide no problem, and what could not be read is one. */
+  readonly isReport?: boolean;
   /** The entries of `doctor.muted`. */
   readonly mutedKinds?: readonly string[];
   readonly incidents?: IncidentRecord | undefined;
@@ -121,7 +132,7 @@ export interface ClusterState {
   readonly pastChanges?: readonly PastChange[];
   /** Undefined until a run is opened, or the doctor has read its journal. */
   readonly lastRun?: LastRun;
-  /** Only a live view looks for it. */
+  /** Only a live view and a snapshot look for it. */
   readonly unfinishedRun?: UnfinishedRun | undefined;
   /** In the live view, this is true until the API servers have been read once. */
   readonly isCheckingApi?: boolean;

@@ -25,6 +25,7 @@ import {
   selectTalosVersions,
   selectUncertainListReason,
 } from './selectors.ts';
+import { hasOnlyNamedWorkers, listForbiddenParts } from './unread-parts.ts';
 
 /** The output of `--json`, documented in docs/dev/json.md. Unknown values are null, never guessed. */
 export interface JsonSnapshot {
@@ -54,7 +55,7 @@ export interface ClusterSnapshot {
   readonly reasons: readonly string[];
   /** The reason nodes may be missing from the list, or null if nothing suggests that. */
   readonly incomplete: string | null;
-  /** What only the doctor reads. `health` says nothing about it. */
+  /** What was left out on purpose. `health` says nothing about it. */
   readonly notChecked: readonly string[];
   readonly releases: readonly ReleaseNotice[];
   /** Null if Kubernetes could not be read. */
@@ -207,13 +208,11 @@ function buildStorageSnapshot({ storage }: ClusterState): ClusterSnapshot['stora
   });
 }
 
-/** "disks" and "DNS" stand for the disks' health and for lookups, which go beyond free space and name servers. */
+/** Like the live view, a snapshot leaves to the doctor the tests that call pods and webhooks. */
 export const listUncheckedParts = (state: ClusterState): readonly string[] => [
-  'logs',
-  'disks',
-  ...(getCurrentApps(state) ? [] : ['pods']),
-  'DNS',
-  'image pulls',
+  ...listForbiddenParts(state),
+  ...(hasOnlyNamedWorkers(state) ? ['etcd', 'the Kubernetes API'] : []),
+  'calls to pods and webhooks',
 ];
 
 function buildClusterSnapshot(state: ClusterState): ClusterSnapshot {

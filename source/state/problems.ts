@@ -22,6 +22,7 @@ import {
   type Symptom,
   toClusterVerdict,
   toNodeVerdict,
+  toReportVerdict,
 } from '../domain/problems/problems.ts';
 import { toRunProblem } from '../domain/problems/unfinished-run.ts';
 import { listUnreadStorage } from '../domain/storage/blockers.ts';
@@ -31,6 +32,7 @@ import { describeLinkLoss, selectLinkLoss } from './link-loss.ts';
 import { selectPendingBoots } from './pending-boots.ts';
 import { selectPlannedAddresses } from './planned-nodes.ts';
 import { memoize, memoizeStable, selectEtcd, selectNodes } from './selectors.ts';
+import { describeUnreadParts } from './unread-parts.ts';
 
 const withOwnReport = memoize((node: NodeRecord) => ({ node, own: assessNodeInDetail(node) }));
 
@@ -38,12 +40,10 @@ const selectOwnReports = memoize(
   (nodes: ClusterState['nodes']) => new Map(selectNodes(nodes).map((node) => [node.address, withOwnReport(node)])),
 );
 
-/** A Kubernetes API that this computer never reaches is no reason, because many users have only the Talos API. */
-function selectUnreadStorageReasons({
-  storage = loadingState,
-  isKubernetesSlow,
-  kubernetesNodes,
-}: ClusterState): readonly Sentence[] {
+/** A live view raises no alarm for a Kubernetes API that it never reaches, because many users have only the Talos API. */
+function selectUnreadReasons(state: ClusterState): readonly Sentence[] {
+  const { storage = loadingState, isKubernetesSlow, kubernetesNodes, isReport } = state;
+  if (isReport) return describeUnreadParts(state);
   const isLate = kubernetesNodes.status === 'ok' && getLoadError(storage)?.kind === 'timeout';
   if (isLate || listUnreadStorage(storage).length > 0)
     return describeUnknownStorage(storage).map((text) => ({ short: 'the storage cannot be read', text }));
@@ -73,7 +73,7 @@ export function toProblemSources(state: ClusterState): ProblemSources {
     etcd: selectEtcd(state),
     isCheckingApi: state.isCheckingApi === true,
     unavailableData: selectUnavailableData(state),
-    unreadStorage: selectUnreadStorageReasons(state),
+    unread: selectUnreadReasons(state),
     chains: selectLiveProblems(state),
     mutedChains,
     planned: selectPlannedAddresses(state),
@@ -103,7 +103,7 @@ export const selectOutageDates =
 export const selectProblems = memoizeStable((state: ClusterState) => {
   const problems = listProblems(toProblemSources(state));
   const { incidents, clock: now } = state;
-  return incidents
+  return incidents && !state.isReport
     ? applyIncidentRecord(problems, incidents, { now, outageDates: selectOutageDates(state) })
     : problems;
 });
@@ -140,8 +140,10 @@ export const selectNodeVerdict = (state: ClusterState, address: string): NodeVer
   address in state.nodes.byId ? selectVerdictLookup(state)(address) : unlistedVerdict;
 
 const getClusterVerdict = memoize(toClusterVerdict);
+const getReportVerdict = memoize(toReportVerdict);
 
-export const selectClusterVerdict = (state: ClusterState): HealthVerdict => getClusterVerdict(selectProblems(state));
+export const selectClusterVerdict = (state: ClusterState): HealthVerdict =>
+  (state.isReport ? getReportVerdict : getClusterVerdict)(selectProblems(state));
 
 /** Says why machines look unhealthy although the doctor finds no problem: they are starting, or it is muted. */
 export const selectExcuse = memoize((state: ClusterState): { kind: 'starting' | 'muted'; count: number } | null => {

@@ -28,6 +28,7 @@ import { type DoctorState, selectDiagnosis } from '../state/doctor/select-diagno
 import { selectClusterVerdict } from '../state/problems.ts';
 import { selectReleaseNotices } from '../state/release-notices.ts';
 import { selectEtcd, selectNodeNameLookup, selectNodes } from '../state/selectors.ts';
+import { hasKubernetesFailed } from '../state/unread-parts.ts';
 import { exitCodes } from '../text/errors.ts';
 import { truncate } from '../text/width.ts';
 import { getFindingStyle, getMostSevereStyle } from './finding-styles.ts';
@@ -480,7 +481,8 @@ export const doctorReport: CommandReport<DoctorState> = {
     const isHealthy =
       listFindingGroups(input).length === 0 &&
       isReadingComplete(input) &&
-      toDiagnosis(input).unread.failed.length === 0;
+      toDiagnosis(input).unread.failed.length === 0 &&
+      !hasKubernetesFailed(input.cluster, input.viewState.warnings);
     return isHealthy ? exitCodes.healthy : exitCodes.notHealthy;
   },
 };

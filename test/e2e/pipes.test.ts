@@ -21,7 +21,7 @@ it('prints plain text when a shell redirects it, ends quietly under head, and re
     expect(terminal.raw()).not.toContain('\x1b');
     return terminal.text();
   }
-  const header = 'homelab · 3 nodes · .*● healthy nodes · Kubernetes not reached';
+  const header = 'homelab · 3 nodes · .*○ unknown';
   for (const redirection of ['</dev/null', '| cat'])
     expect(await run(`"$@" ${redirection}`)).toMatch(new RegExp(`^${header}\\n\\nNODE `));
   expect(await run('"$@" --once | head -n 1; echo done')).toMatch(new RegExp(`^${header}\\ndone$`));

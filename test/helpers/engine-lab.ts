@@ -1,13 +1,18 @@
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { onTestFinished, vi } from 'vitest';
 import { resolveSettings } from '../../source/config/resolve.ts';
+import type { Settings } from '../../source/config/settings.ts';
 import type { ClusterSetup } from '../../source/program/cluster-setup.ts';
-import { type Engine, startEngine } from '../../source/program/engine.ts';
+import { type Engine, startEngine, waitForAllNodesRead } from '../../source/program/engine.ts';
+import { takeSnapshot } from '../../source/program/health/snapshot.ts';
 import { createLocalTransport } from '../../source/program/transport.ts';
-import { startKubernetesApi } from '../../source/simulator/kubernetes/kubernetes-api.ts';
+import { clusterReadTimeoutMs } from '../../source/program/whole-cluster.ts';
+import { type ApiExtension, startKubernetesApi } from '../../source/simulator/kubernetes/kubernetes-api.ts';
 import { createPracticeCluster, type Scenario } from '../../source/simulator/practice/practice.ts';
 import { createActionReader, getPracticePaths, readScenario } from '../../source/simulator/practice/practice-folder.ts';
+import type { DoctorOptions } from '../../source/state/doctor/doctor.ts';
 import type { CallResult, RunnerCall } from '../../source/talosctl/runner.ts';
 import { simulatedRunner } from './simulated-runner.ts';
 import { Clock } from './simulation/clock.ts';
@@ -24,6 +29,12 @@ import '../../source/kubernetes/probes/readyz.ts';
 /** Returns a response in place of talosctl's, or null to let the call through. */
 type Interceptor = (call: RunnerCall) => CallResult | Promise<CallResult> | null;
 
+/** The doctor's own two would start a real process, and read real files. */
+export const withoutProcessesAndFiles: Partial<DoctorOptions> = {
+  probe: async () => 'silent',
+  readPlannedMachines: async () => [],
+};
+
 export const labStartTime = Date.UTC(2026, 11, 21, 12);
 
 /** The live view's engine on a practice cluster with its Kubernetes API: in memory, in simulated time, without a screen. */
@@ -35,7 +46,11 @@ export async function openEngineLab(scenario: Partial<Scenario>) {
   vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: 100_000, system: 0 });
   const practice = createPracticeCluster({ scenario: { hasVaryingLoad: false, pace: 0.1, ...scenario } });
   const { directory } = practice;
-  const api = await startKubernetesApi(directory);
+  let apiInterceptor: ApiExtension = () => undefined;
+  const interceptApi = (next: ApiExtension): void => {
+    apiInterceptor = next;
+  };
+  const api = await startKubernetesApi(directory, (request, body) => apiInterceptor(request, body));
   const settings = await resolveSettings({
     environment: {},
     workingDirectory: directory,
@@ -73,10 +88,25 @@ export async function openEngineLab(scenario: Partial<Scenario>) {
   } satisfies Partial<ClusterSetup>;
   const engines: Engine[] = [];
   /** Starts the engine of a view on the same cluster. */
-  function openEngine(stateFolder = directory): Engine {
-    const opened = startEngine({ ...setup, stateFolder, keepUpdated: true, showsHealth: true });
+  function openEngine(stateFolder = directory, changed: Partial<Settings> = {}): Engine {
+    const opened = startEngine({
+      ...setup,
+      settings: { ...settings, ...changed },
+      stateFolder,
+      keepUpdated: true,
+      showsHealth: true,
+    });
     engines.push(opened);
     return opened;
+  }
+  /** Reads what `health`, `--once` and `--json` read, on a computer that has never seen the cluster. */
+  async function readSnapshot(changed: Partial<Settings> = {}) {
+    const own = { ...setup, settings: { ...settings, ...changed }, stateFolder: join(directory, 'snapshot') };
+    const opened = startEngine({ ...own, keepUpdated: false, showsHealth: true });
+    await clock.wait(waitForAllNodesRead(opened, clusterReadTimeoutMs));
+    const state = await clock.wait(takeSnapshot(opened, own as unknown as ClusterSetup, withoutProcessesAndFiles));
+    await clock.wait(opened.stop());
+    return state;
   }
   const engine = openEngine();
   onTestFinished(async () => {
@@ -88,6 +118,7 @@ export async function openEngineLab(scenario: Partial<Scenario>) {
     clock.stop();
     vi.restoreAllMocks();
   });
+  const stopView = () => clock.wait(engine.stop());
   const pass = (ms: number) => clock.wait(new Promise((resolve) => setTimeout(resolve, ms)));
-  return { engine, openEngine, setup, practice, pass, runner, intercept };
+  return { engine, openEngine, setup, practice, pass, runner, intercept, interceptApi, readSnapshot, stopView };
 }

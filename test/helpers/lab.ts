@@ -1,3 +1,4 @@
+import { type SimulatedKubernetesApi, startKubernetesApi } from '../../source/simulator/kubernetes/kubernetes-api.ts';
 import type { Scenario } from '../../source/simulator/practice/practice.ts';
 import { createPracticeCluster, type PracticeCluster, parseFault } from '../../source/simulator/practice/practice.ts';
 import { appendAction } from '../../source/simulator/practice/practice-folder.ts';
@@ -37,6 +38,7 @@ export interface LabOptions {
 export const realTimePoll = { machineStatus: 5, services: 15, kubernetes: 5, etcd: 10, probeTimeout: 30 };
 
 const labs: Lab[] = [];
+const apis: SimulatedKubernetesApi[] = [];
 
 export function openLab({
   faults = [],
@@ -65,6 +67,13 @@ export function openLab({
   return lab;
 }
 
+/** A cluster is healthy only with a Kubernetes API, which this lab serves. */
+export async function openLabWithKubernetes(options: LabOptions = {}): Promise<Lab> {
+  const lab = openLab(options);
+  apis.push(await startKubernetesApi(lab.practice.directory));
+  return lab;
+}
+
 /** A reboot of the node with this address, each part of which lasts until the next one begins. */
 export const rebootOf = ({ practice, fault }: Lab, node: string) => ({
   /** It is told to. */
@@ -82,5 +91,6 @@ export async function closeLabs(): Promise<void> {
   const closed = labs.splice(0);
   for (const { talosctl } of closed) talosctl.endAll();
   await cleanUp();
+  for (const api of apis.splice(0)) api.stop();
   for (const { practice } of closed) practice.remove();
 }

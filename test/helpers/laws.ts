@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { buildNodesTableOutput } from '../../source/commands/nodes/run.ts';
 import { nodeName } from '../../source/domain/cluster/nodes/node.ts';
+import { findingNames } from '../../source/domain/cluster/status/finding-kinds.ts';
 import { listDecidingParts } from '../../source/domain/doctor/deciding-parts.ts';
 import { getSubjectName } from '../../source/domain/incidents/problem-parts.ts';
 import type { ClusterProblem } from '../../source/domain/problems/problems.ts';
@@ -10,9 +10,9 @@ import type { FaultName } from '../../source/simulator/cluster/fault-catalogue.t
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { selectClusterAnswer } from '../../source/state/cluster-answer.ts';
 import { type DoctorState, selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
-import { selectHealthChecks } from '../../source/state/health/select-checks.ts';
-import { selectNodeVerdict, selectProblems } from '../../source/state/problems.ts';
+import { selectClusterVerdict, selectNodeVerdict, selectProblems } from '../../source/state/problems.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
+import { listPassingReports } from './reports.ts';
 import { openIdleView, openWatchedCluster } from './watched-faults.ts';
 
 // An onlooker who checks a live view against the laws of docs/dev/answer.md.
@@ -51,12 +51,7 @@ const listWithoutReadings = (state: ClusterState): readonly string[] =>
 function listContradictions(state: ClusterState, read: DoctorState): readonly string[] {
   const found = [...listWithoutReadings(state)];
   const alarms = listAlarms(state);
-  const ofCluster = selectProblems(state).filter(({ subject }) => subject.kind !== 'app');
-  const isOnceHealthy = buildNodesTableOutput(state, Date.now()).exitCode === 0;
-  const isHealthPassed = selectHealthChecks(state).every((check) => check.state !== 'failed');
   if (alarms.length > 0 && selectClusterAnswer(state).mood === 'healthy') found.push('row 2 hides an alarm');
-  if (isOnceHealthy !== (ofCluster.length === 0)) found.push('--once and the list disagree');
-  if (isOnceHealthy !== isHealthPassed) found.push('--once and health disagree');
   for (const node of selectNodes(state.nodes)) {
     const name = nodeName(node);
     const isMarked = selectNodeVerdict(state, node.address).health !== 'healthy';
@@ -118,6 +113,16 @@ export async function openOnlooker(nodeCount: number, hasStorage: boolean) {
     expectAll('early or late', await watch(ms), listExplanations(late.store.getState()));
   }
 
+  /** Every report must fail, although config.json mutes every kind, and know each subject of the view's alarms. */
+  async function compareWithReports(): Promise<void> {
+    const state = await lab.readSnapshot({ doctor: { muted: [...findingNames] } });
+    for (const name of listPassingReports(state)) report('agreed', `${name} exits with 0`);
+    if (selectClusterVerdict(state).health === 'unknown') return;
+    const known = selectProblems(state).map(getSubjectName);
+    for (const subject of listAlarms(store.getState()).map(getSubjectName))
+      if (!known.includes(subject)) report('agreed', `the reports do not know of ${subject}, but of ${known}`);
+  }
+
   /** Repairs one fault, or all. What is left must be explained as it is alone. */
   async function repair(fault?: PlacedFault, left: readonly string[] = []): Promise<void> {
     lab.practice.clearFaults(fault);
@@ -128,5 +133,15 @@ export async function openOnlooker(nodeCount: number, hasStorage: boolean) {
   }
 
   const expectLawsKept = (): void => expect(broken.size, [...broken, ''].join('\n')).toBe(0);
-  return { lab, begin: lab.practice.applyFault, pass, watch, expectAll, compareWithLateView, repair, expectLawsKept };
+  return {
+    lab,
+    begin: lab.practice.applyFault,
+    pass,
+    watch,
+    expectAll,
+    compareWithLateView,
+    compareWithReports,
+    repair,
+    expectLawsKept,
+  };
 }

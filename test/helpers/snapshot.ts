@@ -28,6 +28,12 @@ export function readSnapshot(stdout: string): DocumentedSnapshot {
   return snapshotSchema.parse(JSON.parse(stdout));
 }
 
+/** The recordings have no Kubernetes API, and lack some of the doctor's readings. */
+export const unrecordedPattern = /cannot read (the Kubernetes API: |.*: replay: no recording )/;
+
+export const listRecordedReasons = ({ cluster }: DocumentedSnapshot): readonly string[] =>
+  cluster.reasons.filter((reason) => !unrecordedPattern.test(reason));
+
 /** The node with this address, which must be there. */
 export function nodeAt(snapshot: DocumentedSnapshot, address: string): DocumentedSnapshot['nodes'][number] {
   const node = snapshot.nodes.find((candidate) => candidate.address === address);

@@ -23,7 +23,7 @@ import { healthGlyphs } from '../../source/ui/format/cells.ts';
 import { listExplanationChoices } from '../../source/ui/overview/explanation-choices.ts';
 import { selectExplanation } from '../../source/ui/overview/select-explanation.ts';
 import { buildSharedReport } from '../../source/views/share/report.ts';
-import { labStartTime, openEngineLab } from './engine-lab.ts';
+import { labStartTime, openEngineLab, withoutProcessesAndFiles } from './engine-lab.ts';
 import { repairsByFault } from './fault-expectations.ts';
 
 const listAlarms = (state: ClusterState) => selectProblems(state).filter(({ excuse }) => excuse === null);
@@ -47,11 +47,7 @@ function listNodes(count: number) {
 export function openIdleView(engine: Engine, setup: Awaited<ReturnType<typeof openEngineLab>>['setup']) {
   const timeline = openTimeline(engine, setup);
   timeline.keepUpdated();
-  // These two would start a real process, and read real files.
-  const doctor = openLiveDoctor(engine, setup as unknown as ClusterSetup, timeline, {
-    probe: async () => 'silent',
-    readPlannedMachines: async () => [],
-  });
+  const doctor = openLiveDoctor(engine, setup as unknown as ClusterSetup, timeline, withoutProcessesAndFiles);
   engine.feed.setWatched(false);
   return { timeline, doctor };
 }

@@ -18,6 +18,7 @@ it.each(faultsToHearOf)(
     await onlooker.watch(sixMinutes);
     if (!unreadable.includes(name)) await onlooker.compareWithLateView(120_000, knownOnlyHere.includes(name));
     await expectAlarm(name, onlooker.lab);
+    await onlooker.compareWithReports();
     await onlooker.repair();
     onlooker.expectLawsKept();
     await expectAllClear(180_000, onlooker.lab);

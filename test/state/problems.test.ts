@@ -148,7 +148,7 @@ describe('one fault is one problem', () => {
       chainOf('cordon'),
     ];
     expect(
-      list(healthy, { chains, unavailableData, unreadStorage: [{ short: '?', text: '?' }], linkLoss: 'link lost' }).map(
+      list(healthy, { chains, unavailableData, unread: [{ short: '?', text: '?' }], linkLoss: 'link lost' }).map(
         (one) => [one.key, one.excuse, ...one.takesDown.data],
       ),
     ).toEqual([
@@ -261,7 +261,7 @@ describe('what a symptom belongs to', () => {
     ['node', 'stage', crashed, { chains: [on('stage')], mutedChains: muteOn(ryzen) }],
     ['node', undefined, crashed, { chains: [on('stage')], mutedChains: muteOn(intel) }],
     ['node', undefined, crashed, { chains: [chainOf('etcd-slow')] }],
-    ['unread', undefined, healthy, { chains: [chainOf('etcd-slow')], unreadStorage: [{ short: '?', text: '?' }] }],
+    ['unread', undefined, healthy, { chains: [chainOf('etcd-slow')], unread: [{ short: '?', text: '?' }] }],
   ])('%s: %s', (origin, name, state, more) => {
     const owners = list(state, more).filter(({ symptoms }) => symptoms.some((one) => one.origin === origin));
     expect(owners.map((one) => one.finding?.name)).toEqual([name]);

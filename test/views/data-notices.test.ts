@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { buildNodesJsonOutput, buildNodesTableOutput } from '../../source/commands/nodes/run.ts';
 import { buildReportText } from '../../source/commands/views/run.ts';
-import { loadingState, withError } from '../../source/domain/base/loaded.ts';
 import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import type { StorageReading } from '../../source/domain/storage/types.ts';
 import { selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
@@ -131,13 +130,6 @@ describe('the live view and snapshots', () => {
     ]) {
       expect(healthOf(state)).toEqual(['healthy', 0, 0]);
     }
-  });
-
-  it('say that the storage is unknown if Kubernetes cannot be reached', () => {
-    const kubernetesNodes = withError(loadingState, { kind: 'timeout', message: 'timed out', hint: null }, readAt);
-    const { text, exitCode } = buildNodesTableOutput(clusterOf(homelabNodes, { kubernetesNodes }), readAt);
-    expect([text, exitCode]).toEqual([expect.stringContaining('○ the state of the storage is unknown: timed out'), 0]);
-    expect(text).toMatch(/● healthy nodes · Kubernetes not reached\n.*\nnot checked: .*doctor/s);
   });
 
   it('report the storage state as unknown if its status is too old', () => {

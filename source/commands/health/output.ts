@@ -65,7 +65,7 @@ export interface HealthOutcome {
   readonly context: string;
   /** True if at least one node has responded. */
   readonly isAnswered: boolean;
-  /** What only the doctor reads. */
+  /** What was left out on purpose. */
   readonly notChecked: readonly string[];
   readonly talos: readonly HealthCheck[];
   /** Null if `talosctl health` was skipped. */

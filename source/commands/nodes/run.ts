@@ -4,7 +4,6 @@ import type { Failure } from '../../domain/base/failure.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { describePendingBoot } from '../../domain/cluster/history/pending-boots.ts';
 import { getCpuPercentSinceBoot } from '../../domain/cluster/nodes/cpu.ts';
-import { describeUnknownStorage } from '../../domain/health/storage-checks.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { formatWithSubject } from '../../domain/problems/problems.ts';
 import { clusterStateFromSettings } from '../../program/engine.ts';
@@ -12,15 +11,9 @@ import type { ProgramOptions } from '../../program/program-options.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { buildJsonSnapshot, hasNoNodeData } from '../../state/json-snapshot.ts';
 import { selectPendingBoots } from '../../state/pending-boots.ts';
-import { selectSymptoms, selectVerdictLookup } from '../../state/problems.ts';
+import { selectProblems, selectSymptoms, selectVerdictLookup } from '../../state/problems.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
-import {
-  selectEtcd,
-  selectNodes,
-  selectStaleNodeAges,
-  selectStorage,
-  selectUncertainListReason,
-} from '../../state/selectors.ts';
+import { selectEtcd, selectNodes, selectStaleNodeAges, selectUncertainListReason } from '../../state/selectors.ts';
 import { applyContactStatuses } from '../../state/updates.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -48,6 +41,10 @@ export function buildNodesJsonOutput(state: ClusterState, now: number): CommandO
     exitCode: getExitCode(state, now),
   };
 }
+
+/** An unfinished run and the full volume of a running application are in no other list. */
+const listOtherProblems = (state: ClusterState) =>
+  selectProblems(state).filter(({ subject, finding }) => subject.kind === 'run' || finding?.podVolume);
 
 /** Builds the table for `--once`, with full reasons below it. It may be piped, so the terminal width is ignored. */
 export function buildNodesTableOutput(state: ClusterState, now: number): CommandOutput {
@@ -85,7 +82,8 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
       ),
       10,
     ),
-    ...describeUnknownStorage(selectStorage(state)).map((reason) => `○ ${reason}`),
+    ...listOtherProblems(state).map((one) => `▲ ${formatWithSubject(one)}`),
+    ...selectSymptoms(state, 'unread').map(({ text }) => `○ ${text}`),
   ];
   const due = duePatchLines(selectReleaseNotices(state));
   const exitCode = getExitCode(state, now);

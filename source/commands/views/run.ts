@@ -14,7 +14,7 @@ import { withAllNodes } from '../../program/whole-cluster.ts';
 import { initialAppList } from '../../state/apps/app-list.ts';
 import { withFreshReadings } from '../../state/doctor/round-result.ts';
 import type { DoctorState } from '../../state/doctor/select-diagnosis.ts';
-import { stretchDeadline } from '../../state/fully-read.ts';
+import { doctorTimeoutsMs, getDoctorDeadline } from '../../state/doctor/single-round.ts';
 import { outwaitHealthTimeouts } from '../../state/health/outwait-timeouts.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -90,9 +90,6 @@ export const buildReportJson = <Own>(report: CommandReport<Own>, input: ViewInpu
   exitCode: report.exitCode(input),
 });
 
-/** Anything not read within the timeout is reported as unknown. Large clusters get more time. */
-const doctorTimeoutsMs = { min: 60_000, perNode: 250 };
-
 /** Reads the folder and compares the nodes with it. */
 async function readDriftState(engine: Engine, setup: ClusterSetup, { nodes = [] }: ReportRequest): Promise<DriftState> {
   const { reader } = openDrift(engine, createFolderOpener(setup, true));
@@ -111,16 +108,15 @@ async function readDoctorState(engine: Engine, setup: ClusterSetup): Promise<Doc
   const doctor = openDoctor(engine, setup);
   // The Kubernetes nodes are read again if missing, because the first read's timeout is too short for a slow link.
   const isListed = engine.store.getState().kubernetesNodes.status === 'ok';
-  const timeoutMs = Math.max(doctorTimeoutsMs.min, doctorTimeoutsMs.perNode * engine.store.getState().nodes.ids.length);
   await Promise.all([
-    doctor.read(AbortSignal.timeout(stretchDeadline(engine.store, timeoutMs)()), { scansWorkers: true }),
+    doctor.read(AbortSignal.timeout(getDoctorDeadline(engine.store)()), { scansWorkers: true }),
     ...(isListed ? [] : [engine.kubernetesNodes.read(true)]),
   ]);
   await outwaitHealthTimeouts(engine);
   const read = { ...doctor.store.getState(), ownLoadSince: performance.timeOrigin };
   // A cron job may be the only one to see that a muted problem has ended.
   if (engine.incidents.record.incidents.length > 0)
-    engine.incidents.update(withFreshReadings(engine.store.getState(), read));
+    engine.incidents.update(withFreshReadings({ ...engine.store.getState(), isReport: false }, read));
   return read;
 }
 
@@ -182,6 +178,7 @@ async function printReport(
   request: ReportRequest & { readonly addresses: readonly string[] },
   isJson: boolean,
 ): Promise<CommandOutput> {
+  engine.store.setState({ isReport: true });
   if (request.isShared)
     return printSharedReport(engine, setup, request.nodes?.length ? request.addresses : [], request.addedParts);
   const viewState = await read(engine, setup, request);

@@ -27,6 +27,7 @@ interface AppSources {
   readonly apps?: Loaded<AppRecord> | undefined;
   readonly kubernetesNodes?: Loaded<readonly KubernetesMachine[]> | undefined;
   readonly incidents?: { readonly mutes: readonly Mute[] } | undefined;
+  readonly isReport?: boolean | undefined;
 }
 
 export const isAppMuted = (app: Application, { incidents }: AppSources): boolean =>
@@ -52,9 +53,9 @@ const isCalm = (app: Application, { kubernetesNodes }: AppSources): boolean =>
 export const listAllTroubledApps = (sources: AppSources): readonly Application[] =>
   listReportedApps(sources).filter((app) => !isCalm(app, sources));
 
-/** The same without the muted ones. */
+/** The same without the muted ones, except in a report. */
 export const listTroubledApps = (sources: AppSources): readonly Application[] =>
-  listAllTroubledApps(sources).filter((app) => !isAppMuted(app, sources));
+  listAllTroubledApps(sources).filter((app) => sources.isReport || !isAppMuted(app, sources));
 
 export const listAppsWithSurplus = (sources: AppSources): readonly Application[] =>
   listReportedApps(sources).filter((app) => isCalm(app, sources) && !isAppMuted(app, sources));

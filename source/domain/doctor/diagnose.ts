@@ -118,6 +118,8 @@ export interface DiagnosedCluster
   readonly etcd: EtcdSummary;
   /** Unset unless a live view follows the Kubernetes API. */
   readonly isKubernetesLost?: boolean | undefined;
+  /** In a report, a mute hides only notices. */
+  readonly isReport?: boolean | undefined;
   readonly apps?: AppRecord | null;
   readonly podNetwork?: PodNetworkTest | undefined;
   readonly jobTests?: JobTests | undefined;
@@ -386,10 +388,15 @@ function splitMutedFindings(
   }
   const problemChains = groupByRootCause(findings.filter((one) => !isHidden(one)));
   const accepted = problemChains.filter(({ cause }) => isMuted(cause));
+  const hidden = [...findings.filter(isHidden), ...accepted.map(({ cause }) => cause)];
+  if (cluster.isReport) {
+    const open = problemChains.filter((one) => includesProblem(one) || !accepted.includes(one));
+    return { open, hidden, hiddenChains: [] };
+  }
   const kept = accepted.flatMap(({ cause, follows }) => follows.filter((effect) => isKept(effect, cause)));
   return {
     open: [...groupByRootCause(kept), ...problemChains.filter((one) => !accepted.includes(one))],
-    hidden: [...findings.filter(isHidden), ...accepted.map(({ cause }) => cause)],
+    hidden,
     hiddenChains: accepted.map(({ cause, follows }) => ({
       cause,
       follows: follows.filter((one) => !kept.includes(one)),

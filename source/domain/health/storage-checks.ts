@@ -22,17 +22,12 @@ export function describeUnknownStorage(storage: LoadedStorage): readonly string[
   });
 }
 
-/**
- * Only unavailable data fails the check, because missing replicas are normal after every reboot. If the user has muted
- * that finding (`isMuted`), it is only a warning.
- */
-export function checkStorageHealth(storage: LoadedStorage, isMuted: boolean): readonly HealthCheck[] {
+/** Only unavailable data fails the check, because missing replicas are normal after every reboot. */
+export function checkStorageHealth(storage: LoadedStorage): readonly HealthCheck[] {
   const titles = getLastList(storage).map(({ title }) => title);
   const degraded = listDamages(storage).filter((one) => one.gravity === 'degraded' && one.problem === undefined);
   const findings = [
-    ...listUnavailableData(storage).map(({ message, remedy }) =>
-      healthFinding(isMuted ? 'warning' : 'failed', message, null, remedy),
-    ),
+    ...listUnavailableData(storage).map(({ message, remedy }) => healthFinding('failed', message, null, remedy)),
     ...describeUnknownStorage(storage).map((reason) => healthFinding('warning', reason)),
     ...degraded.map(({ message, remedy }) => healthFinding('warning', message, null, remedy)),
   ];

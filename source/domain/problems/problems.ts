@@ -29,7 +29,7 @@ export interface ProblemPart extends HealthReason {
 export interface Symptom extends ProblemPart {
   /**
    * A `node`, `etcd` and the `api` servers report about themselves, and a `member` repeats a problem of etcd in its
-   * node's row. `data` is unavailable, a `rule` is one of the doctor's, and `unread` storage is unknown.
+   * node's row. `data` is unavailable, a `rule` is one of the doctor's, and what is `unread` may hide a problem.
    */
   readonly origin: 'etcd' | 'api' | 'node' | 'member' | 'data' | 'rule' | 'unread';
   /** The address of the node that it is about, also for an etcd member. */
@@ -119,4 +119,12 @@ export function toClusterVerdict(problems: readonly ClusterProblem[]): HealthVer
   const symptoms = collectSymptoms(counted).filter(({ origin }) => origin !== 'member');
   const reasons = symptoms.length > 0 ? symptoms : counted;
   return { health: getWorstSeverity(counted), reasons: reasons.map(formatWithSubject) };
+}
+
+/** A script sees only this verdict, so it also counts applications and an unfinished run. They degrade the cluster. */
+export function toReportVerdict(problems: readonly ClusterProblem[]): HealthVerdict {
+  const { health, reasons } = toClusterVerdict(problems);
+  const others = problems.filter((problem) => !isAboutCluster(problem));
+  if (others.length === 0) return { health, reasons };
+  return { health: getWorstHealth([health, 'degraded']), reasons: [...reasons, ...others.map(formatWithSubject)] };
 }

@@ -16,7 +16,7 @@ export interface SymptomSources {
   readonly etcd: EtcdSummary;
   readonly isCheckingApi: boolean;
   readonly unavailableData: readonly { readonly key: string; readonly message: string }[];
-  readonly unreadStorage: readonly Sentence[];
+  readonly unread: readonly Sentence[];
 }
 
 type Draft = Omit<Symptom, 'rank'>;
@@ -152,6 +152,6 @@ export function listClusterSymptoms(findings: readonly DoctorFinding[], sources:
     ...ofRules,
     ...listMemberSymptoms(sources),
     ...findings.flatMap((finding) => listRowMarks(finding, sources)),
-    ...sources.unreadStorage.map(({ short, text }) => ({ ...createSymptom('unread', 'unknown', text), short })),
+    ...sources.unread.map(({ short, text }) => ({ ...createSymptom('unread', 'unknown', text), short })),
   ].map((one, rank) => ({ ...one, rank }));
 }

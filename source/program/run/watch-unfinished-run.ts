@@ -14,16 +14,40 @@ import { loadClusterIdIntoSurvey } from './unfinished-run.ts';
 /** Nothing announces that another talos-tui has died. */
 const checkIntervalMs = 5000;
 
+type RunEngine = Pick<Engine, 'store' | 'surveyStore' | 'feed' | 'client'>;
+
+const getClusterId = ({ surveyStore }: RunEngine) => getLastValue(surveyStore.getState().cluster.clusterId);
+
+/** Another cluster may have had the same name, so the name only says that the ID is worth a request. */
+function needsClusterId(engine: RunEngine, journals: readonly OpenJournal[]): boolean {
+  const name = getLastValue(engine.store.getState().clusterName);
+  return getClusterId(engine) === null && journals.some(({ state }) => state.plan.clusterName === name);
+}
+
+function inspectOwnJournal(engine: RunEngine, stateFolder: string, journals: readonly OpenJournal[]) {
+  const journal = journals.find(({ state }) => state.plan.clusterId === getClusterId(engine));
+  return journal && inspectOpenJournal(stateFolder, journal);
+}
+
+/** Puts `unfinishedRun` into the store, once. */
+export async function readUnfinishedRun(engine: RunEngine, stateFolder: string): Promise<void> {
+  try {
+    const journals = createOpenJournalLister(stateFolder)();
+    if (needsClusterId(engine, journals)) await loadClusterIdIntoSurvey(engine);
+    engine.store.setState({ unfinishedRun: inspectOwnJournal(engine, stateFolder, journals) });
+  } catch {
+    // Like the live view, a snapshot works without a state folder.
+  }
+}
+
 /** Keeps `unfinishedRun` in the store up to date, until the engine stops. */
 export function watchUnfinishedRun(
-  engine: Pick<Engine, 'store' | 'surveyStore' | 'feed' | 'client' | 'beforeStop'>,
+  engine: RunEngine & Pick<Engine, 'beforeStop'>,
   stateFolder: string,
   runner?: Pick<RunDriver, 'getState' | 'subscribe'>,
 ): void {
-  const { store, surveyStore } = engine;
+  const { store } = engine;
   const listOpenJournals = createOpenJournalLister(stateFolder);
-  const getClusterId = () => getLastValue(surveyStore.getState().cluster.clusterId);
-  const hasOurName = ({ state }: OpenJournal) => state.plan.clusterName === getLastValue(store.getState().clusterName);
   let isRequestingId = false;
 
   async function requestId(): Promise<void> {
@@ -31,17 +55,15 @@ export function watchUnfinishedRun(
     isRequestingId = true;
     await loadClusterIdIntoSurvey(engine).catch(() => {});
     isRequestingId = false;
-    if (getClusterId() !== null) update();
+    if (getClusterId(engine) !== null) update();
   }
 
   function find(): UnfinishedRun | undefined {
     const view = runner?.getState();
     if (view?.kind === 'ours' && view.run.state.phase !== 'ended') return toDrivenRun('own', view.run.state);
     const journals = listOpenJournals();
-    // Another cluster may have had the same name, so the name only says that the ID is worth a request.
-    if (getClusterId() === null && journals.some(hasOurName)) void requestId();
-    const journal = journals.find(({ state }) => state.plan.clusterId === getClusterId());
-    return journal && inspectOpenJournal(stateFolder, journal);
+    if (needsClusterId(engine, journals)) void requestId();
+    return inspectOwnJournal(engine, stateFolder, journals);
   }
 
   function update(): void {

@@ -49,6 +49,8 @@ import { readSilentMachines, type SilentMachineReaders } from './silent-machines
 export interface DoctorReadScope extends ReadScope {
   /** Also reads the logs of a large cluster's workers that show no problem. */
   readonly scansWorkers?: boolean;
+  /** Calls no pod and no webhook, like a read in the background. */
+  readonly isPassive?: boolean;
 }
 
 export interface DoctorController {
@@ -127,6 +129,8 @@ interface Examination {
 
 const isRoutine = ({ pace, addresses }: ReadScope): boolean => pace !== undefined && addresses === undefined;
 
+const isPassive = (scope: DoctorReadScope): boolean => scope.isPassive ?? scope.pace !== undefined;
+
 const diagnose = ({ options, store }: Examination) => selectDiagnosis(options.cluster.getState(), store.getState());
 
 const listUnhealthyNodes = (examination: Examination): ReadonlySet<string> =>
@@ -145,7 +149,7 @@ async function loadUnexpectedStops({ options, store, signal }: Examination): Pro
 /** The background calls no pod, except to learn when a failure that the user's test has found is over. */
 async function loadPodNetwork(examination: Examination): Promise<void> {
   const { options, store, signal, scope, parts } = examination;
-  if (scope.pace && !diagnose(examination).problems.some(({ name }) => name === 'pods-unreachable')) return;
+  if (isPassive(scope) && !diagnose(examination).problems.some(({ name }) => name === 'pods-unreachable')) return;
   const podNetwork = await options.testPodNetwork?.(store.getState(), signal);
   if (!podNetwork || signal.aborted) return;
   store.setState({ podNetwork });
@@ -157,7 +161,7 @@ const hasFailedCall = (tests: JobTests | undefined): boolean =>
   tests?.kind === 'tested' && tests.targets.some(({ calls }) => calls.some(({ result }) => result.kind === 'failed'));
 
 async function loadJobTests({ options, store, signal, scope }: Examination): Promise<void> {
-  const makesCalls = !scope.pace || hasFailedCall(store.getState().jobTests);
+  const makesCalls = !isPassive(scope) || hasFailedCall(store.getState().jobTests);
   const jobTests = await options.testJobs?.(store.getState(), signal, makesCalls);
   if (jobTests && !signal.aborted) store.setState({ jobTests });
 }

@@ -2,6 +2,7 @@ import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nod
 import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import { isApplicationFinding } from '../../domain/cluster/status/finding-kinds.ts';
+import type { TrackedFinding } from '../../domain/doctor/confirmation.ts';
 import { type FindingPart, isMachineFault, listDecidingParts } from '../../domain/doctor/deciding-parts.ts';
 import { hasJustBooted } from '../../domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
@@ -51,14 +52,14 @@ export function isFindingRead(state: ClusterState, read: DoctorState, finding: D
   );
 }
 
-export const isOnStrugglingNode = (state: ClusterState, finding: DoctorFinding, now: number): boolean =>
+const isOnStrugglingNode = (state: ClusterState, finding: DoctorFinding, now: number): boolean =>
   selectNodesToExamine(state, finding).some((address) => {
     const node = state.nodes.byId[address];
     return node !== undefined && isStruggling(node, now);
   });
 
 /** A reboot moves the virtual IP, stalls etcd and fills the other nodes' logs with errors, all of which passes. */
-export function mayComeFromReboot(state: ClusterState, finding: DoctorFinding, now: number): boolean {
+function mayComeFromReboot(state: ClusterState, finding: DoctorFinding, now: number): boolean {
   if (isMachineFault(finding)) return false;
   if (selectPlannedWork(state).length > 0 || selectTakenDownNodes(state).some(({ how }) => how === 'restarted'))
     return true;
@@ -66,4 +67,11 @@ export function mayComeFromReboot(state: ClusterState, finding: DoctorFinding, n
   return selectNodes(state.nodes).some(
     (node) => (isControlPlane(node) || involved.includes(node.address)) && hasJustBooted({ node, now }),
   );
+}
+
+/** Whether a finding that has just been read again counts, or must wait for calmer times. */
+export function canConfirmFinding(state: ClusterState, entry: TrackedFinding, now: number): boolean {
+  const { finding, isExplanation, isUnread } = entry;
+  if (isUnread || isOnStrugglingNode(state, finding, now)) return false;
+  return isExplanation || !mayComeFromReboot(state, finding, now);
 }

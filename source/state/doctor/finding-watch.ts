@@ -22,13 +22,7 @@ import {
 } from './background-pace.ts';
 import type { DoctorController } from './doctor.ts';
 import { Examinations } from './examinations.ts';
-import {
-  isFindingRead,
-  isOnStrugglingNode,
-  mayComeFromReboot,
-  planRereads,
-  selectNodesToExamine,
-} from './finding-nodes.ts';
+import { canConfirmFinding, isFindingRead, planRereads, selectNodesToExamine } from './finding-nodes.ts';
 import { keepRereading, rereadIntervalMs } from './open-problems.ts';
 import type { BackgroundPace } from './part-reader.ts';
 import { hasSameValues, withRoundResult } from './round-result.ts';
@@ -224,10 +218,8 @@ export class FindingWatch {
     return left.filter((entry) => !postponed.includes(entry));
   }
 
-  #canConfirm({ finding, isExplanation, isUnread }: TrackedFinding): boolean {
-    const state = this.#cluster.getState();
-    if (isUnread || isOnStrugglingNode(state, finding, Date.now())) return false;
-    return isExplanation || !mayComeFromReboot(state, finding, Date.now());
+  #canConfirm(entry: TrackedFinding): boolean {
+    return canConfirmFinding(this.#cluster.getState(), entry, Date.now());
   }
 
   /** A few reads dismiss most passing states. Only what remains is worth a whole examination. */

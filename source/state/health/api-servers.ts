@@ -42,7 +42,7 @@ export interface ApiServerWatchOptions {
   readonly client: Pick<TalosClient, 'read'>;
   readonly readFromNodes: FailoverChannel['readFromNodes'];
   readonly probeApiServers: ApiServerProber;
-  /** True if the user named the nodes, in which case the Node objects are never listed. */
+  /** True if the Node objects are never listed, because a command is only about the nodes that the user named. */
   readonly fixedNodes: boolean;
 }
 

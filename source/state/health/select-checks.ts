@@ -2,9 +2,9 @@ import { formatRemedyClause } from '../../domain/doctor/finding.ts';
 import { checkStorageHealth } from '../../domain/health/storage-checks.ts';
 import { checkTalosHealth } from '../../domain/health/talos-checks.ts';
 import { createHealthCheck, type HealthCheck, type HealthFinding, healthFinding } from '../../domain/health/types.ts';
-import { formatWithSubject, type ProblemPart } from '../../domain/problems/problems.ts';
+import { formatWithSubject, isAboutCluster, type ProblemPart } from '../../domain/problems/problems.ts';
 import type { ClusterState } from '../cluster.ts';
-import { selectClusterVerdict, selectSymptoms } from '../problems.ts';
+import { selectClusterVerdict, selectProblems, selectSymptoms } from '../problems.ts';
 import { memoizeStable, selectEtcd, selectEtcdDoubt, selectNodes, selectStorage } from '../selectors.ts';
 
 /** Evaluates the health checks that Talos would report, using the current data. */
@@ -22,7 +22,7 @@ const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] = memoi
 const toFailure = (part: ProblemPart): HealthFinding =>
   healthFinding('failed', formatWithSubject(part), null, part.finding ? formatRemedyClause(part.finding) : null);
 
-function asMuted(check: HealthCheck): HealthCheck {
+function asWarning(check: HealthCheck): HealthCheck {
   if (check.state !== 'failed') return check;
   const findings = check.findings.map((finding) =>
     finding.state === 'failed' ? { ...finding, state: 'warning' as const } : finding,
@@ -30,13 +30,23 @@ function asMuted(check: HealthCheck): HealthCheck {
   return { ...check, state: 'warning', findings };
 }
 
+function checkEverythingRead(state: ClusterState): readonly HealthCheck[] {
+  const findings = selectSymptoms(state, 'unread').map(toFailure);
+  if (findings.length === 0) return [];
+  return [createHealthCheck({ id: 'unread', title: 'everything could be read', passed: '', findings, reading: null })];
+}
+
 /** The checks only sort the details. The list of problems decides whether any of them fails, as it does for `--once`. */
 export function selectHealthChecks(state: ClusterState): readonly HealthCheck[] {
-  const isDataMuted = selectSymptoms(state, 'data').length === 0;
-  const checks = [...selectTalosChecks(state), ...checkStorageHealth(selectStorage(state), isDataMuted)];
+  const checks = [
+    ...selectTalosChecks(state),
+    ...checkStorageHealth(selectStorage(state)),
+    ...checkEverythingRead(state),
+  ];
   const { health, reasons } = selectClusterVerdict(state);
-  if (health === 'healthy') return checks.map(asMuted);
-  const others = selectSymptoms(state, 'rule').map(toFailure);
+  if (health === 'healthy') return checks.map(asWarning);
+  const apart = selectProblems(state).filter((problem) => !isAboutCluster(problem));
+  const others = [...selectSymptoms(state, 'rule'), ...apart].map(toFailure);
   const isShown = others.length > 0 || checks.some((check) => check.state === 'failed');
   const findings = isShown ? others : reasons.map((reason) => healthFinding('failed', reason));
   if (findings.length === 0) return checks;

@@ -45,6 +45,7 @@ function etcdCountTexts(
 function describeUnknownPart(state: ClusterState): string | null {
   const etcd = selectEtcd(state);
   if (etcd.isPending) return 'waiting for etcd';
+  if (state.isReport && selectSymptoms(state, 'unread').length > 0) return 'unknown';
   if (state.isCheckingApi || state.isKubernetesSlow) return 'waiting for Kubernetes';
   if (selectSymptoms(state, 'etcd', 'api', 'node').length === 0) return 'storage unknown';
   return etcd.quorum || etcd.error || state.nodes.ids.length === 0 ? null : 'etcd unknown';

@@ -30,7 +30,7 @@ describe('the nodes snapshot', () => {
 
       intel: not ready in Kubernetes
 
-      not checked: logs, disk health, pods, DNS lookups, image pulls; run: talos-tui doctor
+      not checked: services, calls to pods and webhooks
       ",
       }
     `);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { openLab } from '../../helpers/lab.ts';
+import { openLab, openLabWithKubernetes } from '../../helpers/lab.ts';
 import { runProgram } from '../../helpers/program.ts';
 import { openSandbox } from '../../helpers/sandbox.ts';
 import { installReplay, putTalosconfig } from '../../helpers/talosctl-programs.ts';
@@ -25,7 +25,7 @@ describe('talos-tui health', () => {
   );
 
   it('does not run talosctl health with --talos', async () => {
-    const lab = openLab();
+    const lab = await openLabWithKubernetes();
     const { exitCode, stdout } = await lab.run('health', '--talos', '--json');
     expect(exitCode).toBe(0);
     // When the certificate of this talosconfig ends cannot be told.
@@ -34,12 +34,29 @@ describe('talos-tui health', () => {
   });
 
   it('prints a single object with --json', async () => {
-    const { exitCode, stdout } = await openLab().run('health', '--json');
+    const lab = await openLabWithKubernetes();
+    const { exitCode, stdout } = await lab.run('health', '--json');
     expect(exitCode).toBe(0);
     const { talos, talosctl } = JSON.parse(stdout);
-    expect([talos.length, talosctl.steps.length]).toEqual([10, 16]);
-    // This cluster has no Kubernetes API.
-    expect(talos.at(-1)).toMatchObject({ id: 'storage', state: 'warning' });
+    expect([talos.length, talosctl.steps.length]).toEqual([9, 16]);
+  });
+
+  it('fails like the doctor without a Kubernetes API, and names it', async () => {
+    const lab = openLab();
+    const [health, doctor] = await Promise.all([lab.run('health', '--talos'), lab.run('doctor')]);
+    expect(health.stdout).toMatch(/^✖ failed +everything could be read\n +cannot read the Kubernetes API: /m);
+    expect(health.exitCode).toBe(1);
+    expect(doctor.exitCode).toBe(1);
+  });
+
+  it('lists a muted problem and fails for it, like the other reports', async () => {
+    const sandbox = openSandbox();
+    sandbox.configure({ doctor: { muted: ['etcd-space'] } });
+    const run = (...args: string[]) => runProgram(sandbox, [...args, '--demo', '--fault', 'etcd-nearly-full']);
+    for (const { exitCode, stdout } of await Promise.all([run('health', '--talos'), run('--once'), run('doctor')])) {
+      expect(stdout).toContain('close to its quota');
+      expect(exitCode).toBe(1);
+    }
   });
 
   it('exits with 2 and reports checks as not run if the certificate has expired', async () => {
@@ -51,7 +68,7 @@ describe('talos-tui health', () => {
 
 describe('talos-tui nodes, services and disks', () => {
   it('print their data as a table or as JSON', async () => {
-    const lab = openLab();
+    const lab = await openLabWithKubernetes();
     const [nodes, services, disks] = await Promise.all([
       lab.run('nodes'),
       lab.run('services', 'm1mac', '--json'),

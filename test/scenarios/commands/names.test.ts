@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { openLab } from '../../helpers/lab.ts';
+import { openLab, openLabWithKubernetes } from '../../helpers/lab.ts';
 import { readSnapshot } from '../../helpers/snapshot.ts';
 
 describe('a node name passed with -n', () => {
   it("is resolved to an address using the cluster's members", async () => {
-    const lab = openLab();
+    const lab = await openLabWithKubernetes();
     const { exitCode, stdout } = await lab.run('--json', '-n', 'INTEL,m1mac.home.lan');
     expect(readSnapshot(stdout).nodes.map(({ address, hostname }) => [address, hostname])).toEqual([
       ['192.168.1.102', 'intel'],
@@ -27,7 +27,9 @@ describe('a node name passed with -n', () => {
       const { stdout, stderr } = await lab.run(...command, '-n', 'INTEL');
       expect(stdout.trim(), `${command}: ${stderr}`).not.toBe('');
     }
-    expect(lab.talosctl.calls().filter((call) => /intel/i.test(call))).toEqual([]);
+    // The names of static pods contain their node's.
+    const calls = lab.talosctl.calls().map((call) => call.replace(/^logs -k \S+/, ''));
+    expect(calls.filter((call) => /intel/i.test(call))).toEqual([]);
   });
 
   it('gets a "did you mean" suggestion if it is misspelled', async () => {

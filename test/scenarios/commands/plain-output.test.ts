@@ -17,23 +17,25 @@ function replaying(place: string): Sandbox {
 const withoutUptime = (table: string) =>
   table.replace(/ +(UP|–|<?\d+ (min|h|d))$/gm, '').replace(/^(notice: \w+ \S+) .*/gm, '$1');
 
+const withoutUnrecorded = (table: string) => table.replace(/^○ cannot read .*: replay: no recording .*\n/gm, '');
+
 describe('--once', () => {
-  it('prints a healthy cluster as a table', async ({ expect }) => {
+  it('prints healthy nodes as a table, and names what it could not read', async ({ expect }) => {
     const { exitCode, stdout, stderr } = await runProgram(replaying('v1.9.5/healthy'), ['--once']);
-    expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
-    expect(withoutUptime(stdout)).toMatchInlineSnapshot(`
-      "homelab · 3 nodes · Talos v1.9.3 · Kubernetes v1.32.3 · via 127.0.0.1 · etcd 3/3, can lose 1 · ● healthy nodes · Kubernetes not reached
+    expect({ exitCode, stderr }).toEqual({ exitCode: 1, stderr: '' });
+    expect(withoutUptime(withoutUnrecorded(stdout))).toMatchInlineSnapshot(`
+      "homelab · 3 nodes · Talos v1.9.3 · Kubernetes v1.32.3 · via 127.0.0.1 · etcd 3/3, can lose 1 · ○ unknown
 
       NODE   ADDRESS        ROLE           HEALTH     STAGE    TALOS   KUBERNETES  IMAGE     SERVICES  ETCD    K8S    CPU SINCE BOOT   MEM
       ryzen  192.168.1.101  control plane  ● healthy  running  v1.9.3  v1.32.3     b8e8fbbe     11/11  leader  Ready             6 %  34 %
       intel  192.168.1.102  control plane  ● healthy  running  v1.9.3  v1.32.3     613e1592     11/11  member  Ready            11 %  35 %
       m1mac  192.168.1.103  control plane  ● healthy  running  v1.9.3  v1.32.3     ce4c9805     11/11  member  Ready            16 %  37 %
 
-      ○ the state of the storage is unknown: the Kubernetes API at 127.0.0.1:6443 refused the connection
+      ○ cannot read the Kubernetes API: the Kubernetes API at 127.0.0.1:6443 refused the connection
 
       The node list may be incomplete: Talos discovery lists no workers, and the Kubernetes nodes cannot be read.
 
-      not checked: logs, disk health, pods, DNS lookups, image pulls; run: talos-tui doctor
+      not checked: calls to pods and webhooks
 
       notice: Talos v1.9.3
       notice: Kubernetes v1.32.3
@@ -44,7 +46,7 @@ describe('--once', () => {
   it('prints every problem in full below the table', async ({ expect }) => {
     const { exitCode, stdout, stderr } = await runProgram(replaying('v1.13.3/degraded'), ['--once']);
     expect({ exitCode, stderr }).toEqual({ exitCode: 1, stderr: '' });
-    expect(withoutUptime(stdout)).toMatchInlineSnapshot(`
+    expect(withoutUptime(withoutUnrecorded(stdout))).toMatchInlineSnapshot(`
       "homelab · 3 nodes · Talos v1.13.1 · Kubernetes v1.34.1 · via 127.0.0.1 · etcd 2/2 + 1 learner, can lose 0, alarm NOSPACE · ▲ 3 degraded
 
       NODE   ADDRESS        ROLE           HEALTH                STAGE    TALOS    KUBERNETES  IMAGE     SERVICES  ETCD            K8S              CPU SINCE BOOT   MEM
@@ -57,11 +59,11 @@ describe('--once', () => {
       ryzen: kubelet failed: exit code 1
       ryzen: staticPods: kube-system/kube-apiserver-ryzen not ready, kube-system/kube-controller-manager-ryzen not ready, kube-system/kube-scheduler-ryzen not ready
 
-      ○ the state of the storage is unknown: the Kubernetes API at 127.0.0.1:6443 refused the connection
+      ○ cannot read the Kubernetes API: the Kubernetes API at 127.0.0.1:6443 refused the connection
 
       The node list may be incomplete: Talos discovery lists no workers, and the Kubernetes nodes cannot be read.
 
-      not checked: logs, disk health, pods, DNS lookups, image pulls; run: talos-tui doctor
+      not checked: calls to pods and webhooks
 
       notice: Talos v1.13.1
       notice: Kubernetes v1.34.1
@@ -79,15 +81,15 @@ describe('--once', () => {
 
 describe('without a terminal', () => {
   it('prints the table once and exits', async () => {
-    const { exitCode, stdout } = await runProgram(replaying('v1.13.3/healthy'), []);
+    const { exitCode, stdout } = await runProgram(openSandbox(), ['--demo']);
     expect(exitCode).toBe(0);
-    expect(stdout).toMatch(/^homelab · 3 nodes · .*● healthy nodes · Kubernetes not reached\n\nNODE /);
+    expect(stdout).toMatch(/^homelab · 3 nodes · .*● healthy\n\nNODE /);
   });
 });
 
 describe('a closed output pipe', () => {
   it.each([['--json'], ['--once']])('causes no error with %s', async (flag) => {
-    const child = spawnProgram(replaying('v1.13.3/healthy'), [flag]);
+    const child = spawnProgram(openSandbox(), ['--demo', flag]);
     const closed = once(child.stdout as Readable, 'close');
     child.stdout?.destroy();
     await closed;
@@ -105,7 +107,8 @@ describe('warnings about an untrusted config.json', () => {
       talosctl: { path: '/bin/false' },
     });
     const { exitCode, stdout, stderr } = await runProgram(sandbox, ['--json']);
-    expect(exitCode).toBe(0);
+    // The recordings have no Kubernetes API.
+    expect(exitCode).toBe(1);
     expect(readSnapshot(stdout).nodes).toHaveLength(3);
     expect(stderr).toMatch(
       /^talos-tui: \S+\/work\/config\.json is not trusted, so these keys are ignored: nodes, talosctl\. .*\n$/,

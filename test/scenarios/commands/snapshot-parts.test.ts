@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createHomelabScenario } from '../../../source/simulator/practice/practice.ts';
 import { inSource } from '../../helpers/in-source.ts';
-import { openLab } from '../../helpers/lab.ts';
+import { openLab, openLabWithKubernetes } from '../../helpers/lab.ts';
 import { scenarioStart } from '../../helpers/simulation/computer.ts';
 import { nodeAt, readSnapshot, replaySnapshot, unknownFacts } from '../../helpers/snapshot.ts';
 
@@ -46,7 +46,7 @@ describe('--json, with workers', () => {
       etcdMemberId: null,
       nodeId: 'identityOfTheWorker',
     };
-    const lab = openLab({ scenario: { nodes: [...nodes, worker] } });
+    const lab = await openLabWithKubernetes({ scenario: { nodes: [...nodes, worker] } });
     const { exitCode, stdout } = await lab.run('--json');
     const snapshot = readSnapshot(stdout);
     expect(exitCode).toBe(0);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { nodeAt, replaySnapshot, unknownEtcd, unknownFacts } from '../../helpers/snapshot.ts';
+import { listRecordedReasons, nodeAt, replaySnapshot, unknownEtcd, unknownFacts } from '../../helpers/snapshot.ts';
 
 /** What the three machines of the recordings are, whatever their version. */
 const machines = [
@@ -85,20 +85,21 @@ const wellScenarios = (talosctl: string) => (talosctl === 'v1.13.3' ? ['healthy'
 describe.each(versions)('--json on the recordings of $talosctl', (version) => {
   const { talosctl, talosVersion, kubernetesVersion, memberIds } = version;
 
-  it.each(wellScenarios(talosctl))('%s: reports a healthy cluster with all details', async (scenario) => {
+  it.each(wellScenarios(talosctl))('%s: reports healthy nodes with all details', async (scenario) => {
     const { exitCode, stderr, snapshot } = await replaySnapshot(`${talosctl}/${scenario}`);
-    expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
+    expect({ exitCode, stderr }).toEqual({ exitCode: 1, stderr: '' });
+    expect(listRecordedReasons(snapshot)).toEqual([]);
     expect(snapshot.cluster).toEqual({
       name: 'homelab',
       context: 'homelab',
       endpoints: ['127.0.0.1'],
       talosVersions: [talosVersion],
       kubernetesVersions: [kubernetesVersion],
-      health: 'healthy',
-      reasons: [],
+      health: 'unknown',
+      reasons: expect.arrayContaining([expect.stringMatching(/^cannot read /)]),
       // The recordings have no Kubernetes API.
       incomplete: 'Talos discovery lists no workers, and the Kubernetes nodes cannot be read',
-      notChecked: ['logs', 'disks', 'pods', 'DNS', 'image pulls'],
+      notChecked: expect.arrayContaining(['calls to pods and webhooks']),
       releases: [
         expect.objectContaining({ product: 'Talos', version: talosVersion, isAtLeast: true }),
         expect.objectContaining({ product: 'Kubernetes', version: kubernetesVersion, isAtLeast: true }),
@@ -145,13 +146,13 @@ describe.each(versions)('--json on the recordings of $talosctl', (version) => {
     const pods = ['apiserver', 'controller-manager', 'scheduler'];
     const staticPods = pods.map((pod) => `kube-system/kube-${pod}-ryzen not ready`).join(', ');
     const reasons = ['kubelet failed: exit code 1', `staticPods: ${staticPods}`];
+    expect(listRecordedReasons(snapshot)).toEqual([
+      'etcd alarm NOSPACE on intel',
+      'etcd member m1mac is a learner',
+      ...reasons.map((reason) => `ryzen: ${reason}`),
+    ]);
     expect(snapshot.cluster).toMatchObject({
       health: 'degraded',
-      reasons: [
-        'etcd alarm NOSPACE on intel',
-        'etcd member m1mac is a learner',
-        ...reasons.map((reason) => `ryzen: ${reason}`),
-      ],
       etcd: {
         members: 3,
         healthy: 2,
@@ -189,9 +190,9 @@ describe.each(versions)('--json on the recordings of $talosctl', (version) => {
     const { exitCode, snapshot } = await replaySnapshot(`${talosctl}/${one.scenario}`, ...one.order);
     expect(exitCode).toBe(1);
     const error = { kind: one.kind, message: one.message, hint: null };
+    expect(listRecordedReasons(snapshot)).toEqual(['etcd member m1mac is not responding', `m1mac: ${one.message}`]);
     expect(snapshot.cluster).toMatchObject({
       health: 'unhealthy',
-      reasons: ['etcd member m1mac is not responding', `m1mac: ${one.message}`],
       etcd: { ...healthyEtcd, healthy: 2, tolerates: 0 },
     });
     expect(snapshot.errors).toEqual([{ ...error, node: '192.168.1.103' }]);
