@@ -51,6 +51,7 @@ const hintByForeignCommand: Readonly<Record<string, string>> = {
   shutdown: formatPressKeyHint('X'),
   poweroff: formatPressKeyHint('X'),
   rollback: formatPressKeyHint('Z'),
+  bootstrap: formatCommandHint('fix bootstrap NODE'),
   reset: formatPressKeyHint('W'),
   wipe: formatPressKeyHint('W'),
   start: 'start talos-tui, press Tab to go to the services, then U',
@@ -58,7 +59,7 @@ const hintByForeignCommand: Readonly<Record<string, string>> = {
   contexts: formatCommandHint('--context NAME'),
   ...Object.fromEntries(
     [
-      ...['apply-config', 'bootstrap', 'cgroups', 'cluster', 'copy', 'cp', 'debug', 'edit', 'gen', 'inject'],
+      ...['apply-config', 'cgroups', 'cluster', 'copy', 'cp', 'debug', 'edit', 'gen', 'inject'],
       ...['inspect', 'meta', 'patch', 'pcap', 'read', 'rotate-ca', 'validate'],
     ].map((command) => [command, formatTalosctlHint(command)]),
   ),

@@ -82,6 +82,7 @@ function toConfigFlags(values: SharedOptionValues, command: AnyCommand): Setting
     config: values.config,
     talosconfig: values.talosconfig,
     context: values.context,
+    ca: values.ca,
     nodes: command.checksAllNodes ? undefined : splitCommaLists(values.nodes),
     endpoints: splitCommaLists(values.endpoints),
     talosctl: values.talosctl,

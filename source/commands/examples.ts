@@ -113,6 +113,10 @@ export const examplesByHelpPage: Readonly<Record<string, readonly HelpExample[]>
     ['Uncordon a node', 'talos-tui uncordon intel'],
     ['Uncordon it from a script', 'talos-tui uncordon intel --yes intel'],
   ],
+  fix: [
+    ['See what a defragmentation would do', 'talos-tui fix defrag intel --dry-run'],
+    ['Defragment one etcd member', 'talos-tui fix defrag intel'],
+  ],
   replace: [
     ['Show the steps and what blocks them', 'talos-tui replace intel --dry-run'],
     ['Remove the dead node', 'talos-tui replace intel'],

@@ -27,6 +27,11 @@ export const sharedOptions = {
     value: 'PATH',
     help: 'the talosconfig; default: $TALOSCONFIG or ~/.talos/config',
   },
+  ca: {
+    type: 'string',
+    value: 'FINGERPRINT',
+    help: 'fail unless the cluster’s CA has this fingerprint; suggested commands have it',
+  },
   talosctl: { type: 'string', value: 'PATH', help: 'the talosctl program; default: from $PATH' },
   config: {
     type: 'string',

@@ -1,6 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { toCanonicalHost } from '../domain/base/address.ts';
 import { parseYamlDocument } from '../text/yaml.ts';
 import { expandPath, getEnvVariable, type HostEnv } from './paths.ts';
 
@@ -12,49 +11,58 @@ export function listKubeconfigPaths(places: HostEnv): readonly string[] {
   return [...new Set(all.map((file) => expandPath(file, workingDirectory, homeDirectory)))];
 }
 
+interface ClusterEntry {
+  readonly 'certificate-authority'?: string;
+  readonly 'certificate-authority-data'?: string;
+  readonly 'insecure-skip-tls-verify'?: boolean;
+}
+
 interface KubeconfigEntries {
-  readonly clusters: readonly { readonly name: string; readonly cluster: { readonly server: string } }[];
+  readonly clusters: readonly { readonly name: string; readonly cluster: ClusterEntry }[];
   readonly contexts: readonly { readonly name: unknown; readonly context: { readonly cluster: string } }[];
 }
 
-interface KubeContext {
+export interface KubectlContext {
+  readonly file: string;
   readonly name: string;
-  /** The host of the context's API server, or null if its cluster is not defined in the same file. */
-  readonly host: string | null;
 }
 
-/** Returns an empty list if the file is missing or is not a kubeconfig. */
-function readKubeContexts(file: string): readonly KubeContext[] {
+/** Returns the PEM text without its white space, which differs between tools. It is empty if the entry checks no CA. */
+function readAuthority(cluster: ClusterEntry | undefined, folder: string): string {
+  if (!cluster || cluster['insecure-skip-tls-verify']) return '';
+  const { 'certificate-authority': file, 'certificate-authority-data': data = '' } = cluster;
+  const pem = file ? readRegularFile(path.resolve(folder, file)) : Buffer.from(data, 'base64').toString();
+  return pem.replaceAll(/\s/g, '');
+}
+
+/** Reading a named pipe would block until something writes to it. */
+const readRegularFile = (file: string): string =>
+  statSync(file, { throwIfNoEntry: false })?.isFile() ? readFileSync(file, 'utf8') : '';
+
+/** Lists each context with the CA that it trusts. The list is empty if the text cannot be read, or is no kubeconfig. */
+function listContexts(readText: () => string, folder: string): readonly { name: string; authority: string }[] {
   try {
-    // Reading a named pipe would block until something writes to it.
-    if (!statSync(file).isFile()) return [];
-    const { clusters, contexts }: KubeconfigEntries = parseYamlDocument(readFileSync(file, 'utf8')).toJS();
-    return contexts.map(({ name, context }) => {
-      const server = clusters.find((one) => one.name === context.cluster)?.cluster.server ?? '';
-      return { name: String(name), host: URL.parse(server)?.hostname.replace(/^\[|\]$/g, '') ?? null };
-    });
+    const { clusters, contexts }: KubeconfigEntries = parseYamlDocument(readText()).toJS();
+    return contexts.map(({ name, context }) => ({
+      name: String(name),
+      authority: readAuthority(clusters.find((entry) => entry.name === context.cluster)?.cluster, folder),
+    }));
   } catch {
     return [];
   }
 }
 
-/** Loopback hosts cannot identify a cluster, because local clusters share them and differ only in port. */
-const loopbackHostPattern = /^(?:localhost$|127\.|::1$)/;
-
 /**
- * Picks a kubectl context whose server belongs to this cluster, or else the default name `admin@NAME`. That is safe
- * even if no such context exists, because kubectl then fails instead of using its current context.
- * @param name - the name of the context in the talosconfig
- * @param addresses - the cluster's endpoints and nodes, as this machine reaches them
+ * Finds a context of the user's that trusts this cluster's CA. Names and addresses prove nothing: two clusters can share both.
+ * @param kubeconfig - as the cluster issues it
  */
-export function chooseKubectlContext(name: string, addresses: readonly string[], places: HostEnv): string {
-  const defaultName = `admin@${name}`;
-  const hosts = addresses.map(toCanonicalHost).filter((host) => !loopbackHostPattern.test(host));
-  const all = hosts.length === 0 ? [] : listKubeconfigPaths(places).flatMap(readKubeContexts);
-  // If several contexts share a name, kubectl uses the first.
-  const matching = all
-    .filter((one) => all.find((first) => first.name === one.name) === one)
-    .filter((one) => one.host !== null && hosts.includes(one.host) && !/\p{C}/u.test(one.name))
-    .map((one) => one.name);
-  return matching.includes(defaultName) ? defaultName : (matching[0] ?? defaultName);
+export function findKubectlContext(kubeconfig: string, places: HostEnv): KubectlContext | null {
+  const [own] = listContexts(() => kubeconfig, places.workingDirectory);
+  if (!own?.authority) return null;
+  const matching = listKubeconfigPaths(places).flatMap((file) =>
+    listContexts(() => readRegularFile(file), path.dirname(file))
+      .filter(({ name, authority }) => authority === own.authority && !/\p{C}/u.test(name))
+      .map(({ name }) => ({ file, name })),
+  );
+  return matching.find(({ name }) => name === own.name) ?? matching[0] ?? null;
 }

@@ -106,6 +106,7 @@ export async function resolveSettings(input: ResolveSettingsInput): Promise<Sett
   const { talosconfig, searched, jumpHost } = practice
     ? await readPracticeTalosconfig(input, config)
     : await readUserTalosconfig(input, config);
+  if (talosconfig && flags.ca !== undefined) assertSameCluster(talosconfig, flags.ca);
   const marks = getContextOptions(config, talosconfig?.contextName ?? null);
   const nodes = resolveNodeAddresses(flags, loaded, talosconfig);
   return {
@@ -152,6 +153,20 @@ function toRemoteTalosctlPaths(
     return [minor, isInHome ? `~${path.slice(homeDirectory.length)}` : path];
   });
   return Object.fromEntries(entries);
+}
+
+const fingerprintPattern = /^[\da-f]{8,16}$/;
+
+/** @throws AppError `configuration` if a pasted command was meant for another cluster */
+function assertSameCluster(talosconfig: Talosconfig, fingerprint: string): void {
+  if (!fingerprintPattern.test(fingerprint))
+    throw new AppError('configuration', '--ca takes 8 to 16 hexadecimal digits.');
+  if (talosconfig.clusterKey?.startsWith(fingerprint)) return;
+  throw new AppError(
+    'configuration',
+    `This command is for another cluster than ${describeContext(talosconfig)}. Nothing was done.`,
+    'Run it in the terminal that showed it, or add that cluster’s --talosconfig and --context.',
+  );
 }
 
 interface LoadedTalosconfig extends Pick<Settings, 'talosconfig' | 'searched'> {

@@ -7,6 +7,8 @@ export interface SettingsFlags {
   readonly config?: string | undefined;
   readonly talosconfig?: string | undefined;
   readonly context?: string | undefined;
+  /** The start of the fingerprint that the cluster's CA must have. */
+  readonly ca?: string | undefined;
   /** Names the origin of `context` for messages, if it is not `--context`. */
   readonly contextOrigin?: string | undefined;
   readonly nodes?: readonly string[] | undefined;

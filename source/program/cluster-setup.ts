@@ -17,7 +17,7 @@ import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { getSearchedPathsIfMissing, isInstalled } from '../talosctl/find-program.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { PracticeFaults } from '../ui/core/screen.ts';
-import { configureCommandLines } from './command-lines.ts';
+import { type CommandLines, createCommandLines } from './command-lines.ts';
 import { getContextFlags, type StartupOptions, withPinnedContext } from './contexts/other-contexts.ts';
 import { type JumpSetup, resolveJumpSetup, type SetupTerminal } from './jump/jump-setup.ts';
 import type { ResolvedSettings } from './machine-names.ts';
@@ -42,6 +42,7 @@ export interface ClusterSetup {
   /** Maps each address to the name that the user gave for it. It is empty if the user gave only addresses. */
   readonly typedNames: ReadonlyMap<string, string>;
   readonly transport: Transport;
+  readonly commandLines: CommandLines;
   /** The local talosctl. */
   readonly program: TalosctlExecutable;
   /** Connects to the jump host, even before a cluster exists, or throws an AppError. It is null without a jump host. */
@@ -95,7 +96,6 @@ export async function resolveClusterSetup(
         await (await import('./practice/practice-setup.ts')).createPracticeSetup(options, demo, places);
   // Key bindings are set for CLI commands too, because their output mentions keys of the live view.
   setCustomKeys(setup.settings.keys);
-  if (demo !== null) configureCommandLines(null);
   return setup;
 }
 
@@ -130,7 +130,7 @@ async function resolveRealCluster(
   const own = typed.jumpHost?.mode === 'remote' ? 'talosctl' : typed.talosctlPath;
   const program: TalosctlExecutable = { file: own, leadingArguments: [], environment: {} };
   const transport = withOmniSignIn(typed, byJump ?? (await openLocalTransport(typed, program)));
-  configureCommandLines({
+  const commandLines = createCommandLines({
     settings: typed,
     // This is a getter because only a talosconfig has an identity, and the first deployment starts without one.
     get identity() {
@@ -146,6 +146,7 @@ async function resolveRealCluster(
     settings,
     typedNames,
     transport,
+    commandLines,
     program,
     openLink,
     ownTalosconfig: settings.talosconfig?.path ?? newTalosconfig ?? getDefaultTalosconfigPath(places),

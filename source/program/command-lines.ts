@@ -1,12 +1,15 @@
 import { getDefaultTalosconfigPath } from '../config/find-talosconfig.ts';
-import { chooseKubectlContext } from '../config/kubectl-context.ts';
-import { expandPath, getEnvVariable, type HostEnv } from '../config/paths.ts';
+import { findKubectlContext } from '../config/kubectl-context.ts';
+import type { HostEnv } from '../config/paths.ts';
 import type { Settings, SettingsFlags } from '../config/settings.ts';
+import { toCommand } from '../domain/advice/actions.ts';
+import type { Advise, UnboundCommand } from '../domain/advice/steps.ts';
 import { setCommandFormatters } from '../domain/base/command-line.ts';
 import { quoteForShell } from '../domain/base/shell-quote.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
 import { talosTuiProgramName } from '../domain/preflight/planned-commands.ts';
 import { buildTalosctlArguments, type TalosctlIdentity } from '../talosctl/commands.ts';
+import type { DemoChoice } from './program-options.ts';
 
 type ShellWords = readonly string[];
 type FlagEntry = readonly [name: string, value: string | null | undefined];
@@ -17,18 +20,15 @@ const withFlags = (words: ShellWords, flags: readonly FlagEntry[]): ShellWords =
   ...flags.flatMap(([name, value]) => (value && !words.includes(name) ? [name, value] : [])),
 ];
 
-/** Another talos-tui process needs these flags to open the same cluster. */
-let talosTuiFlags: readonly FlagEntry[] = [];
-
 /** In `trust --folder`, the flag may have no value. It then stays last, so that no other flag is taken as its value. */
-function formatTalosTuiCommand(words: ShellWords): string {
+function bindTalosTuiCommand(words: ShellWords, flags: readonly FlagEntry[]): ShellWords {
   const isBare = words.at(-1) === '--folder';
-  const named = withFlags(isBare ? words.slice(0, -1) : words, talosTuiFlags);
-  return quoteForShell([talosTuiProgramName, ...named, ...(isBare && !named.includes('--folder') ? ['--folder'] : [])]);
+  const named = withFlags(isBare ? words.slice(0, -1) : words, flags);
+  return [talosTuiProgramName, ...named, ...(isBare && !named.includes('--folder') ? ['--folder'] : [])];
 }
 
-const formatKubectlCommand = (context: string, words: ShellWords): string =>
-  quoteForShell(['kubectl', ...withFlags(words, [['--context', context]])]);
+const formatKubectlCommand = (words: ShellWords, flags: readonly FlagEntry[]): string =>
+  quoteForShell(['kubectl', ...withFlags(words, flags)]);
 
 /** Prefers the original file, because the copy on a jump host is deleted when the program exits. */
 const getLastingTalosconfigPath = ({ talosconfig, jump }: TalosctlIdentity): string => jump?.sentFrom ?? talosconfig;
@@ -58,37 +58,6 @@ function formatTalosctlCommand([program = '', ...words]: ShellWords, { jump }: T
   return `${tunnel}; HTTPS_PROXY=socks5://127.0.0.1:${socksPort} ${localLine}`;
 }
 
-/** The first word is the program. */
-export function getPlannedCommandWords(
-  { program, command, endpoint, node }: PlannedCommand,
-  identity: TalosctlIdentity,
-): readonly string[] {
-  const { context } = identity;
-  if (program === talosTuiProgramName) {
-    const named = withFlags(command, [
-      ['--talosconfig', getLocalTalosconfigPath(identity)],
-      ['--context', context],
-    ]);
-    return [program, ...withFlags(named, talosTuiFlags)];
-  }
-  const permanent = { ...identity, talosconfig: getLastingTalosconfigPath(identity) };
-  return [program, ...buildTalosctlArguments(command, { endpoint, nodes: [node] }, permanent)];
-}
-
-/** Returns a shell command line that still works after this program has exited. */
-export function formatPlannedCommand(command: PlannedCommand, identity: TalosctlIdentity): string {
-  const words = getPlannedCommandWords(command, identity);
-  return command.program === talosTuiProgramName ? quoteForShell(words) : formatTalosctlCommand(words, identity);
-}
-
-/** Returns the file that talosctl uses when no flag is given. */
-function getImplicitTalosconfigPath(locations: HostEnv): string {
-  const named = getEnvVariable(locations, 'TALOSCONFIG');
-  return named
-    ? expandPath(named, locations.workingDirectory, locations.homeDirectory)
-    : getDefaultTalosconfigPath(locations);
-}
-
 interface CommandLineContext {
   readonly settings: Pick<Settings, 'talosconfig' | 'talosctlPath' | 'endpoints' | 'configFile' | 'configDirectory'>;
   readonly identity: TalosctlIdentity;
@@ -96,57 +65,140 @@ interface CommandLineContext {
   readonly places: HostEnv;
 }
 
-const getPathFlags = ({ flags, settings }: CommandLineContext): readonly FlagEntry[] => [
-  ['--config', flags.config && settings.configFile],
-  ['--talosctl', flags.talosctl && settings.talosctlPath],
-  ['--folder', flags.folder && settings.configDirectory],
-];
+/** Turns steps and planned commands into lines that reach one cluster from any terminal, or fail. */
+export interface CommandLines {
+  /** Its kubectl commands have a placeholder for the context. */
+  readonly formatStep: Advise;
+  /** The cluster's own kubeconfig shows which of the user's kubectl contexts belongs to it. */
+  withKubeconfig(kubeconfig: string): Advise;
+  /** The first word is the program. */
+  getPlannedWords(command: PlannedCommand): ShellWords;
+  /** The line still works after this program has exited. */
+  formatPlanned(command: PlannedCommand): string;
+}
 
-/**
- * Makes every suggested command target this cluster, with only the flags that it needs.
- * @param cluster - null if no other program could reach it, as with a practice cluster
- */
-export function configureCommandLines(cluster: CommandLineContext | null): void {
-  if (!cluster?.settings.talosconfig) {
-    talosTuiFlags = cluster ? [['--talosconfig', cluster.flags.talosconfig], ...getPathFlags(cluster)] : [];
-    setCommandFormatters({
-      talosTui: formatTalosTuiCommand,
-      talosctl: (words) => quoteForShell(['talosctl', ...words]),
-      // Without a context, a command copied from a practice cluster would change a real one.
-      kubectl: (words) => formatKubectlCommand(cluster === null ? 'practice' : 'CONTEXT', words),
-    });
-    return;
+type Formatters = Readonly<Record<UnboundCommand['program'], (args: ShellWords) => string>>;
+
+const toStepFormatter =
+  (formatters: Formatters): Advise =>
+  (step) => {
+    const { program, args } = toCommand(step);
+    return formatters[program](args);
+  };
+
+function createPlannedFormatters(
+  getIdentity: () => TalosctlIdentity,
+  bindTalosTui: (args: ShellWords) => ShellWords,
+): Pick<CommandLines, 'getPlannedWords' | 'formatPlanned'> {
+  function getPlannedWords({ program, command, endpoint, node }: PlannedCommand): ShellWords {
+    if (program === talosTuiProgramName) return bindTalosTui(command);
+    const identity = getIdentity();
+    const permanent = { ...identity, talosconfig: getLastingTalosconfigPath(identity) };
+    return [program, ...buildTalosctlArguments(command, { endpoint, nodes: [node] }, permanent)];
   }
-  const { settings, identity, flags, places: locations } = cluster;
-  const { contextName, contextNames, nodes, endpoints: listed } = cluster.settings.talosconfig;
-  const file = getLastingTalosconfigPath(identity);
-  const isRemote = identity.jump?.mode === 'remote';
-  const isDefault = file === getImplicitTalosconfigPath(locations);
-  const context: FlagEntry = ['--context', contextNames.length > 1 ? identity.context : null];
-  const isListed = settings.endpoints.some((one) => listed.includes(one));
-  const endpoints: FlagEntry = ['--endpoints', isListed ? null : settings.endpoints.join(',')];
-  talosTuiFlags = [
-    ['--talosconfig', isDefault && !flags.talosconfig ? null : getLocalTalosconfigPath(identity)],
-    context,
-    endpoints,
+  return {
+    getPlannedWords,
+    formatPlanned: (planned) =>
+      planned.program === talosTuiProgramName
+        ? quoteForShell(getPlannedWords(planned))
+        : formatTalosctlCommand(getPlannedWords(planned), getIdentity()),
+  };
+}
+
+/** Eight digits tell apart more clusters than anyone has. */
+const shortFingerprintLength = 8;
+
+function getEndpointsFlag({ endpoints, talosconfig }: CommandLineContext['settings']): FlagEntry {
+  const isListed = endpoints.some((endpoint) => talosconfig?.endpoints.includes(endpoint));
+  return ['--endpoints', isListed ? null : endpoints.join(',')];
+}
+
+function listTalosTuiFlags(cluster: CommandLineContext): readonly FlagEntry[] {
+  const { settings, flags, places } = cluster;
+  const paths: readonly FlagEntry[] = [
+    ['--config', flags.config && settings.configFile],
+    ['--talosctl', flags.talosctl && settings.talosctlPath],
+    ['--folder', flags.folder && settings.configDirectory],
+  ];
+  if (!settings.talosconfig) return [['--talosconfig', flags.talosconfig], ...paths];
+  const { clusterKey, contextNames } = settings.talosconfig;
+  const file = getLocalTalosconfigPath(cluster.identity);
+  // Another terminal may have other defaults. Only the CA makes it safe to rely on them.
+  const hasProof = clusterKey !== null;
+  const isDefaultFile = file === getDefaultTalosconfigPath(places) && !flags.talosconfig;
+  return [
+    ['--talosconfig', hasProof && isDefaultFile ? null : file],
+    ['--context', hasProof && contextNames.length === 1 ? null : cluster.identity.context],
+    getEndpointsFlag(settings),
     ['--jump', flags.jump],
     ['--jump-mode', flags.jumpMode],
-    ...getPathFlags(cluster),
+    ...paths,
+    ['--ca', clusterKey?.slice(0, shortFingerprintLength)],
   ];
-  const talosctlFlags: readonly FlagEntry[] = [
-    ['--talosconfig', isDefault && !isRemote ? null : file],
-    context,
-    endpoints,
+}
+
+function formatTalosctlStep(args: ShellWords, cluster: CommandLineContext): string {
+  const { settings } = cluster;
+  if (!settings.talosconfig) return quoteForShell(['talosctl', ...args, '--context', 'CONTEXT']);
+  const { identity } = cluster;
+  const bound = withFlags(args, [
+    ['--talosconfig', getLastingTalosconfigPath(identity)],
+    ['--context', identity.context],
+    getEndpointsFlag(settings),
+  ]);
+  return formatTalosctlCommand([settings.talosctlPath, ...bound], identity);
+}
+
+const unknownKubectlFlags: readonly FlagEntry[] = [['--context', 'CONTEXT']];
+
+function listKubectlFlags(kubeconfig: string, places: HostEnv): readonly FlagEntry[] {
+  const context = findKubectlContext(kubeconfig, places);
+  if (!context) return unknownKubectlFlags;
+  return [
+    ['--kubeconfig', context.file],
+    ['--context', context.name],
   ];
-  // Behind a jump host, addresses are not compared, as the same address may be another machine locally.
-  const addresses = identity.jump ? [] : [...listed, ...nodes];
-  let kubeContext: string | undefined;
-  setCommandFormatters({
-    talosTui: formatTalosTuiCommand,
-    kubectl(words) {
-      kubeContext ??= chooseKubectlContext(contextName, addresses, locations);
-      return formatKubectlCommand(kubeContext, words);
+}
+
+export function createCommandLines(cluster: CommandLineContext): CommandLines {
+  const talosTuiFlags = listTalosTuiFlags(cluster);
+  const bindTalosTui = (args: ShellWords): ShellWords => bindTalosTuiCommand(args, talosTuiFlags);
+  const formatters: Formatters = {
+    'talos-tui': (args) => quoteForShell(bindTalosTui(args)),
+    talosctl: (args) => formatTalosctlStep(args, cluster),
+    kubectl: (args) => formatKubectlCommand(args, unknownKubectlFlags),
+  };
+  setCommandFormatters({ ...formatters, talosTui: formatters['talos-tui'] });
+  return {
+    formatStep: toStepFormatter(formatters),
+    withKubeconfig(kubeconfig) {
+      let flags: readonly FlagEntry[] | undefined;
+      function kubectl(args: ShellWords): string {
+        flags ??= listKubectlFlags(kubeconfig, cluster.places);
+        return formatKubectlCommand(args, flags);
+      }
+      setCommandFormatters({ ...formatters, kubectl, talosTui: formatters['talos-tui'] });
+      return toStepFormatter({ ...formatters, kubectl });
     },
-    talosctl: (words) => formatTalosctlCommand([settings.talosctlPath, ...withFlags(words, talosctlFlags)], identity),
-  });
+    ...createPlannedFormatters(() => cluster.identity, bindTalosTui),
+  };
+}
+
+/** No command of a practice cluster may reach a real one, whose addresses it may have copied. */
+export function createPracticeCommandLines(demo: DemoChoice, getIdentity: () => TalosctlIdentity): CommandLines {
+  const name = typeof demo === 'string' ? demo : demo.snapshot;
+  const demoFlag = name === 'homelab' ? '--demo' : `--demo=${name}`;
+  const bindTalosTui = (args: ShellWords): ShellWords => [talosTuiProgramName, ...args, demoFlag];
+  const formatters: Formatters = {
+    'talos-tui': (args) => quoteForShell(bindTalosTui(args)),
+    talosctl: (args) => quoteForShell(['talosctl', ...args, '--talosconfig', '/dev/null']),
+    kubectl: (args) => quoteForShell(['kubectl', ...args, '--kubeconfig', '/dev/null']),
+  };
+  setCommandFormatters({ ...formatters, talosTui: formatters['talos-tui'] });
+  const formatStep = toStepFormatter(formatters);
+  return {
+    formatStep,
+    withKubeconfig: () => formatStep,
+    ...createPlannedFormatters(getIdentity, bindTalosTui),
+  };
 }

@@ -1,3 +1,5 @@
+import { formatUnboundStep } from '../domain/advice/actions.ts';
+import type { Advise } from '../domain/advice/steps.ts';
 import type { FullCheck } from '../domain/answer/healthy-answer.ts';
 import type { AppCheck } from '../domain/apps/app-checks.ts';
 import type { AppPod, AppRecord } from '../domain/apps/types.ts';
@@ -86,6 +88,8 @@ export interface ClusterState {
   readonly context: string;
   /** This key comes from the talosconfig's CA and distinguishes clusters of the same name. It is null without a CA. */
   readonly clusterKey: string | null;
+  /** Binds a step to this cluster, without its guard. Ask `selectAdvise` or `selectShownAdvice` instead. */
+  readonly formatStep: Advise;
   /** If true, everything that changes a node is disabled. */
   readonly readOnly: boolean;
   /** In a production cluster, a single key press never confirms a change. */
@@ -206,6 +210,7 @@ export function createInitialClusterState(start: InitialClusterOptions): Cluster
   return {
     context,
     clusterKey: start.clusterKey ?? null,
+    formatStep: formatUnboundStep,
     readOnly,
     production,
     endpoints,

@@ -1,4 +1,4 @@
-import { buildConfigNewArgs } from '../domain/talos/talosconfig.ts';
+import { buildConfigNewArgs } from '../domain/advice/actions.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import { splitResponseByNode } from './attribute-response.ts';

@@ -1,5 +1,5 @@
+import { type AdviceStep, type Advise, lookWithTalosTui } from '../domain/advice/steps.ts';
 import { formatExactTimeSince } from '../domain/base/age.ts';
-import { talosTuiLine } from '../domain/base/command-line.ts';
 import { capitalize, formatNameList, pluralize } from '../domain/base/count-text.ts';
 import { keyLabel } from '../domain/base/custom-keys.ts';
 import type { Answer } from '../domain/base/frame.ts';
@@ -14,7 +14,6 @@ import {
   type DoctorCheck,
   type DoctorFinding,
   type FindingLink,
-  formatReadCommand,
   getDetails,
   getFindingLink,
   getShortText,
@@ -24,6 +23,7 @@ import {
 import { jobTestsCheckName } from '../domain/doctor/jobs/job-tests.ts';
 import { podNetworkCheckName } from '../domain/doctor/jobs/pod-network.ts';
 import { isSettingQuote } from '../domain/doctor/leads/error-settings.ts';
+import { selectAdvise, selectShownAdvice } from '../state/advice.ts';
 import { type DoctorState, selectDiagnosis } from '../state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../state/problems.ts';
 import { selectReleaseNotices } from '../state/release-notices.ts';
@@ -36,7 +36,7 @@ import { withoutRpcWrapping } from './format.ts';
 import { dueReleaseLines, summarizeDueReleases, upgradeKeyHint } from './releases.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from './sheet.ts';
 import { describeStorage, listStorageDetails } from './storage.ts';
-import { doctorFindingDetails } from './tabs/diagnostics-tab.ts';
+import { doctorFindingDetails, formatReadCommand } from './tabs/diagnostics-tab.ts';
 import type { CommandReport, ViewDefinition, ViewInput } from './view.ts';
 
 type DoctorInput = ViewInput<DoctorState>;
@@ -96,12 +96,12 @@ function changeText(change: RecentChange, input: DoctorInput): string {
   return `${formatExactTimeSince(at, input.now)} ago: ${nodePrefix}${what}${hasFailed ? ' (failed)' : ''}`;
 }
 
-const changeToJson = (change: RecentChange) => ({
+const changeToJson = (change: RecentChange, advise: Advise) => ({
   at: new Date(change.at).toISOString(),
   node: change.node,
   kind: change.kind,
   what: change.what,
-  ...(change.undo !== undefined && { undo: formatUndo(change) }),
+  ...(change.undo !== undefined && { undo: formatUndo(change, advise) }),
   ...('end' in change && change.end === 'failed' && { hasFailed: true }),
   ...('end' in change && change.end === 'succeeded' && { hasSucceeded: true }),
   ...(change.kind === 'remove member' && { removed: change.hosts }),
@@ -125,10 +125,12 @@ function ruledOutDetails({ ruledOut, before }: FindingGroup): readonly DetailLin
 }
 
 function rowDetails({ finding, group, isCause }: DoctorRow, input: DoctorInput): readonly DetailLine[] {
-  const undo = group.before.map(formatUndo).find((text) => text !== undefined);
+  const undo = group.before
+    .map((change) => formatUndo(change, selectAdvise(input.cluster)))
+    .find((text) => text !== undefined);
   return [
     ...(isCause ? [] : [{ label: 'caused by', text: findingSentence({ finding: group.cause, nodes: group.nodes }) }]),
-    ...doctorFindingDetails({ ...finding, evidence: listUnquotedEvidence(finding) }, input.now),
+    ...doctorFindingDetails({ ...finding, evidence: listUnquotedEvidence(finding) }, input),
     ...(isCause ? ruledOutDetails(group) : []),
     ...(isCause ? group.before.map((change) => ({ label: 'before', text: changeText(change, input) })) : []),
     ...(isCause && undo !== undefined ? [{ label: 'undo', text: undo }] : []),
@@ -142,14 +144,12 @@ const maxRowLength = 66;
 const findOverflow = (row: DoctorRow): string | null =>
   findingSentence(row).length > maxRowLength ? getDetails(row.finding) : null;
 
-/** Adds to a row's details the key that restarts its service, and the full node list if the row shortens it. */
+/** Adds to a row's details the key that asks for help, and the full node list if the row shortens it. */
 function pageRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLine[] {
   const all = row.nodes.join(', ');
-  const { fix } = row.finding;
-  const press = fix?.action === 'restart' ? ` Press ${keyLabel('fix', 'f')} to restart ${fix.service}.` : '';
   const share = row.finding.isCauseUnknown ? ` To ask for help, press ${keyLabel('share', 'H')} for a report.` : '';
   // The table has a column for the age.
-  const finding = { ...row.finding, next: row.finding.next + press + share, since: null };
+  const finding = { ...row.finding, next: row.finding.next + share, since: null };
   const overflow = findOverflow(row);
   const isSilent = finding.name === 'not-responding';
   // The hints of a silent node name its boot.
@@ -291,7 +291,7 @@ function caveatDetails(input: DoctorInput, listsStarting = true): readonly Detai
 
 function allClearDetails(input: DoctorInput): readonly DetailLine[] {
   const { nodes, names } = getCheckCoverage(input);
-  const list = talosTuiLine('doctor', '--checks');
+  const list = selectAdvise(input.cluster)(lookWithTalosTui('doctor', '--checks'));
   return [
     { label: 'checked', text: `${nodes}, ${pluralize(names.length, 'check')} (${list} lists them)` },
     ...pendingCheckDetails(input),
@@ -385,27 +385,31 @@ export const doctorView: ViewDefinition<DoctorRow, DoctorState> = {
   actions: [],
 };
 
-const findingToJson = ({ since, ...finding }: DoctorFinding) => ({
-  name: finding.name,
-  gravity: finding.severity,
-  text: finding.text,
-  next: finding.next,
-  run: finding.run,
-  id: finding.key,
-  since: since == null ? null : new Date(since).toISOString(),
-  evidence: listEvidence(finding).map(({ label, text }) => ({ label, text })),
-  command: formatReadCommand(finding),
-});
+function findingToJson(finding: DoctorFinding, { cluster }: DoctorInput) {
+  const { commands, blocker } = selectShownAdvice(cluster, finding.steps);
+  return {
+    name: finding.name,
+    gravity: finding.severity,
+    text: finding.text,
+    next: finding.next,
+    ...(commands.length > 0 && { run: commands.join('\n') }),
+    ...(blocker !== null && { notYet: blocker }),
+    id: finding.key,
+    since: finding.since == null ? null : new Date(finding.since).toISOString(),
+    evidence: listEvidence(finding).map(({ label, text }) => ({ label, text })),
+    command: formatReadCommand(finding, cluster),
+  };
+}
 
 /** Returns the command that shows what Enter opens on the page, or null if there is none. */
-function getSeeMoreCommand(opens: FindingLink, [address]: readonly string[]): string | null {
-  if ('tab' in opens && opens.tab === 'etcd') return talosTuiLine('etcd');
+function getSeeMoreStep(opens: FindingLink, [address]: readonly string[]): AdviceStep | null {
+  if ('tab' in opens && opens.tab === 'etcd') return lookWithTalosTui('etcd');
   if (address === undefined) return null;
   if ('log' in opens)
-    return talosTuiLine('logs', address, ...(opens.log === 'kernel' ? ['--dmesg'] : ['-s', opens.log]));
-  if ('type' in opens) return talosTuiLine('get', opens.type, opens.id, '--nodes', address);
+    return lookWithTalosTui('logs', address, ...(opens.log === 'kernel' ? ['--dmesg'] : ['-s', opens.log]));
+  if ('type' in opens) return lookWithTalosTui('get', opens.type, opens.id, '--nodes', address);
   // There is no command for events, and an unresponsive machine has no overview.
-  return ['events', 'overview'].includes(opens.tab) ? null : talosTuiLine(opens.tab, address);
+  return ['events', 'overview'].includes(opens.tab) ? null : lookWithTalosTui(opens.tab, address);
 }
 
 /** A cause gets full details. A consequence gets at most its first piece of evidence, which may be the decisive clue. */
@@ -417,12 +421,13 @@ function reportRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLi
     const [first] = isInformative ? listUnquotedEvidence(row.finding) : [];
     return first === undefined || quoted.includes(first.text) ? [] : [{ label: first.label, text: first.text }];
   }
-  const more = getSeeMoreCommand(getFindingLink(row.finding), row.addresses);
+  const advise = selectAdvise(input.cluster);
+  const more = getSeeMoreStep(getFindingLink(row.finding), row.addresses);
   return [
     ...rowDetails(row, input),
-    ...(more === null ? [] : [{ label: 'see more', text: more, kind: 'value' } as const]),
+    ...(more === null ? [] : [{ label: 'see more', text: advise(more), kind: 'value' } as const]),
     ...(row.finding.isCauseUnknown
-      ? [{ label: 'ask for help', text: talosTuiLine('doctor', '--share'), kind: 'value' } as const]
+      ? [{ label: 'ask for help', text: advise(lookWithTalosTui('doctor', '--share')), kind: 'value' } as const]
       : []),
   ];
 }
@@ -456,15 +461,15 @@ export const doctorReport: CommandReport<DoctorState> = {
   },
   json: (input) => ({
     troubles: listFindingGroups(input).map(({ cause, nodes, addresses, follows, before, ruledOut }) => ({
-      ...findingToJson(cause),
+      ...findingToJson(cause, input),
       nodes: addresses,
       names: nodes,
-      follows: follows.map((one) => ({ ...findingToJson(one.finding), names: one.nodes })),
-      before: before.map(changeToJson),
+      follows: follows.map((one) => ({ ...findingToJson(one.finding, input), names: one.nodes })),
+      before: before.map((change) => changeToJson(change, selectAdvise(input.cluster))),
       ruledOut,
     })),
     notices: listDoctorRows(input, 'notices').map(({ finding, nodes, addresses }) => ({
-      ...findingToJson(finding),
+      ...findingToJson(finding, input),
       nodes: addresses,
       names: nodes,
     })),

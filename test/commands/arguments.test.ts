@@ -213,7 +213,7 @@ describe('the command line', () => {
     [['--to', 'v1.13.9'], '--to works only with the command upgrade'],
     [
       ['logs', '--dry-run'],
-      '--dry-run works only with the command apply, convert, etcd, upgrade, upgrade-k8s, extensions, reboot, restart, cordon, drain, uncordon or replace',
+      '--dry-run works only with the command apply, convert, etcd, upgrade, upgrade-k8s, extensions, reboot, restart, cordon, drain, uncordon, fix or replace',
     ],
     [['upgrade', 'v1.13.9'], 'upgrade does not take "v1.13.9"; give the version with --to'],
     [['upgrade', '--to', 'v1.13.9', '--json'], '--json works only with --dry-run'],

@@ -1,3 +1,4 @@
+import { formatUnboundStep } from '../../source/domain/advice/actions.ts';
 import { fullAllowance } from '../../source/domain/base/allowance.ts';
 import { loadingState } from '../../source/domain/base/loaded.ts';
 import { withSharedNames } from '../../source/domain/cluster/inventory/shared-hostnames.ts';
@@ -10,6 +11,7 @@ export function clusterOf(nodes: readonly NodeRecord[], changes: Partial<Cluster
   return {
     context: 'homelab',
     clusterKey: null,
+    formatStep: formatUnboundStep,
     readOnly: false,
     production: false,
     endpoints: ['192.168.1.101', '192.168.1.102', '192.168.1.103'],

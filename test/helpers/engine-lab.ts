@@ -14,6 +14,7 @@ import { createPracticeCluster, type Scenario } from '../../source/simulator/pra
 import { createActionReader, getPracticePaths, readScenario } from '../../source/simulator/practice/practice-folder.ts';
 import type { DoctorOptions } from '../../source/state/doctor/doctor.ts';
 import type { CallResult, RunnerCall } from '../../source/talosctl/runner.ts';
+import { commandLinesFor } from './advice.ts';
 import { simulatedRunner } from './simulated-runner.ts';
 import { Clock } from './simulation/clock.ts';
 import { Network } from './simulation/network.ts';
@@ -83,6 +84,7 @@ export async function openEngineLab(scenario: Partial<Scenario>) {
       dial: (to) => connect(Number(to.split(':').at(-1))),
       isPractice: true,
     },
+    commandLines: commandLinesFor({ talosconfig: settings.talosconfig?.path ?? '', context: settings.context ?? '' }),
     settleAgain: async () => settings,
     beforeKubernetes: async () => {},
   } satisfies Partial<ClusterSetup>;

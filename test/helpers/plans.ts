@@ -1,3 +1,4 @@
+import { formatUnboundStep } from '../../source/domain/advice/actions.ts';
 import { getLastValue, type Loaded } from '../../source/domain/base/loaded.ts';
 import { summarizeEtcd } from '../../source/domain/cluster/etcd/etcd.ts';
 import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
@@ -115,6 +116,7 @@ export function makeInput(options: InputOptions = {}): PlanInput {
   const { choices, survey, surveys = {}, cluster, pulls = {}, ...rest } = options;
   const nodes = rest.nodes ?? homelab.map((name) => homelabNode(name));
   return {
+    advise: formatUnboundStep,
     now: readAt,
     clusterName: 'homelab',
     nodes,

@@ -152,7 +152,7 @@ function expectSameTimeline(state: ClusterState, ongoing: readonly TimelineEntry
 function expectNextStep(name: FaultName, state: ClusterState): void {
   const explanation = selectExplanation(state, null, []) ?? expect.unreachable('no fault screen');
   expect(explanation.problem.remedy?.next, 'next step').toMatch(/\b(?!No )[A-Z][a-z]+ [^.]{8,}/);
-  const choices = listExplanationChoices(explanation, { fixKey: 'f', muteKey: 'm', getNodeName: () => 'm1mac' });
+  const choices = listExplanationChoices(explanation, { fixKey: 'f', muteKey: 'm' });
   const repair = choices.find(({ key, isRecommended }) => key === 'f' && isRecommended);
   expect(repair?.goal, 'recommended repair').toBe(repairsByFault[name]?.[0]?.goal);
 }

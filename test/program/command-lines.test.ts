@@ -4,24 +4,36 @@ import path from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { getHostEnv } from '../../source/config/paths.ts';
 import type { SettingsFlags } from '../../source/config/settings.ts';
-import { kubectlLine, talosctlLine, talosTuiLine } from '../../source/domain/base/command-line.ts';
-import { configureCommandLines, formatPlannedCommand } from '../../source/program/command-lines.ts';
+import { lookWithTalosctl, lookWithTalosTui } from '../../source/domain/advice/steps.ts';
+import {
+  type CommandLines,
+  createCommandLines,
+  createPracticeCommandLines,
+} from '../../source/program/command-lines.ts';
 import type { TalosctlIdentity } from '../../source/talosctl/commands.ts';
 
 const home = mkdtempSync(path.join(tmpdir(), 'shown-'));
 const usual = path.join(home, '.talos', 'config');
 const odd = path.join(home, "kim's talosconfig");
 
-afterEach(() => configureCommandLines(null));
 afterAll(() => rmSync(home, { recursive: true }));
 
 interface Given extends Partial<TalosctlIdentity> {
   readonly flags?: SettingsFlags;
   readonly contextNames?: readonly string[];
   readonly talosctlPath?: string;
+  readonly clusterKey?: string | null;
+  readonly environment?: Readonly<Record<string, string>>;
 }
 
-function open({ flags = {}, contextNames = ['lab'], talosctlPath = 'talosctl', ...given }: Given): TalosctlIdentity {
+function open({
+  flags = {},
+  contextNames = ['lab'],
+  talosctlPath = 'talosctl',
+  clusterKey = '3f9a1c2e00000000',
+  environment = {},
+  ...given
+}: Given): CommandLines {
   const identity = { talosconfig: usual, context: 'lab', ...given };
   const endpoints = ['10.0.0.1'];
   const talosconfig = {
@@ -31,13 +43,13 @@ function open({ flags = {}, contextNames = ['lab'], talosctlPath = 'talosctl', .
     endpoints,
     nodes: [],
     roles: null,
-    clusterKey: null,
+    clusterKey,
     certificateNotAfter: null,
   };
-  configureCommandLines({
+  return createCommandLines({
     identity,
     flags,
-    places: { ...getHostEnv(), homeDirectory: home, environment: {} },
+    places: { ...getHostEnv(), homeDirectory: home, environment },
     settings: {
       talosconfig,
       talosctlPath,
@@ -46,61 +58,89 @@ function open({ flags = {}, contextNames = ['lab'], talosctlPath = 'talosctl', .
       configDirectory: null,
     },
   });
-  return identity;
 }
 
-describe('a suggested command', () => {
-  it('has no extra flags when the cluster is unambiguous', () => {
-    open({});
-    expect(talosctlLine('etcd', 'members')).toBe('talosctl etcd members');
-    expect(talosTuiLine('logs', 'a b')).toBe("talos-tui logs 'a b'");
+const members = lookWithTalosctl(null, 'etcd', 'members');
+const doctor = lookWithTalosTui('doctor');
+const uncordon = { action: 'uncordon', name: 'a' } as const;
+
+describe('a talos-tui command', () => {
+  it('needs only the CA for the default talosconfig with one context', () => {
+    expect(open({}).formatStep(lookWithTalosTui('logs', 'a b'))).toBe("talos-tui logs 'a b' --ca 3f9a1c2e");
   });
 
-  it('includes a non-default talosconfig, context and endpoints', () => {
-    const flags = { endpoints: ['10.0.0.9'], config: 'tui.json' };
-    open({ talosconfig: '/c/t', context: 'my lab', contextNames: ['my lab', 'work'], flags });
-    const named = "--talosconfig /c/t --context 'my lab' --endpoints 10.0.0.9";
-    expect(talosctlLine('health')).toBe(`talosctl health ${named}`);
-    expect(talosTuiLine('doctor')).toBe(`talos-tui doctor ${named} --config /etc/tui.json`);
-    expect(talosTuiLine('trust', '--folder')).toBe(`talos-tui trust ${named} --config /etc/tui.json --folder`);
+  it('names a talosconfig that only this terminal’s environment has chosen', () => {
+    const { formatStep } = open({ talosconfig: '/c/t', environment: { TALOSCONFIG: '/c/t' } });
+    expect(formatStep(doctor)).toBe('talos-tui doctor --talosconfig /c/t --ca 3f9a1c2e');
   });
+
+  it('relies on no default without a CA', () => {
+    expect(open({ clusterKey: null }).formatStep(doctor)).toBe(`talos-tui doctor --talosconfig ${usual} --context lab`);
+  });
+
+  it('includes the context, the endpoints and config.json', () => {
+    const flags = { endpoints: ['10.0.0.9'], config: 'tui.json' };
+    const { formatStep } = open({ talosconfig: '/c/t', context: 'my lab', contextNames: ['my lab', 'work'], flags });
+    const named = "--talosconfig /c/t --context 'my lab' --endpoints 10.0.0.9";
+    expect(formatStep(members)).toBe(`talosctl etcd members ${named}`);
+    expect(formatStep(doctor)).toBe(`talos-tui doctor ${named} --config /etc/tui.json --ca 3f9a1c2e`);
+    expect(formatStep(lookWithTalosTui('trust', '--folder'))).toBe(
+      `talos-tui trust ${named} --config /etc/tui.json --ca 3f9a1c2e --folder`,
+    );
+  });
+});
+
+it('a talosctl command names even the default talosconfig and its only context', () => {
+  expect(open({}).formatStep(members)).toBe(`talosctl etcd members --talosconfig ${usual} --context lab`);
+});
+
+it('no command of a practice cluster uses the user’s configuration', () => {
+  const { formatStep } = createPracticeCommandLines({ snapshot: 'mine.json' }, () => expect.unreachable());
+  expect(formatStep(doctor)).toBe('talos-tui doctor --demo=mine.json');
+  expect(formatStep(members)).toBe('talosctl etcd members --talosconfig /dev/null');
+  expect(formatStep(uncordon)).toBe('kubectl uncordon a --kubeconfig /dev/null');
 });
 
 describe('a kubectl command', () => {
   const file = path.join(home, '.kube', 'config');
-  function write(servers: Readonly<Record<string, string>>): void {
-    const all = Object.entries(servers);
-    const clusters = all.map(([name, host]) => ({ name, cluster: { server: `https://${host}:6443` } }));
-    const contexts = all.map(([name]) => ({ name, context: { cluster: name } }));
+  function toKubeconfig(authorities: Readonly<Record<string, string>>, more: object = {}): string {
+    const all = Object.entries(authorities);
+    const clusters = all.map(([name, authority]) => ({
+      name,
+      cluster: { server: 'https://10.0.0.1:6443', 'certificate-authority-data': btoa(authority), ...more },
+    }));
+    return JSON.stringify({ clusters, contexts: all.map(([name]) => ({ name, context: { cluster: name } })) });
+  }
+  function formatWith(text: string): string {
     mkdirSync(path.dirname(file), { recursive: true });
-    writeFileSync(file, JSON.stringify({ clusters, contexts, 'current-context': 'work' }));
+    writeFileSync(file, text);
+    return open({}).withKubeconfig(toKubeconfig({ 'admin@lab': 'our CA' }))(uncordon);
   }
   afterEach(() => rmSync(file, { force: true }));
 
   it.each([
-    [{}, 'admin@lab'],
-    [{ work: '10.9.0.1' }, 'admin@lab'],
-    [{ work: '10.9.0.1', 'my lab': '10.0.0.1' }, "'my lab'"],
-    [{ reader: '10.0.0.1', 'admin@lab': '10.0.0.1' }, 'admin@lab'],
-    [{ 'admin@lab': '10.9.0.1', 'admin@lab-1': '10.0.0.1' }, 'admin@lab-1'],
-  ])('given the contexts %j, uses --context %s', (servers, context) => {
-    write(servers);
-    open({});
-    expect(kubectlLine('cordon', 'a')).toBe(`kubectl cordon a --context ${context}`);
+    [{ work: 'other CA', 'my lab': 'our CA' }, "'my lab'"],
+    [{ reader: 'our CA', 'admin@lab': 'our CA\r\n' }, 'admin@lab'],
+    [{ 'admin@lab': 'other CA', 'admin@lab-1': 'our CA' }, 'admin@lab-1'],
+  ])('given the contexts %j, uses %s', (authorities, context) => {
+    expect(formatWith(toKubeconfig(authorities))).toBe(`kubectl uncordon a --kubeconfig ${file} --context ${context}`);
   });
 
-  it('names the usual context if the kubeconfig is broken, or the addresses are behind a jump host', () => {
-    write({ here: '10.0.0.1' });
-    open({ jump: { mode: 'forward', ssh: ['bastion'] } });
-    expect(kubectlLine('cordon', 'a')).toBe('kubectl cordon a --context admin@lab');
-    writeFileSync(file, 'contexts: [');
-    open({});
-    expect(kubectlLine('cordon', 'a')).toBe('kubectl cordon a --context admin@lab');
+  it('reads a CA from a file beside the kubeconfig', () => {
+    writeFileSync(path.join(home, 'ca.crt'), 'our CA');
+    expect(formatWith(toKubeconfig({ lab: '' }, { 'certificate-authority': '../ca.crt' }))).toMatch(/--context lab$/);
   });
 
-  it('uses --context practice for a practice cluster, so it cannot reach a real one', () => {
-    configureCommandLines(null);
-    expect(kubectlLine('cordon', 'a')).toBe('kubectl cordon a --context practice');
+  it.each([
+    ['another cluster has its name and address', toKubeconfig({ 'admin@lab': 'other CA' })],
+    ['the context checks no CA', toKubeconfig({ 'admin@lab': 'our CA' }, { 'insecure-skip-tls-verify': true })],
+    ['the kubeconfig is broken', 'contexts: ['],
+  ])('has a placeholder if %s', (_, text) => {
+    expect(formatWith(text)).toBe('kubectl uncordon a --context CONTEXT');
+  });
+
+  it('has a placeholder until the cluster has sent its kubeconfig', () => {
+    expect(open({}).formatStep(uncordon)).toBe('kubectl uncordon a --context CONTEXT');
   });
 });
 
@@ -118,37 +158,38 @@ describe('with a jump host', () => {
   };
 
   it.each(['talosctl', '~/bin/talosctl'])('a command of %s there keeps the talosconfig on this machine', (program) => {
-    const identity = open({ ...sent, jump: { ...sent.jump, sentFrom: '/c/t' }, talosctlPath: program });
-    for (const line of [formatPlannedCommand({ ...defragment, program }, identity), talosctlLine('etcd', 'defrag')]) {
-      expect(line).toMatch(/^ssh -fD 1080 -p 2222 kim@bastion sleep 60; HTTPS_PROXY=\S+ talosctl etcd defrag /);
+    const { formatPlanned, formatStep } = open({ ...sent, jump: { ...sent.jump, sentFrom: '/c/t' }, talosctlPath: program });
+    for (const line of [formatPlanned({ ...defragment, program }), formatStep(members)]) {
+      expect(line).toMatch(/^ssh -fD 1080 -p 2222 kim@bastion sleep 60; HTTPS_PROXY=\S+ talosctl etcd /);
       expect(line).toContain('--talosconfig /c/t');
     }
   });
 
   it('a talos-tui command includes --jump and the local talosconfig', () => {
-    const identity = open({
+    const { formatPlanned, formatStep } = open({
       ...sent,
       jump: { ...sent.jump, sentFrom: '/c/t' },
       flags: { jump: 'kim@bastion:2222' },
     });
-    expect(talosTuiLine('etcd')).toBe('talos-tui etcd --talosconfig /c/t --jump kim@bastion:2222');
-    expect(formatPlannedCommand({ ...defragment, program: 'talos-tui' }, identity)).toBe(
-      'talos-tui etcd defrag --talosconfig /c/t --context lab --jump kim@bastion:2222',
-    );
+    const flags = '--talosconfig /c/t --jump kim@bastion:2222 --ca 3f9a1c2e';
+    expect(formatStep(doctor)).toBe(`talos-tui doctor ${flags}`);
+    expect(formatPlanned({ ...defragment, program: 'talos-tui' })).toBe(`talos-tui etcd defrag ${flags}`);
   });
 
   it('a talosctl config command runs on the machine that stores the talosconfig', () => {
-    open({ ...sent, jump: { ...sent.jump, sentFrom: '/c/t' } });
-    expect(talosctlLine('config', 'node', 'a')).toBe('talosctl config node a --talosconfig /c/t');
-    open({ talosconfig: '/there/t', jump: { mode: 'remote', ssh: ['bastion'] } });
-    expect(talosctlLine('config', 'node', 'a')).toBe("ssh bastion 'talosctl config node a --talosconfig /there/t'");
-    expect(talosTuiLine('etcd')).toBe('talos-tui etcd');
+    const step = { action: 'set endpoints', address: 'a' } as const;
+    const here = open({ ...sent, jump: { ...sent.jump, sentFrom: '/c/t' } });
+    expect(here.formatStep(step)).toBe('talosctl config endpoint a --talosconfig /c/t --context lab');
+    const there = open({ talosconfig: '/there/t', jump: { mode: 'remote', ssh: ['bastion'] } });
+    expect(there.formatStep(step)).toBe(
+      "ssh bastion 'talosctl config endpoint a --talosconfig /there/t --context lab'",
+    );
+    expect(there.formatStep(doctor)).toBe('talos-tui doctor --ca 3f9a1c2e');
   });
 
   it('a local talosctl command includes an SSH tunnel', () => {
-    open({ jump: { mode: 'forward', ssh: ['bastion'] } });
-    expect(talosctlLine('health')).toBe(
-      'ssh -fD 1080 bastion sleep 60; HTTPS_PROXY=socks5://127.0.0.1:1080 talosctl health',
+    expect(open({ jump: { mode: 'forward', ssh: ['bastion'] } }).formatStep(members)).toBe(
+      `ssh -fD 1080 bastion sleep 60; HTTPS_PROXY=socks5://127.0.0.1:1080 talosctl etcd members --talosconfig ${usual} --context lab`,
     );
   });
 });

@@ -10,6 +10,7 @@ import { createFleetScenario } from '../../source/simulator/cluster/clusters.ts'
 import type { Scenario } from '../../source/simulator/cluster/scenario.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
 import { getSearchedPathsIfMissing } from '../../source/talosctl/find-program.ts';
+import { commandLinesFor } from '../helpers/advice.ts';
 import { standardPoll } from '../helpers/feed-lab.ts';
 import { simulatedRunner } from '../helpers/simulated-runner.ts';
 
@@ -53,6 +54,7 @@ async function readOnce(scenario: Scenario, showsHealth = false) {
     settings,
     transport: { open: () => runner, dial: null, link: null, identity: {} } as unknown as Transport,
     stateFolder: mkdtempSync(path.join(tmpdir(), 'talos-tui-test-')),
+    commandLines: commandLinesFor({ talosconfig: 'talosconfig', context: 'homelab' }),
     settleAgain: async () => settings,
     beforeKubernetes: async () => {},
     keepUpdated: false,

@@ -3,6 +3,7 @@ import { selectClusterAnswer } from '../../source/state/cluster-answer.ts';
 import { selectProblems } from '../../source/state/problems.ts';
 import { outputLimitFailure } from '../../source/talosctl/runner.ts';
 import { selectExplanation } from '../../source/ui/overview/select-explanation.ts';
+import { commandsOf } from '../helpers/advice.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { openWatchedCluster } from '../helpers/watched-faults.ts';
 
@@ -24,7 +25,7 @@ it('notifies once of a check that keeps failing, and of its end', async () => {
     mood: 'unknown',
     text: 'The "file systems" check keeps failing on intel.',
   });
-  expect(selectExplanation(state, null, [])?.problem.remedy?.run).toContain(`mounts -n ${intel}`);
+  expect(commandsOf(selectExplanation(state, null, [])?.problem.remedy)).toContain(`mounts -n ${intel}`);
 
   intercept(() => null);
   const ended = await watch(6 * minute);

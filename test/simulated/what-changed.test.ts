@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { homelabApplications } from '../../source/simulator/applications/homelab.ts';
 import { selectProblems } from '../../source/state/problems.ts';
+import { commandsOf } from '../helpers/advice.ts';
 import { openIdleView, openWatchedCluster } from '../helpers/watched-faults.ts';
 
 it('offers to undo an update in a view that opens after it, and reads no history before', async () => {
@@ -19,7 +20,7 @@ it('offers to undo an update in a view that opens after it, and reads no history
     label: 'changed',
     text: expect.stringMatching(/^image \S+ → \S+$/),
   });
-  expect(problem?.remedy?.run).toMatch(/rollout undo .* --to-revision=1/);
+  expect(commandsOf(problem?.remedy)).toMatch(/rollout undo .* --to-revision=1/);
 });
 
 it.each([
@@ -33,7 +34,7 @@ it.each([
   const [problem] = selectProblems(lab.store.getState());
   expect(problem?.appCause).toBe(cause);
   expect(problem?.evidence).toContainEqual({ kind: 'change', label: 'changed', text: expect.stringContaining(change) });
-  expect(problem?.remedy?.run).toMatch(/rollout undo .* --to-revision=1/);
+  expect(commandsOf(problem?.remedy)).toMatch(/rollout undo .* --to-revision=1/);
 });
 
 async function breakAnotherApp(delayMs: number) {

@@ -289,7 +289,10 @@ describe('what a symptom belongs to', () => {
 });
 
 it('passes on the whole remedy', () => {
-  const remedy = { next: 'Reboot it.', run: 'talosctl reboot', fix: { action: 'reboot' } } as const;
+  const remedy = {
+    next: 'Reboot it.',
+    steps: [{ action: 'reboot', node: { address: '10.0.0.1', name: 'oak' } }],
+  } as const;
   expect(list(healthy, { chains: [chainOf('kernel', remedy)] })[0]?.remedy).toEqual(remedy);
 });
 

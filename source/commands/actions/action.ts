@@ -1,36 +1,21 @@
 import { forecastForQuestion } from '../../domain/actions/stop-offer.ts';
 import type { ActionRequest, ActionStep } from '../../domain/actions/types.ts';
+import { lookWithTalosTui } from '../../domain/advice/steps.ts';
 import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { describeInterruptions } from '../../domain/forecast/text.ts';
 import { openActions } from '../../program/actions/actions.ts';
 import { getActionPhase, waitForActionPhase } from '../../program/actions/wait-for-phase.ts';
-import { formatPlannedCommand } from '../../program/command-lines.ts';
 import { findClusterId } from '../../program/run/unfinished-run.ts';
 import { answerStopOffer, getOpenStopOffer } from '../../state/actions/stop-offer.ts';
 import { describeUnfinishedRun } from '../../state/run/find-run.ts';
 import { saveOwnCordons } from '../../state/run/own-cordons.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { ActionsSource } from '../../ui/core/data-sources.ts';
-import type { RequestedChange } from './command.ts';
 import { blockedPreview, buildActionPreview, type NodeChangeContext, nothingToDoPreview } from './preview.ts';
 
-/** A change to a node's services or its Kubernetes Node object. It runs as an action of the live view. */
-type NonRebootChange = Exclude<RequestedChange, { readonly kind: 'reboot' }>;
-
-function toActionRequest(change: NonRebootChange, address: string): ActionRequest {
-  switch (change.kind) {
-    case 'restart':
-      return { kind: 'service', verb: 'restart', targets: [{ address, service: change.service }] };
-    case 'uncordon':
-      return { kind: 'uncordon', addresses: [address], includesManualCordons: true };
-    default:
-      return { kind: change.kind, address };
-  }
-}
-
 /** Explains that the node is already in the requested state (not an error, as in kubectl), or returns null. */
-function describeAlreadyDone({ kind }: NonRebootChange, { target, engine }: NodeChangeContext): string | null {
+function describeAlreadyDone({ kind }: ActionRequest, { target, engine }: NodeChangeContext): string | null {
   const record = engine.store.getState().nodes.byId[target.address];
   const isCordoned = record && getLastValue(record.facts.kubernetes)?.cordoned;
   if (kind === 'cordon' && isCordoned === true) return `${target.name} is already cordoned`;
@@ -38,18 +23,30 @@ function describeAlreadyDone({ kind }: NonRebootChange, { target, engine }: Node
 }
 
 /** Describes what is still in progress if the program exits now, and how to check on it. */
-function exitNoticeLines(change: NonRebootChange, name: string, phase: string | null): readonly string[] {
+function exitNoticeLines(
+  request: ActionRequest,
+  { target: { name }, setup }: NodeChangeContext,
+  phase: string | null,
+): readonly string[] {
   if (phase !== 'working' && phase !== 'watching') return ['left: nothing was changed'];
-  switch (change.kind) {
-    case 'restart':
-      return [`left: ${change.service} may still restart; to see it, run: ${talosTuiLine('services', name)}`];
+  const { formatStep } = setup.commandLines;
+  switch (request.kind) {
+    case 'service':
+      return [
+        `left: ${request.targets[0]?.service} may still restart; to see it, run: ${formatStep(lookWithTalosTui('services', name))}`,
+      ];
     case 'drain':
       return [
         `left: ${name} is cordoned, and no more pods are evicted`,
         `to continue, run: ${talosTuiLine('drain', name)}; to undo it: ${talosTuiLine('uncordon', name)}`,
       ];
+    case 'cordon':
+    case 'uncordon':
+      return [
+        `left: unknown whether the ${request.kind} was done; to see it, run: ${formatStep(lookWithTalosTui('nodes'))}`,
+      ];
     default:
-      return [`left: unknown whether the ${change.kind} was done; to see it, run: ${talosTuiLine('nodes')}`];
+      return [`left: unknown whether it was done; to see it, run: ${formatStep(lookWithTalosTui('doctor'))}`];
   }
 }
 
@@ -132,22 +129,20 @@ async function previewAndConfirm(
     const isRefused = getActionPhase(actionState) === 'failed' && step.blocked.length === 0;
     const preview = isRefused
       ? blockedPreview(actionState.progress[0]?.text ?? 'it cannot be done')
-      : buildActionPreview(
-          actionState.plan.request,
-          step,
-          (command) => formatPlannedCommand(command, setup.transport.identity),
-          [...describeUnaskedOffer(step), ...warnings],
-        );
+      : buildActionPreview(actionState.plan.request, step, setup.commandLines.formatPlanned, [
+          ...describeUnaskedOffer(step),
+          ...warnings,
+        ]);
     const exitCode = await confirmPreview(preview);
     // `confirm` fails if the step's check expired while the user was answering, and the loop then checks again.
     if (exitCode !== null || actions.confirm(actionState.ticket, step.word)) return exitCode;
   }
 }
 
-/** Restarts a service, or cordons, drains or uncordons a node. Returns the exit code. */
-export async function runNodeAction(job: NodeChangeContext, change: NonRebootChange): Promise<number> {
+/** Runs an action of the live view that has one step. Returns the exit code. */
+export async function runNodeAction(job: NodeChangeContext, request: ActionRequest): Promise<number> {
   const { target, engine, setup, setExitNotice, confirmPreview } = job;
-  const alreadyDoneText = describeAlreadyDone(change, job);
+  const alreadyDoneText = describeAlreadyDone(request, job);
   if (alreadyDoneText !== null) return (await confirmPreview(nothingToDoPreview(alreadyDoneText))) ?? exitCodes.healthy;
   const actions = openActions(
     engine,
@@ -155,9 +150,9 @@ export async function runNodeAction(job: NodeChangeContext, change: NonRebootCha
     () => null,
     (service) => formatLogCommandHint(service, target.name),
   );
-  const refusal = actions.begin(toActionRequest(change, target.address));
+  const refusal = actions.begin(request);
   if (refusal !== null) return (await confirmPreview(blockedPreview(refusal))) ?? exitCodes.notHealthy;
-  setExitNotice(() => exitNoticeLines(change, target.name, getActionPhase(actions.getState())));
+  setExitNotice(() => exitNoticeLines(request, job, getActionPhase(actions.getState())));
   const clusterId = await findClusterId(engine);
   const exitCode = await previewAndConfirm(job, actions, unfinishedRunWarnings(job, clusterId));
   if (exitCode !== null) return exitCode;
@@ -165,6 +160,6 @@ export async function runNodeAction(job: NodeChangeContext, change: NonRebootCha
   const ended = await waitForActionPhase(actions, 'done', 'failed');
   stopReporting();
   if (getActionPhase(ended) !== 'done') return exitCodes.notHealthy;
-  if (change.kind !== 'restart') forgetOwnCordon(job, clusterId);
+  if (['cordon', 'drain', 'uncordon'].includes(request.kind)) forgetOwnCordon(job, clusterId);
   return exitCodes.healthy;
 }

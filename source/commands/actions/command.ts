@@ -1,6 +1,7 @@
 import type { RebootMode } from '../../domain/power/types.ts';
 import { type AnyCommand, defineCommand, overrideOption, type SharedValues } from '../command.ts';
 import { parseNodeArguments, parseOptionChoice, requireTerminal, usageError } from '../usage.ts';
+import { type FixName, fixNames, getFix } from './fixes.ts';
 
 const changeOptions = {
   yes: {
@@ -33,16 +34,22 @@ export type RequestedChange =
       readonly overrides?: readonly string[];
     }
   | { readonly kind: 'restart'; readonly service: string }
-  | { readonly kind: 'cordon' | 'drain' | 'uncordon' };
+  | { readonly kind: 'cordon' | 'drain' | 'uncordon' }
+  | { readonly kind: 'fix'; readonly name: FixName; readonly subject: string; readonly isGraceful: boolean };
 
 /** These phrases complete the prompt "Type NAME to …". */
-export const confirmPurposeByKind: Readonly<Record<RequestedChange['kind'], string>> = {
+const confirmPurposeByKind = {
   reboot: 'reboot it',
   restart: 'restart the service',
   cordon: 'cordon it',
   drain: 'drain it',
   uncordon: 'uncordon it',
 };
+
+export const getConfirmPurpose = (change: RequestedChange): string =>
+  change.kind === 'fix' ? getFix(change.name).purpose : confirmPurposeByKind[change.kind];
+
+export const getChangeName = (change: RequestedChange): string => (change.kind === 'fix' ? change.name : change.kind);
 
 export interface ChangeRequest {
   readonly change: RequestedChange;
@@ -144,6 +151,30 @@ function defineSchedulingCommand(kind: 'cordon' | 'drain' | 'uncordon', summary:
   });
 }
 
+const fixCommand = defineCommand({
+  ...changeCommandDefaults,
+  name: 'fix',
+  text: 'STEP SUBJECT',
+  choices: fixNames,
+  summary: 'take a step that talos-tui has advised, after checking it again',
+  details: `The steps are: ${fixNames.map((name) => `${name} ${getFix(name).subject}`).join(', ')}. ID is that of an etcd member, and NAME that of a Kubernetes Node.\nA wipe runs only while the doctor advises it.\n${exitCodesText}`,
+  options: {
+    ...changeOptions,
+    graceful: { type: 'boolean', help: 'before a wipe, drain the node and let it leave etcd' },
+  },
+  read(values, [word, ...subjects]) {
+    const name = fixNames.find((known) => known === word);
+    if (!name) throw usageError(`fix takes one of: ${fixNames.join(', ')}`, 'run: talos-tui doctor');
+    const isGraceful = values.graceful === true;
+    if (isGraceful && !name.startsWith('wipe-')) throw usageError('--graceful works only with a wipe');
+    const change = { kind: 'fix', name, subject: subjects[0] ?? '', isGraceful } as const;
+    const { subject } = getFix(name);
+    if (subject !== 'NODE' && subjects.length !== 1) throw usageError(`fix ${name} takes one ${subject}`);
+    return parseChangeRequest(change, values, subjects, `fix ${name} ${subject}`);
+  },
+  run: runChangeCommand,
+});
+
 export const nodeChangeCommands: readonly AnyCommand[] = [
   rebootCommand,
   restartCommand,
@@ -154,4 +185,5 @@ export const nodeChangeCommands: readonly AnyCommand[] = [
     'Works like kubectl drain --ignore-daemonsets --delete-emptydir-data. Waits until the pods are gone, for up to 5 minutes (upgrade.drainTimeout in config.json). If a disruption budget never allows an eviction, it offers to delete that pod; with --yes it never does.',
   ),
   defineSchedulingCommand('uncordon', 'mark a node as schedulable', 'Works like kubectl uncordon.'),
+  fixCommand,
 ];

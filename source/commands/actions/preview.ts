@@ -17,7 +17,7 @@ import {
 } from '../../views/cost-summary.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import { formatJson } from '../shared/print.ts';
-import type { RequestedChange } from './command.ts';
+import { getChangeName, type RequestedChange } from './command.ts';
 
 interface PreviewFinding {
   readonly status: 'blocked' | 'warning';
@@ -33,6 +33,8 @@ export interface ChangePreview {
   readonly verdict: 'ready' | 'blocked' | 'reading' | 'nothing to do';
   /** The command as it would be typed into a shell, or null if there is none. */
   readonly command: string | null;
+  /** A Node object is changed through the Kubernetes API, so the kubectl command is only an equivalent. */
+  readonly isEquivalent?: boolean;
   /** Each entry is one sentence that describes an effect of the command. */
   readonly does: readonly string[];
   readonly findings: readonly PreviewFinding[];
@@ -53,7 +55,7 @@ const createFinding = (
   remedy,
 });
 
-export function buildRebootPreview(plan: PowerPlan, formatCommand: CommandFormatter): ChangePreview {
+export function buildPowerPreview(plan: PowerPlan, formatCommand: CommandFormatter): ChangePreview {
   const { nodes, checks, verdict } = plan;
   const [node] = nodes;
   const reading = checks.flatMap(({ status, summary }) =>
@@ -88,6 +90,7 @@ export function buildActionPreview(
   return {
     verdict: blocked.length > 0 ? 'blocked' : 'ready',
     command: command ? formatCommand(command) : instead,
+    isEquivalent: command === null,
     does,
     costs: summarizeActionCosts(request, step),
     forecast: forecastInterruptions(forecastRequest) ?? undefined,
@@ -116,7 +119,7 @@ export const blockedPreview = (reason: string, remedy: string | null = null): Ch
 
 /** Returns a heading such as "restart kubelet on intel (192.168.1.102)". */
 function formatHeading(change: RequestedChange, { name, address }: NodeLabel): string {
-  const what = change.kind === 'restart' ? `restart ${change.service} on` : change.kind;
+  const what = change.kind === 'restart' ? `restart ${change.service} on` : getChangeName(change);
   return `${what} ${name}${name === address ? '' : ` (${address})`}`;
 }
 
@@ -127,11 +130,10 @@ function formatHeading(change: RequestedChange, { name, address }: NodeLabel): s
 export function previewLines(
   change: RequestedChange,
   target: NodeLabel,
-  { verdict, command, does, findings, costs, forecast = [] }: ChangePreview,
+  { verdict, command, isEquivalent, does, findings, costs, forecast = [] }: ChangePreview,
   columns?: number,
 ): readonly string[] {
-  // A Node object is changed through the Kubernetes API, so the kubectl command is only an equivalent.
-  const label = change.kind === 'reboot' || change.kind === 'restart' ? 'command' : 'same as';
+  const label = isEquivalent ? 'same as' : 'command';
   const wrap = (line: string): readonly string[] => (columns ? wrapWords(line, columns) : [line]);
   const findingLines = (status: PreviewFinding['status']): readonly string[] =>
     findings
@@ -151,9 +153,18 @@ export function previewLines(
 }
 
 /** Formats the preview as one JSON object, whose fields are listed in docs/dev/json.md. */
-export function previewJson({ kind }: RequestedChange, { name, address }: NodeLabel, preview: ChangePreview): string {
+export function previewJson(change: RequestedChange, { name, address }: NodeLabel, preview: ChangePreview): string {
   const { verdict, command, does, findings, forecast, costs } = preview;
-  return formatJson({ action: kind, verdict, node: { name, address }, command, does, findings, forecast, costs });
+  return formatJson({
+    action: getChangeName(change),
+    verdict,
+    node: { name, address },
+    command,
+    does,
+    findings,
+    forecast,
+    costs,
+  });
 }
 
 export interface Prompter extends Pick<Dialogue, 'print' | 'printedAt' | 'setStatusLines'> {

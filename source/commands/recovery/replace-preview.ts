@@ -11,7 +11,6 @@ import {
 import { openActions } from '../../program/actions/actions.ts';
 import { waitForActionPhase } from '../../program/actions/wait-for-phase.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
-import { formatPlannedCommand } from '../../program/command-lines.ts';
 import type { Engine } from '../../program/engine.ts';
 import { findNodeRemains } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -53,7 +52,7 @@ async function buildReplacementPreview(
 ): Promise<ReplacementPreview> {
   const actions = openActions(engine, setup, () => null);
   const toPreview = (request: RemovalRequest, step: ActionStep): ChangePreview =>
-    buildActionPreview(request, step, (command) => formatPlannedCommand(command, setup.transport.identity), []);
+    buildActionPreview(request, step, setup.commandLines.formatPlanned, []);
   await engine.kubernetesNodes.read();
   const remains = findNodeRemains(engine.store.getState(), node, actions.plan);
   const next = nextReplacementStep(remains, emptyReplacementHistory, Date.now());

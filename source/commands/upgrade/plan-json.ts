@@ -2,8 +2,7 @@ import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import type { ImageChoice, NodePlan, PlannedCommand, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/talos/releases.ts';
-import { formatPlannedCommand, getPlannedCommandWords } from '../../program/command-lines.ts';
-import type { TalosctlIdentity } from '../../talosctl/commands.ts';
+import type { CommandLines } from '../../program/command-lines.ts';
 import { summarizeUpgradeCosts } from '../../views/cost-summary.ts';
 import type { CommandOutput } from '../shared/print.ts';
 import { type DryRunOutcome, getDryRunExitCode, type PlanClusterInfo } from './plan-text.ts';
@@ -13,12 +12,12 @@ function findingToJson({ address, ...finding }: Finding) {
   return { status, reason, remedy, node: address, canOverride, key };
 }
 
-function commandToJson(command: PlannedCommand, identity: TalosctlIdentity) {
+function commandToJson(command: PlannedCommand, commandLines: CommandLines) {
   return {
     node: command.node,
     endpoint: command.endpoint,
-    argv: getPlannedCommandWords(command, identity),
-    shell: formatPlannedCommand(command, identity),
+    argv: commandLines.getPlannedWords(command),
+    shell: commandLines.formatPlanned(command),
   };
 }
 
@@ -27,7 +26,7 @@ function imageChoiceToJson(choice: ImageChoice) {
   return { image, how, schematicBefore, schematicAfter, extensions, extensionsAfter, notes, refusals };
 }
 
-function nodePlanToJson(node: NodePlan, identity: TalosctlIdentity) {
+function nodePlanToJson(node: NodePlan, commandLines: CommandLines) {
   const { address, name, role, part, from, to, place, meanwhile, confirmation } = node;
   return {
     address,
@@ -37,7 +36,7 @@ function nodePlanToJson(node: NodePlan, identity: TalosctlIdentity) {
     from,
     to,
     image: node.image && imageChoiceToJson(node.image),
-    command: node.command && commandToJson(node.command, identity),
+    command: node.command && commandToJson(node.command, commandLines),
     place,
     meanwhile,
     forecast: forecastInterruptions(node.forecastRequest),
@@ -46,7 +45,7 @@ function nodePlanToJson(node: NodePlan, identity: TalosctlIdentity) {
 }
 
 function planToJson({ plan, isAnswered }: DryRunOutcome, heading: PlanClusterInfo, releases: ReleaseTable) {
-  const { identity, clusterName, isPractice } = heading;
+  const { identity, commandLines, clusterName, isPractice } = heading;
   const { path, step, nodes, checks, steps }: UpgradePlan = plan;
   return {
     schema: 1,
@@ -56,7 +55,7 @@ function planToJson({ plan, isAnswered }: DryRunOutcome, heading: PlanClusterInf
     target: { version: plan.target.version, image: plan.target.image },
     path: { steps: path.steps, problems: path.problems.map(findingToJson) },
     step,
-    nodes: nodes.map((node) => nodePlanToJson(node, identity)),
+    nodes: nodes.map((node) => nodePlanToJson(node, commandLines)),
     checks: checks.map(({ findings, notes = [], awaits: _, ...check }) => ({
       ...check,
       findings: [
@@ -66,7 +65,7 @@ function planToJson({ plan, isAnswered }: DryRunOutcome, heading: PlanClusterInf
     })),
     steps: steps.map(({ title, commands }) => ({
       title,
-      commands: commands.map((command) => commandToJson(command, identity)),
+      commands: commands.map((command) => commandToJson(command, commandLines)),
     })),
     costs: summarizeUpgradeCosts(plan),
   };

@@ -10,7 +10,7 @@ import {
   formatSchematicChange,
 } from '../../domain/upgrade/image-text.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
-import { formatPlannedCommand } from '../../program/command-lines.ts';
+import type { CommandLines } from '../../program/command-lines.ts';
 import type { TalosctlIdentity } from '../../talosctl/commands.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
@@ -97,6 +97,7 @@ const unlimitedWidth = Number.POSITIVE_INFINITY;
 export interface PlanClusterInfo {
   readonly clusterName: string;
   readonly identity: TalosctlIdentity;
+  readonly commandLines: CommandLines;
   /** True for a practice cluster, whose commands do not work anywhere else. */
   readonly isPractice: boolean;
 }
@@ -144,7 +145,7 @@ function checksSectionLines({ checks, nodes }: UpgradePlan): readonly string[] {
   return [`Checks: ${checkCountsText(checks)}`, ...lines, ''];
 }
 
-function commandsSectionLines(plan: UpgradePlan, { identity, isPractice }: PlanClusterInfo): readonly string[] {
+function commandsSectionLines(plan: UpgradePlan, { commandLines, isPractice }: PlanClusterInfo): readonly string[] {
   if (plan.steps.length === 0) return [];
   // If the path starts with a Kubernetes upgrade, its commands are what removes the blocker, so they can run now.
   const isFirst = plan.path.steps[0]?.kind === 'kubernetes';
@@ -152,7 +153,7 @@ function commandsSectionLines(plan: UpgradePlan, { identity, isPractice }: PlanC
   return [
     `Commands, in this order${isBlocked ? ', once nothing blocks them' : ''}`,
     ...(isPractice ? ['# these work only on this practice cluster'] : []),
-    ...formatStepsAsScript(plan, (command) => formatPlannedCommand(command, identity)),
+    ...formatStepsAsScript(plan, commandLines.formatPlanned),
     '',
   ];
 }

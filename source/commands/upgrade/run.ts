@@ -126,10 +126,11 @@ async function readUpgradePlan(
   return { ...adjusted, plan, duration, isAnswered: isAnyNodeResponding(state) };
 }
 
-function getClusterInfo({ transport, faults }: ClusterSetup, state: ClusterState): PlanClusterInfo {
+function getClusterInfo({ transport, commandLines, faults }: ClusterSetup, state: ClusterState): PlanClusterInfo {
   return {
     clusterName: getLastValue(state.clusterName) ?? state.context,
     identity: transport.identity,
+    commandLines,
     isPractice: faults !== null,
   };
 }

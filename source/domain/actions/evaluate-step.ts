@@ -225,7 +225,7 @@ function evaluateEtcdStopped({ now: { answers, service } }: EvaluationContext): 
 }
 
 export function findServiceTarget(request: ActionRequest, step: ActionStep): ServiceTarget | null {
-  if (request.kind === 'wipe etcd' || request.kind === 'restore etcd') {
+  if (request.kind === 'wipe etcd' || request.kind === 'restore etcd' || request.kind === 'bootstrap') {
     return { address: request.address, service: 'etcd' };
   }
   if (request.kind !== 'service') return null;
@@ -267,6 +267,7 @@ export function evaluateActionStep(
     case 'wipe etcd':
       return request.isCorrupt ? evaluateEtcdStopped(observation) : evaluateEtcdWipe(observation);
     case 'restore etcd':
+    case 'bootstrap':
       return evaluateServiceAction('etcd', 'start', observation);
   }
 }

@@ -1,6 +1,7 @@
 import { getNodeIdentity, type TargetMachine } from '../cluster/nodes/machine.ts';
 import { nodeName } from '../cluster/nodes/node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
+import { planBootstrap } from './plan-bootstrap.ts';
 import { planForfeitLeadership, planRemoveMember } from './plan-etcd-members.ts';
 import { planDefragment, planDisarmAlarms } from './plan-etcd-space.ts';
 import { findNodeByAddress } from './plan-helpers.ts';
@@ -40,6 +41,8 @@ function getActionTitle(request: ActionRequest): string {
       return request.isApart ? 'wipe its ETCD partition' : 'wipe EPHEMERAL: etcd, local volumes and images';
     case 'restore etcd':
       return 'restore etcd';
+    case 'bootstrap':
+      return 'bootstrap etcd';
   }
 }
 
@@ -69,6 +72,8 @@ function planActionSteps(request: ActionRequest, input: PlanInput): readonly Act
       return [planWipeEtcd(input, request)];
     case 'restore etcd':
       return [planRestoreEtcd(input, request)];
+    case 'bootstrap':
+      return [planBootstrap(input, request.address)];
   }
 }
 

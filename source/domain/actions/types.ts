@@ -56,6 +56,8 @@ export type ActionRequest =
       readonly isCorrupt?: boolean;
       readonly savedIndex?: number | undefined;
     }
+  /** Starts etcd for a new cluster on this control plane. */
+  | { readonly kind: 'bootstrap'; readonly address: string }
   /** Starts etcd on one control plane from a snapshot. `isCopy` marks a file copied from disk, with no checksum. */
   | {
       readonly kind: 'restore etcd';

@@ -57,11 +57,6 @@ export function formatRestoreCommand({ name, hash }: Pick<ReleasedPod, 'name' | 
   return kubectlLine('label', 'pod', '-n', namespace, pod, `${templateHashLabel}=${hash}`);
 }
 
-export function formatDeleteCommand({ name }: Pick<ReleasedPod, 'name'>): string {
-  const [namespace = '', pod = ''] = name.split('/');
-  return kubectlLine('delete', 'pod', '-n', namespace, pod);
-}
-
 export const formatUntaintCommand = (nodes: readonly string[]): string =>
   kubectlLine('taint', 'nodes', ...nodes, `${upcomingDrainTaint.key}-`);
 

@@ -1,3 +1,4 @@
+import type { Advise } from '../advice/steps.ts';
 import { pluralize } from '../base/count-text.ts';
 import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
 import { describeEtcdDoubt, type EtcdDoubt } from '../cluster/etcd/etcd-doubt.ts';
@@ -29,6 +30,7 @@ function listMemberFindings(
   etcd: EtcdSummary,
   nodes: readonly NodeRecord[],
   names: readonly DoctorFinding['name'][],
+  advise: Advise,
 ): readonly HealthFinding[] {
   return listEtcdMemberProblems(etcd)
     .filter(({ name }) => names.includes(name))
@@ -37,15 +39,17 @@ function listMemberFindings(
         name === 'etcd-join' ? 'warning' : 'failed',
         `${member.name}: ${wording}`,
         name === 'etcd-member' ? getMemberTarget(member.address, nodes) : etcdPageTarget,
-        formatRemedyClause(problem),
+        formatRemedyClause(problem, advise),
       ),
     );
 }
 
-function listQuorumFindings(etcd: EtcdSummary): readonly HealthFinding[] {
+function listQuorumFindings(etcd: EtcdSummary, advise: Advise): readonly HealthFinding[] {
   const { error, findings } = checkEtcdQuorum(etcd);
   if (error) return [healthFinding('warning', error.message, etcdPageTarget, error.hint)];
-  const lost = findings.map((one) => healthFinding('failed', one.text, etcdPageTarget, formatRemedyClause(one)));
+  const lost = findings.map((one) =>
+    healthFinding('failed', one.text, etcdPageTarget, formatRemedyClause(one, advise)),
+  );
   if (lost.length > 0 || etcd.members?.filter(({ learner }) => !learner).length !== 2) return lost;
   const reason = 'etcd has two members and stops if either is down';
   return [healthFinding('warning', reason, etcdPageTarget, 'add a third control plane')];
@@ -65,6 +69,7 @@ function listUnknownEtcdFindings(etcd: EtcdSummary): readonly HealthFinding[] {
 }
 
 export function checkEtcdHealth(
+  advise: Advise,
   etcd: EtcdSummary,
   nodes: readonly NodeRecord[],
   doubt?: EtcdDoubt | null,
@@ -79,12 +84,12 @@ export function checkEtcdHealth(
       findings: isReading ? [] : members === null ? listUnknownEtcdFindings(etcd) : findings,
       reading: isReading ? 'reading etcd' : null,
     });
-  const memberFindings = listMemberFindings(etcd, nodes, ['etcd-member', 'etcd-join']);
+  const memberFindings = listMemberFindings(etcd, nodes, ['etcd-member', 'etcd-join'], advise);
   const leaderless = leaderId === null ? [healthFinding('failed', 'etcd has no leader', etcdPageTarget)] : [];
   return [
     check('etcd-members', pluralize(members?.length ?? 0, 'member'), memberFindings),
-    check('etcd-quorum', describeQuorum(etcd, doubt), listQuorumFindings(etcd)),
+    check('etcd-quorum', describeQuorum(etcd, doubt), listQuorumFindings(etcd, advise)),
     check('etcd-leader', members?.find(({ id }) => id === leaderId)?.name ?? leaderId ?? '', leaderless),
-    check('etcd-alarms', 'none', listMemberFindings(etcd, nodes, ['etcd-alarm'])),
+    check('etcd-alarms', 'none', listMemberFindings(etcd, nodes, ['etcd-alarm'], advise)),
   ];
 }

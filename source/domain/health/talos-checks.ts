@@ -1,4 +1,4 @@
-import { talosctlLine } from '../base/command-line.ts';
+import { type Advise, lookWithTalosctl } from '../advice/steps.ts';
 import type { Failure } from '../base/failure.ts';
 import { getLastValue, getLoadError, isNotAllowed } from '../base/loaded.ts';
 import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
@@ -20,13 +20,19 @@ export interface TalosHealthInput {
   readonly etcdDoubt?: EtcdDoubt | null;
   readonly accessFailure: Failure | null;
   readonly certificateNotAfter: number | null;
+  readonly advise: Advise;
 }
 
 function checkTalosconfigCert(view: TalosHealthInput): HealthCheck {
   const { certificateNotAfter: notAfter } = view;
-  const unknown = healthFinding('warning', 'expiry date unknown', null, `run: ${talosctlLine('config', 'info')}`);
+  const unknown = healthFinding(
+    'warning',
+    'expiry date unknown',
+    null,
+    `run: ${view.advise(lookWithTalosctl(null, 'config', 'info'))}`,
+  );
   const findings = checkClientCertificate(view, findIssuerAddress(view.nodes)).findings.map((one) =>
-    healthFinding(one.severity === 'bad' ? 'failed' : 'warning', one.text, null, formatRemedyClause(one)),
+    healthFinding(one.severity === 'bad' ? 'failed' : 'warning', one.text, null, formatRemedyClause(one, view.advise)),
   );
   return createHealthCheck({
     id: 'certificate',
@@ -90,7 +96,7 @@ export function checkTalosHealth(view: TalosHealthInput): readonly HealthCheck[]
     checkNodesRespond(nodes, accessFailure),
     checkMachinesReady(nodes, view.now),
     checkServicesUp(nodes, view.now),
-    ...checkEtcdHealth(etcd, nodes, view.etcdDoubt),
+    ...checkEtcdHealth(view.advise, etcd, nodes, view.etcdDoubt),
     ...checkApiServersServing(nodes),
     checkVersionsMatch(view),
   ];

@@ -126,7 +126,7 @@ function runSharedRules(
   return {
     nodes: checkNodes(input, nodes, repairPolicy),
     endpoint: checkEndpoints(input, nodes, repairPolicy),
-    etcd: checkEtcdMembers(input.etcd, nodes, repairPolicy),
+    etcd: checkEtcdMembers(input, nodes, repairPolicy),
     quorum: checkQuorum(input, nodes, repairPolicy, (node, text) => buildQuorumWarnings(input, task, node, text)),
   };
 }

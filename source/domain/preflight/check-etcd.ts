@@ -1,4 +1,4 @@
-import { talosctlLine } from '../base/command-line.ts';
+import { lookWithTalosctl } from '../advice/steps.ts';
 import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
 import { nodeName } from '../cluster/nodes/node.ts';
 import { listNodesOutsideEtcd } from '../cluster/nodes/node-facts.ts';
@@ -15,6 +15,8 @@ const stillReadingResult: RuleResult = { findings: [], reading: 'etcd status and
 
 const isReading = ({ isPending, list }: EtcdSummary): boolean => isPending || list === 'loading';
 
+type EtcdInput = Pick<PlanInput, 'etcd' | 'advise'>;
+
 interface EtcdProblem {
   readonly kind: keyof NodeDownPolicy['etcd'];
   readonly reason: string;
@@ -23,14 +25,14 @@ interface EtcdProblem {
   readonly member?: { readonly id: string; readonly address: string | null };
 }
 
-function listEtcdProblems(etcd: EtcdSummary): readonly EtcdProblem[] {
+function listEtcdProblems({ etcd, advise }: EtcdInput): readonly EtcdProblem[] {
   const unknown = explainUnknownEtcdState(etcd);
   return [
     ...(unknown ? [{ kind: 'unknown', reason: unknown.message, remedy: unknown.hint } as const] : []),
     ...listEtcdMemberProblems(etcd).map((one) => ({
       kind: one.name,
       reason: one.sentence,
-      remedy: formatRemedyClause(one),
+      remedy: formatRemedyClause(one, advise),
       member: one.member,
     })),
   ];
@@ -57,10 +59,11 @@ function findOverridableProblem(
 }
 
 /** Checks for members that are unknown, unhealthy or learners, and for alarms. */
-export function checkEtcdMembers(etcd: EtcdSummary, nodes: readonly DownNode[], policy: NodeDownPolicy): RuleResult {
+export function checkEtcdMembers(input: EtcdInput, nodes: readonly DownNode[], policy: NodeDownPolicy): RuleResult {
+  const { etcd } = input;
   if (isReading(etcd)) return stillReadingResult;
   const hasControlPlane = nodes.some(({ loss }) => loss.role !== 'worker');
-  const findings = listEtcdProblems(etcd).flatMap((problem) => {
+  const findings = listEtcdProblems(input).flatMap((problem) => {
     const { kind, reason, remedy, member } = problem;
     const effect = policy.etcd[kind];
     if (effect === 'override') return nodes.flatMap((node) => findOverridableProblem(etcd, problem, node));
@@ -113,7 +116,7 @@ export const describeNonVoters = (input: QuorumInput, address: string): readonly
   ...listOutsiders(input, address).map((name) => `${name} is not an etcd member`),
 ];
 
-function findQuorumRisk(input: QuorumInput, node: DownNode, policy: NodeDownPolicy): Finding | null {
+function findQuorumRisk(input: QuorumInput & EtcdInput, node: DownNode, policy: NodeDownPolicy): Finding | null {
   const { etcd } = input;
   const { name, loss } = node;
   const { unknown, breaks } = findEtcdBlockers(etcd, loss);
@@ -125,7 +128,7 @@ function findQuorumRisk(input: QuorumInput, node: DownNode, policy: NodeDownPoli
       : makeFinding('blocked', unknown, explainUnknownEtcdState(etcd)?.hint ?? null);
   }
   const [lost] = policy.needsWorkingNode ? checkEtcdQuorum(etcd).findings : [];
-  if (lost) return makeFinding('blocked', lost.text, formatRemedyClause(lost));
+  if (lost) return makeFinding('blocked', lost.text, formatRemedyClause(lost, input.advise));
   if (breaks !== null) {
     const key = policy.canOverrideQuorum ? 'break-quorum' : undefined;
     const [outsider] = listOutsiders(input, node.address);
@@ -134,7 +137,7 @@ function findQuorumRisk(input: QuorumInput, node: DownNode, policy: NodeDownPoli
     return makeFinding('blocked', reason, chooseQuorumRemedy(etcd, node, policy, outsider), { key });
   }
   if (policy.needsWorkingNode && isMember && !etcd.members?.some(({ id }) => id === loss.memberId)) {
-    const remedy = `check its etcd: ${talosctlLine('etcd', 'status')}, ${talosctlLine('service', 'etcd')}`;
+    const remedy = `check its etcd: ${input.advise(lookWithTalosctl(node.address, 'service', 'etcd'))}`;
     return makeFinding('blocked', `${name}: its etcd member is unknown`, remedy);
   }
   return null;
@@ -145,7 +148,7 @@ function findQuorumRisk(input: QuorumInput, node: DownNode, policy: NodeDownPoli
  * @param warn - turns a warning, e.g. that the node has the only member, into the task's findings
  */
 export function checkQuorum<N extends DownNode>(
-  input: QuorumInput,
+  input: QuorumInput & EtcdInput,
   nodes: readonly N[],
   policy: NodeDownPolicy,
   warn: (node: N, warning: string) => readonly Finding[],

@@ -1,4 +1,4 @@
-import { formatRemedyClause } from '../doctor/finding.ts';
+import { toClause } from '../doctor/finding.ts';
 import type { BlockerOverride, Check, CheckStatus, NodePlan } from './plan.ts';
 import type { Finding } from './survey.ts';
 import { type Topics, toTopics } from './warning-keys.ts';
@@ -157,7 +157,7 @@ export const makeClusterBlocker = (reason: string, remedy: string | null) => mak
 export const isWarning = ({ status, isOverridden }: Finding): boolean => status === 'warning' || isOverridden;
 
 export const formatFindingWithRemedy = ({ reason, remedy }: Finding): string =>
-  remedy === null ? reason : `${reason}; ${remedy.endsWith('.') ? formatRemedyClause({ next: remedy }) : remedy}`;
+  remedy === null ? reason : `${reason}; ${remedy.endsWith('.') ? toClause(remedy) : remedy}`;
 
 /** What a rule returns if it has one warning about one node. */
 export const warnAbout = (address: string, topics: Topics, reason: string, remedy: string | null): Finding[] => [

@@ -1,3 +1,4 @@
+import type { Advise } from '../advice/steps.ts';
 import type { Application } from '../apps/types.ts';
 import type { Failure } from '../base/failure.ts';
 import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
@@ -80,6 +81,7 @@ export interface PlanInput {
   readonly blamedApps?: readonly Application[];
   /** The problems shown in the header. If omitted, only each machine's own problems count. */
   readonly problems?: readonly DoctorFinding[];
+  readonly advise: Advise;
   readonly survey: PlanSurvey;
   readonly releases: ReleaseTable;
   readonly choices: UpgradeChoices;

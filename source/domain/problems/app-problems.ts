@@ -69,13 +69,13 @@ function findAppFinding(app: Application, { chains, appFacts, upgrades, nodes }:
 }
 
 function toAppProblem(app: Application, sources: AppProblemSources): ClusterProblem {
-  const { appCause, evidence = [], next, run, isCauseUnknown } = findAppFinding(app, sources);
+  const { appCause, evidence = [], next, steps, isCauseUnknown } = findAppFinding(app, sources);
   return {
     ...noProblemDetails,
     ...toAppPart(app),
     since: app.state === 'up' ? null : app.since,
     evidence: evidence.filter(({ kind }) => kind !== 'scope'),
-    remedy: { next, ...(run && { run }), ...(isCauseUnknown && { isCauseUnknown }) },
+    remedy: { next, ...(steps && { steps }), ...(isCauseUnknown && { isCauseUnknown }) },
     ...(appCause && { appCause }),
     takesDown: { apps: listDownApps([app]), data: [] },
     excuse: [...sources.planned].some((address) => isHostOf(app, address, sources)) ? 'planned' : null,
@@ -84,7 +84,7 @@ function toAppProblem(app: Application, sources: AppProblemSources): ClusterProb
 
 /** A full volume is a problem of its application, even while that still runs, and never one of its node. */
 function toVolumeProblem(finding: DoctorFinding, { nodes }: AppProblemSources): ClusterProblem {
-  const { podVolume, evidence = [], next, run, text } = finding;
+  const { podVolume, evidence = [], next, steps, text } = finding;
   const host = nodes.get(finding.node ?? '')?.node;
   const name = podVolume?.owner ? getAppName(podVolume.owner) : `a pod on ${host ? nodeName(host) : finding.node}`;
   return {
@@ -98,7 +98,7 @@ function toVolumeProblem(finding: DoctorFinding, { nodes }: AppProblemSources): 
     finding,
     appCause: fullVolumeCause,
     evidence,
-    remedy: { next, ...(run && { run }) },
+    remedy: { next, ...(steps && { steps }) },
   };
 }
 

@@ -1,7 +1,7 @@
 import { formatNameList, pluralize } from '../base/count-text.ts';
 import { minuteMs } from '../base/duration.ts';
 import { type Failure, isClientSideFailure, isComputerBusy } from '../base/failure.ts';
-import { type DoctorCheck, formatReadCommand } from '../doctor/finding.ts';
+import { type DoctorCheck, toReadStep } from '../doctor/finding.ts';
 import type { ClusterProblem } from './problems.ts';
 
 // A check that cannot read its data may hide any fault. So if that lasts, it is a problem of its own.
@@ -82,7 +82,7 @@ export function toFailingChecksProblem(
   const nodes = [...new Set(lasting.map(({ node }) => node))].map(getNodeName);
   const what = names.length === 1 ? `The "${first.name}" check keeps` : `${names.length} checks keep`;
   const short = `${what} failing on ${nodes.length === 1 ? nodes[0] : pluralize(nodes.length, 'node')}`;
-  const run = first.command === '' ? null : formatReadCommand(first);
+  const steps = first.command === '' ? [] : [toReadStep(first)];
   return {
     key: failingChecksKey,
     subject: { kind: 'cluster' },
@@ -95,7 +95,7 @@ export function toFailingChecksProblem(
       ...(names.length > 1 ? [{ label: 'checks', text: formatNameList(names) }] : []),
       ...(nodes.length > 1 ? [{ label: 'nodes', text: formatNameList(nodes) }] : []),
     ],
-    remedy: { next: `${adviseOn(first.error)} Until the read works, a fault may go unseen.`, ...(run && { run }) },
+    remedy: { next: `${adviseOn(first.error)} Until the read works, a fault may go unseen.`, steps },
     effects: [],
     symptoms: [],
     takesDown: { apps: [], data: [] },

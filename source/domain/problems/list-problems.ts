@@ -80,7 +80,7 @@ function toProblem(
 ): ClusterProblem {
   const head = toProblemPart(cause, sources);
   const effects = follows.filter(affectsHealth).map((one) => toProblemPart(one, sources));
-  const { next, run, fix, isCauseUnknown, appCause, since = null } = cause;
+  const { next, steps, isCauseUnknown, appCause, since = null } = cause;
   const causeLabel = cause.key === removedMemberKey ? 'not in etcd' : causeLabels[cause.name];
   return {
     ...head,
@@ -88,7 +88,7 @@ function toProblem(
     severity: getWorst(isBlind ? symptoms : [head, ...effects, ...symptoms]),
     since,
     evidence: listEvidence(cause),
-    remedy: { next, ...(run && { run }), ...(fix && { fix }), ...(isCauseUnknown && { isCauseUnknown }) },
+    remedy: { next, ...(steps && { steps }), ...(isCauseUnknown && { isCauseUnknown }) },
     ...(appCause && { appCause }),
     effects,
     symptoms: symptoms.map((symptom) =>

@@ -50,7 +50,7 @@ export interface ClusterProblem extends ProblemPart {
   /** In ms since the epoch, or null if it is unknown. */
   readonly since: number | null;
   readonly evidence: NonNullable<DoctorFinding['evidence']>;
-  readonly remedy: Pick<Remedy, 'next' | 'run' | 'fix' | 'isCauseUnknown'> | null;
+  readonly remedy: Pick<Remedy, 'next' | 'steps' | 'isCauseUnknown'> | null;
   /** Says why its only application fails, e.g. "its volume is full". */
   readonly appCause?: string;
   /** Each has the key that it would have as a problem of its own. */

@@ -1,21 +1,5 @@
+import { buildConfigNewArgs, talosconfigPlaceholder } from '../advice/actions.ts';
 import { talosctlLine, talosTuiLine } from '../base/command-line.ts';
-
-/** This stands for the file name of a new talosconfig in a command that is only displayed. */
-export const talosconfigPlaceholder = 'NEW-TALOSCONFIG';
-
-/**
- * The command creates a talosconfig that is valid for a year. It needs os:admin and an unexpired certificate.
- * @param file - must not exist yet
- */
-export const buildConfigNewArgs = (roles: readonly string[], file: string): readonly string[] => [
-  'config',
-  'new',
-  '--roles',
-  roles.join(','),
-  '--crt-ttl',
-  '8760h',
-  file,
-];
 
 export function formatConfigNewCommand(role: string, controlPlane: string | null = null): string {
   const node = controlPlane === null ? [] : ['-n', controlPlane];

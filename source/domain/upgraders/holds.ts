@@ -1,4 +1,4 @@
-import { kubectlLine, talosTuiLine } from '../base/command-line.ts';
+import { type AdviceStep, lookWithKubectl, lookWithTalosTui } from '../advice/steps.ts';
 import { formatNameList } from '../base/count-text.ts';
 import { minuteMs, secondMs } from '../base/duration.ts';
 import { getLastValue } from '../base/loaded.ts';
@@ -16,7 +16,7 @@ export interface UpgradeHold {
   /** It omits that node's name. */
   readonly text: string;
   readonly next: string;
-  readonly run: string;
+  readonly steps: readonly AdviceStep[];
   readonly since: number;
   readonly evidence: readonly { readonly label: string; readonly text: string }[];
 }
@@ -53,8 +53,11 @@ function findBudgetHold(
     kind: 'budget',
     text: `disruption budget ${budgets} blocks ${program}'s drain`,
     // Only a plan reads the pod's volumes and its storage system, so only a plan may offer to stop it.
-    next: `${advice} To check the pod and its data, run: ${talosTuiLine('drain', address, '--dry-run')}`,
-    run: kubectlLine('get', 'poddisruptionbudgets', '-n', first.budget.split('/')[0] ?? ''),
+    next: `${advice} The dry run of a drain checks the pod and its data.`,
+    steps: [
+      lookWithKubectl('get', 'poddisruptionbudgets', '-n', first.budget.split('/')[0] ?? ''),
+      lookWithTalosTui('drain', address, '--dry-run'),
+    ],
     since,
     evidence: [{ label: 'keeps', text: formatNameList(late.map(({ pod }) => pod)) }],
   };
@@ -121,6 +124,6 @@ export function findUpgradeHold(upgrader: Upgrader, nodes: readonly NodeRecord[]
   });
   const hold = ofNode ?? findClusterHold(upgrader, nodes, now);
   const [name = '', namespace] = upgrader.name.split('/').reverse();
-  const run = kubectlLine('describe', upgrader.kind.toLowerCase(), name, ...(namespace ? ['-n', namespace] : []));
-  return hold && { address: null, run, since: upgrader.progress.since, evidence: [], ...hold };
+  const look = lookWithKubectl('describe', upgrader.kind.toLowerCase(), name, ...(namespace ? ['-n', namespace] : []));
+  return hold && { address: null, steps: [look], since: upgrader.progress.since, evidence: [], ...hold };
 }

@@ -1,6 +1,6 @@
 import { getHostEnv } from '../../config/paths.ts';
+import { buildConfigNewArgs, talosconfigPlaceholder } from '../../domain/advice/actions.ts';
 import { quoteForShell } from '../../domain/base/shell-quote.ts';
-import { buildConfigNewArgs, talosconfigPlaceholder } from '../../domain/talos/talosconfig.ts';
 import { createCertificateRenewer } from '../../state/certificate/renewal.ts';
 import { describeFileError, formatDisplayPath } from '../../text/file-text.ts';
 import type { CertificateSource } from '../../ui/core/data-sources.ts';

@@ -25,5 +25,5 @@ export function getContextFlags(
   context: string,
 ): SettingsFlags {
   const same = { ...withPinnedContext(flags, settings), context, contextOrigin: 'as chosen' };
-  return context === first ? same : { ...same, useTalosconfigAddresses: true };
+  return context === first ? same : { ...same, ca: undefined, useTalosconfigAddresses: true };
 }

@@ -9,6 +9,7 @@ import { simulateImageFactory } from '../../simulator/upgrade/factory.ts';
 import { getTimelineFolder } from '../../state/timeline/note-files.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
+import { createPracticeCommandLines } from '../command-lines.ts';
 import type { DemoChoice, ProgramOptions } from '../program-options.ts';
 import { createLocalTransport } from '../transport.ts';
 import { createFaultControls, openPracticeClusters, type PracticeClusterSet } from './practice.ts';
@@ -71,10 +72,12 @@ export async function createPracticeSetup(
       const cluster = { clusterKey: settings.talosconfig?.clusterKey ?? null, context };
       seedPracticeTimeline(getTimelineFolder(stateFolder, cluster), readScenario(practice.directory));
     }
+    const transport = createPracticeTransport(settings, program);
     return {
       settings,
       typedNames: new Map(),
-      transport: createPracticeTransport(settings, program),
+      transport,
+      commandLines: createPracticeCommandLines(demo, () => transport.identity),
       program,
       openLink: null,
       ownTalosconfig: practice.talosconfigPath,

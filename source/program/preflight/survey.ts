@@ -3,9 +3,11 @@ import type { AppWatch } from '../../state/apps/app-watch.ts';
 import { createSurveyReader, type SurveyReader, type SurveyReaderOptions } from '../../state/preflight/survey.ts';
 import { createSurveyStore, type SurveyStore } from '../../state/preflight/survey-store.ts';
 import type { ClusterStore } from '../../state/store.ts';
+import { updateStore } from '../../state/store.ts';
 import { createControlPlaneReader } from '../../state/upgrade-k8s/control-plane-reader.ts';
 import { openAppWatch } from '../apps/app-watch.ts';
 import type { TalosClientHandle } from '../client.ts';
+import type { CommandLines } from '../command-lines.ts';
 import { readChangeHistory } from '../history.ts';
 import type { KubernetesCalls } from '../kubernetes-calls.ts';
 import { createNodeHistoryReader } from './read-past.ts';
@@ -22,6 +24,7 @@ export interface OpenSurveyOptions {
   readonly kubernetesCalls: KubernetesCalls;
   readonly opened: TalosClientHandle;
   readonly beforeKubernetes: () => Promise<void>;
+  readonly commandLines: CommandLines;
   readonly cluster: ClusterStore;
   readonly channel: SurveyReaderOptions['channel'];
   readonly findLeaseHolder: NonNullable<SurveyReaderOptions['findLeaseHolder']>;
@@ -38,7 +41,12 @@ export function openSurvey(options: OpenSurveyOptions): {
   const surveyStore = createSurveyStore(listTalosctlPrograms(settings));
   const readKubeconfig: typeof client.readKubeconfig = async (node, transport, via) => {
     await beforeKubernetes();
-    return client.readKubeconfig(node, transport, via);
+    const reading = await client.readKubeconfig(node, transport, via);
+    for (const kubeconfig of reading.values.values()) {
+      const formatStep = options.commandLines.withKubeconfig(kubeconfig);
+      updateStore(cluster, (state) => ({ ...state, formatStep }));
+    }
+    return reading;
   };
   let diagnose: SurveyReaderOptions['readDiagnosis'];
   const survey: SurveyReader = createSurveyReader({

@@ -2,7 +2,6 @@ import type { ActionRequest, ActionState } from '../../domain/actions/types.ts';
 import type { CheckedChange } from '../../domain/recovery/guide.ts';
 import { abortableDelay } from '../../state/pause.ts';
 import { getActionPhase, waitForActionPhase } from '../actions/wait-for-phase.ts';
-import { formatPlannedCommand } from '../command-lines.ts';
 import type { RecoveryContext } from './recovery-context.ts';
 
 /** Reports what a step is waiting for, since a restart takes minutes. Returns a function that stops it. */
@@ -30,7 +29,7 @@ async function toCheckedChange(work: RecoveryContext, pending: ActionState): Pro
     await guide.notify('blocked', step?.blocked.join('; ') || (text ?? 'it cannot be done'));
     return null;
   }
-  const command = step.command ? formatPlannedCommand(step.command, setup.transport.identity) : step.instead;
+  const command = step.command ? setup.commandLines.formatPlanned(step.command) : step.instead;
   const change = {
     title: pending.plan.title,
     word: step.word,

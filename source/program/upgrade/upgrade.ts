@@ -5,7 +5,6 @@ import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
 import type { UpgradeSource } from '../../ui/core/screen.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
-import { formatPlannedCommand } from '../command-lines.ts';
 import { createFolderOpener, type FolderOpener } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import { createFieldLocator } from '../preflight/field-places.ts';
@@ -39,7 +38,7 @@ export function openUpgradeServices(
   folder: FolderOpener = createFolderOpener(setup, false),
 ): UpgradeServices {
   const { store, survey, surveyStore } = engine;
-  const { settings, transport } = setup;
+  const { settings } = setup;
   const { upgrade: configured } = settings;
   const { table: releases, list: releaseList } = getReleaseCatalogue(setup);
   const { target, note } = resolveUpgradeTarget(typed ?? defaultUpgradeArgs, configured, releases);
@@ -82,7 +81,7 @@ export function openUpgradeServices(
       ),
     estimateDuration: (plan) => estimateRunDuration(plan, surveyStore.getState(), configured),
     describeDuration: (plan) => describeRunDuration(plan, surveyStore.getState(), configured),
-    shown: (command) => formatPlannedCommand(command, transport.identity),
+    shown: setup.commandLines.formatPlanned,
   };
   return {
     upgrade,

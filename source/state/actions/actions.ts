@@ -25,7 +25,7 @@ export interface ActionRunner extends DataSource<ActionState | null> {
   readonly stop: () => void;
 }
 
-const guardedCommandByKind: Readonly<Record<ActionRequest['kind'], GuardedCommand>> = {
+export const guardedCommandByKind: Readonly<Record<ActionRequest['kind'], GuardedCommand>> = {
   service: 'service',
   defragment: 'etcd defragment',
   'forfeit leadership': 'etcd forfeit leadership',
@@ -38,6 +38,7 @@ const guardedCommandByKind: Readonly<Record<ActionRequest['kind'], GuardedComman
   uncordon: 'uncordon',
   'wipe etcd': 'reset',
   'restore etcd': 'bootstrap',
+  bootstrap: 'bootstrap',
 };
 
 /** Caches plans, because a page requests the same ones many times before anything changes. */

@@ -1,8 +1,10 @@
+import type { Advise } from '../../domain/advice/steps.ts';
 import { formatRemedyClause } from '../../domain/doctor/finding.ts';
 import { checkStorageHealth } from '../../domain/health/storage-checks.ts';
 import { checkTalosHealth } from '../../domain/health/talos-checks.ts';
 import { createHealthCheck, type HealthCheck, type HealthFinding, healthFinding } from '../../domain/health/types.ts';
 import { formatWithSubject, isAboutCluster, type ProblemPart } from '../../domain/problems/problems.ts';
+import { selectAdvise } from '../advice.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectClusterVerdict, selectProblems, selectSymptoms } from '../problems.ts';
 import { memoizeStable, selectEtcd, selectEtcdDoubt, selectNodes, selectStorage } from '../selectors.ts';
@@ -16,11 +18,17 @@ const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] = memoi
     etcdDoubt: selectEtcdDoubt(state),
     accessFailure: state.accessFailure,
     certificateNotAfter: state.certificateNotAfter,
+    advise: selectAdvise(state),
   }),
 );
 
-const toFailure = (part: ProblemPart): HealthFinding =>
-  healthFinding('failed', formatWithSubject(part), null, part.finding ? formatRemedyClause(part.finding) : null);
+const toFailure = (part: ProblemPart, advise: Advise): HealthFinding =>
+  healthFinding(
+    'failed',
+    formatWithSubject(part),
+    null,
+    part.finding ? formatRemedyClause(part.finding, advise) : null,
+  );
 
 function asWarning(check: HealthCheck): HealthCheck {
   if (check.state !== 'failed') return check;
@@ -31,7 +39,7 @@ function asWarning(check: HealthCheck): HealthCheck {
 }
 
 function checkEverythingRead(state: ClusterState): readonly HealthCheck[] {
-  const findings = selectSymptoms(state, 'unread').map(toFailure);
+  const findings = selectSymptoms(state, 'unread').map((part) => toFailure(part, selectAdvise(state)));
   if (findings.length === 0) return [];
   return [createHealthCheck({ id: 'unread', title: 'everything could be read', passed: '', findings, reading: null })];
 }
@@ -46,7 +54,7 @@ export function selectHealthChecks(state: ClusterState): readonly HealthCheck[] 
   const { health, reasons } = selectClusterVerdict(state);
   if (health === 'healthy') return checks.map(asWarning);
   const apart = selectProblems(state).filter((problem) => !isAboutCluster(problem));
-  const others = [...selectSymptoms(state, 'rule'), ...apart].map(toFailure);
+  const others = [...selectSymptoms(state, 'rule'), ...apart].map((part) => toFailure(part, selectAdvise(state)));
   const isShown = others.length > 0 || checks.some((check) => check.state === 'failed');
   const findings = isShown ? others : reasons.map((reason) => healthFinding('failed', reason));
   if (findings.length === 0) return checks;

@@ -1,70 +1,15 @@
-import { listAllTroubledApps } from '../../domain/apps/summary.ts';
-import { getLastList, getLastValue } from '../../domain/base/loaded.ts';
-import { failureThreshold } from '../../domain/cluster/nodes/node.ts';
-import { hasContactTimedOut } from '../../domain/cluster/nodes/node-facts.ts';
-import { listLastingFindings } from '../../domain/preflight/dated-findings.ts';
 import type { PlanInput, UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
-import { withoutOwnCordons } from '../../domain/run/recheck/cordons.ts';
 import type { ReleaseTable } from '../../domain/talos/releases.ts';
+import { selectAdvise } from '../advice.ts';
 import type { ClusterState } from '../cluster.ts';
-import { selectFindings } from '../findings.ts';
-import { selectEtcd, selectNodes } from '../selectors.ts';
-import { applyContactStatuses } from '../updates.ts';
+import { collectPlanInput } from '../collect-plan-input.ts';
 
-/** A hanging machine counts as unresponsive long before its requests time out. */
-function markHangingAsFailed(cluster: ClusterState, now: number): ClusterState {
-  const hanging = selectNodes(cluster.nodes).filter((node) => hasContactTimedOut(node, now, cluster.patienceMs));
-  const contacts = hanging.map(({ address, contact }) => {
-    const failures = Math.max(failureThreshold, contact.failures);
-    return [
-      address,
-      {
-        ...contact,
-        state: 'failing',
-        failures,
-        ...(contact.state === 'waiting' && { isPending: true as const }),
-      },
-    ] as const;
-  });
-  return contacts.length === 0 ? cluster : applyContactStatuses(cluster, new Map(contacts));
-}
-
-/** Collects everything that a plan is derived from. `now` is in ms since the epoch. */
-export function buildPlanInput(
+/** The advice in such a plan is guarded. `now` is in ms since the epoch. */
+export const buildPlanInput = (
   state: ClusterState,
   survey: PlanSurvey,
   choices: UpgradeChoices,
   releases: ReleaseTable,
   now: number,
-): PlanInput {
-  const cluster = markHangingAsFailed(state, now);
-  return withoutOwnCordons({
-    now,
-    clusterName: getLastValue(cluster.clusterName) ?? cluster.context,
-    nodes: selectNodes(cluster.nodes),
-    etcd: selectEtcd(cluster),
-    endpoints: cluster.endpoints,
-    endpoint: cluster.endpoint,
-    isForwarded: cluster.isForwarded,
-    hasProxyUrl: cluster.route?.kind === 'proxy' && cluster.route.setIn === 'talosconfig',
-    memberAddresses: getLastList(cluster.members).map(({ addresses }) => addresses),
-    roles: cluster.roles,
-    certificateNotAfter: cluster.certificateNotAfter,
-    readOnly: cluster.readOnly,
-    production: cluster.production,
-    accessFailure: cluster.accessFailure,
-    problems: [
-      ...new Map(
-        [...listLastingFindings(survey.diagnosed ?? [], state.nodes.byId, now), ...selectFindings(state)].map((one) => [
-          `${one.key} ${one.node}`,
-          one,
-        ]),
-      ).values(),
-    ],
-    blamedApps: listAllTroubledApps(cluster).filter(({ blame }) => blame?.isProven),
-    survey,
-    releases,
-    choices,
-  });
-}
+): PlanInput => collectPlanInput(state, survey, choices, releases, now, selectAdvise(state));

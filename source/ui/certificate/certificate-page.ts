@@ -1,9 +1,9 @@
+import { talosconfigPlaceholder } from '../../domain/advice/actions.ts';
 import { describeCertificateExpiry, formatRemainingValidity } from '../../domain/base/age.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { Answer } from '../../domain/base/frame.ts';
 import { toWholeFact } from '../../domain/run/page/facts.ts';
 import { findPermissionBlocker } from '../../domain/talos/roles.ts';
-import { talosconfigPlaceholder } from '../../domain/talos/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { getClusterDisplayName, type KeyBinding, type Screen } from '../core/screen.ts';

@@ -1,4 +1,3 @@
-import type { Explanation } from '../../domain/answer/explanation.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import type { Route } from '../../domain/cluster/inventory/endpoint-failure.ts';
 import type { TalosService } from '../../domain/cluster/nodes/node.ts';
@@ -21,6 +20,7 @@ import type { PageDataSource, PageSources } from './data-sources.ts';
 import type { LogPickerEntry, LogReader, LogWindowSize } from './log-view.ts';
 import type { PageName } from './page-names.ts';
 import type { FaultListItem } from './page-states.ts';
+import type { ShownExplanation } from './shown-explanation.ts';
 import type { KeyboardFocus, ViewStore } from './view-state.ts';
 
 export interface PracticeFaults {
@@ -241,7 +241,7 @@ export interface Screen {
   /** Returns the notice to show below the nodes, or null if there is none. */
   notice(state: ClusterState): string | null;
   /** Returns the fault that the live view explains, or null if there is none. */
-  explanation(): Explanation | null;
+  explanation(): ShownExplanation | null;
   /** Returns true if the cluster's answer stands above whatever hides the table. */
   hasAnswerAbove(): boolean;
   /** Returns the current time in ms since the epoch. */

@@ -2,7 +2,7 @@ import { getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { isApplicationFinding } from '../../domain/cluster/status/finding-kinds.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
-import { type DoctorFinding, getFindingLink, listRemedyCommands, toFindingFault } from '../../domain/doctor/finding.ts';
+import { type DoctorFinding, getFindingLink, toFindingFault } from '../../domain/doctor/finding.ts';
 import { memoizeByLog } from '../../domain/doctor/kernel/kernel-log.ts';
 import { cleanLogLine, formatLogQuote, parseEvidenceLine } from '../../domain/doctor/logs/evidence-line.ts';
 import { isFindingAbout } from '../../domain/doctor/pods/applications.ts';
@@ -10,6 +10,7 @@ import { levelLetters } from '../../domain/logs/level.ts';
 import { createKernelLogSource, createServiceLogSource } from '../../domain/logs/source.ts';
 import { formatLogTime } from '../../domain/logs/times.ts';
 import { shouldShowNotice } from '../../domain/releases/notices.ts';
+import { selectShownAdvice } from '../../state/advice.ts';
 import { createDetailsLookup } from '../../state/doctor/select-diagnosis.ts';
 import { selectFindings } from '../../state/findings.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
@@ -24,7 +25,7 @@ import { openNodeScreen, showTabLog, updateTabChoices } from '../tabs/commands.t
 import { blankLine, type Line, span, toLine } from '../text/lines.ts';
 import { openWizardAndRefresh } from '../upgrade/commands.ts';
 import { createViewPage } from '../views/view-page.ts';
-import { planFix } from './fix.ts';
+import { canRunStep, planFix } from './fix.ts';
 
 /** The excerpt is omitted if fewer lines than this fit, because it would add nothing to the quote above it. */
 const minExcerptLines = 4;
@@ -149,8 +150,7 @@ const findNoFindingBlocker = (screen: Screen): string | null =>
 const fixFindingAction = defineKeyAction((screen) => {
   const row = getSelectedRow(screen);
   if (!row) return 'nothing is wrong';
-  const { fix } = row.finding;
-  return fix ? planFix(screen, fix, row.addresses) : 'only you can do this: see “what to do”';
+  return planFix(screen, selectShownAdvice(screen.cluster(), row.finding.steps));
 });
 
 /** A finding on several nodes is muted one node at a time, starting with the selected one. */
@@ -192,7 +192,7 @@ const doctorBindings: readonly KeyBinding[] = [
     keys: ['f'],
     focus: ['doctor'],
     footer: 'fix',
-    footerNow: (screen) => getSelectedFinding(screen)?.fix?.action ?? 'fix',
+    footerNow: (screen) => getSelectedFinding(screen)?.steps?.find(canRunStep)?.action ?? 'fix',
     description: 'apply the suggested fix; asks first',
     ...fixFindingAction,
   },
@@ -214,7 +214,7 @@ const doctorBindings: readonly KeyBinding[] = [
     async run(screen) {
       const finding = getSelectedFinding(screen);
       if (!finding) return;
-      const commands = listRemedyCommands(finding);
+      const { commands } = selectShownAdvice(screen.cluster(), finding.steps);
       const text = commands.length > 0 ? commands.join('\n') : `${finding.text}. ${finding.next}`;
       screen.showNote(await screen.exporter.copy(text));
     },

@@ -1,63 +1,74 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
-import type { FindingFix } from '../../domain/doctor/finding.ts';
-import type { PowerTask } from '../../domain/power/types.ts';
-import { findPermissionBlocker, type GuardedCommand } from '../../domain/talos/roles.ts';
+import { describeHeldStep } from '../../domain/advice/actions.ts';
+import type { ActionName, AdviceStep } from '../../domain/advice/steps.ts';
+import { versionPlaceholder } from '../../domain/advice/steps.ts';
+import type { CheckedSteps } from '../../domain/guards/check-steps.ts';
+import { toActionRequest, toPowerTask } from '../../domain/guards/requests.ts';
+import { findPermissionBlocker } from '../../domain/talos/roles.ts';
+import { guardedCommandByKind } from '../../state/actions/actions.ts';
 import { findRunningActionBlocker, startAction } from '../actions/commands.ts';
 import { findRenewalBlocker, openCertificatePage } from '../certificate/certificate-page.ts';
 import type { Screen } from '../core/screen.ts';
 import { closeAllPages } from '../pages/commands.ts';
 import { updateUpgradeChoices, updateUpgradeView } from '../pages/upgrade-view.ts';
 import { findPowerPageBlocker, openPowerPageFor } from '../power/commands.ts';
-import { defaultResetTask, defaultTasksByKind } from '../power/tasks.ts';
-import { openWizardAndRefresh } from '../upgrade/commands.ts';
+import { chooseTarget, openWizardAndRefresh } from '../upgrade/commands.ts';
 
-/** Opens the upgrade wizard for only these nodes, on the page where the image is chosen. */
-function openUpgradeForNodes(screen: Screen, addresses: readonly string[]): void {
-  const leftOut = screen.cluster().nodes.ids.filter((address) => !addresses.includes(address));
+type KeyPlan = string | (() => void);
+
+/** The plan of an upgrade to a named version covers every node. Without a version, the user chooses one for these nodes. */
+function openUpgrade(screen: Screen, to: string | undefined, addresses: readonly string[]): void {
+  const leftOut = addresses.length === 0 ? [] : screen.cluster().nodes.ids.filter((id) => !addresses.includes(id));
+  const version = to === versionPlaceholder ? undefined : to;
   closeAllPages(screen);
   updateUpgradeChoices(screen, { leftOut });
+  if (version) chooseTarget(screen, { version, image: null });
   updateUpgradeView(screen, { page: 'target' });
   openWizardAndRefresh(screen);
 }
 
-/** Returns the fix's request, with the command to check permissions for. Returns null if the fix has its own page. */
-function toActionRequest(
-  fix: FindingFix,
-  addresses: readonly string[],
-): readonly [GuardedCommand, ActionRequest] | null {
-  if (fix.action === 'restart') {
-    const targets = addresses.map((address) => ({ address, service: fix.service }));
-    return ['service', { kind: 'service', verb: 'restart', targets }];
-  }
-  if (fix.action === 'delete node') return ['delete node', { kind: 'delete node', name: fix.name }];
-  if (fix.action === 'clean up') return ['drain', { kind: 'clean up', name: fix.name }];
-  if (fix.action === 'defragment')
-    return ['etcd defragment', { kind: 'defragment', addresses: fix.addresses ?? addresses }];
-  const [address] = addresses;
-  return fix.action === 'disarm' && address ? ['etcd disarm', { kind: 'disarm', address }] : null;
+const actionsWithPages: readonly ActionName[] = ['upgrade', 'renew certificate'];
+
+export const canRunStep = (step: AdviceStep): boolean =>
+  toActionRequest(step) !== null || toPowerTask(step) !== null || actionsWithPages.includes(step.action);
+
+const withoutNode = (step: AdviceStep): string => JSON.stringify({ ...step, node: 'node' in step });
+
+/** One key press takes the first step that we can run, and the same step on other nodes. */
+export function listStepsToRun(steps: readonly AdviceStep[]): readonly AdviceStep[] {
+  const first = steps.find(canRunStep);
+  return first ? steps.filter((step) => withoutNode(step) === withoutNode(first)) : [];
 }
 
-function toPowerTask(fix: FindingFix): PowerTask {
-  if (fix.action === 'wipe') return { ...defaultResetTask, graceful: fix.isGraceful, labels: ['EPHEMERAL'] };
-  return fix.action === 'force reboot' ? { kind: 'reboot', mode: 'force', drain: false } : defaultTasksByKind.reboot;
+function extendRequest(request: ActionRequest, addresses: readonly string[]): ActionRequest {
+  if (request.kind === 'defragment') return { ...request, addresses };
+  if (request.kind !== 'service') return request;
+  return {
+    ...request,
+    targets: request.targets.flatMap(({ service }) => addresses.map((address) => ({ address, service }))),
+  };
 }
 
-/**
- * Returns the function that opens the regular page for this operation, with its checks and its confirmation, or the
- * reason why it cannot.
- */
-export function planFix(screen: Screen, fix: FindingFix, addresses: readonly string[]): string | (() => void) {
-  const action = toActionRequest(fix, addresses);
-  if (action) {
-    const [command, request] = action;
+function planOwnPage(screen: Screen, step: AdviceStep, addresses: readonly string[]): KeyPlan {
+  if (step.action === 'upgrade') return () => openUpgrade(screen, step.to, addresses);
+  return findRenewalBlocker(screen) ?? (() => openCertificatePage(screen));
+}
+
+/** Returns the function that opens the step's regular page, with its checks and its confirmation, or why it cannot. */
+export function planFix(screen: Screen, { steps, blocker }: CheckedSteps): KeyPlan {
+  const toRun = listStepsToRun(steps);
+  const [first] = toRun;
+  if (!first) return blocker === null ? 'only you can do this: see the advice' : describeHeldStep(blocker);
+  const addresses = toRun.flatMap((step) => ('node' in step && step.node ? step.node.address : []));
+  const request = toActionRequest(first);
+  if (request) {
     return (
-      findPermissionBlocker(screen.cluster(), command) ??
+      findPermissionBlocker(screen.cluster(), guardedCommandByKind[request.kind]) ??
       findRunningActionBlocker(screen) ??
-      (() => startAction(screen, request))
+      (() => startAction(screen, extendRequest(request, addresses)))
     );
   }
-  if (fix.action === 'renew') return findRenewalBlocker(screen) ?? (() => openCertificatePage(screen));
-  if (fix.action === 'upgrade') return () => openUpgradeForNodes(screen, addresses);
-  const task = toPowerTask(fix);
-  return findPowerPageBlocker(screen, task.kind) ?? (() => openPowerPageFor(screen, task, addresses));
+  const task = toPowerTask(first);
+  if (task) return findPowerPageBlocker(screen, task.kind) ?? (() => openPowerPageFor(screen, task, addresses));
+  return planOwnPage(screen, first, addresses);
 }

@@ -1,7 +1,8 @@
-import type { Explanation } from '../../domain/answer/explanation.ts';
-import { andMore } from '../../domain/base/count-text.ts';
-import { listRemedyCommands } from '../../domain/doctor/finding.ts';
+import { describeHeldStep } from '../../domain/advice/actions.ts';
+import { andMore, capitalize } from '../../domain/base/count-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
+import type { ShownExplanation } from '../core/shown-explanation.ts';
+import { canRunStep } from '../doctor/fix.ts';
 import { factLines, keyChoiceLines, sectionLine } from '../text/frame-lines.ts';
 import { blankLine, type Line, type Tone, toLine, wrapToRows } from '../text/lines.ts';
 import { type ChoiceKeys, listExplanationChoices } from './explanation-choices.ts';
@@ -11,13 +12,15 @@ const pendingAdvice = 'Its cause is being examined.';
 
 /** A repair shows its own command before it runs. */
 function commandLines(
-  { problem: { remedy } }: Explanation,
+  { advice }: ShownExplanation,
   { fixKey }: ChoiceKeys,
   columns: number,
   rows: number,
 ): readonly Line[] {
-  const [first, ...others] = listRemedyCommands(remedy ?? {});
-  if (!first || (remedy?.fix && fixKey !== null)) return [];
+  if (advice.blocker !== null) return textLines(capitalize(describeHeldStep(advice.blocker)), columns, rows, 'warning');
+  const [first, ...others] = advice.commands;
+  const [firstStep] = advice.steps;
+  if (!first || (firstStep && canRunStep(firstStep) && fixKey !== null)) return [];
   return textLines(`$ ${first}${andMore(others.length, ' ')}`, columns, rows, 'accent');
 }
 
@@ -35,7 +38,7 @@ const maxBlankRows = 2;
 
 /** Rows go to one choice, the command, a row for each fact, the remedy, the rest of the facts, and the other choices. */
 export function explanationLines(
-  explanation: Explanation,
+  explanation: ShownExplanation,
   keys: ChoiceKeys,
   columns: number,
   rows = Infinity,
@@ -64,12 +67,12 @@ export function explanationLines(
   return [...top, sectionLine(title, '', columns), ...remedy, ...command, ...offered, ...gap];
 }
 
-const usualKeys: ChoiceKeys = { fixKey: 'f', muteKey: 'm', getNodeName: () => '' };
+const usualKeys: ChoiceKeys = { fixKey: 'f', muteKey: 'm' };
 
-export const countExplanationRows = (explanation: Explanation | null, columns: number): number =>
+export const countExplanationRows = (explanation: ShownExplanation | null, columns: number): number =>
   explanation ? explanationLines(explanation, usualKeys, columns).length : 0;
 
-export const getExplanationNeeds = (explanation: Explanation | null, columns: number) => ({
+export const getExplanationNeeds = (explanation: ShownExplanation | null, columns: number) => ({
   explanationRows: countExplanationRows(explanation, columns),
   isCardUseless: explanation?.accessFailure?.kind === 'certificate-expired',
 });

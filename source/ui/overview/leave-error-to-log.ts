@@ -1,11 +1,11 @@
-import type { Explanation } from '../../domain/answer/explanation.ts';
 import { isQuoteOf } from '../../domain/answer/explanation-log.ts';
+import type { ShownExplanation } from '../core/shown-explanation.ts';
 import type { ScreenLayout } from '../format/layout.ts';
 import { countDecidingRows } from '../logs/deciding-lines.ts';
 import { countExplanationRows } from './explanation-lines.ts';
 
 interface FaultScreen {
-  readonly explanation: Explanation | null;
+  readonly explanation: ShownExplanation | null;
   readonly layout: ScreenLayout;
 }
 

@@ -72,7 +72,6 @@ export function Overview({ screen, columns, layout: fullLayout, notice }: Overvi
           <ExplanationPane
             explanation={explanation}
             fixKey={typeof planExplainedFix(screen) === 'string' ? null : findBoundKey(screen, 'fix-problem', 'table')}
-            getNodeName={screen.nodeName}
             muteKey={findBoundKey(screen, 'mute-problem', 'table')}
             columns={columns}
             rows={layout.explanation}

@@ -3,10 +3,12 @@ import { buildAccessExplanation, buildExplanation, type Explanation } from '../.
 import { describeLostQuorum } from '../../domain/cluster/etcd/etcd-text.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { isAboutCluster } from '../../domain/problems/problems.ts';
+import { type ShownAdvice, selectShownAdvice } from '../../state/advice.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectShownProblems } from '../../state/cluster-answer.ts';
 import { selectConnectionFailure, selectLinkLoss } from '../../state/link-loss.ts';
-import { memoizeStable, selectEtcd, selectNodes, selectTroubledApps } from '../../state/selectors.ts';
+import { memoize, memoizeStable, selectEtcd, selectNodes, selectTroubledApps } from '../../state/selectors.ts';
+import type { ShownExplanation } from '../core/shown-explanation.ts';
 import { describeOnlyPlannedOutages, type PlannedOutage } from './planned-outage.ts';
 
 const stabilizeSources = memoizeStable((sources: Parameters<typeof buildExplanation>[0]) => sources);
@@ -20,7 +22,7 @@ const selectHosts = memoizeStable(
   (nodes: ClusterState['nodes']) => new Map(selectNodes(nodes).map((node) => [getKubernetesName(node), node.address])),
 );
 
-export function selectExplanation(
+function selectUnguardedExplanation(
   state: ClusterState,
   selected: string | null,
   planned: readonly PlannedOutage[],
@@ -51,4 +53,22 @@ export function selectExplanation(
       headline: getRowTwo(all),
     }),
   );
+}
+
+const withAdvice = memoizeStable(
+  ({ explanation, advice }: { explanation: Explanation; advice: ShownAdvice }): ShownExplanation => ({
+    ...explanation,
+    advice,
+  }),
+);
+
+const selectAdviceOn = memoize((state: ClusterState) =>
+  memoize((explanation: Explanation) =>
+    withAdvice({ explanation, advice: selectShownAdvice(state, explanation.problem.remedy?.steps) }),
+  ),
+);
+
+export function selectExplanation(...args: Parameters<typeof selectUnguardedExplanation>): ShownExplanation | null {
+  const explanation = selectUnguardedExplanation(...args);
+  return explanation && selectAdviceOn(args[0])(explanation);
 }

@@ -9,14 +9,14 @@ import {
   compareBySeverity,
   type DoctorCheck,
   type DoctorFinding,
-  formatReadCommand,
   getFindingLink,
   listEvidence,
-  listRemedyCommands,
   mapFindings,
+  toReadStep,
 } from '../../domain/doctor/finding.ts';
 import { checkApiServer } from '../../domain/doctor/kubernetes/api-server.ts';
 import { withUsedPlaces } from '../../domain/doctor/remedies/used-places.ts';
+import { selectAdvise, selectShownAdvice } from '../../state/advice.ts';
 import { selectFindings } from '../../state/findings.ts';
 import { selectEtcd, selectMembers } from '../../state/selectors.ts';
 import { statusGlyphs } from '../check-text.ts';
@@ -73,27 +73,31 @@ function linkTargetText(opens: LinkTarget): string {
   return 'log' in opens ? `${opens.log} log` : 'the resource';
 }
 
-/** Shows a finding's remedy and evidence. Commands are not wrapped, so that they can be copied. */
-export const doctorFindingDetails = (
-  { next, run, since, ...finding }: DoctorFinding,
-  now: number,
-): readonly DetailLine[] => [
-  { label: 'what to do', text: next },
-  ...listRemedyCommands({ run }).map(
-    (text, at): DetailLine => ({
-      label: at === 0 ? 'command' : '',
-      text,
-      kind: 'value',
-    }),
-  ),
-  ...(since == null ? [] : [{ label: 'since', text: `${formatExactTimeSince(since, now)} ago` }]),
-  ...listEvidence(finding).map(({ label, text }) => ({ label, text })),
-  ...(finding.command === undefined
-    ? []
-    : [{ label: 'read from', text: formatReadCommand(finding) ?? '', kind: 'value' } as const]),
-];
+/** Returns the command that reads the data behind a finding, for the user to copy. */
+export const formatReadCommand = (
+  { command, node }: Pick<DoctorFinding, 'command' | 'node'>,
+  cluster: TabInput['cluster'],
+): string | null => (command === undefined ? null : selectAdvise(cluster)(toReadStep({ command, node })));
 
-function findingRow(found: DoctorFinding, now: number): SheetRow {
+/** Shows a finding's remedy and evidence. Commands are not wrapped, so that they can be copied. */
+export function doctorFindingDetails(
+  finding: DoctorFinding,
+  { cluster, now }: Pick<TabInput, 'cluster' | 'now'>,
+): readonly DetailLine[] {
+  const { next, steps, since } = finding;
+  const { commands, blocker } = selectShownAdvice(cluster, steps);
+  const readCommand = formatReadCommand(finding, cluster);
+  return [
+    { label: 'what to do', text: next },
+    ...(blocker === null ? [] : [{ label: 'not yet', text: blocker }]),
+    ...commands.map((text, index): DetailLine => ({ label: index === 0 ? 'command' : '', text, kind: 'value' })),
+    ...(since == null ? [] : [{ label: 'since', text: `${formatExactTimeSince(since, now)} ago` }]),
+    ...listEvidence(finding).map(({ label, text }) => ({ label, text })),
+    ...(readCommand === null ? [] : [{ label: 'read from', text: readCommand, kind: 'value' } as const]),
+  ];
+}
+
+function findingRow(found: DoctorFinding, input: TabInput): SheetRow {
   const { key, text, command } = found;
   const opens = getFindingLink(found);
   const { glyph, tone } = getFindingStyle(found);
@@ -102,7 +106,7 @@ function findingRow(found: DoctorFinding, now: number): SheetRow {
     cells: [`${glyph} ${text}`, linkTargetText(opens), fullCommandText(command)],
     tone,
     opens,
-    details: () => [{ label: null, text: `${glyph} ${text}`, tone }, ...doctorFindingDetails(found, now)],
+    details: () => [{ label: null, text: `${glyph} ${text}`, tone }, ...doctorFindingDetails(found, input)],
   };
 }
 
@@ -138,7 +142,7 @@ function checkRow(check: DoctorCheck, input: TabInput): SheetRow {
         : [
             {
               label: 'read from',
-              text: formatReadCommand({ command, node: input.node.address }) ?? '',
+              text: formatReadCommand({ command, node: input.node.address }, input.cluster) ?? '',
               kind: 'value',
             } as const,
           ]),
@@ -184,7 +188,7 @@ export const diagnosticsTab: TabDefinition = {
             { title: '↵ OPENS', dropOrder: 1 },
             { title: 'READ FROM', dropOrder: 2 },
           ],
-          rows: found.map((one) => findingRow(one, input.now)),
+          rows: found.map((one) => findingRow(one, input)),
           from: [],
           none: verdict === noProblemsText ? `${statusGlyphs.passed} ${noProblemsText}` : verdict,
         },

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { buildRebootPreview, previewLines } from '../../../source/commands/actions/preview.ts';
+import { buildPowerPreview, previewLines } from '../../../source/commands/actions/preview.ts';
 import { applyPlanLines } from '../../../source/commands/apply/plan.ts';
 import { confirmOverrides, resolveOverrideKeys } from '../../../source/commands/shared/overrides.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
@@ -31,7 +31,7 @@ it('overrides only the named blocker, and shows the --override key for the other
   const ofReboot = previewLines(
     task,
     node,
-    buildRebootPreview(plan, () => 'talosctl'),
+    buildPowerPreview(plan, () => 'talosctl'),
   );
   for (const lines of [ofReboot, applyPlanLines(plan, noCosts, () => 'talosctl')]) {
     expect(lines.join('\n')).toMatch(/overridden: the state of ceph is unknown: forbidden$/m);
@@ -58,7 +58,7 @@ it('asks for the name of the node for each override, until the user quits', asyn
 
 it('puts a blocker first and wraps it at words on a terminal, but keeps the command whole', () => {
   const command = 'talosctl reboot --wait --timeout 30m --progress plain';
-  const preview = buildRebootPreview(overriding('ceph/unknown'), () => command);
+  const preview = buildPowerPreview(overriding('ceph/unknown'), () => command);
   const lines = previewLines(task, node, preview, 40);
   expect(lines[1]).toMatch(/^blocked: /);
   expect(lines.filter(({ length }) => length > 40)).toEqual([`command: ${command}`]);

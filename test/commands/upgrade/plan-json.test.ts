@@ -2,13 +2,15 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { buildUpgradePlanJson } from '../../../source/commands/upgrade/plan-json.ts';
 import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
-import { formatPlannedCommand } from '../../../source/program/command-lines.ts';
+import { commandLinesFor } from '../../helpers/advice.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 import { type InputOptions, makeInput } from '../../helpers/plans.ts';
 
+const identity = { talosconfig: '/home/kim/my talos/config', context: 'homelab' };
 const heading = {
   clusterName: 'homelab',
-  identity: { talosconfig: '/home/kim/my talos/config', context: 'homelab' },
+  identity,
+  commandLines: commandLinesFor(identity),
   isPractice: false,
 };
 
@@ -78,7 +80,7 @@ describe('the plan as JSON', () => {
       node: '10.0.0.1',
     };
     const there = { ...heading.identity, jump: { mode: 'remote', ssh: ['jump.lan'] } } as const;
-    expect(formatPlannedCommand(command, there)).toBe('talos-tui upgrade-k8s --context homelab');
+    expect(commandLinesFor(there).formatPlanned(command)).toBe('talos-tui upgrade-k8s --context homelab');
   });
 
   it("gives each node's confirmation type, or null if it is left out", () => {

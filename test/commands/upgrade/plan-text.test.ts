@@ -1,11 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { buildUpgradePlanText } from '../../../source/commands/upgrade/plan-text.ts';
 import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { commandLinesFor } from '../../helpers/advice.ts';
 import { type InputOptions, makeInput } from '../../helpers/plans.ts';
 
+const identity = { talosconfig: '/home/kim/.talos/config', context: 'homelab' };
 const heading = {
   clusterName: 'homelab',
-  identity: { talosconfig: '/home/kim/.talos/config', context: 'homelab' },
+  identity,
+  commandLines: commandLinesFor(identity),
   isPractice: false,
 };
 

@@ -5,6 +5,7 @@ import { explainApp } from '../../../source/domain/doctor/pods/app-cause.ts';
 import { toAppFacts } from '../../../source/domain/doctor/pods/app-facts.ts';
 import type { PodWarning } from '../../../source/domain/tabs/pods.ts';
 import { selectClusterAnswer } from '../../../source/state/cluster-answer.ts';
+import { commandsOf } from '../../helpers/advice.ts';
 import { appKey, appPod, openRecorder } from '../../helpers/apps.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { ok } from '../../helpers/nodes.ts';
@@ -169,7 +170,7 @@ describe('a Job', () => {
     const failure = { reason: 'BackoffLimitExceeded', at: 9000 };
     recorder.jobs.put({ id: 'apps/sync', key, createdAt: 0, isWaiting: false, failure });
     const getCommand = () =>
-      explainApp(recorder.settle(9000).get(key) ?? expect.unreachable(), toAppFacts({})).remedy.run;
+      commandsOf(explainApp(recorder.settle(9000).get(key) ?? expect.unreachable(), toAppFacts({})).remedy);
     expect(getCommand()).toContain('sync-1');
     recorder.removePod('apps/sync-1');
     expect(getCommand()).toBe('kubectl describe job -n apps sync');

@@ -4,6 +4,7 @@ import type { EtcdStatus } from '../../../source/domain/cluster/nodes/node.ts';
 import type { Process } from '../../../source/domain/tabs/processes.ts';
 import { planFullRequests } from '../../../source/state/doctor/full-requests.ts';
 import { selectDiagnosedNodes } from '../../../source/state/doctor/select-diagnosis.ts';
+import { commandsOf } from '../../helpers/advice.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { type Case, doctorInput } from '../../helpers/doctor.ts';
 import { ago, causesOf } from '../../helpers/doctor-findings.ts';
@@ -46,14 +47,14 @@ describe('the etcd database', () => {
   it('is one problem near its quota, with a command for each member if defragmenting helps', () => {
     const causes = causesOf(withDatabase({ dbBytes: 1.9e9, inUseBytes: 4e8 }));
     expect(causes).toMatchObject([{ text: 'the etcd database of ryzen is close to its quota: 1.9 GB of 2.1 GB' }]);
-    expect(causes[0]?.run?.match(/etcd defrag/g)).toHaveLength(3);
+    expect(commandsOf(causes[0])?.match(/fix defrag/g)).toHaveLength(3);
     expect(causes[0]?.evidence).toContainEqual({ label: 'ryzen', text: '400 MB in use; defragmenting frees 1.5 GB' });
   });
 
   it('needs a larger quota if most of it is in use', () => {
     const [cause] = causesOf(withDatabase({ dbBytes: 2.1e9, inUseBytes: 2e9 }));
     expect(cause?.next).toContain('raise quota-backend-bytes');
-    expect(cause?.run).toBeUndefined();
+    expect(commandsOf(cause)).toBeUndefined();
   });
 
   it.each([

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { PodWarning } from '../../../source/domain/tabs/pods.ts';
 import { selectLogsToRead } from '../../../source/state/doctor/select-diagnosis.ts';
+import { commandsOf } from '../../helpers/advice.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
 import { ago, causesOf, every, iso, noticesOf, talos } from '../../helpers/doctor-findings.ts';
@@ -342,7 +343,5 @@ it('advises checking the CSR of a kubelet without a serving certificate', () => 
     'error refreshing pod status: error fetching pod status: Get \\"https://127.0.0.1:10250/pods/?timeout=30s\\": remote error: tls: internal error';
   const failed = `controller failed {"controller": "k8s.KubeletStaticPodController", "error": "${error}"}`;
   const kernelLog = every(0.5, 20).map((at) => talos(at, failed));
-  expect(noticesOf({ read: { ryzen: { kernelLog } } }).map(({ next }) => next)).toEqual([
-    expect.stringContaining('get csr'),
-  ]);
+  expect(noticesOf({ read: { ryzen: { kernelLog } } }).map(commandsOf)).toEqual(['kubectl get csr']);
 });

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
+import { printedAs } from '../../helpers/advice.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { type Case, doctorInput } from '../../helpers/doctor.ts';
 import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
@@ -73,7 +74,7 @@ it('one application that crashes is a problem that can be muted on its own', () 
       name: 'application',
       text: 'pod media/web-0 on ryzen is crashing',
       evidence: [{ text: 'media/web-0: exit code 1, 8 restarts' }],
-      run: 'kubectl logs --previous --all-containers -n media web-0',
+      steps: printedAs('kubectl logs --previous --all-containers -n media web-0'),
     },
   ]);
   expect(diagnosed({ warnings, muted: ['application'] })).toMatchObject({

@@ -6,6 +6,7 @@ import type { DoctorFinding } from '../../../source/domain/doctor/finding.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { selectReportedDiagnosis } from '../../../source/state/findings.ts';
 import { selectEtcd } from '../../../source/state/selectors.ts';
+import { actionsOf } from '../../helpers/advice.ts';
 import { recordRefused } from '../../helpers/apps.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
@@ -427,7 +428,7 @@ describe('no harmful advice', () => {
     });
     const { cluster, viewState } = doctorInput({ cluster: clusterOf([node, ...others]) });
     const stuck = selectDiagnosis(cluster, viewState).groups.find(({ cause }) => cause.name === 'stuck');
-    expect(stuck && (stuck.cause.run ?? '').includes('--mode=force')).toBe(isOffered);
+    expect(stuck && actionsOf(stuck.cause).includes('force reboot')).toBe(isOffered);
   });
 
   it('an empty etcd that gave up joining after 30 minutes still waits for its bootstrap', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { loadingState } from '../../../source/domain/base/loaded.ts';
 import { checkTalosHealth } from '../../../source/domain/health/talos-checks.ts';
 import type { HealthCheck } from '../../../source/domain/health/types.ts';
@@ -12,6 +13,7 @@ const day = 86_400_000;
 
 function talosChecksOf(state: ClusterState): readonly HealthCheck[] {
   return checkTalosHealth({
+    advise: formatUnboundStep,
     now: state.clock,
     nodes: selectNodes(state.nodes),
     etcd: selectEtcd(state),
@@ -128,7 +130,7 @@ describe('the Talos-only health checks', () => {
     expect(checkOf(state, 'etcd-alarms')).toMatchObject({
       state: 'failed',
       summary: 'intel: alarm NOSPACE',
-      findings: [{ remedy: expect.stringMatching(/talosctl -n 192\.168\.1\.102 etcd defrag$/) }],
+      findings: [{ remedy: expect.stringMatching(/talos-tui fix defrag intel$/) }],
     });
     expect(checkOf(state, 'etcd-members')).toMatchObject({ state: 'warning' });
     expect(checkOf(state, 'etcd-quorum').summary).toBe('etcd has two members and stops if either is down');

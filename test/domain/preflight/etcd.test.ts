@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { formatUnboundStep as advise } from '../../../source/domain/advice/actions.ts';
 import { checkEtcdMembers, checkQuorum } from '../../../source/domain/preflight/check-etcd.ts';
 import { type EtcdNodeOutage, findEtcdBlockers } from '../../../source/domain/preflight/etcd.ts';
 import { type DownNode, repairPolicy } from '../../../source/domain/preflight/policy.ts';
@@ -65,7 +66,7 @@ it.each<[string, Partial<EtcdNodeOutage>, string[]]>([
   ['VSSSL', { down: ['2', '3'] }, []],
   ['VVS', worker, []],
 ])('of the members %s, the outage %j needs an override for %j', (letters, more, ids) => {
-  const { findings } = checkEtcdMembers(etcdOf(letters), [node(more)], repairPolicy);
+  const { findings } = checkEtcdMembers({ etcd: etcdOf(letters), advise }, [node(more)], repairPolicy);
   expect(findings.filter(({ status }) => status === 'blocked')).toMatchObject(
     ids.map((id) => ({ address, key: `etcd-member/${id}` })),
   );
@@ -77,7 +78,8 @@ it.each([
   ['blocked', false, ['2']],
 ])('an unknown etcd gives "%s" (last node: %s, taken down: %j)', (status, isLast, down) => {
   expect(
-    checkEtcdMembers({ ...etcdOf('VV'), members: null }, [node({ down }, { isLast })], repairPolicy).findings,
+    checkEtcdMembers({ etcd: { ...etcdOf('VV'), members: null }, advise }, [node({ down }, { isLast })], repairPolicy)
+      .findings,
   ).toMatchObject([{ status }]);
 });
 
@@ -95,7 +97,7 @@ it.each([
   ],
   ['a worker at the end', node({ ...worker, leaves: true }, { isLast: true }), []],
 ])('checks the quorum without %s', (_, one, findings) => {
-  expect(checkQuorum({ etcd: etcdOf('VVV'), nodes: [] }, [one], repairPolicy, () => []).findings).toMatchObject(
+  expect(checkQuorum({ advise, etcd: etcdOf('VVV'), nodes: [] }, [one], repairPolicy, () => []).findings).toMatchObject(
     findings,
   );
 });
@@ -106,6 +108,6 @@ it.each([
 ])('explains why two members of %i control planes are too few', (count, reason, remedy) => {
   const { etcd } = makeInput({ nodes: controlPlanes(2) });
   const own = node({ memberId: etcd.members?.[0]?.id ?? null });
-  const [found] = checkQuorum({ etcd, nodes: controlPlanes(count) }, [own], repairPolicy, () => []).findings;
+  const [found] = checkQuorum({ advise, etcd, nodes: controlPlanes(count) }, [own], repairPolicy, () => []).findings;
   expect([found?.reason, found?.remedy]).toEqual([expect.stringMatching(reason), expect.stringMatching(remedy)]);
 });

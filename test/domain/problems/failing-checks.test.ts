@@ -7,6 +7,7 @@ import {
   toFailingChecksProblem,
   withoutWorkingChecks,
 } from '../../../source/domain/problems/failing-checks.ts';
+import { printedAs } from '../../helpers/advice.ts';
 
 const minute = 60_000;
 const node = '192.168.1.102';
@@ -32,7 +33,7 @@ it('reports a check that has failed in three rounds, with the command that shows
     short: 'The "kernel log" check keeps failing on intel',
     since: 0,
     evidence: [{ label: 'error', text: 'it failed' }],
-    remedy: { run: expect.stringContaining(`dmesg -n ${node}`) },
+    remedy: { steps: printedAs(expect.stringContaining(`dmesg -n ${node}`)) },
   });
 });
 

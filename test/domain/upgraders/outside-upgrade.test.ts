@@ -6,6 +6,7 @@ import {
   type OutsideUpgrade,
   trackOutsideUpgrade,
 } from '../../../source/domain/upgraders/outside-upgrade.ts';
+import { printedAs } from '../../helpers/advice.ts';
 import { appPod } from '../../helpers/apps.ts';
 import { minute, troubledApp, tupprAt, upgradeNodes } from '../../helpers/upgrades.ts';
 
@@ -138,7 +139,7 @@ describe('a stuck upgrade', () => {
         text: "disruption budget apps/keep-primary blocks tuppr's drain",
         address: draining[0]?.address,
         next: expect.stringContaining(advice),
-        run: expect.stringContaining('poddisruptionbudgets -n apps'),
+        steps: printedAs(expect.stringContaining('poddisruptionbudgets -n apps')),
         evidence: [{ label: 'keeps', text: 'apps/ledger-0' }],
       },
     });
@@ -154,7 +155,7 @@ describe('a stuck upgrade', () => {
   it('quotes the last lines of a failed Job, or else what tuppr has noted', () => {
     expect(look(1, upgradeNodes(), tupprAt({ current: ['intel'] }, { failedJob }))?.hold).toMatchObject({
       text: "tuppr's upgrade Job failed: manifest unknown",
-      run: expect.stringContaining('describe talosupgrade cluster'),
+      steps: printedAs(expect.stringContaining('describe talosupgrade cluster')),
       evidence: failedJob.lines.map((text) => ({ label: 'Job log', text })),
     });
     const failed = tupprAt({ phase: 'failed', failed: [{ node: 'm1mac', error: 'Job failed permanently' }] });

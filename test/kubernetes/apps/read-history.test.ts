@@ -6,6 +6,7 @@ import { explainApp } from '../../../source/domain/doctor/pods/app-cause.ts';
 import { toAppFacts } from '../../../source/domain/doctor/pods/app-facts.ts';
 import { parseAppOwner, parseAppPod } from '../../../source/kubernetes/apps/app-objects.ts';
 import { readWorkloadHistory } from '../../../source/kubernetes/apps/read-history.ts';
+import { commandsOf } from '../../helpers/advice.ts';
 import { toAccess } from '../../helpers/api-access.ts';
 import { kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
 
@@ -80,7 +81,7 @@ describe('a workload that was broken on real kubelets', () => {
   ])('gets no rollback after %s', async (name, changed, run) => {
     const explained = await explain(readRecording(name));
     expect(explained.changed).toMatch(changed);
-    expect(explained.run).toMatch(run);
+    expect(commandsOf(explained)).toMatch(run);
   });
 
   it.each(['secret-missing', 'init-container-crashes', 'liveness-kills-slow-start'])(

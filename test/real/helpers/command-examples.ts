@@ -1,3 +1,4 @@
+import { buildConfigNewArgs } from '../../../source/domain/advice/actions.ts';
 import { buildApplyConfigCommand } from '../../../source/domain/apply/change.ts';
 import { buildEtcdRestoreArgs, buildEtcdWipeArgs } from '../../../source/domain/cluster/etcd/etcd.ts';
 import { buildPowerCommand } from '../../../source/domain/power/effects-on-node.ts';
@@ -9,7 +10,6 @@ import {
   healthArgs,
 } from '../../../source/domain/preflight/planned-commands.ts';
 import { listCalls, splitUpgrade } from '../../../source/domain/preflight/split-upgrade.ts';
-import { buildConfigNewArgs } from '../../../source/domain/talos/talosconfig.ts';
 import { buildManifestsCommand } from '../../../source/domain/upgrade-k8s/images.ts';
 import { buildLogCommand } from '../../../source/state/logs/commands.ts';
 import { buildSupportCommand } from '../../../source/talosctl/run-client.ts';

@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { PlanInput, PlannedCommand } from '../../../source/domain/preflight/plan.ts';
 import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
-import { formatPlannedCommand, getPlannedCommandWords } from '../../../source/program/command-lines.ts';
 import { parseMachineConfigurations } from '../../../source/talosctl/parse/machine-configuration.ts';
 import { isSafeImageName } from '../../../source/talosctl/run-client.ts';
+import { commandLinesFor } from '../../helpers/advice.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';
 import { makeInput } from '../../helpers/plans.ts';
 
@@ -71,13 +71,13 @@ describe("an image from a node's machine configuration", () => {
   );
 
   function expectHarmless(command: PlannedCommand, before: PlannedCommand | undefined): void {
-    const words = getPlannedCommandWords(command, identity);
+    const words = commandLinesFor(identity).getPlannedWords(command);
     for (const word of words) expect(word).not.toMatch(/[\s\p{Cc}\p{Cf}'"$;]/u);
     const image = words.find((word) => word.includes('installer'));
     expect(isSafeImageName(image ?? 'none')).toBe(true);
     // The same words as without it: only the image may be another.
-    if (before) expect(words).toHaveLength(getPlannedCommandWords(before, identity).length);
-    const line = formatPlannedCommand(command, identity);
+    if (before) expect(words).toHaveLength(commandLinesFor(identity).getPlannedWords(before).length);
+    const line = commandLinesFor(identity).formatPlanned(command);
     if (triedLines.has(line)) return;
     triedLines.add(line);
     const read = execFileSync('sh', ['-c', `printf '%s\\0' ${line}`]);

@@ -45,7 +45,7 @@ describe('pressing f on a problem', () => {
     const { begun } = await fix({
       cluster: clusterOf([...homelabNodes.slice(0, 2), homelabNode('m1mac', { etcdStatus })]),
     });
-    expect(begun).toEqual([{ kind: 'defragment', addresses: [addresses.ryzen, addresses.intel, addresses.m1mac] }]);
+    expect(begun).toEqual([{ kind: 'defragment', addresses: [addresses.intel, addresses.m1mac, addresses.ryzen] }]);
     const services = [{ ...waiting, id: 'kubelet', state: 'Failed', message: 'Failed' }];
     const { begun: restart } = await fix({
       cluster: clusterOf([homelabNode('ryzen', { services }), ...homelabNodes.slice(1)]),

@@ -99,6 +99,7 @@ const wordsOf: Readonly<Record<ActionRequest['kind'], string>> = {
   'clean up': 'is not asked for here',
   uncordon: 'is not asked for here',
   'wipe etcd': 'is not asked for here',
+  bootstrap: 'is not asked for here',
   'restore etcd': 'is not asked for here',
 };
 

@@ -142,7 +142,7 @@ it('leaves an error to the log pane that shows it, and gives the log that row', 
   const facts = [
     { label: 'kubelet log', mood: 'plain', items: ['exit code 1', 'cannot load the kubeconfig'], keepsEnd: true },
   ] as const;
-  const whole = { problem, facts, lead: null, log: null };
+  const whole = { problem, facts, lead: null, log: null, advice: { steps: [], commands: [], blocker: null } };
   const layout = { explanation: countExplanationRows(whole, 80), log: 3 } as ScreenLayout;
   const shown = leaveErrorToLog({ explanation: whole, layout }, 'cannot load the kubeconfig', 80);
   expect(shown.explanation?.facts[0]?.items).toEqual(['exit code 1']);

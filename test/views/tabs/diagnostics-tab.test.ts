@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { lookWithTalosctl } from '../../../source/domain/advice/steps.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { createNodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { doctorFindingDetails } from '../../../source/views/tabs/diagnostics-tab.ts';
@@ -68,13 +69,15 @@ it('shows each of several commands on its own line for copying', () => {
     severity: 'bad',
     text: 'etcd is full',
     next: 'Make room.',
-    run: 'talosctl etcd defrag\ntalosctl etcd alarm disarm',
+    steps: [lookWithTalosctl(null, 'etcd', 'status'), lookWithTalosctl(null, 'dmesg')],
     opens: { tab: 'etcd' },
   } as const;
-  const commands = doctorFindingDetails(finding, 0).filter(({ text }) => text.startsWith('talosctl '));
+  const commands = doctorFindingDetails(finding, { cluster: clusterOf([]), now: 0 }).filter(({ text }) =>
+    text.startsWith('talosctl '),
+  );
   expect(commands.map(({ label, text }) => [label, text])).toEqual([
-    ['command', 'talosctl etcd defrag'],
-    ['', 'talosctl etcd alarm disarm'],
+    ['command', 'talosctl etcd status'],
+    ['', 'talosctl dmesg'],
   ]);
 });
 
@@ -118,7 +121,7 @@ describe('a problem', () => {
       '▲ hostile | the resource',
     ]);
     const details = detailsOf(readings, 'problem:diagnostic:kubelet-csr');
-    expect(details).toContain('kubectl get csr. See https://talos.dev/diagnostic/kubelet-csr');
+    expect(details).toContain('See https://talos.dev/diagnostic/kubelet-csr\ncommand: kubectl get csr');
     expect(details).toContain('details: pending CSRs: csr-1');
     expect(details).toContain('read from: talosctl get diagnostics');
     expect(detailsOf(readings, 'problem:diagnostic:../bad id')).not.toContain('https');
@@ -184,7 +187,7 @@ describe('a problem', () => {
       '▲ its clock is 61.0 s behind a.server, including network delay | network',
       '– /var/mnt/data is filling up: 88 % used, 12 GB of 100 GB free | disks',
     ]);
-    expect(detailsOf(readings, 'problem:etcd:alarm:NOSPACE', node)).toContain('Defragment every member');
+    expect(detailsOf(readings, 'problem:etcd:alarm:NOSPACE', node)).toContain('talos-tui fix defrag intel');
   });
 
   it('is reported for a link without carrier only if it belongs to a bond', () => {

@@ -1,3 +1,4 @@
+import type { StepNode } from '../../advice/steps.ts';
 import type { Failure } from '../../base/failure.ts';
 import type { ReadingValues } from '../../base/freshness.ts';
 import { getLastValue, type Loaded, loadingState } from '../../base/loaded.ts';
@@ -282,3 +283,5 @@ export const shutdownStages = ['rebooting', 'shutting down', 'resetting', 'upgra
 export function isContainerNode(node: NodeRecord): boolean {
   return getLastValue(node.facts.version)?.platform === 'container';
 }
+
+export const toStepNode = (node: NodeRecord): StepNode => ({ address: node.address, name: nodeName(node) });

@@ -1,4 +1,4 @@
-import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
+import type { AdviceStep, Advise } from '../../advice/steps.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { hourMs, minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
@@ -31,8 +31,8 @@ export type RecentChange = (
 ) & {
   /** Advice on how to undo the change, if that is known and useful. */
   readonly undo?: string;
-  /** The command for that. If it is set, the advice lacks its full stop. */
-  readonly undoCommand?: string;
+  /** The step for that. If it is set, the advice lacks its full stop. */
+  readonly undoStep?: AdviceStep;
   readonly hasLostExtensions?: boolean;
 };
 
@@ -81,11 +81,11 @@ function findUnexplainedBoot(
   const boot = isOurs ? [] : [{ kind: 'boot', at, node: node.address, what: 'started' } as const];
   const upgrade = getLastUpgrade(node);
   if (!upgrade || upgrade.by === 'you') return boot;
-  const { next, run } = adviseGoingBack(upgrade, sources);
+  const { next, step } = adviseGoingBack(upgrade, sources);
   const what = `Talos ${upgrade.from === null ? 'to' : `${upgrade.from} →`} ${upgrade.to}${upgrade.by === null ? '' : `, by ${upgrade.by}`}`;
   const undo = `If the new Talos version is the cause, ${next}`;
   return [
-    { kind: 'upgraded elsewhere', at: upgrade.at, node: node.address, what, undo, undoCommand: run },
+    { kind: 'upgraded elsewhere', at: upgrade.at, node: node.address, what, undo, undoStep: step },
     ...(at - upgrade.at > bootGraceMs ? boot : []),
   ];
 }
@@ -142,11 +142,11 @@ function toRecentChange(change: PastChange, next: PastChange | undefined): Recen
     return { ...change, what };
   const { version, fromVersion } = change;
   // A version alone cannot name an earlier image of the same version.
-  const command =
+  const undoStep: AdviceStep =
     fromVersion === undefined || fromVersion === version
-      ? talosctlLine('-n', node, 'rollback')
-      : talosTuiLine('upgrade', '--to', fromVersion);
-  return { ...change, what, undo: 'If the new Talos version is the cause, go back', undoCommand: command };
+      ? { action: 'rollback', node: { address: node, name: node } }
+      : { action: 'upgrade', to: fromVersion };
+  return { ...change, what, undo: 'If the new Talos version is the cause, go back', undoStep };
 }
 
 /** These kinds are not listed as changes, because they are only steps of a drain that belongs to a larger change. */
@@ -254,10 +254,10 @@ export function listChangesBeforeProblem(
     until - change.at < maxSuspectAgeMs && canExplain(change, cause) && !isNoWayBack(change);
   return mergeAcrossNodes(recent.filter(({ at }) => newest - at < maxSuspectAgeMs))
     .slice(0, maxChangesShown)
-    .map(({ undo, undoCommand, ...one }) =>
-      undo !== undefined && isSuspect(one) ? { ...one, undo, ...(undoCommand && { undoCommand }) } : one,
+    .map(({ undo, undoStep, ...one }) =>
+      undo !== undefined && isSuspect(one) ? { ...one, undo, ...(undoStep && { undoStep }) } : one,
     );
 }
 
-export const formatUndo = ({ undo, undoCommand }: RecentChange): string | undefined =>
-  undoCommand === undefined ? undo : `${undo}: ${undoCommand}`;
+export const formatUndo = ({ undo, undoStep }: RecentChange, advise: Advise): string | undefined =>
+  undoStep === undefined ? undo : `${undo}: ${advise(undoStep)}`;

@@ -63,7 +63,7 @@ function mergeEvidence(same: MatchingFindings, getNodeName: NodeNameLookup): Non
 export function mergeFindings(same: MatchingFindings, getNodeName: NodeNameLookup): DoctorFinding {
   const [first] = same;
   if (same.length === 1) return first;
-  const runs = new Set(same.flatMap(({ run }) => run ?? []));
+  const steps = new Map(same.flatMap((one) => one.steps ?? []).map((step) => [JSON.stringify(step), step]));
   const isOneText = same.every(({ text }) => text === first.text);
   const mask = (text: string): string => (isOneText ? text : maskNodeName(text, first.node, getNodeName));
   return {
@@ -71,7 +71,7 @@ export function mergeFindings(same: MatchingFindings, getNodeName: NodeNameLooku
     text: mask(first.text),
     short: mask(getShortText(first)),
     since: getEarliestTime(same.map(({ since }) => since)),
-    ...(runs.size > 0 && { run: [...runs].join('\n') }),
+    ...(steps.size > 0 && { steps: [...steps.values()] }),
     evidence: mergeEvidence(same, getNodeName),
   };
 }
@@ -189,9 +189,9 @@ function withSuspectChanges(finding: DoctorFinding, { before }: FindingGroup): D
     ({ at, what }) => ({ kind: 'change', label: 'changed', text: `${what} (${formatClockTime(at)})` }) as const,
   );
   const evidence = [...changed, ...(finding.evidence ?? [])];
-  const { undo, undoCommand } = first;
+  const { undo, undoStep } = first;
   if (!finding.isCauseUnknown) return { ...finding, evidence };
-  if (undoCommand) return { ...finding, evidence, next: `${undo}.`, run: undoCommand };
+  if (undoStep) return { ...finding, evidence, next: `${undo}.`, steps: [undoStep] };
   return { ...finding, evidence, next: undo };
 }
 

@@ -1,12 +1,11 @@
 import { toCanonicalHost } from '../../base/address.ts';
-import { talosctlLine } from '../../base/command-line.ts';
 import { hourMs, minuteMs } from '../../base/duration.ts';
 import { getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { mergeUpgradeReboots, type PastChange } from '../../cluster/history/history.ts';
 import { inferInstallations, type NextBootVersion, predictNextBoot } from '../../cluster/history/installations.ts';
 import { getNodeIdentity } from '../../cluster/nodes/machine.ts';
-import { isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
+import { isUnresponsive, nodeName, toStepNode } from '../../cluster/nodes/node.ts';
 import { getTalosVersion } from '../../cluster/nodes/node-facts.ts';
 import { getBootTime } from '../../cluster/status/transitions.ts';
 import { describeRunningEntry, identifyDefaultEntry, isLikelyFlashed } from '../../talos/boot-entries.ts';
@@ -149,7 +148,7 @@ export function checkUpgradeApplied({ node }: DiagnosedNode, own: readonly PastC
     severity: 'bad',
     text: `came back with ${version} after its upgrade to ${target}`,
     next: `${hasRebootedSince(last, startedAt) ? rollbackNote : failedBootNote} Check image, schematic and UEFI settings.`,
-    fix: { action: 'upgrade' },
+    steps: [{ action: 'upgrade', node: toStepNode(node) }],
     since: startedAt,
   };
   return createCheck(
@@ -206,7 +205,7 @@ export function checkBootDefault(
     name: 'boot-default',
     node: node.address,
     ...describeBootDefault(next, running),
-    run: talosctlLine('-n', node.address, 'rollback'),
+    steps: [{ action: 'rollback', node: toStepNode(node) }],
     evidence: [
       { label: 'booted entry', text: booted ?? 'unknown' },
       { label: 'default entry', text: loaded.value },

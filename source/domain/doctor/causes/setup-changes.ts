@@ -1,10 +1,10 @@
+import type { AdviceStep } from '../../advice/steps.ts';
 import type { Application } from '../../apps/types.ts';
-import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLastValue } from '../../base/loaded.ts';
 import { getKubernetesName } from '../../cluster/inventory/kubernetes-nodes.ts';
-import { type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
+import { type NodeRecord, nodeName, toStepNode } from '../../cluster/nodes/node.ts';
 import type { SetupChange } from '../../cluster/nodes/setup-change.ts';
 import { normalizeExtension } from '../../talos/schematic-change.ts';
 import type { FindingEvidenceItem, Remedy } from '../finding.ts';
@@ -14,8 +14,12 @@ import type { FindingEvidenceItem, Remedy } from '../finding.ts';
 const nameExtensions = (names: readonly string[]): string =>
   `the extension${names.length > 1 ? 's' : ''} ${formatNameList(names)}`;
 
-const editExtensions = (verb: 'add' | 'remove', names: readonly string[], node: NodeRecord): string =>
-  talosTuiLine('extensions', verb, ...names, '-n', nodeName(node));
+const editExtensions = (verb: 'add' | 'remove', names: readonly string[], node: NodeRecord): AdviceStep => ({
+  action: 'change extensions',
+  verb,
+  names,
+  node: toStepNode(node),
+});
 
 function describeWithUndo(change: SetupChange, node: NodeRecord) {
   if (change.part === 'extensions') {
@@ -24,13 +28,13 @@ function describeWithUndo(change: SetupChange, node: NodeRecord) {
       ? {
           what: `lost ${nameExtensions(lost)}`,
           undo: 'If the node worked before, restore what it has lost',
-          undoCommand: editExtensions('add', lost, node),
+          undoStep: editExtensions('add', lost, node),
           hasLostExtensions: true,
         }
       : {
           what: `got ${nameExtensions(gained)}`,
           undo: 'If the node worked before, remove what it has got',
-          undoCommand: editExtensions('remove', gained, node),
+          undoStep: editExtensions('remove', gained, node),
         };
   }
   const { part, from, to } = change;
@@ -39,7 +43,7 @@ function describeWithUndo(change: SetupChange, node: NodeRecord) {
       ? { undo: `If the node worked before, give it ${from} again, as a static address or a DHCP reservation.` }
       : {
           undo: 'If the new kubelet is the cause, check the way back',
-          undoCommand: talosctlLine('-n', node.address, 'upgrade-k8s', '--dry-run', '--to', from),
+          undoStep: { action: 'upgrade Kubernetes', to: from, isDryRun: true } as const,
         };
   return { what: `${part} ${from} → ${to}`, ...undo };
 }
@@ -127,14 +131,14 @@ export function blameMissingExtensions(
         label: 'changed',
         text: `${name} came back from a reboot without ${nameExtensions(lost)}`,
       },
-      remedy: { next: `${lead} ${nameExtensions(lost)} on ${name}.`, run: editExtensions('add', lost, host) },
+      remedy: { next: `${lead} ${nameExtensions(lost)} on ${name}.`, steps: [editExtensions('add', lost, host)] },
     };
   }
   const lacked = listLackedExtensions(host, nodes).filter(isNamed);
   if (lacked.length === 0) return null;
   return {
     evidence: { label: 'differs', text: `only ${name} lacks ${nameExtensions(lacked)}` },
-    remedy: { next: `Add ${nameExtensions(lacked)} to ${name}.`, run: editExtensions('add', lacked, host) },
+    remedy: { next: `Add ${nameExtensions(lacked)} to ${name}.`, steps: [editExtensions('add', lacked, host)] },
   };
 }
 

@@ -302,7 +302,7 @@ export const withFreshTimeoutsAsNotices: FindingPass = (findings, diagnosedNodes
   return findings.map((finding) => {
     const diagnosed = byAddress.get(finding.node ?? '');
     if (!diagnosed || !isFreshTimeout(finding, diagnosed)) return finding;
-    const { fix: _fix, ...rest } = finding;
+    const { steps: _steps, ...rest } = finding;
     return {
       ...rest,
       severity: 'notice',

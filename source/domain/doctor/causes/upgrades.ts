@@ -1,6 +1,7 @@
+import type { StepOf } from '../../advice/steps.ts';
+import { versionPlaceholder } from '../../advice/steps.ts';
 import { describeUpgradeBlame } from '../../apps/summary.ts';
 import type { Application } from '../../apps/types.ts';
-import { talosTuiLine } from '../../base/command-line.ts';
 import type { NodeRecord } from '../../cluster/nodes/node.ts';
 import type { VersionChange } from '../../cluster/nodes/version-change.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
@@ -38,18 +39,18 @@ export function checkOutsideUpgrade({ outsideUpgrade }: UpgradeSources): readonl
 export function adviseGoingBack(
   { from, to }: VersionChange,
   { upgraders = [] }: UpgradeSources,
-): Required<Pick<Remedy, 'next' | 'run'>> {
+): { readonly next: string; readonly step: StepOf<'upgrade'> } {
   const keeper = upgraders.find((one) => namesVersion(one, to));
   if (from === null) {
     const next = 'revert it in Git, whose history has the version from before';
-    return { next, run: talosTuiLine('upgrade', '--dry-run', '--to', 'VERSION') };
+    return { next, step: { action: 'upgrade', to: versionPlaceholder, isDryRun: true } };
   }
   return keeper
     ? {
         next: `${adviseRevertInGit(keeper, from)}. First check that the cluster can go back`,
-        run: talosTuiLine('upgrade', '--dry-run', '--to', from),
+        step: { action: 'upgrade', to: from, isDryRun: true },
       }
-    : { next: `go back to ${from}`, run: talosTuiLine('upgrade', '--to', from) };
+    : { next: `go back to ${from}`, step: { action: 'upgrade', to: from } };
 }
 
 /** Returns null unless the application has been failing since an upgrade. A cure for the error itself stays first. */
@@ -60,13 +61,20 @@ function blameUpgrade(
 ): { readonly evidence: FindingEvidenceItem; readonly remedy: Remedy } | null {
   if (!blame) return null;
   const evidence = { label: 'upgrade', text: `${getAppName(key)} ${describeUpgradeBlame(blame, sources.now)}` };
-  const { next, run } = adviseGoingBack(blame.change, sources);
+  const { next, step } = adviseGoingBack(blame.change, sources);
   if (!known.isCauseUnknown)
-    return { evidence, remedy: { ...known, next: `${known.next} To undo the upgrade instead, ${next}: ${run}` } };
+    return {
+      evidence,
+      remedy: {
+        ...known,
+        next: `${known.next} To undo the upgrade instead, ${next}.`,
+        steps: [...(known.steps ?? []), { ...step, isDryRun: true }],
+      },
+    };
   const lead = blame.isProven
     ? 'The upgrade is the likely cause. To undo it'
     : 'If the application worked before the upgrade';
-  return { evidence, remedy: { next: `${lead}, ${next}.`, run } };
+  return { evidence, remedy: { next: `${lead}, ${next}.`, steps: [step] } };
 }
 
 /** Ties a finding to an extension that its node lacks, and to the upgrade since which its applications fail. */

@@ -1,12 +1,11 @@
 import { toCanonicalHost } from '../../base/address.ts';
-import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { hasNoEtcdYet, isEtcdWaitingToJoin } from '../../cluster/etcd/bootstrap.ts';
 import { type EtcdMember, type EtcdSummary, getFreshEtcdStatus } from '../../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../../cluster/etcd/quorum.ts';
-import { getHostname, getNodeRole, isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
+import { getHostname, getNodeRole, isUnresponsive, nodeName, toStepNode } from '../../cluster/nodes/node.ts';
 import { type DiagnosedNode, hasJustBooted, seesLeader } from '../diagnosed-node.ts';
 import {
   buildCheckIfFound,
@@ -47,12 +46,12 @@ function findVoterIdsInLogs(running: readonly DiagnosedNode[]): ReadonlySet<stri
 }
 
 /** Control planes without data cannot join an etcd that has no quorum, so waiting for them does not help. */
-function getWipedMembersRemedy(missing: readonly DiagnosedNode[]): Partial<Pick<DoctorFinding, 'next' | 'run'>> {
+function getWipedMembersRemedy(missing: readonly DiagnosedNode[]): Partial<Pick<DoctorFinding, 'next' | 'steps'>> {
   if (missing.length === 0 || !missing.every(({ node }) => !isUnresponsive(node) && isEtcdWaitingToJoin(node)))
     return {};
   return {
     next: `etcd has not started on ${formatNameList(missing.map(({ node }) => nodeName(node)))}. If it is only waiting for its image, fix that. After a reset it cannot join without a quorum: restore a snapshot. The command only shows the steps.`,
-    run: talosTuiLine('etcd', 'restore', 'SNAPSHOT', '--dry-run'),
+    steps: [{ action: 'restore', isDryRun: true }],
   };
 }
 
@@ -70,7 +69,7 @@ function findEtcdLostEverywhere(
   return {
     ...lostQuorumFields,
     ...describeNoQuorum('it runs on no control plane'),
-    next: getLostQuorumRemedy(nodes.map(nodeName)),
+    ...getLostQuorumRemedy(nodes.map(nodeName)),
     ...getWipedMembersRemedy(controlPlanes),
     concerns: nodes.map(({ address }) => address),
   };
@@ -89,7 +88,7 @@ function checkQuorumWithLogs(controlPlanes: readonly DiagnosedNode[], etcd: Etcd
   const known: FindingDraft = check.findings[0] ?? {
     ...lostQuorumFields,
     ...describeNoQuorum('no member that responds sees a leader'),
-    next: getLostQuorumRemedy(
+    ...getLostQuorumRemedy(
       missing.filter(({ node }) => getNodeRole(node) === 'controlplane').map(({ node }) => nodeName(node)),
     ),
   };
@@ -121,10 +120,9 @@ function findSplitClusters(controlPlanes: readonly DiagnosedNode[], members: rea
       'more than one was bootstrapped',
     ),
     next: 'Take a snapshot of each etcd cluster, and find out which one has your workloads. Then wipe the etcd data of the other control planes only, so that they join it.',
-    run: sides
-      .flatMap(([first]) => first?.node.address ?? [])
-      .map((address, at) => talosctlLine('-n', address, 'etcd', 'snapshot', `cluster-${at + 1}.db`))
-      .join('\n'),
+    steps: sides
+      .flatMap(([first]) => first?.node ?? [])
+      .map((node, at) => ({ action: 'snapshot', file: `cluster-${at + 1}.db`, node: toStepNode(node) })),
     evidence: sides.map((side, at) => ({
       label: `cluster ${at + 1}`,
       text: formatNameList(side.map(({ node }) => nodeName(node))),
@@ -134,8 +132,7 @@ function findSplitClusters(controlPlanes: readonly DiagnosedNode[], members: rea
 
 /** Finds members that no machine runs any more, but that still count towards the quorum. */
 function findOrphanedMembers(controlPlanes: readonly DiagnosedNode[], members: readonly EtcdMember[]): Findings {
-  const healthyNode = controlPlanes.find(({ node }) => seesLeader(node));
-  if (healthyNode === undefined) return [];
+  if (!controlPlanes.some(({ node }) => seesLeader(node))) return [];
   const knowsKubernetes = controlPlanes.some(({ object }) => object !== undefined);
   return members.map(({ id, hostname: name, hosts: peerHosts }): Findings => {
     const own = controlPlanes.find(({ member }) => member?.id === id);
@@ -160,7 +157,7 @@ function findOrphanedMembers(controlPlanes: readonly DiagnosedNode[], members: r
       severity: 'bad',
       text: `etcd member ${id} has no machine, but still counts for the quorum`,
       next: 'If the member’s machine is permanently gone, remove the member. Otherwise, switch the machine on.',
-      run: talosctlLine('-n', healthyNode.node.address, 'etcd', 'remove-member', id),
+      steps: [{ action: 'remove member', memberId: id }],
       evidence: [{ label: `${name} (${peerHosts.join(', ')})`, text: reason }],
     };
   });

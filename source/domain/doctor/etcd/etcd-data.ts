@@ -1,23 +1,27 @@
-import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
+import type { AdviceStep } from '../../advice/steps.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { getEtcdService, isEtcdWaitingToJoin } from '../../cluster/etcd/bootstrap.ts';
-import { buildEtcdWipeArgs, getFreshEtcdStatus, hasEtcdPartition } from '../../cluster/etcd/etcd.ts';
+import { getFreshEtcdStatus, hasEtcdPartition } from '../../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../../cluster/etcd/quorum.ts';
-import { isUnresponsive } from '../../cluster/nodes/node.ts';
+import { isUnresponsive, toStepNode } from '../../cluster/nodes/node.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
-import type { DoctorFinding, Findings } from '../finding.ts';
+import type { DoctorFinding, Findings, Remedy } from '../finding.ts';
 import { cleanLogLine } from '../logs/evidence-line.ts';
 import { type EtcdLogEntry, getEtcdLogEntries } from './etcd-log.ts';
 
 export const foreignEtcdDataKey = 'etcd:other-data';
 
-/** Returns the command that deletes the node's etcd data, and a description of what it wipes. */
-function getWipeInstructions({ node, getDetail }: DiagnosedNode) {
+/** Returns the step that deletes the node's etcd data, and a description of what it wipes. */
+export function getWipeInstructions({ node, getDetail }: DiagnosedNode): {
+  readonly what: string;
+  readonly steps: readonly AdviceStep[];
+} {
   const hasOwnPartition = hasEtcdPartition(getLastList(getDetail('volumes')));
+  const partition = hasOwnPartition ? 'ETCD' : 'EPHEMERAL';
   return {
     what: hasOwnPartition ? 'its ETCD partition' : 'its EPHEMERAL partition (this deletes its local volumes)',
-    run: talosctlLine('-n', node.address, ...buildEtcdWipeArgs(hasOwnPartition)),
+    steps: [{ action: 'wipe', node: toStepNode(node), partition, isGraceful: false }],
   };
 }
 
@@ -33,14 +37,14 @@ const buildLogEvidenceFields = ({ node }: DiagnosedNode, { line }: EtcdLogEntry)
 export function findForeignEtcdData(diagnosed: DiagnosedNode): DoctorFinding | null {
   const entry = getEtcdLogEntries(diagnosed).findLast(({ line }) => line.includes('cluster ID mismatch'));
   if (entry === undefined) return null;
-  const { what, run } = getWipeInstructions(diagnosed);
+  const { what, steps } = getWipeInstructions(diagnosed);
   return {
     ...buildLogEvidenceFields(diagnosed, entry),
     name: 'etcd-member',
     key: foreignEtcdDataKey,
     text: 'its etcd has the data of another cluster, e.g. from before a restore',
     next: `If etcd was restored on another machine, wipe ${what}, and do not start another old control plane until then. If it was restored here, never wipe it: switch the old control planes off.`,
-    run,
+    steps,
   };
 }
 
@@ -63,7 +67,7 @@ function findRemovedMember(diagnosed: DiagnosedNode): Findings {
   const entry = findFatalLogEntry(diagnosed, /permanently removed from the cluster/);
   const isListed = etcd.list === 'read' && etcd.members?.some(({ id }) => id === member?.id);
   if (entry === undefined || isListed) return [];
-  const { what, run } = getWipeInstructions(diagnosed);
+  const { what, steps } = getWipeInstructions(diagnosed);
   const base = { ...buildLogEvidenceFields(diagnosed, entry), name: 'etcd-data', key: 'etcd:removed' } as const;
   // `etcd leave` stops the service and deletes the data.
   if (getEtcdService(node)?.state === 'Finished') {
@@ -71,7 +75,7 @@ function findRemovedMember(diagnosed: DiagnosedNode): Findings {
       ...base,
       text: 'it has left etcd',
       next: 'Reboot the node, so that it joins etcd again.',
-      fix: { action: 'reboot' },
+      steps: [{ action: 'reboot', node: toStepNode(node) }],
     };
   }
   const text = 'it was removed from etcd, and cannot join again with its old data';
@@ -79,28 +83,26 @@ function findRemovedMember(diagnosed: DiagnosedNode): Findings {
     return { ...base, text, next: 'Keep this member’s data for now, and get the other members healthy first.' };
   }
   const spare = etcd.quorum?.tolerates === 0 ? ' Until then, no other control plane may fail.' : '';
-  return { ...base, text, next: `Wipe ${what}; the node then joins as a new member.${spare}`, run };
+  return { ...base, text, next: `Wipe ${what}; the node then joins as a new member.${spare}`, steps };
 }
 
 /** bbolt, the write-ahead log and raft log these errors about files that they cannot use. */
 const damagedDataPattern =
   /freepages: |invalid freelist page|invalid page type|invalid database|checksum error|crc mismatch|max entry size limit exceeded|failed to recover v3 backend|Was the raft log corrupted/;
 
-function getDamagedDataRemedy(diagnosed: DiagnosedNode, isMajorityLeft: boolean): Pick<DoctorFinding, 'next' | 'run'> {
-  const { etcd, member } = diagnosed;
-  const healthyAddress = etcd.members?.find(({ healthy, learner }) => healthy && !learner)?.address;
-  if (hasQuorumWithoutMember(diagnosed) && healthyAddress) {
-    const { what, run } = getWipeInstructions(diagnosed);
-    const id = etcd.members?.find((one) => one.id === member?.id)?.id;
+function getDamagedDataRemedy(diagnosed: DiagnosedNode, isMajorityLeft: boolean): Remedy {
+  if (hasQuorumWithoutMember(diagnosed)) {
+    const { what, steps } = getWipeInstructions(diagnosed);
+    // A node without data replaces the member that has its host name (`addMember` in Talos' services/etcd.go).
     return {
-      next: `The other members have the data. Check this node’s disk, remove its member, and wipe ${what}; it then joins as a new member.`,
-      run: [...(id ? [talosctlLine('-n', healthyAddress, 'etcd', 'remove-member', id)] : []), run].join('\n'),
+      next: `The other members have the data. Check this node’s disk, and wipe ${what}; it then joins as a new member.`,
+      steps,
     };
   }
   if (isMajorityLeft) return { next: 'Wipe nothing yet. Bring the other members back first: they have the data.' };
   return {
     next: 'Too few of the known members have intact data to form a quorum. Check the disks and any other control plane, then restore a snapshot. The command only shows the steps.',
-    run: talosTuiLine('etcd', 'restore', 'SNAPSHOT', '--dry-run'),
+    steps: [{ action: 'restore', isDryRun: true }],
   };
 }
 

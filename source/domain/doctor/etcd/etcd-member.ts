@@ -1,13 +1,14 @@
-import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
+import { lookWithTalosctl } from '../../advice/steps.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
-import { getLastList, getLoadError } from '../../base/loaded.ts';
+import { getLoadError } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { getEtcdService, isEtcdWaitingToJoin } from '../../cluster/etcd/bootstrap.ts';
-import { type EtcdSummary, getFreshEtcdStatus, hasEtcdPartition } from '../../cluster/etcd/etcd.ts';
+import type { EtcdMemberCondition } from '../../cluster/etcd/etcd.ts';
+import { getFreshEtcdStatus } from '../../cluster/etcd/etcd.ts';
 import type { EtcdMemberView } from '../../cluster/etcd/etcd-members.ts';
 import { etcdNotAllowedMessage, isCorruptEverywhere } from '../../cluster/etcd/etcd-text.ts';
-import { getNodeRole, isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
+import { getHostname, getNodeRole, isUnresponsive, type NodeRecord, toStepNode } from '../../cluster/nodes/node.ts';
 import { hasServiceFailed } from '../../cluster/status/health.ts';
 import { isEtcdStartBlocker } from '../causes/dependence.ts';
 import { tryAgainRemedy } from '../causes/unexplained.ts';
@@ -23,7 +24,7 @@ import {
 } from '../finding.ts';
 import { getWaitingServiceRemedy } from '../machine/service-waits.ts';
 import { buildAlarmProblem, buildUnhealthyProblem, type EtcdMemberProblem, learnerProblem } from './etcd.ts';
-import { findForeignEtcdData } from './etcd-data.ts';
+import { findForeignEtcdData, getWipeInstructions } from './etcd-data.ts';
 import { describeDatabaseUse, findEtcdQuota, getNoSpaceRemedy } from './etcd-space.ts';
 
 /** A learner normally catches up within this time. If it takes longer, something prevents it from joining. */
@@ -62,7 +63,7 @@ export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): Doctor
     severity: 'bad',
     text: withDetails('etcd has not started on any control plane', 'a new cluster waits for its bootstrap'),
     next: 'If the cluster is new, bootstrap etcd once, on one control plane. If it had data before, restore a snapshot instead.',
-    run: talosctlLine('-n', first.node.address, 'bootstrap'),
+    steps: [{ action: 'bootstrap', node: toStepNode(first.node) }],
     since: getLatestPreparation(controlPlanes) || null,
   };
   return createCheck('bootstrap', 'service etcd', isDue && finding, { summary: 'done' });
@@ -73,10 +74,26 @@ export function withoutUntimelyBootstrap(findings: readonly DoctorFinding[]): re
   const blocked = findings.filter(isEtcdStartBlocker).map(({ node }) => node);
   return findings.map((one) => {
     if (one.name !== 'bootstrap' || !one.concerns?.some((address) => blocked.includes(address))) return one;
-    const { run: _, ...rest } = one;
+    const { steps: _, ...rest } = one;
     const next = 'etcd needs its image and the time first. Once it has both, run the doctor again.';
     return { ...rest, ...withDetails('etcd has not started on any control plane'), next, since: null };
   });
+}
+
+/**
+ * A node that has its data needs its member, and may only wait for etcd's image. One without data replaces the member
+ * that has its host name by itself (`addMember` in Talos' services/etcd.go).
+ */
+function adviseOnOldMember(node: NodeRecord, { id, name }: EtcdMemberCondition): Remedy & Partial<FindingDraft> {
+  const text = `its etcd has not started, and the others still list it as member ${id}`;
+  const look = lookWithTalosctl(node.address, 'dmesg');
+  if (name === getHostname(node)) {
+    const next =
+      'Keep the member, and check what etcd is waiting for: its image, or the other control planes on port 2379. If the machine has lost its data, Talos replaces the member by itself.';
+    return { text, next, steps: [look] };
+  }
+  const next = `Check what etcd is waiting for. If the machine was reset and is no longer called ${name}, remove its old member; it then joins by itself.`;
+  return { text, next, steps: [look, { action: 'remove member', memberId: id }] };
 }
 
 /** Explains why a control plane without data cannot join. Its etcd has never run, so there is no log. */
@@ -86,19 +103,12 @@ function getJoinRemedy(diagnosed: DiagnosedNode): Remedy & Partial<FindingDraft>
   if (service?.state === 'Waiting' && service.message.includes('etcd spec')) {
     return {
       text: withDetails('its etcd cannot start', 'it is waiting for its address'),
-      ...getWaitingServiceRemedy(service, []),
+      ...getWaitingServiceRemedy(service, [], toStepNode(node)),
     };
   }
   const all = etcd.list === 'read' ? (etcd.members ?? []) : [];
   const old = all.find(({ id, learner, problem }) => id === member?.id && (learner || problem === 'silent'));
-  const healthyAddress = all.find(({ healthy }) => healthy)?.address;
-  if (old && healthyAddress && etcd.quorum?.held) {
-    return {
-      text: `its etcd has not started, and the others still list it as member ${old.id}`,
-      next: 'If this machine was reset or reinstalled, remove its old member; it then joins automatically. Otherwise keep the member, and check what the etcd service is waiting for.',
-      run: talosctlLine('-n', healthyAddress, 'etcd', 'remove-member', old.id),
-    };
-  }
+  if (old && etcd.quorum?.held) return adviseOnOldMember(node, old);
   const blockers = all.filter(({ id, healthy, learner }) => id !== member?.id && (learner || !healthy));
   if (blockers.length > 0) {
     return {
@@ -108,7 +118,7 @@ function getJoinRemedy(diagnosed: DiagnosedNode): Remedy & Partial<FindingDraft>
   }
   return {
     next: 'Check that the node can reach the other control planes on ports 2379 and 2380. Talos logs each attempt to join in the kernel log.',
-    run: talosctlLine('-n', node.address, 'dmesg'),
+    steps: [lookWithTalosctl(node.address, 'dmesg')],
   };
 }
 
@@ -133,34 +143,24 @@ function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): Findi
   };
 }
 
-/** Clearing NOSPACE needs a defragmentation of each member's database. etcd refuses to defragment a learner. */
-function formatNoSpaceCommands({ members }: EtcdSummary): string {
-  const addresses = (members ?? []).flatMap(({ address, learner }) => (learner ? [] : (address ?? [])));
-  const defragment = addresses.map((address) => talosctlLine('-n', address, 'etcd', 'defrag'));
-  return [
-    ...defragment,
-    ...addresses.slice(0, 1).map((one) => talosctlLine('-n', one, 'etcd', 'alarm', 'disarm')),
-  ].join('\n');
-}
-
 export const removedMemberKey = 'etcd:removed';
 
 /** etcd never takes a member back under its old ID. */
-const describeRemovedMember = (
-  { node, now, etcd, getDetail }: DiagnosedNode,
-  { wording }: EtcdMemberProblem,
-): Partial<FindingDraft> => ({
-  key: removedMemberKey,
-  // The list may be older than a member that has only just joined.
-  ...(now - (getEtcdService(node)?.changedAt ?? now) > minuteMs && { hasFailed: true }),
-  text: wording,
-  beginsWithVerb: true,
-  next: 'The node cannot join etcd again with its old data. Reset its EPHEMERAL partition, or switch it off and replace it.',
-  run: talosTuiLine('replace', nodeName(node)),
-  // Without a quorum, its data may be needed.
-  ...(etcd.quorum?.held &&
-    !hasEtcdPartition(getLastList(getDetail('volumes'))) && { fix: { action: 'wipe', isGraceful: false } }),
-});
+function describeRemovedMember(diagnosed: DiagnosedNode, { wording }: EtcdMemberProblem): Partial<FindingDraft> {
+  const { node, now, etcd } = diagnosed;
+  const { what, steps } = getWipeInstructions(diagnosed);
+  const cause = 'The node cannot join etcd again with its old data.';
+  return {
+    key: removedMemberKey,
+    // The list may be older than a member that has only just joined.
+    ...(now - (getEtcdService(node)?.changedAt ?? now) > minuteMs && { hasFailed: true }),
+    text: wording,
+    beginsWithVerb: true,
+    ...(etcd.quorum?.held
+      ? { next: `${cause} Wipe ${what}, or switch it off and replace it.`, steps }
+      : { next: `${cause} Keep that data until the other members have a quorum.` }),
+  };
+}
 
 function findMemberProblems(
   diagnosed: DiagnosedNode,
@@ -183,10 +183,10 @@ function findMemberProblems(
   };
   const own = alarms.filter((alarm) => alarm !== 'CORRUPT' || !isCorruptEverywhere(etcd));
   const raised = own.map((alarm) => {
-    const { fix: canFix, ...problem } = buildAlarmProblem(alarm, role === 'learner' ? null : node.address);
+    const problem = buildAlarmProblem(alarm, null);
     const key = `etcd:alarm:${alarm}`;
     if (alarm !== 'NOSPACE') return toFinding(problem, { key });
-    const remedy = { run: formatNoSpaceCommands(etcd), ...(canFix && getNoSpaceRemedy(diagnosed)) };
+    const remedy = getNoSpaceRemedy(diagnosed);
     return toFinding(
       { ...problem, ...remedy },
       { key, evidence: describeDatabaseUse(node), quotaBytes: findEtcdQuota(diagnosed) },

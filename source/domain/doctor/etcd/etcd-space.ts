@@ -1,9 +1,9 @@
+import type { StepOf } from '../../advice/steps.ts';
 import { formatBytes } from '../../base/bytes.ts';
-import { talosctlLine } from '../../base/command-line.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
 import type { EtcdSummary } from '../../cluster/etcd/etcd.ts';
-import { type EtcdStatus, isUnresponsive, type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
+import { type EtcdStatus, isUnresponsive, type NodeRecord, nodeName, toStepNode } from '../../cluster/nodes/node.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { DoctorFinding, Findings, Remedy } from '../finding.ts';
@@ -53,15 +53,29 @@ export function findNoSpaceStep(status: EtcdStatus | null, quotaBytes: number | 
   return dbBytes < warningShare * (quotaBytes ?? defaultQuotaBytes) ? 'disarm' : null;
 }
 
+/** etcd refuses to defragment a learner. The leader goes last, as each change of leader costs an election. */
+function listDefragmentSteps(
+  { members, leaderId }: EtcdSummary,
+  only?: readonly string[],
+): readonly StepOf<'defragment'>[] {
+  const voters = (members ?? []).filter(({ learner }) => !learner);
+  return voters
+    .toSorted((a, b) => Number(a.id === leaderId) - Number(b.id === leaderId))
+    .flatMap(({ address, name }) =>
+      address === null || only?.includes(address) === false ? [] : { action: 'defragment', node: { address, name } },
+    );
+}
+
 export function getNoSpaceRemedy(diagnosed: DiagnosedNode): Remedy {
   const action = findNoSpaceStep(getLastValue(diagnosed.node.facts.etcdStatus), findEtcdQuota(diagnosed));
   if (action === null) return { next: `${freeDataAdvice} Then disarm the alarm.` };
+  const defragment = listDefragmentSteps(diagnosed.etcd);
+  const disarm = { action: 'disarm', node: defragment[0]?.node ?? toStepNode(diagnosed.node) } as const;
   if (action === 'disarm')
-    return { next: 'etcd has space again, but takes no writes until you disarm the alarm.', fix: { action } };
-  const addresses = (diagnosed.etcd.members ?? []).flatMap(({ address, learner }) => (learner ? [] : (address ?? [])));
+    return { next: 'etcd has space again, but takes no writes until you disarm the alarm.', steps: [disarm] };
   return {
     next: 'Free space in etcd first. Writes resume once you then disarm the alarm.',
-    fix: { action, addresses },
+    steps: [...defragment, disarm],
   };
 }
 
@@ -82,7 +96,7 @@ function measureDatabase(diagnosed: DiagnosedNode): Database | null {
   return { node, dbBytes, inUseBytes: inUseBytes ?? dbBytes, quotaBytes };
 }
 
-function getRemedy(databases: readonly Database[]): Remedy {
+function getRemedy(databases: readonly Database[], etcd: EtcdSummary): Remedy {
   const risk = 'At the quota, Kubernetes can no longer write.';
   if (databases.some(({ inUseBytes, quotaBytes }) => inUseBytes >= warningShare * quotaBytes)) {
     return {
@@ -91,14 +105,16 @@ function getRemedy(databases: readonly Database[]): Remedy {
   }
   return {
     next: `Defragment one member at a time, which frees enough. ${risk}`,
-    run: databases.map(({ node }) => talosctlLine('-n', node.address, 'etcd', 'defrag')).join('\n'),
-    fix: { action: 'defragment', addresses: databases.map(({ node }) => node.address) },
+    steps: listDefragmentSteps(
+      etcd,
+      databases.map(({ node }) => node.address),
+    ),
   };
 }
 
 /** Returns one finding for the cluster, because the first member to reach its quota stops all writes. */
-export function findEtcdNearQuota(controlPlanes: readonly DiagnosedNode[], { alarms }: EtcdSummary): Findings {
-  if (alarms?.some(({ alarm }) => alarm === 'NOSPACE')) return null;
+export function findEtcdNearQuota(controlPlanes: readonly DiagnosedNode[], etcd: EtcdSummary): Findings {
+  if (etcd.alarms?.some(({ alarm }) => alarm === 'NOSPACE')) return null;
   const databases = controlPlanes
     .flatMap((diagnosed) => measureDatabase(diagnosed) ?? [])
     .filter((database) => getShare(database) >= warningShare && getShare(database) <= maxCredibleShare)
@@ -112,7 +128,7 @@ export function findEtcdNearQuota(controlPlanes: readonly DiagnosedNode[], { ala
       `the etcd database of ${nodeName(fullest.node)} is close to its quota`,
       `${formatBytes(fullest.dbBytes)} of ${formatBytes(fullest.quotaBytes)}`,
     ),
-    ...getRemedy(databases),
+    ...getRemedy(databases, etcd),
     concerns: databases.map(({ node }) => node.address),
     evidence: databases.flatMap(({ node }) =>
       describeDatabaseUse(node, databases.length > 1 ? nodeName(node) : undefined),

@@ -1,4 +1,4 @@
-import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
+import type { StepNode } from '../../advice/steps.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import type { Failure } from '../../base/failure.ts';
 import { withDetails } from '../../base/sentence.ts';
@@ -16,7 +16,14 @@ import {
   noMemberListMessage,
 } from '../../cluster/etcd/etcd-text.ts';
 import { createHealthReason, type HealthReason } from '../../cluster/status/health.ts';
-import { buildCheckIfFound, createCheck, type DoctorCheck, type DoctorFinding, type FindingDraft } from '../finding.ts';
+import {
+  buildCheckIfFound,
+  createCheck,
+  type DoctorCheck,
+  type DoctorFinding,
+  type FindingDraft,
+  type Remedy,
+} from '../finding.ts';
 
 /** Returns the reason why etcd cannot be assessed yet, or null if it can. */
 export function explainUnknownEtcdState(etcd: EtcdSummary): Failure | null {
@@ -31,15 +38,15 @@ export function explainUnknownEtcdState(etcd: EtcdSummary): Failure | null {
   if (members === null) {
     return toFailure(
       describeUnknownEtcd(etcd).text,
-      `list every control plane with -n, or omit -n; if the machine of one is permanently gone: ${talosctlLine('etcd', 'remove-member', 'ID')}`,
+      'list every control plane with -n, or omit -n; if the machine of one is permanently gone, replace it',
     );
   }
-  if (list !== 'read') return toFailure(noMemberListMessage, `run: ${talosctlLine('etcd', 'members')}`);
+  if (list !== 'read') return toFailure(noMemberListMessage, 'check that the control planes respond, and try again');
   const few = describeTooFewRead(etcd);
   return few === null ? null : toFailure(few, 'make every control plane respond first');
 }
 
-export interface EtcdMemberProblem extends Pick<DoctorFinding, 'name' | 'next' | 'run' | 'fix'> {
+export interface EtcdMemberProblem extends Pick<DoctorFinding, 'name' | 'next' | 'steps'> {
   readonly name: 'etcd-alarm' | 'etcd-join' | 'etcd-member';
   /** This text follows the member's name, e.g. "is not responding". For an alarm it is e.g. "alarm NOSPACE". */
   readonly wording: string;
@@ -47,12 +54,11 @@ export interface EtcdMemberProblem extends Pick<DoctorFinding, 'name' | 'next' |
   readonly brief?: string;
 }
 
-export const buildAlarmProblem = (alarm: string, address: string | null): EtcdMemberProblem => ({
+export const buildAlarmProblem = (alarm: string, node: StepNode | null): EtcdMemberProblem => ({
   name: 'etcd-alarm',
   wording: `alarm ${alarm}`,
   next: getAlarmRemedy(alarm),
-  ...(alarm === 'NOSPACE' &&
-    address !== null && { run: talosctlLine('-n', address, 'etcd', 'defrag'), fix: { action: 'defragment' } }),
+  ...(alarm === 'NOSPACE' && node !== null && { steps: [{ action: 'defragment', node }] }),
 });
 
 export const learnerProblem: EtcdMemberProblem = {
@@ -62,19 +68,22 @@ export const learnerProblem: EtcdMemberProblem = {
 };
 
 /**
- * A member without a status may be permanently gone. `remove` is the command that removes it. Omit it if the
- * member's machine responds.
+ * A member without a status may be permanently gone. Omit `memberId` if its machine responds.
  */
-export function buildUnhealthyProblem(reason: string | null, hasStatus: boolean, remove?: string): EtcdMemberProblem {
+export function buildUnhealthyProblem(reason: string | null, hasStatus: boolean, memberId?: string): EtcdMemberProblem {
   const wording = (reason ?? 'is not healthy').replace(/^etcdserver: no/, 'sees no');
   const [brief = wording] = wording.split(': ', 1);
   const problem = { name: 'etcd-member', wording, brief } as const;
   if (hasStatus) {
     return { ...problem, next: catchUpRemedy };
   }
-  return remove === undefined
+  return memberId === undefined
     ? { ...problem, next: 'Check the node’s disk, and that the other members reach its port 2380.' }
-    : { ...problem, next: 'Bring the member back; if its machine is permanently gone, remove it.', run: remove };
+    : {
+        ...problem,
+        next: 'Bring the member back; if its machine is permanently gone, remove it.',
+        steps: [{ action: 'remove member', memberId }],
+      };
 }
 
 /** A problem with its member and a full sentence, e.g. "etcd member intel is a learner". */
@@ -104,14 +113,13 @@ export function listEtcdMemberProblems(etcd: EtcdSummary): readonly NamedMemberP
   const { members, alarms } = etcd;
   const all = members ?? [];
   const nameless = (id: string) => ({ id, name: id, address: null });
-  const healthyAddress = all.find(({ healthy, address }) => healthy && address !== null)?.address;
-  const removal = (id: string) =>
-    talosctlLine(...(healthyAddress ? ['-n', healthyAddress] : []), 'etcd', 'remove-member', id);
   return [
     ...(alarms ?? []).map((raised) => {
       const { alarm, memberId } = raised;
       const member = all.find(({ id }) => id === memberId) ?? nameless(memberId);
-      const problem = buildAlarmProblem(alarm, 'learner' in member && member.learner ? null : member.address);
+      const { address, name } = member;
+      const isLearner = 'learner' in member && member.learner;
+      const problem = buildAlarmProblem(alarm, isLearner || address === null ? null : { address, name });
       const next = getClusterAlarmRemedy(raised, etcd);
       return toNamedMemberProblem(
         member,
@@ -125,18 +133,22 @@ export function listEtcdMemberProblems(etcd: EtcdSummary): readonly NamedMemberP
       .map((member) => {
         const { id, reason, problem = 'error' } = member;
         const hasStatus = member.isSlow === true || (problem !== 'silent' && problem !== 'not-started');
-        return toNamedMemberProblem(member, buildUnhealthyProblem(reason, hasStatus, removal(id)), problem);
+        return toNamedMemberProblem(member, buildUnhealthyProblem(reason, hasStatus, id), problem);
       }),
     ...all.filter(({ learner }) => learner).map((member) => toNamedMemberProblem(member, learnerProblem, 'learner')),
   ];
 }
 
 /** A restore loses everything since the snapshot, so it is only suggested if members may be gone. */
-export function getLostQuorumRemedy(missing: readonly string[], areAllRunning = false): string {
+export function getLostQuorumRemedy(missing: readonly string[], areAllRunning = false): Remedy {
   if (areAllRunning) {
-    return 'The members still have their data. Check that they can reach each other on port 2380. Do not bootstrap again: that creates a second cluster.';
+    return {
+      next: 'The members still have their data. Check that they can reach each other on port 2380. Do not bootstrap again: that creates a second cluster.',
+    };
   }
-  return `Bring ${missing.length === 0 ? 'the other control planes' : `etcd on ${formatNameList(missing)}`} back; the cluster then recovers automatically. Do not bootstrap again: that creates a second cluster. Only if their data is permanently lost, restore a snapshot with ${talosTuiLine('etcd', 'restore', 'SNAPSHOT')}.`;
+  return {
+    next: `Bring ${missing.length === 0 ? 'the other control planes' : `etcd on ${formatNameList(missing)}`} back; the cluster then recovers automatically. Do not bootstrap again: that creates a second cluster. Only if their data is permanently lost, restore a snapshot: talos-tui docs backup says how.`,
+  };
 }
 
 export const lostQuorumFields = {
@@ -159,7 +171,7 @@ export function checkEtcdQuorum(etcd: EtcdSummary): DoctorCheck {
   const finding: FindingDraft = {
     ...lostQuorumFields,
     ...describeNoQuorum(describeLostQuorum(etcd)),
-    next: getLostQuorumRemedy(missing, missing.length === 0 && (etcd.list === 'read' || unhealthy.length > 2)),
+    ...getLostQuorumRemedy(missing, missing.length === 0 && (etcd.list === 'read' || unhealthy.length > 2)),
     concerns: unhealthy.flatMap(({ address }) => address ?? []),
   };
   return createCheck('etcd quorum', 'etcd status', quorum?.held === false && finding, {
@@ -169,14 +181,14 @@ export function checkEtcdQuorum(etcd: EtcdSummary): DoctorCheck {
   });
 }
 
-const allCorruptFinding = (): FindingDraft => ({
+const allCorruptFinding: FindingDraft = {
   name: 'etcd-data',
   key: 'etcd:corrupt',
   severity: 'bad',
   text: 'every etcd member has the alarm CORRUPT, so etcd refuses all requests',
   next: allCorruptRemedy,
-  run: talosTuiLine('etcd', 'restore', 'SNAPSHOT', '--dry-run'),
-});
+  steps: [{ action: 'restore', isDryRun: true }],
+};
 
 /** Reports alarms that belong to no node, because they are cluster-wide or from a removed member. */
 export function checkClusterAlarms(etcd: EtcdSummary): readonly DoctorCheck[] {
@@ -191,5 +203,5 @@ export function checkClusterAlarms(etcd: EtcdSummary): readonly DoctorCheck[] {
         next,
       }),
     );
-  return buildCheckIfFound('etcd alarms', 'etcd status', [isCorruptEverywhere(etcd) && allCorruptFinding(), findings]);
+  return buildCheckIfFound('etcd alarms', 'etcd status', [isCorruptEverywhere(etcd) && allCorruptFinding, findings]);
 }

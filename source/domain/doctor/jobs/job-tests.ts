@@ -1,4 +1,4 @@
-import { kubectlLine } from '../../base/command-line.ts';
+import { type AdviceStep, lookWithKubectl } from '../../advice/steps.ts';
 import { formatNameList, pluralize } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import type { Failure } from '../../base/failure.ts';
@@ -102,16 +102,16 @@ function findKubeletProblem(tested: TestedTarget, { diagnosedNodes }: TestedClus
 const unreachableAdvice =
   'Check the Service’s port, any network policy in its namespace, and that the control planes reach the pod network.';
 
-/** @param remove - the command that deletes what names the Service */
-function explainBackend({ service, state }: Backend, remove: string): Pick<DoctorFinding, 'text' | 'next' | 'run'> {
+/** @param look - shows what names the Service. Deleting that cannot be undone, so it is left to the user. */
+function explainBackend({ service, state }: Backend, look: AdviceStep): Pick<DoctorFinding, 'text' | 'next' | 'steps'> {
   if (state === 'ready') return { text: `the API server gets no response from ${service}`, next: unreachableAdvice };
   if (state === 'no ready endpoint')
     return {
       text: `its Service ${service} has no ready pod`,
       next: 'Bring the add-on’s pods back, or uninstall the add-on fully.',
     };
-  const next = 'Install the add-on again. If you have removed it on purpose, delete what it has left.';
-  return { text: `its Service ${service} does not exist`, next, run: remove };
+  const next = 'Install the add-on again. If you have removed it on purpose, save this object, and then delete it.';
+  return { text: `its Service ${service} does not exist`, next, steps: [look] };
 }
 
 function findBackendProblem(tested: TestedTarget, { now }: TestedCluster): Findings {
@@ -123,7 +123,7 @@ function findBackendProblem(tested: TestedTarget, { now }: TestedCluster): Findi
   const isWebhook = target.kind === 'webhook';
   const { text, ...remedy } = explainBackend(
     backend,
-    kubectlLine('delete', isWebhook ? target.configuration : `apiservice/${target.name}`),
+    lookWithKubectl('get', isWebhook ? target.configuration : `apiservice/${target.name}`, '-o', 'yaml'),
   );
   return {
     name: 'api-access',

@@ -1,8 +1,8 @@
-import { talosctlLine } from '../../base/command-line.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
+import { toStepNode } from '../../cluster/nodes/node.ts';
 import { hasFeature } from '../../talos/talos-features.ts';
 import { type DiagnosedNode, getReadTime } from '../diagnosed-node.ts';
 import type { FindingDraft, Remedy } from '../finding.ts';
@@ -65,12 +65,12 @@ const diskRemedies = {
 /** Without /var, pods cannot be stopped, so an orderly reboot hangs. */
 function getRemountRemedy({ use }: IdentifiedDisk, { node }: DiagnosedNode): Remedy {
   const rest = 'to mount the file system again. If it stops again, check the disk and the memory.';
-  if (use !== 'system') return { next: `Reboot the node ${rest}`, fix: { action: 'reboot' } };
+  if (use !== 'system')
+    return { next: `Reboot the node ${rest}`, steps: [{ action: 'reboot', node: toStepNode(node) }] };
   return hasFeature('forcedReboot', getLastValue(node.facts.version)?.talosVersion ?? null) === true
     ? {
         next: `A normal reboot may hang. Force one ${rest}`,
-        run: talosctlLine('-n', node.address, 'reboot', '--mode=force'),
-        fix: { action: 'force reboot' },
+        steps: [{ action: 'force reboot', node: toStepNode(node) }],
       }
     : { next: `A normal reboot may hang. Power-cycle the machine ${rest}` };
 }

@@ -3,7 +3,7 @@ import { formatNameList } from '../../base/count-text.ts';
 import { secondMs } from '../../base/duration.ts';
 import type { KubernetesMachine } from '../../cluster/inventory/kubernetes-nodes.ts';
 import { maxPortWaitMs } from '../../drain/serving.ts';
-import { formatDeleteCommand, formatRestoreCommand, formatUntaintCommand } from '../../drain/temporary-changes.ts';
+import { upcomingDrainTaint } from '../../kubernetes/drain-marks.ts';
 import { buildCheckIfFound, type DoctorCheck, type FindingDraft } from '../finding.ts';
 
 /** A drain waits at most this long for a successor that is ready, unless a budget holds the old pod. */
@@ -35,21 +35,12 @@ function mayBeMoving(left: LeftPod, cordoned: readonly string[], now: number): b
   return isStillNeeded(left) || left.others.some(isNew);
 }
 
-/** The label gives the pod back only to a ReplicaSet that still exists. */
-function formatCleanUpCommand(left: LeftPod): string {
-  const { id: name, releasedHash: hash = '' } = left.pod;
-  return isStillNeeded(left) ? formatRestoreCommand({ name, hash }) : formatDeleteCommand({ name });
-}
-
 function toFinding(node: string, left: readonly LeftPod[], isMoving: boolean): FindingDraft {
   const names = formatNameList(left.map(({ pod }) => pod.id));
-  const common = {
-    run: left.map(formatCleanUpCommand).join('\n'),
-    fix: { action: 'clean up', name: node },
-  } as const;
+  const steps = [{ action: 'clean up', name: node }] as const;
   return isMoving
     ? {
-        ...common,
+        steps,
         name: 'drain-leftover',
         key: `drain-leftover:pods:${node}`,
         severity: 'notice',
@@ -57,7 +48,7 @@ function toFinding(node: string, left: readonly LeftPod[], isMoving: boolean): F
         next: 'If no drain is in progress, clean up the old pods now.',
       }
     : {
-        ...common,
+        steps,
         name: 'released-pod',
         key: `released-pod:${node}`,
         severity: 'warning',
@@ -86,7 +77,7 @@ export function checkDrainLeftovers(
     severity: 'notice',
     text: `a drain by talos-tui has left a taint on ${formatNameList(nodes)}, so new pods prefer other nodes`,
     next: 'If no drain is in progress, remove the taint now. The next run or drain does so too, as does a resumed run.',
-    run: formatUntaintCommand(nodes),
+    steps: [{ action: 'untaint', names: nodes, taints: [upcomingDrainTaint.key] }],
   };
   return buildCheckIfFound('drains', 'kubectl get pods,nodes -A', [ofPods, nodes.length > 0 && ofNodes]);
 }

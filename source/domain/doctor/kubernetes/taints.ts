@@ -1,4 +1,3 @@
-import { kubectlLine } from '../../base/command-line.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { type KubernetesMachine, startupTaintPattern } from '../../cluster/inventory/kubernetes-nodes.ts';
@@ -72,7 +71,7 @@ export function findBlockingTaint(
     ...common,
     text: withDetails('runs no application, although pods wait', `it has the taint ${taints.join(' and ')}`),
     next: 'If the waiting pods may run on this node, give them a toleration, or remove the taint, also from the machine config. Otherwise make room on the other nodes.',
-    run: kubectlLine('taint', 'node', name, ...taints.map((one) => `${one}-`)),
+    steps: [{ action: 'untaint', names: [name], taints }],
     causedBy: [],
   };
 }

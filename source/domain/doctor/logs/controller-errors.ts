@@ -1,4 +1,4 @@
-import { kubectlLine } from '../../base/command-line.ts';
+import { lookWithKubectl } from '../../advice/steps.ts';
 import { minuteMs, secondMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
@@ -270,9 +270,14 @@ function findApiAccessProblems(messages: readonly TalosMessage[], diagnosed: Dia
     ...(host === ''
       ? {
           text: withDetails("Talos' requests to Kubernetes keep failing", reason),
-          next: /:10250.*tls: internal error/.test(quote)
-            ? `The kubelet has no serving certificate. Check that its request is approved: ${kubectlLine('get', 'csr')}`
-            : 'Check that the kubelet and the API server are up, and that no firewall blocks ports 10250 and 6443.',
+          ...(/:10250.*tls: internal error/.test(quote)
+            ? {
+                next: 'The kubelet has no serving certificate. Check that its request is approved.',
+                steps: [lookWithKubectl('get', 'csr')],
+              }
+            : {
+                next: 'Check that the kubelet and the API server are up, and that no firewall blocks ports 10250 and 6443.',
+              }),
           isAlone: true,
         }
       : {

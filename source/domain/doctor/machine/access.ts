@@ -1,11 +1,9 @@
 import { toCanonicalHost } from '../../base/address.ts';
 import { describeCertificateExpiry } from '../../base/age.ts';
-import { talosctlLine } from '../../base/command-line.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { dayMs } from '../../base/duration.ts';
 import { busyComputerFailure, type Failure, isClientSideFailure, isComputerBusy } from '../../base/failure.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
-import { formatConfigNewCommand, formatTalosconfigCommand } from '../../talos/talosconfig.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { createCheck, type DoctorCheck, type FindingDraft, type Findings } from '../finding.ts';
 
@@ -40,12 +38,11 @@ export function checkClientCertificate(
     ...(isExpired
       ? {
           next: 'Create a new talosconfig from the cluster’s secrets.',
-          run: formatTalosconfigCommand(),
+          steps: [{ action: 'create talosconfig' }],
         }
       : {
           next: 'Renew the certificate before it expires.',
-          run: formatConfigNewCommand('os:admin', controlPlane),
-          fix: { action: 'renew' },
+          steps: [{ action: 'renew certificate', role: 'os:admin', address: controlPlane }],
         }),
     since: isExpired ? notAfter : null,
   };
@@ -124,7 +121,7 @@ function findWorkerEndpoints(endpoints: readonly string[], diagnosedNodes: reado
     isAlone: true,
     text: `workers forward no requests, so remove ${formatNameList(workers.map(nodeName))} from the endpoints with talosctl config endpoint`,
     next: 'Set only control planes as endpoints. Until then, talosctl fails whenever it picks a worker.',
-    run: talosctlLine('config', 'endpoint', 'ADDRESS…'),
+    steps: [{ action: 'set endpoints' }],
   };
 }
 

@@ -1,11 +1,10 @@
+import type { StepNode } from '../../advice/steps.ts';
 import type { TalosService } from '../../cluster/nodes/node.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
 import type { Remedy } from '../finding.ts';
 import { admitNoCause } from '../remedies/error-cures.ts';
 
-const upgradeFix = { action: 'upgrade' } as const;
-
-function getMissingFileRemedy(path: string): Remedy {
+function getMissingFileRemedy(path: string, node: StepNode): Remedy {
   if (path.startsWith('/dev/virtio-ports/')) {
     return {
       next: `The hypervisor provides ${path}. Enable the guest agent in the settings of the VM, then stop and start the VM. On other machines, use an image without this extension.`,
@@ -14,17 +13,20 @@ function getMissingFileRemedy(path: string): Remedy {
   return /^\/(?:dev|sys|proc)\//.test(path)
     ? {
         next: `A driver creates ${path}. Check that the machine has the device and that ${nameSetting('kernelModules')} lists its module. If the image lacks the module, upgrade to one that has it. On a machine without the device, use an image without this extension.`,
-        fix: upgradeFix,
+        steps: [{ action: 'upgrade', node }],
       }
     : {
         next: `The service starts once ${path} exists. Check whether the machine config or another service should create it.`,
       };
 }
 
-function getDependencyRemedy(id: string, services: readonly TalosService[]): Remedy {
+function getDependencyRemedy(id: string, services: readonly TalosService[], node: StepNode): Remedy {
   if (services.some((one) => one.id === id)) return { next: `The service starts once ${id} is up. Check ${id} first.` };
   return id.startsWith('ext-')
-    ? { next: `The machine has no service ${id}. Upgrade to an image with that extension.`, fix: upgradeFix }
+    ? {
+        next: `The machine has no service ${id}. Upgrade to an image with that extension.`,
+        steps: [{ action: 'upgrade', node }],
+      }
     : {
         next: `Talos has not started ${id} yet. Check the kernel log for the boot step that blocks it.`,
       };
@@ -46,7 +48,11 @@ const conditionRemedies: readonly (readonly [words: RegExp, next: string])[] = [
 ];
 
 /** Chooses a remedy by what the service is waiting for. A restart would only wait for the same thing. */
-export function getWaitingServiceRemedy({ id, message }: TalosService, services: readonly TalosService[]): Remedy {
+export function getWaitingServiceRemedy(
+  { id, message }: TalosService,
+  services: readonly TalosService[],
+  node: StepNode,
+): Remedy {
   if (message.includes('extension service config')) {
     return {
       next: `Add an ExtensionServiceConfig named ${id.replace(/^ext-/, '')} to the machine config. If you do not need the extension, use an image without it.`,
@@ -56,7 +62,7 @@ export function getWaitingServiceRemedy({ id, message }: TalosService, services:
   const [, other] = /\bservice "([^"]+)"/.exec(message) ?? [];
   const [, next] = conditionRemedies.find(([pattern]) => pattern.test(message.replace(/"[^"]*"/g, ''))) ?? [];
   if (next !== undefined) return { next };
-  if (other !== undefined) return getDependencyRemedy(other, services);
-  if (path !== undefined) return getMissingFileRemedy(path);
+  if (other !== undefined) return getDependencyRemedy(other, services, node);
+  if (path !== undefined) return getMissingFileRemedy(path, node);
   return admitNoCause('The service starts once the condition that it waits for is met.');
 }

@@ -1,6 +1,6 @@
-import { talosctlLine } from '../../base/command-line.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { toStepNode } from '../../cluster/nodes/node.ts';
 import { maxBootDurationMs } from '../../cluster/status/transitions.ts';
 import { parseLogLine } from '../../logs/line.ts';
 import { hasFeature } from '../../talos/talos-features.ts';
@@ -76,7 +76,7 @@ const getTaskHint = (task: OpenTask | null): string =>
   taskHints.find(([name]) => name.test(task?.name ?? ''))?.[1] ??
   'Check the node’s console for what it is waiting for.';
 
-function getRemedy({ node }: NodeContext, stage: string, task: OpenTask | null): Pick<FindingDraft, 'next' | 'run'> {
+function getRemedy({ node }: NodeContext, stage: string, task: OpenTask | null): Pick<FindingDraft, 'next' | 'steps'> {
   if (diskWritingTaskPattern.test(task?.name ?? '')) {
     return {
       next: 'The node is writing to its disk, which can take a long time. Watch its kernel log, and keep it powered on.',
@@ -89,7 +89,7 @@ function getRemedy({ node }: NodeContext, stage: string, task: OpenTask | null):
   return stage === 'rebooting' && hasFeature('forcedReboot', version) === true
     ? {
         next: `${getTaskHint(task)} If that does not help, force the reboot, which skips stopping pods and services.`,
-        run: talosctlLine('-n', node.address, 'reboot', '--mode=force'),
+        steps: [{ action: 'force reboot', node: toStepNode(node) }],
       }
     : { next: `${getTaskHint(task)} As a last resort, power-cycle the machine.` };
 }

@@ -1,5 +1,5 @@
+import { lookWithTalosTui } from '../../advice/steps.ts';
 import { formatTimeSince } from '../../base/age.ts';
-import { talosTuiLine } from '../../base/command-line.ts';
 import { pluralize } from '../../base/count-text.ts';
 import { hourMs, minuteMs } from '../../base/duration.ts';
 import { getLastValue } from '../../base/loaded.ts';
@@ -41,7 +41,7 @@ function findFailedBoots({ node, now }: DiagnosedNode, boots: readonly KnownBoot
     ...(isUp ? { severity: 'notice' } : { severity: 'warning', hasFailed: true }),
     text: withDetails(`Talos rebooted itself${times > 1 ? ` ${times} times` : ''}`, last.detail),
     next: failedBootHint,
-    run: talosTuiLine('logs', node.address, '--previous'),
+    steps: [lookWithTalosTui('logs', node.address, '--previous')],
     since: last.at,
   };
 }

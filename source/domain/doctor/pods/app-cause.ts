@@ -1,5 +1,5 @@
+import { type AdviceStep, lookWithKubectl } from '../../advice/steps.ts';
 import type { Application, AppPod } from '../../apps/types.ts';
-import { kubectlLine } from '../../base/command-line.ts';
 import { pluralize } from '../../base/count-text.ts';
 import { isOfKind, parseWorkloadKey } from '../../kubernetes/workload.ts';
 import type { FindingEvidenceItem, Remedy } from '../finding.ts';
@@ -48,9 +48,9 @@ function explainPod(podCase: PodCase): AppCause | null {
   return null;
 }
 
-function formatDescribeOwner({ key }: Application): string {
+function toOwnerLook({ key }: Application): AdviceStep {
   const { kind, namespace, name } = parseWorkloadKey(key);
-  return kubectlLine('describe', kind.toLowerCase(), '-n', namespace, name);
+  return lookWithKubectl('describe', kind.toLowerCase(), '-n', namespace, name);
 }
 
 function explainEviction(app: Application): AppCause | null {
@@ -71,10 +71,10 @@ function explainEviction(app: Application): AppCause | null {
 function adviseNewRun(app: Application): Remedy {
   const { namespace, name } = parseWorkloadKey(app.key);
   if (isOfKind(app.key, 'Job'))
-    return { next: 'Delete the Job, create it again, and read the new pod’s log.', run: formatDescribeOwner(app) };
+    return { next: 'Delete the Job, create it again, and read the new pod’s log.', steps: [toOwnerLook(app)] };
   return {
     next: 'Run the job again by hand, and read the new pod’s log.',
-    run: kubectlLine('create', 'job', '-n', namespace, `--from=cronjob/${name}`, `${name}-manual`),
+    steps: [{ action: 'run job', cronJob: { kind: 'CronJob', namespace, name } }],
   };
 }
 
@@ -87,12 +87,12 @@ function explainFailedRun(app: Application, ofPod: AppCause | null, { crashError
   };
   if (failedJob?.reason === 'DeadlineExceeded') {
     const next = `Check what the job waits for. If it only needs longer, raise activeDeadlineSeconds in ${formatOwner(app)}.`;
-    return { brief: 'its last run timed out', evidence: [ofJob], remedy: { next, run: formatDescribeOwner(app) } };
+    return { brief: 'its last run timed out', evidence: [ofJob], remedy: { next, steps: [toOwnerLook(app)] } };
   }
   const evidence = [...(ofPod?.evidence ?? []), ofJob];
   if (ofPod && !failedPod?.isLeaving) return { ...ofPod, evidence };
   // No command may name a pod that is gone.
-  if (ofPod?.brief) return { ...ofPod, evidence, remedy: { ...ofPod.remedy, run: formatDescribeOwner(app) } };
+  if (ofPod?.brief) return { ...ofPod, evidence, remedy: { ...ofPod.remedy, steps: [toOwnerLook(app)] } };
   const newRun = adviseNewRun(app);
   const next = crashErrors.get(failedPod?.id ?? '')?.lines.length
     ? 'The job’s pod is gone, but the report to share has the last error from its log.'
@@ -122,7 +122,7 @@ function explainOwner(app: Application): AppCause {
   return {
     brief: cure?.brief ?? (event ? 'its pods cannot be created' : null),
     evidence: [{ kind: 'error', label: event ? 'error' : 'status', text: cleanMessage(error) }],
-    remedy: { run: formatDescribeOwner(app), ...(cure?.remedy ?? unknown) },
+    remedy: { steps: [toOwnerLook(app)], ...(cure?.remedy ?? unknown) },
     ...shareRefusal(error, namespace),
   };
 }

@@ -1,21 +1,21 @@
+import { type AdviceStep, lookWithKubectl } from '../../advice/steps.ts';
 import { findProbeKill } from '../../apps/probe-kills.ts';
 import { mayExitAgain } from '../../apps/restart-loops.ts';
 import type { AppPod, FailingContainer } from '../../apps/types.ts';
 import { formatMemory } from '../../base/bytes.ts';
-import { kubectlLine } from '../../base/command-line.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
 import { findPodCure, newerCpuCure } from '../remedies/pod-cures.ts';
 import { type AppCause, findPodEvent, formatOwner, type PodCase, splitPodId, toCurePlace } from './app-facts.ts';
-import { formatDescribeCommand } from './start-causes.ts';
+import { toPodLook } from './start-causes.ts';
 
 // Explains a pod whose container has started, and has then exited or stayed unready.
 
 /** A process that a signal ends exits with 128 plus the signal's number. */
 const exitCodes = { notFound: 127, illegalInstruction: 132, killed: 137 } as const;
 
-function formatLogsCommand({ pod }: PodCase, { name: container }: FailingContainer, isPrevious: boolean): string {
+function toLogLook({ pod }: PodCase, { name: container }: FailingContainer, isPrevious: boolean): AdviceStep {
   const { namespace, name } = splitPodId(pod);
-  return kubectlLine('logs', ...(isPrevious ? ['--previous'] : []), '-n', namespace, name, '-c', container);
+  return lookWithKubectl('logs', ...(isPrevious ? ['--previous'] : []), '-n', namespace, name, '-c', container);
 }
 
 export function explainMemoryKill(podCase: PodCase): AppCause | null {
@@ -56,7 +56,7 @@ export function explainProbeKill(podCase: PodCase): AppCause | null {
     evidence: [{ label: 'probe', text: cleanMessage(kill.message) }],
     remedy: {
       next: `Check the probe’s port and path in ${formatOwner(app)}. If the application is only slow, ${slowStart}.`,
-      run: formatLogsCommand(podCase, failing, true),
+      steps: [toLogLook(podCase, failing, true)],
     },
   };
 }
@@ -68,7 +68,7 @@ export function explainUnfinishedInit(podCase: PodCase): AppCause | null {
   return {
     brief: `its init container ${failing.name} does not finish`,
     evidence: [],
-    remedy: { next: 'Check the pod’s log for what it waits for.', run: formatLogsCommand(podCase, failing, false) },
+    remedy: { next: 'Check the pod’s log for what it waits for.', steps: [toLogLook(podCase, failing, false)] },
   };
 }
 
@@ -85,7 +85,7 @@ export function explainUnready(podCase: PodCase): AppCause | null {
     evidence: event ? [{ label: 'probe', text: cleanMessage(event.message) }] : [],
     remedy: {
       next: `Check the pod’s log for what it waits for. If the application works, correct the probe’s port, path or timeout in ${formatOwner(app)}.`,
-      run: formatLogsCommand(podCase, failing, false),
+      steps: [toLogLook(podCase, failing, false)],
     },
   };
 }
@@ -104,31 +104,31 @@ export function explainCrash(podCase: PodCase): AppCause | null {
   if (!failing?.exit) return null;
   const { code, message } = failing.exit;
   const evidence = message === '' ? [] : [{ label: 'message', text: cleanMessage(message) }];
-  const run = formatLogsCommand(podCase, failing, pod.phase !== 'Failed');
+  const steps = [toLogLook(podCase, failing, pod.phase !== 'Failed')];
   const cure = findPodCure([message, ...listCrashErrors(podCase)].join('\n'), 'run', toCurePlace(podCase));
   // Such an error may itself come from a new image or an upgrade.
-  if (cure) return { brief: cure.brief ?? null, evidence, remedy: { ...cure.remedy, run, isCauseUnknown: true } };
+  if (cure) return { brief: cure.brief ?? null, evidence, remedy: { ...cure.remedy, steps, isCauseUnknown: true } };
   const cause = explainExitCode(podCase, code);
   if (cause) return { ...cause, evidence };
   const next = 'The application exits by itself, and the end of its log says why. A restart will not help.';
-  return { brief: null, evidence, remedy: { next, run, isCauseUnknown: true } };
+  return { brief: null, evidence, remedy: { next, steps, isCauseUnknown: true } };
 }
 
 function explainExitCode(podCase: PodCase, code: number): Omit<AppCause, 'evidence'> | null {
   const owner = formatOwner(podCase.app);
-  const run = formatDescribeCommand(podCase);
+  const steps = [toPodLook(podCase)];
   if (code === exitCodes.illegalInstruction)
     return { brief: 'the CPU lacks an instruction', remedy: { next: newerCpuCure } };
   if (code === exitCodes.notFound)
     return {
       brief: 'its command is not found',
-      remedy: { next: `Correct the command in ${owner}, or use an image that has it.`, run },
+      remedy: { next: `Correct the command in ${owner}, or use an image that has it.`, steps },
     };
   if (code === exitCodes.killed) {
     const next = `Check the memory limit and the liveness probe in ${owner}: one of them usually kills the container.`;
-    return { brief: null, remedy: { next, run, isCauseUnknown: true } };
+    return { brief: null, remedy: { next, steps, isCauseUnknown: true } };
   }
   if (code !== 0) return null;
   const next = `The program exits without an error. Give ${owner} a command that keeps running, or check its liveness probe.`;
-  return { brief: null, remedy: { next, run, isCauseUnknown: true } };
+  return { brief: null, remedy: { next, steps, isCauseUnknown: true } };
 }

@@ -1,5 +1,5 @@
+import { lookWithKubectl } from '../../advice/steps.ts';
 import type { Application, AppPod, AppRecord, VolumeClaim } from '../../apps/types.ts';
-import { kubectlLine } from '../../base/command-line.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { parseWorkloadKey } from '../../kubernetes/workload.ts';
 import type { DoctorFinding, FindingDraft, FindingEvidenceItem, PodVolume } from '../finding.ts';
@@ -25,7 +25,7 @@ export function describePodVolume(
   mountPoints: readonly string[],
   usage: string,
   readAt?: number,
-): Pick<FindingDraft, 'text' | 'next' | 'run' | 'podVolume'> {
+): Pick<FindingDraft, 'text' | 'next' | 'steps' | 'podVolume'> {
   const [, podUid, plugin, name] = mountPoints.map((path) => volumePathPattern.exec(path)).find(Boolean) ?? [];
   const text = withDetails('a pod’s volume is full', usage);
   const next = 'Enlarge the volume’s claim, or delete data that is not needed.';
@@ -34,7 +34,7 @@ export function describePodVolume(
   return {
     text,
     next,
-    ...(!isEmptyDir && { run: kubectlLine('get', 'pv', name) }),
+    ...(!isEmptyDir && { steps: [lookWithKubectl('get', 'pv', name)] }),
     podVolume: { podUid, name, isEmptyDir, usage, ...(readAt && { readAt }) },
   };
 }

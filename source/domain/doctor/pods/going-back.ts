@@ -1,8 +1,8 @@
+import type { AdviceStep } from '../../advice/steps.ts';
 import type { RelatedObject, Revision, WorkloadManager } from '../../apps/history.ts';
 import { watchedOwnerKinds } from '../../apps/recorder.ts';
 import { describeDifferences, describeImages, shortenImage } from '../../apps/template-differences.ts';
 import type { Application } from '../../apps/types.ts';
-import { kubectlLine } from '../../base/command-line.ts';
 import { capitalize } from '../../base/count-text.ts';
 import { isOfKind, parseWorkloadKey } from '../../kubernetes/workload.ts';
 import type { Remedy } from '../finding.ts';
@@ -16,13 +16,8 @@ interface Change {
   readonly brief: string;
   /** Continues a sentence, e.g. "go back to revision 3". It is absent if that would not help. */
   readonly undo?: string;
-  readonly run?: string;
+  readonly steps?: readonly AdviceStep[];
   readonly editsWorkload?: true;
-}
-
-function formatTarget({ key }: Application): readonly string[] {
-  const { kind, namespace, name } = parseWorkloadKey(key);
-  return ['-n', namespace, `${kind.toLowerCase()}/${name}`];
 }
 
 function describeRevision(app: Application, { number, differences }: Revision, cause: AppCause): Change {
@@ -36,7 +31,7 @@ function describeRevision(app: Application, { number, differences }: Revision, c
   return {
     ...change,
     undo: `go back to revision ${number} of ${formatOwner(app)}`,
-    run: kubectlLine('rollout', 'undo', ...formatTarget(app), `--to-revision=${number}`),
+    steps: [{ action: 'undo rollout', workload: parseWorkloadKey(app.key), revision: number }],
     editsWorkload: true,
   };
 }
@@ -55,12 +50,17 @@ function describeImage(app: Application, { from, to }: NonNullable<AppChanges['i
         text: describeImages(from.image, to.image),
         undo: `go back to ${shortenImage(from.image, to.image)} in ${formatOwner(app)}`,
       };
-  const run = kubectlLine('set', 'image', ...formatTarget(app), `${from.container}=${image}`);
+  const step: AdviceStep = {
+    action: 'set image',
+    workload: parseWorkloadKey(app.key),
+    container: from.container,
+    image,
+  };
   return {
     ...words,
     brief: 'its new image fails',
     editsWorkload: true,
-    ...(isOfKind(app.key, ...watchedOwnerKinds) && { run }),
+    ...(isOfKind(app.key, ...watchedOwnerKinds) && { steps: [step] }),
   };
 }
 
@@ -73,7 +73,7 @@ function describeObject({ key }: Application, { kind, name, createdAt, changedAt
     text: `${object} ${isNew ? 'created' : 'edited'}`,
     brief: `it fails since a ${kind} changed`,
     undo: isNew ? undoNew : `undo the edit of ${object}`,
-    run: kubectlLine('edit', kind.toLowerCase(), '-n', parseWorkloadKey(key).namespace, name),
+    steps: [{ action: 'edit', object: { kind, namespace: parseWorkloadKey(key).namespace, name } }],
   };
 }
 
@@ -92,13 +92,13 @@ function adviseUndoing(changes: readonly Change[], cause: AppCause, manager: Wor
   const undo = changes.flatMap((change) => change.undo ?? []).join(', and ');
   if (undo === '') return cause.remedy;
   const { next, isCauseUnknown } = cause.remedy;
-  const run = changes.flatMap((change) => change.run ?? []).join('\n');
+  const steps = changes.flatMap((change) => change.steps ?? []);
   const lasting = manager && changes.some(({ editsWorkload }) => editsWorkload) ? ` ${adviseManager(manager)}` : '';
   const goBack = `${capitalize(undo)}.${lasting}`;
   let advice = `${next} Or ${undo}.${lasting}`;
   if (cause.brief === null) advice = goBack;
   else if (isCauseUnknown) advice = `${goBack} To keep the change: ${next}`;
-  return { next: advice, ...(run && { run }) };
+  return { next: advice, ...(steps.length > 0 && { steps }) };
 }
 
 /** Adds what has changed since the application worked. If nothing else is known, that change is the cause. */

@@ -1,5 +1,5 @@
+import { type AdviceStep, lookWithKubectl } from '../../advice/steps.ts';
 import { findSchedulerVerdict } from '../../apps/stated-errors.ts';
-import { kubectlLine } from '../../base/command-line.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import type { FindingEvidenceItem, Remedy } from '../finding.ts';
 import { admitNoCure, admitNoPullCure } from '../remedies/error-cures.ts';
@@ -18,9 +18,9 @@ import {
 
 // Explains a pod whose containers have not started.
 
-export function formatDescribeCommand({ pod }: Pick<PodCase, 'pod'>): string {
+export function toPodLook({ pod }: Pick<PodCase, 'pod'>): AdviceStep {
   const { namespace, name } = splitPodId(pod);
-  return kubectlLine('describe', 'pod', '-n', namespace, name);
+  return lookWithKubectl('describe', 'pod', '-n', namespace, name);
 }
 
 const toClaimEvidence = ({ pod }: PodCase): readonly FindingEvidenceItem[] =>
@@ -38,7 +38,7 @@ const shareStartError = (reason: string, error: string): SharedFault => ({
 /** Looks the error up in the table of cures. */
 function explainError(podCase: PodCase, error: string, stage: PodStage, brief: string, unknown: Remedy) {
   const cure = findPodCure(error, stage, toCurePlace(podCase));
-  return { brief: cure?.brief ?? brief, remedy: { run: formatDescribeCommand(podCase), ...(cure?.remedy ?? unknown) } };
+  return { brief: cure?.brief ?? brief, remedy: { steps: [toPodLook(podCase)], ...(cure?.remedy ?? unknown) } };
 }
 
 /** An image without a host is on Docker Hub. */
@@ -85,7 +85,7 @@ export function explainMissingObject(podCase: PodCase): AppCause | null {
       evidence: [{ kind: 'object', label: 'missing', text: `${kind} ${namespace}/${name}` }],
       remedy: {
         next: `Create the missing ${kind}, or correct its name in ${formatOwner(app)}. If an operator creates it, check that operator.`,
-        run: kubectlLine('get', resource, '-n', namespace),
+        steps: [lookWithKubectl('get', resource, '-n', namespace)],
       },
     };
   }
@@ -96,7 +96,7 @@ export function explainMissingObject(podCase: PodCase): AppCause | null {
     evidence: [{ kind: 'object', label: 'missing', text: `the key ${key} in ${kind} ${namespace}/${holder}` }],
     remedy: {
       next: `Add the missing key to the ${kind}, or correct its name in ${formatOwner(app)}.`,
-      run: kubectlLine('describe', kind.toLowerCase(), '-n', namespace, holder),
+      steps: [lookWithKubectl('describe', kind.toLowerCase(), '-n', namespace, holder)],
     },
   };
 }

@@ -1,5 +1,5 @@
+import { lookWithKubectl } from '../../advice/steps.ts';
 import { isWaitingBecauseOf, type NodePressure } from '../../apps/pressure.ts';
-import { kubectlLine } from '../../base/command-line.ts';
 import { withDetails } from '../../base/sentence.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import { type Findings, getEarliestTime, type Remedy } from '../finding.ts';
@@ -142,11 +142,11 @@ function getRemedy(pod: StuckPod, count: number): Remedy {
   const { state, id, pressure } = pod;
   const [namespace = '', name = ''] = id.split('/');
   const cure = pressure ? getPressureCure(pressure) : findCure(pod, 'the workload');
-  const command =
+  const look =
     state === 'crashing'
-      ? kubectlLine('logs', '--previous', '--all-containers', '-n', namespace, name)
-      : kubectlLine('describe', 'pod', '-n', namespace, name);
-  return { ...(cure ?? getGeneralAdvice(pod, count)), ...(/^[a-z\d][a-z\d./-]+$/.test(id) && { run: command }) };
+      ? lookWithKubectl('logs', '--previous', '--all-containers', '-n', namespace, name)
+      : lookWithKubectl('describe', 'pod', '-n', namespace, name);
+  return { ...(cure ?? getGeneralAdvice(pod, count)), ...(/^[a-z\d][a-z\d./-]+$/.test(id) && { steps: [look] }) };
 }
 
 function buildPodGroupFindings(group: readonly StuckPod[], key: string): Findings {

@@ -1,5 +1,5 @@
+import type { AdviceStep } from '../../advice/steps.ts';
 import type { VolumeClaim } from '../../apps/types.ts';
-import { kubectlLine } from '../../base/command-line.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
 import type { Remedy } from '../finding.ts';
 import { findJobCause, registryCauses } from '../jobs/job-causes.ts';
@@ -29,7 +29,7 @@ interface PodCureRule {
   readonly brief?: string;
   /** Advice that names the owner keeps an application apart from others with the same error. */
   readonly next: string | ((place: CurePlace) => string);
-  readonly run?: (place: CurePlace) => string | undefined;
+  readonly step?: (place: CurePlace) => AdviceStep | undefined;
 }
 
 export const outOfMemoryCure =
@@ -50,10 +50,8 @@ function adviseSpace({ claimNames, claim, node }: CurePlace): string {
 }
 
 /** Only a valid name may appear in a command that the user copies. */
-const formatPrivilegeCommand = ({ namespace }: CurePlace): string | undefined =>
-  /^[a-z\d-]+$/.test(namespace)
-    ? kubectlLine('label', 'namespace', namespace, 'pod-security.kubernetes.io/enforce=privileged', '--overwrite')
-    : undefined;
+const toPrivilegeStep = ({ namespace }: CurePlace): AdviceStep | undefined =>
+  /^[a-z\d-]+$/.test(namespace) ? { action: 'allow pods', namespace, level: 'privileged' } : undefined;
 
 export const podSecurityPattern = /violates PodSecurity/;
 const failedWebhookPattern = /failed calling webhook \\?"([^"\\]+)/;
@@ -112,7 +110,7 @@ const rules: readonly PodCureRule[] = [
     stage: 'start',
     brief: 'Pod Security refuses its pods',
     next: 'If the pods need the rights that Pod Security denies, allow them in the namespace.',
-    run: formatPrivilegeCommand,
+    step: toPrivilegeStep,
   },
   {
     error: failedWebhookPattern,
@@ -327,6 +325,6 @@ export function findPodCure(error: string, stage?: PodStage, known?: Partial<Cur
   if (!rule) return stage === 'pull' ? findRegistryCure(error) : null;
   const place = { ...unknownPlace, ...known };
   const next = typeof rule.next === 'string' ? rule.next : rule.next(place);
-  const run = rule.run?.(place);
-  return { brief: rule.brief, remedy: { next, ...(run && { run }) } };
+  const step = rule.step?.(place);
+  return { brief: rule.brief, remedy: { next, ...(step && { steps: [step] }) } };
 }

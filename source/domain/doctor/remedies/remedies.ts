@@ -1,13 +1,14 @@
 import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { toStepNode } from '../../cluster/nodes/node.ts';
 import { compareVersions } from '../../talos/versions.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import {
   type DoctorFinding,
   type FindingPass,
   findQuote,
-  formatRemedyClause,
   getMainNode,
   type Remedy,
+  toClause,
   withRemedy,
 } from '../finding.ts';
 import { withDamagedImages } from '../machine/damaged-images.ts';
@@ -19,6 +20,7 @@ interface KnownError {
   /** The first Talos release that has the bug, and the first that does not. */
   readonly releases?: readonly [from: string, fixed: string];
   readonly remedy: Remedy;
+  readonly isCuredByUpgrade?: true;
 }
 
 /** The first matching row applies. A version alone never makes a finding. */
@@ -29,8 +31,8 @@ const knownErrors: readonly KnownError[] = [
     releases: ['v1.13.2', 'v1.13.3'],
     remedy: {
       next: 'Upgrade Talos to v1.13.3 or later: v1.13.2 writes scheduler settings that Kubernetes before 1.36 rejects.',
-      fix: { action: 'upgrade' },
     },
+    isCuredByUpgrade: true,
   },
   // Talos commit 570fe34f0. The name is in the machine config, so an upgrade alone does not change it.
   {
@@ -65,8 +67,12 @@ function findKnownRemedy(finding: DoctorFinding, { node }: DiagnosedNode): Remed
   const version = getLastValue(node.facts.version)?.talosVersion ?? null;
   const isAffected = ([from, fixed]: readonly [string, string]): boolean =>
     version !== null && compareVersions(version, from) >= 0 && compareVersions(version, fixed) < 0;
-  return knownErrors.find(({ pattern, releases }) => findQuote(finding, pattern) && (!releases || isAffected(releases)))
-    ?.remedy;
+  const known = knownErrors.find(
+    ({ pattern, releases }) => findQuote(finding, pattern) && (!releases || isAffected(releases)),
+  );
+  return known?.isCuredByUpgrade
+    ? { ...known.remedy, steps: [{ action: 'upgrade', node: toStepNode(node) }] }
+    : known?.remedy;
 }
 
 /** A crashed service's event quotes its error, so its cure needs none of the doctor's readings. */
@@ -90,8 +96,10 @@ export const withSpecificRemedies: FindingPass = (findings, nodes) => {
     // If it is not mounted, Talos has already tried what it can.
     const isMounted = getLastList(diagnosed.getDetail('mounts')).some(({ place }) => place === '/var');
     const restart =
-      wipe.fix && isMounted && 'Power-cycle the machine first, so that Talos can try a repair. If the damage stays,';
-    const next = [restart, restart ? `${formatRemedyClause(wipe)}.` : wipe.next, known?.next].filter(Boolean).join(' ');
+      wipe.steps?.some(({ action }) => action === 'wipe') &&
+      isMounted &&
+      'Power-cycle the machine first, so that Talos can try a repair. If the damage stays,';
+    const next = [restart, restart ? `${toClause(wipe.next)}.` : wipe.next, known?.next].filter(Boolean).join(' ');
     return { ...withRemedy(finding, { ...wipe, next }), isPerNode: true };
   });
 };

@@ -1,8 +1,6 @@
-import { talosTuiLine } from '../../base/command-line.ts';
-import { keyLabel } from '../../base/custom-keys.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { hasEtcdPartition } from '../../cluster/etcd/etcd.ts';
-import { getNodeRole } from '../../cluster/nodes/node.ts';
+import { getNodeRole, toStepNode } from '../../cluster/nodes/node.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { DoctorFinding, Remedy } from '../finding.ts';
 import { createDiskResolver } from '../kernel/kernel-devices.ts';
@@ -27,7 +25,7 @@ function findEtcdReasonToWait({ etcd, member, getDetail }: DiagnosedNode): Remed
     isListed && voters > 1
       ? 'Do not wipe EPHEMERAL yet: etcd needs this member for its quorum. First get a majority of healthy members without it.'
       : `Do not wipe EPHEMERAL yet: ${risk}. First get a snapshot, and back up its local volumes. ${isApart ? 'Then reset only EPHEMERAL, not gracefully.' : 'Then restore the snapshot, which wipes EPHEMERAL.'}`;
-  return { next, ...(isHealthyVoter && { run: talosTuiLine('etcd', 'snapshot', 'etcd.db') }) };
+  return { next, ...(isHealthyVoter && { steps: [{ action: 'snapshot', file: 'etcd.db' }] }) };
 }
 
 /** Offers the reset plan for EPHEMERAL alone, unless the wipe would not last or could cost the cluster. */
@@ -47,10 +45,8 @@ export function getWipeRemedy(diagnosed: DiagnosedNode, findings: readonly Docto
     ? getLastList(node.facts.services).some(({ id, state }) => id === 'kubelet' && state === 'Running')
     : member?.health === 'healthy';
   const losesEtcd = !isWorker && (isGraceful || !hasEtcdPartition(getLastList(getDetail('volumes'))));
-  const sentences = [
-    `Wipe the node’s EPHEMERAL partition. That deletes the images, logs and local volumes on it${losesEtcd ? ', and its copy of etcd' : ''}; the machine config stays.`,
-    losesEtcd && !isGraceful && 'Then remove its old etcd member, so that it can join again.',
-    `To see the plan, press ${keyLabel('fix', 'f')} on this problem in talos-tui.`,
-  ];
-  return { next: sentences.filter(Boolean).join(' '), fix: { action: 'wipe', isGraceful } };
+  return {
+    next: `Wipe the node’s EPHEMERAL partition. That deletes the images, logs and local volumes on it${losesEtcd ? ', and its copy of etcd' : ''}; the machine config stays.`,
+    steps: [{ action: 'wipe', node: toStepNode(node), partition: 'EPHEMERAL', isGraceful }],
+  };
 }

@@ -1,4 +1,7 @@
+import { describeHeldStep, needsLease } from '../../advice/actions.ts';
+import type { AdviceStep } from '../../advice/steps.ts';
 import type { AppPod, AppRecord } from '../../apps/types.ts';
+import { capitalize } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { type FindingName, findingRulesByName, hasTrait } from '../../cluster/status/finding-kinds.ts';
 import type { FindingGroup } from '../../doctor/causes/finding-groups.ts';
@@ -65,15 +68,24 @@ const listKeptDown = (state: RunState): readonly string[] =>
     nodeState.starts > 0 && isDownAfterTask(task) ? node.address : [],
   );
 
-function toStopCause({ cause, each, nodes, addresses }: FindingGroup, state: RunState): StopCause {
-  const { name, text, next, run, fix } = cause;
+function toStopCause(
+  { cause, each, nodes, addresses }: FindingGroup,
+  state: RunState,
+  showSteps: DiagnosedRun['showSteps'],
+): StopCause {
+  const { name, text, next, steps = [] } = cause;
+  const shown = showSteps(steps);
+  const cure = [next];
+  if (shown.blocker !== null) cure.push(`${capitalize(describeHeldStep(shown.blocker))}.`);
+  else if (steps.some(needsLease)) cure.push('End this run before you change a node.');
   // A silent machine has no error to quote, only hints.
   const isSilent = cause.isSilence || name === 'not-responding';
   // The most telling evidence comes first. Unlike the group's, a finding's own has no guesses among it.
   const quote = isSilent ? undefined : each[0]?.evidence?.find((one) => !text.includes(one.text));
   const isElsewhere = name === 'api-down' ? isApiLost(state, cause.concerns ?? []) : hasUnchangedNode(state, addresses);
   // A rollback changes neither the node's data nor etcd's list of members.
-  const outlastsRollback = fix?.action === 'wipe' || [removedMemberKey, learnerKey].includes(cause.key);
+  const outlastsRollback =
+    steps.some(({ action }) => action === 'wipe') || [removedMemberKey, learnerKey].includes(cause.key);
   return {
     key: cause.key,
     kind: name,
@@ -81,8 +93,8 @@ function toStopCause({ cause, each, nodes, addresses }: FindingGroup, state: Run
     text: hideSecrets(text),
     ...(quote && { error: hideSecrets(`${quote.label}: ${quote.text}`) }),
     ...(cause.kindDetails && { kindDetails: hideSecrets(cause.kindDetails) }),
-    cure: next,
-    commands: run?.split('\n') ?? [],
+    cure: cure.join(' '),
+    commands: [...shown.commands],
     isUnrelated: isElsewhere || unrelatedKinds.includes(name) || outlastsRollback || cause.isShutdown === true,
   };
 }
@@ -95,6 +107,7 @@ const isNew = ({ disturbances }: RunState, { cause, nodes }: FindingGroup, begun
   (cause.since ?? begunAt) >= begunAt - clockErrorMs || disturbances.some(({ node }) => node && nodes.includes(node));
 
 interface DiagnosedRun {
+  showSteps(steps: readonly AdviceStep[]): { readonly commands: readonly string[]; readonly blocker: string | null };
   /** The doctor's problems, the most basic first. */
   readonly groups: readonly FindingGroup[];
   /** Their names. */
@@ -111,7 +124,10 @@ const listRefusals = (group: FindingGroup): readonly FindingGroup[] =>
     .filter(({ finding }) => refusalKinds.includes(finding.name))
     .map(({ finding, nodes, addresses }) => ({ ...group, cause: finding, each: [finding], nodes, addresses }));
 
-export function findRootCause(state: RunState, { groups, controlPlanes, begunAt }: DiagnosedRun): StopCause | null {
+export function findRootCause(
+  state: RunState,
+  { groups, controlPlanes, begunAt, showSteps }: DiagnosedRun,
+): StopCause | null {
   const { node, nodeState } = getCurrentStep(state) ?? {};
   // Without its only control plane a cluster cannot be reached, but the run knows where that went.
   const isOnlyWayIn =
@@ -130,7 +146,7 @@ export function findRootCause(state: RunState, { groups, controlPlanes, begunAt 
   });
   if (!found) return null;
   const isAboutEndpoint = found.cause.name === 'access' && found.cause.isSilence && controlPlanes.length === 1;
-  return toStopCause(isAboutEndpoint ? { ...found, nodes: controlPlanes } : found, state);
+  return toStopCause(isAboutEndpoint ? { ...found, nodes: controlPlanes } : found, state, showSteps);
 }
 
 /**

@@ -36,7 +36,7 @@ function checkExpiry(input: PlanInput, draft: PlanDraft): readonly Finding[] {
     return makeFinding(
       isTooSoon || diagnosis.severity === 'bad' ? 'blocked' : 'warning',
       reason,
-      formatRemedyClause(diagnosis),
+      formatRemedyClause(diagnosis, input.advise),
       { topics: diagnosis.key },
     );
   });

@@ -18,7 +18,7 @@ export const etcdCheck: UpgradeRule = (input, draft) => {
   const total = input.etcd.members?.length ?? 0;
   return {
     passed: `etcd ${total}/${total} started, healthy and in sync; no alarms or learners`,
-    ...checkEtcdMembers(input.etcd, listTargetsGoingDown(input, draft), upgradePolicy),
+    ...checkEtcdMembers(input, listTargetsGoingDown(input, draft), upgradePolicy),
   };
 };
 

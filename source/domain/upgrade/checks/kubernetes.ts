@@ -57,7 +57,9 @@ function warnUnknownNodeObjects(nodes: readonly NodePlan[], input: PlanInput): r
     [...former.values()]
       .filter(({ node }) => node === address)
       .map((found) =>
-        makeWarning(`former-node/${found.key}`, `${name} ${found.text}`, formatRemedyClause(found), { address }),
+        makeWarning(`former-node/${found.key}`, `${name} ${found.text}`, formatRemedyClause(found, input.advise), {
+          address,
+        }),
       ),
   );
   const unknownNodes = listed.filter(({ name }) => !known.has(name) && !former.has(name));

@@ -5,6 +5,7 @@ import { withCurrentAddresses } from '../../../domain/run/plan-run.ts';
 import { findRootCause } from '../../../domain/run/stop/root-cause.ts';
 import type { RunState } from '../../../domain/run/types.ts';
 import { listStoppingDifferences } from '../../../domain/run/undo/move-back.ts';
+import { selectShownAdvice } from '../../advice.ts';
 import type { ClusterState } from '../../cluster.ts';
 import { selectDiagnosis } from '../../doctor/select-diagnosis.ts';
 import { selectFindings } from '../../findings.ts';
@@ -50,7 +51,12 @@ export function createDiagnosisHandlers(
       .filter((one) => getNodeRole(one) === 'controlplane')
       .map(nodeName);
     const hasUnreadNode = groups.some(({ cause }) => cause.name === 'unknown');
-    const cause = findRootCause(run, { groups, controlPlanes, begunAt });
+    const cause = findRootCause(run, {
+      groups,
+      controlPlanes,
+      begunAt,
+      showSteps: (steps) => selectShownAdvice(cluster.getState(), steps),
+    });
     return { found: { cause, crash, starting: unsettled }, hasUnreadNode };
   }
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { toStepNode } from '../../../../source/domain/cluster/nodes/node.ts';
 import {
   groupByRootCause,
   markUnseenStarts,
@@ -8,6 +9,7 @@ import type { DiagnosedNode } from '../../../../source/domain/doctor/diagnosed-n
 import { withoutUntimelyBootstrap } from '../../../../source/domain/doctor/etcd/etcd-member.ts';
 import type { DoctorFinding } from '../../../../source/domain/doctor/finding.ts';
 import { completeFinding } from '../../../../source/domain/doctor/finding.ts';
+import { commandsOf } from '../../../helpers/advice.ts';
 import { ago, talos } from '../../../helpers/doctor-findings.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 
@@ -51,11 +53,15 @@ it('keeps a cause, without its time, if the log has lost its start', () => {
 
 it.each([
   ['image:etcd', undefined, ['dns > image-pull > bootstrap']],
-  ['image:kubelet', 'talosctl bootstrap', ['bootstrap', 'dns > image-pull']],
+  ['image:kubelet', expect.stringContaining('talos-tui fix bootstrap'), ['bootstrap', 'dns > image-pull']],
 ])('if %s cannot be pulled, the command for a waiting etcd is %s', (key, run, groups) => {
-  const waiting = found('bootstrap', 10, { node: null, concerns: [node.address], run: 'talosctl bootstrap' });
+  const waiting = found('bootstrap', 10, {
+    node: null,
+    concerns: [node.address],
+    steps: [{ action: 'bootstrap', node: toStepNode(node) }],
+  });
   const findings = withoutUntimelyBootstrap([waiting, found('dns', 10), found('image-pull', 10, { key })]);
-  expect([findings[0]?.run, group(findings)]).toEqual([run, groups]);
+  expect([commandsOf(findings[0]), group(findings)]).toEqual([run, groups]);
 });
 
 describe('the age of a cause', () => {

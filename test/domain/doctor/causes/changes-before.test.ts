@@ -49,15 +49,17 @@ it('detects an external change a minute after one made by talos-tui', () => {
 });
 
 it.each([
-  ['going back to the previous version', 'v1.13.1', 'talos-tui upgrade --to v1.13.1'],
-  ['a rollback if the previous version is unknown', undefined, '-n 192.168.1.101 rollback'],
-  ['a rollback if only the image has changed', 'v1.13.4', '-n 192.168.1.101 rollback'],
-])('after an upgrade of Talos, advises %s', (_, fromVersion, command) => {
+  ['going back to the previous version', 'v1.13.1', { action: 'upgrade', to: 'v1.13.1' }],
+  [
+    'a rollback if the previous version is unknown',
+    undefined,
+    { action: 'rollback', node: { address: addresses.ryzen } },
+  ],
+  ['a rollback if only the image has changed', 'v1.13.4', { action: 'rollback', node: { address: addresses.ryzen } }],
+])('after an upgrade of Talos, advises %s', (_, fromVersion, undoStep) => {
   const more = { ...succeeded, fromVersion };
   const upgrade = pastChange(ago(5), addresses.ryzen, 'upgrade --image a/installer:v1.13.4', more);
-  expect(before([upgrade])).toMatchObject([
-    { what: 'Talos to v1.13.4', undoCommand: expect.stringContaining(command) },
-  ]);
+  expect(before([upgrade])).toMatchObject([{ what: 'Talos to v1.13.4', undoStep }]);
 });
 
 it('summarizes a new machine config', () => {

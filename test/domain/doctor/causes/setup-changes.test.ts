@@ -9,6 +9,7 @@ import { blameMissingExtensions } from '../../../../source/domain/doctor/causes/
 import { withUpgradeBlame } from '../../../../source/domain/doctor/causes/upgrades.ts';
 import type { DiagnosedNode } from '../../../../source/domain/doctor/diagnosed-node.ts';
 import { completeFinding, type Remedy } from '../../../../source/domain/doctor/finding.ts';
+import { commandsOf, printedAs } from '../../../helpers/advice.ts';
 import { crashingPod, minute, troubledApp, upgradeNode, withExtensions } from '../../../helpers/upgrades.ts';
 
 const iscsiError = 'nsenter: failed to execute iscsiadm: No such file or directory';
@@ -31,14 +32,14 @@ describe('a missing extension', () => {
         label: 'changed',
         text: expect.stringContaining('without the extensions iscsi-tools'),
       },
-      remedy: { next: expect.stringMatching(/^Restore/), run: restore },
+      remedy: { next: expect.stringMatching(/^Restore/), steps: printedAs(restore) },
     });
   });
 
   it('is suspected of a failure with no other cause, only if that began at about the same time', () => {
     expect(blame(intel, 'exit 1', unknown)?.remedy).toEqual({
       next: expect.stringMatching(/^If the application worked before/),
-      run: restore,
+      steps: printedAs(restore),
     });
     expect(blame(intel, 'exit 1', unknown, 20)).toBeNull();
     expect(blame(intel, 'exit 1', unknown, -40)).toBeNull();
@@ -46,20 +47,20 @@ describe('a missing extension', () => {
   });
 
   it('is known from the other nodes if nobody saw it go, and only if they all have it', () => {
-    expect(blame(bare, iscsiError, unknown)?.remedy.run).toBe('talos-tui extensions add iscsi-tools -n intel');
+    expect(commandsOf(blame(bare, iscsiError, unknown)?.remedy)).toBe('talos-tui extensions add iscsi-tools -n intel');
     expect(blame(bare, 'exit 1', unknown)).toBeNull();
     expect(blame(bare, iscsiError, unknown, 2, [...peers, withExtensions(upgradeNode('ryzen'))])).toBeNull();
   });
 
   it('is suspected up to half an hour after the drain that began the failure', () => {
-    expect(blame(intel, 'exit 1', unknown, -20)?.remedy.run).toBe(restore);
+    expect(commandsOf(blame(intel, 'exit 1', unknown, -20)?.remedy)).toBe(restore);
   });
 
   it('is not suspected if the node has only got more, or only a new address', () => {
     const gain = { ...loss, lost: [], gained: ['zfs'] };
     const address = { part: 'address', at: minute(0), from: '192.0.2.7', to: '192.0.2.77' } as const;
     expect(blame({ ...bare, setupChanges: [gain] }, 'exit 1', unknown)).toBeNull();
-    expect(blame({ ...bare, setupChanges: [address, loss] }, 'exit 1', unknown)?.remedy.run).toBe(restore);
+    expect(commandsOf(blame({ ...bare, setupChanges: [address, loss] }, 'exit 1', unknown)?.remedy)).toBe(restore);
   });
 
   it('is named by the first telling word of its name, in any line', () => {
@@ -102,7 +103,7 @@ describe('a missing extension', () => {
     ['iscsiadm: cannot connect to iscsid', unknown, 'iscsi-tools'],
   ])('is blamed for "%s"', (error, remedy, name) => {
     const others = [withExtensions(upgradeNode('ryzen'), 'nvme-cli', 'nvidia-container-toolkit-lts', 'iscsi-tools')];
-    expect(blame(bare, error, remedy, 2, others)?.remedy.run).toBe(`talos-tui extensions add ${name} -n intel`);
+    expect(commandsOf(blame(bare, error, remedy, 2, others)?.remedy)).toBe(`talos-tui extensions add ${name} -n intel`);
   });
 
   it('replaces the advice to go back to the old version, which would lack it too', () => {
@@ -110,7 +111,8 @@ describe('a missing extension', () => {
       blame: { node: 'intel', change: intel.versionChange as VersionChange, isProven: true },
     });
     const finding = completeFinding({ name: 'pods', text: '', since: minute(1), ...unknown }, null);
-    const run = (host: NodeRecord) => withUpgradeBlame(finding, [app], { nodes: [...peers, host], now: minute(5) }).run;
+    const run = (host: NodeRecord) =>
+      commandsOf(withUpgradeBlame(finding, [app], { nodes: [...peers, host], now: minute(5) }));
     expect([run(intel), run(bare)]).toEqual([restore, 'talos-tui upgrade --to v1.13.3']);
   });
 });
@@ -131,14 +133,14 @@ describe('the row of what changed on a node', () => {
   it('offers the way back if nothing else explains the problem', () => {
     expect(explain([kubelet], unknown)).toMatchObject({
       evidence: [{ label: 'changed', text: expect.stringContaining('kubelet v1.34.1 → v1.35.0') }],
-      run: expect.stringContaining('--to v1.34.1'),
+      steps: printedAs(expect.stringContaining('--to 1.34.1')),
     });
     expect(explain([address], unknown).next).toMatch(/give it 192\.0\.2\.7 again/);
   });
 
   it('undoes a change of the extensions in either direction', () => {
-    expect(explain([loss], unknown).run).toBe(restore);
-    expect(explain([{ ...loss, lost: [], gained: ['zfs'] }], unknown).run).toBe(
+    expect(commandsOf(explain([loss], unknown))).toBe(restore);
+    expect(commandsOf(explain([{ ...loss, lost: [], gained: ['zfs'] }], unknown))).toBe(
       'talos-tui extensions remove zfs -n intel',
     );
   });

@@ -1,3 +1,4 @@
+import { commandsOf } from '../../../helpers/advice.ts';
 import { describe, expect, it } from 'vitest';
 import type { DoctorFinding } from '../../../../source/domain/doctor/finding.ts';
 import {
@@ -116,7 +117,7 @@ describe('a webhook or an aggregated API', () => {
     [`${hook} the API server gets no response from policy/guard`, webhook({}, [failedWith('EOF')]), undefined],
     [`${aggregated} its Service policy/guard does not exist`, api({ state: 'missing' }), 'apiservice/v1.metrics.io'],
   ])('is reported as "%s"', (text, target, left) => {
-    expect(findingsOf(target).map((one) => [one.text, one.run])).toEqual([[text, left && `kubectl delete ${left}`]]);
+    expect(findingsOf(target).map((one) => [one.text, commandsOf(one)])).toEqual([[text, left && `kubectl get ${left} -o yaml`]]);
   });
 
   it('gets two minutes after its endpoints have changed', () => {

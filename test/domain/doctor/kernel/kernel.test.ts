@@ -4,6 +4,7 @@ import type { ReadingValues } from '../../../../source/domain/base/freshness.ts'
 import type { Disk } from '../../../../source/domain/cluster/nodes/disks.ts';
 import { selectDiagnosis } from '../../../../source/state/doctor/select-diagnosis.ts';
 import { parseLogLines } from '../../../../source/talosctl/readings/doctor.ts';
+import { actionsOf } from '../../../helpers/advice.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
 import { addresses, doctorInput } from '../../../helpers/doctor.ts';
 import { homelabNode, readAt } from '../../../helpers/nodes.ts';
@@ -285,12 +286,12 @@ describe('a lost device', () => {
   ])('a disk is gone, and gets no reboot, if %s', (_, text, listed) => {
     const [first] = findingsIn([line('alert', days, text)], { disks: listed, mounts, volumes });
     expect(first?.cause).toMatchObject({ text: 'disk vdc is gone: it held u-data', severity: 'bad' });
-    expect(first?.cause.fix).toBeUndefined();
+    expect(actionsOf(first?.cause)).toEqual([]);
   });
 
   it('a disk that is back gets a reboot', () => {
     const [first] = findingsIn([line('alert', 9, removal)], { disks: [...disks, disk('vdc')], mounts, volumes });
-    expect(first?.cause.fix).toEqual({ action: 'reboot' });
+    expect(actionsOf(first?.cause)).toEqual(['reboot']);
   });
 
   it('a file system that has shut down is a problem until it is unmounted', () => {

@@ -5,6 +5,7 @@ import type { PodWarning } from '../../../../source/domain/tabs/pods.ts';
 import { selectDiagnosis, selectLogsToRead } from '../../../../source/state/doctor/select-diagnosis.ts';
 import { emptyTabsState, getPartKey, withPartResult } from '../../../../source/state/tabs/tab-store.ts';
 import { parseContainerRows } from '../../../../source/talosctl/parsers.ts';
+import { actionsOf } from '../../../helpers/advice.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../../helpers/doctor.ts';
 import { homelabNode, ok, readAt } from '../../../helpers/nodes.ts';
@@ -101,7 +102,7 @@ describe('a static pod', () => {
     const { first } = examine(withPod(), { [log]: ['Error: bad profile'] });
     expect(first?.text).toBe('kube-scheduler keeps crashing');
     expect(first?.evidence?.map(({ text }) => text)).toEqual(['bad profile', 'exit code 1, 9 restarts']);
-    expect(first?.fix).toBeUndefined();
+    expect(actionsOf(first)).toEqual([]);
   });
 
   it('that exits with 0 keeps restarting, and its liveness probe is suspected', () => {
@@ -179,5 +180,5 @@ it.each([
   const cluster = clusterOf([node, ...others], serves ? { kubernetesNodes: ok([object]) } : {});
   const { first } = examine({ cluster, read: { ryzen: { kubeletLog: lines } } }, { kubelet: lines });
   expect(first?.evidence?.[0]?.text).toBe(`Failed to update lease: ${error}`);
-  expect(first?.fix?.action === 'restart').toBe(helps);
+  expect(actionsOf(first).includes('restart')).toBe(helps);
 });

@@ -1,10 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../../source/domain/advice/actions.ts';
 import type { ReadingValues } from '../../../../source/domain/base/freshness.ts';
 import type { EtcdStatus, TalosService } from '../../../../source/domain/cluster/nodes/node.ts';
 import { selectDiagnosis } from '../../../../source/state/doctor/select-diagnosis.ts';
 import { parseLogLines } from '../../../../source/talosctl/readings/doctor.ts';
+import { commandsOf, printedAs } from '../../../helpers/advice.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../../helpers/doctor.ts';
 import {
@@ -136,7 +138,7 @@ describe('a lost quorum', () => {
     const wiped = (name: Name) => homelabNode(name, { services: etcd('Preparing'), etcdStatus: failedRead });
     const runWith = (other: typeof off) =>
       causesOf({ cluster: clusterOf([leaderless('ryzen'), other('intel'), other('m1mac')]) }).flatMap(
-        ({ run }) => run ?? [],
+        (finding) => commandsOf(finding) ?? [],
       );
     expect(runWith(wiped).join()).toContain('etcd restore');
     expect(runWith(off)).toEqual([]);
@@ -156,7 +158,7 @@ describe('a lost quorum', () => {
     });
     const cluster = clusterOf([alone], { etcdMembers: failedRead });
     const causes = causesOf({ cluster, read: { ryzen: { etcdLog: Array(6).fill(log).flat() } } });
-    expect(causes.map(({ text, run }) => [text, run])).toEqual([
+    expect(causes.map((cause) => [cause.text, commandsOf(cause)])).toEqual([
       ['etcd has no quorum: 1 of 3 running, 2 needed', undefined],
     ]);
   });
@@ -165,12 +167,14 @@ describe('a lost quorum', () => {
 describe('etcd data', () => {
   const etcdLog = ['panic: freepages: failed to get all reachable pages (page 2051: multiple references)'];
   const runFor = (...nodes: Parameters<typeof clusterOf>[0]) =>
-    causesOf({ cluster: clusterOf(nodes), read: each(() => ({ etcdLog })) }).find(({ key }) => key === 'etcd:damaged')
-      ?.run;
+    causesOf({ cluster: clusterOf(nodes), read: each(() => ({ etcdLog })) })
+      .find(({ key }) => key === 'etcd:damaged')
+      ?.steps?.map(formatUnboundStep)
+      .join('\n');
 
   it('needs a restore only if most members are damaged', () => {
     expect(runFor(...names.map(crashing))).toContain('etcd restore');
-    expect(runFor(ryzen, intel, crashing('m1mac'))).toMatch(/remove-member 0+a3.*\n.*-n 192.168.1.103 reset/);
+    expect(runFor(ryzen, intel, crashing('m1mac'))).toBe('talos-tui fix wipe-ephemeral m1mac');
     expect(runFor(leaderless('ryzen'), off('intel'), crashing('m1mac'))).toBeUndefined();
   });
 
@@ -182,7 +186,7 @@ describe('etcd data', () => {
       error: 'the member has been permanently removed from the cluster',
     });
     expect(causesOf({ cluster, read: { m1mac: { etcdLog: [removed] } } })).toMatchObject([
-      { key: 'etcd:removed', run: expect.stringContaining('--system-labels-to-wipe=EPHEMERAL') },
+      { key: 'etcd:removed', steps: printedAs(expect.stringContaining('wipe-ephemeral')) },
     ]);
   });
 
@@ -191,7 +195,7 @@ describe('etcd data', () => {
     const [first, ...others] = causesOf({
       cluster: clusterOf(names.map((name) => withStatus(name, { alarms }))),
     });
-    expect(first).toMatchObject({ key: 'etcd:corrupt', run: expect.stringContaining('etcd restore') });
+    expect(first).toMatchObject({ key: 'etcd:corrupt', steps: printedAs(expect.stringContaining('etcd restore')) });
     expect(others.filter(({ name }) => name !== 'etcd-quorum')).toEqual([]);
   });
 });
@@ -218,7 +222,7 @@ describe('the member list', () => {
     const cluster = clusterOf(homelabNodes, { etcdMembers: ok([...homelabMembers, old]) });
     expect(causesOf({ cluster })[0]).toMatchObject({
       name: 'etcd-leftover',
-      run: expect.stringContaining(`remove-member ${old.id}`),
+      steps: printedAs(expect.stringContaining(`remove-member ${old.id}`)),
     });
   });
 
@@ -231,7 +235,8 @@ describe('the member list', () => {
     expect(causesOf({ cluster: clusterOf([ryzen, intel, wiped]) })[0]).toMatchObject({
       name: 'etcd-join',
       opens: { tab: 'services' },
-      run: expect.stringContaining(`remove-member ${memberId('m1mac')}`),
+      next: expect.stringContaining('Keep the member'),
+      steps: printedAs(`talosctl dmesg -n ${addresses.m1mac}`),
     });
   });
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ReadingValues } from '../../../../source/domain/base/freshness.ts';
+import { actionsOf } from '../../../helpers/advice.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
 import type { Case } from '../../../helpers/doctor.ts';
 import { ago, causesOf, iso } from '../../../helpers/doctor-findings.ts';
@@ -44,7 +45,7 @@ const withVersion = (talosVersion: string, architecture = 'amd64') =>
     homelabNode('ryzen', { version: { talosVersion, architecture, platform: 'metal' } }),
     ...homelabNodes.slice(1),
   ]);
-const summarize = (wanted: Case) => causesOf(wanted).map(({ name, fix }) => [name, fix?.action]);
+const summarize = (wanted: Case) => causesOf(wanted).map((cause) => [cause.name, actionsOf(cause)[0]]);
 const wipeOfImages = [['image-damaged', 'wipe']];
 const plainCrash = [['static-pods', undefined]];
 
@@ -54,7 +55,7 @@ describe('damaged images', () => {
       {
         evidence: [{ text: badFormat }],
         next: expect.stringMatching(/local volumes.*copy of etcd/),
-        fix: { action: 'wipe', isGraceful: true },
+        steps: [{ action: 'wipe', isGraceful: true }],
       },
     ]);
   });
@@ -122,7 +123,7 @@ describe('damaged images', () => {
   ])('are not wiped: %s', (reason, wanted) => {
     const causes = causesOf({ read: { ryzen: crashing() }, ...wanted });
     expect(causes.map(({ next }) => next).join()).toContain(reason);
-    expect(causes.flatMap(({ fix }) => fix ?? [])).toEqual([]);
+    expect(causes.flatMap(actionsOf)).not.toContain('wipe');
   });
 });
 

@@ -8,6 +8,7 @@ import { checkMachineStage } from '../../../../source/domain/doctor/machine/mach
 import { listServicesToInspect } from '../../../../source/domain/doctor/machine/service-loop.ts';
 import { checkServices } from '../../../../source/domain/doctor/machine/services.ts';
 import { doctorReadings } from '../../../../source/talosctl/readings/doctor.ts';
+import { actionsOf, commandsOf, printedAs } from '../../../helpers/advice.ts';
 import { homelabNode, readAt } from '../../../helpers/nodes.ts';
 import { withRealBoot } from '../../../helpers/real-boot.ts';
 import { readRecordings } from '../../../helpers/recordings.ts';
@@ -65,7 +66,7 @@ describe('a restart loop', () => {
     const found = findingForService(one, { serviceHistory: exitsAt(35, 100, 165, 230, 90_000) });
     expect(found).toMatchObject({ name: 'extension', severity: 'bad', since: ago(230), opens: { log: id } });
     expect(found?.evidence).toEqual([{ label: 'exited', text: 'at least 4 times' }]);
-    expect(found?.fix).toBeUndefined();
+    expect(actionsOf(found)).toEqual([]);
   });
 
   it('is detected from the kernel log, even if the service exits without an error', () => {
@@ -125,7 +126,7 @@ describe('the advice for a service', () => {
     ['volumes /var/lib, ETCD to be mounted, etcd spec', 'disks tab', undefined],
   ])('is specific when it waits for %s', (what, words, does) => {
     const found = findingForService(service({ state: 'Waiting', message: `Waiting for ${what}` }));
-    expect([found?.next, found?.fix?.action]).toEqual([expect.stringContaining(words), does]);
+    expect([found?.next, actionsOf(found)[0]]).toEqual([expect.stringContaining(words), does]);
   });
 
   it.each([
@@ -135,7 +136,7 @@ describe('the advice for a service', () => {
   ] as const)('does not suggest a restart for %o', (own) => {
     const found = findingForService(service(own));
     expect(found?.next).not.toMatch(/\brestart\b/);
-    expect(found?.fix).toBeUndefined();
+    expect(actionsOf(found)).toEqual([]);
   });
 
   it('quotes a failing health check that is not the last event', () => {
@@ -160,7 +161,7 @@ describe('a machine that hangs', () => {
     expect(hanging('rebooting', 'stopAllPods', 2700, 'shutting down kubelet gracefully')).toMatchObject({
       text: 'hangs while rebooting, at the task stopAllPods',
       next: expect.stringMatching(/storage.*If that does not help, force/),
-      run: expect.stringContaining('--mode=force'),
+      steps: printedAs(expect.stringContaining('--mode force')),
       since: ago(2700),
       evidence: [{ label: 'stopAllPods', text: 'shutting down kubelet gracefully' }],
     });
@@ -177,7 +178,7 @@ describe('a machine that hangs', () => {
   });
 
   it('gets no command that Talos would refuse, and must stay powered on while writing to disk', () => {
-    expect(hanging('shutting down', 'stopAllPods', 2700)?.run).toBeUndefined();
+    expect(commandsOf(hanging('shutting down', 'stopAllPods', 2700))).toBeUndefined();
     expect(hanging('upgrading', 'upgrade', 2700)?.next).toContain('keep it powered on');
   });
 

@@ -6,6 +6,7 @@ import { explainApp } from '../../../../source/domain/doctor/pods/app-cause.ts';
 import { type AppFacts, findFailingPod, toAppFacts } from '../../../../source/domain/doctor/pods/app-facts.ts';
 import { describePodVolume, withVolumeOwners } from '../../../../source/domain/doctor/pods/full-volumes.ts';
 import { parseAppPod } from '../../../../source/kubernetes/apps/app-objects.ts';
+import { commandsOf, printedAs } from '../../../helpers/advice.ts';
 
 const start = Date.UTC(2027, 0, 4, 12);
 const minutes = (count: number): number => start + count * 60_000;
@@ -134,7 +135,7 @@ describe('a container that is killed', () => {
   ])('with exit code %i is explained by its %s probe', (code, probe, brief, advice) => {
     const events = [event('Unhealthy', `${probe} probe failed: HTTP probe failed with statuscode: 503`, 50)];
     const cause = explain({ container: crashing(code) }, { events });
-    expect(cause.run).toBe('kubectl logs --previous -n apps web-1 -c main');
+    expect(commandsOf(cause)).toBe('kubectl logs --previous -n apps web-1 -c main');
     expect(cause.brief).toBe(brief);
     expect(cause.rows[0]).toBe(`probe: ${probe} probe failed: HTTP probe failed with statuscode: 503`);
     expect(cause.next).toContain(advice);
@@ -205,7 +206,7 @@ describe('a container that exits by itself', () => {
   it('gets the command for its previous log', () => {
     const cause = explain({ container: crashing(1) });
     expect(cause.brief).toBeNull();
-    expect(cause.run).toBe('kubectl logs --previous -n apps web-1 -c main');
+    expect(commandsOf(cause)).toBe('kubectl logs --previous -n apps web-1 -c main');
   });
 
   it.each([
@@ -294,7 +295,7 @@ describe('a pod that does not start', () => {
     expect(cause.brief).toBe(brief);
     expect(cause.rows[0]).toBe('image: web:1');
     expect(cause.next).toMatch(/Deployment web|registry/);
-    expect(cause.run).toBe('kubectl describe pod -n apps web-1');
+    expect(commandsOf(cause)).toBe('kubectl describe pod -n apps web-1');
     expect(cause.rows[1]).toBe(
       `error: ${error.replace('failed to resolve reference "docker.io/library/web:1": ', '')}`,
     );
@@ -326,7 +327,7 @@ describe('a pod that does not start', () => {
     ['configmap "settings" not found', 'kubectl get configmap -n apps'],
     ["couldn't find key password in Secret apps/db", 'kubectl describe secret -n apps db'],
   ])('gets the command that shows what exists: %s', (message, run) => {
-    expect(explain({ container: waiting('CreateContainerConfigError', message) }).run).toBe(run);
+    expect(commandsOf(explain({ container: waiting('CreateContainerConfigError', message) }))).toBe(run);
   });
 
   it('is explained by its sandbox, and not by another event', () => {
@@ -458,7 +459,7 @@ describe('a pod that does not start', () => {
     expect(cause.brief).toBe('its pods cannot be created');
     expect(cause.rows).toEqual([expect.stringMatching(/^error: .*exceeded quota/)]);
     expect(cause.next).toMatch(/ResourceQuota/);
-    expect(cause.run).toBe('kubectl describe deployment -n apps web');
+    expect(commandsOf(cause)).toBe('kubectl describe deployment -n apps web');
   });
 
   it('is not blamed on an old error of its controller, once the pod exists', () => {
@@ -529,11 +530,14 @@ describe('a running pod that is not ready', () => {
     const cause = explain({ container: {} }, { events: [event('Unhealthy', `${probe} probe failed: timeout`)] });
     expect(cause.brief).toBe(`its ${probe.toLowerCase()} probe fails`);
     expect(cause.rows[0]).toBe(`probe: ${probe} probe failed: timeout`);
-    expect(cause.run).toBe('kubectl logs -n apps web-1 -c main');
+    expect(commandsOf(cause)).toBe('kubectl logs -n apps web-1 -c main');
   });
 
   it('points at its current log if no event says why', () => {
-    expect(explain({ container: {} })).toMatchObject({ brief: null, run: 'kubectl logs -n apps web-1 -c main' });
+    expect(explain({ container: {} })).toMatchObject({
+      brief: null,
+      steps: printedAs('kubectl logs -n apps web-1 -c main'),
+    });
   });
 
   it('is explained by its last exit if it has just been restarted', () => {
@@ -554,7 +558,7 @@ describe('a new image that no revision tells of', () => {
       expect(cause.brief).toBe('its new image fails');
       expect(cause.rows[0]).toBe('changed: image 1 → 2');
       expect(cause.next).toBe('Go back to 1 in Deployment web.');
-      expect(cause.run).toBe('kubectl set image -n apps deployment/web main=web:1');
+      expect(commandsOf(cause)).toBe('kubectl set image -n apps deployment/web main=web:1');
     }
   });
 
@@ -613,17 +617,17 @@ describe('a CronJob whose run has failed', () => {
   it('is explained by its deadline, at which its pod is killed', () => {
     expect(explainRun('DeadlineExceeded', [jobPod])).toMatchObject({
       brief: 'its last run timed out',
-      run: 'kubectl describe cronjob -n apps backup',
+      steps: printedAs('kubectl describe cronjob -n apps backup'),
     });
   });
 
   it('points at the log of its failed pod, which has no previous one', () => {
-    const { run } = explainRun('BackoffLimitExceeded', [{ ...jobPod, container: { state: exited(1) } }]);
+    const run = commandsOf(explainRun('BackoffLimitExceeded', [{ ...jobPod, container: { state: exited(1) } }]));
     expect(run).toBe('kubectl logs -n apps backup-7-x -c main');
   });
 
   it('is to be run again if its pods are gone', () => {
-    expect(explainRun('BackoffLimitExceeded', []).run).toBe(
+    expect(commandsOf(explainRun('BackoffLimitExceeded', []))).toBe(
       'kubectl create job -n apps --from=cronjob/backup backup-manual',
     );
   });
@@ -692,7 +696,7 @@ describe('a full volume', () => {
   it('gets the command that finds its claim if the applications are unknown', () => {
     expect(describeFull('csi/pvc-5d1c/mount', [], new Map())).toMatchObject({
       text: 'a pod’s volume is full: 100 % used',
-      run: 'kubectl get pv pvc-5d1c',
+      steps: printedAs('kubectl get pv pvc-5d1c'),
     });
   });
 });

@@ -7,6 +7,7 @@ import { parseAppOwner, parseAppPod } from '../../../../source/kubernetes/apps/a
 import { withFreshReadings } from '../../../../source/state/doctor/round-result.ts';
 import { selectDiagnosis } from '../../../../source/state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict, selectProblems } from '../../../../source/state/problems.ts';
+import { commandsOf } from '../../../helpers/advice.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
 import { doctorInput } from '../../../helpers/doctor.ts';
 import { ok, readAt } from '../../../helpers/nodes.ts';
@@ -145,7 +146,7 @@ describe('a refusal by Pod Security', () => {
   it('has a command that also works if the namespace already has the label', () => {
     const [finding] = examine(refused('exporter')).findings;
     expect(finding?.appCause).toBe('Pod Security refuses its pods');
-    expect(finding?.run).toMatch(/^kubectl label namespace locked pod-security.*=privileged --overwrite/);
+    expect(commandsOf(finding)).toMatch(/^kubectl label namespace locked pod-security.*=privileged --overwrite/);
   });
 
   it('is a finding about the namespace if it hits two workloads', () => {

@@ -4,6 +4,7 @@ import type { TemplateDifference } from '../../../../source/domain/apps/template
 import type { Application, AppPod } from '../../../../source/domain/apps/types.ts';
 import { type AppCause, toAppFacts } from '../../../../source/domain/doctor/pods/app-facts.ts';
 import { withWhatChanged } from '../../../../source/domain/doctor/pods/going-back.ts';
+import { commandsOf, printedAs } from '../../../helpers/advice.ts';
 
 const failedAt = Date.UTC(2027, 0, 4);
 const lastWeek = failedAt - 7 * 24 * 60 * 60_000;
@@ -40,7 +41,7 @@ describe('an update with which the failure began', () => {
     expect(explain(update('image'))).toEqual({
       brief: 'it fails since its update',
       evidence: [{ kind: 'change', label: 'changed', text: 'image' }],
-      remedy: { next: 'Go back to revision 1 of Deployment web.', run: undoCommand },
+      remedy: { next: 'Go back to revision 1 of Deployment web.', steps: printedAs(undoCommand) },
     });
   });
 
@@ -58,19 +59,19 @@ describe('an update with which the failure began', () => {
   it.each([[['image', 'checksum']], [['spec', 'checksum']], [['metadata']]] as const)(
     'is to be undone if it has changed %j',
     (kinds) => {
-      expect(explain(update(...kinds)).remedy.run).toBe(undoCommand);
+      expect(commandsOf(explain(update(...kinds)).remedy)).toBe(undoCommand);
     },
   );
 
   it('is to be undone for a failed pull only if it has changed the image', () => {
-    expect(explain(update('image'), pullError).remedy.run).toBe(undoCommand);
+    expect(commandsOf(explain(update('image'), pullError).remedy)).toBe(undoCommand);
     expect(explain(update('spec'), pullError).remedy).toEqual({ next: 'Free it.' });
   });
 
   it('is not to be undone if any new pod would be kept from starting', () => {
     expect(explain(update('image'), known, pending).remedy).toEqual({ next: 'Free it.' });
-    expect(explain(update('spec'), known, pending).remedy.run).toBe(undoCommand);
-    expect(explain(update('image'), unknown, pending).remedy.run).toBe(undoCommand);
+    expect(commandsOf(explain(update('spec'), known, pending).remedy)).toBe(undoCommand);
+    expect(commandsOf(explain(update('image'), unknown, pending).remedy)).toBe(undoCommand);
   });
 
   it.each<[WorkloadManager['tool'], string]>([
@@ -105,7 +106,7 @@ describe('another digest under the same tag', () => {
     expect(evidence).toEqual([
       { kind: 'change', label: 'changed', text: 'digest of web:2 sha256:aaaaaaaaaaaa → sha256:bbbbbbbbbbbb' },
     ]);
-    expect(remedy.run).toBe(`kubectl set image -n apps deployment/web main=web:2@${from.digest}`);
+    expect(commandsOf(remedy)).toBe(`kubectl set image -n apps deployment/web main=web:2@${from.digest}`);
     expect(remedy.next).toMatch(/^Pin the digest that worked in Deployment web\. Revert the change in Git too/);
   });
 
@@ -124,14 +125,14 @@ describe('an object that has changed beside the workload', () => {
   ])('is to be edited if it is a %s that was %s', (kind, verb, createdAt, next) => {
     const { evidence, remedy } = explain({ related: [{ kind, name: 'web', createdAt, changedAt: failedAt }], manager });
     expect(evidence).toEqual([{ kind: 'change', label: 'changed', text: `${kind} web ${verb}` }]);
-    expect(remedy).toEqual({ next, run: `kubectl edit ${kind.toLowerCase()} -n apps web` });
+    expect(remedy).toEqual({ next, steps: printedAs(`kubectl edit ${kind.toLowerCase()} -n apps web`) });
   });
 
   it('is undone together with an update whose checksum shows the edit', () => {
     const related = [{ kind: 'ConfigMap', name: 'web', createdAt: lastWeek, changedAt: failedAt }] as const;
     expect(explain({ ...update('image', 'checksum'), related, manager }).remedy).toEqual({
       next: 'Go back to revision 1 of Deployment web, and undo the edit of ConfigMap web. Revert the change in Git too (web), or Flux brings it back.',
-      run: `${undoCommand}\nkubectl edit configmap -n apps web`,
+      steps: printedAs(`${undoCommand}\nkubectl edit configmap -n apps web`),
     });
   });
 });

@@ -10,6 +10,7 @@ import { getAppName } from '../../../../source/domain/kubernetes/workload.ts';
 import { parseAppOwner, parseAppPod } from '../../../../source/kubernetes/apps/app-objects.ts';
 import { parseCronJob, parseJob } from '../../../../source/kubernetes/apps/job-objects.ts';
 import { typedEventSchema } from '../../../../source/kubernetes/apps/list-warnings.ts';
+import { commandsOf } from '../../../helpers/advice.ts';
 
 interface RecordedCase {
   readonly name: string;
@@ -71,7 +72,7 @@ function explain(app: Application, { logs, at }: Recording) {
   );
   return {
     cause: [brief, ...evidence.map(({ label, text }) => `${label}: ${text}`)].join(' '),
-    remedy: `${remedy.next} ${remedy.run ?? ''}`,
+    remedy: `${remedy.next} ${commandsOf(remedy) ?? ''}`,
   };
 }
 

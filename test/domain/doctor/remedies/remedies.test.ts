@@ -1,22 +1,20 @@
-import { beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { buildReportText } from '../../../../source/commands/views/run.ts';
-import { setCommandFormatters } from '../../../../source/domain/base/command-line.ts';
+import { formatUnboundStep } from '../../../../source/domain/advice/actions.ts';
+import type { Advise } from '../../../../source/domain/advice/steps.ts';
 import { doctorReport } from '../../../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
-import { addresses, type Case, doctorInput } from '../../../helpers/doctor.ts';
+import { type Case, doctorInput } from '../../../helpers/doctor.ts';
 import { etcdStatusOf, homelabNode, memberId, readAt } from '../../../helpers/nodes.ts';
 
 const context = ' --talosconfig /home/somebody/clusters/homelab/talosconfig --context homelab';
 
-const named = (program: string) => (words: readonly string[]) => `${[program, ...words].join(' ')}${context}`;
-beforeAll(() =>
-  setCommandFormatters({ talosctl: named('talosctl'), talosTui: named('talos-tui'), kubectl: named('kubectl') }),
-);
+const formatStep: Advise = (step) => `${formatUnboundStep(step)}${context}`;
 
 /** What `talos-tui doctor` prints, in lines. */
 function linesFor(wanted: Case): readonly string[] {
   const { cluster, viewState } = doctorInput(wanted);
-  const input = { cluster, viewState, nodes: [], now: readAt };
+  const input = { cluster: { ...cluster, formatStep }, viewState, nodes: [], now: readAt };
   return buildReportText(doctorReport, input).text.split('\n');
 }
 
@@ -39,13 +37,13 @@ it('a suggested command is never wrapped and targets the current cluster', () =>
     },
   });
   const lines = linesFor({ cluster, read: { m1mac: { etcdLog: [line] } } });
-  const command = `talosctl -n ${addresses.m1mac} reset --graceful=false --reboot`;
+  const command = 'talos-tui fix wipe-ephemeral m1mac';
   expect(lines.filter((one) => one.includes(command) && one.endsWith(context))).toHaveLength(1);
 
   // With a partition of its own, etcd is wiped alone.
   const partition = { name: 'ETCD', phase: 'ready', type: 'partition', path: '/dev/sda5', error: null };
   const apart = linesFor({ cluster, read: { m1mac: { etcdLog: [line], volumes: [partition as never] } } });
-  expect(apart.find((one) => one.includes(command))).toContain('--system-labels-to-wipe=ETCD ');
+  expect(apart.join('\n')).toContain('talos-tui fix wipe-etcd m1mac ');
 });
 
 it('the remedy for an etcd alarm lists each required command once', () => {
@@ -56,14 +54,12 @@ it('the remedy for an etcd alarm lists each required command once', () => {
   const nodes = (['ryzen', 'intel', 'm1mac'] as const).map((name) =>
     homelabNode(name, { etcdStatus: { ...etcdStatusOf(name), alarms } }),
   );
-  const commands = linesFor({ cluster: clusterOf(nodes) }).filter((line) =>
-    /talosctl .* etcd (?:defrag|alarm disarm)/.test(line),
-  );
+  const commands = linesFor({ cluster: clusterOf(nodes) }).filter((line) => /talos-tui fix /.test(line));
   expect(commands.map((line) => line.replace('command', '').trim())).toEqual([
-    `talosctl -n ${addresses.ryzen} etcd defrag${context}`,
-    `talosctl -n ${addresses.intel} etcd defrag${context}`,
-    `talosctl -n ${addresses.m1mac} etcd defrag${context}`,
-    `talosctl -n ${addresses.ryzen} etcd alarm disarm${context}`,
+    `talos-tui fix defrag intel${context}`,
+    `talos-tui fix defrag m1mac${context}`,
+    `talos-tui fix defrag ryzen${context}`,
+    `talos-tui fix disarm intel${context}`,
   ]);
 });
 
@@ -73,14 +69,14 @@ it('the remedy for an etcd alarm skips learners, which etcd refuses to defragmen
     homelabNode(name, { etcdStatus: { ...etcdStatusOf(name), alarms, learner: name === 'm1mac' } }),
   );
   const defragmented = linesFor({ cluster: clusterOf(nodes) }).flatMap(
-    (line) => /-n (\S+) etcd defrag/.exec(line)?.[1] ?? [],
+    (line) => /fix defrag (\S+)/.exec(line)?.[1] ?? [],
   );
-  expect(defragmented).toEqual([addresses.ryzen, addresses.intel]);
+  expect(defragmented).toEqual(['intel', 'ryzen']);
 });
 
 describe('suggests rolling back a Kubernetes upgrade only when relevant', () => {
   const kubernetesRollback = { from: 'v1.34.0', to: 'v1.34.1' };
-  const goBack = `talos-tui upgrade-k8s --to v1.34.0${context}`;
+  const goBack = `talos-tui upgrade-k8s --to 1.34.0${context}`;
   const failed = {
     id: 'kubelet',
     state: 'Failed',

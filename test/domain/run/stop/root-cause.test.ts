@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../../source/domain/advice/actions.ts';
+import { lookWithTalosTui } from '../../../../source/domain/advice/steps.ts';
 import type { Application } from '../../../../source/domain/apps/types.ts';
 import type { FindingGroup } from '../../../../source/domain/doctor/causes/finding-groups.ts';
 import { findCrashedPod, findRootCause } from '../../../../source/domain/run/stop/root-cause.ts';
@@ -18,6 +20,7 @@ function group(name: string, node: RunPlanNode | null, more = {}, ...effects: st
 
 const find = (groups: readonly object[], state = failedIn('not well'), controlPlanes = 3) =>
   findRootCause(state, {
+    showSteps: (steps) => ({ commands: steps.map(formatUnboundStep), blocker: null }),
     groups: groups as FindingGroup[],
     controlPlanes: ['m1mac', 'intel', 'ryzen'].slice(0, controlPlanes),
     begunAt,
@@ -29,7 +32,13 @@ describe('findRootCause', () => {
       { label: 'state', text: 'is broken' },
       { label: 'last event', text: 'exit code 1' },
     ];
-    const kubelet = group('service', changed, { evidence, run: 'one\ntwo' }, 'pods', 'kubernetes');
+    const kubelet = group(
+      'service',
+      changed,
+      { evidence, steps: [lookWithTalosTui('one'), lookWithTalosTui('two')] },
+      'pods',
+      'kubernetes',
+    );
     expect(find([kubelet, group('cni', changed)])).toEqual({
       ...{
         key: 'service',
@@ -38,7 +47,7 @@ describe('findRootCause', () => {
         text: 'service is broken',
         error: 'last event: exit code 1',
       },
-      ...{ cure: 'Fix service.', commands: ['one', 'two'], isUnrelated: false },
+      ...{ cure: 'Fix service.', commands: ['talos-tui one', 'talos-tui two'], isUnrelated: false },
     });
   });
 
@@ -83,7 +92,11 @@ describe('findRootCause', () => {
     ['is an etcd that has not joined', group('etcd-join', changed, { key: 'etcd:member' }), false],
     ['is a wrong clock', group('clock', changed, {}, 'kubernetes'), true],
     ['is a shutdown', group('stage', changed, { isShutdown: true }), true],
-    ['needs a wipe', group('cni', changed, { fix: { action: 'wipe' } }), true],
+    [
+      'needs a wipe',
+      group('cni', changed, { steps: [{ action: 'wipe', node: changed, partition: 'ETCD', isGraceful: false }] }),
+      true,
+    ],
   ])('knows whether going back can help if the cause %s', (_, one, isUnrelated) => {
     expect(find([one])?.isUnrelated).toBe(isUnrelated);
   });

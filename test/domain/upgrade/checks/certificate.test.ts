@@ -24,7 +24,7 @@ it('warns below 30 days, with the command that renews it', () => {
   const check = runUpgradeCheck('certificate', input, makeDraft(input));
   expect(said(check)).toEqual(['warning', 'warning: the talosconfig’s certificate expires in 12 days']);
   expect(check.findings[0]?.remedy).toBe(
-    'renew the certificate before it expires: talosctl -n 192.168.1.101 config new --roles os:admin --crt-ttl 8760h NEW-TALOSCONFIG',
+    'renew the certificate before it expires: talosctl config new --roles os:admin --crt-ttl 8760h NEW-TALOSCONFIG -n 192.168.1.101',
   );
 });
 

@@ -44,7 +44,7 @@ describe('etcd', () => {
     expect(etcdCheck({ nodes, choices: onlyWorkers })).toMatchObject({ status: 'warning', summary });
   });
 
-  const gone = `bring the member back; if its machine is permanently gone, remove it: talosctl -n 192.168.1.101 etcd remove-member ${memberId('m1mac')}`;
+  const gone = `bring the member back; if its machine is permanently gone, remove it: talos-tui fix remove-member ${memberId('m1mac')}`;
   const behind = 'wait until the member catches up; if it does not, check its disk and network';
   const notUp = {
     status: 'failed',
@@ -91,7 +91,7 @@ describe('etcd', () => {
         findings: [
           {
             reason: 'the etcd member list is unknown, so there may be more voting members',
-            remedy: 'run: talosctl etcd members',
+            remedy: 'check that the control planes respond, and try again',
             canOverride: false,
           },
         ],
@@ -125,7 +125,7 @@ describe('etcd', () => {
         findings: [
           {
             address: '192.168.1.103',
-            remedy: expect.stringMatching(/disarm the alarm: talosctl -n 192\.168\.1\.103 etcd defrag$/),
+            remedy: expect.stringMatching(/disarm the alarm: talos-tui fix defrag m1mac$/),
           },
         ],
       });
@@ -155,7 +155,7 @@ describe('etcd', () => {
     expect(etcdCheck({ nodes, etcd })).toMatchObject({
       status: 'blocked',
       summary: 'the etcd status is unknown: not every member is on a known node',
-      findings: [{ remedy: expect.stringContaining('talosctl etcd remove-member ID') }],
+      findings: [{ remedy: expect.stringContaining('permanently gone, replace it') }],
     });
   });
 

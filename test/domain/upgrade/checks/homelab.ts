@@ -1,3 +1,4 @@
+import { formatUnboundStep } from '../../../../source/domain/advice/actions.ts';
 import type { FailureKind } from '../../../../source/domain/base/failure.ts';
 import type { Loaded } from '../../../../source/domain/base/loaded.ts';
 import { summarizeEtcd } from '../../../../source/domain/cluster/etcd/etcd.ts';
@@ -49,6 +50,7 @@ const readCluster: ClusterSurvey = {
 export function makeInput(rest: Partial<PlanInput> = {}): PlanInput {
   const nodes = rest.nodes ?? [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac')];
   return {
+    advise: formatUnboundStep,
     now: readAt,
     clusterName: 'homelab',
     nodes,

@@ -131,5 +131,5 @@ it("reports a renamed machine's old Node object as a duplicate, not as an unknow
   expect(findings.map(({ reason }) => reason)).toEqual([
     'ryzen is in Kubernetes twice: old-ryzen is an earlier name of ryzen',
   ]);
-  expect(findings[0]?.remedy).toMatch(/delete the old Node: kubectl delete node old-ryzen$/);
+  expect(findings[0]?.remedy).toMatch(/delete the old Node: talos-tui fix delete-node old-ryzen$/);
 });

@@ -69,7 +69,7 @@ describe('quorum', () => {
     const reason = 'the etcd member list is unknown, so there may be more voting members';
     const nodes = [...controlPlanes(count), ...workers(2)];
     const etcd = summarizeEtcd(nodes, denied);
-    const remedy = 'run: talosctl etcd members';
+    const remedy = 'check that the control planes respond, and try again';
     expect(quorumCheck({ nodes, etcd })).toMatchObject({
       status: 'blocked',
       findings: [{ reason: expect.stringContaining(reason), remedy }],
@@ -112,7 +112,7 @@ describe('quorum', () => {
     expect(quorumCheck({ nodes, etcd }).findings[0]).toMatchObject({
       status: 'blocked',
       reason: 'bare: its etcd member is unknown',
-      remedy: 'check its etcd: talosctl etcd status, talosctl service etcd',
+      remedy: 'check its etcd: talosctl service etcd -n 10.0.0.9',
     });
   });
 

@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { describeLeaseHolder } from '../../domain/cluster/history/lease-holder.ts';
-import type { PowerRequest } from '../../domain/power/types.ts';
+import type { PowerPlan, PowerRequest, PowerTask } from '../../domain/power/types.ts';
 import { assessLease, isAwaitingLease, leaseDurationMs } from '../../domain/run/machine/lease.ts';
 import { isInFinalCheck, isStopped } from '../../domain/run/machine/transitions.ts';
 import { isAwaitingDiagnosis } from '../../domain/run/stop/diagnosis.ts';
@@ -18,18 +18,25 @@ import type { AnswerIntent, RunQuestion } from '../run/run-question.ts';
 import { resolveOverrideKeys } from '../shared/overrides.ts';
 import type { TypedAnswer } from '../shared/question.ts';
 import { waitForPlan } from '../shared/wait-for-plan.ts';
-import { confirmPurposeByKind, type RequestedChange } from './command.ts';
-import { blockedPreview, buildRebootPreview, type ChangePreview, type NodeChangeContext } from './preview.ts';
+import { blockedPreview, buildPowerPreview, type ChangePreview, type NodeChangeContext } from './preview.ts';
 
-type RebootChange = Extract<RequestedChange, { readonly kind: 'reboot' }>;
+export interface PowerChange {
+  readonly task: PowerTask;
+  /** The keys of the blockers to override. */
+  readonly overrides?: readonly string[] | undefined;
+  /** Completes the prompt "Type NAME to …". */
+  readonly purpose: string;
+  /** A check beyond those of the plan. */
+  readonly findBlocker?: (plan: PowerPlan) => Promise<string | null>;
+}
 
 const hasRunStarted = (state: RunState): boolean => state.phase === 'working' || isInFinalCheck(state);
 
-/** Returns true if the run has started and reboots only this node. */
-function isRebootingNode(state: RunState, address: string): boolean {
+/** Returns true if the run has started, and does this task on this node only. */
+function isSameRun(state: RunState, { kind }: PowerTask, address: string): boolean {
   const { plan } = state;
   const [node, ...others] = plan.nodes;
-  return plan.task.kind === 'reboot' && hasRunStarted(state) && node?.address === address && others.length === 0;
+  return plan.task.kind === kind && hasRunStarted(state) && node?.address === address && others.length === 0;
 }
 
 /** The timeout is long because the control planes may respond slowly while one of them reboots. */
@@ -42,17 +49,18 @@ async function waitForClusterId({ surveyStore }: Engine): Promise<string | null>
   return id();
 }
 
-/** Returns 'same' if this very reboot was left unfinished, a blocked preview if another run was, or else null. */
+/** Returns 'same' if this very task was left unfinished, a blocked preview if another run was, or else null. */
 async function checkUnfinishedRun(
   { engine, setup, target }: NodeChangeContext,
   run: RunSource,
+  task: PowerTask,
 ): Promise<'same' | ChangePreview | null> {
   const { clusterName, context } = engine.store.getState();
   const unfinishedText = run.unfinished(getLastValue(clusterName) ?? context);
   if (unfinishedText === null) return null;
   const clusterId = await waitForClusterId(engine);
   const earlier = clusterId === null ? null : findRun(setup.stateFolder, clusterId);
-  if (earlier?.kind === 'run' && isRebootingNode(earlier.state, target.address)) return 'same';
+  if (earlier?.kind === 'run' && isSameRun(earlier.state, task, target.address)) return 'same';
   // The run belonged to another cluster with the same name, or it ended without a report.
   if (earlier?.kind === 'none' || (earlier?.kind === 'run' && earlier.state.phase === 'ended')) return null;
   // The run's description is fetched again, because the cluster ID now shows whether it belongs to this cluster.
@@ -76,6 +84,7 @@ async function previewHeldLease({ engine, target }: NodeChangeContext): Promise<
 function createAutoDialogue(
   { prompter, target: { name } }: NodeChangeContext,
   run: RunSource,
+  purpose: string,
   listChanges: () => readonly string[],
 ): RunDialogue {
   let key: string | null = null;
@@ -94,7 +103,7 @@ function createAutoDialogue(
     if (typed?.kind === 'confirm') {
       const lines = listChanges();
       await prompter.print(lines);
-      if (lines.length > 0) await prompter.confirm(name, confirmPurposeByKind.reboot);
+      if (lines.length > 0) await prompter.confirm(name, purpose);
     }
     if (typed !== null) return { kind: 'typed' };
     const index = options.findIndex(endsStalledRun);
@@ -139,45 +148,47 @@ function listChangesSincePreview(before: ChangePreview | null, { run, shown }: U
   ];
 }
 
-/** Aborts the reboot if it has not started. Returns lines that say what continues after exit and how to watch it. */
-function prepareToExit(run: RunSource, name: string): readonly string[] {
+/** Aborts the run if it has not started. Returns lines that say what continues after exit and how to watch it. */
+function prepareToExit(run: RunSource, { kind }: PowerTask, name: string): readonly string[] {
   const view = run.getState();
   const state = view.kind === 'ours' ? view.run.state : null;
-  if (state?.phase === 'ended') return [`left: the reboot of ${name} has ended`];
+  if (state?.phase === 'ended') return [`left: the ${kind} of ${name} has ended`];
   if (view.kind !== 'theirs' && !(state && hasRunStarted(state))) {
     run.choose('abort');
     return ['left: nothing was changed'];
   }
   return [
     ...run.leftRunning().map((sentence) => `left: ${sentence}`),
-    `to watch it again, run: ${talosTuiLine('reboot', name)}`,
+    `to watch it again, run: ${kind === 'reboot' ? talosTuiLine('reboot', name) : talosTuiLine('upgrade', '--plain')}`,
   ];
 }
 
-/** Reboots a node as the live view does, with a run's journal and supervisor. Returns the exit code. */
-export async function runNodeReboot(
+/** Takes a node down as the live view does, with a run's journal and supervisor. Returns the exit code. */
+export async function runPowerTask(
   job: NodeChangeContext,
-  { mode, drain, overrides = [] }: RebootChange,
+  { task, overrides = [], purpose, findBlocker }: PowerChange,
 ): Promise<number> {
   const { engine, setup, target, prompter, setExitNotice, confirmPreview } = job;
   const { upgrade, power, loadRunner } = openUpgradeServices(engine, setup, null);
   const { run, shown, start } = upgrade;
-  setExitNotice(() => prepareToExit(run, target.name));
+  setExitNotice(() => prepareToExit(run, task, target.name));
   start();
   await loadRunner();
-  const earlier = await checkUnfinishedRun(job, run);
-  const task = { kind: 'reboot', mode, drain } as const;
+  const earlier = await checkUnfinishedRun(job, run, task);
   let request: PowerRequest = { task, addresses: [target.address], overrides: [] };
   let preview: ChangePreview | null = null;
   if (earlier === 'same') {
-    await prompter.print([`the reboot of ${target.name} is already in progress`]);
+    await prompter.print([`the ${task.kind} of ${target.name} is already in progress`]);
     run.open();
   } else {
+    let blocked = earlier;
     if (earlier === null) {
       const plan = await waitForPlan(engine, power, request, hasClusterFacts);
       request = { ...request, overrides: resolveOverrideKeys(plan, overrides) };
+      const blocker = await findBlocker?.(plan);
+      if (blocker) blocked = blockedPreview(blocker);
     }
-    preview = earlier ?? (await previewHeldLease(job)) ?? buildRebootPreview(power.plan(request), shown);
+    preview = blocked ?? (await previewHeldLease(job)) ?? buildPowerPreview(power.plan(request), shown);
     const exitCode = await confirmPreview(preview);
     if (exitCode !== null) return exitCode;
     const refusal = power.begin(request);
@@ -189,6 +200,6 @@ export async function runNodeReboot(
     }
   }
   engine.apps.start();
-  const dialogue = createAutoDialogue(job, run, () => listChangesSincePreview(preview, upgrade));
+  const dialogue = createAutoDialogue(job, run, purpose, () => listChangesSincePreview(preview, upgrade));
   return followRunToExitCode(upgrade, dialogue, engine.store, Date.now);
 }

@@ -1,0 +1,52 @@
+import { getLastValue } from '../base/loaded.ts';
+import { getNodeRole, joinNodeNames, nodeName } from '../cluster/nodes/node.ts';
+import type { PlanInput } from '../preflight/plan.ts';
+import {
+  buildNodeCommand,
+  createActionStep,
+  createUnknownNodeStep,
+  findNodeByAddress,
+  findPermissionBlockers,
+  findReachabilityBlockers,
+} from './plan-helpers.ts';
+import type { ActionStep } from './types.ts';
+
+export const secondClusterMessage = (reason: string): string => `${reason}; a bootstrap could make a second cluster`;
+
+/** A control plane that only waits to join looks like that of a new cluster, so every other one must be ruled out. */
+function findOtherClusterBlockers({ nodes, etcd, memberAddresses }: PlanInput): readonly string[] {
+  const unknown = nodes.filter((node) => getNodeRole(node) !== 'worker' && node.contact.state !== 'answering');
+  if (unknown.length > 0)
+    return [secondClusterMessage(`etcd may run on ${joinNodeNames(unknown)}, without a response`)];
+  if (!etcd.needsBootstrap) return [secondClusterMessage('not every control plane is known to be without etcd')];
+  const isLimited = nodes.some(({ sources }) => sources.includes('configuration'));
+  if (isLimited && memberAddresses.length === 0)
+    return [`${secondClusterMessage('only the chosen nodes were read')}; look at all nodes first`];
+  return [];
+}
+
+export function planBootstrap(input: PlanInput, address: string): ActionStep {
+  const key = `bootstrap ${address}`;
+  const node = findNodeByAddress(input, address);
+  if (node === null) return createUnknownNodeStep(key, 'etcd on', address);
+  const name = nodeName(node);
+  const registered = input.nodes.filter(({ facts }) => getLastValue(facts.kubernetes) !== null);
+  return createActionStep({
+    key,
+    address,
+    name: `etcd on ${name}`,
+    command: buildNodeCommand(input, node, ['bootstrap']),
+    does: [`etcd starts on ${name} without any data, as a new cluster. Other control planes join it.`],
+    blocked: [
+      ...findPermissionBlockers(input, 'bootstrap'),
+      ...findReachabilityBlockers(input, node),
+      ...(getNodeRole(node) === 'controlplane' ? [] : [`${name} is not a control plane`]),
+      ...findOtherClusterBlockers(input),
+    ],
+    warnings:
+      registered.length === 0
+        ? []
+        : [`Kubernetes has run on ${joinNodeNames(registered)}; to keep its objects, restore a snapshot instead`],
+    word: name,
+  });
+}

@@ -1,0 +1,93 @@
+export interface StepNode {
+  readonly address: string;
+  readonly name: string;
+}
+
+export interface StepWorkload {
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** A program and its arguments, without the flags that choose a cluster. */
+export interface UnboundCommand {
+  readonly program: 'talosctl' | 'kubectl' | 'talos-tui';
+  readonly args: readonly string[];
+}
+
+/** Stands for a version that only the user knows. */
+export const versionPlaceholder = 'VERSION';
+
+type OnNode<Action> = { readonly action: Action; readonly node: StepNode };
+
+/** One thing that the user is advised to do. `actionsByName` says what each action costs. */
+export type AdviceStep =
+  /** Only reads. Build it with one of the functions below. */
+  | ({ readonly action: 'look' } & UnboundCommand)
+  | OnNode<'reboot'>
+  | OnNode<'force reboot'>
+  | OnNode<'rollback'>
+  | OnNode<'defragment'>
+  | OnNode<'disarm'>
+  | OnNode<'bootstrap'>
+  | OnNode<'replace'>
+  | (OnNode<'restart'> & { readonly service: string })
+  | (OnNode<'wipe'> & { readonly partition: 'EPHEMERAL' | 'ETCD'; readonly isGraceful: boolean })
+  | { readonly action: 'remove member'; readonly memberId: string }
+  /** `name` is the node's name in Kubernetes. */
+  | { readonly action: 'delete node'; readonly name: string }
+  | { readonly action: 'clean up'; readonly name: string }
+  | { readonly action: 'uncordon'; readonly name: string; readonly address?: string }
+  | { readonly action: 'untaint'; readonly names: readonly string[]; readonly taints: readonly string[] }
+  /** Without `node`, any member serves the snapshot. */
+  | { readonly action: 'snapshot'; readonly file: string; readonly node?: StepNode }
+  | { readonly action: 'restore'; readonly isDryRun?: boolean }
+  /** Without `to`, the user chooses the version or the image. */
+  | { readonly action: 'upgrade'; readonly to?: string; readonly node?: StepNode; readonly isDryRun?: boolean }
+  | { readonly action: 'upgrade Kubernetes'; readonly to?: string; readonly isDryRun?: boolean }
+  | (OnNode<'change extensions'> & { readonly verb: 'add' | 'remove'; readonly names: readonly string[] })
+  /** Asks a control plane for a new certificate. An expired one can only be made from the secrets. */
+  | { readonly action: 'renew certificate'; readonly role: string; readonly address?: string | undefined }
+  | { readonly action: 'create talosconfig' }
+  | { readonly action: 'set endpoints'; readonly address?: string }
+  | { readonly action: 'undo rollout'; readonly workload: StepWorkload; readonly revision: number }
+  | {
+      readonly action: 'set image';
+      readonly workload: StepWorkload;
+      readonly container: string;
+      readonly image: string;
+    }
+  | { readonly action: 'edit'; readonly object: StepWorkload }
+  | { readonly action: 'run job'; readonly cronJob: StepWorkload }
+  | { readonly action: 'allow pods'; readonly namespace: string; readonly level: 'baseline' | 'privileged' };
+
+export type ActionName = AdviceStep['action'];
+
+export type StepOf<Name extends ActionName> = Extract<AdviceStep, { readonly action: Name }>;
+
+/** Returns the line to paste for a step, or else why it must wait. It can end a sentence after a colon. */
+export type Advise = (step: AdviceStep) => string;
+
+type Words = readonly string[];
+
+export const lookWithKubectl = (verb: 'get' | 'describe' | 'logs' | 'version', ...args: Words): AdviceStep => ({
+  action: 'look',
+  program: 'kubectl',
+  args: [verb, ...args],
+});
+
+type TalosctlRead =
+  | readonly ['get' | 'dmesg' | 'list' | 'version', ...Words]
+  | readonly ['service', id: string]
+  | readonly ['etcd', 'members' | 'status']
+  | readonly ['config', 'info'];
+
+/** @param address - null: the nodes of the talosconfig */
+export const lookWithTalosctl = (address: string | null, ...args: TalosctlRead): AdviceStep => ({
+  action: 'look',
+  program: 'talosctl',
+  args: [...args, ...(address === null ? [] : ['-n', address])],
+});
+
+/** The command must change nothing, as a report or a dry run does. */
+export const lookWithTalosTui = (...args: Words): AdviceStep => ({ action: 'look', program: 'talos-tui', args });

@@ -1,0 +1,37 @@
+import { describeHeldStep } from '../domain/advice/actions.ts';
+import type { AdviceStep, Advise } from '../domain/advice/steps.ts';
+import { type CheckedSteps, checkSteps, findStepBlocker } from '../domain/guards/check-steps.ts';
+import { defaultUpgradeChoices, type PlanInput } from '../domain/preflight/plan.ts';
+import { createEmptySurvey } from '../domain/preflight/survey.ts';
+import { builtInReleases } from '../domain/talos/releases.ts';
+import type { ClusterState } from './cluster.ts';
+import { collectPlanInput } from './collect-plan-input.ts';
+import { memoize } from './selectors.ts';
+
+const unreadSurvey = createEmptySurvey([{ path: 'talosctl', minor: null }]);
+
+/** Read-only mode belongs to this session, and not to the terminal in which a command is pasted. */
+const selectGuardInput = memoize(
+  (state: ClusterState): PlanInput => ({
+    ...collectPlanInput(state, unreadSurvey, defaultUpgradeChoices, builtInReleases, Date.now(), state.formatStep),
+    readOnly: false,
+  }),
+);
+
+/** For a command inside a sentence. */
+export const selectAdvise =
+  (state: ClusterState): Advise =>
+  (step) => {
+    const blocker = findStepBlocker(step, () => selectGuardInput(state));
+    return blocker === null ? state.formatStep(step) : describeHeldStep(blocker);
+  };
+
+export interface ShownAdvice extends CheckedSteps {
+  /** One for each of the steps. */
+  readonly commands: readonly string[];
+}
+
+export function selectShownAdvice(state: ClusterState, steps: readonly AdviceStep[] = []): ShownAdvice {
+  const checked = checkSteps(steps, () => selectGuardInput(state));
+  return { ...checked, commands: checked.steps.map(state.formatStep) };
+}
