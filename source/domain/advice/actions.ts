@@ -92,12 +92,17 @@ export const actionsByName: { readonly [Name in ActionName]: Action<StepOf<Name>
     toCommand: ({ cronJob: { namespace, name } }) =>
       kubectl('create', 'job', '-n', namespace, `--from=cronjob/${name}`, `${name}-manual`),
   },
+  'recreate pod': {
+    harm: 'undoable',
+    guard: 'none',
+    toCommand: ({ namespace, name }) => kubectl('delete', 'pod', '-n', namespace, name),
+  },
   'allow pods': {
     harm: 'undoable',
     guard: 'none',
     needsDecision: true,
-    toCommand: ({ namespace, level }) =>
-      kubectl('label', 'namespace', namespace, `pod-security.kubernetes.io/enforce=${level}`, '--overwrite'),
+    toCommand: ({ namespace }) =>
+      kubectl('label', 'namespace', namespace, 'pod-security.kubernetes.io/enforce=privileged', '--overwrite'),
   },
 
   restart: {

@@ -59,7 +59,9 @@ export type AdviceStep =
     }
   | { readonly action: 'edit'; readonly object: StepWorkload }
   | { readonly action: 'run job'; readonly cronJob: StepWorkload }
-  | { readonly action: 'allow pods'; readonly namespace: string; readonly level: 'baseline' | 'privileged' };
+  | { readonly action: 'allow pods'; readonly namespace: string }
+  /** For a pod that does not work, and that its workload creates again. */
+  | { readonly action: 'recreate pod'; readonly namespace: string; readonly name: string };
 
 export type ActionName = AdviceStep['action'];
 

@@ -1,5 +1,11 @@
 import type { TemplateDifference } from './template-differences.ts';
 
+/** Something that a pod needs in order to start. */
+export interface NeededObject {
+  readonly kind: 'ConfigMap' | 'Secret' | 'PersistentVolumeClaim';
+  readonly name: string;
+}
+
 /** A ReplicaSet or a ControllerRevision. Times are by this computer's clock. */
 export interface Revision {
   readonly number: number;
@@ -9,6 +15,8 @@ export interface Revision {
   readonly hasReadyPods: boolean;
   /** What the newest revision has changed since this one. */
   readonly differences: readonly TemplateDifference[];
+  /** What only its pods need, and is not known to exist still. Secrets are never read. */
+  readonly doubts?: readonly (NeededObject & { readonly isGone: boolean })[];
 }
 
 /** A ConfigMap that a workload's pods use, or a NetworkPolicy that selects them. */
@@ -18,6 +26,8 @@ export interface RelatedObject {
   readonly createdAt: number;
   /** When its content was last written. */
   readonly changedAt: number;
+  /** A policy that limits only what comes in. */
+  readonly isIngressOnly?: true;
 }
 
 /** What applies a workload's manifest, and would overwrite a change by hand. */

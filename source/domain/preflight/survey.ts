@@ -171,6 +171,8 @@ export interface KubernetesReport {
     readonly ready: boolean;
     /** The node's addresses within the cluster, if any. */
     readonly addresses?: readonly string[];
+    /** As in `KubernetesMachine`. */
+    readonly machineIds?: readonly string[];
     readonly taints?: readonly NodeTaint[];
     /** Set if any volume is attached to the node. */
     readonly hasVolumes?: true;

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { RelatedObject, Revision, WorkloadManager } from '../../domain/apps/history.ts';
+import type { NeededObject, RelatedObject, Revision, WorkloadManager } from '../../domain/apps/history.ts';
 import { listTemplateDifferences } from '../../domain/apps/template-differences.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { listSchema, oneLineSchema, selectorSchema, stringRecordSchema } from '../client/schemas.ts';
@@ -38,45 +38,78 @@ function getWriteTime({ creationTimestamp, managedFields }: DatedMetadata, ...fi
   return Math.max(creationTimestamp, ...writes.map(({ time }) => time));
 }
 
-const namedSchema = z.object({ name: z.string().nullish() }).nullish();
+const namedSchema = z.object({ name: z.string().nullish(), optional: z.boolean().nullish() }).nullish();
 
 const containersSchema = listSchema(
   z.object({
-    env: listSchema(z.object({ valueFrom: z.object({ configMapKeyRef: namedSchema }).nullish() })),
-    envFrom: listSchema(z.object({ configMapRef: namedSchema })),
+    env: listSchema(
+      z.object({ valueFrom: z.object({ configMapKeyRef: namedSchema, secretKeyRef: namedSchema }).nullish() }),
+    ),
+    envFrom: listSchema(z.object({ configMapRef: namedSchema, secretRef: namedSchema })),
   }),
 );
 
 const volumeSchema = z.object({
   configMap: namedSchema,
-  projected: z.object({ sources: listSchema(z.object({ configMap: namedSchema })) }).nullish(),
+  secret: z.object({ secretName: z.string().nullish(), optional: z.boolean().nullish() }).nullish(),
+  persistentVolumeClaim: z.object({ claimName: z.string().nullish() }).nullish(),
+  projected: z.object({ sources: listSchema(z.object({ configMap: namedSchema, secret: namedSchema })) }).nullish(),
+});
+
+const templateSchema = z.object({
+  metadata: z.object({ labels: stringRecordSchema }).nullish(),
+  spec: z
+    .object({ containers: containersSchema, initContainers: containersSchema, volumes: listSchema(volumeSchema) })
+    .nullish(),
 });
 
 export const workloadObjectSchema = z.object({
   metadata: ownedMetadataSchema,
-  spec: z.object({
-    selector: selectorSchema,
-    template: z.object({
-      metadata: z.object({ labels: stringRecordSchema }).nullish(),
-      spec: z
-        .object({ containers: containersSchema, initContainers: containersSchema, volumes: listSchema(volumeSchema) })
-        .nullish(),
-    }),
-  }),
+  spec: z.object({ selector: selectorSchema, template: templateSchema }),
 });
 
 export type WorkloadObject = z.output<typeof workloadObjectSchema>;
 
-export function listConfigMapNames({ spec }: WorkloadObject): readonly string[] {
-  const { containers = [], initContainers = [], volumes = [] } = spec.template.spec ?? {};
-  const references = [
-    ...[...initContainers, ...containers].flatMap(({ env, envFrom }) => [
-      ...env.map(({ valueFrom }) => valueFrom?.configMapKeyRef),
-      ...envFrom.map(({ configMapRef }) => configMapRef),
+type Reference = NeededObject & { readonly isOptional: boolean };
+
+const toReference = (kind: NeededObject['kind'], named: z.output<typeof namedSchema>): readonly Reference[] =>
+  named?.name ? [{ kind, name: sanitizeLine(named.name), isOptional: named.optional === true }] : [];
+
+function listReferences({ spec }: z.output<typeof templateSchema>): readonly Reference[] {
+  const { containers = [], initContainers = [], volumes = [] } = spec ?? {};
+  const ofContainers = [...initContainers, ...containers].flatMap(({ env, envFrom }) => [
+    ...env.map(({ valueFrom }) => ({ configMap: valueFrom?.configMapKeyRef, secret: valueFrom?.secretKeyRef })),
+    ...envFrom.map(({ configMapRef, secretRef }) => ({ configMap: configMapRef, secret: secretRef })),
+  ]);
+  const ofVolumes = volumes.flatMap(({ configMap, secret, projected }) => [
+    { configMap, secret: { name: secret?.secretName, optional: secret?.optional } },
+    ...(projected?.sources ?? []),
+  ]);
+  return [
+    ...[...ofContainers, ...ofVolumes].flatMap(({ configMap, secret }) => [
+      ...toReference('ConfigMap', configMap),
+      ...toReference('Secret', secret),
     ]),
-    ...volumes.flatMap((volume) => [volume, ...(volume.projected?.sources ?? [])]).map(({ configMap }) => configMap),
+    ...volumes.flatMap((volume) =>
+      toReference('PersistentVolumeClaim', { name: volume.persistentVolumeClaim?.claimName }),
+    ),
   ];
-  return [...new Set(references.flatMap((reference) => reference?.name ?? []))];
+}
+
+export function listConfigMapNames({ spec }: WorkloadObject): readonly string[] {
+  return [...new Set(listReferences(spec.template).flatMap(({ kind, name }) => (kind === 'ConfigMap' ? name : [])))];
+}
+
+export const toObjectKey = ({ kind, name }: NeededObject): string => `${kind}/${name}`;
+
+/** A tool that names its objects by their content, as kustomize does, deletes the old ones with each update. */
+function listDoubts(template: unknown, owner: WorkloadObject): Pick<Revision, 'doubts'> {
+  const current = new Set(listReferences(owner.spec.template).map(toObjectKey));
+  const needed = listReferences(templateSchema.safeParse(template).data ?? {}).filter(({ isOptional }) => !isOptional);
+  const doubts = [...new Map(needed.map((object) => [toObjectKey(object), object]))]
+    .filter(([key]) => !current.has(key))
+    .map(([, { kind, name }]) => ({ kind, name, isGone: false }));
+  return doubts.length > 0 ? { doubts } : {};
 }
 
 export function findManager({ metadata }: WorkloadObject): WorkloadManager | null {
@@ -135,6 +168,7 @@ export function toRevisions(all: readonly RevisionObject[], owner: WorkloadObjec
       kind,
       text: sanitizeLine(text),
     })),
+    ...listDoubts(getTemplate(one), owner),
   }));
 }
 
@@ -150,8 +184,31 @@ export const configMapSchema = z
   .transform(({ metadata }) => toRelatedObject('ConfigMap', metadata));
 
 export const networkPolicySchema = z
-  .object({ metadata: datedMetadataSchema, spec: z.object({ podSelector: selectorSchema }) })
+  .object({
+    metadata: datedMetadataSchema,
+    spec: z.object({ podSelector: selectorSchema, policyTypes: listSchema(z.string()) }),
+  })
   .transform(({ metadata, spec }) => ({
-    policy: toRelatedObject('NetworkPolicy', metadata),
+    policy: {
+      ...toRelatedObject('NetworkPolicy', metadata),
+      ...(!spec.policyTypes.includes('Egress') && { isIngressOnly: true as const }),
+    },
     selector: spec.podSelector ?? { matchLabels: {}, matchExpressions: [] },
   }));
+
+export const daemonSetSchema = z.object({
+  metadata: z.object({ name: z.string() }),
+  spec: z.object({
+    template: z.object({ spec: z.object({ containers: listSchema(z.object({ name: z.string() })) }) }),
+  }),
+});
+
+const policyEnforcerPattern = /network-?polic|calico|canal|cilium|kube-router|antrea|ovn/;
+
+/** Talos' Flannel enforces none, unless it has the container kube-network-policies (k8stemplates/flannel.go). */
+export function arePoliciesIgnored(daemonSets: readonly z.output<typeof daemonSetSchema>[]): boolean {
+  const names = daemonSets
+    .flatMap(({ metadata, spec }) => [metadata, ...spec.template.spec.containers])
+    .map(({ name }) => name);
+  return names.includes('kube-flannel') && !names.some((name) => policyEnforcerPattern.test(name));
+}

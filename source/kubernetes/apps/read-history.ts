@@ -1,4 +1,4 @@
-import type { RelatedObject, Revision, WorkloadHistory } from '../../domain/apps/history.ts';
+import type { NeededObject, RelatedObject, Revision, WorkloadHistory } from '../../domain/apps/history.ts';
 import { matchesLabelSelector } from '../../domain/kubernetes/label-selector.ts';
 import { parseWorkloadKey, type WorkloadRef } from '../../domain/kubernetes/workload.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
@@ -8,11 +8,14 @@ import { getClockLead } from '../client/reflector.ts';
 import type { ApiAccess } from '../client/requests.ts';
 import { readResourceList } from '../cluster/read-kubernetes.ts';
 import {
+  arePoliciesIgnored,
   configMapSchema,
+  daemonSetSchema,
   findManager,
   listConfigMapNames,
   networkPolicySchema,
   revisionObjectSchema,
+  toObjectKey,
   toRevisions,
   type WorkloadObject,
   workloadObjectSchema,
@@ -42,7 +45,42 @@ async function readRevisions(
     labelSelector: labels.map((label) => label.join('=')).join(),
     item: revisionObjectSchema,
   });
-  return toRevisions(all, owner);
+  return withSettledDoubts(api, namespace, toRevisions(all, owner));
+}
+
+/** Returns null if it is unknown. */
+async function isObjectGone(
+  api: KubernetesClient,
+  namespace: string,
+  { kind, name }: NeededObject,
+): Promise<boolean | null> {
+  if (kind === 'Secret') return null;
+  const path = getNamespacedPath('/api/v1', `${kind.toLowerCase()}s`, `${namespace}/${name}`);
+  return (await api.getMetadata(path, `the ${kind} ${namespace}/${name}`)) === null;
+}
+
+async function withSettledDoubts(
+  api: KubernetesClient,
+  namespace: string,
+  revisions: readonly Revision[],
+): Promise<readonly Revision[]> {
+  const objects = new Map(
+    revisions
+      .toReversed()
+      .flatMap(({ doubts = [] }) => doubts)
+      .map((object) => [toObjectKey(object), object]),
+  );
+  const reads = [...objects]
+    .slice(0, maxConfigMaps)
+    .map(async ([key, object]) => [key, await isObjectGone(api, namespace, object)] as const);
+  const isGoneByKey = new Map(await Promise.all(reads));
+  return revisions.map(({ doubts, ...revision }) => {
+    const left = doubts?.flatMap((object) => {
+      const isGone = isGoneByKey.get(toObjectKey(object));
+      return isGone === false ? [] : { ...object, isGone: isGone === true };
+    });
+    return left?.length ? { ...revision, doubts: left } : revision;
+  });
 }
 
 async function readConfigMap(api: KubernetesClient, id: string): Promise<readonly RelatedObject[]> {
@@ -63,7 +101,15 @@ async function readPolicies(
     item: networkPolicySchema,
   });
   const labels = spec.template.metadata?.labels ?? {};
-  return all.flatMap(({ policy, selector }) => (matchesLabelSelector(selector, labels) ? policy : []));
+  const policies = all.flatMap(({ policy, selector }) => (matchesLabelSelector(selector, labels) ? policy : []));
+  if (policies.length === 0) return [];
+  const daemonSets = await readResourceList(api, {
+    path: `${appsApi}/daemonsets`,
+    resource: 'DaemonSets',
+    fieldSelector: null,
+    item: daemonSetSchema,
+  }).catch(skipIfRefused);
+  return arePoliciesIgnored(daemonSets) ? [] : policies;
 }
 
 async function readHistory(api: KubernetesClient, workload: WorkloadRef): Promise<WorkloadHistory> {

@@ -6,7 +6,7 @@ import { explainApp } from '../../../source/domain/doctor/pods/app-cause.ts';
 import { toAppFacts } from '../../../source/domain/doctor/pods/app-facts.ts';
 import { parseAppOwner, parseAppPod } from '../../../source/kubernetes/apps/app-objects.ts';
 import { readWorkloadHistory } from '../../../source/kubernetes/apps/read-history.ts';
-import { commandsOf } from '../../helpers/advice.ts';
+import { commandsOf, printedAs } from '../../helpers/advice.ts';
 import { toAccess } from '../../helpers/api-access.ts';
 import { kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
 
@@ -70,7 +70,7 @@ describe('a workload that was broken on real kubelets', () => {
     ['secret-key-changed', 'env DB_PASSWORD changed'],
   ])('is taken back to its first revision after %s', async (name, changed) => {
     const run = expect.stringMatching(/^kubectl rollout undo -n \S+ \S+ --to-revision=1$/);
-    expect(await explain(readRecording(name))).toMatchObject({ changed, run });
+    expect(await explain(readRecording(name))).toMatchObject({ changed, steps: printedAs(run) });
   });
 
   it.each([

@@ -11,6 +11,8 @@ export interface KubernetesMachine {
   readonly isSilent?: true;
   /** The node's internal addresses. */
   readonly addresses: readonly string[];
+  /** The machine ID, which lasts until a reinstallation, and the hardware's UUID. Unset if the kubelet reports neither. */
+  readonly machineIds?: readonly string[];
   /** The time of the last change to Ready in epoch milliseconds. It is null or unset if not reported. */
   readonly changedAt?: number | null;
   /** The keys of the taints that keep pods off it. This is unset if there are none. */
@@ -88,4 +90,12 @@ export function listKubernetesOnlyNodes({
 export function isSameKubernetesNode(node: NodeRecord, { name, addresses }: KubernetesMachine): boolean {
   const own = [toCanonicalHost(node.address), ...node.announced.addresses];
   return getKubernetesName(node) === name || addresses.some((address) => own.includes(toCanonicalHost(address)));
+}
+
+type IdentifiedObject = Pick<KubernetesMachine, 'name' | 'machineIds'>;
+
+/** DHCP may give the address of a machine that is off to another. The IDs in their Node objects tell them apart. */
+export function isOtherMachine(node: NodeRecord, object: IdentifiedObject, all: readonly IdentifiedObject[]): boolean {
+  const ownIds = all.find(({ name }) => name === getKubernetesName(node))?.machineIds;
+  return ownIds !== undefined && object.machineIds?.every((id) => !ownIds.includes(id)) === true;
 }

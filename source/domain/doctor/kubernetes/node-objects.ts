@@ -3,7 +3,11 @@ import { minuteMs } from '../../base/duration.ts';
 import type { Loaded } from '../../base/loaded.ts';
 import { getLastList } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
-import { isSameKubernetesNode, type KubernetesMachine } from '../../cluster/inventory/kubernetes-nodes.ts';
+import {
+  isOtherMachine,
+  isSameKubernetesNode,
+  type KubernetesMachine,
+} from '../../cluster/inventory/kubernetes-nodes.ts';
 import { isUnresponsive } from '../../cluster/nodes/node.ts';
 import type { FindingName } from '../../cluster/status/finding-kinds.ts';
 import { findUnnoticedSilence } from '../../cluster/status/silent-kubelet.ts';
@@ -72,7 +76,12 @@ export function findLostNodes(
   if (diagnosedNodes.some(({ node }) => node.sources.includes('configuration'))) return [];
   return machines
     .filter(({ ready, changedAt }) => !ready && now - (changedAt ?? now) > 10 * minuteMs)
-    .filter((machine) => !diagnosedNodes.some(({ node }) => isSameKubernetesNode(node, machine)))
+    .filter(
+      (machine) =>
+        !diagnosedNodes.some(
+          ({ node }) => isSameKubernetesNode(node, machine) && !isOtherMachine(node, machine, machines),
+        ),
+    )
     .map(({ name, changedAt = null }) => ({
       name: 'lost-node',
       key: `lost-node:${name}`,

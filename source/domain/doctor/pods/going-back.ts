@@ -1,13 +1,14 @@
 import type { AdviceStep } from '../../advice/steps.ts';
-import type { RelatedObject, Revision, WorkloadManager } from '../../apps/history.ts';
+import { lookWithKubectl } from '../../advice/steps.ts';
+import type { NeededObject, RelatedObject, Revision, WorkloadManager } from '../../apps/history.ts';
 import { watchedOwnerKinds } from '../../apps/recorder.ts';
 import { describeDifferences, describeImages, shortenImage } from '../../apps/template-differences.ts';
 import type { Application } from '../../apps/types.ts';
-import { capitalize } from '../../base/count-text.ts';
+import { capitalize, formatNameList } from '../../base/count-text.ts';
 import { isOfKind, parseWorkloadKey } from '../../kubernetes/workload.ts';
 import type { Remedy } from '../finding.ts';
 import { type AppChanges, findAppChanges } from './app-changes.ts';
-import { type AppCause, type AppFacts, findFailingPod, formatOwner } from './app-facts.ts';
+import { type AppCause, type AppFacts, findFailingPod, formatOwner, listFailingPods, splitPodId } from './app-facts.ts';
 
 /** One change in words, and how to undo it. */
 interface Change {
@@ -18,9 +19,23 @@ interface Change {
   readonly undo?: string;
   readonly steps?: readonly AdviceStep[];
   readonly editsWorkload?: true;
+  /** A sentence that says why it cannot simply be undone. */
+  readonly obstacle?: string;
 }
 
-function describeRevision(app: Application, { number, differences }: Revision, cause: AppCause): Change {
+/** A StatefulSet waits for its broken pod to become ready before it replaces any ("Forced rollback" in Kubernetes' manual). */
+function listPodSteps(app: Application): readonly AdviceStep[] {
+  if (!isOfKind(app.key, 'StatefulSet')) return [];
+  return listFailingPods(app).map((pod) => ({ action: 'recreate pod', ...splitPodId(pod) }));
+}
+
+const describePodSteps = (steps: readonly AdviceStep[]): string =>
+  steps.length === 0 ? '' : `, and then delete its broken ${steps.length === 1 ? 'pod' : 'pods'}`;
+
+const nameObjects = (objects: readonly NeededObject[]): string =>
+  formatNameList(objects.map(({ kind, name }) => `${kind} ${name}`));
+
+function describeRevision(app: Application, { number, differences, doubts = [] }: Revision, cause: AppCause): Change {
   const kinds = new Set(differences.map(({ kind }) => kind));
   const change = { text: describeDifferences(differences), brief: 'it fails since its update' };
   if (!kinds.has('image') && !kinds.has('spec') && kinds.has('checksum')) return change;
@@ -28,10 +43,23 @@ function describeRevision(app: Application, { number, differences }: Revision, c
   const isRevealed =
     cause.shared?.name === 'image-pull' ? !kinds.has('image') : !findFailingPod(app)?.failing && !kinds.has('spec');
   if (isRevealed && cause.brief !== null) return change;
+  const gone = doubts.filter(({ isGone }) => isGone);
+  if (gone.length > 0)
+    return {
+      ...change,
+      obstacle: `Revision ${number} cannot run without ${nameObjects(gone)}. To go back, apply the earlier manifests again.`,
+    };
+  const workload = parseWorkloadKey(app.key);
+  const podSteps = listPodSteps(app);
+  const condition = doubts.length === 0 ? '' : ` if it still finds ${nameObjects(doubts)}`;
   return {
     ...change,
-    undo: `go back to revision ${number} of ${formatOwner(app)}`,
-    steps: [{ action: 'undo rollout', workload: parseWorkloadKey(app.key), revision: number }],
+    undo: `go back to revision ${number} of ${formatOwner(app)}${condition}${describePodSteps(podSteps)}`,
+    steps: [
+      ...doubts.map(({ kind, name }) => lookWithKubectl('get', kind.toLowerCase(), '-n', workload.namespace, name)),
+      { action: 'undo rollout', workload, revision: number },
+      ...podSteps,
+    ],
     editsWorkload: true,
   };
 }
@@ -56,11 +84,15 @@ function describeImage(app: Application, { from, to }: NonNullable<AppChanges['i
     container: from.container,
     image,
   };
+  const podSteps = listPodSteps(app);
   return {
     ...words,
     brief: 'its new image fails',
     editsWorkload: true,
-    ...(isOfKind(app.key, ...watchedOwnerKinds) && { steps: [step] }),
+    ...(isOfKind(app.key, ...watchedOwnerKinds) && {
+      undo: words.undo + describePodSteps(podSteps),
+      steps: [step, ...podSteps],
+    }),
   };
 }
 
@@ -77,6 +109,18 @@ function describeObject({ key }: Application, { kind, name, createdAt, changedAt
   };
 }
 
+/** What a client prints if its packets are dropped. */
+const blockedConnectionPattern = /timeout|timed out|deadline exceeded|no route to host/i;
+
+/** A pod does not fail for want of visitors. But such a policy may also keep it from its database, and its log then shows that. */
+function describeRelated(app: Application, object: RelatedObject, { crashErrors }: AppFacts): Change {
+  const change = describeObject(app, object);
+  if (!object.isIngressOnly) return change;
+  const errors = listFailingPods(app).flatMap(({ id }) => crashErrors.get(id)?.lines ?? []);
+  if (errors.some((line) => blockedConnectionPattern.test(line))) return change;
+  return { text: `${change.text}, for incoming traffic only`, brief: change.brief };
+}
+
 function describeUndated(app: Application, object: RelatedObject): Change {
   const { text, brief } = describeObject(app, object);
   return { text: `${text}, perhaps after the failure began`, brief };
@@ -90,7 +134,11 @@ function adviseManager({ tool, source }: WorkloadManager): string {
 
 function adviseUndoing(changes: readonly Change[], cause: AppCause, manager: WorkloadManager | null): Remedy {
   const undo = changes.flatMap((change) => change.undo ?? []).join(', and ');
-  if (undo === '') return cause.remedy;
+  const obstacles = changes.flatMap((change) => change.obstacle ?? []);
+  if (undo === '')
+    return obstacles.length === 0
+      ? cause.remedy
+      : { ...cause.remedy, next: [cause.remedy.next, ...obstacles].join(' ') };
   const { next, isCauseUnknown } = cause.remedy;
   const steps = changes.flatMap((change) => change.steps ?? []);
   const lasting = manager && changes.some(({ editsWorkload }) => editsWorkload) ? ` ${adviseManager(manager)}` : '';
@@ -98,7 +146,7 @@ function adviseUndoing(changes: readonly Change[], cause: AppCause, manager: Wor
   let advice = `${next} Or ${undo}.${lasting}`;
   if (cause.brief === null) advice = goBack;
   else if (isCauseUnknown) advice = `${goBack} To keep the change: ${next}`;
-  return { next: advice, ...(steps.length > 0 && { steps }) };
+  return { next: [advice, ...obstacles].join(' '), ...(steps.length > 0 && { steps }) };
 }
 
 /** Adds what has changed since the application worked. If nothing else is known, that change is the cause. */
@@ -108,7 +156,7 @@ export function withWhatChanged(cause: AppCause, app: Application, facts: AppFac
   const changes = [
     ...(revision ? [describeRevision(app, revision, cause)] : []),
     ...(image ? [describeImage(app, image)] : []),
-    ...related.map((object) => describeObject(app, object)),
+    ...related.map((object) => describeRelated(app, object, facts)),
     ...undated.map((object) => describeUndated(app, object)),
   ];
   if (changes.length === 0) return cause;

@@ -51,7 +51,7 @@ function adviseSpace({ claimNames, claim, node }: CurePlace): string {
 
 /** Only a valid name may appear in a command that the user copies. */
 const toPrivilegeStep = ({ namespace }: CurePlace): AdviceStep | undefined =>
-  /^[a-z\d-]+$/.test(namespace) ? { action: 'allow pods', namespace, level: 'privileged' } : undefined;
+  /^[a-z\d-]+$/.test(namespace) ? { action: 'allow pods', namespace } : undefined;
 
 export const podSecurityPattern = /violates PodSecurity/;
 const failedWebhookPattern = /failed calling webhook \\?"([^"\\]+)/;
@@ -105,11 +105,18 @@ const rules: readonly PodCureRule[] = [
     next: 'Check that the registry in the image’s name is running, and that the node can reach it or its mirror.',
   },
   { error: /no space left on device/, stage: 'pull', next: ({ node }) => `Free some space on ${node}.` },
+  // Talos enforces "baseline" by default, so somebody has chosen "restricted". Most pods only lack the settings for it.
+  {
+    error: /violates PodSecurity \\?"restricted/,
+    stage: 'start',
+    brief: 'Pod Security refuses its pods',
+    next: 'Give the pods the securityContext that the error asks for. If they cannot run with it, move them to a namespace that allows more.',
+  },
   {
     error: podSecurityPattern,
     stage: 'start',
     brief: 'Pod Security refuses its pods',
-    next: 'If the pods need the rights that Pod Security denies, allow them in the namespace.',
+    next: 'Remove the rights that the error names from the pods. Only if they need them, allow them for every pod in the namespace.',
     step: toPrivilegeStep,
   },
   {

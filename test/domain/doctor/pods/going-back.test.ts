@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { RelatedObject, WorkloadHistory, WorkloadManager } from '../../../../source/domain/apps/history.ts';
+import type {
+  NeededObject,
+  RelatedObject,
+  WorkloadHistory,
+  WorkloadManager,
+} from '../../../../source/domain/apps/history.ts';
 import type { TemplateDifference } from '../../../../source/domain/apps/template-differences.ts';
 import type { Application, AppPod } from '../../../../source/domain/apps/types.ts';
 import { type AppCause, toAppFacts } from '../../../../source/domain/doctor/pods/app-facts.ts';
@@ -134,6 +139,66 @@ describe('an object that has changed beside the workload', () => {
       next: 'Go back to revision 1 of Deployment web, and undo the edit of ConfigMap web. Revert the change in Git too (web), or Flux brings it back.',
       steps: printedAs(`${undoCommand}\nkubectl edit configmap -n apps web`),
     });
+  });
+});
+
+describe('an earlier revision', () => {
+  const withDoubt = (kind: NeededObject['kind'], isGone: boolean) => {
+    const [first, ...later] = update('spec').revisions;
+    return {
+      revisions: [{ ...(first ?? expect.unreachable()), doubts: [{ kind, name: 'web-5d8f', isGone }] }, ...later],
+    };
+  };
+
+  it('of a StatefulSet needs its broken pod deleted, too', () => {
+    const pod = { ...crashing, id: 'apps/db-0' };
+    expect(commandsOf(explain(update('image'), unknown, pod, { key: 'StatefulSet apps/db' }).remedy)).toBe(
+      'kubectl rollout undo -n apps statefulset/db --to-revision=1\nkubectl delete pod -n apps db-0',
+    );
+  });
+
+  it('is not advised if its ConfigMap is gone', () => {
+    const { remedy } = explain(withDoubt('ConfigMap', true));
+    expect(remedy.next).toContain('Revision 1 cannot run without ConfigMap web-5d8f');
+    expect(remedy.steps).toBeUndefined();
+  });
+
+  it('is advised after a look at a Secret that only it needs', () => {
+    expect(commandsOf(explain(withDoubt('Secret', false)).remedy)).toBe(
+      `kubectl get secret -n apps web-5d8f\n${undoCommand}`,
+    );
+  });
+});
+
+describe('a new policy for incoming traffic', () => {
+  const related = [
+    { kind: 'NetworkPolicy', name: 'web', createdAt: failedAt, changedAt: failedAt, isIngressOnly: true },
+  ] as const;
+
+  function explainWith(line: string) {
+    const app = {
+      key: 'Deployment apps/web',
+      state: 'down',
+      since: failedAt,
+      failures: [],
+      pods: [{ ...crashing, id: 'apps/web-1' }],
+    };
+    const histories = new Map([[app.key, { revisions: [], related, manager: null }]]);
+    const crashErrors = new Map([['apps/web-1', { container: 'main', lines: [line] }]]);
+    return withWhatChanged(unknown, app as unknown as Application, toAppFacts({ histories, crashErrors }));
+  }
+
+  it('is shown, but not blamed for a crash', () => {
+    const { evidence, remedy, brief } = explainWith('panic: index out of range');
+    expect(evidence).toMatchObject([{ text: 'NetworkPolicy web created, for incoming traffic only' }]);
+    expect(remedy).toBe(unknown.remedy);
+    expect(brief).toBeNull();
+  });
+
+  it('is blamed if the pod cannot reach its database', () => {
+    expect(commandsOf(explainWith('dial tcp 10.96.4.2:5432: i/o timeout').remedy)).toBe(
+      'kubectl edit networkpolicy -n apps web',
+    );
   });
 });
 

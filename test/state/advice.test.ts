@@ -1,0 +1,83 @@
+import { describe, expect, it } from 'vitest';
+import { formatUnboundStep } from '../../source/domain/advice/actions.ts';
+import { type AdviceStep, lookWithTalosctl } from '../../source/domain/advice/steps.ts';
+import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
+import { toStepNode } from '../../source/domain/cluster/nodes/node.ts';
+import { selectAdvise, selectShownAdvice } from '../../source/state/advice.ts';
+import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
+import { homelabNode, memberId, readAt, silentMember } from '../helpers/nodes.ts';
+
+const [ryzen, intel, m1mac] = homelabNodes as readonly [NodeRecord, NodeRecord, NodeRecord];
+const healthy = clusterOf(homelabNodes);
+const withoutM1mac = clusterOf([ryzen, intel, silentMember('m1mac', 600_000)]);
+const node = toStepNode(intel);
+const look = lookWithTalosctl(intel.address, 'dmesg');
+
+describe.each<AdviceStep>([
+  { action: 'reboot', node },
+  { action: 'force reboot', node },
+  { action: 'rollback', node },
+  { action: 'defragment', node },
+  { action: 'wipe', node, partition: 'EPHEMERAL', isGraceful: false },
+])('$action on a control plane', (step) => {
+  it('is shown while the others are healthy', () => {
+    expect(selectShownAdvice(healthy, [step])).toEqual({
+      steps: [step],
+      commands: [formatUnboundStep(step)],
+      blocker: null,
+    });
+  });
+
+  it('is shown in a read-only session, for another terminal', () => {
+    expect(selectShownAdvice({ ...healthy, readOnly: true }, [step]).steps).toEqual([step]);
+  });
+
+  it('gives way to its reason while another is off, and only looks stay', () => {
+    const { steps, blocker } = selectShownAdvice(withoutM1mac, [look, step, { action: 'disarm', node }]);
+    expect(steps).toEqual([look]);
+    expect(blocker).toContain('m1mac');
+    expect(selectAdvise(withoutM1mac)(step)).toBe(`not yet, because ${blocker}`);
+  });
+});
+
+it('a step is shown for the nodes that can take it', () => {
+  const restart = (record: NodeRecord): AdviceStep => ({
+    action: 'restart',
+    node: toStepNode(record),
+    service: 'kubelet',
+  });
+  const { commands, blocker } = selectShownAdvice(withoutM1mac, [restart(m1mac), restart(intel)]);
+  expect(commands).toEqual(['talos-tui restart intel kubelet']);
+  expect(blocker).toContain('m1mac');
+});
+
+it('a member is to be removed only once its machine is gone', () => {
+  const step = { action: 'remove member', memberId: memberId('m1mac') } as const;
+  expect(selectShownAdvice(healthy, [step]).blocker).toContain('m1mac is healthy');
+  expect(selectShownAdvice(withoutM1mac, [step]).steps).toEqual([step]);
+});
+
+describe('a bootstrap', () => {
+  const error = { kind: 'unavailable', message: 'connection refused', hint: null } as const;
+  const waiting = (name: 'ryzen' | 'intel' | 'm1mac') =>
+    homelabNode(name, {
+      services: [{ id: 'etcd', state: 'Preparing', health: '?', message: 'Running pre state', changedAt: readAt }],
+      etcdStatus: { status: 'failed', at: readAt, error },
+    });
+  const findBlocker = (nodes: readonly NodeRecord[]) =>
+    selectShownAdvice(clusterOf(nodes, { members: { status: 'ok', at: readAt, value: [] } }), [
+      { action: 'bootstrap', node },
+    ]).blocker;
+
+  it('is shown if every control plane waits', () => {
+    expect(findBlocker([waiting('ryzen'), waiting('intel'), waiting('m1mac')])).toBeNull();
+  });
+
+  it.each<[string, readonly NodeRecord[]]>([
+    ['another runs etcd', [ryzen, waiting('intel')]],
+    ['another does not respond', [silentMember('ryzen', 600_000), waiting('intel')]],
+    ['--nodes may hide another', [{ ...waiting('intel'), sources: ['configuration'] }]],
+  ])('is held back if %s', (_, nodes) => {
+    expect(findBlocker(nodes)).toContain('a bootstrap could make a second cluster');
+  });
+});
