@@ -42,7 +42,10 @@ function startRelay(
     context: 'homelab',
   };
   const env = { ...process.env, PATH: `${cwd}:${process.env.PATH}` };
-  const relay = spawn(process.execPath, ['-r', './clock.cjs', relayPath, JSON.stringify(request)], { cwd, env });
+  const relay = spawn(process.execPath, ['-r', path.join(cwd, 'clock.cjs'), relayPath, JSON.stringify(request)], {
+    cwd,
+    env,
+  });
   onTestFinished(() => {
     relay.kill('SIGKILL');
     rmSync(cwd, { recursive: true });

@@ -158,7 +158,11 @@ describe('with a jump host', () => {
   };
 
   it.each(['talosctl', '~/bin/talosctl'])('a command of %s there keeps the talosconfig on this machine', (program) => {
-    const { formatPlanned, formatStep } = open({ ...sent, jump: { ...sent.jump, sentFrom: '/c/t' }, talosctlPath: program });
+    const { formatPlanned, formatStep } = open({
+      ...sent,
+      jump: { ...sent.jump, sentFrom: '/c/t' },
+      talosctlPath: program,
+    });
     for (const line of [formatPlanned({ ...defragment, program }), formatStep(members)]) {
       expect(line).toMatch(/^ssh -fD 1080 -p 2222 kim@bastion sleep 60; HTTPS_PROXY=\S+ talosctl etcd /);
       expect(line).toContain('--talosconfig /c/t');

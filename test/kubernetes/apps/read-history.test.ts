@@ -69,7 +69,9 @@ describe('a workload that was broken on real kubelets', () => {
     ['new-tag-lacks-command', 'image 1.4.2 → 2.0.0'],
     ['secret-key-changed', 'env DB_PASSWORD changed'],
   ])('is taken back to its first revision after %s', async (name, changed) => {
-    const run = expect.stringMatching(/^kubectl rollout undo -n \S+ \S+ --to-revision=1(?:\nkubectl delete pod -n features flagd-\d)*$/);
+    const run = expect.stringMatching(
+      /^kubectl rollout undo -n \S+ \S+ --to-revision=1(?:\nkubectl delete pod -n features flagd-\d)*$/,
+    );
     expect(await explain(readRecording(name))).toMatchObject({ changed, steps: printedAs(run) });
   });
 

@@ -1,4 +1,3 @@
-import { commandsOf } from '../../../helpers/advice.ts';
 import { describe, expect, it } from 'vitest';
 import type { DoctorFinding } from '../../../../source/domain/doctor/finding.ts';
 import {
@@ -12,6 +11,7 @@ import {
 } from '../../../../source/domain/doctor/jobs/job-tests.ts';
 import type { PodWarning } from '../../../../source/domain/tabs/pods.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../../../source/state/doctor/select-diagnosis.ts';
+import { commandsOf } from '../../../helpers/advice.ts';
 import { addresses, doctorInput } from '../../../helpers/doctor.ts';
 import { ago } from '../../../helpers/doctor-findings.ts';
 import { ok, readAt } from '../../../helpers/nodes.ts';
@@ -117,7 +117,9 @@ describe('a webhook or an aggregated API', () => {
     [`${hook} the API server gets no response from policy/guard`, webhook({}, [failedWith('EOF')]), undefined],
     [`${aggregated} its Service policy/guard does not exist`, api({ state: 'missing' }), 'apiservice/v1.metrics.io'],
   ])('is reported as "%s"', (text, target, left) => {
-    expect(findingsOf(target).map((one) => [one.text, commandsOf(one)])).toEqual([[text, left && `kubectl get ${left} -o yaml`]]);
+    expect(findingsOf(target).map((one) => [one.text, commandsOf(one)])).toEqual([
+      [text, left && `kubectl get ${left} -o yaml`],
+    ]);
   });
 
   it('gets two minutes after its endpoints have changed', () => {
