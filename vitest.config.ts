@@ -47,7 +47,7 @@ const native = {
   ],
   // What is loaded is loaded once: most of it is pure, and loading took longer than the tests.
   isolate: false,
-  setupFiles: ['test/helpers/resolve-directly.ts', ...shared.setupFiles, 'test/helpers/plain-commands.ts'],
+  setupFiles: ['test/helpers/resolve-directly.ts', ...shared.setupFiles, 'test/helpers/reset-shared.ts'],
 };
 
 const screens = {

@@ -6,7 +6,7 @@ const importPattern = /(?:from |import\(?|import )'(\.[^']+)'/g;
 /** A changed type cannot fail a test, and the type checker covers it. */
 const typeImportPattern = /^(?:import|export) type [^;']*from '[^']+'/gm;
 const setupPattern =
-  /^(package(-lock)?\.json|vitest\.config\.ts|test\/helpers\/(load-tsx|resolve-directly|property-seed|plain-commands|ink-for-commonjs|no-owner-stacks|simulation\/setup)\.ts)$/;
+  /^(package(-lock)?\.json|vitest\.config\.ts|test\/helpers\/(load-tsx|resolve-directly|property-seed|reset-shared|ink-for-commonjs|no-owner-stacks|simulation\/setup)\.ts)$/;
 const programPattern = /^(source|bin|scripts)\//;
 const wholeProgramTestPattern = /^test\/((scenarios|e2e|real)\/|(terminal|simulator)\/.*\.e2e\.)/;
 

@@ -1,6 +1,5 @@
 import { mkdir, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { talosTuiLine } from '../domain/base/command-line.ts';
 import type { NodesByPatch } from '../domain/drift/assignment.ts';
 import { AppError } from '../text/errors.ts';
 import { withJsonKey } from './json.ts';
@@ -37,7 +36,7 @@ export function createPatchAssignmentStore(places: HostEnv, configPath: string |
     async keep(folder, answers) {
       const file = await find();
       if (file && !(await isTrusted(file)))
-        throw new AppError('configuration', `./config.json is not trusted: read it, then run ${talosTuiLine('trust')}`);
+        throw new AppError('configuration', `./config.json is not trusted: read it, then run talos-tui trust`);
       const configPatches = { ...file?.value.configPatches, [findFolderKey(file, folder)]: answers };
       const text = withJsonKey(file?.text ?? '{}\n', 'configPatches', configPatches);
       // The file may be a symbolic link into the user's dotfiles.

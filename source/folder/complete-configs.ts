@@ -1,5 +1,4 @@
 import path from 'node:path';
-import { talosTuiLine } from '../domain/base/command-line.ts';
 import { keyLabel } from '../domain/base/custom-keys.ts';
 import { assignFileRemedy } from '../domain/drift/assignment.ts';
 import { compareConfigurations } from '../domain/drift/compare.ts';
@@ -94,7 +93,7 @@ export const formatRefreshHint = (): string => `press ${keyLabel('refresh', 'r')
 export const formatAllowKeys = (): string => `${keyLabel('compare', 'c')}, then ${keyLabel('allow', 't')}`;
 
 export const formatTrustRemedy = (program: string): string =>
-  `Allow ${program}: press ${formatAllowKeys()}, or run ${talosTuiLine('trust', '--folder')}.`;
+  `Allow ${program}: press ${formatAllowKeys()}, or run talos-tui trust --folder.`;
 
 export const toPartialReadReason = (fileError: FolderFileError): PartialReadReason => ({
   reason: formatFolderError(fileError),

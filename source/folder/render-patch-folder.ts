@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { talosTuiLine } from '../domain/base/command-line.ts';
 import { keyLabel } from '../domain/base/custom-keys.ts';
 import { isGuessedAssignment } from '../domain/drift/assignment.ts';
 import { getConfigFacts } from '../domain/drift/configuration-facts.ts';
@@ -142,7 +141,7 @@ function findGuessedPatchBlocker({ assignments }: PatchFolder): PartialReadReaso
   const keys = `${keyLabel('compare', 'c')}, then ${keyLabel('assign-patches', 'P')}`;
   return {
     reason: `the folder does not say which nodes get ${guess.file}`,
-    next: `Assign the patches: press ${keys}, or run ${talosTuiLine('apply')}.`,
+    next: `Assign the patches: press ${keys}, or let the command apply ask you.`,
   };
 }
 

@@ -1,4 +1,5 @@
 import type { Settings } from '../config/settings.ts';
+import type { Advise } from '../domain/advice/steps.ts';
 import { type AuditedCall, createAuditedRunner } from '../talosctl/audited-runner.ts';
 import { withExpiredCertDetection } from '../talosctl/certificate-runner.ts';
 import { createTalosClient, type TalosClient } from '../talosctl/client.ts';
@@ -23,8 +24,9 @@ export function openTalosClient(
   { talosctlPath, poll }: Pick<Settings, 'talosctlPath' | 'poll'>,
   notAfter: () => number | null,
   note: (call: AuditedCall) => void,
+  advise: Advise,
 ): TalosClientHandle {
-  const runner = createAuditedRunner(withExpiredCertDetection(transport.open(talosctlPath), notAfter), note);
+  const runner = createAuditedRunner(withExpiredCertDetection(transport.open(talosctlPath), notAfter, advise), note);
   const others = new Set<TalosctlRunner>();
   let version: string | undefined;
   return {

@@ -4,7 +4,6 @@ import type { HostEnv } from '../config/paths.ts';
 import type { Settings, SettingsFlags } from '../config/settings.ts';
 import { toCommand } from '../domain/advice/actions.ts';
 import type { Advise, UnboundCommand } from '../domain/advice/steps.ts';
-import { setCommandFormatters } from '../domain/base/command-line.ts';
 import { quoteForShell } from '../domain/base/shell-quote.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
 import { talosTuiProgramName } from '../domain/preflight/planned-commands.ts';
@@ -168,7 +167,6 @@ export function createCommandLines(cluster: CommandLineContext): CommandLines {
     talosctl: (args) => formatTalosctlStep(args, cluster),
     kubectl: (args) => formatKubectlCommand(args, unknownKubectlFlags),
   };
-  setCommandFormatters({ ...formatters, talosTui: formatters['talos-tui'] });
   return {
     formatStep: toStepFormatter(formatters),
     withKubeconfig(kubeconfig) {
@@ -177,7 +175,6 @@ export function createCommandLines(cluster: CommandLineContext): CommandLines {
         flags ??= listKubectlFlags(kubeconfig, cluster.places);
         return formatKubectlCommand(args, flags);
       }
-      setCommandFormatters({ ...formatters, kubectl, talosTui: formatters['talos-tui'] });
       return toStepFormatter({ ...formatters, kubectl });
     },
     ...createPlannedFormatters(() => cluster.identity, bindTalosTui),
@@ -194,7 +191,6 @@ export function createPracticeCommandLines(demo: DemoChoice, getIdentity: () => 
     talosctl: (args) => quoteForShell(['talosctl', ...args, '--talosconfig', '/dev/null']),
     kubectl: (args) => quoteForShell(['kubectl', ...args, '--kubeconfig', '/dev/null']),
   };
-  setCommandFormatters({ ...formatters, talosTui: formatters['talos-tui'] });
   const formatStep = toStepFormatter(formatters);
   return {
     formatStep,

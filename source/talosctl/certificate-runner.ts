@@ -1,3 +1,4 @@
+import type { Advise } from '../domain/advice/steps.ts';
 import type { Failure } from '../domain/base/failure.ts';
 import { createExpiredCertFailure, parseErrorReport } from './failures.ts';
 import type { StreamResult, TalosctlRunner } from './runner.ts';
@@ -18,13 +19,17 @@ function isConnectionFailure({ stderr, exitCode, failure }: StreamResult): boole
  * pipe", a timeout). If a node still responds after the expiry, the local clock is wrong and this stops. `notAfter`
  * returns the expiry in ms since the epoch, or null if it is unknown.
  */
-export function withExpiredCertDetection(runner: TalosctlRunner, notAfter: () => number | null): TalosctlRunner {
+export function withExpiredCertDetection(
+  runner: TalosctlRunner,
+  notAfter: () => number | null,
+  advise: Advise,
+): TalosctlRunner {
   let disproved: number | null = null;
 
   function explain(end: StreamResult, hasOutput: boolean): Failure | null {
     const expiry = notAfter();
     if (expiry === null || expiry > Date.now() || expiry === disproved) return null;
-    if (!hasOutput && isConnectionFailure(end)) return createExpiredCertFailure(expiry);
+    if (!hasOutput && isConnectionFailure(end)) return createExpiredCertFailure(expiry, advise);
     if (hasOutput || end.exitCode === 0) disproved = expiry;
     return null;
   }

@@ -1,8 +1,8 @@
+import type { Advise } from '../domain/advice/steps.ts';
 import { toCanonicalHost } from '../domain/base/address.ts';
-import { talosctlLine } from '../domain/base/command-line.ts';
 import type { Failure, FailureKind } from '../domain/base/failure.ts';
 import { shortenText } from '../domain/logs/shorten-text.ts';
-import { formatExpiredCertRemedy } from '../domain/talos/talosconfig.ts';
+import { expiredCertRemedy } from '../domain/talos/talosconfig.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
 
 /** Describes a failure that was parsed from talosctl's standard error. */
@@ -21,8 +21,7 @@ interface FailureRule {
   readonly pattern: RegExp;
   readonly kind: FailureKind;
   readonly connection: boolean;
-  /** The hint is a function if it contains a command that names the cluster. */
-  readonly hint: string | (() => string) | null;
+  readonly hint: string | null;
   /** This replaces a misleading message from talosctl. */
   readonly message?: string;
 }
@@ -78,22 +77,20 @@ const failureRules: readonly FailureRule[] = [
     pattern: /tls: expired certificate|certificate has expired/,
     kind: 'certificate-expired',
     connection: true,
-    hint: formatExpiredCertRemedy,
+    hint: expiredCertRemedy,
   },
   {
     pattern: /certificate signed by unknown authority/,
     kind: 'certificate',
     connection: true,
-    hint: () =>
-      `the machine may be waiting for its configuration (maintenance mode): apply one with \`talosctl apply-config --insecure -n ADDRESS -f FILE\`; or the talosconfig belongs to another cluster: compare with \`${talosctlLine('config', 'info')}\``,
+    hint: `the machine may be waiting for its configuration (maintenance mode) and needs to be deployed; or the talosconfig belongs to another cluster: check --talosconfig and --context`,
   },
   {
     // "internal error" comes from a server that is stopping or has no certificate yet. A later rule handles it.
     pattern: /x509:|tls: (?!internal error)/,
     kind: 'certificate',
     connection: true,
-    hint: () =>
-      `the talosconfig belongs to another cluster, or the endpoint is not in the certificate: compare with \`${talosctlLine('config', 'info')}\``,
+    hint: `the talosconfig belongs to another cluster, or the endpoint is not in the certificate: check --talosconfig and --context`,
   },
   {
     // This must precede the connection rules below, because an unreachable name server produces their wording too.
@@ -123,21 +120,20 @@ const failureRules: readonly FailureRule[] = [
     pattern: /no request forwarding/,
     kind: 'endpoint',
     connection: true,
-    hint: () => `set the control planes as endpoints: \`${talosctlLine('config', 'endpoint', 'ADDRESS…')}\``,
+    hint: 'set the control planes as endpoints, in the talosconfig or with --endpoints',
     message: 'the endpoint is a worker, which forwards no requests',
   },
   {
     pattern: /code = PermissionDenied|not authorized/,
     kind: 'permission',
     connection: false,
-    hint: () =>
-      `the role of this talosconfig does not allow it: \`${talosctlLine('config', 'info')}\` shows the role; os:admin allows it`,
+    hint: `the role of this talosconfig does not allow it; os:admin allows it`,
   },
   {
     pattern: /resource "?[^"\s]*"? is not registered/,
     kind: 'unimplemented',
     connection: false,
-    hint: () => `\`${talosctlLine('get', 'rd')}\` lists the types of resources that its Talos knows`,
+    hint: 'the resource type rd lists the types that its Talos knows',
   },
   {
     pattern: /resource \S+ doesn't exist/,
@@ -174,7 +170,7 @@ const failureRules: readonly FailureRule[] = [
     pattern: /failed to determine endpoints|no context is set/,
     kind: 'configuration',
     connection: false,
-    hint: () => `set the endpoints: \`${talosctlLine('config', 'endpoint', 'ADDRESS…')}\``,
+    hint: 'set the endpoints, in the talosconfig or with --endpoints',
   },
   {
     pattern: /failed to resolve configuration context|context .* is not defined/,
@@ -212,12 +208,12 @@ const failureRules: readonly FailureRule[] = [
 ];
 
 /** `notAfter` is the expiry of the talosconfig's client certificate, in ms since the epoch. */
-export function createExpiredCertFailure(notAfter: number): Failure {
+export function createExpiredCertFailure(notAfter: number, advise: Advise): Failure {
   const day = new Date(notAfter).toISOString().slice(0, 10);
   return {
     kind: 'certificate-expired',
     message: `the client certificate in the talosconfig expired on ${day}`,
-    hint: formatExpiredCertRemedy(),
+    hint: `${expiredCertRemedy}: ${advise({ action: 'create talosconfig' })}`,
   };
 }
 
@@ -264,7 +260,7 @@ export function classifyFailure(errorText: string): ClassifiedFailure {
   return {
     kind: rule?.kind ?? 'other',
     message: rule?.message ?? stripErrorPrefixes(text),
-    hint: typeof rule?.hint === 'function' ? rule.hint() : (rule?.hint ?? null),
+    hint: rule?.hint ?? null,
     connection: rule?.connection ?? false,
     dialled: dialled === undefined ? null : toCanonicalHost(dialled),
     handshake: rule?.kind !== 'certificate-expired' && /x509:|tls: |authentication handshake failed/.test(text),

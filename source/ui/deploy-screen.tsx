@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../domain/base/command-line.ts';
+import { type Advise, openPlan } from '../domain/advice/steps.ts';
 import { createLogArchive } from '../domain/logs/archive.ts';
 import { defaultUpgradeChoices } from '../domain/preflight/plan.ts';
 import { createAppListStore } from '../state/apps/app-list.ts';
@@ -19,10 +19,10 @@ export interface DeployScreenOptions
  * Returns the message to print after the screen closes, or null if there is nothing to resume. A practice deployment
  * cannot be resumed, because its machines end with the program.
  */
-export function deployExitMessage({ store, isPractice }: DeploySource): string | null {
+export function deployExitMessage({ store, isPractice }: DeploySource, advise: Advise): string | null {
   const { record } = store.getState();
   if (record === null || record.isFinished || isPractice) return null;
-  return `The deployment is not finished. \`${talosTuiLine('deploy')}\` continues it.`;
+  return `The deployment is not finished. \`${advise(openPlan('deploy'))}\` continues it.`;
 }
 
 /** Stands in for a data source while there is no cluster. No key on the deploy screen needs the real one. */

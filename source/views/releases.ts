@@ -1,10 +1,10 @@
-import { talosTuiLine } from '../domain/base/command-line.ts';
+import { type Advise, openPlan } from '../domain/advice/steps.ts';
 import { keyLabel } from '../domain/base/custom-keys.ts';
 import { type ReleaseNotice, shouldShowNotice } from '../domain/releases/notices.ts';
 import { describeEndOfSupport, formatPatchesBehind } from '../domain/releases/version-lag.ts';
 
-export const upgradeCommandText = ({ product }: ReleaseNotice): string =>
-  talosTuiLine(product === 'Talos' ? 'upgrade' : 'upgrade-k8s');
+export const upgradeCommandText = ({ product }: ReleaseNotice, advise: Advise): string =>
+  advise(openPlan(product === 'Talos' ? 'upgrade' : 'upgrade-k8s'));
 
 export const upgradeKeyHint = (): string => `press ${keyLabel('upgrade', 'u')} to plan an upgrade`;
 
@@ -23,11 +23,14 @@ export function summarizeDueReleases(all: readonly ReleaseNotice[]): string {
   return [...others.map(shortNoticeText), ...(minors === '' ? [] : [describeEndOfSupport(minors)])].join('; ');
 }
 
-export const dueReleaseLines = (all: readonly ReleaseNotice[], isFull = false): readonly string[] =>
+export const dueReleaseLines = (advise: Advise, all: readonly ReleaseNotice[], isFull = false): readonly string[] =>
   all
     .filter(shouldShowNotice)
-    .map((one) => `notice: ${isFull ? one.text : shortNoticeText(one)}; run: ${upgradeCommandText(one)}`);
+    .map((one) => `notice: ${isFull ? one.text : shortNoticeText(one)}; run: ${upgradeCommandText(one, advise)}`);
 
 /** A list of nodes mentions only missing patches and withdrawn releases. The end of support is left to the doctor. */
-export const duePatchLines = (all: readonly ReleaseNotice[]): readonly string[] =>
-  dueReleaseLines(all.map((one) => ({ ...one, notices: one.notices.filter((kind) => kind !== 'unsupported') })));
+export const duePatchLines = (all: readonly ReleaseNotice[], advise: Advise): readonly string[] =>
+  dueReleaseLines(
+    advise,
+    all.map((one) => ({ ...one, notices: one.notices.filter((kind) => kind !== 'unsupported') })),
+  );

@@ -2,6 +2,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { formatUnboundStep } from '../../source/domain/advice/actions.ts';
 import type { NodesByPatch } from '../../source/domain/drift/assignment.ts';
 import { type FolderOptions, openConfigFolder } from '../../source/folder/open-folder.ts';
 import type { NodeConfigReport, RunningCluster, RunningNode } from '../../source/folder/running-cluster.ts';
@@ -451,12 +452,15 @@ it.each([
   const own = { text: kept, updatedAt: 0, documents: documentsOf(kept) };
   const isBlocked = (removes: boolean) =>
     'kind' in
-    buildConfigFromFolder({
-      folder: matchFolderToNodes(reading, [node]),
-      node,
-      current: { active: own, disk: own, kept },
-      task: { kubernetes: false, removes },
-      publicKeyOf: () => null,
-    });
+    buildConfigFromFolder(
+      {
+        folder: matchFolderToNodes(reading, [node]),
+        node,
+        current: { active: own, disk: own, kept },
+        task: { kubernetes: false, removes },
+        publicKeyOf: () => null,
+      },
+      formatUnboundStep,
+    );
   expect([isBlocked(false), isBlocked(true)]).toEqual([false, named.length > 0]);
 });

@@ -6,6 +6,16 @@ const workload = { kind: 'Deployment', namespace: 'apps', name: 'web' };
 /** One example of every action. */
 export const stepsByAction: { readonly [Name in ActionName]: StepOf<Name> } = {
   look: { action: 'look', program: 'talos-tui', args: ['doctor'] },
+  planned: { action: 'planned', program: 'kubectl', args: ['cordon', 'oak'] },
+  'open plan': { action: 'open plan', args: ['apply'] },
+  drain: { action: 'drain', node },
+  cordon: { action: 'cordon', name: 'oak' },
+  'forfeit leadership': { action: 'forfeit leadership', node },
+  'downgrade etcd': { action: 'downgrade etcd', node, verb: 'enable', to: '3.6' },
+  'set nodes': { action: 'set nodes' },
+  'annotate upgrader': { action: 'annotate upgrader', kind: 'TalosUpgrade', name: 'cluster', annotation: 'a=b' },
+  'label pod': { action: 'label pod', namespace: 'apps', name: 'web-1', label: 'a=b' },
+  'restart system pods': { action: 'restart system pods' },
   reboot: { action: 'reboot', node },
   'force reboot': { action: 'force reboot', node },
   rollback: { action: 'rollback', node },

@@ -2,7 +2,6 @@ import { expect } from 'vitest';
 import { getHostEnv } from '../../source/config/paths.ts';
 import { formatUnboundStep } from '../../source/domain/advice/actions.ts';
 import type { AdviceStep } from '../../source/domain/advice/steps.ts';
-import { setCommandFormatters } from '../../source/domain/base/command-line.ts';
 import { type CommandLines, createCommandLines } from '../../source/program/command-lines.ts';
 import type { TalosctlIdentity } from '../../source/talosctl/commands.ts';
 
@@ -28,7 +27,6 @@ export function commandLinesFor(identity: TalosctlIdentity): CommandLines {
   };
   const settings = { talosconfig, talosctlPath: 'talosctl', endpoints: [], configFile: null, configDirectory: null };
   const lines = createCommandLines({ settings, identity, flags: {}, places: getHostEnv() });
-  setCommandFormatters(null);
   return { ...lines, formatStep: formatUnboundStep, withKubeconfig: () => formatUnboundStep };
 }
 

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { onTestFinished, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
+import { formatUnboundStep } from '../../source/domain/advice/actions.ts';
 import type { KubernetesReport, RecordedHistory } from '../../source/domain/preflight/survey.ts';
 import { initRunState } from '../../source/domain/run/machine/state-machine.ts';
 import { buildUpgradeRunPlan } from '../../source/domain/run/plan-run.ts';
@@ -136,17 +137,20 @@ export function openHandlers(
     readKubernetes,
   });
   const planes = createControlPlaneReader({ cluster: store, client, feed, survey, requestReadyz, now: Date.now });
-  const configurations = createConfigPreparer({
-    checkText: async () => null,
-    cluster: store,
-    surveyStore,
-    client,
-    channel: feed,
-    publicKeyOf: () => null,
-    releases: table,
-    readFolder: async () => ({ kind: 'none' }),
-    editedText: options.editedText ?? (async () => ({ kind: 'blocked', reason: 'nothing was edited', remedy: null })),
-  });
+  const configurations = createConfigPreparer(
+    {
+      checkText: async () => null,
+      cluster: store,
+      surveyStore,
+      client,
+      channel: feed,
+      publicKeyOf: () => null,
+      releases: table,
+      readFolder: async () => ({ kind: 'none' }),
+      editedText: options.editedText ?? (async () => ({ kind: 'blocked', reason: 'nothing was edited', remedy: null })),
+    },
+    formatUnboundStep,
+  );
   const handlers = createEffectHandlers({
     configurations,
     cluster: store,

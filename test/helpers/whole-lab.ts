@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
+import { formatUnboundStep } from '../../source/domain/advice/actions.ts';
 import { configDescriptorPath } from '../../source/domain/apply/change.ts';
 import { buildPowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { PowerRequest, PowerTask } from '../../source/domain/power/types.ts';
@@ -135,6 +136,7 @@ export async function openWholeLab(
         ...more,
       });
       const runner = createRunDriver({
+        advise: formatUnboundStep,
         stateFolder: folder,
         handlers: opened.handlers,
         stepCommandOf: ({ program, command, endpoint, node }) => ({

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { formatUnboundStep } from '../../source/domain/advice/actions.ts';
 import { buildDefaultChoices } from '../../source/domain/deploy/choices.ts';
 import { getConfigFacts } from '../../source/domain/drift/configuration-facts.ts';
 import { builtInReleases } from '../../source/domain/talos/releases.ts';
@@ -65,7 +66,9 @@ function apply(current: string, wanted: string, removes: boolean): string {
   const entries = { [address]: { ...getConfigFacts(documents), file: 'control-1.yaml', documents } };
   const folder = { kind: 'matched', entries, ambiguous: {}, unmatched: [] } as const;
   const task = { kubernetes: false, removes };
-  return textOf(buildConfigFromFolder({ folder, node, current: toCurrent(current), task, publicKeyOf }));
+  return textOf(
+    buildConfigFromFolder({ folder, node, current: toCurrent(current), task, publicKeyOf }, formatUnboundStep),
+  );
 }
 
 const validate = (text: string) => validateConfiguration(text, 'metal', openTalosctl().tools);
@@ -103,7 +106,13 @@ describe.skipIf(lacksTalosctl).each(['v1.11', 'v1.12'])(
 
     it('validates what an upgrade of Kubernetes applies', async () => {
       const text = textOf(
-        buildConfigForUpgrade({ to: 'v1.34.1' }, node, toCurrent(dhcp.controlPlane), builtInReleases),
+        buildConfigForUpgrade(
+          { to: 'v1.34.1' },
+          node,
+          toCurrent(dhcp.controlPlane),
+          builtInReleases,
+          formatUnboundStep,
+        ),
       );
       expect(text).toContain('kube-apiserver:v1.34.1');
       expect(await validate(text)).toEqual([]);

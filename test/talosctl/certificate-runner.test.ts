@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { formatUnboundStep } from '../../source/domain/advice/actions.ts';
 import { withExpiredCertDetection } from '../../source/talosctl/certificate-runner.ts';
 import { createTalosClient } from '../../source/talosctl/client.ts';
 import type { CallResult, TalosctlRunner } from '../../source/talosctl/runner.ts';
@@ -14,7 +15,7 @@ function clientWith(answers: readonly Partial<CallResult>[], notAfter: number | 
   const rest = [...answers];
   const next = async (): Promise<CallResult> => answer(rest.shift() ?? {});
   const runner: TalosctlRunner = { run: next, follow: next, stop: async () => {} };
-  return createTalosClient(withExpiredCertDetection(runner, () => notAfter));
+  return createTalosClient(withExpiredCertDetection(runner, () => notAfter, formatUnboundStep));
 }
 
 const failure = async (client: ReturnType<typeof clientWith>) => {

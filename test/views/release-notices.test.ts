@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildNodesJsonOutput, buildNodesTableOutput } from '../../source/commands/nodes/run.ts';
 import { buildReportText } from '../../source/commands/views/run.ts';
+import { formatUnboundStep } from '../../source/domain/advice/actions.ts';
 import { listReleaseBadgeVariants } from '../../source/domain/releases/notices.ts';
 import { builtInReleases } from '../../source/domain/talos/releases.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
@@ -113,8 +114,10 @@ describe('a withdrawn release', () => {
     expect(summarizeDueReleases([ended, kubernetes])).toBe(
       'community support has ended for Talos 1.13 and Kubernetes 1.34',
     );
-    expect(duePatchLines([ended])).toEqual([expect.stringContaining('v1.13.1 is at least 8 patches behind')]);
-    expect(duePatchLines([{ ...ended, notices: ['unsupported'] }])).toEqual([]);
+    expect(duePatchLines([ended], formatUnboundStep)).toEqual([
+      expect.stringContaining('v1.13.1 is at least 8 patches behind'),
+    ]);
+    expect(duePatchLines([{ ...ended, notices: ['unsupported'] }], formatUnboundStep)).toEqual([]);
     expect(listReleaseBadgeVariants(ended)).toEqual(['↑ v1.14.2']);
     expect(listReleaseBadgeVariants({ ...ended, newest: null })).toEqual([]);
   });

@@ -1,7 +1,6 @@
 import { forecastForQuestion } from '../../domain/actions/stop-offer.ts';
 import type { ActionRequest, ActionStep } from '../../domain/actions/types.ts';
-import { lookWithTalosTui } from '../../domain/advice/steps.ts';
-import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { type Advise, asPlanned, lookWithTalosTui } from '../../domain/advice/steps.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { describeInterruptions } from '../../domain/forecast/text.ts';
 import { openActions } from '../../program/actions/actions.ts';
@@ -25,10 +24,11 @@ function describeAlreadyDone({ kind }: ActionRequest, { target, engine }: NodeCh
 /** Describes what is still in progress if the program exits now, and how to check on it. */
 function exitNoticeLines(
   request: ActionRequest,
-  { target: { name }, setup }: NodeChangeContext,
+  { target, setup }: NodeChangeContext,
   phase: string | null,
 ): readonly string[] {
   if (phase !== 'working' && phase !== 'watching') return ['left: nothing was changed'];
+  const { name } = target;
   const { formatStep } = setup.commandLines;
   switch (request.kind) {
     case 'service':
@@ -38,7 +38,7 @@ function exitNoticeLines(
     case 'drain':
       return [
         `left: ${name} is cordoned, and no more pods are evicted`,
-        `to continue, run: ${talosTuiLine('drain', name)}; to undo it: ${talosTuiLine('uncordon', name)}`,
+        `to continue, run: ${formatStep({ action: 'drain', node: target })}; to undo it: ${formatStep(asPlanned('talos-tui', 'uncordon', name))}`,
       ];
     case 'cordon':
     case 'uncordon':
@@ -50,8 +50,8 @@ function exitNoticeLines(
   }
 }
 
-export const formatLogCommandHint = (service: string, node: string): string =>
-  `for its log, run: ${talosTuiLine('logs', node, '-s', service)}`;
+export const formatLogCommandHint = (service: string, node: string, advise: Advise): string =>
+  `for its log, run: ${advise(lookWithTalosTui('logs', node, '-s', service))}`;
 
 /** Records that the node's cordon now belongs to the user, not to an interrupted run. */
 function forgetOwnCordon({ setup, target }: NodeChangeContext, clusterId: string | null): void {
@@ -148,7 +148,7 @@ export async function runNodeAction(job: NodeChangeContext, request: ActionReque
     engine,
     setup,
     () => null,
-    (service) => formatLogCommandHint(service, target.name),
+    (service) => formatLogCommandHint(service, target.name, job.setup.commandLines.formatStep),
   );
   const refusal = actions.begin(request);
   if (refusal !== null) return (await confirmPreview(blockedPreview(refusal))) ?? exitCodes.notHealthy;

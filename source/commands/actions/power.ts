@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { type Advise, asPlanned, openPlan } from '../../domain/advice/steps.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { describeLeaseHolder } from '../../domain/cluster/history/lease-holder.ts';
 import type { PowerPlan, PowerRequest, PowerTask } from '../../domain/power/types.ts';
@@ -65,7 +65,10 @@ async function checkUnfinishedRun(
   if (earlier?.kind === 'none' || (earlier?.kind === 'run' && earlier.state.phase === 'ended')) return null;
   // The run's description is fetched again, because the cluster ID now shows whether it belongs to this cluster.
   const updatedText = run.unfinished(getLastValue(clusterName) ?? context) ?? unfinishedText;
-  return blockedPreview(updatedText, `finish or watch it first: ${talosTuiLine('upgrade', '--plain')}`);
+  return blockedPreview(
+    updatedText,
+    `finish or watch it first: ${setup.commandLines.formatStep(openPlan('upgrade', '--plain'))}`,
+  );
 }
 
 async function previewHeldLease({ engine, target }: NodeChangeContext): Promise<ChangePreview | null> {
@@ -149,7 +152,7 @@ function listChangesSincePreview(before: ChangePreview | null, { run, shown }: U
 }
 
 /** Aborts the run if it has not started. Returns lines that say what continues after exit and how to watch it. */
-function prepareToExit(run: RunSource, { kind }: PowerTask, name: string): readonly string[] {
+function prepareToExit(run: RunSource, { kind }: PowerTask, name: string, advise: Advise): readonly string[] {
   const view = run.getState();
   const state = view.kind === 'ours' ? view.run.state : null;
   if (state?.phase === 'ended') return [`left: the ${kind} of ${name} has ended`];
@@ -159,7 +162,7 @@ function prepareToExit(run: RunSource, { kind }: PowerTask, name: string): reado
   }
   return [
     ...run.leftRunning().map((sentence) => `left: ${sentence}`),
-    `to watch it again, run: ${kind === 'reboot' ? talosTuiLine('reboot', name) : talosTuiLine('upgrade', '--plain')}`,
+    `to watch it again, run: ${advise(kind === 'reboot' ? asPlanned('talos-tui', 'reboot', name) : openPlan('upgrade', '--plain'))}`,
   ];
 }
 
@@ -171,7 +174,7 @@ export async function runPowerTask(
   const { engine, setup, target, prompter, setExitNotice, confirmPreview } = job;
   const { upgrade, power, loadRunner } = openUpgradeServices(engine, setup, null);
   const { run, shown, start } = upgrade;
-  setExitNotice(() => prepareToExit(run, task, target.name));
+  setExitNotice(() => prepareToExit(run, task, target.name, job.setup.commandLines.formatStep));
   start();
   await loadRunner();
   const earlier = await checkUnfinishedRun(job, run, task);

@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { type Advise, asPlanned, lookWithTalosTui, openPlan } from '../../domain/advice/steps.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import {
   type ConversionReport,
@@ -29,11 +29,11 @@ const confirmationWord = 'convert';
 
 type PrintLines = (lines: readonly string[]) => Promise<unknown>;
 
-const nextStepLines = (): readonly string[] => [
+const nextStepLines = (advise: Advise): readonly string[] => [
   'No node has it yet. Apply it to one node first, then reboot that node to verify it.',
-  `  ${talosTuiLine('apply', 'NODE')}`,
-  `  ${talosTuiLine('reboot', 'NODE')}`,
-  `  ${talosTuiLine('convert', '--verify', 'NODE')}`,
+  `  ${advise(openPlan('apply', 'NODE'))}`,
+  `  ${advise(asPlanned('talos-tui', 'reboot', 'NODE'))}`,
+  `  ${advise(lookWithTalosTui('convert', '--verify', 'NODE'))}`,
 ];
 
 /** A practice cluster is discarded when this command exits, so the user is pointed to the live view. */
@@ -50,6 +50,7 @@ async function confirmAndWriteFiles(
   print: PrintLines,
   shutdown: Shutdown,
   demo: ProgramOptions['demo'],
+  advise: Advise,
 ): Promise<number> {
   const copied = await conversion.uncommitted();
   await print([...conversionWarningLines(shown), ...backupNoticeLines(shown, copied)].map(markAsWarning));
@@ -67,7 +68,7 @@ async function confirmAndWriteFiles(
   await print([
     ...listChangedFiles(shown).map(({ file }) => `written: ${file}`),
     ...copies.map((file) => `copy: ${file}`),
-    ...(demo === null ? nextStepLines() : practiceHintLines()),
+    ...(demo === null ? nextStepLines(advise) : practiceHintLines()),
   ]);
   return exitCodes.healthy;
 }
@@ -91,11 +92,12 @@ async function showAndConvert(
   { demo, dryRun: isDryRun }: Pick<ProgramOptions, 'demo'> & Pick<ConvertRequest, 'dryRun'>,
   print: PrintLines,
   shutdown: Shutdown,
+  advise: Advise,
 ): Promise<number> {
   const { shown } = conversion;
   const hasChanges = listChangedFiles(shown).length > 0;
   await print(conversionPreviewLines(shown).map(({ text }) => text));
-  if (hasChanges && !isDryRun) return confirmAndWriteFiles(conversion, print, shutdown, demo);
+  if (hasChanges && !isDryRun) return confirmAndWriteFiles(conversion, print, shutdown, demo, advise);
   if (hasChanges) await print(conversionWarningLines(shown).map(markAsWarning));
   return getExitCode(shown);
 }
@@ -112,13 +114,14 @@ export async function runConvert(
   const printText = openStdoutPrinter(shutdown);
   const print: PrintLines = (lines) => printText(lines.map((line) => `${sanitizeText(line)}\n`).join(''));
 
-  async function finishConversion(conversion: PreparedConversion): Promise<number> {
+  async function finishConversion({ commandLines }: ClusterSetup, conversion: PreparedConversion): Promise<number> {
     const { shown } = conversion;
     for (const { file, line, reason } of shown.fileErrors) {
       printWarning(`${file}${line === null ? '' : `:${line}`}: ${reason}`);
     }
     for (const reason of shown.unread) printWarning(reason);
-    if (!program.json) return showAndConvert(conversion, { demo: program.demo, dryRun }, print, shutdown);
+    if (!program.json)
+      return showAndConvert(conversion, { demo: program.demo, dryRun }, print, shutdown, commandLines.formatStep);
     await printText(formatConversionJson(shown));
     return getExitCode(shown);
   }
@@ -127,7 +130,7 @@ export async function runConvert(
     const setup = await resolveClusterSetup(program, program.demo, createSetupTerminal());
     shutdown.onCleanUp('files', setup.remove);
     return runAndExit(
-      async () => finishConversion(await prepareConversion(setup, { version: talosVersion }, { only })),
+      async () => finishConversion(setup, await prepareConversion(setup, { version: talosVersion }, { only })),
       shutdown,
     );
   }
@@ -140,6 +143,6 @@ export async function runConvert(
       return verifyAllConversions(engine, setup.stateFolder, findNodesByName(verify, engine.store.getState()), print);
     }
     if (!dryRun) await askAboutGuessedPatches(engine, setup, shutdown);
-    return finishConversion(await prepareConversion(setup, engine, { only }));
+    return finishConversion(setup, await prepareConversion(setup, engine, { only }));
   }, shutdown);
 }

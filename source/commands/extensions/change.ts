@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { type Advise, lookWithTalosTui } from '../../domain/advice/steps.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { formatRedactedSchematic } from '../../domain/extensions/edit-schematic.ts';
@@ -45,6 +45,7 @@ async function resolveEdits(
   typed: readonly SchematicEdit[],
   nodes: readonly NodeRecord[],
   version: string | null,
+  advise: Advise,
 ): Promise<readonly SchematicEdit[]> {
   const installed = nodes
     .flatMap(({ facts }) => getLastValue(facts.extensions)?.list ?? [])
@@ -60,7 +61,7 @@ async function resolveEdits(
     throw new AppError(
       'configuration',
       edit,
-      one.kind === 'extension' ? `run: ${talosTuiLine('extensions', 'search')}` : null,
+      one.kind === 'extension' ? `run: ${advise(lookWithTalosTui('extensions', 'search'))}` : null,
     );
   });
 }
@@ -72,7 +73,13 @@ async function buildProposal(request: ExtensionsRequest, setup: ClusterSetup, en
   const nodes = selectNodes(engine.store.getState().nodes).filter(({ address }) => !choices.leftOut.includes(address));
   // A target version in config.json applies only to upgrades, so it is ignored here.
   const version = request.to === null ? null : choices.target.version;
-  const edits = await resolveEdits(factory, request.edits, nodes, version ?? findNewestTalosVersion(nodes));
+  const edits = await resolveEdits(
+    factory,
+    request.edits,
+    nodes,
+    version ?? findNewestTalosVersion(nodes),
+    setup.commandLines.formatStep,
+  );
   const proposal = await proposeSchematics(factory, nodes, edits);
   if ('problem' in proposal) throw new AppError('unavailable', proposal.problem);
   return { factory, proposal, version, notes: version === null ? formatExtraUpgradeNotice(proposal) : [] };

@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { type Advise, lookWithTalosTui } from '../../domain/advice/steps.ts';
 import type { Failure } from '../../domain/base/failure.ts';
 import {
   getWorstState,
@@ -38,15 +38,19 @@ const titlesByStep: ReadonlyMap<string, string> = new Map([
 const stateColumnWidth = 'not allowed'.length;
 
 /** Returns the talos-tui command that shows more about a finding. */
-function getDetailsCommand(lookAt: InspectTarget, nodeName: (address: string) => string): string {
-  if (lookAt.kind === 'etcd') return talosTuiLine('etcd');
+function getDetailsCommand(lookAt: InspectTarget, nodeName: (address: string) => string, advise: Advise): string {
+  if (lookAt.kind === 'etcd') return advise(lookWithTalosTui('etcd'));
   const name = nodeName(lookAt.address);
-  if (lookAt.kind === 'log') return talosTuiLine('logs', name, '-s', lookAt.service);
-  return lookAt.kind === 'service' ? talosTuiLine('services', name) : talosTuiLine('nodes');
+  if (lookAt.kind === 'log') return advise(lookWithTalosTui('logs', name, '-s', lookAt.service));
+  return lookAt.kind === 'service' ? advise(lookWithTalosTui('services', name)) : advise(lookWithTalosTui('nodes'));
 }
 
 /** Each finding appears below its check, with its remedy and the command that shows more. */
-export function formatHealthCheck(check: HealthCheck, nodeName: (address: string) => string): readonly string[] {
+export function formatHealthCheck(
+  check: HealthCheck,
+  nodeName: (address: string) => string,
+  advise: Advise,
+): readonly string[] {
   const { state, summary, findings } = check;
   const title = titlesByStep.get(check.id) ?? check.title;
   const before = `${glyphByHealthState[state]} ${state.padEnd(stateColumnWidth)}  `;
@@ -55,7 +59,7 @@ export function formatHealthCheck(check: HealthCheck, nodeName: (address: string
   const findingLines = findings.flatMap(({ reason, remedy, lookAt }) => [
     `${indent}${reason}`,
     ...(remedy === null ? [] : [`${indent}→ ${remedy}`]),
-    ...(lookAt === null ? [] : [`${indent}→ ${getDetailsCommand(lookAt, nodeName)}`]),
+    ...(lookAt === null ? [] : [`${indent}→ ${getDetailsCommand(lookAt, nodeName, advise)}`]),
   ]);
   return [`${before}${own}`, ...findingLines];
 }

@@ -4,6 +4,7 @@ import type { HealthCheck } from '../../domain/health/types.ts';
 import type { Engine } from '../../program/engine.ts';
 import { openHealthCheck } from '../../program/health/health.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectHealthChecks } from '../../state/health/select-checks.ts';
 import { listUncheckedParts } from '../../state/json-snapshot.ts';
@@ -27,7 +28,9 @@ async function runTalosctlHealth(
   const ended = Promise.withResolvers<void>();
   const stepsNow = (): readonly HealthCheck[] => {
     const { report } = health.getState();
-    return report ? evaluateHealthSteps(report, selectNodes(engine.store.getState().nodes)) : [];
+    return report
+      ? evaluateHealthSteps(selectAdvise(engine.store.getState()), report, selectNodes(engine.store.getState().nodes))
+      : [];
   };
   health.subscribe(() => {
     for (const check of stepsNow()) {
@@ -57,7 +60,10 @@ async function runHealthChecks(options: HealthCheckOptions): Promise<HealthOutco
   const nameOf = selectNodeNameLookup(state);
   const talos = selectHealthChecks(state);
   const cluster = getLastValue(state.clusterName) ?? state.context;
-  printLines?.([`Talos checks of ${cluster}`, ...talos.flatMap((one) => formatHealthCheck(one, nameOf))]);
+  printLines?.([
+    `Talos checks of ${cluster}`,
+    ...talos.flatMap((one) => formatHealthCheck(one, nameOf, selectAdvise(engine.store.getState()))),
+  ]);
   const outcome = {
     cluster,
     context: state.context,
@@ -68,9 +74,15 @@ async function runHealthChecks(options: HealthCheckOptions): Promise<HealthOutco
   };
   if (talosOnly) return outcome;
   printLines?.(['', 'talosctl health (waits up to a minute if something is unhealthy)']);
-  const talosctl = await runTalosctlHealth(engine, (one) => printLines?.(formatHealthCheck(one, nameOf)));
+  const talosctl = await runTalosctlHealth(engine, (one) =>
+    printLines?.(formatHealthCheck(one, nameOf, selectAdvise(engine.store.getState()))),
+  );
   const { steps, error } = talosctl;
-  printLines?.(steps.filter((one) => one.state !== 'passed').flatMap((one) => formatHealthCheck(one, nameOf)));
+  printLines?.(
+    steps
+      .filter((one) => one.state !== 'passed')
+      .flatMap((one) => formatHealthCheck(one, nameOf, selectAdvise(engine.store.getState()))),
+  );
   if (error) printLines?.([`✖ did not run: ${error.message}`, ...(error.hint === null ? [] : [`  → ${error.hint}`])]);
   return { ...outcome, talosctl };
 }

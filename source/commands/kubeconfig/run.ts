@@ -1,5 +1,5 @@
 import { expandPath, getHostEnv } from '../../config/paths.ts';
-import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { type Advise, openPlan } from '../../domain/advice/steps.ts';
 import {
   describeCertExpiry,
   describeKubeconfigPlan,
@@ -43,7 +43,7 @@ function toKubeconfigRequest(flags: KubeconfigFlags, { faults }: ClusterSetup): 
 }
 
 /** Prints why the file cannot be written, and which options would get past the blocker. */
-function reportBlocker(plan: KubeconfigPlan, reason: string): CommandOutput {
+function reportBlocker(plan: KubeconfigPlan, reason: string, advise: Advise): CommandOutput {
   printWarning(reason);
   if (isKubeconfigUpToDate(plan)) return emptyOutput(exitCodes.healthy);
   if (validateContextName(plan.entries.context.name) !== null) {
@@ -51,7 +51,7 @@ function reportBlocker(plan: KubeconfigPlan, reason: string): CommandOutput {
     return emptyOutput(exitCodes.notHealthy);
   }
   if (plan.takenIn !== null) {
-    printWarning(`→ ${talosTuiLine('kubeconfig', plan.takenIn, '--merge', '--force')} replaces it`);
+    printWarning(`→ ${advise(openPlan('kubeconfig', plan.takenIn, '--merge', '--force'))} replaces it`);
     printWarning('→ --context-name NAME uses another name');
     return emptyOutput(exitCodes.notHealthy);
   }
@@ -83,6 +83,7 @@ async function writeKubeconfigFile(
   request: KubeconfigRequest,
   offered: AdminKubeconfigInfo,
   isJson: boolean,
+  advise: Advise,
 ): Promise<CommandOutput> {
   await files.loadPreview(request);
   const { preview } = files.getState();
@@ -90,7 +91,7 @@ async function writeKubeconfigFile(
     printWarning(`${preview?.problem ?? 'the file could not be checked'} (${request.path})`);
     return emptyOutput(exitCodes.notHealthy);
   }
-  if (preview.plan.blocked !== null) return reportBlocker(preview.plan, preview.plan.blocked);
+  if (preview.plan.blocked !== null) return reportBlocker(preview.plan, preview.plan.blocked, advise);
   const result = await files.write();
   if ('problem' in result) {
     printWarning(result.problem);
@@ -131,7 +132,8 @@ async function exportKubeconfig(
     return emptyOutput(exitCodes.nothingRead);
   }
   warnAboutServer(engine, offered);
-  if (request !== null) return writeKubeconfigFile(files, request, offered, program.json);
+  if (request !== null)
+    return writeKubeconfigFile(files, request, offered, program.json, setup.commandLines.formatStep);
   return { text: files.print(flags.contextName) ?? '', exitCode: exitCodes.healthy };
 }
 

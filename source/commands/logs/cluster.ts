@@ -58,10 +58,16 @@ function rejectWriteCommand(): never {
 
 /** `named` lists the nodes that were given on the command line. */
 export function openLogsConnection(
-  { settings, transport, beforeKubernetes }: ClusterSetup,
+  { commandLines, settings, transport, beforeKubernetes }: ClusterSetup,
   named: readonly string[],
 ): SelectingConnection {
-  const { client, stop } = openTalosClient(transport, settings, () => settings.certificateNotAfter, rejectWriteCommand);
+  const { client, stop } = openTalosClient(
+    transport,
+    settings,
+    () => settings.certificateNotAfter,
+    rejectWriteCommand,
+    commandLines.formatStep,
+  );
   // No listener is needed, because each reading reports its errors to the caller.
   const silentListener = { onAnswer: () => {}, onFailure: () => {} };
   const isNamed = named.length > 0 || settings.nodesFrom !== 'none';

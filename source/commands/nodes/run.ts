@@ -8,6 +8,7 @@ import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { formatWithSubject } from '../../domain/problems/problems.ts';
 import { clusterStateFromSettings } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { buildJsonSnapshot, hasNoNodeData } from '../../state/json-snapshot.ts';
 import { selectPendingBoots } from '../../state/pending-boots.ts';
@@ -85,7 +86,7 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
     ...listOtherProblems(state).map((one) => `▲ ${formatWithSubject(one)}`),
     ...selectSymptoms(state, 'unread').map(({ text }) => `○ ${text}`),
   ];
-  const due = duePatchLines(selectReleaseNotices(state));
+  const due = duePatchLines(selectReleaseNotices(state), selectAdvise(state));
   const exitCode = getExitCode(state, now);
   const lines = [
     headerTexts(state).join(' · '),

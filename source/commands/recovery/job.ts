@@ -58,7 +58,12 @@ export async function withRecoveryJob(
     shutdown.stopOnExit(engine);
     printWarning('reading the cluster');
     const warnings = await prepareRecovery(engine, setup, task);
-    const actions = openActions(engine, setup, () => null, formatLogCommandHint);
+    const actions = openActions(
+      engine,
+      setup,
+      () => null,
+      (service, node) => formatLogCommandHint(service, node, setup.commandLines.formatStep),
+    );
     const prompter = withLineWrapping(openTerminalPrompter(shutdown));
     let isOver = false;
     const conclude = (): void => {

@@ -12,6 +12,7 @@ import { openActions } from '../../program/actions/actions.ts';
 import { waitForActionPhase } from '../../program/actions/wait-for-phase.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import type { Engine } from '../../program/engine.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import { findNodeRemains } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { ActionsSource } from '../../ui/core/data-sources.ts';
@@ -55,7 +56,7 @@ async function buildReplacementPreview(
     buildActionPreview(request, step, setup.commandLines.formatPlanned, []);
   await engine.kubernetesNodes.read();
   const remains = findNodeRemains(engine.store.getState(), node, actions.plan);
-  const next = nextReplacementStep(remains, emptyReplacementHistory, Date.now());
+  const next = nextReplacementStep(remains, emptyReplacementHistory, Date.now(), selectAdvise(engine.store.getState()));
   const target = { name: nodeName(node), address: node.address };
   if (next.kind === 'join') return { verdict: 'nothing to do', node: target, steps: [], findings: [], costs: noCosts };
   const blockedBy = (reason: string): ReplacementPreview => ({

@@ -12,6 +12,7 @@ import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import type { Engine } from '../../program/engine.ts';
 import { openRestoreReader } from '../../program/recovery/restore-reader.ts';
 import { buildDecryptCommand, type OpenedSnapshot, openSnapshot } from '../../program/recovery/snapshots.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { wrapWords } from '../../text/width.ts';
 import { type CommandOutput, formatJson, printWarning } from '../shared/print.ts';
@@ -61,7 +62,12 @@ export async function runRestoreDryRun(
   }
   const lines = [
     ...(opened.why === null ? [] : [opened.why]),
-    ...formatRestorePreview(observation, preview, toManualRestoreSnapshot(opened, ageIdentity)),
+    ...formatRestorePreview(
+      observation,
+      preview,
+      toManualRestoreSnapshot(opened, ageIdentity),
+      selectAdvise(engine.store.getState()),
+    ),
   ];
   const step = getRestoreStepLabel(observation, preview);
   const exitCode = exitCodeByRestoreStep[step];
@@ -75,7 +81,7 @@ export async function runRestoreDryRun(
     snapshot: { path: encrypted ?? file, isEncrypted: encrypted !== null, revision, isCopy, why: reason },
     silent: step === 'has quorum' ? [] : groupControlPlanes(observation.nodes).silent.map(({ address }) => address),
     commands: lines.flatMap((line) => (typeof line === 'string' ? [] : [line.command])),
-    warnings: listRestoreWarnings(observation, preview),
+    warnings: listRestoreWarnings(observation, preview, selectAdvise(engine.store.getState())),
   };
   return { text: formatJson({ restore }), exitCode };
 }

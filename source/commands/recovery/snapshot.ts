@@ -1,8 +1,9 @@
-import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { lookWithTalosTui } from '../../domain/advice/steps.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { describeRestoreSecrets } from '../../program/deploy/cluster-secrets.ts';
 import type { Engine } from '../../program/engine.ts';
 import { type BackupRequest, backUpEtcd, describeBackup } from '../../program/recovery/back-up.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { etcdView } from '../../views/etcd.ts';
 import { type CommandOutput, printWarning } from '../shared/print.ts';
@@ -24,7 +25,9 @@ export async function runEtcdSnapshot(
   if (!('snapshot' in saved)) {
     if (saved.nodeError !== undefined) {
       printWarning('nothing was saved: no control plane sent a snapshot');
-      printWarning(`→ try again, or look for the cause: ${talosTuiLine('doctor')}`);
+      printWarning(
+        `→ try again, or look for the cause: ${selectAdvise(engine.store.getState())(lookWithTalosTui('doctor'))}`,
+      );
     }
     return { text: '', exitCode: isUnread ? exitCodes.nothingRead : exitCodes.notHealthy };
   }

@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { openPlan } from '../../domain/advice/steps.ts';
 import { getKubeUpgrade } from '../../domain/run/machine/transitions.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { createFolderOpener } from '../../program/drift/drift.ts';
@@ -23,11 +23,12 @@ export function exitNoticeLinesForRun(view: RunView, left: readonly string[]): r
   if (view.kind !== 'ours' || !run) return ['left: nothing was started'];
   if (run.state.phase === 'ended') return [];
   const { task } = run.state.plan;
-  const command = getKubeUpgrade(task) ? ['upgrade-k8s'] : task.kind === 'apply' ? ['apply'] : ['upgrade', '--plain'];
+  const ofOtherTasks = task.kind === 'apply' ? openPlan('apply') : openPlan('upgrade', '--plain');
+  const resume = getKubeUpgrade(task) ? openPlan('upgrade-k8s') : ofOtherTasks;
   return [
     ...(left.length === 0 ? ['left: nothing is in progress; no node goes down on its own'] : []),
     ...left.map((sentence) => `left: ${sentence}`),
-    `${talosTuiLine(...command)} resumes the run, and asks again before every node`,
+    `${run.state.advise(resume)} resumes the run, and asks again before every node`,
   ];
 }
 

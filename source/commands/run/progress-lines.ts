@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { lookWithTalosTui } from '../../domain/advice/steps.ts';
 import { joinFirst, pluralize } from '../../domain/base/count-text.ts';
 import { formatDuration } from '../../domain/base/duration.ts';
 import type { RunStop } from '../../domain/run/choices/stop-text.ts';
@@ -156,7 +156,9 @@ function stopLines(run: RunProgress, { isUnattended, readPage }: Audience): read
     ...failedNodeLines(run, stop),
     ...[...stop.notes, ...outlook].map(({ label, text }) => (label === 'what to do' ? `what to do: ${text}` : text)),
     ...(stop.nodeToInspect
-      ? [`what to do: run ${talosTuiLine('doctor')}, and ${talosTuiLine('logs', stop.nodeToInspect)}`]
+      ? [
+          `what to do: run ${run.state.advise(lookWithTalosTui('doctor'))}, and ${run.state.advise(lookWithTalosTui('logs', stop.nodeToInspect))}`,
+        ]
       : []),
   ];
   return [

@@ -172,9 +172,10 @@ export function followRun(options: FollowRunOptions): Promise<FollowRunResult> {
       else if (next.question.key !== dialogue.openKey())
         dialogue.open(next.question, (given) => answer(next, given), next);
       if (view.kind === 'ours' && view.run.state.phase === 'ended') {
+        const endedState = view.run.state;
         reportTimer ??= setTimeout(() => {
           isReportAwaited = false;
-          void dialogue.print([describeMissingReport('--plain')]);
+          void dialogue.print([describeMissingReport(endedState, '--plain')]);
           show();
         }, getReportWaitMs(view.run.state));
       }

@@ -1,5 +1,6 @@
 import { describePendingBoot } from '../../domain/cluster/history/pending-boots.ts';
 import { type StateSetup, withChangeHistory } from '../../program/history.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectPendingBoots } from '../../state/pending-boots.ts';
 import type { RecoveryManager } from '../../state/recovery/recoveries.ts';
@@ -19,5 +20,9 @@ export function formatViewExitMessage(
   const pending = selectPendingBoots(withChangeHistory(setup, cluster)).filter(
     ({ address }) => address !== current?.address,
   );
-  return [formatExitMessage(run, recovery) ?? [], pending.map(describePendingBoot)].flat().join('\n') || null;
+  return (
+    [formatExitMessage(run, recovery, selectAdvise(cluster)) ?? [], pending.map(describePendingBoot)]
+      .flat()
+      .join('\n') || null
+  );
 }

@@ -45,7 +45,7 @@ async function runDeployWizard(
   const source = await openDeployment(setup, deployment);
   const { keys, mouse } = setup.settings;
   if ((await runDeployScreen({ ...screen, source, keys, mouse })) === 'quit') {
-    const message = deployExitMessage(source);
+    const message = deployExitMessage(source, setup.commandLines.formatStep);
     screen.shutdown.begin({ kind: 'quit', exitCode: exitCodes.healthy, message });
     return null;
   }

@@ -1,4 +1,4 @@
-import { talosctlLine } from '../base/command-line.ts';
+import { lookWithTalosctl } from '../advice/steps.ts';
 import { getLastValue } from '../base/loaded.ts';
 import type { EtcdMemberCondition } from '../cluster/etcd/etcd.ts';
 import { describeUnknownEtcd, noMemberListMessage } from '../cluster/etcd/etcd-text.ts';
@@ -60,7 +60,7 @@ export function findReachabilityBlockers(input: PlanInput, node: NodeRecord): re
   if (stage !== null && unavailableStages.includes(stage)) return [`${name} is ${stage}; wait until it is running`];
   if (chooseEndpointForNode(node.address, input).endpoint === null) {
     return [
-      `no endpoint reaches ${name}; add another control plane as an endpoint: ${talosctlLine('config', 'endpoint', 'ADDRESS…')}`,
+      `no endpoint reaches ${name}; add another control plane as an endpoint: ${input.advise({ action: 'set endpoints' })}`,
     ];
   }
   return [];
@@ -93,9 +93,10 @@ export interface KnownEtcdMembers {
 }
 
 /** Returns a problem instead if the state of any member is unknown. */
-export function getKnownEtcdMembers({ etcd }: PlanInput): KnownEtcdMembers | { readonly problem: string } {
+export function getKnownEtcdMembers({ advise, etcd }: PlanInput): KnownEtcdMembers | { readonly problem: string } {
   const { members, list } = etcd;
-  if (list !== 'read') return { problem: `${noMemberListMessage}; run: ${talosctlLine('etcd', 'members')}` };
+  if (list !== 'read')
+    return { problem: `${noMemberListMessage}; run: ${advise(lookWithTalosctl(null, 'etcd', 'members'))}` };
   if (members === null)
     return { problem: `${describeUnknownEtcd(etcd).text}; the status of every member is needed first` };
   const voters = members.filter(({ learner }) => !learner);

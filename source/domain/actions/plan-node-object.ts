@@ -1,5 +1,5 @@
+import { type Advise, asPlanned, lookWithKubectl } from '../advice/steps.ts';
 import { toCanonicalHost } from '../base/address.ts';
-import { kubectlLine } from '../base/command-line.ts';
 import { pluralize } from '../base/count-text.ts';
 import { getLastValue } from '../base/loaded.ts';
 import { failureThreshold, getHostname, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
@@ -46,7 +46,7 @@ export function planCordon(input: PlanInput, address: string): ActionStep {
     key,
     about: address,
     name,
-    instead: kubectlLine('cordon', name),
+    instead: input.advise(asPlanned('kubectl', 'cordon', name)),
     does: [`Kubernetes starts no new pods on ${name}.`, `The pods on ${name} keep running.`],
     blocked: findPermissionBlockers(input, 'cordon'),
     warnings: isLastSchedulableNode(input, address)
@@ -77,7 +77,7 @@ export function planUncordon(input: PlanInput, address: string, includesManualCo
     key,
     about: address,
     name,
-    instead: kubectlLine('uncordon', name),
+    instead: input.advise(asPlanned('kubectl', 'uncordon', name)),
     does: [
       `Kubernetes can schedule pods on ${name} again.`,
       ...(isOwn || !includesManualCordons ? ['An interrupted talos-tui run left the node cordoned.'] : []),
@@ -125,6 +125,7 @@ function listDrainWarnings(
   address: string,
   timeout: number,
   stopped: readonly string[],
+  advise: Advise,
 ): readonly string[] {
   const stoppedKeys = listAllStoppablePods(report, name).flatMap(({ pod, key }) => (stopped.includes(pod) ? key : []));
   const isNotReady = report.nodes.some((node) => node.name === name && !node.ready);
@@ -135,8 +136,8 @@ function listDrainWarnings(
       ({ topics }) => !topics?.every(({ id }) => stoppedKeys.includes(id)),
     ),
     ...warnUncheckedStorage(report, false),
-    ...checkVirtualMachines(report, node, false),
-    ...warnUnreadVirtualMachines(report),
+    ...checkVirtualMachines(report, node, false, advise),
+    ...warnUnreadVirtualMachines(report, advise),
     ...checkSlowPods(report, [node], timeout),
   ];
   return [
@@ -170,12 +171,14 @@ export function planDrain(input: PlanInput, address: string, answers: StopAnswer
     key,
     about: address,
     name,
-    instead: kubectlLine('drain', name, '--ignore-daemonsets', '--delete-emptydir-data', ...force),
+    instead: input.advise(
+      asPlanned('kubectl', 'drain', name, '--ignore-daemonsets', '--delete-emptydir-data', ...force),
+    ),
     does: [...stopped.map(describeStoppedPod), ...describeDrainEffects(name, report)],
     ...(report && { stopOffer: findStopOffer(answers, report, name) }),
     forecastRequest: requestForecast(input, node, 'all'),
     blocked: findPermissionBlockers(input, 'drain'),
-    warnings: report ? listDrainWarnings(report, name, address, input.choices.drainTimeout, stopped) : [],
+    warnings: report ? listDrainWarnings(report, name, address, input.choices.drainTimeout, stopped, input.advise) : [],
     word: name,
   });
 }
@@ -196,7 +199,9 @@ export function planCleanUp(input: PlanInput, name: string): ActionStep {
     key: `clean up ${name}`,
     about: findMachineForNodeObject(input, name)?.address ?? null,
     name,
-    instead: pods.map(formatRestoreCommand).join('; ') || kubectlLine('get', 'pods', '-A'),
+    instead:
+      pods.map((item) => formatRestoreCommand(item, input.advise)).join('; ') ||
+      input.advise(lookWithKubectl('get', 'pods', '-A')),
     does: [
       ...pods.map((pod) => `${pod.name} goes back to its ReplicaSet, or is deleted if a rollout has removed that.`),
       'The ReplicaSet then deletes its extra pod: one that is not ready, or else the newest.',
@@ -239,7 +244,7 @@ export function planDeleteNode(input: PlanInput, name: string): ActionStep {
     key: `delete node ${name}`,
     about: machine?.address ?? null,
     name: `Node ${name}`,
-    instead: kubectlLine('delete', 'node', name),
+    instead: input.advise(asPlanned('kubectl', 'delete', 'node', name)),
     does: [
       `The Node object ${name} is deleted, with its labels, taints and annotations.`,
       'Its pods are deleted; their controllers (e.g. Deployments) start new ones elsewhere.',

@@ -27,7 +27,7 @@ const nameWorkload = ({ kind, namespace, name }: StepWorkload): readonly string[
   `${kind.toLowerCase()}/${name}`,
 ];
 
-const withValue = (flag: string, value: string | undefined): readonly string[] => (value ? [flag, value] : []);
+const withValue = (flag: string, value: string | null | undefined): readonly string[] => (value ? [flag, value] : []);
 const withFlag = (flag: string, isSet: boolean | undefined): readonly string[] => (isSet ? [flag] : []);
 
 /** This stands for the file name of a new talosconfig in a command that is only displayed. */
@@ -44,6 +44,7 @@ export const buildConfigNewArgs = (roles: readonly string[], file: string): read
 
 export const actionsByName: { readonly [Name in ActionName]: Action<StepOf<Name>> } = {
   look: { harm: 'none', guard: 'none', toCommand: ({ program, args }) => ({ program, args }) },
+  planned: { harm: 'none', guard: 'none', toCommand: ({ program, args }) => ({ program, args }) },
   snapshot: {
     harm: 'none',
     guard: 'none',
@@ -63,6 +64,36 @@ export const actionsByName: { readonly [Name in ActionName]: Action<StepOf<Name>
     guard: 'none',
     toCommand: ({ address = 'ADDRESS…' }) => talosctl('config', 'endpoint', address),
   },
+  'set nodes': { harm: 'undoable', guard: 'none', toCommand: () => talosctl('config', 'node', 'ADDRESS…') },
+  'forfeit leadership': {
+    harm: 'undoable',
+    guard: 'none',
+    toCommand: ({ node }) => talosctl('etcd', 'forfeit-leadership', '-n', node.address),
+  },
+  // etcd validates the downgrade itself, and it can be cancelled until a member has restarted.
+  'downgrade etcd': {
+    harm: 'undoable',
+    guard: 'none',
+    toCommand: ({ node, verb, to }) => talosctl('etcd', 'downgrade', verb, to, '-n', node.address),
+  },
+  // Flux removes what kubectl's own field manager has added.
+  'annotate upgrader': {
+    harm: 'undoable',
+    guard: 'none',
+    toCommand: ({ kind, name, annotation }) =>
+      kubectl('annotate', '--field-manager=talos-tui', kind.toLowerCase(), name, annotation),
+  },
+  'label pod': {
+    harm: 'undoable',
+    guard: 'none',
+    toCommand: ({ namespace, name, label }) => kubectl('label', 'pod', '-n', namespace, name, label),
+  },
+  'restart system pods': {
+    harm: 'undoable',
+    guard: 'none',
+    toCommand: () => kubectl('-n', 'kube-system', 'rollout', 'restart', 'daemonset,deployment'),
+  },
+  cordon: { harm: 'undoable', guard: 'none', toCommand: ({ name }) => kubectl('cordon', name) },
   uncordon: { harm: 'undoable', guard: 'none', toCommand: ({ name }) => kubectl('uncordon', name) },
   untaint: {
     harm: 'undoable',
@@ -117,6 +148,8 @@ export const actionsByName: { readonly [Name in ActionName]: Action<StepOf<Name>
   },
   disarm: { harm: 'interrupts', guard: 'action', toCommand: ({ node }) => talosTui('fix', 'disarm', nameNode(node)) },
   'clean up': { harm: 'interrupts', guard: 'action', toCommand: ({ name }) => talosTui('fix', 'clean-up', name) },
+  drain: { harm: 'interrupts', guard: 'action', toCommand: ({ node }) => talosTui('drain', nameNode(node)) },
+  'open plan': { harm: 'interrupts', guard: 'own plan', toCommand: ({ args }) => talosTui(...args) },
   reboot: { harm: 'interrupts', guard: 'run', toCommand: ({ node }) => talosTui('reboot', nameNode(node)) },
   'force reboot': {
     harm: 'interrupts',
@@ -200,7 +233,7 @@ export const getAction = (step: AdviceStep): Action<AdviceStep> => actionsByName
 
 export const toCommand = (step: AdviceStep): UnboundCommand => getAction(step).toCommand(step);
 
-/** For what comes before any cluster is open, and for tests. */
+/** For a command that needs no cluster, and for tests. */
 export const formatUnboundStep: Advise = (step) => {
   const { program, args } = toCommand(step);
   return quoteForShell([program, ...args]);
@@ -211,3 +244,6 @@ export const needsLease = (step: AdviceStep): boolean =>
   getAction(step).guard !== 'none' && !('isDryRun' in step && step.isDryRun);
 
 export const describeHeldStep = (blocker: string): string => `not yet, because ${blocker}`;
+
+/** For a text that is made where no cluster is known. Such a command fails until the user names a context. */
+export const formatStepWithoutCluster: Advise = (step) => `${formatUnboundStep(step)} --context CONTEXT`;

@@ -24,6 +24,10 @@ type OnNode<Action> = { readonly action: Action; readonly node: StepNode };
 export type AdviceStep =
   /** Only reads. Build it with one of the functions below. */
   | ({ readonly action: 'look' } & UnboundCommand)
+  /** What a plan shows as its own command, beside its checks. It is no advice. */
+  | ({ readonly action: 'planned' } & UnboundCommand)
+  /** A command of talos-tui that shows a plan, or the run to resume, and asks. Build it with `openPlan`. */
+  | { readonly action: 'open plan'; readonly args: readonly string[] }
   | OnNode<'reboot'>
   | OnNode<'force reboot'>
   | OnNode<'rollback'>
@@ -31,12 +35,16 @@ export type AdviceStep =
   | OnNode<'disarm'>
   | OnNode<'bootstrap'>
   | OnNode<'replace'>
+  | OnNode<'drain'>
+  | OnNode<'forfeit leadership'>
+  | (OnNode<'downgrade etcd'> & { readonly verb: 'validate' | 'enable'; readonly to: string })
   | (OnNode<'restart'> & { readonly service: string })
   | (OnNode<'wipe'> & { readonly partition: 'EPHEMERAL' | 'ETCD'; readonly isGraceful: boolean })
   | { readonly action: 'remove member'; readonly memberId: string }
   /** `name` is the node's name in Kubernetes. */
   | { readonly action: 'delete node'; readonly name: string }
   | { readonly action: 'clean up'; readonly name: string }
+  | { readonly action: 'cordon'; readonly name: string }
   | { readonly action: 'uncordon'; readonly name: string; readonly address?: string }
   | { readonly action: 'untaint'; readonly names: readonly string[]; readonly taints: readonly string[] }
   /** Without `node`, any member serves the snapshot. */
@@ -47,9 +55,14 @@ export type AdviceStep =
   | { readonly action: 'upgrade Kubernetes'; readonly to?: string; readonly isDryRun?: boolean }
   | (OnNode<'change extensions'> & { readonly verb: 'add' | 'remove'; readonly names: readonly string[] })
   /** Asks a control plane for a new certificate. An expired one can only be made from the secrets. */
-  | { readonly action: 'renew certificate'; readonly role: string; readonly address?: string | undefined }
+  | { readonly action: 'renew certificate'; readonly role: string; readonly address?: string | null | undefined }
   | { readonly action: 'create talosconfig' }
   | { readonly action: 'set endpoints'; readonly address?: string }
+  | { readonly action: 'set nodes' }
+  | { readonly action: 'annotate upgrader'; readonly kind: string; readonly name: string; readonly annotation: string }
+  /** Gives a pod that a drain has released back to its ReplicaSet. */
+  | { readonly action: 'label pod'; readonly namespace: string; readonly name: string; readonly label: string }
+  | { readonly action: 'restart system pods' }
   | { readonly action: 'undo rollout'; readonly workload: StepWorkload; readonly revision: number }
   | {
       readonly action: 'set image';
@@ -79,7 +92,7 @@ export const lookWithKubectl = (verb: 'get' | 'describe' | 'logs' | 'version', .
 });
 
 type TalosctlRead =
-  | readonly ['get' | 'dmesg' | 'list' | 'version', ...Words]
+  | readonly ['get' | 'dmesg' | 'version', ...Words]
   | readonly ['service', id: string]
   | readonly ['etcd', 'members' | 'status']
   | readonly ['config', 'info'];
@@ -93,3 +106,16 @@ export const lookWithTalosctl = (address: string | null, ...args: TalosctlRead):
 
 /** The command must change nothing, as a report or a dry run does. */
 export const lookWithTalosTui = (...args: Words): AdviceStep => ({ action: 'look', program: 'talos-tui', args });
+
+type PlanCommand = 'apply' | 'deploy' | 'upgrade' | 'upgrade-k8s' | 'etcd' | 'replace' | 'trust' | 'kubeconfig';
+
+export const openPlan = (command: PlanCommand, ...args: Words): AdviceStep => ({
+  action: 'open plan',
+  args: [command, ...args],
+});
+
+export const asPlanned = (program: UnboundCommand['program'], ...args: Words): AdviceStep => ({
+  action: 'planned',
+  program,
+  args,
+});

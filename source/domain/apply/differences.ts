@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../base/command-line.ts';
+import { type Advise, openPlan } from '../advice/steps.ts';
 import { formatNameList } from '../base/count-text.ts';
 import { keyLabel } from '../base/custom-keys.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
@@ -71,6 +71,7 @@ function withImageTag(image: string | null, tag: string): string | null {
 export function findNeededUpgrade(
   differences: readonly ConfigDifference[],
   installerImage: string | null,
+  advise: Advise,
 ): NeededUpgrade | null {
   const found = differences.filter((one) => isTalosUpgradeDifference(one) && !isFolderBehind(one));
   if (found.length === 0) return null;
@@ -79,7 +80,7 @@ export function findNeededUpgrade(
   const changes = found.map(
     ({ path, node, folder }) => `${path[0]} ${abbreviateSchematicId(node)} → ${abbreviateSchematicId(folder)}`,
   );
-  const command = talosTuiLine('upgrade', ...(image === null ? [] : ['--image', image]));
+  const command = advise(openPlan('upgrade', ...(image === null ? [] : ['--image', image])));
   const tag = image === null ? null : (parseImage(image)?.tag ?? null);
   return {
     target: { version: tag !== null && isFullVersion(tag) ? tag : null, image },
@@ -104,21 +105,23 @@ function isKubernetesVersionChange(difference: ConfigDifference): boolean {
   return isComponent && path.at(-1) === 'image' && findOlderSide(difference) !== null;
 }
 
-function explainUnchangedVersion(difference: ConfigDifference): string {
+function explainUnchangedVersion(difference: ConfigDifference, advise: Advise): string {
   const { folder, node } = difference;
   const folderVersion = extractVersion(folder);
   const nodeVersion = extractVersion(node);
   return isFolderBehind(difference)
     ? `stays at ${nodeVersion}: ${folderVersion} in your files would downgrade ${isTalosUpgradeDifference(difference) ? 'Talos' : 'Kubernetes'}`
-    : `stays at ${nodeVersion}: run ${talosTuiLine('upgrade-k8s', '--to', folderVersion.replace(/^v/, ''))}`;
+    : `stays at ${nodeVersion}: run ${advise({ action: 'upgrade Kubernetes', to: folderVersion })}`;
 }
 
 /** Returns one note per reason, so that a control plane's five Kubernetes images share a single note. */
-const describeSkippedVersions = (skipped: readonly ConfigDifference[]): readonly string[] =>
-  [...Map.groupBy(skipped, explainUnchangedVersion)].map(([reason, [first, ...others]]) => {
-    const subject = first && (first.kind === 'running' ? first.path[0] : formatConfigLocation(first));
-    return `${others.length === 0 ? subject : 'Kubernetes'} ${reason}`;
-  });
+const describeSkippedVersions = (skipped: readonly ConfigDifference[], advise: Advise): readonly string[] =>
+  [...Map.groupBy(skipped, (difference) => explainUnchangedVersion(difference, advise))].map(
+    ([reason, [first, ...others]]) => {
+      const subject = first && (first.kind === 'running' ? first.path[0] : formatConfigLocation(first));
+      return `${others.length === 0 ? subject : 'Kubernetes'} ${reason}`;
+    },
+  );
 
 /**
  * Selects the differences that a new configuration applies. It skips those that need a Talos upgrade. Kubernetes
@@ -127,6 +130,7 @@ const describeSkippedVersions = (skipped: readonly ConfigDifference[]): readonly
 export function selectDifferencesToApply(
   differences: readonly ConfigDifference[],
   withKubernetes: boolean,
+  advise: Advise,
 ): DifferenceSelection {
   const isSkipped = (one: ConfigDifference): boolean =>
     one.kind === 'running' || (!withKubernetes && isKubernetesVersionChange(one));
@@ -134,6 +138,7 @@ export function selectDifferencesToApply(
     applied: differences.filter((one) => !isSkipped(one)),
     notes: describeSkippedVersions(
       differences.filter((one) => isSkipped(one) && (!isTalosUpgradeDifference(one) || isFolderBehind(one))),
+      advise,
     ),
   };
 }

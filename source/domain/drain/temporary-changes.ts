@@ -1,4 +1,4 @@
-import { kubectlLine, talosTuiLine } from '../base/command-line.ts';
+import { type Advise, lookWithTalosTui } from '../advice/steps.ts';
 import { formatNameList } from '../base/count-text.ts';
 import type { Placement } from '../forecast/placement.ts';
 import { isUpcomingDrainTaint, templateHashLabel, upcomingDrainTaint } from '../kubernetes/drain-marks.ts';
@@ -44,26 +44,30 @@ export const listReleasedPods = (placement: Placement | undefined, node: string)
   findTemporaryChanges({ nodes: [], pods: placement?.pods.filter((pod) => pod.node === node) ?? [] }).pods;
 
 /** For any command that touches the node. */
-export const describeReleasedPods = (pods: readonly string[]): readonly string[] =>
+export const describeReleasedPods = (pods: readonly string[], advise: Advise): readonly string[] =>
   pods.length === 0
     ? []
     : [
-        `an interrupted drain has left ${formatNameList(pods)} on this node, where no rollout or scaling reaches ${pods.length === 1 ? 'it' : 'them'}; to clean up, see: ${talosTuiLine('doctor')}`,
+        `an interrupted drain has left ${formatNameList(pods)} on this node, where no rollout or scaling reaches ${pods.length === 1 ? 'it' : 'them'}; to clean up, see: ${advise(lookWithTalosTui('doctor'))}`,
       ];
 
 /** Its ReplicaSet takes it back, and deletes the successor if that is not ready. */
-export function formatRestoreCommand({ name, hash }: Pick<ReleasedPod, 'name' | 'hash'>): string {
+export function formatRestoreCommand({ name, hash }: Pick<ReleasedPod, 'name' | 'hash'>, advise: Advise): string {
   const [namespace = '', pod = ''] = name.split('/');
-  return kubectlLine('label', 'pod', '-n', namespace, pod, `${templateHashLabel}=${hash}`);
+  return advise({ action: 'label pod', namespace, name: pod, label: `${templateHashLabel}=${hash}` });
 }
 
-export const formatUntaintCommand = (nodes: readonly string[]): string =>
-  kubectlLine('taint', 'nodes', ...nodes, `${upcomingDrainTaint.key}-`);
+export const formatUntaintCommand = (nodes: readonly string[], advise: Advise): string =>
+  advise({ action: 'untaint', names: nodes, taints: [upcomingDrainTaint.key] });
 
 /** One sentence for each pod and one for the nodes, with the command that undoes it. */
-export const describeTemporaryChanges = ({ pods, nodes }: TemporaryChanges): readonly string[] => [
-  ...pods.map((pod) => `pod ${pod.name} runs beside its replacement; to keep only one: ${formatRestoreCommand(pod)}`),
+export const describeTemporaryChanges = ({ pods, nodes }: TemporaryChanges, advise: Advise): readonly string[] => [
+  ...pods.map(
+    (pod) => `pod ${pod.name} runs beside its replacement; to keep only one: ${formatRestoreCommand(pod, advise)}`,
+  ),
   ...(nodes.length > 0
-    ? [`new pods avoid ${formatNameList(nodes)} because of a taint; to remove it: ${formatUntaintCommand(nodes)}`]
+    ? [
+        `new pods avoid ${formatNameList(nodes)} because of a taint; to remove it: ${formatUntaintCommand(nodes, advise)}`,
+      ]
     : []),
 ];

@@ -12,6 +12,7 @@ export function toActionRequest(step: AdviceStep): ActionRequest | null {
     case 'defragment':
       return { kind: 'defragment', addresses: [step.node.address] };
     case 'disarm':
+    case 'drain':
     case 'bootstrap':
       return { kind: step.action, address: step.node.address };
     case 'remove member':

@@ -1,4 +1,4 @@
-import { kubectlLine } from '../base/command-line.ts';
+import { type Advise, lookWithKubectl } from '../advice/steps.ts';
 import { andMore } from '../base/count-text.ts';
 import { getLastValue } from '../base/loaded.ts';
 import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
@@ -15,17 +15,18 @@ import {
 } from './types.ts';
 
 /** The remedy uses kubectl, because Talos does not know the pods that talosctl waits for. */
-function getStepRemedy(step: string): string | null {
+function getStepRemedy(step: string, advise: Advise): string | null {
   const [, name] = /^(kube-proxy|coredns) to report ready$/.exec(step) ?? [];
   if (name === undefined) return null;
   const label = name === 'coredns' ? 'kube-dns' : name;
-  return `check its pods: ${kubectlLine('-n', 'kube-system', 'get', 'pods', '-o', 'wide', '-l', `k8s-app=${label}`)}`;
+  return `check its pods: ${advise(lookWithKubectl('get', 'pods', '-n', 'kube-system', '-o', 'wide', '-l', `k8s-app=${label}`))}`;
 }
 
 function listStepFindings(
   step: HealthStep,
   state: HealthFinding['state'],
   nodes: readonly NodeRecord[],
+  advise: Advise,
 ): readonly HealthFinding[] {
   const parts = splitStepMessage(step);
   const messages = parts.length === 0 && state === 'failed' ? ['timed out'] : parts;
@@ -34,19 +35,19 @@ function listStepFindings(
       state,
       withNodeName(part, nodes),
       findInspectTarget(step.name, part, nodes),
-      getStepRemedy(step.name),
+      getStepRemedy(step.name, advise),
     ),
   );
 }
 
 /** talosctl would wait for as long as a node is cordoned. A cordon is no fault, so this step only gets a warning. */
-function buildCordonedCheck(step: HealthStep, cordoned: readonly NodeRecord[]): HealthCheck {
+function buildCordonedCheck(step: HealthStep, cordoned: readonly NodeRecord[], advise: Advise): HealthCheck {
   const findings = cordoned.map((node) =>
     healthFinding(
       'warning',
       `${nodeName(node)}: cordoned`,
       { kind: 'node', address: node.address },
-      `${kubectlLine('uncordon', getLastValue(node.facts.kubernetes)?.name ?? nodeName(node))}, if the cordon is not wanted`,
+      `${advise({ action: 'uncordon', name: getLastValue(node.facts.kubernetes)?.name ?? nodeName(node) })}, if the cordon is not wanted`,
     ),
   );
   const names = cordoned.map(nodeName).join(', ');
@@ -60,12 +61,12 @@ function summarizeFindings(state: HealthCheckState, findings: readonly HealthFin
   return first.reason + andMore(findings.length - 1, ', ');
 }
 
-function toStepCheck(step: HealthStep, isOver: boolean, nodes: readonly NodeRecord[]): HealthCheck {
+function toStepCheck(step: HealthStep, isOver: boolean, nodes: readonly NodeRecord[], advise: Advise): HealthCheck {
   const { name } = step;
   if (step.state === 'passed') return { id: name, title: name, state: 'passed', summary: '', findings: [] };
   const state = step.state === 'failed' || isOver ? 'failed' : 'reading';
   // While talosctl is waiting, users can already inspect what it waits for.
-  const findings = listStepFindings(step, state === 'failed' ? 'failed' : 'warning', nodes);
+  const findings = listStepFindings(step, state === 'failed' ? 'failed' : 'warning', nodes, advise);
   return { id: name, title: name, state, summary: summarizeFindings(state, findings), findings };
 }
 
@@ -86,6 +87,7 @@ function buildEarlyExitCheck(problem: string): HealthCheck {
  * are schedulable is read from the nodes themselves (docs/dev/talos.md, "Health").
  */
 export function evaluateHealthSteps(
+  advise: Advise,
   report: HealthReport,
   nodes: readonly NodeRecord[],
   cordoned = nodes.filter(({ facts }) => getLastValue(facts.kubernetes)?.cordoned),
@@ -94,7 +96,7 @@ export function evaluateHealthSteps(
   const isLeftOut = ({ name, state }: HealthStep): boolean =>
     name === schedulableStepName && state !== 'passed' && cordoned.length > 0;
   const checks = steps.map((step) =>
-    isLeftOut(step) ? buildCordonedCheck(step, cordoned) : toStepCheck(step, isOver, nodes),
+    isLeftOut(step) ? buildCordonedCheck(step, cordoned, advise) : toStepCheck(step, isOver, nodes, advise),
   );
   // If only a cordon held talosctl up, its timeout needs no report of its own.
   const isExplained = steps.some(isLeftOut) && getWorstState(checks.map(({ state }) => state)) !== 'failed';

@@ -1,4 +1,4 @@
-import { kubectlLine, talosctlLine } from '../base/command-line.ts';
+import type { Advise } from '../advice/steps.ts';
 import { keyLabel } from '../base/custom-keys.ts';
 import { isEphemeralWiped, isStateWiped, type ResetTask } from './types.ts';
 
@@ -9,19 +9,24 @@ interface ResetNode {
   readonly kubernetesName: string | null;
 }
 
-export const formatMemberRemoval = (memberId: string): string =>
-  `${talosctlLine('etcd', 'remove-member', memberId)} (${keyLabel('etcd', 'e')}, then ${keyLabel('remove-member', 'x')})`;
+export const formatMemberRemoval = (memberId: string, advise: Advise): string =>
+  `${advise({ action: 'remove member', memberId })} (${keyLabel('etcd', 'e')}, then ${keyLabel('remove-member', 'x')})`;
 
-export const describeMemberRemoval = (name: string, memberId: string): string =>
-  `The etcd member of ${name} stays. Remove it from another control plane: ${formatMemberRemoval(memberId)}.`;
+export const describeMemberRemoval = (name: string, memberId: string, advise: Advise): string =>
+  `The etcd member of ${name} stays. Remove it: ${formatMemberRemoval(memberId, advise)}.`;
 
 /** What the user must remove after a reset that goes as planned. */
-export function listStepsAfterReset(task: ResetTask, { name, memberId, kubernetesName }: ResetNode): readonly string[] {
+export function listStepsAfterReset(
+  task: ResetTask,
+  { name, memberId, kubernetesName }: ResetNode,
+  advise: Advise,
+): readonly string[] {
   const steps: string[] = [];
-  if (memberId !== null && !task.graceful && isEphemeralWiped(task)) steps.push(describeMemberRemoval(name, memberId));
+  if (memberId !== null && !task.graceful && isEphemeralWiped(task))
+    steps.push(describeMemberRemoval(name, memberId, advise));
   if (kubernetesName !== null && isStateWiped(task))
     steps.push(
-      `The Node object ${kubernetesName} stays in Kubernetes. Delete it: ${kubectlLine('delete', 'node', kubernetesName)}, or ${keyLabel('delete-node', 'D')} in the node list.`,
+      `The Node object ${kubernetesName} stays in Kubernetes. Delete it: ${advise({ action: 'delete node', name: kubernetesName })}, or ${keyLabel('delete-node', 'D')} in the node list.`,
     );
   return steps;
 }

@@ -1,3 +1,4 @@
+import { type Advise, openPlan } from '../advice/steps.ts';
 import {
   type ApplyMethod,
   buildApplyConfigCommand,
@@ -7,7 +8,6 @@ import {
 } from '../apply/change.ts';
 import { listAffectedStaticPods } from '../apply/derived.ts';
 import { isConnectionChange } from '../apply/differences.ts';
-import { talosTuiLine } from '../base/command-line.ts';
 import { formatNameList, joinFirst, pluralize } from '../base/count-text.ts';
 import { formatTrialDuration } from '../base/duration.ts';
 import { getNodeRole, nodeName } from '../cluster/nodes/node.ts';
@@ -150,12 +150,12 @@ export function checkConfigChanges(
     ...own,
     ...(input.survey.upgradeFindings ?? []),
     ...groupFindingsByReason(input, left),
-    ...groupFindingsByReason(input, retained, formatRemoveFieldsRemedy()),
+    ...groupFindingsByReason(input, retained, formatRemoveFieldsRemedy(input.advise)),
   ];
 }
 
-const formatRemoveFieldsRemedy = (): string =>
-  `to remove it, set "only on the node" to remove, or run: ${talosTuiLine('apply', '--remove')}`;
+const formatRemoveFieldsRemedy = (advise: Advise): string =>
+  `to remove it, set "only on the node" to remove, or run: ${advise(openPlan('apply', '--remove'))}`;
 
 /** Nodes with the same reason share one finding, because there may be hundreds. */
 function groupFindingsByReason(

@@ -88,7 +88,10 @@ export function checkAddOnConflicts(
   const drained = listNodeOutages(input, task, targets).filter(({ isDrained }) => isDrained);
   return [
     ...(report && drained.length > 0
-      ? [...drained.flatMap((node) => checkVirtualMachines(report, node, false)), ...warnUnreadVirtualMachines(report)]
+      ? [
+          ...drained.flatMap((node) => checkVirtualMachines(report, node, false, input.advise)),
+          ...warnUnreadVirtualMachines(report, input.advise),
+        ]
       : []),
     ...(task.kind === 'rollback' ? checkUpgradeControllers(input, 'Talos', null) : []),
     ...(task.kind === 'apply' && task.upgrade ? checkUpgradeControllers(input, 'Kubernetes', task.upgrade.to) : []),

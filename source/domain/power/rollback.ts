@@ -37,7 +37,9 @@ export function checkRollbackBoot(
   const found = checkConfigForOlderTalos(input.survey, node);
   return [
     ...found,
-    ...(found.some(({ status }) => status === 'blocked') ? [] : checkUnprovenRollback(input.survey, node)),
+    ...(found.some(({ status }) => status === 'blocked')
+      ? []
+      : checkUnprovenRollback(input.survey, node, input.advise)),
     ...(pin ? [makeFinding('blocked', pin, 'change the pin first', { address })] : []),
   ];
 }

@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../base/command-line.ts';
+import { lookWithTalosTui } from '../advice/steps.ts';
 import { formatNameList } from '../base/count-text.ts';
 import { getLastList, getLoadError } from '../base/loaded.ts';
 import { makeFinding, makeWarning } from './finding.ts';
@@ -64,7 +64,7 @@ export function checkApiServers(input: PlanInput, nodes: readonly StoppingContro
     return { findings: [], reading: 'the API servers' };
   }
   const servers = apiServers.status === 'ok' ? apiServers.value : null;
-  const remedy = `repair another API server first; to find the cause, run: ${talosTuiLine('doctor')}`;
+  const remedy = `repair another API server first; to find the cause, run: ${input.advise(lookWithTalosTui('doctor'))}`;
   const blockers = nodes.flatMap((node) => {
     const reason = servers
       ? findLastApiServerBlocker(servers, node)

@@ -1,5 +1,5 @@
+import type { Advise } from '../advice/steps.ts';
 import { toCanonicalHost } from '../base/address.ts';
-import { talosctlLine } from '../base/command-line.ts';
 import { getLastValue } from '../base/loaded.ts';
 import { getNodeRole, nodeName } from '../cluster/nodes/node.ts';
 import {
@@ -22,8 +22,8 @@ interface RoutedNode extends Pick<NodePlan, 'address' | 'name' | 'role'> {
 
 interface EndpointRoute extends RoutedNode, ReturnType<typeof chooseEndpointForNode> {}
 
-const formatAddEndpointRemedy = (): string =>
-  `add another control plane as an endpoint: ${talosctlLine('config', 'endpoint', 'ADDRESS…')}`;
+const formatAddEndpointRemedy = (advise: Advise): string =>
+  `add another control plane as an endpoint: ${advise({ action: 'set endpoints' })}`;
 
 const virtualIpsSubjectText = 'the virtual IPs in the machine configuration';
 
@@ -32,12 +32,13 @@ function checkLostRoutes(
   routes: readonly EndpointRoute[],
   isSingle: boolean,
   policy: NodeDownPolicy,
+  advise: Advise,
 ): readonly Finding[] {
   const none = routes.filter(({ kind }) => kind === 'none');
   const itself = routes.filter(({ kind }) => kind === 'the node itself');
   return [
     ...createGroupFinding(none, (names) =>
-      makeFinding('blocked', `no endpoint reaches ${names}`, formatAddEndpointRemedy()),
+      makeFinding('blocked', `no endpoint reaches ${names}`, formatAddEndpointRemedy(advise)),
     ),
     ...createGroupFinding(itself, (names) =>
       isSingle
@@ -49,7 +50,7 @@ function checkLostRoutes(
         : makeFinding(
             policy.needsOtherEndpoint ? 'blocked' : 'warning',
             `the only endpoint for ${names} is the node itself, which goes down`,
-            formatAddEndpointRemedy(),
+            formatAddEndpointRemedy(advise),
             { topics: 'own-endpoint' },
           ),
     ),
@@ -61,26 +62,27 @@ function checkHeldVirtualIps(
   routes: readonly EndpointRoute[],
   isSingle: boolean,
   policy: NodeDownPolicy,
+  advise: Advise,
 ): readonly Finding[] {
   return routes.map(({ name, address, endpoint }) =>
     makeFinding(
       policy.needsOtherEndpoint ? 'blocked' : 'warning',
       `the endpoint ${endpoint} is a virtual IP that ${name} may hold; it will move to another node`,
       isSingle
-        ? `use the node's own address as the endpoint: ${talosctlLine('config', 'endpoint', address)}`
-        : formatAddEndpointRemedy(),
+        ? `use the node's own address as the endpoint: ${advise({ action: 'set endpoints', address })}`
+        : formatAddEndpointRemedy(advise),
       { address, key: `virtual-ip/${endpoint}` },
     ),
   );
 }
 
-function warnUncertainRoutes(routes: readonly EndpointRoute[], text: string): readonly Finding[] {
+function warnUncertainRoutes(routes: readonly EndpointRoute[], text: string, advise: Advise): readonly Finding[] {
   return [...Map.groupBy(routes, ({ endpoint }) => endpoint)].flatMap(([endpoint, same]) =>
     createGroupFinding(same, (names) =>
       makeWarning(
         same.map(({ kind }) => `route/${kind}/${endpoint}`),
         `${names}: the endpoint ${endpoint} ${text}`,
-        formatAddEndpointRemedy(),
+        formatAddEndpointRemedy(advise),
       ),
     ),
   );
@@ -128,15 +130,17 @@ export function checkEndpoints(input: PlanInput, nodes: readonly RoutedNode[], p
   const undecided = new Set(blocking.flatMap(({ address }) => listUndecidedEndpoints(address, input)));
   return {
     findings: [
-      ...(undecided.size > 0 ? [] : checkLostRoutes(lost, isSingle, policy)),
-      ...checkHeldVirtualIps(virtual.filter(isHeld), isSingle, policy),
+      ...(undecided.size > 0 ? [] : checkLostRoutes(lost, isSingle, policy, input.advise)),
+      ...checkHeldVirtualIps(virtual.filter(isHeld), isSingle, policy, input.advise),
       ...warnUncertainRoutes(
         virtual.filter((route) => !isHeld(route)),
         'is a virtual IP, a load balancer or an unknown node: the connection may drop',
+        input.advise,
       ),
       ...warnUncertainRoutes(
         routes.filter(({ kind }) => kind === 'host name'),
         'is a host name; unknown whether it points to the node itself',
+        input.advise,
       ),
       ...createUnreadWarnings(virtualIpsSubjectText, unread),
     ],

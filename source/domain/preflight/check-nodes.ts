@@ -1,6 +1,6 @@
+import { type Advise, lookWithTalosctl } from '../advice/steps.ts';
 import { toCanonicalHost } from '../base/address.ts';
 import { formatTimeSince } from '../base/age.ts';
-import { talosctlLine } from '../base/command-line.ts';
 import { getLastValue, getLoadError } from '../base/loaded.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { getTalosVersion } from '../cluster/nodes/node-facts.ts';
@@ -52,7 +52,7 @@ function checkNodeResponds({ record, part }: CheckedNode, now: number): NodeOutc
   };
 }
 
-function checkVersionKnown({ record, part }: CheckedNode, policy: NodeDownPolicy): NodeOutcome {
+function checkVersionKnown({ record, part }: CheckedNode, policy: NodeDownPolicy, advise: Advise): NodeOutcome {
   const { address, facts } = record;
   const name = nodeName(record);
   const version = getTalosVersion(record);
@@ -61,7 +61,7 @@ function checkVersionKnown({ record, part }: CheckedNode, policy: NodeDownPolicy
     if (!error) return null;
     // The last known version proves nothing, because the node may have been upgraded since.
     const reason = `${name} last reported ${version}, but its version cannot be read now: ${error.message}`;
-    return makeWarning('version-stale', reason, `run: ${talosctlLine('version', '-n', address)}`, { address });
+    return makeWarning('version-stale', reason, `run: ${advise(lookWithTalosctl(address, 'version'))}`, { address });
   }
   if (facts.version.status === 'loading') return 'reading';
   const reason = version === null ? (error?.message ?? 'it reports none') : `it reports ${version}`;
@@ -86,22 +86,26 @@ function checkRoleKnown(record: NodeRecord, policy: NodeDownPolicy): NodeOutcome
 }
 
 /** When the holder of a virtual IP goes down, the next command to that address reaches another machine. */
-function checkVirtualIpAddress(virtual: ReadonlySet<string>, { address, name }: NodeLabel): Finding | null {
+function checkVirtualIpAddress(
+  virtual: ReadonlySet<string>,
+  { address, name }: NodeLabel,
+  advise: Advise,
+): Finding | null {
   if (!virtual.has(toCanonicalHost(address))) return null;
   const reason = `${name} is listed by the virtual IP ${address}, which moves to another node when it goes down`;
-  return makeFinding('blocked', reason, `use its own address: ${talosctlLine('config', 'node', 'ADDRESS…')}`, {
+  return makeFinding('blocked', reason, `use its own address: ${advise({ action: 'set nodes' })}`, {
     address,
   });
 }
 
 /** A machine listed twice would go down twice, and would count as its own replacement. */
-function checkDuplicateMachines(nodes: readonly NodeRecord[]): readonly Finding[] {
+function checkDuplicateMachines(nodes: readonly NodeRecord[], advise: Advise): readonly Finding[] {
   const answering = nodes.filter(({ contact }) => contact.state === 'answering');
   const machines = Map.groupBy(answering, ({ facts }) => getLastValue(facts.identity));
   return [...machines].flatMap(([identity, names]) => {
     if (identity === null || names.length < 2) return [];
     const addresses = names.map(({ address }) => address).join(' and ');
-    const remedy = `list it only once: ${talosctlLine('config', 'node', 'ADDRESS…')}, or the nodes in config.json`;
+    const remedy = `list it only once: ${advise({ action: 'set nodes' })}, or the nodes in config.json`;
     return [makeFinding('blocked', `${addresses} are the same machine`, remedy)];
   });
 }
@@ -122,8 +126,8 @@ export function checkNodes(
     const named = { address: node.record.address, name: nodeName(node.record) };
     const outcome =
       checkNodeResponds(node, input.now) ??
-      checkVirtualIpAddress(virtual, named) ??
-      checkVersionKnown(node, policy) ??
+      checkVirtualIpAddress(virtual, named, input.advise) ??
+      checkVersionKnown(node, policy, input.advise) ??
       checkRoleKnown(node.record, policy) ??
       checkMore(node);
     return { ...named, outcome };
@@ -132,7 +136,10 @@ export function checkNodes(
   const waiting = results.filter(({ outcome }) => outcome === 'reading').map(({ name }) => name);
   return {
     findings: [
-      ...checkDuplicateMachines(input.nodes.filter(({ facts }) => identities.has(getLastValue(facts.identity)))),
+      ...checkDuplicateMachines(
+        input.nodes.filter(({ facts }) => identities.has(getLastValue(facts.identity))),
+        input.advise,
+      ),
       ...results.flatMap(({ outcome }) => (outcome === null || typeof outcome === 'string' ? [] : [outcome])),
       // A node with an overdue response also blocks, although nothing is known to be wrong with it.
       ...createGroupFinding(

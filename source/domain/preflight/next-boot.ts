@@ -1,4 +1,3 @@
-import { talosctlLine, talosTuiLine } from '../base/command-line.ts';
 import { getLastValue } from '../base/loaded.ts';
 import { mapChangesToNodes } from '../cluster/history/history.ts';
 import {
@@ -79,9 +78,11 @@ export function checkNextBoot(
   const running = describeRunningEntry(getTalosVersion(record) ?? '', version);
   const isUpgrade = upgradeTo !== null;
   const isKept = isUpgrade && isChosenEntryKept(upgradeTo);
-  const rollback = talosctlLine('-n', address, 'rollback');
+  const rollback = input.advise({ action: 'rollback', node: { address, name } });
   const effect = describeEffect(running, version, upgradeTo);
-  const rebootFirst = isUpgrade ? `reboot it first: ${talosTuiLine('reboot', name)}` : null;
+  const rebootFirst = isUpgrade
+    ? `reboot it first: ${input.advise({ action: 'reboot', node: { address, name } })}`
+    : null;
   const blockIf = (isBlocked: boolean, reason: string, remedy: string | null) => [
     makeFinding(isBlocked ? 'blocked' : 'warning', reason, remedy, {
       address,

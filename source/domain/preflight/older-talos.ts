@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../base/command-line.ts';
+import type { Advise } from '../advice/steps.ts';
 import { formatNameList } from '../base/count-text.ts';
 import { getLastValue, getLoadError } from '../base/loaded.ts';
 import { formatConfigLocation } from '../drift/difference.ts';
@@ -138,12 +138,12 @@ export function checkConfigForOlderTalos(survey: PlanSurvey, node: NodeGoingBack
 }
 
 /** No table has every value, and unlike an installer, a rollback does not validate the configuration. */
-export function checkUnprovenRollback(survey: PlanSurvey, node: NodeGoingBack): readonly Finding[] {
+export function checkUnprovenRollback(survey: PlanSurvey, node: NodeGoingBack, advise: Advise): readonly Finding[] {
   const { name, address, from, to, isAssumed, provenDigest } = node;
   const digest = getLastValue(getNodeSurvey(survey, address).configuration)?.digest;
   const isCompared = digest !== undefined && provenDigest !== undefined;
   if (getMinorVersion(to) === getMinorVersion(from) || (isCompared && digest === provenDigest)) return [];
-  const upgrade = talosTuiLine('upgrade', '--to', isAssumed ? 'VERSION' : to);
+  const upgrade = advise({ action: 'upgrade', to: isAssumed ? 'VERSION' : to });
   const remedy = `go back with an installer, which checks it: ${upgrade}`;
   if (!isCompared)
     return warnAbout(address, 'config-unproven', `a rollback does not validate the configuration of ${name}`, remedy);

@@ -1,19 +1,16 @@
-import { talosctlLine } from '../base/command-line.ts';
 import { getLastValue, getLoadError, type Loaded } from '../base/loaded.ts';
 import type { PendingConfigKind } from '../drift/node-drift.ts';
 import type { NodeLabel } from './answers.ts';
 import { warnAbout } from './finding.ts';
 import { type Finding, getNodeSurvey, type MachineConfigSummary, type PlanSurvey } from './survey.ts';
 
-const getPendingWarnings = (
-  address: string,
-): Readonly<Record<PendingConfigKind, readonly [reason: string, remedy: string]>> => ({
+const pendingWarnings: Readonly<Record<PendingConfigKind, readonly [reason: string, remedy: string]>> = {
   staged: [
     'has a staged configuration, which takes effect when it boots',
-    `to see both, run: ${talosctlLine('get', 'machineconfig', '-o', 'yaml', '-n', address)}`,
+    'to see both, open the node’s resources of the type machineconfig',
   ],
   trial: ['has a configuration in try mode, which is lost when it boots', 'keep it first, or wait until it reverts'],
-});
+};
 
 export type PendingConfiguration = Loaded<Pick<MachineConfigSummary, 'pending'>>;
 
@@ -21,7 +18,7 @@ export type PendingConfiguration = Loaded<Pick<MachineConfigSummary, 'pending'>>
 function checkKnownPending(configuration: PendingConfiguration, { name, address }: NodeLabel): readonly Finding[] {
   const pending = getLastValue(configuration)?.pending;
   if (pending === undefined) return [];
-  const [reason, remedy] = getPendingWarnings(address)[pending];
+  const [reason, remedy] = pendingWarnings[pending];
   return warnAbout(address, `pending/${pending}`, `${name} ${reason}`, remedy);
 }
 

@@ -1,20 +1,24 @@
+import type { Advise } from '../advice/steps.ts';
 import { getLastValue } from '../base/loaded.ts';
 import { compareVersions } from '../talos/versions.ts';
 import type { UpgradeControllerObject } from '../upgraders/controller.ts';
-import { adviseRevertInGit, formatSuspendCommand, namesVersion } from '../upgraders/controller.ts';
+import { adviseRevertInGit, listRevertSteps, namesVersion, toSuspendStep } from '../upgraders/controller.ts';
 import { makeWarning } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import type { Finding } from './survey.ts';
 
-function getUpgraderRemedy(upgrader: UpgradeControllerObject, target: string | null): string {
+function getUpgraderRemedy(upgrader: UpgradeControllerObject, target: string | null, advise: Advise): string {
   const { program, version } = upgrader;
   if (version !== null && target !== null && compareVersions(target, version) < 0)
-    return `${adviseRevertInGit(upgrader, target)}; if you go back from here instead, revert it right afterwards`;
-  const hold = program === 'tuppr' ? `suspend it: ${formatSuspendCommand(upgrader)}` : 'remove that plan first';
+    return [
+      `${adviseRevertInGit(upgrader, target)}; if you go back from here instead, revert it right afterwards`,
+      ...listRevertSteps(upgrader).map((step) => `to suspend it: ${advise(step)}`),
+    ].join('; ');
+  const hold = program === 'tuppr' ? `suspend it: ${advise(toSuspendStep(upgrader))}` : 'remove that plan first';
   return `to wait for it between nodes, set upgrade.gateCommand; better, ${hold}`;
 }
 
-function checkUpgrader(upgrader: UpgradeControllerObject, target: string | null): readonly Finding[] {
+function checkUpgrader(upgrader: UpgradeControllerObject, target: string | null, advise: Advise): readonly Finding[] {
   const { program, kind, name, product, version, isSuspended } = upgrader;
   const label = `${program} (${kind} ${name})`;
   const isSame = namesVersion(upgrader, target);
@@ -33,7 +37,7 @@ function checkUpgrader(upgrader: UpgradeControllerObject, target: string | null)
   const reason = isSame
     ? `${label} also upgrades ${product}, and may work on another node at the same time`
     : `${label} keeps ${product} at ${version ?? 'its own version'}, and may undo this change`;
-  return [makeWarning(`upgrader/${kind}/${name}/${version}`, reason, getUpgraderRemedy(upgrader, target))];
+  return [makeWarning(`upgrader/${kind}/${name}/${version}`, reason, getUpgraderRemedy(upgrader, target, advise))];
 }
 
 /**
@@ -41,14 +45,14 @@ function checkUpgrader(upgrader: UpgradeControllerObject, target: string | null)
  * @param target - the version that the nodes will run, or null if it is unknown
  */
 export function checkUpgradeControllers(
-  { survey }: PlanInput,
+  { advise, survey }: PlanInput,
   product: UpgradeControllerObject['product'],
   target: string | null,
 ): readonly Finding[] {
   const { upgraders = [], unread } = getLastValue(survey.cluster.kubernetes) ?? {};
   const unknown = `unknown whether a controller in the cluster also upgrades ${product}: ${unread?.upgraders}`;
   return [
-    ...upgraders.filter((one) => one.product === product).flatMap((one) => checkUpgrader(one, target)),
+    ...upgraders.filter((one) => one.product === product).flatMap((one) => checkUpgrader(one, target, advise)),
     ...(unread?.upgraders === undefined ? [] : [makeWarning('upgraders-unknown', unknown, null)]),
   ];
 }

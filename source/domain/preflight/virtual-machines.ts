@@ -1,4 +1,4 @@
-import { kubectlLine } from '../base/command-line.ts';
+import { type Advise, lookWithKubectl } from '../advice/steps.ts';
 import { formatNameList } from '../base/count-text.ts';
 import { getKeptForecast } from '../forecast/forecast.ts';
 import { hasOtherOpenNode, type Pod } from './disruptions.ts';
@@ -76,7 +76,7 @@ interface DrainTarget {
 
 const getNamespacedName = ({ namespace, name }: VirtualMachine): string => `${namespace}/${name}`;
 
-function buildMigrationFinding(machine: VirtualMachine, address: string, mayBlock: boolean): Finding {
+function buildMigrationFinding(machine: VirtualMachine, address: string, mayBlock: boolean, advise: Advise): Finding {
   const { namespace, name, node, onEviction } = machine;
   const [problem, fix] =
     onEviction === 'no target'
@@ -85,7 +85,7 @@ function buildMigrationFinding(machine: VirtualMachine, address: string, mayBloc
   return makeFinding(
     mayBlock ? 'blocked' : 'warning',
     `KubeVirt will block the drain of ${node}: the virtual machine ${getNamespacedName(machine)} ${problem}`,
-    `stop the machine first, or ${fix}; for details, run: ${kubectlLine('describe', 'vmi', name, '-n', namespace)}`,
+    `stop the machine first, or ${fix}; for details, run: ${advise(lookWithKubectl('describe', 'vmi', name, '-n', namespace))}`,
     { address, key: `virtual-machine/${getNamespacedName(machine)}` },
   );
 }
@@ -98,6 +98,7 @@ export function checkVirtualMachines(
   { virtualMachines = [] }: KubernetesReport,
   { address, kubernetes }: DrainTarget,
   mayBlock: boolean,
+  advise: Advise,
 ): readonly Finding[] {
   const own = virtualMachines.filter(({ node, onEviction }) => node === kubernetes && onEviction !== 'moves');
   const stopped = own.filter(({ onEviction }) => onEviction === 'stops').map(getNamespacedName);
@@ -105,7 +106,7 @@ export function checkVirtualMachines(
   return [
     ...own
       .filter(({ onEviction }) => onEviction !== 'stops')
-      .map((one) => buildMigrationFinding(one, address, mayBlock)),
+      .map((one) => buildMigrationFinding(one, address, mayBlock, advise)),
     ...(stopped.length > 0
       ? warnAbout(
           address,
@@ -118,10 +119,10 @@ export function checkVirtualMachines(
 }
 
 /** Warns if KubeVirt is installed but its machines could not be read. */
-export function warnUnreadVirtualMachines({ unread }: KubernetesReport): readonly Finding[] {
+export function warnUnreadVirtualMachines({ unread }: KubernetesReport, advise: Advise): readonly Finding[] {
   const problem = unread?.virtualMachines;
   if (problem === undefined) return [];
-  const remedy = `check them: ${kubectlLine('get', 'vmi', '-A', '-o', 'wide')}`;
+  const remedy = `check them: ${advise(lookWithKubectl('get', 'vmi', '-A', '-o', 'wide'))}`;
   return [
     makeWarning('virtual-machines-unknown', `unknown whether the virtual machines can migrate: ${problem}`, remedy),
   ];

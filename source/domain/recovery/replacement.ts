@@ -5,7 +5,7 @@ import {
   stillCheckingMessage,
 } from '../actions/dead-machine.ts';
 import type { ActionRequest } from '../actions/types.ts';
-import { talosTuiLine } from '../base/command-line.ts';
+import { type Advise, lookWithTalosTui } from '../advice/steps.ts';
 import { formatNameList } from '../base/count-text.ts';
 import { formatDuration } from '../base/duration.ts';
 import type { Loaded } from '../base/loaded.ts';
@@ -131,6 +131,7 @@ function findReplacementBlocker(
   observation: ReplacementObservation,
   history: ReplacementHistory,
   now: number,
+  advise: Advise,
 ): BlockedStep | null {
   const { node, member, listed, findBlockers } = observation;
   const name = nodeName(node);
@@ -141,7 +142,7 @@ function findReplacementBlocker(
   if (listed === null && !isOutOfEtcd) {
     return createBlockedStep(
       'etcd unknown',
-      `the etcd member list cannot be read, so ${name} may still be a member; if etcd has lost quorum, run: ${talosTuiLine('doctor')}`,
+      `the etcd member list cannot be read, so ${name} may still be a member; if etcd has lost quorum, run: ${advise(lookWithTalosTui('doctor'))}`,
     );
   }
   const reasons = new Set(listPendingRemovals(observation, history).flatMap((request) => findBlockers(request)));
@@ -156,8 +157,9 @@ export function nextReplacementStep(
   observation: ReplacementObservation,
   history: ReplacementHistory,
   now: number,
+  advise: Advise,
 ): ReplacementStep {
-  const blocker = findReplacementBlocker(observation, history, now);
+  const blocker = findReplacementBlocker(observation, history, now, advise);
   if (blocker) return blocker;
   const name = nodeName(observation.node);
   const readError = getKubernetesReadError(observation);

@@ -1,5 +1,5 @@
+import { type Advise, lookWithTalosTui, openPlan } from '../advice/steps.ts';
 import { formatTimeSince } from '../base/age.ts';
-import { kubectlLine, talosTuiLine } from '../base/command-line.ts';
 import { keyLabel } from '../base/custom-keys.ts';
 import type { MessageLine } from '../base/lines.ts';
 import { hasSingleControlPlane } from '../cluster/etcd/etcd-members.ts';
@@ -19,6 +19,7 @@ const formatReplaceKeyHint = (): string => `select it in the node list and press
 function describeRestoreBlocker(
   { blocker, controlPlanes }: RestoreEndOfKind<'blocked'>,
   uiMode: RecoveryUiMode,
+  advise: Advise,
 ): readonly MessageLine[] {
   const again = formatRetryHint(uiMode);
   const names = joinNodeNames(controlPlanes);
@@ -28,8 +29,8 @@ function describeRestoreBlocker(
         `The machine type of ${names} is init. Without data, such a machine starts an empty etcd, and the others join that instead of the snapshot.`,
         `Change machine.type to controlplane and reboot, then ${again}:`,
         ...controlPlanes.flatMap((node) => [
-          directTalosctlLine(node, 'edit', 'machineconfig', '--mode=staged'),
-          directTalosctlLine(node, 'reboot', '--wait=false'),
+          directTalosctlLine(advise, node, 'edit', 'machineconfig', '--mode=staged'),
+          directTalosctlLine(advise, node, 'reboot', '--wait=false'),
         ]),
       ];
     case 'container':
@@ -44,7 +45,7 @@ function describeRestoreBlocker(
       return [
         ...listEtcdServiceMessages(controlPlanes),
         `etcd cannot start without its image. Repair the registry, mirror or DNS server and reboot, then ${again}:`,
-        ...controlPlanes.map((node) => directTalosctlLine(node, 'reboot', '--wait=false')),
+        ...controlPlanes.map((node) => directTalosctlLine(advise, node, 'reboot', '--wait=false')),
       ];
     case 'hangs':
       return [`${names} did not restart after the wipe command. Power-cycle it, then ${again}.`];
@@ -59,13 +60,14 @@ function describeQuorumReturned(
   observation: RestoreObservation,
   { controlPlanes, missing }: RestoreEndOfKind<'quorum returned'>,
   uiMode: RecoveryUiMode,
+  advise: Advise,
 ): readonly MessageLine[] {
   const rejoins =
     'A wiped machine rejoins automatically. If that takes more than 5 minutes, remove its old member on the etcd page';
   const advice =
     uiMode === 'screen'
       ? [`${rejoins} (${keyLabel('etcd', 'e')} in the node list).`]
-      : [`${rejoins}. To see the members:`, talosTuiCommandLine('etcd')];
+      : [`${rejoins}. To see the members:`, talosTuiCommandLine(advise, 'etcd')];
   const wipes = controlPlanes.map((node) => {
     const ago = formatTimeSince(observation.orders.wipes.get(node.address) ?? null, observation.now);
     const state = missing.includes(node) ? 'is not an etcd member now' : 'is an etcd member again';
@@ -81,6 +83,7 @@ function describeQuorumReturned(
 
 /** Describes how the restore ended and what the user should do now. */
 export function describeRestoreOutcome(
+  advise: Advise,
   observation: RestoreObservation,
   end: RestoreOutcome,
   uiMode: RecoveryUiMode = 'shell',
@@ -94,23 +97,23 @@ export function describeRestoreOutcome(
         'etcd has quorum: there is nothing to restore.',
         isOnScreen
           ? `To replace a dead control plane, ${formatReplaceKeyHint()}.`
-          : `If a control plane is dead, replace it: ${talosTuiLine('replace', 'NODE')}`,
-        `A control plane that was off during a restore cannot join with its old data: ${isOnScreen ? `the doctor (${keyLabel('health', 'h')})` : talosTuiLine('doctor')} says how to wipe it.`,
+          : `If a control plane is dead, replace it: ${advise(openPlan('replace', 'NODE'))}`,
+        `A control plane that was off during a restore cannot join with its old data: ${isOnScreen ? `the doctor (${keyLabel('health', 'h')})` : advise(lookWithTalosTui('doctor'))} says how to wipe it.`,
       ];
     case 'quorum returned':
-      return describeQuorumReturned(observation, end, uiMode);
+      return describeQuorumReturned(observation, end, uiMode, advise);
     case 'unreachable':
       return [
         `The state of etcd is unknown, because no control plane responds. Start ${isAlone ? 'it' : 'one of them'}, then ${formatRetryHint(uiMode)}.`,
       ];
     case 'blocked':
-      return describeRestoreBlocker(end, uiMode);
+      return describeRestoreBlocker(end, uiMode, advise);
     case 'leaderless':
       if (isAlone) {
         return [
           `etcd on ${joinNodeNames(end.controlPlanes)} was restored, but is not working.`,
           `Check its log, then ${formatRetryHint(uiMode)}:`,
-          ...end.controlPlanes.map((node) => talosTuiCommandLine('logs', nodeName(node), '-s', 'etcd')),
+          ...end.controlPlanes.map((node) => talosTuiCommandLine(advise, 'logs', nodeName(node), '-s', 'etcd')),
         ];
       }
       return [
@@ -121,12 +124,12 @@ export function describeRestoreOutcome(
       return [
         isAlone ? 'etcd is restored.' : 'etcd is restored, and all control planes that respond are members.',
         'The network plugin and other controllers have not noticed that the database was restored. Restart them:',
-        { command: kubectlLine('-n', 'kube-system', 'rollout', 'restart', 'daemonset,deployment') },
+        { command: advise({ action: 'restart system pods' }) },
         'Do the same in the namespaces of your operators, e.g. for storage and certificates.',
         ...end.controlPlanes.flatMap((node) =>
           isOnScreen
             ? [`To remove what is left of ${nodeName(node)}, ${formatReplaceKeyHint()}.`]
-            : [`To remove what is left of ${nodeName(node)}:`, talosTuiCommandLine('replace', nodeName(node))],
+            : [`To remove what is left of ${nodeName(node)}:`, talosTuiCommandLine(advise, 'replace', nodeName(node))],
         ),
       ];
   }

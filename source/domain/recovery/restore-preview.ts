@@ -1,5 +1,5 @@
+import { type Advise, lookWithTalosTui } from '../advice/steps.ts';
 import { toCanonicalHost } from '../base/address.ts';
-import { talosTuiLine } from '../base/command-line.ts';
 import type { MessageLine } from '../base/lines.ts';
 import { buildEtcdRestoreArgs, buildEtcdWipeArgs, type SnapshotToRestore } from '../cluster/etcd/etcd.ts';
 import { hasSingleControlPlane } from '../cluster/etcd/etcd-members.ts';
@@ -63,14 +63,14 @@ export interface ManualRestoreSnapshot extends SnapshotToRestore {
   readonly before: readonly MessageLine[];
 }
 
-function formatSaveInstructions(saves: readonly SaveStep[]): readonly MessageLine[] {
+function formatSaveInstructions(saves: readonly SaveStep[], advise: Advise): readonly MessageLine[] {
   const running = saves.filter(({ canAsk }) => canAsk);
   return [
     ...(running.length === 0 ? [] : ['Save what each control plane still has. It may be newer than your snapshot:']),
     ...running.map(({ controlPlane }) =>
-      talosTuiCommandLine('etcd', 'snapshot', 'backups/', '-n', toCanonicalHost(controlPlane.address)),
+      talosTuiCommandLine(advise, 'etcd', 'snapshot', 'backups/', '-n', toCanonicalHost(controlPlane.address)),
     ),
-    ...saves.filter(({ canAsk }) => !canAsk).flatMap(({ controlPlane }) => describeFailedSave(controlPlane)),
+    ...saves.filter(({ canAsk }) => !canAsk).flatMap(({ controlPlane }) => describeFailedSave(controlPlane, advise)),
   ];
 }
 
@@ -78,10 +78,11 @@ function formatStepInstructions(
   observation: RestoreObservation,
   preview: RestorePreview,
   snapshot: ManualRestoreSnapshot,
+  advise: Advise,
 ): readonly MessageLine[] {
   const { step } = preview;
   const wipe = (node: NodeRecord): MessageLine =>
-    directTalosctlLine(node, ...buildEtcdWipeArgs(hasOwnEtcdVolume(observation, node) ?? false));
+    directTalosctlLine(advise, node, ...buildEtcdWipeArgs(hasOwnEtcdVolume(observation, node) ?? false));
   switch (step.kind) {
     case 'wipe':
       return [
@@ -96,8 +97,8 @@ function formatStepInstructions(
         'etcd has no data on any control plane that responds.',
         ...snapshot.before,
         `Restore the snapshot on ${nodeName(step.controlPlane)}, and on no other one:`,
-        directTalosctlLine(step.controlPlane, ...buildEtcdRestoreArgs(snapshot)),
-        `${hasSingleControlPlane(observation.nodes) ? '' : 'The others join it. One that is off now must be wiped before it joins. '}When \`${talosTuiLine('etcd')}\` shows all members, restart the kubelets, the network plugin and the controllers, because their caches do not notice that the database was restored.`,
+        directTalosctlLine(advise, step.controlPlane, ...buildEtcdRestoreArgs(snapshot)),
+        `${hasSingleControlPlane(observation.nodes) ? '' : 'The others join it. One that is off now must be wiped before it joins. '}When \`${advise(lookWithTalosTui('etcd'))}\` shows all members, restart the kubelets, the network plugin and the controllers, because their caches do not notice that the database was restored.`,
       ];
     case 'wait':
       return [
@@ -106,16 +107,16 @@ function formatStepInstructions(
         'Run this again in a moment, or on a terminal without --dry-run.',
       ];
     case 'advise':
-      return formatJoinAdvice(observation, step);
+      return formatJoinAdvice(advise, observation, step);
     case 'restart kubelet':
       return [
         'etcd is restored. Restart the kubelet of each worker, starting with:',
-        talosTuiCommandLine('restart', nodeName(step.controlPlane), 'kubelet'),
+        talosTuiCommandLine(advise, 'restart', nodeName(step.controlPlane), 'kubelet'),
       ];
     case 'measure':
       return [];
     default:
-      return describeRestoreOutcome(observation, step);
+      return describeRestoreOutcome(advise, observation, step);
   }
 }
 
@@ -124,11 +125,12 @@ export function formatRestorePreview(
   observation: RestoreObservation,
   preview: RestorePreview,
   snapshot: ManualRestoreSnapshot,
+  advise: Advise,
 ): readonly MessageLine[] {
   return [
-    ...preview.questions.flatMap((question) => explainRestoreQuestion(observation, question)),
-    ...formatSaveInstructions(preview.saves),
-    ...formatStepInstructions(observation, preview, snapshot),
+    ...preview.questions.flatMap((question) => explainRestoreQuestion(observation, question, advise)),
+    ...formatSaveInstructions(preview.saves, advise),
+    ...formatStepInstructions(observation, preview, snapshot, advise),
   ];
 }
 
@@ -136,15 +138,16 @@ export function formatRestorePreview(
 export function listRestoreWarnings(
   observation: RestoreObservation,
   { questions, step, memory }: RestorePreview,
+  advise: Advise,
 ): readonly string[] {
   const risks = questions
     .filter(({ kind }) => kind !== 'give up')
-    .flatMap((one) => explainRestoreQuestion(observation, one).slice(0, 1));
+    .flatMap((one) => explainRestoreQuestion(observation, one, advise).slice(0, 1));
   const stepWarnings =
     step.kind === 'wipe'
       ? [...explainWipe(observation, step), ...describeWipeLosses(observation, memory, step.controlPlanes)]
       : step.kind === 'blocked' || step.kind === 'quorum returned'
-        ? describeRestoreOutcome(observation, step)
+        ? describeRestoreOutcome(advise, observation, step)
         : step.kind === 'wait'
           ? [describeRestoreWait(step)]
           : [];

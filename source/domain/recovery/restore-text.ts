@@ -1,6 +1,6 @@
+import { type Advise, asPlanned } from '../advice/steps.ts';
 import { toCanonicalHost } from '../base/address.ts';
 import { formatTimeSince } from '../base/age.ts';
-import { talosctlLine, talosTuiLine } from '../base/command-line.ts';
 import { pluralize } from '../base/count-text.ts';
 import type { MessageLine } from '../base/lines.ts';
 import { getEtcdService } from '../cluster/etcd/bootstrap.ts';
@@ -27,12 +27,18 @@ import { getRecoveryKeyLabel } from './session.ts';
 import { explainForeignSnapshot } from './snapshots.ts';
 
 /** Without quorum there is no virtual IP, so each machine is its own endpoint. */
-export const directTalosctlLine = ({ address }: NodeRecord, ...args: readonly string[]): MessageLine => ({
-  command: talosctlLine(...args, '--endpoints', toCanonicalHost(address), '-n', toCanonicalHost(address)),
+export const directTalosctlLine = (
+  advise: Advise,
+  { address }: NodeRecord,
+  ...args: readonly string[]
+): MessageLine => ({
+  command: advise(
+    asPlanned('talosctl', ...args, '--endpoints', toCanonicalHost(address), '-n', toCanonicalHost(address)),
+  ),
 });
 
-export const talosTuiCommandLine = (...args: readonly string[]): MessageLine => ({
-  command: talosTuiLine(...args),
+export const talosTuiCommandLine = (advise: Advise, ...args: readonly string[]): MessageLine => ({
+  command: advise(asPlanned('talos-tui', ...args)),
 });
 
 export type RestoreStepOfKind<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
@@ -83,6 +89,7 @@ function formatLostNodeWarning({ orders, now }: RestoreObservation, plane: NodeR
 function formatRiskWarning(
   observation: RestoreObservation,
   { risk, controlPlanes }: RestoreStepOfKind<'accept'>,
+  advise: Advise,
 ): readonly MessageLine[] {
   const names = joinNodeNames(controlPlanes);
   switch (risk) {
@@ -106,7 +113,7 @@ function formatRiskWarning(
           return crashLine === null ? listEtcdServiceMessages([node]) : [`${nodeName(node)}: ${crashLine}`];
         }),
         'A restore repairs a damaged database, but not a wrong etcd setting, or a full or failing disk. Check the log first:',
-        ...controlPlanes.slice(0, 1).map((node) => talosTuiCommandLine('logs', nodeName(node), '-s', 'etcd')),
+        ...controlPlanes.slice(0, 1).map((node) => talosTuiCommandLine(advise, 'logs', nodeName(node), '-s', 'etcd')),
       ];
     case 'foreign':
       return [
@@ -124,9 +131,10 @@ function formatRiskWarning(
 export function explainRestoreQuestion(
   observation: RestoreObservation,
   question: RestoreQuestion,
+  advise: Advise,
 ): readonly MessageLine[] {
   if (question.kind === 'give up') return formatLostNodeWarning(observation, question.controlPlane);
-  if (question.kind === 'accept') return formatRiskWarning(observation, question);
+  if (question.kind === 'accept') return formatRiskWarning(observation, question, advise);
   const { revision } = observation.snapshot;
   const { at } = question.saved;
   return [
@@ -148,6 +156,7 @@ export const confirmationByRisk: Readonly<Record<RestoreRisk, readonly [word: st
 
 /** Explains why a control plane does not join the restored etcd, and what to do about it. */
 export function formatJoinAdvice(
+  advise: Advise,
   observation: RestoreObservation,
   { controlPlane, problem }: RestoreStepOfKind<'advise'>,
   uiMode: RecoveryUiMode = 'shell',
@@ -159,21 +168,21 @@ export function formatJoinAdvice(
       return [
         `etcd on ${name} has data from before the restore, so it cannot join. Do not start another old control plane: together they would form a second cluster.`,
         `Wipe it in another terminal.${isApart ? '' : ' This also deletes its local volumes and images.'}`,
-        directTalosctlLine(controlPlane, ...buildEtcdWipeArgs(isApart)),
+        directTalosctlLine(advise, controlPlane, ...buildEtcdWipeArgs(isApart)),
       ];
     }
     case 'gave up':
       return [
         `etcd on ${name} stopped trying to join after 30 minutes. To make it try again, reboot it in another terminal:`,
-        directTalosctlLine(controlPlane, 'reboot', '--wait=false'),
+        directTalosctlLine(advise, controlPlane, 'reboot', '--wait=false'),
       ];
     case 'late':
       return [
         `Kubernetes is already working. To see why ${name} does not join, run in another terminal:`,
         // An etcd that has never run has no log.
         ['reports', 'mute', 'crashes'].includes(getNodeEtcdState(observation, controlPlane))
-          ? talosTuiCommandLine('logs', name, '-s', 'etcd')
-          : directTalosctlLine(controlPlane, 'dmesg'),
+          ? talosTuiCommandLine(advise, 'logs', name, '-s', 'etcd')
+          : directTalosctlLine(advise, controlPlane, 'dmesg'),
         uiMode === 'screen'
           ? `You can leave this page with Esc, and return with ${getRecoveryKeyLabel('restore')}.`
           : 'You can leave with Ctrl+C, and continue later with the same command.',
@@ -194,9 +203,9 @@ export const describeKubeletRestarts = ({ left }: RestoreStepOfKind<'restart kub
 ];
 
 /** Explains how to copy the database of a control plane whose etcd cannot provide a snapshot. */
-export const describeFailedSave = (plane: NodeRecord): readonly MessageLine[] => [
+export const describeFailedSave = (plane: NodeRecord, advise: Advise): readonly MessageLine[] => [
   `Nothing could be saved on ${nodeName(plane)}. To keep its database file, copy it before the wipe:`,
-  directTalosctlLine(plane, 'copy', '/var/lib/etcd/member/snap/db', `etcd-${nodeName(plane)}`),
+  directTalosctlLine(advise, plane, 'copy', '/var/lib/etcd/member/snap/db', `etcd-${nodeName(plane)}`),
 ];
 
 /** Reports each control plane on which a restore has failed, no matter who started it. */

@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../base/command-line.ts';
+import { type Advise, openPlan } from '../advice/steps.ts';
 import { keyLabel } from '../base/custom-keys.ts';
 import type { MessageLine } from '../base/lines.ts';
 import {
@@ -117,27 +117,29 @@ export const recoveryNounByTask = { backup: 'backup', restore: 'restore', replac
 export const getRecoveryKeyLabel = (task: RecoveryTask): string =>
   ({ backup: keyLabel('backup', 'b'), restore: keyLabel('restore', 'V'), replace: keyLabel('replace', 'P') })[task];
 
-export function formatRecoveryCommand(request: RecoveryRequest): string {
-  if (request.task === 'replace') return talosTuiLine('replace', request.name);
+export function formatRecoveryCommand(request: RecoveryRequest, advise: Advise): string {
+  if (request.task === 'replace') return advise(openPlan('replace', request.name));
   if (request.task === 'restore') {
     const { path, ageIdentity } = request;
-    return talosTuiLine(
-      'etcd',
-      'restore',
-      path || 'FILE',
-      ...(ageIdentity === null ? [] : ['--age-identity', ageIdentity]),
+    return advise(
+      openPlan('etcd', 'restore', path || 'FILE', ...(ageIdentity === null ? [] : ['--age-identity', ageIdentity])),
     );
   }
   const { path, keep, recipients } = request;
   const keepArgs = keep === null ? [] : ['--keep', String(keep)];
-  return talosTuiLine('etcd', 'snapshot', path, ...keepArgs, ...recipients.flatMap((key) => ['--age-recipient', key]));
+  return advise(
+    openPlan('etcd', 'snapshot', path, ...keepArgs, ...recipients.flatMap((key) => ['--age-recipient', key])),
+  );
 }
 
 /** Says what is left if the session ends now, and how to continue. Returns nothing if the cluster is unchanged. */
-export function describeUnfinishedWork({ request, running, isHalfDone, result }: RecoverySession): readonly string[] {
+export function describeUnfinishedWork(
+  { request, running, isHalfDone, result }: RecoverySession,
+  advise: Advise,
+): readonly string[] {
   if (!isHalfDone || (result !== null && result.kind !== 'stopped')) return [];
   return [
     ...(running === null ? [] : [`"${running.title}" was started, and its result is not checked.`]),
-    `The ${recoveryNounByTask[request.task]} is not finished. To continue it, run: ${formatRecoveryCommand(request)}`,
+    `The ${recoveryNounByTask[request.task]} is not finished. To continue it, run: ${formatRecoveryCommand(request, advise)}`,
   ];
 }

@@ -1,4 +1,5 @@
 import type * as z from 'zod';
+import type { Advise } from '../advice/steps.ts';
 import type { LeaseHolder } from '../cluster/history/lease-holder.ts';
 import type { TemporaryChanges } from '../drain/temporary-changes.ts';
 import type { AcceptedDifference, Comparison } from '../judge/findings.ts';
@@ -241,6 +242,8 @@ export interface RunNodeState {
 }
 
 export interface RunState {
+  /** Binds the commands in its texts to the cluster. It is no part of the journal. */
+  readonly advise: Advise;
   /** What the user saw when they confirmed the remaining workers together. */
   readonly row?: PendingConfirmation | undefined;
   /** Why that row has ended early, until the next step is confirmed. */

@@ -1,3 +1,5 @@
+import type { AdviceStep } from '../advice/steps.ts';
+
 /** An issue is shown to the user. Its `key` stays the same while it lasts, so it can be accepted or overridden. */
 interface StorageIssue {
   /** The key is unique in the cluster, e.g. "longhorn/degraded/pvc-1". */
@@ -10,6 +12,8 @@ interface StorageIssue {
 }
 
 export interface DataDamage extends StorageIssue {
+  /** Shows more about it. */
+  readonly look?: AdviceStep;
   /** The message without its details, if it has any. */
   readonly short?: string;
   readonly details?: string | undefined;

@@ -1,17 +1,5 @@
-import { buildConfigNewArgs, talosconfigPlaceholder } from '../advice/actions.ts';
-import { talosctlLine, talosTuiLine } from '../base/command-line.ts';
-
-export function formatConfigNewCommand(role: string, controlPlane: string | null = null): string {
-  const node = controlPlane === null ? [] : ['-n', controlPlane];
-  return talosctlLine(...node, ...buildConfigNewArgs([role], talosconfigPlaceholder));
-}
-
-/** This talos-tui command creates a talosconfig from the cluster's secrets. */
-export const formatTalosconfigCommand = (): string => talosTuiLine('talosconfig');
-
 /** Once the client certificate has expired, a new talosconfig can be created only from the cluster's secrets. */
-export const formatExpiredCertRemedy = (): string =>
-  `create a new talosconfig from the cluster’s secrets: ${formatTalosconfigCommand()}`;
+export const expiredCertRemedy = 'create a new talosconfig from the cluster’s secrets';
 
 export interface SecretsFile {
   readonly path: string;

@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../base/command-line.ts';
+import { type Advise, openPlan } from '../advice/steps.ts';
 import { formatNameList } from '../base/count-text.ts';
 import type { Failure } from '../base/failure.ts';
 import type { ConfigDocument } from '../drift/difference.ts';
@@ -139,10 +139,11 @@ export const outdatedManifestsText = ({ older }: Pick<ManifestsInput, 'older'>):
 export function manifestsReminderLines(
   older: readonly string[],
   kubernetes: readonly (string | null)[],
+  advise: Advise,
 ): readonly string[] {
   const known = kubernetes.flatMap((one) => (one === null ? [] : [withoutTagVariant(one)]));
   const newest = known.toSorted(compareVersions).at(-1);
-  const command = newest === undefined ? talosTuiLine('upgrade-k8s') : formatUpgradeK8sCommand(newest);
+  const command = newest === undefined ? advise(openPlan('upgrade-k8s')) : formatUpgradeK8sCommand(newest, advise);
   return older.length === 0
     ? []
     : [`this Talos has newer manifests (${formatNameList(older)}); to update them, run: ${command}`];
@@ -169,12 +170,13 @@ export function describeUpdateSafety({ controlPlanes }: ManifestsInput): string 
 /** Returns a safe talosctl command that deletes nothing, lines to print instead, or null if no update is needed. */
 export function planManifestsCommand(
   input: ManifestsInput,
+  advise: Advise,
 ): readonly string[] | { readonly instead: readonly string[] } | null {
   const { controlPlanes, version, hasFailed, older } = input;
   const isDone = !hasFailed && older.length === 0 && controlPlanes.every((node) => isKubeProxyUpdated(node, version));
   const old = outdatedManifestsText(input);
   if (controlPlanes.length > 0 && isDone) return null;
-  const later = `Then run ${formatUpgradeK8sCommand(version)}: it updates them.`;
+  const later = `Then run ${formatUpgradeK8sCommand(version, advise)}: it updates them.`;
   const configBlocker = findPendingConfigBlocker(input);
   if (configBlocker !== null) {
     const warning = `Do not run talosctl upgrade-k8s yet, not even with --dry-run: ${configBlocker}.`;
@@ -193,12 +195,12 @@ export function planManifestsCommand(
   return withNoPruneFlag(first.command, input);
 }
 
-const formatUpgradeK8sCommand = (version: string): string =>
-  talosTuiLine('upgrade-k8s', '--to', version.replace(/^v/, ''));
+const formatUpgradeK8sCommand = (version: string, advise: Advise): string =>
+  advise({ action: 'upgrade Kubernetes', to: version });
 
 /** Describes the pending manifest update, if any, with the exact commands if they are safe to run now. */
-export function manifestsAdviceLines(input: ManifestsInput): readonly string[] {
-  const command = planManifestsCommand(input);
+export function manifestsAdviceLines(input: ManifestsInput, advise: Advise): readonly string[] {
+  const command = planManifestsCommand(input, advise);
   if (command === null) return [];
   if ('instead' in command) return command.instead;
   const preview = input.shown([...withoutNoPruneFlag(command), '--dry-run']);
@@ -210,7 +212,7 @@ export function manifestsAdviceLines(input: ManifestsInput): readonly string[] {
     preview,
     'Then update them; this deletes nothing:',
     update,
-    `It also writes the version of kube-proxy on the nodes. To have that in your folder, run ${formatUpgradeK8sCommand(input.version)}.`,
+    `It also writes the version of kube-proxy on the nodes. To have that in your folder, run ${formatUpgradeK8sCommand(input.version, advise)}.`,
   ];
 }
 

@@ -1,3 +1,4 @@
+import type { Advise } from '../advice/steps.ts';
 import { getMinorVersion } from '../talos/minor-versions.ts';
 import type { ReleaseTable } from '../talos/releases.ts';
 import { type KubernetesUpgrade, resolveKubernetesTarget } from './images.ts';
@@ -19,6 +20,7 @@ export function suggestKubernetesVersions(running: NodeVersions, table: ReleaseT
  * option.
  */
 export function planNextKubernetesUpgrade(
+  advise: Advise,
   goal: string,
   running: NodeVersions,
   table: ReleaseTable,
@@ -28,7 +30,7 @@ export function planNextKubernetesUpgrade(
   // If Talos must be upgraded first, this still picks the Kubernetes version, and the plan later blocks with that
   // reason.
   const { to } = stages.find(({ kind }) => kind === 'kubernetes') ?? { to: goal };
-  const next = stages[0]?.kind === 'kubernetes' ? listStageCommands(stages.slice(1), goal) : [];
+  const next = stages[0]?.kind === 'kubernetes' ? listStageCommands(stages.slice(1), goal, advise) : [];
   const isNewMinor = running.kubernetes.some((one) => one !== null && getMinorVersion(one) !== getMinorVersion(to));
   return {
     to,

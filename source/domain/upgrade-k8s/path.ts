@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../base/command-line.ts';
+import type { Advise } from '../advice/steps.ts';
 import { pluralize } from '../base/count-text.ts';
 import { makeClusterBlocker, makeWarning } from '../preflight/finding.ts';
 import type { KubernetesUpgradeStep, PathStep, TalosUpgradeStep, UpgradePath } from '../preflight/plan.ts';
@@ -218,8 +218,12 @@ export function planUpgradeStages(
  * Lists the commands up to the first Kubernetes stage. Its command names the final target, so it covers the later
  * stages.
  */
-export function listStageCommands([first, ...rest]: readonly UpgradeStage[], target: string): readonly string[] {
+export function listStageCommands(
+  [first, ...rest]: readonly UpgradeStage[],
+  target: string,
+  advise: Advise,
+): readonly string[] {
   if (!first) return [];
-  if (first.kind === 'kubernetes') return [talosTuiLine('upgrade-k8s', '--to', target)];
-  return [talosTuiLine('upgrade', '--to', first.to), ...listStageCommands(rest, target)];
+  if (first.kind === 'kubernetes') return [advise({ action: 'upgrade Kubernetes', to: target })];
+  return [advise({ action: 'upgrade', to: first.to }), ...listStageCommands(rest, target, advise)];
 }

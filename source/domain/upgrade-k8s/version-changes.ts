@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../base/command-line.ts';
+import { type Advise, openPlan } from '../advice/steps.ts';
 import { formatNameList } from '../base/count-text.ts';
 import type { NodeRole } from '../cluster/nodes/node.ts';
 import type { ConfigDocuments } from '../drift/difference.ts';
@@ -87,6 +87,7 @@ function isOneMinorBack({ from, to }: VersionChange): boolean {
 function findMinorChangeBlocker(
   { from, to }: VersionChange,
   { after, role, others }: VersionCheckInput,
+  advise: Advise,
 ): VersionCheckResult | null {
   const old = getMinorVersion(from ?? '');
   const minor = getMinorVersion(to ?? '');
@@ -96,7 +97,7 @@ function findMinorChangeBlocker(
     return {
       problem: `this would change Kubernetes from ${from} to ${to} without the checks of an upgrade`,
       remedy: isUp
-        ? `run ${talosTuiLine('upgrade-k8s', '--to', to ?? 'VERSION')} first`
+        ? `run ${advise({ action: 'upgrade Kubernetes', to: to ?? 'VERSION' })} first`
         : `keep ${from}, because Kubernetes does not support downgrades`,
     };
   }
@@ -112,18 +113,18 @@ function findMinorChangeBlocker(
  * Checks whether a new configuration may change a node's Kubernetes version. Only upgrade-k8s may move the cluster to a
  * new minor.
  */
-export function checkVersionChanges(input: VersionCheckInput): VersionCheckResult {
+export function checkVersionChanges(input: VersionCheckInput, advise: Advise): VersionCheckResult {
   const changes = listVersionChanges(input);
   if (changes.length === 0) return { notes: [] };
   const dropped = changes.filter(({ part }) => getConfiguredImage(input.after, part) === null);
   if (dropped.length > 0) {
     return {
       problem: `without an image for ${formatNameList(dropped.map(({ part }) => part))}, Talos would run its default Kubernetes version`,
-      remedy: `keep the image; to change the version, run ${talosTuiLine('upgrade-k8s')}`,
+      remedy: `keep the image; to change the version, run ${advise(openPlan('upgrade-k8s'))}`,
     };
   }
   const refused = changes.flatMap((change) => {
-    const refusal = findMinorChangeBlocker(change, input);
+    const refusal = findMinorChangeBlocker(change, input, advise);
     return refusal ? [{ change, refusal }] : [];
   });
   const blocking = refused.find(({ change }) => !(input.isWanted && isOneMinorBack(change)));
@@ -140,7 +141,7 @@ export function checkVersionChanges(input: VersionCheckInput): VersionCheckResul
       }
     : {
         problem: `this would change Kubernetes (${all})`,
-        remedy: `put the running version into the folder, or run ${talosTuiLine('upgrade-k8s')}`,
+        remedy: `put the running version into the folder, or run ${advise(openPlan('upgrade-k8s'))}`,
       };
 }
 

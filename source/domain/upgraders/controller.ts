@@ -1,5 +1,5 @@
+import type { AdviceStep } from '../advice/steps.ts';
 import type { AppRecord } from '../apps/types.ts';
-import { kubectlLine } from '../base/command-line.ts';
 import { joinFirst } from '../base/count-text.ts';
 import { minuteMs } from '../base/duration.ts';
 import { parseWorkloadKey } from '../kubernetes/workload.ts';
@@ -82,9 +82,16 @@ export const namesVersion = ({ version }: Pick<UpgradeControllerObject, 'version
 /** tuppr ignores an object with this annotation, whatever its value. */
 export const tupprSuspendAnnotation = 'tuppr.home-operations.com/suspend';
 
-/** Flux removes what kubectl's own field manager has added. */
-export const formatSuspendCommand = ({ kind, name }: UpgradeControllerObject): string =>
-  kubectlLine('annotate', '--field-manager=talos-tui', kind.toLowerCase(), name, `${tupprSuspendAnnotation}=true`);
+export const toSuspendStep = ({ kind, name }: UpgradeControllerObject): AdviceStep => ({
+  action: 'annotate upgrader',
+  kind,
+  name,
+  annotation: `${tupprSuspendAnnotation}=true`,
+});
+
+/** The steps that `adviseRevertInGit` names. */
+export const listRevertSteps = (upgrader: UpgradeControllerObject): readonly AdviceStep[] =>
+  upgrader.isBusy && !upgrader.isSuspended ? [toSuspendStep(upgrader)] : [];
 
 /** Flux and Argo CD restore the object from Git, and the controller then upgrades again. */
 export function adviseRevertInGit(upgrader: UpgradeControllerObject, version: string): string {
@@ -92,7 +99,7 @@ export function adviseRevertInGit(upgrader: UpgradeControllerObject, version: st
   const resume = isSuspended || isBusy ? ` and you remove the annotation ${tupprSuspendAnnotation}` : '';
   const revert = `revert it in Git: once ${kind} ${name} names ${version} again${resume}, ${program} installs that itself`;
   return isBusy && !isSuspended
-    ? `suspend ${program}, which refuses a revert while it works (${formatSuspendCommand(upgrader)}). Let its running Job finish, then ${revert}`
+    ? `suspend ${program}, which refuses a revert while it works. Let its running Job finish, then ${revert}`
     : revert;
 }
 

@@ -1,4 +1,3 @@
-import { kubectlLine } from '../../domain/base/command-line.ts';
 import type { FailureKind } from '../../domain/base/failure.ts';
 import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { nameBothForms, nameSetting } from '../../domain/talos/setting-advice.ts';
@@ -30,18 +29,17 @@ interface ConnectionErrorRule {
   readonly hint: string;
 }
 
-const getReachabilityHint = (): string =>
-  `check that this machine reaches it, e.g. with \`${kubectlLine('version')}\`; a jump host often reaches port 50000 but not 6443`;
+const reachabilityHint = `check that this machine reaches it; a jump host often reaches port 50000 but not 6443`;
 const wrongServerHint = 'check the cluster endpoint in the machine configuration, and any proxy in between';
 
 /** The rules match the error codes of Node.js and OpenSSL, and are tried in order. */
 const getConnectionErrorRules = (): readonly ConnectionErrorRule[] => [
-  { pattern: /^ECONNREFUSED$/, kind: 'refused', what: 'refused the connection', hint: getReachabilityHint() },
+  { pattern: /^ECONNREFUSED$/, kind: 'refused', what: 'refused the connection', hint: reachabilityHint },
   {
     pattern: /^(EHOSTUNREACH|ENETUNREACH|EHOSTDOWN|EADDRNOTAVAIL)$/,
     kind: 'no-route',
     what: 'cannot be reached: no route to it',
-    hint: getReachabilityHint(),
+    hint: reachabilityHint,
   },
   {
     pattern: /^(ENOTFOUND|EAI_AGAIN)$/,
@@ -53,7 +51,7 @@ const getConnectionErrorRules = (): readonly ConnectionErrorRule[] => [
     pattern: /^ETIMEDOUT$/,
     kind: 'timeout',
     what: 'cannot be reached: the connection timed out',
-    hint: getReachabilityHint(),
+    hint: reachabilityHint,
   },
   {
     pattern: /^CERT_HAS_EXPIRED$/,
@@ -145,7 +143,7 @@ export function toChangeRequestError(
     return createApiError(connection, 'permission', `does not allow changes to ${resource}${suffix}`, hint);
   }
   if (status === 404) {
-    const hint = `check the name with \`${kubectlLine('get', 'nodes')}\``;
+    const hint = `check the node’s name in Kubernetes`;
     return createApiError(connection, 'unimplemented', `does not know ${resource}${suffix}`, hint);
   }
   return toHttpStatusError(connection, resource, status, serverMessage);

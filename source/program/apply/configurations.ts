@@ -6,6 +6,7 @@ import { chooseTalosctl } from '../../domain/preflight/planned-commands.ts';
 import type { KubernetesUpgradeSurvey } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import { createConfigValidator } from '../../state/apply/make-change.ts';
 import { type ConfigPreparer, createConfigPreparer } from '../../state/apply/new-configurations.ts';
 import type { RunDriver } from '../../state/run/run-driver.ts';
@@ -43,28 +44,31 @@ export function openPendingConfigurations(
     const node = state.nodes.byId[address];
     return getEditFilePath(stateFolder, state, node ? nodeName(node) : address);
   };
-  const all = createConfigPreparer({
-    cluster,
-    surveyStore,
-    client,
-    channel,
-    publicKeyOf: getCertificatePublicKey,
-    releases,
-    checkText: createConfigValidator({
-      run: runLocalProgram,
-      programFor(talosVersion) {
-        const { path, minor, version } = chooseTalosctl(talosVersion, surveyStore.getState().cluster.programs);
-        const own = { file: path, leadingArguments: [], environment: {} };
-        return { talosctl: minor === null ? program : own, version: getLastValue(version) };
+  const all = createConfigPreparer(
+    {
+      cluster,
+      surveyStore,
+      client,
+      channel,
+      publicKeyOf: getCertificatePublicKey,
+      releases,
+      checkText: createConfigValidator({
+        run: runLocalProgram,
+        programFor(talosVersion) {
+          const { path, minor, version } = chooseTalosctl(talosVersion, surveyStore.getState().cluster.programs);
+          const own = { file: path, leadingArguments: [], environment: {} };
+          return { talosctl: minor === null ? program : own, version: getLastValue(version) };
+        },
+      }),
+      readFolder: async (state, signal) => (await folder()).read(createRunningClusterAccess(state, engine), signal),
+      async editedText(address, currentText) {
+        const edited = await readEditedConfiguration(fileFor(address), currentText);
+        if ('text' in edited) return { ...edited, notes: [] };
+        return { kind: 'blocked', reason: edited.problem, remedy: `edit it again: ${keyLabel('edit', 'E')}` };
       },
-    }),
-    readFolder: async (state, signal) => (await folder()).read(createRunningClusterAccess(state, engine), signal),
-    async editedText(address, currentText) {
-      const edited = await readEditedConfiguration(fileFor(address), currentText);
-      if ('text' in edited) return { ...edited, notes: [] };
-      return { kind: 'blocked', reason: edited.problem, remedy: `edit it again: ${keyLabel('edit', 'E')}` };
     },
-  });
+    selectAdvise(engine.store.getState()),
+  );
   async function prepareForTask(task: ApplyTask, addresses: readonly string[], signal: AbortSignal): Promise<void> {
     updateStore(surveyStore, (survey) => ({ ...survey, changes: {} }));
     // The findings must be stored first, because the plan counts as complete as soon as all configurations exist.

@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { lookWithTalosTui } from '../../domain/advice/steps.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
@@ -6,6 +6,7 @@ import { getBootMarker, type NodeRecord, nodeName } from '../../domain/cluster/n
 import { listChangedFiles } from '../../domain/convert/conversion.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { hasFeature } from '../../domain/talos/talos-features.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';
@@ -123,7 +124,7 @@ export function openConversionSource(
         const opened = await plan(false);
         const { shown } = opened;
         if (listChangedFiles(shown).length === 0)
-          return `no file can be converted; run: ${talosTuiLine('convert', '--dry-run')}`;
+          return `no file can be converted; run: ${selectAdvise(engine.store.getState())(lookWithTalosTui('convert', '--dry-run'))}`;
         const copied = await opened.uncommitted();
         waiting = { plan: opened, copied };
         // The page may be longer than the screen, so warnings about what cannot be undone come first.

@@ -1,7 +1,8 @@
-import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { type Advise, asPlanned, openPlan } from '../../domain/advice/steps.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import { getBootMarker, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { diffDerivedValues } from '../../domain/convert/derived.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { describeFileError } from '../../text/file-text.ts';
 import type { Engine } from '../engine.ts';
@@ -43,14 +44,15 @@ function compareWithBaseline(
   before: ConversionBaseline,
   now: DerivedStateReading,
   boot: string,
+  advise: Advise,
 ): VerificationResult {
   const since = new Date(before.at).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' });
   const isNewer = (now.updatedAt ?? 0) > Date.parse(boot) + maxBootConfigDelayMs;
   const next =
     now.configuration === before.configuration
-      ? `still has its configuration of ${since}: ${talosTuiLine('apply', name)}`
+      ? `still has its configuration of ${since}: ${advise(openPlan('apply', name))}`
       : boot === before.boot || isNewer
-        ? `not rebooted with its new configuration yet, so it cannot be verified: ${talosTuiLine('reboot', name)}`
+        ? `not rebooted with its new configuration yet, so it cannot be verified: ${advise(asPlanned('talos-tui', 'reboot', name))}`
         : null;
   const changes = diffDerivedValues(before.derived, now.derived);
   const isProof = next === null;
@@ -91,7 +93,9 @@ export async function verifyNodeConversion(
   const now = (await readDerivedState(engine, [node])).get(node.address) ?? { problem: 'not responding' };
   if ('problem' in now) return unreadResult(now.problem);
   const boot = getBootMarker(node);
-  return boot === null ? unreadResult('unknown whether it has rebooted') : compareWithBaseline(name, before, now, boot);
+  return boot === null
+    ? unreadResult('unknown whether it has rebooted')
+    : compareWithBaseline(name, before, now, boot, selectAdvise(engine.store.getState()));
 }
 
 /** Prints each node's result, and returns the worst exit code. */

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { type Advise, openPlan } from '../../domain/advice/steps.ts';
 import { quoteForShell } from '../../domain/base/shell-quote.ts';
 import { type ConfigDifference, formatConfigLocation } from '../../domain/drift/difference.ts';
 import {
@@ -134,7 +134,7 @@ function createVersionWriter(reader: DriftReader, open: () => Promise<ConfigFold
 }
 
 /** Provides the actions of the page that compares the nodes with the folder. */
-export function createDriftSource(reader: DriftReader, open: () => Promise<ConfigFolder>): DriftSource {
+export function createDriftSource(reader: DriftReader, open: () => Promise<ConfigFolder>, advise: Advise): DriftSource {
   const { store } = reader;
 
   async function forFolder(
@@ -194,7 +194,7 @@ export function createDriftSource(reader: DriftReader, open: () => Promise<Confi
     patch: (difference) =>
       canChangeKubernetesVersion(difference)
         ? {
-            problem: `it would change the Kubernetes version without checks: use ${talosTuiLine('upgrade-k8s')}`,
+            problem: `it would change the Kubernetes version without checks: use ${advise(openPlan('upgrade-k8s'))}`,
           }
         : buildPatchForNode(difference),
     forFolder,

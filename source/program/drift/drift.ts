@@ -15,6 +15,7 @@ import { watchFolder } from '../../folder/list-files.ts';
 import type { ConfigFolder, FolderOptions } from '../../folder/open-folder.ts';
 import { toPlannedMachine } from '../../folder/planned-machine.ts';
 import { getShortNodeName, type NodeConfigReport, type RunningCluster } from '../../folder/running-cluster.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { findConfigReadBlocker, toMatchedNode } from '../../state/drift/compare-nodes.ts';
 import { createDriftReader, type DriftReader } from '../../state/drift/drift-reader.ts';
@@ -219,5 +220,5 @@ export function openDrift(
     },
   });
   engine.beforeStop(async () => reader.stop());
-  return { reader, source: createDriftSource(reader, open) };
+  return { reader, source: createDriftSource(reader, open, selectAdvise(engine.store.getState())) };
 }

@@ -4,7 +4,6 @@ import { formatBytes } from '../../domain/base/bytes.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import type { RecoveryResult } from '../../domain/recovery/guide.ts';
 import { hasUpToDateMember, rankSnapshotSources } from '../../domain/recovery/snapshots.ts';
-import { formatConfigNewCommand } from '../../domain/talos/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { CompletedBackup } from '../../state/recovery/backup.ts';
 import type { SnapshotFailure } from '../../state/recovery/etcd-snapshot-file.ts';
@@ -24,12 +23,14 @@ type BackupWithSource = CompletedBackup & { readonly node: string };
 type WarningHandler = (message: string) => void;
 
 /** Warns here because a scheduled job never sees the screen's header, and will fail once the certificate expires. */
-function warnIfCertificateExpires({ settings }: ClusterSetup, node: string, warn: WarningHandler): void {
+function warnIfCertificateExpires({ commandLines, settings }: ClusterSetup, node: string, warn: WarningHandler): void {
   const { certificateNotAfter, roles, talosconfig } = settings;
   const expiryText = describeCertificateExpiry(certificateNotAfter, Date.now());
   if (expiryText === null) return;
   warn(`the client ${expiryText}: ${talosconfig?.path}`);
-  warn(`→ renew it with an os:admin talosconfig: ${formatConfigNewCommand(roles?.join(',') || 'os:operator', node)}`);
+  warn(
+    `→ renew it with an os:admin talosconfig: ${commandLines.formatStep({ action: 'renew certificate', role: roles?.join(',') || 'os:operator', address: node })}`,
+  );
 }
 
 /** A backup needs the cluster name for its file name, and one up-to-date etcd member. Hung members are not awaited. */

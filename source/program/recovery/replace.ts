@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { type Advise, openPlan } from '../../domain/advice/steps.ts';
 import type { MessageLine } from '../../domain/base/lines.ts';
 import { getNodeRole, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { RecoveryResult } from '../../domain/recovery/guide.ts';
@@ -30,11 +30,15 @@ async function saveSafetySnapshot({ engine, setup, guide }: RecoveryContext): Pr
   return 'snapshot' in taken;
 }
 
-const buildJoinInstructions = (node: NodeRecord, awaited: readonly string[]): readonly MessageLine[] => [
+const buildJoinInstructions = (
+  node: NodeRecord,
+  awaited: readonly string[],
+  advise: Advise,
+): readonly MessageLine[] => [
   `Nothing is left of ${nodeName(node)} in etcd and Kubernetes.`,
   ...(awaited.length === 0 ? [] : [describeAwaitedMembers(awaited)]),
   'Boot the new machine from the Talos image. This command asks for its address and adds it:',
-  { command: talosTuiLine('deploy') },
+  { command: advise(openPlan('deploy')) },
   ...(getNodeRole(node) === 'worker'
     ? []
     : ['Make it a control plane there. It counts for quorum once it is an etcd member.']),
@@ -75,10 +79,16 @@ export async function replaceMachine(work: RecoveryContext, node: NodeRecord): P
   for (let history = emptyReplacementHistory; ;) {
     await engine.kubernetesNodes.read();
     const now = Date.now();
-    const step = nextReplacementStep(findNodeRemains(engine.store.getState(), node, actions.plan), history, now);
+    const step = nextReplacementStep(
+      findNodeRemains(engine.store.getState(), node, actions.plan),
+      history,
+      now,
+      work.setup.commandLines.formatStep,
+    );
     // The etcd member is gone, so any blocker from here on concerns the Node object.
     if (step.kind !== 'join' && history.removed.length > 0) guide.phase('delete node');
-    if (step.kind === 'join') return { kind: 'complete', lines: buildJoinInstructions(node, step.awaited) };
+    if (step.kind === 'join')
+      return { kind: 'complete', lines: buildJoinInstructions(node, step.awaited, work.setup.commandLines.formatStep) };
     if (step.kind === 'blocked') await guide.notify('blocked', step.message);
     if (step.kind === 'blocked' || !(await runReplacementStep(work, node, step))) {
       // A removal that reported failure may still have taken effect.

@@ -1,3 +1,4 @@
+import type { Advise } from '../../domain/advice/steps.ts';
 import type { MessageLine } from '../../domain/base/lines.ts';
 import { getFreshEtcdStatus } from '../../domain/cluster/etcd/etcd.ts';
 import { joinNodeNames, nodeName } from '../../domain/cluster/nodes/node.ts';
@@ -61,9 +62,9 @@ async function openSavedSnapshot({ work, signal }: RestoreStepContext, file: str
   return null;
 }
 
-async function askRestoreQuestion(context: RestoreStepContext, question: RestoreQuestion): StepResult {
+async function askRestoreQuestion(context: RestoreStepContext, question: RestoreQuestion, advise: Advise): StepResult {
   const { guide } = context.work;
-  await guide.notify('info', ...explainRestoreQuestion(context.observation, question));
+  await guide.notify('info', ...explainRestoreQuestion(context.observation, question, advise));
   if (question.kind === 'choose') return askWhichSnapshot(context, question);
   if (question.kind === 'accept') await guide.confirm(...confirmationByRisk[question.risk]);
   else await guide.confirm(nodeName(question.controlPlane), 'continue without it');
@@ -73,6 +74,7 @@ async function askRestoreQuestion(context: RestoreStepContext, question: Restore
 async function saveEtcdData(
   context: RestoreStepContext,
   { controlPlane, canAsk }: RestoreStepOfKind<'save'>,
+  advise: Advise,
 ): StepResult {
   const { work, memory } = context;
   const name = nodeName(controlPlane);
@@ -80,7 +82,7 @@ async function saveEtcdData(
     await work.guide.notify(isSaved ? 'done' : 'failed', ...lines);
     return withSaveResult(memory, controlPlane, isSaved);
   };
-  if (!canAsk) return recordResult(false, describeFailedSave(controlPlane));
+  if (!canAsk) return recordResult(false, describeFailedSave(controlPlane, advise));
   await work.guide.announce(`saving what etcd has on ${name}`);
   const taken = await takeBackupFromAny(
     [controlPlane.address],
@@ -88,7 +90,7 @@ async function saveEtcdData(
     (message) => void work.guide.notify('warning', message),
     ...getSafetyBackupArgs('wipe', work.setup),
   );
-  if ('problem' in taken && !taken.isRefused) return recordResult(false, describeFailedSave(controlPlane));
+  if ('problem' in taken && !taken.isRefused) return recordResult(false, describeFailedSave(controlPlane, advise));
   if ('snapshot' in taken) {
     const revision = taken.info?.revision ?? 'unknown';
     return recordResult(true, [`Saved what etcd has on ${name}, revision ${revision}: ${taken.snapshot.path}`]);
@@ -104,6 +106,7 @@ async function explainFailedWipe(
   context: RestoreStepContext,
   { controlPlane }: WipeStep,
   { nodes, orders }: RestoreObservation,
+  advise: Advise,
 ): Promise<void> {
   if ((orders.wipes.get(controlPlane.address) ?? 0) < context.observation.now) return;
   const name = nodeName(controlPlane);
@@ -113,18 +116,18 @@ async function explainFailedWipe(
     ...(isBack
       ? [
           `The kernel log of ${name} shows why, but ends with the restart. Follow it in another terminal during the next try:`,
-          directTalosctlLine(controlPlane, 'dmesg', '--follow'),
+          directTalosctlLine(advise, controlPlane, 'dmesg', '--follow'),
         ]
       : [`If ${name} did not restart, it could not wipe its disk: switch it off and on.`]),
   );
 }
 
-async function wipeEtcd(context: RestoreStepContext, step: WipeStep): StepResult {
+async function wipeEtcd(context: RestoreStepContext, step: WipeStep, advise: Advise): StepResult {
   const progress = await wipeControlPlanes(context, step);
   if (progress) return progress;
   const latest = await context.reader.observe();
   if (canContinueAfterFailedWipe(latest, context.memory)) return { ...context.memory, confirmedWipes: null };
-  await explainFailedWipe(context, step, latest);
+  await explainFailedWipe(context, step, latest, advise);
   return null;
 }
 
@@ -148,13 +151,14 @@ async function recoverEtcd(
 export async function runRestoreStep(
   context: RestoreStepContext,
   step: Exclude<RestoreStep, RestoreOutcome>,
+  advise: Advise,
 ): StepResult {
   const { work, observation, memory, reader, signal } = context;
   switch (step.kind) {
     case 'give up':
     case 'accept':
     case 'choose': {
-      const answered = await askRestoreQuestion(context, step);
+      const answered = await askRestoreQuestion(context, step, advise);
       if (answered) reader.answers.write(answered, Date.now());
       // A new question means that the cluster is no longer as the user saw it.
       return answered && { ...answered, confirmedWipes: null };
@@ -164,16 +168,16 @@ export async function runRestoreStep(
       await abortableDelay(pollIntervalMs, signal);
       return memory;
     case 'save':
-      return saveEtcdData(context, step);
+      return saveEtcdData(context, step, advise);
     case 'measure':
       await work.guide.announce(`checking what else a wipe deletes on ${joinNodeNames(step.controlPlanes)}`);
       return reader.measure(observation, memory, step.controlPlanes);
     case 'wipe':
-      return wipeEtcd(context, step);
+      return wipeEtcd(context, step, advise);
     case 'recover':
       return recoverEtcd(context, step);
     case 'advise':
-      await work.guide.notify('info', ...formatJoinAdvice(observation, step, work.guide.place));
+      await work.guide.notify('info', ...formatJoinAdvice(advise, observation, step, work.guide.place));
       return {
         ...memory,
         reportedProblems: [...memory.reportedProblems, { address: step.controlPlane.address, problem: step.problem }],

@@ -118,7 +118,11 @@ export async function restoreFromSnapshot(
     await guide.notify('info', ...buildRestoreIntroduction(observation, memory, guide));
   while (!isRestoreOutcome(step)) {
     enterPhase(guide, step);
-    const next = await runRestoreStep({ work, reader, observation, memory, snapshot, signal }, step);
+    const next = await runRestoreStep(
+      { work, reader, observation, memory, snapshot, signal },
+      step,
+      work.setup.commandLines.formatStep,
+    );
     if (next === null) return createStoppedResult(work.left);
     memory = next;
     // The cluster is not read between two questions, because anything typed during that wait would be lost.
@@ -131,5 +135,8 @@ export async function restoreFromSnapshot(
   }
   if (isEtcdUsable(observation, memory) && step.kind !== 'leaderless') reader.answers.forget();
   if (step.kind === 'finished') await deleteOldBackups(work, snapshot);
-  return { kind: toResultKind(step), lines: describeRestoreOutcome(observation, step, guide.place) };
+  return {
+    kind: toResultKind(step),
+    lines: describeRestoreOutcome(work.setup.commandLines.formatStep, observation, step, guide.place),
+  };
 }

@@ -115,7 +115,7 @@ async function readManifestsStatus({ engine, setup, upgrade }: ManifestsJob): Pr
     older,
     shown: createFormatter(planned),
   };
-  const command = planManifestsCommand(manifests);
+  const command = planManifestsCommand(manifests, setup.commandLines.formatStep);
   const isReady = command !== null && !('instead' in command);
   if (!isReady || !planned || !reporter) return { input: manifests, command, target: planned };
   const expected = { name: nodeName(reporter), identity: getNodeIdentity(reporter) };
@@ -172,7 +172,9 @@ export async function offerManifestsUpdate(
   const { input, command, target } = status;
   if (command === null) return 'current';
   if ('instead' in command || target?.program !== setup.settings.talosctlPath) {
-    await guide.print('instead' in command ? command.instead : manifestsAdviceLines(input));
+    await guide.print(
+      'instead' in command ? command.instead : manifestsAdviceLines(input, setup.commandLines.formatStep),
+    );
     return 'left';
   }
   const formatCommand = (words: readonly string[]): string => input.shown(words) ?? '';

@@ -1,7 +1,7 @@
+import { type Advise, lookWithTalosTui, openPlan } from '../../domain/advice/steps.ts';
 import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
 import { findNeededUpgrade, selectDifferencesToApply, toValueChanges } from '../../domain/apply/differences.ts';
 import { withNodeSecrets, withNodeValues, withNodeValuesAt } from '../../domain/apply/node-values.ts';
-import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { formatNameList } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
@@ -54,7 +54,10 @@ const toPartlyReadFolderStatus = ({ reason, next }: PartialReadReason): UnreadyS
 const sentenceToRemedy = (sentence: string): string =>
   `${sentence.slice(0, 1).toLowerCase()}${sentence.slice(1).replace(/\.$/, '')}`;
 
-function explainUnusableFolder(reading: Exclude<MatchedFolder, { readonly kind: 'matched' }>): UnreadyStatus {
+function explainUnusableFolder(
+  reading: Exclude<MatchedFolder, { readonly kind: 'matched' }>,
+  advise: Advise,
+): UnreadyStatus {
   switch (reading.kind) {
     case 'none':
       return toBlockedStatus(
@@ -66,10 +69,10 @@ function explainUnusableFolder(reading: Exclude<MatchedFolder, { readonly kind: 
     case 'unconfirmed':
       return toBlockedStatus(
         'you have not confirmed which nodes get which patch',
-        `press ${keyLabel('compare', 'c')}, then ${keyLabel('assign-patches', 'P')}, or run ${talosTuiLine('apply')}; for scripts, ${talosTuiLine('drift')} prints the lines for config.json`,
+        `press ${keyLabel('compare', 'c')}, then ${keyLabel('assign-patches', 'P')}, or run ${advise(openPlan('apply'))}; for scripts, ${advise(lookWithTalosTui('drift'))} prints the lines for config.json`,
       );
     case 'untrusted':
-      return toBlockedStatus('the folder needs its own program', `allow it: ${talosTuiLine('trust', '--folder')}`);
+      return toBlockedStatus('the folder needs its own program', `allow it: ${advise(openPlan('trust', '--folder'))}`);
   }
 }
 
@@ -194,9 +197,9 @@ function convertToFolderLayout(
  * Edits the node's own configuration wherever it differs from the folder. This way the folder needs no secrets, and
  * comments are preserved.
  */
-export function buildConfigFromFolder(input: FolderApplyInput): ProposedConfig | UnreadyStatus {
+export function buildConfigFromFolder(input: FolderApplyInput, advise: Advise): ProposedConfig | UnreadyStatus {
   const { folder, node, task } = input;
-  if (folder.kind !== 'matched') return explainUnusableFolder(folder);
+  if (folder.kind !== 'matched') return explainUnusableFolder(folder, advise);
   const entry = findFolderEntry(folder, node);
   if ('kind' in entry) return entry;
   const configs = convertToFolderLayout(entry, node, input.current);
@@ -205,14 +208,14 @@ export function buildConfigFromFolder(input: FolderApplyInput): ProposedConfig |
   if (missingPart) return toPartlyReadFolderStatus(missingPart);
   if (!drift) return toBlockedStatus('its configuration cannot be read');
   if (!drift.isThisCluster) return toBlockedStatus(`${entry.file} has the configuration of another cluster`);
-  const { applied, notes } = selectDifferencesToApply(drift.differences, task.kubernetes);
+  const { applied, notes } = selectDifferencesToApply(drift.differences, task.kubernetes, advise);
   const [unassigned] = applied.flatMap((one) => (one.folder === undefined && entry.findUnassigned?.(one)) || []);
   if (unassigned)
     return toBlockedStatus(
       `this would remove what ${unassigned.file} says, which is assigned to no node`,
       unassigned.next,
     );
-  const upgrade = findNeededUpgrade(drift.differences, getConfigFacts(documents).installImage);
+  const upgrade = findNeededUpgrade(drift.differences, getConfigFacts(documents).installImage, advise);
   const defaults = `not applied, because only the defaults of talosctl have it: ${formatNameList(unset)}`;
   return {
     text:

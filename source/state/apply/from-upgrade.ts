@@ -1,3 +1,4 @@
+import type { Advise } from '../../domain/advice/steps.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { getNodeRole, type NodeRecord, type NodeRole } from '../../domain/cluster/nodes/node.ts';
 import type { ConfigDocument } from '../../domain/drift/difference.ts';
@@ -57,6 +58,7 @@ function checkTalosCompatibility(
   kubernetes: string | null,
   to: string,
   releases: ReleaseTable,
+  advise: Advise,
 ): UnreadyStatus | null | undefined {
   const minor = getMinorVersion(to);
   const range = findRelease(releases, talos)?.kubernetesRange;
@@ -64,7 +66,7 @@ function checkTalosCompatibility(
   const supportedRangeText = `Talos ${talos} works with Kubernetes ${range.oldest} to ${range.newest}`;
   if (compareMinors(minor, range.newest) > 0) {
     const stages = planUpgradeStages(to, { talos: [talos], kubernetes: [kubernetes] }, releases);
-    const [first] = listStageCommands(stages, to);
+    const [first] = listStageCommands(stages, to, advise);
     return toBlockedStatus(supportedRangeText, first ? `run ${first}, then this command again` : 'upgrade Talos first');
   }
   return compareMinors(minor, range.oldest) < 0 ? toBlockedStatus(supportedRangeText, 'choose a newer version') : null;
@@ -76,13 +78,14 @@ export function buildConfigForUpgrade(
   node: NodeRecord,
   there: CurrentNodeConfig,
   releases: ReleaseTable,
+  advise: Advise,
 ): ProposedConfig | UnreadyStatus {
   const documents = getPersistedDocuments(there);
   if (!documents) return toBlockedStatus('its configuration cannot be read');
   const role = getNodeRole(node);
   const running = getLastValue(node.facts.kubernetesVersion);
   const talos = getLastValue(node.facts.version)?.talosVersion ?? '';
-  const blocker = checkTalosCompatibility(talos, running, upgrade.to, releases);
+  const blocker = checkTalosCompatibility(talos, running, upgrade.to, releases, advise);
   if (blocker) return blocker;
   const changes = planImageChanges(documents, role, upgrade, running);
   if ('reason' in changes) return toBlockedStatus(changes.reason, changes.remedy);

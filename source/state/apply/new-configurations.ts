@@ -1,3 +1,4 @@
+import type { Advise } from '../../domain/advice/steps.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { getKubernetesVersion, isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
@@ -102,6 +103,7 @@ async function checkKubernetesVersions(
   node: NodeRecord,
   current: CurrentNodeConfig,
   prepared: ProposedConfig | UnreadyStatus,
+  advise: Advise,
 ): Promise<ProposedConfig | UnreadyStatus> {
   if ('kind' in prepared || task.upgrade || prepared.text === current.kept) return prepared;
   const read = parseConfigDocuments(prepared.text);
@@ -109,14 +111,17 @@ async function checkKubernetesVersions(
   if (!('documents' in read)) return prepared;
   const { checkVersionChanges } = await import('../../domain/upgrade-k8s/version-changes.ts');
   const controlPlanes = selectNodes(cluster.getState().nodes).filter(isControlPlane);
-  const result = checkVersionChanges({
-    before: getPersistedDocuments(current) ?? [],
-    after: read.documents,
-    role: getNodeRole(node),
-    running: getLastValue(node.facts.kubernetesVersion),
-    others: controlPlanes.filter(({ address }) => address !== node.address).map(getKubernetesVersion),
-    isWanted: task.source === 'edit' || task.kubernetes,
-  });
+  const result = checkVersionChanges(
+    {
+      before: getPersistedDocuments(current) ?? [],
+      after: read.documents,
+      role: getNodeRole(node),
+      running: getLastValue(node.facts.kubernetesVersion),
+      others: controlPlanes.filter(({ address }) => address !== node.address).map(getKubernetesVersion),
+      isWanted: task.source === 'edit' || task.kubernetes,
+    },
+    advise,
+  );
   return 'problem' in result
     ? { kind: 'blocked', reason: sanitizeLine(result.problem), remedy: result.remedy }
     : { ...prepared, notes: [...prepared.notes, ...result.notes] };
@@ -128,6 +133,7 @@ async function buildNodeChange(
   node: NodeRecord,
   current: CurrentNodeConfig | UnreadyStatus,
   signal: AbortSignal,
+  advise: Advise,
 ): Promise<PreparedChange | UnreadyStatus> {
   const { publicKeyOf, editedText } = options;
   if ('kind' in current) return current;
@@ -135,11 +141,11 @@ async function buildNodeChange(
   if (pending) return pending;
   // These modules load lazily, because they are rarely needed and pull in the rules for the new documents.
   const text = task.upgrade
-    ? (await import('./from-upgrade.ts')).buildConfigForUpgrade(task.upgrade, node, current, options.releases)
+    ? (await import('./from-upgrade.ts')).buildConfigForUpgrade(task.upgrade, node, current, options.releases, advise)
     : folder
-      ? (await import('./from-folder.ts')).buildConfigFromFolder({ folder, node, current, task, publicKeyOf })
+      ? (await import('./from-folder.ts')).buildConfigFromFolder({ folder, node, current, task, publicKeyOf }, advise)
       : await editedText(node.address, current.kept);
-  const prepared = await checkKubernetesVersions(options, task, node, current, text);
+  const prepared = await checkKubernetesVersions(options, task, node, current, text, advise);
   if ('kind' in prepared) return prepared;
   const talosVersion = getLastValue(node.facts.version)?.talosVersion ?? null;
   const change = prepareConfigChange({
@@ -165,6 +171,7 @@ async function buildChangePerNode(
   addresses: readonly string[],
   signal: AbortSignal,
   onResult: (address: string, prepared: PreparedChange | UnreadyStatus) => void,
+  advise: Advise,
 ): Promise<void> {
   const before = options.cluster.getState();
   const forbidden = findConfigReadBlocker(before);
@@ -185,7 +192,7 @@ async function buildChangePerNode(
   }
   const makeOne = async (address: string, current: CurrentNodeConfig | UnreadyStatus): Promise<void> => {
     const node = options.cluster.getState().nodes.byId[address];
-    const prepared = node && (await buildNodeChange(options, { task, folder }, node, current, signal));
+    const prepared = node && (await buildNodeChange(options, { task, folder }, node, current, signal, advise));
     if (prepared && !signal.aborted) onResult(address, prepared);
   };
   const others = known.filter((address) => !silent.includes(address));
@@ -201,7 +208,7 @@ async function buildChangePerNode(
   }
 }
 
-export function createConfigPreparer(options: ConfigPreparerOptions): ConfigPreparer {
+export function createConfigPreparer(options: ConfigPreparerOptions, advise: Advise): ConfigPreparer {
   const { surveyStore } = options;
   const texts = new Map<string, string>();
   const readCurrent = async (address: string, signal: AbortSignal) =>
@@ -217,12 +224,12 @@ export function createConfigPreparer(options: ConfigPreparerOptions): ConfigPrep
   return {
     async make(task, addresses, signal) {
       updateStore(surveyStore, (survey) => ({ ...survey, changes: {} }));
-      await buildChangePerNode(options, task, addresses, signal, saveStatus);
+      await buildChangePerNode(options, task, addresses, signal, saveStatus, advise);
     },
     async prepare(task, address, signal) {
       texts.delete(address);
       const results: (PreparedChange | UnreadyStatus)[] = [];
-      await buildChangePerNode(options, task, [address], signal, (_, prepared) => results.push(prepared));
+      await buildChangePerNode(options, task, [address], signal, (_, prepared) => results.push(prepared), advise);
       const [prepared] = results;
       if (!prepared) return { kind: 'blocked', reason: 'it is no longer a node of this cluster', remedy: null };
       // A failure is not stored, or it would block the checks of a stopped run even after its repair.

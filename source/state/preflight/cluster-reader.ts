@@ -1,6 +1,6 @@
 import type { Failure } from '../../domain/base/failure.ts';
 import type { ReadResult } from '../../domain/base/freshness.ts';
-import { awaitingBootstrapMessage, formatBootstrapHint } from '../../domain/cluster/etcd/bootstrap.ts';
+import { awaitingBootstrapMessage, bootstrapHint } from '../../domain/cluster/etcd/bootstrap.ts';
 import { getNodeRole } from '../../domain/cluster/nodes/node.ts';
 import type { ApiServerStatus, ClusterSurvey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -108,7 +108,7 @@ function areServicesLoading(state: ClusterState): boolean {
 /** Returns a reason to skip `talosctl health` if it would only wait until its timeout. */
 function findHealthCheckBlocker(state: ClusterState): Failure | null {
   if (selectEtcd(state).needsBootstrap) {
-    return { kind: 'unavailable', message: `not run: ${awaitingBootstrapMessage}`, hint: formatBootstrapHint() };
+    return { kind: 'unavailable', message: `not run: ${awaitingBootstrapMessage}`, hint: bootstrapHint };
   }
   if (areServicesLoading(state)) return servicesLoadingFailure;
   const silent = describeUnresponsiveNodes(state);

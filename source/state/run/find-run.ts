@@ -1,4 +1,5 @@
 import { closeSync, openSync, readSync } from 'node:fs';
+import { formatStepWithoutCluster } from '../../domain/advice/actions.ts';
 import { describeRunTask, infoByAction } from '../../domain/run/kinds.ts';
 import { getKubeUpgrade } from '../../domain/run/machine/transitions.ts';
 import type { RunState, RunTask } from '../../domain/run/types.ts';
@@ -57,7 +58,9 @@ type ReadRunResult = { readonly run: ReplayedRun | null } | { readonly problem: 
 export function readRun(file: string): ReadRunResult {
   try {
     const record = readJournal(file);
-    return { run: record && { record, state: replayJournal(record.plan, record.entries).state } };
+    return {
+      run: record && { record, state: replayJournal(record.plan, record.entries, formatStepWithoutCluster).state },
+    };
   } catch (error) {
     return { problem: error };
   }

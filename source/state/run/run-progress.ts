@@ -1,3 +1,5 @@
+import { formatUnboundStep } from '../../domain/advice/actions.ts';
+import type { Advise } from '../../domain/advice/steps.ts';
 import { initRunState, replayRunEvent } from '../../domain/run/machine/state-machine.ts';
 import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import { getTrialDeadline } from '../../domain/run/machine/trial.ts';
@@ -30,9 +32,9 @@ export interface RunTracker {
   readonly reasonTimes: ReadonlyMap<string, number>;
 }
 
-function createTracker(plan: RunPlan): RunTracker {
+function createTracker(plan: RunPlan, advise: Advise): RunTracker {
   return {
-    state: initRunState(plan).state,
+    state: { ...initRunState(plan).state, advise },
     turns: plan.nodes.map(() => ({ startedAt: null, endedAt: null })),
     changedAt: null,
     milestones: null,
@@ -81,10 +83,14 @@ function getNextAppliedAt(track: RunTracker, { at, event }: TimedEvent, { step }
   return event.type === 'step ended' ? (track.appliedAt ?? at - (event.ago ?? 0)) : track.appliedAt;
 }
 
-export function replayJournal(plan: RunPlan, entries: readonly TimedEvent[]): RunTracker {
+export function replayJournal(
+  plan: RunPlan,
+  entries: readonly TimedEvent[],
+  advise: Advise = formatUnboundStep,
+): RunTracker {
   return entries.reduce(
     (track, entry) => advanceTracker(track, entry, replayRunEvent(track.state, entry.event).state),
-    createTracker(plan),
+    createTracker(plan, advise),
   );
 }
 
@@ -184,11 +190,12 @@ export interface LiveRun {
 export function createLiveRun(
   journal: string,
   { plan, begunAt, entries }: Pick<RunRecord, 'plan' | 'begunAt' | 'entries'>,
+  advise: Advise,
 ): LiveRun {
   return {
     journal,
     begunAt,
-    track: replayJournal(plan, entries),
+    track: replayJournal(plan, entries, advise),
     entries,
     activity: null,
     checks: [],

@@ -1,3 +1,4 @@
+import type { Advise } from '../../domain/advice/steps.ts';
 import { minuteMs, secondMs } from '../../domain/base/duration.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { maxNodeSilenceMs } from '../../domain/run/recheck/missing-node.ts';
@@ -81,6 +82,7 @@ export interface RunDependencies {
   readonly steps: StepSupervisorApi;
   readonly stepCommandOf: (command: PlannedCommand) => StepCommand;
   readonly audit: AuditLog;
+  readonly advise: Advise;
   /** Returns the time in ms since the epoch. */
   readonly now: () => number;
   readonly limits: RunTimings;

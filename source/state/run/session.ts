@@ -151,7 +151,7 @@ function watchCluster(
 
 function createSession(options: RunSessionOptions, entries: readonly TimedEvent[]): SessionInternals {
   const { tools, journal, plan, onAdvance, onChange } = options;
-  const live = createLiveRun(journal.path, { plan, begunAt: options.begunAt, entries });
+  const live = createLiveRun(journal.path, { plan, begunAt: options.begunAt, entries }, options.tools.advise);
   const state = (): RunState => live.track.state;
   const tasks = createBackgroundTasks();
   const dispatcher = createDispatcher({

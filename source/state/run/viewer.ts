@@ -82,7 +82,7 @@ export function createRunViewer({ tools, journal, onChange, takeOver }: RunViewe
     if (current === size) return;
     try {
       const record = readJournal(journal);
-      if (record) live = createLiveRun(journal, record);
+      if (record) live = createLiveRun(journal, record, tools.advise);
       size = current;
     } catch {
       // If the journal was moved or is damaged, the last state that was read stays on screen.

@@ -1,4 +1,3 @@
-import { kubectlLine, talosctlLine } from '../../domain/base/command-line.ts';
 import { joinFirst } from '../../domain/base/count-text.ts';
 import { shortenText } from '../../domain/logs/shorten-text.ts';
 import type { PendingEviction, ReportedProblem, ReportedProblemKind } from '../../domain/run/machine/progress.ts';
@@ -60,25 +59,24 @@ export function isCausedBySignal(text: string, isSignalled: boolean): boolean {
 }
 
 /** An old boot partition may have been sized for smaller images (siderolabs/talos#12551). */
-const getBootSpaceHint = (): string =>
-  `an old boot partition may be too small for this image; check: ${talosctlLine('get', 'discoveredvolumes', '-n', 'NODE')}`;
+const bootSpaceHint = `an old boot partition may be too small for this image; check its size among the node's disks`;
 
 /** talosctl reports only the installer's exit code. */
 const kernelLogHint = "the installer's output is in the node's kernel log until it reboots";
 
-const getHintsByKind = (): Readonly<Record<ReportedProblemKind, string | null>> => ({
-  etcd: `see \`${talosctlLine('etcd', 'status')}\` and \`${talosctlLine('etcd', 'members')}\`: every member must be started and healthy`,
+const hintsByKind: Readonly<Record<ReportedProblemKind, string | null>> = {
+  etcd: `every etcd member must be started and healthy`,
   image: 'check the name and tag of the image, and that the node can reach its registry',
-  permission: `a reboot or shutdown needs the role os:operator, and other changes os:admin; see \`${talosctlLine('config', 'info')}\``,
+  permission: `a reboot or shutdown needs the role os:operator, and other changes os:admin`,
   install: null,
-  configuration: `a retry fails until you correct the node's configuration; run: ${talosctlLine('edit', 'machineconfig', '-n', 'NODE')}`,
+  configuration: `a retry fails until you correct the node's configuration`,
   drain: 'a disruption budget (PDB), or a pod that does not stop, blocks the drain',
-  uncordon: `the node may still be cordoned: \`${kubectlLine('uncordon', 'NODE')}\``,
+  uncordon: `the node may still be cordoned`,
   connection: null,
   'given up': 'the node may still come back: check the node itself',
   aborted: 'the node may continue, or be left cordoned',
   other: null,
-});
+};
 
 const errorPrefixPatterns: readonly RegExp[] = [
   /^error (?:pulling upgrade image|during upgrade|checking Talos version compatibility|performing upgrade): /,
@@ -138,9 +136,9 @@ function formatProblemMessage(recorded: RawProblem): string {
 
 function getProblemHint(recorded: RawProblem): string | null {
   const { kind, text } = recorded;
-  if (/no space left on device/.test(text)) return getBootSpaceHint();
+  if (/no space left on device/.test(text)) return bootSpaceHint;
   if (isInstallerFailure(text)) return kernelLogHint;
-  return kind === 'connection' ? classifyFailure(text).hint : getHintsByKind()[kind];
+  return kind === 'connection' ? classifyFailure(text).hint : hintsByKind[kind];
 }
 
 const refusalProblemKinds: readonly ReportedProblemKind[] = ['etcd', 'image', 'permission', 'other'];

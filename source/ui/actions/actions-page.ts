@@ -1,8 +1,9 @@
-import { kubectlLine, talosctlLine } from '../../domain/base/command-line.ts';
+import { asPlanned } from '../../domain/advice/steps.ts';
 import { capitalize } from '../../domain/base/count-text.ts';
 import { formatKey } from '../../domain/base/custom-keys.ts';
 import type { ServiceVerb } from '../../domain/talos/service-verbs.ts';
 import { isNodeCordoned } from '../../domain/upgraders/outside-upgrade.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import { displayWidth, fitToWidth, maxWidth } from '../../text/width.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import type { KeyboardFocus } from '../core/view-state.ts';
@@ -278,7 +279,9 @@ export function getSelectedActionCommands(screen: Screen): readonly string[] {
   const node = others.length === 0 ? first : 'NODE';
   return (getSelectedAction(screen)?.entry.commands(screen) ?? []).map((command) => {
     const [program, ...words] = command.split(' ').filter((word) => !word.startsWith('['));
-    return program === 'kubectl' ? kubectlLine(...words) : talosctlLine(...words, '-n', node);
+    return selectAdvise(screen.cluster())(
+      program === 'kubectl' ? asPlanned('kubectl', ...words) : asPlanned('talosctl', ...words, '-n', node),
+    );
   });
 }
 

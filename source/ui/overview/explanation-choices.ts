@@ -29,6 +29,18 @@ function listRepairChoices({ advice, problem }: ShownExplanation, keys: ChoiceKe
   return [toChoice(keys.fixKey, goal, cost, !problem.remedy?.isCauseUnknown && !getAction(first).needsDecision)];
 }
 
+/** A repair shows its own command before it runs. */
+export function isLeftToRepair(
+  {
+    advice: {
+      steps: [first],
+    },
+  }: ShownExplanation,
+  { fixKey }: ChoiceKeys,
+): boolean {
+  return first !== undefined && canRunStep(first) && fixKey !== null;
+}
+
 function toAppChoice({ app, isCause }: LeadApp): KeyChoice {
   const goal = isCause ? `look at ${parseWorkloadKey(app.key).name}` : 'see the failing apps';
   return toChoice(keyLabel('apps', 'p'), goal, isCause ? 'its pods, events and logs' : '');
@@ -58,9 +70,8 @@ export function listExplanationChoices(explanation: ShownExplanation, keys: Choi
   const repairs = listRepairChoices(explanation, keys);
   const choices = nodeToUncordon ? [toRunChoice(nodeToUncordon), ...repairs] : [...repairs];
   const toCopy = findTextToCopy(explanation);
-  const [firstStep] = explanation.advice.steps;
-  const isCommandShown = repairs.length === 0 || (firstStep !== undefined && !canRunStep(firstStep));
-  if (toCopy && isCommandShown) choices.push(toChoice(keyLabel('copy', 'y'), `copy the ${toCopy.kind}`));
+  if (toCopy && !isLeftToRepair(explanation, keys))
+    choices.push(toChoice(keyLabel('copy', 'y'), `copy the ${toCopy.kind}`));
   if (lead?.isCause) choices.push(toAppChoice(lead));
   if (isQuorumLost)
     choices.push(toChoice(keyLabel('restore', 'V'), 'restore a backup', 'only if those members are gone for good'));

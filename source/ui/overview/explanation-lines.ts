@@ -2,25 +2,18 @@ import { describeHeldStep } from '../../domain/advice/actions.ts';
 import { andMore, capitalize } from '../../domain/base/count-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ShownExplanation } from '../core/shown-explanation.ts';
-import { canRunStep } from '../doctor/fix.ts';
 import { factLines, keyChoiceLines, sectionLine } from '../text/frame-lines.ts';
 import { blankLine, type Line, type Tone, toLine, wrapToRows } from '../text/lines.ts';
-import { type ChoiceKeys, listExplanationChoices } from './explanation-choices.ts';
+import { type ChoiceKeys, isLeftToRepair, listExplanationChoices } from './explanation-choices.ts';
 
 /** A problem has no remedy until the doctor's rules have seen it. */
 const pendingAdvice = 'Its cause is being examined.';
 
-/** A repair shows its own command before it runs. */
-function commandLines(
-  { advice }: ShownExplanation,
-  { fixKey }: ChoiceKeys,
-  columns: number,
-  rows: number,
-): readonly Line[] {
+function commandLines(explanation: ShownExplanation, keys: ChoiceKeys, columns: number, rows: number): readonly Line[] {
+  const { advice } = explanation;
   if (advice.blocker !== null) return textLines(capitalize(describeHeldStep(advice.blocker)), columns, rows, 'warning');
   const [first, ...others] = advice.commands;
-  const [firstStep] = advice.steps;
-  if (!first || (firstStep && canRunStep(firstStep) && fixKey !== null)) return [];
+  if (!first || isLeftToRepair(explanation, keys)) return [];
   return textLines(`$ ${first}${andMore(others.length, ' ')}`, columns, rows, 'accent');
 }
 

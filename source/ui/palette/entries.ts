@@ -1,5 +1,6 @@
-import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { asPlanned } from '../../domain/advice/steps.ts';
 import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
 import type { PaletteEntryNames } from '../../views/view.ts';
 import { actionCatalogue } from '../actions/actions-page.ts';
@@ -97,7 +98,9 @@ function listKeylessEntries(screen: Screen, below: KeyboardFocus): readonly Pale
     ...(screen.deploy ? [] : [entry(['nodes', 'node', 'no'], 'go to the list of nodes', () => {}, 'table')]),
     ...shellOnlyCommands.map(({ names, description, args, isOfCluster }) => {
       const all = [names[0], ...args];
-      const line = isOfCluster ? talosTuiLine(...all) : ['talos-tui', ...all].join(' ');
+      const line = isOfCluster
+        ? selectAdvise(screen.cluster())(asPlanned('talos-tui', ...all))
+        : ['talos-tui', ...all].join(' ');
       return { ...entry(names, description, async () => showNote(await screen.exporter.copy(line, line))), line };
     }),
   ];

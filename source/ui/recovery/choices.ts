@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { openPlan } from '../../domain/advice/steps.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { KeyChoice } from '../../domain/base/frame.ts';
 import type { EtcdMemberView } from '../../domain/cluster/etcd/etcd-members.ts';
@@ -7,6 +7,7 @@ import { guardedCommandByTask, type RecoveryTask } from '../../domain/recovery/g
 import { emptyReplacementHistory, nextReplacementStep } from '../../domain/recovery/replacement.ts';
 import { getRecoveryKeyLabel } from '../../domain/recovery/session.ts';
 import { findPermissionBlocker } from '../../domain/talos/roles.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import { findNodeRemains, selectEtcd } from '../../state/selectors.ts';
 import { findRunningActionBlocker } from '../actions/commands.ts';
 import type { Screen } from '../core/screen.ts';
@@ -26,10 +27,11 @@ export function planReplacement(screen: Screen, node: NodeRecord | string): stri
     findNodeRemains(cluster, node, screen.sources.actions.plan),
     emptyReplacementHistory,
     cluster.clock,
+    selectAdvise(screen.cluster()),
   );
   if (step.kind === 'blocked') return step.message;
   if (step.kind === 'join') {
-    return `nothing is left of ${name}; to add the new machine, run: ${talosTuiLine('deploy', 'ADDRESS')}`;
+    return `nothing is left of ${name}; to add the new machine, run: ${selectAdvise(screen.cluster())(openPlan('deploy', 'ADDRESS'))}`;
   }
   return () => startRecovery(screen, { task: 'replace', address: node.address, name });
 }

@@ -3,6 +3,7 @@ import type { KeyChoice } from '../../domain/base/frame.ts';
 import { recoveryPhasesByTask } from '../../domain/recovery/guide.ts';
 import { hasSecretKey } from '../../domain/recovery/secret-key.ts';
 import { formatRecoveryCommand } from '../../domain/recovery/session.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { truncateMiddle } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
@@ -126,7 +127,7 @@ function buildPlanPage(screen: Screen, columns: number): TaskPage {
     list: { rows: choiceLines(clipped), keys: rows.map(({ key }) => key) },
     title: isOnStart ? 'the same as a command' : '',
     details: isOnStart
-      ? fullCommandLines(sanitizeLine(formatRecoveryCommand(draft)), columns)
+      ? fullCommandLines(sanitizeLine(formatRecoveryCommand(draft, selectAdvise(screen.cluster()))), columns)
       : choiceDetailLines(row, columns),
     choices,
   };

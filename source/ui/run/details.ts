@@ -13,6 +13,7 @@ import { listAllFacts } from '../../domain/run/page/page.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { describeComparison } from '../../domain/run/verify/comparison.ts';
 import { type EvidenceRow, hasNewNodes } from '../../domain/run/verify/evidence.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import { formatSummaryItem, getRunOverview, summarizeRun, toRunFacts } from '../../state/run/run-summary.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import { padEnd, padStart } from '../../text/width.ts';
@@ -122,7 +123,10 @@ function listDetails(screen: Screen, run: RunProgress, columns: number): readonl
     factLines(whole, columns),
     withTitle(
       'Temporary changes:',
-      itemLines(describeTemporaryChanges(state.temporary ?? noTemporaryChanges), columns),
+      itemLines(
+        describeTemporaryChanges(state.temporary ?? noTemporaryChanges, selectAdvise(screen.cluster())),
+        columns,
+      ),
     ),
     evidenceTableLines(state, evidence),
     withTitle('Compared with the start:', itemLines(compared, columns)),

@@ -1,11 +1,12 @@
 import { isActionInProgress } from '../../domain/actions/state-machine.ts';
-import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { type Advise, openPlan } from '../../domain/advice/steps.ts';
 import type { Fact } from '../../domain/base/frame.ts';
 import { describeUnfinishedWork, recoveryNounByTask } from '../../domain/recovery/session.ts';
 import { describeLastUncordon } from '../../domain/run/drain/cordon-text.ts';
 import { shouldUncordonOnQuit } from '../../domain/run/drain/own-cordon.ts';
 import { toWholeFact } from '../../domain/run/page/facts.ts';
 import type { RunPageData } from '../../domain/run/page/types.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import type { RecoveryManager } from '../../state/recovery/recoveries.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { isWizardPage } from '../core/page-names.ts';
@@ -61,10 +62,10 @@ function listDownNodes(screen: Screen, { nodes, steps }: RunPageData): readonly 
   return [...byAddress.values()];
 }
 
-function describeResuming({ nodes, steps }: RunPageData): string {
+function describeResuming({ nodes, steps }: RunPageData, advise: Advise): string {
   const isNodeLeft = nodes.some(({ mark }) => mark === 'waiting' || (mark === 'current' && steps.length === 0));
   const asking = isNodeLeft ? ', and asks before every node' : '';
-  return `${talosTuiLine('upgrade')} resumes the run${asking}`;
+  return `${advise(openPlan('upgrade'))} resumes the run${asking}`;
 }
 
 function listRunEffects(screen: Screen): readonly string[] {
@@ -79,7 +80,7 @@ function listRunEffects(screen: Screen): readonly string[] {
 function listRecoveryEffects(screen: Screen): readonly string[] {
   const session = getActiveRecovery(screen);
   if (!session) return [];
-  const left = describeUnfinishedWork(session);
+  const left = describeUnfinishedWork(session, selectAdvise(screen.cluster()));
   const noun = recoveryNounByTask[session.request.task];
   return left.length === 0 ? [`the ${noun} is canceled; this attempt has not changed the cluster`] : left;
 }
@@ -95,13 +96,17 @@ export function listQuitFacts(screen: Screen, page: RunPageData | null): readonl
   return [
     { label: 'down', mood: 'warning', items: page ? listDownNodes(screen, page) : [], isList: true, keep: 1 },
     toWholeFact('effect', 'plain', effects),
-    toWholeFact('then', 'plain', page && screen.faults === null ? [describeResuming(page)] : []),
+    toWholeFact(
+      'then',
+      'plain',
+      page && screen.faults === null ? [describeResuming(page, selectAdvise(screen.cluster()))] : [],
+    ),
   ];
 }
 
 /** Returns the text to print after quitting, or null if nothing is left unfinished. */
-export function formatExitMessage(run: RunSource, recovery: RecoveryManager): string | null {
+export function formatExitMessage(run: RunSource, recovery: RecoveryManager, advise: Advise): string | null {
   const { session } = recovery.getState();
-  const left = session === null ? [] : describeUnfinishedWork(session).map((text) => sanitizeLine(text));
+  const left = session === null ? [] : describeUnfinishedWork(session, advise).map((text) => sanitizeLine(text));
   return [formatRunExitSummary(run.getState()) ?? [], left].flat().join('\n') || null;
 }

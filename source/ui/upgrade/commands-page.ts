@@ -3,6 +3,7 @@ import { describeStartFirst } from '../../domain/drain/moves.ts';
 import type { UpgradePlan } from '../../domain/preflight/plan.ts';
 import { describePlannedSteps, formatStepsAsScript } from '../../domain/run/machine/dialogue.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import { listOverriddenFindings } from '../../views/check-text.ts';
 import type { Screen } from '../core/screen.ts';
 import type { PageContent } from '../pages/page.ts';
@@ -68,7 +69,7 @@ export function commandsPageContent(screen: Screen, columns: number): PageConten
  */
 export function upgradeScriptLines(screen: Screen): readonly string[] {
   const kubernetes = getKubernetesPlan(screen);
-  if (kubernetes) return kubernetesScriptLines(kubernetes);
+  if (kubernetes) return kubernetesScriptLines(kubernetes, selectAdvise(screen.cluster()));
   const plan = screen.plan();
   if (isKubernetesFirst(plan)) {
     return plan.steps.flatMap(({ title, commands }) => [`# ${title}`, ...commands.map(screen.upgrade.shown)]);

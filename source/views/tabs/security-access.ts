@@ -8,7 +8,8 @@ import {
   type SessionPermissions,
   talosRoles,
 } from '../../domain/talos/roles.ts';
-import { formatConfigNewCommand, formatExpiredCertRemedy } from '../../domain/talos/talosconfig.ts';
+import { expiredCertRemedy } from '../../domain/talos/talosconfig.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { DetailLine, SheetRow, SheetSection } from '../sheet.ts';
@@ -69,7 +70,7 @@ function roleItem(cluster: ClusterState): SecurityItem {
       ...(isAdmin
         ? [
             remedyDetail(
-              `for read-only access, os:reader is enough: ${formatConfigNewCommand('os:reader', getControlPlaneAddress(cluster))}`,
+              `for read-only access, os:reader is enough: ${selectAdvise(cluster)({ action: 'renew certificate', role: 'os:reader', address: getControlPlaneAddress(cluster) })}`,
             ),
           ]
         : []),
@@ -96,8 +97,8 @@ function clientCertificateItem(cluster: ClusterState, now: number): SecurityItem
       meaningDetail('Talos does not renew it; once it expires, no node responds'),
       remedyDetail(
         isExpired
-          ? formatExpiredCertRemedy()
-          : `renew it while it is valid, as os:admin: ${formatConfigNewCommand('os:admin', getControlPlaneAddress(cluster))}`,
+          ? `${expiredCertRemedy}: ${selectAdvise(cluster)({ action: 'create talosconfig' })}`
+          : `renew it while it is valid, as os:admin: ${selectAdvise(cluster)({ action: 'renew certificate', role: 'os:admin', address: getControlPlaneAddress(cluster) })}`,
       ),
     ],
   };
@@ -147,7 +148,7 @@ export function accessSection({ cluster, node, now }: TabInput): SecuritySection
       roleItem(cluster),
       clientCertificateItem(cluster, now),
       nodeCertificatesItem(node),
-    ].map((line) => securityItemRow(line, node)),
+    ].map((line) => securityItemRow(line, node, selectAdvise(cluster))),
     isOfAll: true,
   };
 }

@@ -1,6 +1,7 @@
-import { talosctlLine } from '../../domain/base/command-line.ts';
+import type { Advise } from '../../domain/advice/steps.ts';
 import { getLastValue, type Loaded } from '../../domain/base/loaded.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { toReadStep } from '../../domain/doctor/finding.ts';
 import {
   fillOmittedSecurityFields,
   insecureKernelArgEffects,
@@ -10,6 +11,7 @@ import {
   type VolumeEncryption,
 } from '../../domain/tabs/security.ts';
 import { isAtLeastMinor } from '../../domain/talos/minor-versions.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import type { TonedText } from '../format.ts';
 import { describeLoadedValue, explainMissingValue } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
@@ -44,13 +46,17 @@ export interface SecuritySection extends SheetSection {
   readonly rows: readonly SecurityRow[];
 }
 
-const readFromDetail = (from: string, { address }: NodeRecord): DetailLine => ({
+const readFromDetail = (from: string, { address }: NodeRecord, advise: Advise): DetailLine => ({
   label: 'read from',
-  text: from === 'talosconfig' ? from : talosctlLine(...from.split(' '), '-n', address),
+  text: from === 'talosconfig' ? from : advise(toReadStep({ command: from, node: address })),
   kind: 'value',
 });
 
-export function securityItemRow({ what, status, from, details }: SecurityItem, node: NodeRecord): SecurityRow {
+export function securityItemRow(
+  { what, status, from, details }: SecurityItem,
+  node: NodeRecord,
+  advise: Advise,
+): SecurityRow {
   const { glyph, tone } = status;
   const text = glyph ? `${glyph} ${status.text}` : status.text;
   const isProblem = tone === 'warning' || tone === 'blocked';
@@ -63,7 +69,7 @@ export function securityItemRow({ what, status, from, details }: SecurityItem, n
     details: () => [
       { label: 'state', text, ...toneProps },
       ...details,
-      ...(from === null ? [] : [readFromDetail(from, node)]),
+      ...(from === null ? [] : [readFromDetail(from, node, advise)]),
     ],
   };
 }
@@ -233,7 +239,7 @@ export function bootAndKernelSection(input: TabInput, { part }: PartRequest): Se
           ]
         : securityStateItems({ state, talosVersion: getNodeTalosVersion(node) })),
       kernelArgumentsItem(kernel.loaded, node, isFile ? 'read /proc/cmdline' : 'get cmdline'),
-    ].map((line) => securityItemRow(line, node)),
+    ].map((line) => securityItemRow(line, node, selectAdvise(input.cluster))),
     from: [getPartRequestKey('securityState'), getPartRequestKey(part)],
   };
 }
@@ -298,7 +304,9 @@ export function diskEncryptionSection(input: TabInput, { part }: PartRequest): S
     key: 'encryption',
     title: 'Disk encryption',
     columns: securityColumns,
-    rows: volumes.map((volume) => securityItemRow(volumeEncryptionItem(volume, from), input.node)),
+    rows: volumes.map((volume) =>
+      securityItemRow(volumeEncryptionItem(volume, from), input.node, selectAdvise(input.cluster)),
+    ),
     from: [getPartRequestKey(part)],
     none: 'this node has no volumes that can be encrypted',
   };

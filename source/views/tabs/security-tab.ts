@@ -1,9 +1,11 @@
+import type { Advise } from '../../domain/advice/steps.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { type ReleaseNotice, shouldShowNotice } from '../../domain/releases/notices.ts';
 import { describeReleaseListDate, describeVersionState } from '../../domain/releases/version-lag.ts';
 import { hasFeature } from '../../domain/talos/talos-features.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import { getNodeReleaseNotices } from '../../state/release-notices.ts';
 import { upgradeCommandText, upgradeKeyHint } from '../releases.ts';
 import type { SheetSection } from '../sheet.ts';
@@ -51,10 +53,10 @@ function summaryText(input: TabInput): string {
 }
 
 /** A release never gets a check mark, because even the latest patch is not known to be secure. */
-function releaseItem(notice: ReleaseNotice): SecurityItem {
+function releaseItem(notice: ReleaseNotice, advise: Advise): SecurityItem {
   const { product } = notice;
   const state = `${describeVersionState(notice)} (${describeReleaseListDate(notice)})`;
-  const next = `${upgradeKeyHint()}, or run: ${upgradeCommandText(notice)}`;
+  const next = `${upgradeKeyHint()}, or run: ${upgradeCommandText(notice, advise)}`;
   return {
     what: product,
     status: shouldShowNotice(notice) ? warningStatusText(state) : { glyph: '–', text: state },
@@ -64,7 +66,9 @@ function releaseItem(notice: ReleaseNotice): SecurityItem {
 }
 
 function releasesSections({ cluster, node }: TabInput): readonly SheetSection[] {
-  const rows = getNodeReleaseNotices(cluster, node).map((one) => securityItemRow(releaseItem(one), node));
+  const rows = getNodeReleaseNotices(cluster, node).map((one) =>
+    securityItemRow(releaseItem(one, selectAdvise(cluster)), node, selectAdvise(cluster)),
+  );
   return rows.length === 0
     ? []
     : [{ key: 'releases', title: 'Releases', columns: securityColumns, rows, from: [], none: '' }];

@@ -1,7 +1,8 @@
+import { lookWithTalosTui } from '../../domain/advice/steps.ts';
 import { formatDateAndTime, formatDayAndTime } from '../../domain/base/clock-time.ts';
-import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { DetailLine, SheetRow, SheetSection } from '../sheet.ts';
@@ -101,13 +102,13 @@ export const timelineView: ViewDefinition<TimelineEntry, Timeline> = {
 };
 
 /** `logs --previous` shows only the boot before the current one, so only a node's latest reboot gets this hint. */
-function previousLogHint(entry: TimelineEntry, { viewState }: TimelineInput): readonly DetailLine[] {
+function previousLogHint(entry: TimelineEntry, { cluster, viewState }: TimelineInput): readonly DetailLine[] {
   const [node] = entry.nodes;
   if (!node || !entry.log?.isBeforeBoot || entry.gravity === 'calm') return [];
   const lastBoot = viewState.entries.findLast(
     ({ log, nodes }) => log?.isBeforeBoot && nodes.some(({ address }) => address === node.address),
   );
-  const text = `To see its last lines, run: ${talosTuiLine('logs', node.address, '--previous')}`;
+  const text = `To see its last lines, run: ${selectAdvise(cluster)(lookWithTalosTui('logs', node.address, '--previous'))}`;
   return lastBoot === entry ? [{ label: null, text, kind: 'value' }] : [];
 }
 

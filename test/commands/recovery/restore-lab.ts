@@ -5,6 +5,7 @@ import { onTestFinished, vi } from 'vitest';
 import { formatLogCommandHint } from '../../../source/commands/actions/action.ts';
 import { restoreWithPlainOutput } from '../../../source/commands/recovery/guided-restore.ts';
 import { runRestoreDryRun } from '../../../source/commands/recovery/restore.ts';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import type { MessageLine } from '../../../source/domain/base/lines.ts';
 import { openActions } from '../../../source/program/actions/actions.ts';
 import type { ClusterSetup } from '../../../source/program/cluster-setup.ts';
@@ -200,7 +201,12 @@ export async function openRestoreLab(
       };
       const snapshot = await openSnapshot(engine, setup, { typed, ageIdentity: null }, ending.signal);
       if ('problem' in snapshot) throw new Error(snapshot.problem);
-      const actions = openActions(engine, setup, () => null, formatLogCommandHint);
+      const actions = openActions(
+        engine,
+        setup,
+        () => null,
+        (service, node) => formatLogCommandHint(service, node, formatUnboundStep),
+      );
       const job = { engine, setup, prompter, actions, warnings: [], left: 'it stays', conclude: () => {} };
       void restoreWithPlainOutput(job, snapshot, ending.signal).then((code) => {
         session.exitCode = code;

@@ -3,6 +3,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { offerToUpdateVersions } from '../../../source/commands/run/update-folder.ts';
 import type { Question } from '../../../source/commands/shared/question.ts';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import type { DriftState } from '../../../source/domain/drift/drift-state.ts';
 import { createDriftSource } from '../../../source/program/drift/drift-source.ts';
 import { copyOf, expectedOf, openCompared } from '../../helpers/folders.ts';
@@ -29,7 +30,11 @@ async function offer(top: string, onNode: (node: string) => string, answer = 0, 
     reads.push(reading);
     return reading;
   }
-  const source = createDriftSource({ store, read, getComparedVersions: () => ({}) } as never, async () => folder);
+  const source = createDriftSource(
+    { store, read, getComparedVersions: () => ({}) } as never,
+    async () => folder,
+    formatUnboundStep,
+  );
   const said: string[] = [];
   const dialogue = {
     print: async (lines: readonly string[]) => void said.push(...lines),
@@ -120,7 +125,10 @@ describe('updating the folder after a Kubernetes upgrade', () => {
       print: async (lines: readonly string[]) => void said.push(...lines),
       ask: () => Promise.reject(new Error('nothing to ask')),
     };
-    await offerToUpdateVersions(dialogue, { ...createDriftSource({ store, read } as never, async () => folder), read });
+    await offerToUpdateVersions(dialogue, {
+      ...createDriftSource({ store, read } as never, async () => folder, formatUnboundStep),
+      read,
+    });
     expect(said).toEqual([`${top} could not be compared with 1 node: not responding`]);
   });
 
@@ -158,6 +166,7 @@ describe('after the versions of the nodes have changed', () => {
     const source = createDriftSource(
       { store, read, getComparedVersions: () => versions } as never,
       async () => opened.folder,
+      formatUnboundStep,
     );
     function goBack(): void {
       opened = openCompared(top, (node) => expectedOf('talhelper', node), untrusted);

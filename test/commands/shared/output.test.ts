@@ -8,6 +8,7 @@ import {
 } from '../../../source/commands/health/output.ts';
 import { findNodesByName } from '../../../source/commands/shared/read-cluster.ts';
 import { buildReportJson, buildReportText } from '../../../source/commands/views/run.ts';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { loadingState } from '../../../source/domain/base/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { selectHealthChecks } from '../../../source/state/health/select-checks.ts';
@@ -101,7 +102,9 @@ describe('health', () => {
   };
 
   it('lists failed checks with a command to investigate further', () => {
-    expect(talos.flatMap((check) => formatHealthCheck(check, selectNodeNameLookup(degraded)))).toMatchInlineSnapshot(`
+    expect(
+      talos.flatMap((check) => formatHealthCheck(check, selectNodeNameLookup(degraded), formatUnboundStep)),
+    ).toMatchInlineSnapshot(`
       [
         "✔ passed       talosconfig certificate: until 2027-11-23",
         "✔ passed       nodes respond: 3 of 3",

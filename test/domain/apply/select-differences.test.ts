@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { findNeededUpgrade, selectDifferencesToApply } from '../../../source/domain/apply/differences.ts';
 import type { ConfigDifference } from '../../../source/domain/drift/difference.ts';
 
@@ -33,7 +34,7 @@ describe('differences that are not applied', () => {
     ],
   ])('%s', (place, folder, node, note) => {
     const one = difference(place, folder, node);
-    expect(selectDifferencesToApply([one], false)).toEqual({ applied: [], notes: [note] });
+    expect(selectDifferencesToApply([one], false, formatUnboundStep)).toEqual({ applied: [], notes: [note] });
   });
 });
 
@@ -45,14 +46,14 @@ it.each([
   ['v1alpha1 machine.kubelet.image', 'mirror.example/kubelet:v1.36.1', kubelet('v1.36.1')],
 ])('applies %s', (place, folder, node) => {
   const one = difference(place, folder, node);
-  expect(selectDifferencesToApply([one], false)).toEqual({ applied: [one], notes: [] });
+  expect(selectDifferencesToApply([one], false, formatUnboundStep)).toEqual({ applied: [one], notes: [] });
 });
 
 it('several images of the same version share one note', () => {
   const images = ['machine.kubelet.image', 'cluster.apiServer.image', 'cluster.proxy.image'].map((place) =>
     difference(`v1alpha1 ${place}`, 'a/b:v1.36.1', 'a/b:v1.35.0'),
   );
-  expect(selectDifferencesToApply(images, false).notes).toEqual([
+  expect(selectDifferencesToApply(images, false, formatUnboundStep).notes).toEqual([
     'Kubernetes stays at v1.35.0: run talos-tui upgrade-k8s --to 1.36.1',
   ]);
 });
@@ -60,7 +61,7 @@ it('several images of the same version share one note', () => {
 it('applies Kubernetes image versions on request, but never a running version', () => {
   const image = difference('v1alpha1 machine.kubelet.image', kubelet('v1.36.1'), kubelet('v1.35.0'));
   const runs = difference('running Talos', 'v1.13.3', 'v1.13.1');
-  expect(selectDifferencesToApply([image, runs], true)).toEqual({ applied: [image], notes: [] });
+  expect(selectDifferencesToApply([image, runs], true, formatUnboundStep)).toEqual({ applied: [image], notes: [] });
 });
 
 describe('findNeededUpgrade', () => {
@@ -73,7 +74,7 @@ describe('findNeededUpgrade', () => {
 
   it('targets the image that the folder names', () => {
     const image = `factory.talos.dev/metal-installer/${schematics[1]}:v1.13.3`;
-    expect(findNeededUpgrade(found, image)).toEqual({
+    expect(findNeededUpgrade(found, image, formatUnboundStep)).toEqual({
       target: { version: 'v1.13.3', image },
       note: `needs an upgrade (Talos v1.13.1 → v1.13.3, schematic aaaaaaaa… → bbbbbbbb…): press u, or run talos-tui upgrade --image ${image}`,
     });
@@ -82,18 +83,18 @@ describe('findNeededUpgrade', () => {
   it('never downgrades a node that is newer than the folder', () => {
     const talos = difference('running Talos', 'v1.13.3', 'v1.13.9');
     const image = 'factory.talos.dev/installer/bbb:v1.13.3';
-    expect(findNeededUpgrade([talos], image)).toBeNull();
-    expect(selectDifferencesToApply([talos], false).notes).toEqual([
+    expect(findNeededUpgrade([talos], image, formatUnboundStep)).toBeNull();
+    expect(selectDifferencesToApply([talos], false, formatUnboundStep).notes).toEqual([
       'Talos stays at v1.13.9: v1.13.3 in your files would downgrade Talos',
     ]);
     const schematic = difference('running schematic', 'bbb', 'aaa');
-    expect(findNeededUpgrade([talos, schematic], image)?.target).toEqual({
+    expect(findNeededUpgrade([talos, schematic], image, formatUnboundStep)?.target).toEqual({
       version: 'v1.13.9',
       image: 'factory.talos.dev/installer/bbb:v1.13.9',
     });
   });
 
   it('returns null for other differences', () => {
-    expect(findNeededUpgrade(found.slice(2), null)).toBeNull();
+    expect(findNeededUpgrade(found.slice(2), null, formatUnboundStep)).toBeNull();
   });
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import {
   areSuccessorsScheduled,
   describeStartFirst,
@@ -218,11 +219,11 @@ describe('temporary changes', () => {
   });
 
   it('are named with the commands that undo them', () => {
-    expect(describeTemporaryChanges({ pods: [old], nodes: ['b', 'c'] })).toEqual([
+    expect(describeTemporaryChanges({ pods: [old], nodes: ['b', 'c'] }, formatUnboundStep)).toEqual([
       'pod default/web-1 runs beside its replacement; to keep only one: kubectl label pod -n default web-1 pod-template-hash=5d8f',
       'new pods avoid b, c because of a taint; to remove it: kubectl taint nodes b c talos-tui/upcoming-drain-',
     ]);
-    expect(describeTemporaryChanges({ pods: [], nodes: [] })).toEqual([]);
+    expect(describeTemporaryChanges({ pods: [], nodes: [] }, formatUnboundStep)).toEqual([]);
   });
 });
 

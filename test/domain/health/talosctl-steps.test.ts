@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { findInspectTarget } from '../../../source/domain/health/inspect-target.ts';
 import { evaluateHealthSteps } from '../../../source/domain/health/talosctl-steps.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
@@ -45,7 +46,7 @@ describe('talosctl health', () => {
   });
 
   it.each(recorded)('%s, %s: names any failed step and what to inspect', (version, scenario) => {
-    const checks = evaluateHealthSteps(recordedReport(version, scenario), homelabNodes);
+    const checks = evaluateHealthSteps(formatUnboundStep, recordedReport(version, scenario), homelabNodes);
     const failed = checks.filter(({ state }) => state !== 'passed');
     // A cluster that was deployed just now is as healthy.
     if (scenario === 'healthy' || scenario === 'deploy') {
@@ -55,7 +56,7 @@ describe('talosctl health', () => {
   });
 
   it.each(recorded)('%s, %s: reports no failure while still running', (version, scenario) => {
-    const checks = evaluateHealthSteps(recordedReport(version, scenario, false), homelabNodes);
+    const checks = evaluateHealthSteps(formatUnboundStep, recordedReport(version, scenario, false), homelabNodes);
     expect(checks.filter(({ state }) => state === 'failed')).toEqual([]);
   });
 
@@ -71,7 +72,7 @@ describe('talosctl health', () => {
 
   it('warns about a cordoned node instead of failing', () => {
     const report = { steps: [schedulable], isOver: true, problem: 'it waited in vain' };
-    expect(evaluateHealthSteps(report, cordoned)).toMatchObject([
+    expect(evaluateHealthSteps(formatUnboundStep, report, cordoned)).toMatchObject([
       {
         state: 'warning',
         summary: 'cordoned: intel; skipped, because this talosctl step never passes with a cordon',
@@ -81,15 +82,17 @@ describe('talosctl health', () => {
   });
 
   it('fails the schedulable step if no node is known to be cordoned', () => {
-    expect(evaluateHealthSteps({ steps: [schedulable], isOver: true, problem: null }, homelabNodes)).toMatchObject([
-      { state: 'failed', summary: schedulable.message },
-    ]);
+    expect(
+      evaluateHealthSteps(formatUnboundStep, { steps: [schedulable], isOver: true, problem: null }, homelabNodes),
+    ).toMatchObject([{ state: 'failed', summary: schedulable.message }]);
   });
 
   it('reports an exit without a failed step, or without any output, as a failure', () => {
     const passed = { name: 'apid to be ready', state: 'passed', message: null } as const;
     const titles = (steps: readonly (typeof passed)[], problem: string | null) =>
-      evaluateHealthSteps({ steps, isOver: true, problem }, homelabNodes).map(({ state, summary }) => [state, summary]);
+      evaluateHealthSteps(formatUnboundStep, { steps, isOver: true, problem }, homelabNodes).map(
+        ({ state, summary }) => [state, summary],
+      );
     expect(titles([passed], 'killed')).toEqual([
       ['passed', ''],
       ['failed', 'killed'],
@@ -159,7 +162,9 @@ describe('what to inspect after a failed step', () => {
 
   it('is a kubectl command for pods that Talos cannot show', () => {
     const steps = [{ name: 'coredns to report ready', state: 'failed', message: null }] as const;
-    expect(evaluateHealthSteps({ steps, isOver: true, problem: null }, homelabNodes)[0]?.findings).toMatchObject([
+    expect(
+      evaluateHealthSteps(formatUnboundStep, { steps, isOver: true, problem: null }, homelabNodes)[0]?.findings,
+    ).toMatchObject([
       {
         reason: 'timed out',
         remedy: 'check its pods: kubectl -n kube-system get pods -o wide -l k8s-app=kube-dns',

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { getLastValue, type Loaded, loadingState } from '../../../source/domain/base/loaded.ts';
 import type { FolderConfig } from '../../../source/domain/drift/drift-state.ts';
 import {
@@ -170,5 +171,5 @@ it.each<[string, Partial<NodeGoingBack>, readonly object[]]>([
 ])('judges what no table proves about a rollback with %s', (_, more, findings) => {
   const survey = { ...createEmptySurvey([]), nodes: { [address]: readSurvey({ configuration: read(plain) }) } };
   const node = { name: 'ryzen', address, from: 'v1.13.9', to: 'v1.12.6', ...more };
-  expect(checkUnprovenRollback(survey, node)).toMatchObject(findings);
+  expect(checkUnprovenRollback(survey, node, formatUnboundStep)).toMatchObject(findings);
 });

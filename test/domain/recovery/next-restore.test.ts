@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { nodeName } from '../../../source/domain/cluster/nodes/node.ts';
 import { hasEtcdImage, isEtcdEmptyInLog } from '../../../source/domain/recovery/control-plane-state.ts';
 import { nextRestoreStep, updateRestoreProgress } from '../../../source/domain/recovery/next-restore.ts';
@@ -31,11 +32,16 @@ function dryRun(planes: readonly Plane[], rest: Partial<RestoreObservation> = {}
     measured,
   };
   const preview = previewRestore(sight, memory);
-  const lines = formatRestorePreview(sight, preview, {
-    file: 'db',
-    isCopy: sight.snapshot.isCopy,
-    before: [],
-  });
+  const lines = formatRestorePreview(
+    sight,
+    preview,
+    {
+      file: 'db',
+      isCopy: sight.snapshot.isCopy,
+      before: [],
+    },
+    formatUnboundStep,
+  );
   return {
     step: named(preview.step),
     outlook: getRestoreStepLabel(sight, preview),

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import type { Loaded } from '../../../source/domain/base/loaded.ts';
 import type { KubernetesMachine } from '../../../source/domain/cluster/inventory/kubernetes-nodes.ts';
 import { defaultUpgradeChoices } from '../../../source/domain/preflight/plan.ts';
@@ -124,7 +125,7 @@ function play(world: World, all: readonly Moment[]): readonly string[] {
   let session = fresh();
   let now = readAt;
   return all.map((moment) => {
-    const step = nextReplacementStep(seen(world, moment, now), history, now);
+    const step = nextReplacementStep(seen(world, moment, now), history, now, formatUnboundStep);
     expect(broken(step, world, moment, session, now)).toEqual([]);
     if (step.kind === 'remove' && moment.outcome !== 'failed') {
       world[step.request.kind === 'remove member' ? 'hasMember' : 'hasObject'] = false;

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { loadingState } from '../../../source/domain/base/loaded.ts';
 import { findEtcdMemberId } from '../../../source/domain/cluster/etcd/etcd.ts';
 import type { EtcdMemberView } from '../../../source/domain/cluster/etcd/etcd-members.ts';
@@ -29,7 +30,7 @@ const ready = { objects: ok([object('m1mac', true)]) };
 const waited = { waitsSince: 0 };
 
 const next = (seen: Partial<ReplacementObservation>, done: Partial<ReplacementHistory> = {}, now = 0) =>
-  nextReplacementStep({ ...remains, ...seen }, { ...emptyReplacementHistory, ...done }, now);
+  nextReplacementStep({ ...remains, ...seen }, { ...emptyReplacementHistory, ...done }, now, formatUnboundStep);
 
 /** All steps, if each succeeds and the lists stay as they are. */
 function stepsFor(seen: Partial<ReplacementObservation>, history = emptyReplacementHistory): readonly string[] {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { describeRestoreOutcome } from '../../../source/domain/recovery/restore-end.ts';
 import type { RestoreObservation, RestoreOutcome } from '../../../source/domain/recovery/restore-state.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
@@ -16,7 +17,7 @@ it.each<[RestoreOutcome, string, string]>([
   [{ kind: 'finished', controlPlanes: planes }, 'press P', 'talos-tui replace intel'],
 ])('suggests a key in the TUI and a command in the CLI: %#', (end, key, command) => {
   const [screen, shell] = (['screen', 'shell'] as const).map((place) =>
-    JSON.stringify(describeRestoreOutcome(sight, end, place)),
+    JSON.stringify(describeRestoreOutcome(formatUnboundStep, sight, end, place)),
   );
   expect(screen).toContain(key);
   expect(screen).not.toMatch(/talos-tui|run this/);
@@ -30,6 +31,8 @@ it.each<RestoreOutcome>([
   { kind: 'finished', controlPlanes: [] },
 ])('mentions other control planes only if there are any: $kind', (end) => {
   const others = /is dead|one of them|The others|all control planes/;
-  expect(JSON.stringify(describeRestoreOutcome(sight, end))).toMatch(others);
-  expect(JSON.stringify(describeRestoreOutcome({ ...sight, nodes: planes }, end))).not.toMatch(others);
+  expect(JSON.stringify(describeRestoreOutcome(formatUnboundStep, sight, end))).toMatch(others);
+  expect(JSON.stringify(describeRestoreOutcome(formatUnboundStep, { ...sight, nodes: planes }, end))).not.toMatch(
+    others,
+  );
 });

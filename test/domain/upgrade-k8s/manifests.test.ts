@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import type { PendingConfigKind } from '../../../source/domain/drift/node-drift.ts';
 import { builtInReleases } from '../../../source/domain/talos/releases.ts';
 import {
@@ -46,7 +47,7 @@ const inputOf = (
   releases: builtInReleases,
   shown: (words: readonly string[]) => `talosctl ${words.join(' ')}`,
 });
-const lines = (...given: Parameters<typeof inputOf>) => manifestsAdviceLines(inputOf(...given));
+const lines = (...given: Parameters<typeof inputOf>) => manifestsAdviceLines(inputOf(...given), formatUnboundStep);
 
 describe('the manifests after an upgrade of Kubernetes', () => {
   it('get a dry-run command, then an update command that keeps custom registries', () => {
@@ -118,7 +119,10 @@ describe('the manifests after an upgrade of Kubernetes', () => {
 
   it('are updated with --manifests-no-prune, unless talosctl is known to be older than 1.13', () => {
     const command = (talosctl: string | null, talos: string) =>
-      planManifestsCommand({ ...inputOf([node('intel', old)]), version: 'v1.35.5', talosctl, talos });
+      planManifestsCommand(
+        { ...inputOf([node('intel', old)]), version: 'v1.35.5', talosctl, talos },
+        formatUnboundStep,
+      );
     expect(command('v1.13.0', 'v1.12.4')).toContain('--manifests-no-prune');
     expect(command(null, 'v1.13.3')).toContain('--manifests-no-prune');
     expect(command('v1.12.4', 'v1.12.4')).toContain('upgrade-k8s');

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { canChangeKubernetesVersion } from '../../../source/domain/upgrade-k8s/images.ts';
 import {
   checkVersionChanges,
@@ -11,12 +12,15 @@ const kubelet = (tag: string, more = '') =>
   `machine: { kubelet: { image: "ghcr.io/siderolabs/kubelet:${tag}"${more} } }`;
 
 const check = (after: string, more: Partial<VersionCheckInput> = {}) =>
-  checkVersionChanges({
-    before: documentsOf(kubelet('v1.34.1')),
-    after: documentsOf(after),
-    ...{ role: 'controlplane', running: 'v1.34.1', others: ['v1.34.1'], isWanted: true },
-    ...more,
-  });
+  checkVersionChanges(
+    {
+      before: documentsOf(kubelet('v1.34.1')),
+      after: documentsOf(after),
+      ...{ role: 'controlplane', running: 'v1.34.1', others: ['v1.34.1'], isWanted: true },
+      ...more,
+    },
+    formatUnboundStep,
+  );
 
 describe('a configuration that changes the Kubernetes version', () => {
   it('may not drop an image', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { builtInReleases } from '../../../source/domain/talos/releases.ts';
 import { listStageCommands, planUpgradeStages } from '../../../source/domain/upgrade-k8s/path.ts';
 
@@ -39,11 +40,11 @@ describe('the upgrade path to a Kubernetes version', () => {
 
   it('has the commands up to the next upgrade of Kubernetes', () => {
     const stages = planUpgradeStages('v1.37.1', { talos: ['v1.12.4'], kubernetes: ['v1.34.1'] }, builtInReleases);
-    expect(listStageCommands(stages, 'v1.37.1')).toEqual(['talos-tui upgrade-k8s --to v1.37.1']);
-    expect(listStageCommands(stages.slice(1), 'v1.37.1')).toEqual([
+    expect(listStageCommands(stages, 'v1.37.1', formatUnboundStep)).toEqual(['talos-tui upgrade-k8s --to v1.37.1']);
+    expect(listStageCommands(stages.slice(1), 'v1.37.1', formatUnboundStep)).toEqual([
       'talos-tui upgrade --to v1.13.14',
       'talos-tui upgrade-k8s --to v1.37.1',
     ]);
-    expect(listStageCommands([], 'v1.37.1')).toEqual([]);
+    expect(listStageCommands([], 'v1.37.1', formatUnboundStep)).toEqual([]);
   });
 });

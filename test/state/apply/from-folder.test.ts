@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { getConfigFacts } from '../../../source/domain/drift/configuration-facts.ts';
 import type { ConfigDeletion, ConfigDifference } from '../../../source/domain/drift/difference.ts';
 import type { FolderReading } from '../../../source/domain/drift/drift-state.ts';
@@ -39,10 +40,13 @@ const folder = (...entries: Read['entries']): Read => ({
 
 const node = makeNode('192.168.1.101', { hostname: 'ryzen' });
 const from = (reading: FolderReading, task = { kubernetes: false, removes: false }) =>
-  buildConfigFromFolder({
-    folder: matchFolderToNodes(reading, [node]),
-    ...{ node, current: kept(own), task, publicKeyOf },
-  });
+  buildConfigFromFolder(
+    {
+      folder: matchFolderToNodes(reading, [node]),
+      ...{ node, current: kept(own), task, publicKeyOf },
+    },
+    formatUnboundStep,
+  );
 
 describe('the config built from the folder for a node', () => {
   it("is the node's current config, updated with the folder's values", () => {
@@ -55,10 +59,13 @@ describe('the config built from the folder for a node', () => {
     const version = { talosVersion: 'v1.14.2', architecture: 'amd64', platform: 'metal' };
     const modern = makeNode('192.168.1.101', { hostname: 'ryzen', version });
     const make = (one: typeof node) =>
-      buildConfigFromFolder({
-        folder: matchFolderToNodes(folder(entry(wanted)), [one]),
-        ...{ node: one, current: kept(own), task: { kubernetes: false, removes: false }, publicKeyOf },
-      });
+      buildConfigFromFolder(
+        {
+          folder: matchFolderToNodes(folder(entry(wanted)), [one]),
+          ...{ node: one, current: kept(own), task: { kubernetes: false, removes: false }, publicKeyOf },
+        },
+        formatUnboundStep,
+      );
     const old = '    sysctls:\n        vm.swappiness: "60"\n';
     expect(make(modern)).toMatchObject({
       text: `${own.replace(old, '')}---\napiVersion: v1alpha1\nkind: SysctlConfig\nparams:\n    vm.swappiness: "10"\n`,
@@ -83,10 +90,13 @@ describe('the config built from the folder for a node', () => {
     const labelled = own.replace('    sysctls:', '    nodeLabels:\n        gpu: i915\n    sysctls:');
     const reading = folder(entry(wanted));
     const make = (removes: boolean, deletes: ConfigDeletion[] = []) =>
-      buildConfigFromFolder({
-        folder: matchFolderToNodes({ ...reading, entries: [{ ...entry(wanted), deletes }] }, [node]),
-        ...{ node, current: kept(labelled), task: { kubernetes: false, removes }, publicKeyOf },
-      });
+      buildConfigFromFolder(
+        {
+          folder: matchFolderToNodes({ ...reading, entries: [{ ...entry(wanted), deletes }] }, [node]),
+          ...{ node, current: kept(labelled), task: { kubernetes: false, removes }, publicKeyOf },
+        },
+        formatUnboundStep,
+      );
     expect(make(false)).toMatchObject({
       text: labelled.replace('"60"', '"10"'),
       stays: ['machine.nodeLabels.gpu'],
@@ -108,10 +118,13 @@ describe('the config built from the folder for a node', () => {
     const locate = ({ path }: ConfigDifference) =>
       path.includes('sysctls') ? { file: 'patches/all.yaml', line: 1 } : null;
     const make = (removes: boolean) =>
-      buildConfigFromFolder({
-        folder: matchFolderToNodes(folder({ ...wanted, hasDefaults: true, locate }), [node]),
-        ...{ node, current, task: { kubernetes: false, removes }, publicKeyOf },
-      });
+      buildConfigFromFolder(
+        {
+          folder: matchFolderToNodes(folder({ ...wanted, hasDefaults: true, locate }), [node]),
+          ...{ node, current, task: { kubernetes: false, removes }, publicKeyOf },
+        },
+        formatUnboundStep,
+      );
     expect(make(false)).toMatchObject({
       text: current.kept.replace('"60"', '"10"'),
       notes: ['not applied, because only the defaults of talosctl have it: KubeNodeConfig'],
@@ -128,7 +141,9 @@ describe('the config built from the folder for a node', () => {
     const wanted = { ...entry(`${own}${subnets}`), hasDefaults: true, locate: () => null, deletes } as const;
     const matched = matchFolderToNodes(folder(wanted), [node]);
     const task = { kubernetes: false, removes: false };
-    expect(buildConfigFromFolder({ folder: matched, node, current, task, publicKeyOf })).toMatchObject({
+    expect(
+      buildConfigFromFolder({ folder: matched, node, current, task, publicKeyOf }, formatUnboundStep),
+    ).toMatchObject({
       text: current.kept.replace(time, ''),
     });
   });
@@ -137,14 +152,17 @@ describe('the config built from the folder for a node', () => {
     const install = '    install:\n        image: ghcr.io/siderolabs/installer:';
     const current = kept(`${own.replace('cluster:', `${install}v1.14.0\ncluster:`)}`);
     const matched = matchFolderToNodes(folder(entry(current.kept)), [node]);
-    expect(buildConfigFromFolder({ folder: matched, node, current, task: { kubernetes: false }, publicKeyOf })).toEqual(
-      {
-        text: current.kept,
-        notes: [expect.stringMatching(/^needs an upgrade \(Talos v1\.13\.1 → v1\.14\.0\): press u/)],
-        stays: [],
-        upgrade: { version: 'v1.14.0', image: 'ghcr.io/siderolabs/installer:v1.14.0' },
-      },
-    );
+    expect(
+      buildConfigFromFolder(
+        { folder: matched, node, current, task: { kubernetes: false }, publicKeyOf },
+        formatUnboundStep,
+      ),
+    ).toEqual({
+      text: current.kept,
+      notes: [expect.stringMatching(/^needs an upgrade \(Talos v1\.13\.1 → v1\.14\.0\): press u/)],
+      stays: [],
+      upgrade: { version: 'v1.14.0', image: 'ghcr.io/siderolabs/installer:v1.14.0' },
+    });
   });
 
   it.each<[string, FolderReading, object]>([
@@ -208,10 +226,13 @@ describe('the Kubernetes images of a node', () => {
   const withProxy = `${old}    proxy:\n        image: registry.k8s.io/kube-proxy:v1.34.1\n`;
   const modern = `${own}---\napiVersion: v1alpha1\nkind: KubeletConfig\nimage: ${image}\n`;
   const make = (wanted: string, text: string, removes: boolean, kubernetes = false) =>
-    buildConfigFromFolder({
-      folder: matchFolderToNodes(folder(entry(wanted)), [node]),
-      ...{ node, current: kept(text), task: { kubernetes, removes }, publicKeyOf },
-    });
+    buildConfigFromFolder(
+      {
+        folder: matchFolderToNodes(folder(entry(wanted)), [node]),
+        ...{ node, current: kept(text), task: { kubernetes, removes }, publicKeyOf },
+      },
+      formatUnboundStep,
+    );
 
   it.each([withProxy, modern])('are never removed, and never offered for removal (%#)', (text) => {
     expect(make(own, text, false)).toMatchObject({ text, stays: [] });

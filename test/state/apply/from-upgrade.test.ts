@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { builtInReleases } from '../../../source/domain/talos/releases.ts';
 import type { KubernetesUpgrade } from '../../../source/domain/upgrade-k8s/images.ts';
 import { buildConfigForUpgrade } from '../../../source/state/apply/from-upgrade.ts';
@@ -24,7 +25,13 @@ const made = (upgrade: KubernetesUpgrade, talosVersion = 'v1.14.9', kubernetesVe
   const facts = { machineType: 'controlplane', kubernetesVersion, version } as const;
   const configuration = { documents: documentsOf(kept), updatedAt: 0 };
   const there = { active: configuration, disk: configuration, kept };
-  return buildConfigForUpgrade(upgrade, makeNode('192.168.1.101', facts as never), there, builtInReleases);
+  return buildConfigForUpgrade(
+    upgrade,
+    makeNode('192.168.1.101', facts as never),
+    there,
+    builtInReleases,
+    formatUnboundStep,
+  );
 };
 
 it('blocks the upgrade of a component whose new version does not support a configured flag', () => {

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { type ConfigPreparerOptions, createConfigPreparer } from '../../../source/state/apply/new-configurations.ts';
 import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -27,18 +28,21 @@ function open(options: Partial<ConfigPreparerOptions> = {}, source: 'edit' | 'fo
     return { values, errors: new Map(), endpointFailure: null };
   };
   const surveyStore = createSurveyStore([{ path: 'talosctl', minor: null }]);
-  const configurations = createConfigPreparer({
-    cluster: createStore(() => clusterOf(nodes)),
-    surveyStore,
-    client: { readConfigurations: () => Promise.reject(new Error('only the channel asks')) },
-    channel: { readFromNodes: askAll as never },
-    publicKeyOf: () => null,
-    readFolder: async () => ({ kind: 'none' }),
-    checkText: async () => null,
-    editedText: async () => ({ text: own.replace('"1"', '"2"'), notes: [] }),
-    releases,
-    ...options,
-  });
+  const configurations = createConfigPreparer(
+    {
+      cluster: createStore(() => clusterOf(nodes)),
+      surveyStore,
+      client: { readConfigurations: () => Promise.reject(new Error('only the channel asks')) },
+      channel: { readFromNodes: askAll as never },
+      publicKeyOf: () => null,
+      readFolder: async () => ({ kind: 'none' }),
+      checkText: async () => null,
+      editedText: async () => ({ text: own.replace('"1"', '"2"'), notes: [] }),
+      releases,
+      ...options,
+    },
+    formatUnboundStep,
+  );
   const { signal } = new AbortController();
   return {
     asked,

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import type { StepCommand } from '../../../source/run-step/step-state.ts';
 import { openAuditLog } from '../../../source/state/audit.ts';
 import { createRunDriver, type RunDriver } from '../../../source/state/run/run-driver.ts';
@@ -27,6 +28,7 @@ afterEach(async () => {
 function opened(stepCommand: StepCommand): RunDriver {
   const world = createWorld(plan.nodes.map(({ address }) => address));
   const runner = createRunDriver({
+    advise: formatUnboundStep,
     stateFolder: folder,
     handlers: createHandlers(world, new Set()),
     stepCommandOf: () => stepCommand,

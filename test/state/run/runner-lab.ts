@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { vi } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices/choices.ts';
 import { getConfirmationWord } from '../../../source/domain/run/machine/confirmation.ts';
 import { getCurrentStep } from '../../../source/domain/run/machine/transitions.ts';
@@ -160,6 +161,7 @@ export function openLab(): Lab {
     },
     open(isReadOnly = false) {
       const runner = createRunDriver({
+        advise: formatUnboundStep,
         stateFolder: folder,
         handlers,
         stepCommandOf: ({ program, command, node }) => ({

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import type { RecoveryChange, RecoveryResult, RecoveryUi } from '../../../source/domain/recovery/guide.ts';
 import type { RecoveryRequest } from '../../../source/domain/recovery/session.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
@@ -205,7 +206,9 @@ describe('leaving', () => {
     await type('q');
     expect([focus(), asked]).toEqual(['quit', []]);
     expect(lastFrame()).toContain('its result is not checked');
-    expect(formatExitMessage(screen.upgrade.run, recovery)).toMatch(/not finished.* etcd restore backup\.db$/);
+    expect(formatExitMessage(screen.upgrade.run, recovery, formatUnboundStep)).toMatch(
+      /not finished.* etcd restore backup\.db$/,
+    );
     await type(escapeKey, 'V');
     await finish();
     await elapse(400);

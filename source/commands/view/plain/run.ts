@@ -9,6 +9,7 @@ import type { ProgramOptions } from '../../../program/program-options.ts';
 import { syncReleasesToStore } from '../../../program/releases/sync-releases.ts';
 import { watchUnfinishedRun } from '../../../program/run/watch-unfinished-run.ts';
 import { openTimeline } from '../../../program/timeline/timeline.ts';
+import { selectAdvise } from '../../../state/advice.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import { waitUntilFullyRead } from '../../../state/fully-read.ts';
 import { isHealthKnown } from '../../../state/incidents/observe-problems.ts';
@@ -34,7 +35,7 @@ export function clusterSummaryLines(state: ClusterState): readonly string[] {
     headerTexts(state).join(', '),
     ...problemLines(selectProblems(state)),
     ...selectPendingBoots(state).map(describePendingBoot),
-    ...duePatchLines(selectReleaseNotices(state)),
+    ...duePatchLines(selectReleaseNotices(state), selectAdvise(state)),
     ...(incomplete === null ? [] : [`nodes may be missing: ${incomplete}`]),
     'Changes follow. Ctrl+C quits.',
   ];

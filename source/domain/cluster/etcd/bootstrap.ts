@@ -1,13 +1,11 @@
-import { talosctlLine } from '../../base/command-line.ts';
 import { getLastValue } from '../../base/loaded.ts';
 import { getNodeRole, type NodeRecord, type NodeRole, type TalosService } from '../nodes/node.ts';
 
 /** This message is meant for a new cluster, but also appears briefly while all nodes of an existing one boot. */
 export const awaitingBootstrapMessage =
-  'etcd has not started on any control plane: a new cluster waits for `talosctl bootstrap`';
+  'etcd has not started on any control plane: a new cluster waits for its bootstrap';
 
-export const formatBootstrapHint = (): string =>
-  `for a new cluster, once, on one control plane: ${talosctlLine('bootstrap', '-n', 'ADDRESS')}`;
+export const bootstrapHint = 'if the cluster is new, the doctor checks that, and offers the bootstrap';
 
 export const getEtcdService = ({ facts }: NodeRecord): TalosService | undefined =>
   getLastValue(facts.services)?.find(({ id }) => id === 'etcd');

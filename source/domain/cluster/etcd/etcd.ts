@@ -14,7 +14,7 @@ import {
 } from '../nodes/node.ts';
 import {
   awaitingBootstrapMessage,
-  formatBootstrapHint,
+  bootstrapHint,
   getEtcdService,
   isAwaitingBootstrap,
   isEtcdNotRunning,
@@ -380,7 +380,7 @@ export function describeTooFewRead({ members, quorum, readVoters }: EtcdSummary)
 /** Prefers the etcd error of a responding control plane to the connection error of a silent one. */
 function findStatusError(nodes: readonly NodeRecord[], needsBootstrap: boolean): Failure | null {
   if (needsBootstrap) {
-    return { kind: 'unavailable', message: awaitingBootstrapMessage, hint: formatBootstrapHint() };
+    return { kind: 'unavailable', message: awaitingBootstrapMessage, hint: bootstrapHint };
   }
   const controlPlanes = nodes.filter((node) => getNodeRole(node) === 'controlplane');
   const refused = controlPlanes.map((node) => (node.contact.failures > 0 ? null : getLoadError(node.facts.etcdStatus)));

@@ -1,5 +1,4 @@
 import { toCanonicalHost } from '../../base/address.ts';
-import { talosctlLine } from '../../base/command-line.ts';
 import { type Failure, type FailureKind, isComputerBusy } from '../../base/failure.ts';
 import type { NodeRecord } from '../nodes/node.ts';
 
@@ -23,10 +22,8 @@ const kubernetesPortPattern = /:6443\/*$/;
 /**
  * A load balancer forwards calls to a control plane, which may not be able to reach the balancer's address as a node.
  */
-const formatMissingNodesHint = (): string =>
-  `check the endpoint; if it is a load balancer or a virtual IP, set the nodes: --nodes ADDRESS, or permanently \`${talosctlLine('config', 'node', 'ADDRESS…')}\``;
-const formatEndpointHint = (): string =>
-  `check the endpoint: --endpoints ADDRESS, or permanently \`${talosctlLine('config', 'endpoint', 'ADDRESS…')}\``;
+const missingNodesHint = `check the endpoint; if it is a load balancer or a virtual IP, set the nodes: --nodes ADDRESS, or permanently in the talosconfig`;
+const endpointHint = `check the endpoint: --endpoints ADDRESS, or permanently in the talosconfig`;
 
 /** Returns false for an endpoint that is used as a node only because no node was named. */
 const isExplicitNode = ({ sources }: Pick<NodeRecord, 'sources'>): boolean =>
@@ -83,11 +80,11 @@ export function explainEndpointFailure(
     tried.length === 1 ? `endpoint ${tried[0]} not reachable` : `no endpoint reachable (${tried.length} tried)`;
   if (!nodes.some(isExplicitNode)) {
     return withRouteNamed(
-      { kind, message: `${summary}, and no nodes are set: ${message}`, hint: formatMissingNodesHint() },
+      { kind, message: `${summary}, and no nodes are set: ${message}`, hint: missingNodesHint },
       route,
     );
   }
-  return withRouteNamed({ kind, message: `${summary}: ${message}`, hint: hint ?? formatEndpointHint() }, route);
+  return withRouteNamed({ kind, message: `${summary}: ${message}`, hint: hint ?? endpointHint }, route);
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { StepOf } from '../../advice/steps.ts';
+import type { AdviceStep, StepOf } from '../../advice/steps.ts';
 import { versionPlaceholder } from '../../advice/steps.ts';
 import { describeUpgradeBlame } from '../../apps/summary.ts';
 import type { Application } from '../../apps/types.ts';
@@ -6,7 +6,12 @@ import type { NodeRecord } from '../../cluster/nodes/node.ts';
 import type { VersionChange } from '../../cluster/nodes/version-change.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
-import { adviseRevertInGit, namesVersion, type UpgradeControllerObject } from '../../upgraders/controller.ts';
+import {
+  adviseRevertInGit,
+  listRevertSteps,
+  namesVersion,
+  type UpgradeControllerObject,
+} from '../../upgraders/controller.ts';
 import type { OutsideUpgrade } from '../../upgraders/outside-upgrade.ts';
 import {
   buildCheckIfFound,
@@ -39,7 +44,7 @@ export function checkOutsideUpgrade({ outsideUpgrade }: UpgradeSources): readonl
 export function adviseGoingBack(
   { from, to }: VersionChange,
   { upgraders = [] }: UpgradeSources,
-): { readonly next: string; readonly step: StepOf<'upgrade'> } {
+): { readonly next: string; readonly first?: readonly AdviceStep[]; readonly step: StepOf<'upgrade'> } {
   const keeper = upgraders.find((one) => namesVersion(one, to));
   if (from === null) {
     const next = 'revert it in Git, whose history has the version from before';
@@ -48,6 +53,7 @@ export function adviseGoingBack(
   return keeper
     ? {
         next: `${adviseRevertInGit(keeper, from)}. First check that the cluster can go back`,
+        first: listRevertSteps(keeper),
         step: { action: 'upgrade', to: from, isDryRun: true },
       }
     : { next: `go back to ${from}`, step: { action: 'upgrade', to: from } };
@@ -61,7 +67,7 @@ function blameUpgrade(
 ): { readonly evidence: FindingEvidenceItem; readonly remedy: Remedy } | null {
   if (!blame) return null;
   const evidence = { label: 'upgrade', text: `${getAppName(key)} ${describeUpgradeBlame(blame, sources.now)}` };
-  const { next, step } = adviseGoingBack(blame.change, sources);
+  const { next, first = [], step } = adviseGoingBack(blame.change, sources);
   if (!known.isCauseUnknown)
     return {
       evidence,
@@ -74,7 +80,7 @@ function blameUpgrade(
   const lead = blame.isProven
     ? 'The upgrade is the likely cause. To undo it'
     : 'If the application worked before the upgrade';
-  return { evidence, remedy: { next: `${lead}, ${next}.`, steps: [step] } };
+  return { evidence, remedy: { next: `${lead}, ${next}.`, steps: [...first, step] } };
 }
 
 /** Ties a finding to an extension that its node lacks, and to the upgrade since which its applications fail. */

@@ -9,7 +9,7 @@ import { getCurrentStep, isInFinalCheck, isStopped } from '../machine/transition
 import { canConfirmRow, listRowWorkers } from '../machine/worker-row.ts';
 import type { OfferedChoice, RunEventOfType, RunState, RunUserChoice } from '../types.ts';
 import { isAtRest, needsDowngrade, planGoBack } from '../undo/go-back.ts';
-import { describeGoBack, getGoBackCommand } from '../undo/go-back-text.ts';
+import { describeGoBack, getGoBackVersion } from '../undo/go-back-text.ts';
 import { planMoveBack } from '../undo/move-back.ts';
 import { describeMoveBack } from '../undo/move-back-text.ts';
 import { canAcceptDifferences } from '../verify/comparison.ts';
@@ -58,7 +58,7 @@ export interface RunChoice {
 const canMoveBack = (state: RunState): boolean => planMoveBack(state) !== null;
 const canRollBack = (state: RunState): boolean => planGoBack(state) !== null;
 const canGoBack: FromStep<boolean> = (state, turn) =>
-  isStopped(state) && (isAtRest(turn) || needsDowngrade(state)) && getGoBackCommand(state) !== null;
+  isStopped(state) && (isAtRest(turn) || needsDowngrade(state)) && getGoBackVersion(state) !== null;
 
 /** The run as it would be once its talosctl has been ended. */
 export const withoutTalosctl = (state: RunState): RunState => ({

@@ -1,4 +1,3 @@
-import { kubectlLine } from '../../base/command-line.ts';
 import { formatDuration } from '../../base/duration.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import type { NodeObservation, RunState } from '../types.ts';
@@ -20,7 +19,7 @@ export const describeLastUncordon = (run: RunState): string =>
 
 export function describeLeftCordon(run: RunState): string {
   const kubernetesName = getCurrentStep(run)?.nodeState.before?.workloads?.baseline?.kubernetesName;
-  const command = kubectlLine('uncordon', kubernetesName ?? getName(run));
+  const command = run.advise({ action: 'uncordon', name: kubernetesName ?? getName(run) });
   return `${getName(run)} stays cordoned. Once it is healthy, run: ${command}`;
 }
 

@@ -1,4 +1,3 @@
-import { kubectlLine } from '../../base/command-line.ts';
 import { formatCoarseDuration, minuteMs } from '../../base/duration.ts';
 import { describeLeaseHolder, isSameHolder, type LeaseHolder } from '../../cluster/history/lease-holder.ts';
 import { isTransitionalStage } from '../../cluster/status/transitions.ts';
@@ -57,7 +56,7 @@ function describeHeldLease(holder: LeaseHolder, { now, renewedAt = holder.since 
 
 /** For changes that do not wait. */
 export const describeLeaseRefusal = (holder: LeaseHolder, response: LeaseResponse): string =>
-  `${describeHeldLease(holder, response)}; try again later, or if that change is over, run: ${kubectlLine('-n', 'kube-system', 'delete', 'lease', 'talos-tui')}`;
+  `${describeHeldLease(holder, response)}; try again later; if that change is over, its Lease expires within minutes`;
 
 export const describeMissingLease = ({ problem }: { readonly problem: string }): string =>
   `the cluster's lease is unavailable, so make sure that nobody else takes a node down: ${problem}`;

@@ -1,3 +1,4 @@
+import { formatUnboundStep } from '../../advice/actions.ts';
 import { listAvailableChoices } from '../choices/choices.ts';
 import { listStrandedCordons, withCordonLifted, withoutStrandedCordon } from '../drain/own-cordon.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
@@ -169,6 +170,7 @@ export function initRunState(plan: RunPlan): RunTransition {
     return !stepDefinitionByKind[task.kind].needsPreparation(task, node);
   });
   return goToNextPhase({
+    advise: formatUnboundStep,
     plan,
     phase: 'preparing',
     at: 0,

@@ -1,3 +1,4 @@
+import type { Advise } from '../../advice/steps.ts';
 import { describeMemberRemoval, formatMemberRemoval, listStepsAfterReset } from '../../power/after-reset.ts';
 import { isEphemeralWiped, type ResetTask } from '../../power/types.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
@@ -18,37 +19,41 @@ function isSurelyWiped({ nodeState: { condition, before, observation } }: Curren
 }
 
 /** Says how to remove a member that the others still list after its graceful reset. It is null for any other node. */
-export function describeMemberInTheWay(turn: CurrentStep): string | null {
+export function describeMemberInTheWay(turn: CurrentStep, advise: Advise): string | null {
   const { task, node, nodeState } = turn;
   const { before, observation } = nodeState;
   if (task.kind !== 'reset' || !task.graceful || !before?.memberId || !isSurelyWiped(turn)) return null;
   const isListed = observation?.answers === false && observation.member === 'behind';
-  return isListed ? describeMemberRemoval(node.name, before.memberId) : null;
+  return isListed ? describeMemberRemoval(node.name, before.memberId, advise) : null;
 }
 
 /** A graceful reset should remove the member, but only a node that is done has proved that. */
-function listMemberSteps(task: ResetTask, turn: CurrentStep): readonly string[] {
+function listMemberSteps(task: ResetTask, turn: CurrentStep, advise: Advise): readonly string[] {
   const { before, condition, observation } = turn.nodeState;
-  const inTheWay = describeMemberInTheWay(turn);
+  const inTheWay = describeMemberInTheWay(turn, advise);
   if (inTheWay !== null) return [inTheWay];
   if (!task.graceful || !isEphemeralWiped(task) || !before?.memberId || condition === 'reset') return [];
   if (isSurelyWiped(turn) && observation?.member === 'healthy') return [];
   return [
-    `If etcd still lists the old member of ${turn.node.name}, remove it: ${formatMemberRemoval(before.memberId)}.`,
+    `If etcd still lists the old member of ${turn.node.name}, remove it: ${formatMemberRemoval(before.memberId, advise)}.`,
   ];
 }
 
-function listAfterReset({ plan }: RunState, task: ResetTask, turns: readonly CurrentStep[]): readonly string[] {
+function listAfterReset({ advise, plan }: RunState, task: ResetTask, turns: readonly CurrentStep[]): readonly string[] {
   const last = plan.nodes.find(({ confirmation }) => confirmation === 'cluster');
   const ending = turns.find(({ node }) => node === last);
   function listSteps({ node: { name, address }, nodeState }: CurrentStep): readonly string[] {
     // A plan that ends the cluster has no steps for the nodes before the last.
     if (last && !ending)
-      return listStepsAfterReset(task, { name, memberId: nodeState.before?.memberId ?? null, kubernetesName: name });
+      return listStepsAfterReset(
+        task,
+        { name, memberId: nodeState.before?.memberId ?? null, kubernetesName: name },
+        advise,
+      );
     return plan.afterwards.flatMap((step) => ((step.address ?? address) === address ? step.words : []));
   }
   return (ending ? [ending] : turns).flatMap((turn) => {
-    const steps = [...listMemberSteps(task, turn), ...listSteps(turn)];
+    const steps = [...listMemberSteps(task, turn, advise), ...listSteps(turn)];
     if (isSurelyWiped(turn)) return steps;
     return steps.map((step) => `This applies only if ${turn.node.name} was wiped, so check that first. ${step}`);
   });

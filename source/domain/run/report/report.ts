@@ -1,4 +1,3 @@
-import { talosTuiLine } from '../../base/command-line.ts';
 import { toWorkloadSubject } from '../../judge/findings.ts';
 import { findUsedPlace } from '../../talos/setting-places.ts';
 import { listStageCommands } from '../../upgrade-k8s/path.ts';
@@ -21,7 +20,7 @@ import {
   assessDowngrade,
   assessMoveBack,
   assessRollback,
-  getGoBackCommand,
+  getGoBackVersion,
   type UndoResult,
 } from '../undo/go-back-text.ts';
 import { type Breakage, listBreakages } from '../verify/breakage.ts';
@@ -303,28 +302,34 @@ export function describeNextUpgradeStep(state: RunState): string | null {
   const path = getKubeUpgrade(plan.task)?.way;
   if (path) {
     // The path may continue with a Talos upgrade, but only after all nodes have this Kubernetes version.
-    const next = isRunComplete(state) ? path.next : listStageCommands([{ kind: 'kubernetes', to: path.to }], path.to);
+    const next = isRunComplete(state)
+      ? path.next
+      : listStageCommands([{ kind: 'kubernetes', to: path.to }], path.to, state.advise);
     return `This was one step on the path to Kubernetes ${path.to}. For the next one, run: ${next.join(', then ')}`;
   }
   const { version } = plan.choices.target;
   return version === null || plan.step === null || version === plan.step.to
     ? null
-    : `This was one step on the path to ${version}. For the next one, run: ${talosTuiLine('upgrade', '--to', version)}`;
+    : `This was one step on the path to ${version}. For the next one, run: ${state.advise({ action: 'upgrade', to: version })}`;
 }
 
 /** Says how to return to the previous Talos version or Kubernetes patch, if known, in case the new one turns out bad later. */
-export function describeDowngradeOption({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): readonly string[] {
-  const talos = getGoBackCommand({ plan, nodes });
+export function describeDowngradeOption({
+  plan,
+  nodes,
+  advise,
+}: Pick<RunState, 'plan' | 'nodes' | 'advise'>): readonly string[] {
+  const talos = getGoBackVersion({ plan, nodes });
   const hasNewEtcd =
     plan.step?.etcd &&
     plan.controlPlanesStaying === 0 &&
     plan.nodes.every(({ role }, at) => role === 'worker' || nodes[at]?.state === 'done');
   const etcd = hasNewEtcd ? ['etcd has a new version too, and must be downgraded first. That plan says how.'] : [];
-  if (talos) return [`To go back to ${talos.version}, run: ${talos.line}`, ...etcd];
+  if (talos) return [`To go back to ${talos}, run: ${advise({ action: 'upgrade', to: talos })}`, ...etcd];
   const { from, to } = getKubeUpgrade(plan.task) ?? {};
   const isUsed = nodes.some(({ state }) => state === 'done');
   return from && isUsed
-    ? [`To downgrade from Kubernetes ${to}, run: ${talosTuiLine('upgrade-k8s', '--to', from)}`]
+    ? [`To downgrade from Kubernetes ${to}, run: ${advise({ action: 'upgrade Kubernetes', to: from })}`]
     : [];
 }
 

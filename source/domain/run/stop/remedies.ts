@@ -8,7 +8,7 @@ import type { ReportedProblem, ReportedProblemKind, ReportedProgress } from '../
 import { getCurrentStep, getKubeUpgrade } from '../machine/transitions.ts';
 import type { NodeCondition, OfferedChoice, RunState, StopDiagnosis } from '../types.ts';
 import { forecastMoveBack, hasFailingApp, isGoingBackUnfinished, listFaults, needsDowngrade } from '../undo/go-back.ts';
-import { getGoBackCommand } from '../undo/go-back-text.ts';
+import { getGoBackVersion } from '../undo/go-back-text.ts';
 import { isUnread, listBlamedNodes, listStoppingDifferences } from '../undo/move-back.ts';
 import { isEmptied, listEmptied, needsInstallation } from '../undo/undo-state.ts';
 import { listHealthProblems } from '../verify/health.ts';
@@ -37,7 +37,7 @@ const remediesByCondition: Partial<Readonly<Record<NodeCondition, Choices>>> = {
 };
 
 /** Something that worked fails since nodes run the new version, so going on is never the advice. */
-const isVersionSuspect = (state: RunState): boolean => listFaults(state).length > 0 && getGoBackCommand(state) !== null;
+const isVersionSuspect = (state: RunState): boolean => listFaults(state).length > 0 && getGoBackVersion(state) !== null;
 
 /** Moving pods is quicker than a rollback, so it comes first if it restores everything that fails. */
 function listUndoChoices(state: RunState): Choices {

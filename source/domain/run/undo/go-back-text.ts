@@ -1,4 +1,3 @@
-import { talosTuiLine } from '../../base/command-line.ts';
 import { formatAllCount, formatNameList } from '../../base/count-text.ts';
 import { formatCoarseDuration } from '../../base/duration.ts';
 import type { Comparison } from '../../judge/findings.ts';
@@ -52,16 +51,16 @@ const listNodesOnTarget = ({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): r
   ),
 ];
 
-/** The command that takes the upgraded nodes back after the run. Null if there are none. */
-export function getGoBackCommand(state: Pick<RunState, 'plan' | 'nodes'>): { version: string; line: string } | null {
+/** The version to which the upgraded nodes can go back after the run. Null if there are none. */
+export function getGoBackVersion(state: Pick<RunState, 'plan' | 'nodes'>): string | null {
   const { step } = state.plan;
   if (!step || step.from === step.to || isDowngrade(step) || listNodesOnTarget(state).length === 0) return null;
-  return { version: step.from, line: talosTuiLine('upgrade', '--to', step.from) };
+  return step.from;
 }
 
 /** The same as choices for the wizard. Which nodes go back, and in which order, is decided afresh. */
 export function getGoBackChoices(state: RunState): UpgradeChoices | null {
-  const version = getGoBackCommand(state)?.version;
+  const version = getGoBackVersion(state);
   const afresh = { sequence: [], leftOut: [], canary: null, overrides: [] };
   return version ? { ...state.plan.choices, ...afresh, target: { version, image: null } } : null;
 }

@@ -1,4 +1,3 @@
-import { kubectlLine } from '../../base/command-line.ts';
 import { formatNameList, joinFirst, pluralize } from '../../base/count-text.ts';
 import { hasTemporaryChanges } from '../../drain/temporary-changes.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
@@ -24,7 +23,7 @@ export const describeBlame = (state: RunState): readonly string[] =>
     .slice(0, maxNames)
     .map(
       ({ name }) =>
-        `${name} stays cordoned, and no other node goes down meanwhile. If you fix it without a rollback, run: ${kubectlLine('uncordon', name)}`,
+        `${name} stays cordoned, and no other node goes down meanwhile. If you fix it without a rollback, run: ${state.advise({ action: 'uncordon', name: name })}`,
     );
 
 export function describeMoveBack(state: RunState): string {

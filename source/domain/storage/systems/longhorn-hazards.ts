@@ -1,4 +1,3 @@
-import { kubectlLine } from '../../base/command-line.ts';
 import { formatNameList, pluralize } from '../../base/count-text.ts';
 import type { NodeHazard } from '../types.ts';
 import type { DrainPolicy, LonghornVolume } from './longhorn-objects.ts';
@@ -71,7 +70,7 @@ function findReplicaBlocker(volume: LonghornVolume, node: string, rules: DrainRu
   const other = goodReplicaNodes.find((one) => one !== node);
   if (other !== undefined) {
     const message = `${refusal}: the other good replicas of ${subject} are on cordoned nodes`;
-    return createDrainBlocker('cordoned', message, `run: ${kubectlLine('uncordon', other)}`);
+    return createDrainBlocker('cordoned', message, `uncordon ${other}`);
   }
   const allow = formatPolicyRemedy(stops ? 'allow-if-replica-is-stopped' : 'always-allow');
   return createDrainBlocker(

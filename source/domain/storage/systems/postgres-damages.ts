@@ -1,4 +1,4 @@
-import { kubectlLine } from '../../base/command-line.ts';
+import { lookWithKubectl } from '../../advice/steps.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { withDetails } from '../../base/sentence.ts';
 import type { DataDamage } from '../types.ts';
@@ -32,7 +32,8 @@ function buildDamage(
     message: text,
     short,
     details,
-    remedy: `run: ${kubectlLine('describe', 'clusters.postgresql.cnpg.io', name, '-n', namespace)}`,
+    remedy: `check the status of the Cluster ${namespace}/${name}`,
+    look: lookWithKubectl('describe', 'clusters.postgresql.cnpg.io', name, '-n', namespace),
   };
 }
 
@@ -101,7 +102,12 @@ function findReplicationDamage(database: PostgresDatabase, { stalled, problem }:
     extent: stalled.length,
   };
   const lost = stalled.find(({ hasLostWal }) => hasLostWal);
-  if (!lost) return { ...damage, remedy: `run: ${kubectlLine('logs', first.name, '-n', namespace)}` };
+  if (!lost)
+    return {
+      ...damage,
+      remedy: `check the log of ${first.name}`,
+      look: lookWithKubectl('logs', first.name, '-n', namespace),
+    };
   return {
     ...damage,
     remedy: `unless ${lost.name} catches up from a WAL archive, delete its volume claims and its pod: the primary has dropped the WAL that it needs`,

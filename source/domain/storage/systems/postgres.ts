@@ -1,4 +1,3 @@
-import { kubectlLine } from '../../base/command-line.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import type { DatabasePrimary, DataCopy, NodeHazard, StorageState } from '../types.ts';
 import { liftFenceRemedy, listDatabaseDamages, listFencedNames } from './postgres-damages.ts';
@@ -66,7 +65,7 @@ function findPrimaryBlocker(
   }
   const [other] = replicas.flatMap((one) => one.node ?? []);
   if (other !== undefined && replicas.every((one) => one.node !== node && cordoned.has(one.node ?? ''))) {
-    return ['cordoned', 'has all its replicas on cordoned nodes', `run: ${kubectlLine('uncordon', other)}`];
+    return ['cordoned', 'has all its replicas on cordoned nodes', `uncordon ${other}`];
   }
   return null;
 }

@@ -1,4 +1,4 @@
-import { talosctlLine } from '../../base/command-line.ts';
+import { lookWithTalosctl } from '../../advice/steps.ts';
 import { getLastValue, getLoadError } from '../../base/loaded.ts';
 import { formatNodePlanNames } from '../../preflight/answers.ts';
 import { makeFinding, makeWarning } from '../../preflight/finding.ts';
@@ -13,7 +13,7 @@ import { getUpgradeTargets, type PlanDraft, type UpgradeRule } from './check.ts'
 /** Upgrading, pulling an image and getting the kubeconfig all need this role (docs/dev/talos.md, "Reading"). */
 const requiredRole = 'os:admin';
 
-function findAccessProblems({ readOnly, roles }: PlanInput): readonly Finding[] {
+function findAccessProblems({ advise, readOnly, roles }: PlanInput): readonly Finding[] {
   const findings: Finding[] = [];
   if (readOnly) {
     findings.push(
@@ -29,7 +29,7 @@ function findAccessProblems({ readOnly, roles }: PlanInput): readonly Finding[] 
       makeWarning(
         'roles-unknown',
         `could not check whether the talosconfig has the role ${requiredRole}`,
-        `check its roles: ${talosctlLine('config', 'info')}`,
+        `check its roles: ${advise(lookWithTalosctl(null, 'config', 'info'))}`,
       ),
     );
   } else if (!roles.includes(requiredRole)) {

@@ -1,5 +1,5 @@
+import { lookWithTalosctl } from '../../advice/steps.ts';
 import { formatUtcDateTime } from '../../base/age.ts';
-import { talosctlLine } from '../../base/command-line.ts';
 import { pluralize } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { formatRemedyClause } from '../../doctor/finding.ts';
@@ -21,7 +21,7 @@ function checkExpiry(input: PlanInput, draft: PlanDraft): readonly Finding[] {
       makeWarning(
         'expiry-unknown',
         'could not check when the client certificate expires',
-        `run: ${talosctlLine('config', 'info')}`,
+        `run: ${input.advise(lookWithTalosctl(null, 'config', 'info'))}`,
       ),
     ];
   }

@@ -1,4 +1,4 @@
-import { kubectlLine } from '../../base/command-line.ts';
+import { type Advise, lookWithKubectl } from '../../advice/steps.ts';
 import { pluralize } from '../../base/count-text.ts';
 import { getLastValue, getLoadError } from '../../base/loaded.ts';
 import {
@@ -37,7 +37,7 @@ function buildCordonedTargetWarning(node: NodePlan, input: PlanInput): Finding {
     getDrainMode(node) === 'nobody'
       ? `${name} is cordoned, and stays cordoned`
       : `${name} is cordoned; it is drained and stays cordoned, so pods that can run only there stay down`;
-  const command = kubectlLine('uncordon', getKubernetesNodeName(input, node));
+  const command = input.advise({ action: 'uncordon', name: getKubernetesNodeName(input, node) });
   return makeWarning('cordon-stays', reason, `to let pods return: ${command}`, { address });
 }
 
@@ -46,7 +46,7 @@ function buildLeftoverCordonWarning(node: NodePlan, input: PlanInput): Finding {
   const { address, name, part } = node;
   const after = part === 'upgrade' ? '; it will be drained again, and uncordoned after its upgrade' : '';
   const reason = `${name} is still cordoned from an interrupted run${after}`;
-  const command = kubectlLine('uncordon', getKubernetesNodeName(input, node));
+  const command = input.advise({ action: 'uncordon', name: getKubernetesNodeName(input, node) });
   return makeWarning('cordon-left', reason, `to uncordon it now: ${command}`, { address });
 }
 
@@ -76,7 +76,7 @@ export const cordonsCheck: UpgradeRule = (input, { nodes }) => {
 const singleNodeDrainText = 'only one node; it still drains itself, for up to 5 minutes';
 
 /** talosctl cannot drain if this computer cannot reach the Kubernetes API. A node that drains itself is unaffected. */
-function warnKubernetesUnreachable(targets: readonly NodePlan[], cause: string): readonly Finding[] {
+function warnKubernetesUnreachable(targets: readonly NodePlan[], cause: string, advise: Advise): readonly Finding[] {
   const isUndrained = (node: NodePlan) => getDrainMode(node) !== 'node';
   const prefix = `the Kubernetes API cannot be reached from here (${cause})`;
   return [
@@ -84,7 +84,7 @@ function warnKubernetesUnreachable(targets: readonly NodePlan[], cause: string):
       ...makeWarning(
         'undrained',
         `${prefix}, so ${names} will not be drained: pods stop with the node, and disruption budgets are ignored`,
-        `run this from a machine that reaches the API server, or drain by hand: ${kubectlLine('drain', 'NODE', '--ignore-daemonsets', '--delete-emptydir-data')}`,
+        `run this from a machine that reaches the API server, or drain each node from there first`,
       ),
       brief: `${names} will not be drained without the Kubernetes API: pods stop with the node, and disruption budgets are ignored`,
     })),
@@ -94,7 +94,7 @@ function warnKubernetesUnreachable(targets: readonly NodePlan[], cause: string):
         makeWarning(
           'drain-unknown',
           `${prefix}: the nodes (${names}) drain themselves; unknown whether anything blocks that`,
-          `check the disruption budgets: ${kubectlLine('get', 'pdb', '-A')}`,
+          `check the disruption budgets: ${advise(lookWithKubectl('get', 'pdb', '-A'))}`,
         ),
     ),
   ];
@@ -152,13 +152,18 @@ function checkNodeDrain(node: NodePlan, input: PlanInput, report: KubernetesRepo
   const isRegistered = !isUnregistered(input, node);
   if (isRegistered && !report.nodes.some(({ name }) => name === kubernetes)) {
     const reason = `could not check the pods of ${node.name}: Kubernetes does not list this node`;
-    return warnAbout(node.address, 'unlisted', reason, `check its name: ${kubectlLine('get', 'nodes')}`);
+    return warnAbout(
+      node.address,
+      'unlisted',
+      reason,
+      `check its name: ${input.advise(lookWithKubectl('get', 'nodes'))}`,
+    );
   }
   if (getDrainMode(node) !== 'nobody') {
     const { name, address } = node;
     return [
       ...checkBlockedEvictions(node, kubernetes, report, input),
-      ...checkVirtualMachines(report, { address, kubernetes }, isFullyDrained(node)),
+      ...checkVirtualMachines(report, { address, kubernetes }, isFullyDrained(node), input.advise),
       ...checkUnmovablePods(report, { name, address, kubernetes }),
     ];
   }
@@ -169,7 +174,7 @@ function checkNodeDrain(node: NodePlan, input: PlanInput, report: KubernetesRepo
     node.address,
     'undrained-pods',
     `${node.name} is upgraded with --drain=false, so its ${pluralize(pods, 'pod')} will stop with the node`,
-    `drain it by hand first: ${kubectlLine('drain', kubernetes, '--ignore-daemonsets', '--delete-emptydir-data')}`,
+    `drain it first: ${input.advise({ action: 'drain', node })}`,
   );
 }
 
@@ -202,7 +207,7 @@ export function drainCheck(input: PlanInput, draft: PlanDraft): CheckResult {
   const cause =
     getLoadError(kubernetes)?.message ??
     (kubernetes.status === 'loading' ? (input.accessFailure?.message ?? null) : null);
-  if (cause !== null) return { passed: '', findings: warnKubernetesUnreachable(targets, cause) };
+  if (cause !== null) return { passed: '', findings: warnKubernetesUnreachable(targets, cause, input.advise) };
   if (targets.every((node) => node.isRollback && getDrainMode(node) === 'nobody'))
     return { passed: 'none: pods restart with their node, and so never move to the newer version', findings: [] };
   if (!report) return { passed: '', findings: [], reading: 'pods and disruption budgets' };
@@ -220,7 +225,7 @@ export function drainCheck(input: PlanInput, draft: PlanDraft): CheckResult {
         targets.filter((node) => getDrainMode(node) === 'talosctl'),
       ),
       ...checkSlowPods(report, drained, input.choices.drainTimeout),
-      ...warnUnreadVirtualMachines(report),
+      ...warnUnreadVirtualMachines(report, input.advise),
     ],
   };
 }

@@ -1,4 +1,4 @@
-import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
+import { lookWithTalosTui } from '../../advice/steps.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { getLastValue } from '../../base/loaded.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
@@ -77,8 +77,9 @@ function checkEtcdOfNode(node: NodePlan, input: PlanInput, { step }: PlanDraft):
   const next = pinned ?? bundled;
   const stored = findStorageMinor(input);
   if (!next || (stored !== null && compareMinors(stored, next) <= 0)) return [];
-  const downgrade = (verb: string): string => talosctlLine('-n', address, 'etcd', 'downgrade', verb, next);
-  const steps = `take an etcd snapshot; run ${downgrade('validate')}, then ${downgrade('enable')}; plan again once ${talosTuiLine('etcd')} shows storage ${next}`;
+  const downgrade = (verb: 'validate' | 'enable'): string =>
+    input.advise({ action: 'downgrade etcd', node, verb, to: next });
+  const steps = `take an etcd snapshot; run ${downgrade('validate')}, then ${downgrade('enable')}; plan again once ${input.advise(lookWithTalosTui('etcd'))} shows storage ${next}`;
   return block(
     findPinBlocker(input, node) ?? `etcd ${next} of Talos ${to} cannot read the storage of etcd ${step?.etcd?.from}`,
     `${pinned ? 'change the pin, or ' : ''}${steps}. Workers can go back without that`,

@@ -15,6 +15,7 @@ export const healthCheck: UpgradeRule = (input, draft) => {
   const cordoned = new Set(filterNodesWithFinding(draft.nodes, 'cordon', input).map(({ address }) => address));
   const steps = report
     ? evaluateHealthSteps(
+        input.advise,
         report,
         input.nodes,
         input.nodes.filter(({ address }) => cordoned.has(address)),

@@ -1,4 +1,4 @@
-import { kubectlLine, talosctlLine, talosTuiLine } from '../../base/command-line.ts';
+import { type Advise, lookWithKubectl } from '../../advice/steps.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { getLastValue } from '../../base/loaded.ts';
 import { getKubernetesVersion } from '../../cluster/nodes/node-facts.ts';
@@ -31,7 +31,7 @@ const kubernetesSubjectText = 'the Kubernetes state';
 function createNotReadyFinding(input: PlanInput, node: NodePlan): Finding {
   const { name, address } = node;
   const reason = `${name} is not Ready in Kubernetes`;
-  const remedy = `find out why: ${kubectlLine('describe', 'node', getKubernetesNodeName(input, node))}`;
+  const remedy = `find out why: ${input.advise(lookWithKubectl('describe', 'node', getKubernetesNodeName(input, node)))}`;
   if (findStuckBootReason(input, address) !== null) return makeWarning('not-ready', reason, remedy, { address });
   return makeOverridableBlocker('not-ready', reason, remedy, node);
 }
@@ -71,7 +71,7 @@ function warnUnknownNodeObjects(nodes: readonly NodePlan[], input: PlanInput): r
     makeWarning(
       unknownNodes.map(({ name, ready }) => ({ id: `unknown-node/${name}`, extent: ready ? 1 : 2 })),
       reason,
-      `add all nodes of the cluster: ${talosctlLine('config', 'node', 'ADDRESS…')}`,
+      `add all nodes of the cluster: ${input.advise({ action: 'set nodes' })}`,
     ),
   ];
 }
@@ -97,9 +97,9 @@ export const kubernetesCheck: UpgradeRule = (input, { nodes }) => {
   };
 };
 
-function buildKubernetesFirstBlocker({ from, to, why }: KubernetesUpgradeStep): Finding {
+function buildKubernetesFirstBlocker({ from, to, why }: KubernetesUpgradeStep, advise: Advise): Finding {
   const reason = `upgrade Kubernetes ${from} to ${to} first: ${why}`;
-  return makeFinding('blocked', reason, `run ${talosTuiLine('upgrade-k8s', '--to', to)}, then plan again`);
+  return makeFinding('blocked', reason, `run ${advise({ action: 'upgrade Kubernetes', to: to })}, then plan again`);
 }
 
 function isInMinorRange(version: string, { oldest, newest }: MinorRange): boolean {
@@ -139,7 +139,7 @@ function warnUnknownVersions(input: PlanInput, { nodes }: PlanDraft): readonly F
 
 function checkKubernetesSupport(input: PlanInput, draft: PlanDraft): readonly Finding[] {
   const [first] = draft.path.steps;
-  if (first?.kind === 'kubernetes') return [buildKubernetesFirstBlocker(first)];
+  if (first?.kind === 'kubernetes') return [buildKubernetesFirstBlocker(first, input.advise)];
   if (!draft.step) return [];
   const range = findRelease(input.releases, draft.step.to)?.kubernetesRange ?? null;
   if (range) return [...checkVersionsInRange(input, draft.step, range), ...warnUnknownVersions(input, draft)];

@@ -1,4 +1,3 @@
-import { talosctlLine } from '../../base/command-line.ts';
 import { pluralize } from '../../base/count-text.ts';
 import { findLeaderAddress } from '../../cluster/nodes/node-facts.ts';
 import { checkQuorum } from '../../preflight/check-etcd.ts';
@@ -39,7 +38,7 @@ function checkLeaderIsLast(input: PlanInput, draft: PlanDraft): readonly Finding
   if (!leader || leader === controlPlanes.at(-1)) return [];
   // A downgrade begins where pods fail, which is worth an election.
   if (isDowngrade(draft.step) && listBrokenNodes(input).includes(leader.address)) return [];
-  const remedy = `move it after the other control planes, or give up its leadership: ${talosctlLine('-n', leader.address, 'etcd', 'forfeit-leadership')}`;
+  const remedy = `move it after the other control planes, or give up its leadership: ${input.advise({ action: 'forfeit leadership', node: leader })}`;
   return warnAbout(
     leader.address,
     'leader-not-last',

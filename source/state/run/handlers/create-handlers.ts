@@ -10,6 +10,7 @@ import { assessPeers } from '../../../domain/run/verify/settling.ts';
 import { sharingWarningText } from '../../../domain/support/bundle-texts.ts';
 import { manifestsReminderLines } from '../../../domain/upgrade-k8s/manifests.ts';
 import { runGateCommand } from '../../../run-step/run-gate.ts';
+import { selectAdvise } from '../../advice.ts';
 import { splitIntoChunks } from '../../batches.ts';
 import { stretchInterval } from '../../fully-read.ts';
 import { createKubernetesReader } from '../../preflight/call-kubernetes.ts';
@@ -87,7 +88,11 @@ async function describeManifestsLeft(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const { older } = await readDeployedImages(cluster, { client, readFromNodes: feed.readFromNodes, signal, now });
-  return manifestsReminderLines(older, selectNodes(cluster.getState().nodes).map(getKubernetesVersion));
+  return manifestsReminderLines(
+    older,
+    selectNodes(cluster.getState().nodes).map(getKubernetesVersion),
+    selectAdvise(cluster.getState()),
+  );
 }
 
 function drainWithHelpers(

@@ -1,4 +1,3 @@
-import { talosctlLine } from '../../../domain/base/command-line.ts';
 import { getLastValue, loadingState } from '../../../domain/base/loaded.ts';
 import { getKubernetesVersion } from '../../../domain/cluster/nodes/node-facts.ts';
 import { isServiceDown } from '../../../domain/cluster/status/health.ts';
@@ -7,6 +6,7 @@ import { compareVersions } from '../../../domain/talos/versions.ts';
 import { getConfiguredImage, type KubernetesUpgrade, withoutTagVariant } from '../../../domain/upgrade-k8s/images.ts';
 import { type ControlPlaneStatus, findKubernetesStepBlockers } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { parseConfigDocuments } from '../../../talosctl/parse/configuration-documents.ts';
+import { selectAdvise } from '../../advice.ts';
 import type { HandlerOptions, StatusReporter } from '../effect-handlers.ts';
 import { pullBeforeFirstWorker, pullKubernetesImage } from './kubernetes-images.ts';
 
@@ -22,7 +22,7 @@ function findKubeletBlockers(
   if (part === 'kubelet' && running && compareVersions(withoutTagVariant(running), to) > 0) return [];
   const services = getLastValue(record?.facts.services ?? loadingState);
   const isUnhealthy = services?.some((service) => service.id === 'kubelet' && isServiceDown(service)) === true;
-  const remedy = `restart it first (${talosctlLine('-n', address, 'service', 'kubelet', 'restart')}), or reboot the node`;
+  const remedy = `end this run, and restart it first: ${selectAdvise(cluster.getState())({ action: 'restart', node: { address, name }, service: 'kubelet' })}`;
   return isUnhealthy ? [`the kubelet of ${name} is not healthy: ${remedy}`] : [];
 }
 

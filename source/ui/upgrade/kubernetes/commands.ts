@@ -1,7 +1,8 @@
+import { openPlan } from '../../../domain/advice/steps.ts';
 import { imageTrialSeconds } from '../../../domain/apply/change.ts';
-import { talosTuiLine } from '../../../domain/base/command-line.ts';
 import { type KubernetesUpgrade, resolveKubernetesTarget } from '../../../domain/upgrade-k8s/images.ts';
 import { planNextKubernetesUpgrade } from '../../../domain/upgrade-k8s/offers.ts';
+import { selectAdvise } from '../../../state/advice.ts';
 import { selectNodes } from '../../../state/selectors.ts';
 import type { Screen } from '../../core/screen.ts';
 import { closePageField, openPageField, showFieldError, updatePageView } from '../../pages/commands.ts';
@@ -17,7 +18,7 @@ export function findKubernetesBlocker(screen: Screen): string | null {
   const nodes = selectNodes(screen.cluster().nodes);
   const isLimited = nodes.every(({ sources }) => sources.includes('configuration'));
   return isLimited
-    ? `the view is limited to some nodes; run: ${talosTuiLine('upgrade-k8s')}`
+    ? `the view is limited to some nodes; run: ${selectAdvise(screen.cluster())(openPlan('upgrade-k8s'))}`
     : findPowerPageBlocker(screen, 'apply');
 }
 
@@ -38,7 +39,7 @@ export function openKubernetesPlan(screen: Screen, upgrade: KubernetesUpgrade): 
 }
 
 export const getNextUpgradeTowards = (screen: Screen, goal: string): KubernetesUpgrade =>
-  planNextKubernetesUpgrade(goal, getNodeVersions(screen), screen.upgrade.releases);
+  planNextKubernetesUpgrade(selectAdvise(screen.cluster()), goal, getNodeVersions(screen), screen.upgrade.releases);
 
 /** Plans the first step of the path to this version, which may be a Talos upgrade. */
 function planPathTo(screen: Screen, goal: string): void {

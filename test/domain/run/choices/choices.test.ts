@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import { describeRunLeftovers } from '../../../../source/domain/run/recheck/leftovers.ts';
 import type { NodeCondition, RunPlan, RunUserChoice } from '../../../../source/domain/run/types.ts';
-import { getGoBackCommand } from '../../../../source/domain/run/undo/go-back-text.ts';
+import { getGoBackVersion } from '../../../../source/domain/run/undo/go-back-text.ts';
 import { saying } from '../../../helpers/reasons.ts';
 import {
   type Drive,
@@ -192,7 +192,7 @@ describe('listAvailableChoices after a failure', () => {
     const run = working(steps, runPlan(plan));
     expect(run.state().phase).toBe('failed');
     expect(run.state().nodes[0]?.condition).toBe(condition);
-    const canGoBack = condition === 'not well' && getGoBackCommand(run.state()) !== null;
+    const canGoBack = condition === 'not well' && getGoBackVersion(run.state()) !== null;
     expect(listAvailableChoices(run.state())).toEqual([...choices, ...(canGoBack ? ['go back'] : [])]);
   });
 

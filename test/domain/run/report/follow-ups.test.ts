@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../../source/domain/advice/actions.ts';
 import { formatMemberRemoval } from '../../../../source/domain/power/after-reset.ts';
 import type { PowerTask } from '../../../../source/domain/power/types.ts';
 import { describeOtherCordons } from '../../../../source/domain/run/recheck/leftovers.ts';
@@ -52,7 +53,7 @@ it('does not blame others for the cordon that Talos has set in an unfinished res
 });
 
 const inDoubt = 'This applies only if m1mac was wiped, so check that first. ';
-const ifListed = `If etcd still lists the old member of m1mac, remove it: ${formatMemberRemoval('0000000000000001')}.`;
+const ifListed = `If etcd still lists the old member of m1mac, remove it: ${formatMemberRemoval('0000000000000001', formatUnboundStep)}.`;
 const back = { ...rolledBack, member: 'behind' } as const;
 
 function listSteps(task: PowerTask, own: Partial<RunNodeState>, patch: Partial<RunPlan> = {}) {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../../source/domain/advice/actions.ts';
 import type { Difference } from '../../../../source/domain/judge/findings.ts';
 import { listAvailableChoices, toChosenEvent } from '../../../../source/domain/run/choices/choices.ts';
 import type { CurrentStep } from '../../../../source/domain/run/kinds/kind.ts';
@@ -532,6 +533,7 @@ it('says that going back needs a downgrade of etcd once every control plane has 
   const done = nodes.map((one) => ({ ...one, state: 'done' as const }));
   const describeWith = (etcd: { from: string; to: string } | null, controlPlanesStaying = 0) =>
     describeDowngradeOption({
+      advise: formatUnboundStep,
       plan: { ...plan, controlPlanesStaying, step: plan.step && { ...plan.step, etcd } },
       nodes: done,
     }).join('\n');

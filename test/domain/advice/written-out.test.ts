@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { setCommandFormatters } from '../../../source/domain/base/command-line.ts';
 
 const root = path.join(import.meta.dirname, '../../../source');
 const sources = readdirSync(root, { recursive: true, encoding: 'utf8' })
@@ -11,7 +10,7 @@ const sources = readdirSync(root, { recursive: true, encoding: 'utf8' })
     code: readFileSync(path.join(root, file), 'utf8').replace(/^\s*(?:\/?\*|\/\/).*$/gm, ''),
   }));
 
-/** How a command looks that is written out instead of made by the functions of command-line.ts. */
+/** How a command looks that is written out instead of made from a step. */
 const writtenOut = [
   /\bkubectl (?:-n|\$\{|(?:cordon|uncordon|drain|delete|label|taint|patch|apply|rollout|get|describe) )/,
   /\btalosctl(?: [a-z-]+)* -n /,
@@ -24,13 +23,16 @@ const exempt: Readonly<Record<string, string>> = {
   'commands/aliases.ts': 'a usage error comes before any cluster is open',
   'commands/actions/command.ts': 'help and usage errors',
   'commands/recovery/command.ts': 'help and usage errors',
+  'config/patch-answers.ts': '`trust` is about ./config.json',
+  'folder/complete-configs.ts': '`trust` is about a folder',
+  'folder/prepared-folder.ts': '`trust` is about a folder',
   'config/resolve-config-file.ts': '`trust` is about ./config.json',
   'ui/actions/actions-page.ts': 'the list is short; `commandsAtCursor` completes what is copied',
 };
 
-/** Phrases that only name a command, a finding's reading (`formatReadCommand` completes it), or a machine without a cluster. */
+/** Phrases that only name a command, a finding's reading (`toReadStep` completes it). */
 const mentions =
-  /(?:not|[Nn]ever) run talosctl|'kubectl get (?:nodes|events -A|pods(?:,nodes)? -A)'|const command = objects && `kubectl get |so kubectl |talos-tui docs |talosctl apply-config --insecure/;
+  /(?:not|[Nn]ever) run talosctl|'kubectl get (?:nodes|events -A|pods(?:,nodes)? -A)'|const command = objects && `kubectl get |so kubectl |talos-tui docs /;
 
 it('no message hard-codes a command without its cluster options', () => {
   const found = sources
@@ -43,14 +45,3 @@ it('no message hard-codes a command without its cluster options', () => {
     );
   expect(found).toEqual([]);
 });
-
-it('no module formats a command at import time, before a cluster is open', async () => {
-  await import('../../helpers/ink-for-commonjs.ts');
-  const made: string[] = [];
-  const note = (words: readonly string[]): string => String(made.push(words.join(' ')));
-  setCommandFormatters({ talosctl: note, talosTui: note, kubectl: note });
-  const users = sources.filter(({ code }) => code.includes('/command-line.ts'));
-  await Promise.all(users.map(({ file }) => import(path.join(root, file))));
-  expect(users.length).toBeGreaterThan(0);
-  expect(made).toEqual([]);
-}, 120_000);
