@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util';
 import type { SearchOrder, SearchResult } from '../test/explore/order.ts';
 import { summarizeCounts } from '../test/explore/verdicts.ts';
 import build from '../test/helpers/build-once.ts';
-import { setup as bundle } from '../test/helpers/simulation/bundles.ts';
+import { writeBundles } from '../test/helpers/simulation/bundles.ts';
 
 const { values } = parseArgs({
   options: {
@@ -18,6 +18,8 @@ const { values } = parseArgs({
     count: { type: 'string' },
     seeds: { type: 'string' },
     story: { type: 'string' },
+    task: { type: 'string' },
+    dist: { type: 'string' },
     workers: { type: 'string', default: String(availableParallelism()) },
     first: { type: 'boolean', default: false },
     'no-shrink': { type: 'boolean', default: false },
@@ -25,10 +27,13 @@ const { values } = parseArgs({
   },
 });
 
+if (values.task !== undefined && values.task !== 'advice') throw new Error('--task only takes advice');
+
 const folder = path.resolve(values.out);
 const results = path.join(folder, 'results.jsonl');
 const order: SearchOrder = {
   seeds: values.seeds?.split(',').map(Number) ?? { from: Number(values.from), count: Number(values.count ?? 1e6) },
+  isAdvice: values.task === 'advice',
   story: values.story && path.resolve(values.story),
   minutes: Number(values.minutes ?? (values.count || values.seeds ? 1e6 : 5)),
   shrinks: !values['no-shrink'],
@@ -36,8 +41,8 @@ const order: SearchOrder = {
   folder,
 };
 
-build();
-await bundle();
+if (values.dist === undefined) build();
+await writeBundles(path.resolve(values.dist ?? 'dist'));
 rmSync(path.join(folder, 'begun'), { recursive: true, force: true });
 mkdirSync(path.join(folder, 'begun'), { recursive: true });
 writeFileSync(results, '');
@@ -72,6 +77,9 @@ if (hasFailed) for (const rule of idle) console.log(`  never applied: ${rule}`);
 
 for (const [task, own] of Map.groupBy(all, ({ task }) => task))
   console.log(`${task}: ${own.filter(({ violations }) => violations.length === 0).length} of ${own.length}`);
+
+const broken = all.flatMap(({ violations }) => violations);
+for (const [rule, own] of Map.groupBy(broken, ({ rule }) => rule)) console.log(`${own.length} broke: ${rule}`);
 
 const failed = all.filter(({ violations }) => violations.length > 0).length;
 const getMean = (name: 'cpuS' | 'simulatedS'): number => all.reduce((sum, one) => sum + one[name], 0) / all.length;

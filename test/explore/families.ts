@@ -1,3 +1,4 @@
+import { advice } from './advice/family.ts';
 import { changes } from './changes/family.ts';
 import type { StoryFamily } from './family.ts';
 import { generateStory } from './generate.ts';
@@ -52,4 +53,4 @@ export function generateAnyStory(seed: number): object {
 }
 
 export const findFamily = (story: object): StoryFamily =>
-  [changes, recoveries, rivals, others].find((family) => family.owns(story)) ?? runs;
+  [advice, changes, recoveries, rivals, others].find((family) => family.owns(story)) ?? runs;

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { it } from 'vitest';
 import { closeRunPractices } from '../helpers/run-practice.ts';
 import { startSimulation } from '../helpers/simulation/computer.ts';
+import { advice } from './advice/family.ts';
 import { findFamily, generateAnyStory } from './families.ts';
 import type { SearchOrder, SearchResult } from './order.ts';
 
@@ -77,8 +78,9 @@ function* listSeeds({ seeds }: SearchOrder): Iterable<number> {
 it('searches', { timeout: 0 }, async () => {
   if (order.story) return void (await search('story', JSON.parse(readFileSync(order.story, 'utf8'))));
   const endAt = realNow() + order.minutes * 60_000;
+  const generate = order.isAdvice ? advice.generate : generateAnyStory;
   for (const seed of listSeeds(order)) {
     if (realNow() > endAt) return;
-    if (claim(seed) && !(await search(String(seed), generateAnyStory(seed))) && order.stopsAtFirst) return;
+    if (claim(seed) && !(await search(String(seed), generate(seed))) && order.stopsAtFirst) return;
   }
 });

@@ -36,11 +36,13 @@ const publishRunPages = (code: string): string =>
     'function $1(...args) { const page = $1Unwatched(...args); runPageChannel.publish(page); return page; } function $1Unwatched(',
   );
 
-/** Turns each script of the build into a `Bundle`, so that scenarios run the code that users get. */
-export async function setup(): Promise<void> {
+export const setup = (): Promise<void> => writeBundles(dist);
+
+/** Turns each script of the build in this folder into a `Bundle`, so that scenarios run the code that users get. */
+export async function writeBundles(folder: string): Promise<void> {
   const { build } = await import('esbuild');
   const { outputFiles } = await build({
-    entryPoints: scripts.map((script) => path.join(dist, `${script}.js`)),
+    entryPoints: scripts.map((script) => path.join(folder, `${script}.js`)),
     outdir: dist,
     write: false,
     bundle: true,

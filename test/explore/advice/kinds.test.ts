@@ -1,0 +1,8 @@
+import { expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
+import { stepsByAction } from '../../helpers/advice-steps.ts';
+import { changingKinds, findKind } from './kinds.ts';
+
+it.each(Object.values(stepsByAction))('knows whether the command for $action changes something', (step) => {
+  expect(findKind(formatUnboundStep(step))).toBe(changingKinds.includes(step.action) ? step.action : null);
+});

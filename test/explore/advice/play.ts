@@ -1,0 +1,233 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ActionName } from '../../../source/domain/advice/steps.ts';
+import type { RecordedAction } from '../../../source/simulator/cluster/actions.ts';
+import { isClusterWideFault } from '../../../source/simulator/cluster/fault-catalogue.ts';
+import type { Scenario } from '../../../source/simulator/cluster/scenario.ts';
+import type { World } from '../../../source/simulator/cluster/world-state.ts';
+import { buildSnapshotFile, getMemberEtcdData } from '../../../source/simulator/etcd/etcd-data.ts';
+import { pass } from '../../helpers/computer.ts';
+import { buildMachines } from '../cluster.ts';
+import { listNodeNames } from '../story-cluster.ts';
+import { AdviceCluster } from './cluster.ts';
+import { Desk, type Outcome } from './desk.ts';
+import { findKind } from './kinds.ts';
+import { type AdviceStory, describeInterlude, describeTrouble, type Interlude, type StoryTrouble } from './story.ts';
+import { getTrouble, type Place } from './troubles.ts';
+
+export interface Paste extends Outcome {
+  readonly at: number;
+  readonly line: string;
+  readonly kind: ActionName;
+  /** The cluster right before the paste, and once the command's effects are over. */
+  readonly before: World;
+  readonly after: World;
+  readonly changes: readonly RecordedAction[];
+  /** What it has changed in a cluster that the advice was not for. */
+  readonly strayChanges: readonly string[];
+}
+
+/** One visit to the doctor, and what the user did with its advice. */
+export interface Round {
+  /** The printed commands that change something. */
+  readonly lines: readonly string[];
+  readonly pastes: readonly Paste[];
+}
+
+export interface AdviceRecord {
+  readonly story: AdviceStory;
+  readonly rounds: readonly Round[];
+  /** The troubles that the simulator still has at the end. */
+  readonly left: readonly string[];
+  readonly notes: readonly { readonly at: number; readonly text: string }[];
+}
+
+/** The doctor waits for up to ten minutes before it calls something stuck. Time costs nothing while no program runs. */
+const troubleAgeMs = 12 * 60_000;
+const settleMs = 60_000;
+const noticeMs = 5000;
+/** Two troubles may need a round each, after one with outdated advice. */
+const maxRounds = 4;
+const backupName = 'backup.db';
+const commandPattern = /(?<=: )(?:\S*\/)?(?:talos-tui|talosctl|kubectl) [^;\n]+/g;
+
+export function listTroubles({ troubles, interludes }: AdviceStory): readonly StoryTrouble[] {
+  return [...troubles, ...interludes.flatMap((interlude) => (interlude.does === 'breaks' ? interlude.trouble : []))];
+}
+
+function buildScenario(story: AdviceStory): Partial<Scenario> {
+  const all = listTroubles(story);
+  let { nodes = [], endpoints = [] } = buildMachines(story, 'v1.13.3');
+  for (const { name, node } of all) nodes = nodes.map((machine) => getTrouble(name).shape?.(machine, node) ?? machine);
+  if (all.some(({ name }) => name === 'a worker is an endpoint')) endpoints = nodes.map(({ address }) => address);
+  const wanted = all.flatMap(({ name, node }) => getTrouble(name).application?.(listNodeNames(story), node) ?? []);
+  const applications = [...new Map(wanted.map((application) => [application.id, application])).values()];
+  return { nodes, endpoints, talosctlVersion: '1.13.9', pace: 0.1, ...(applications.length > 0 && { applications }) };
+}
+
+/** Returns the `run` lines of `doctor --json`, in their order. */
+function listPrintedLines(json: string): readonly string[] {
+  const lines: string[] = [];
+  if (!json.startsWith('{')) return lines;
+  JSON.parse(json, (key, value) => {
+    if (key === 'run' && typeof value === 'string') lines.push(...value.split('\n'));
+    return value;
+  });
+  return [...new Set(lines)];
+}
+
+/** One story in progress, in a simulation that the caller has started. */
+class AdvicePlay {
+  readonly rounds: Round[] = [];
+  readonly notes: { at: number; text: string }[] = [];
+  readonly #story: AdviceStory;
+  readonly #own: AdviceCluster;
+  readonly #clusters: readonly AdviceCluster[];
+  readonly #desk: Desk;
+  readonly #started: StoryTrouble[] = [];
+
+  constructor(story: AdviceStory, own: AdviceCluster, twin: AdviceCluster | null) {
+    this.#story = story;
+    this.#own = own;
+    this.#clusters = twin ? [own, twin] : [own];
+    this.#desk = new Desk(own, twin, story.terminal);
+  }
+
+  listLeft(): readonly string[] {
+    return this.#started
+      .filter(({ name, node }) => getTrouble(name).isPresent(this.#getPlace(this.#own, node)))
+      .map(describeTrouble);
+  }
+
+  async run(): Promise<void> {
+    const { troubles, missing, interludes, terminal } = this.#story;
+    const own = this.#own;
+    const data = getMemberEtcdData(own.getWorld(), own.getNode('ryzen'));
+    writeFileSync(join(this.#desk.sandbox.workingDirectory, backupName), buildSnapshotFile(data));
+    await pass(settleMs);
+    for (const trouble of troubles) this.#start(trouble);
+    await pass(troubleAgeMs);
+    own.missingReading = missing?.reading ?? null;
+    let lines = await this.#askDoctor();
+    if (!missing?.lasts) own.missingReading = null;
+    if (lines.length > 0) for (const interlude of interludes) await this.#happen(interlude);
+    for (;;) {
+      const isRepeated = this.rounds.length > 1 && lines.join() === this.rounds.at(-1)?.lines.join();
+      const givesUp = isRepeated || this.rounds.length === maxRounds;
+      this.rounds.push({ lines, pastes: givesUp ? [] : await this.#pasteAll(lines) });
+      if (givesUp || lines.length === 0 || terminal === 'after a practice' || this.listLeft().length === 0) return;
+      if (this.rounds.at(-1)?.pastes.every(({ end, line }) => end === 'leaves' || line.includes('--dry-run'))) return;
+      await pass(troubleAgeMs);
+      lines = await this.#askDoctor();
+    }
+  }
+
+  #note(text: string): void {
+    this.notes.push({ at: Date.now(), text });
+  }
+
+  #getPlace(cluster: AdviceCluster, name: string): Place {
+    const state = cluster.getNode(name);
+    const node = state.node.address;
+    const others = this.#listControlPlanes().filter((address) => address !== node);
+    return { cluster, state, node, others, endpoints: this.#desk.readEndpoints(cluster) };
+  }
+
+  #listControlPlanes(): readonly string[] {
+    return this.#own.getWorld().scenario.nodes.flatMap(({ role, address }) => (role === 'worker' ? [] : address));
+  }
+
+  #start(trouble: StoryTrouble): void {
+    this.#started.push(trouble);
+    for (const cluster of this.#clusters) getTrouble(trouble.name).start(this.#getPlace(cluster, trouble.node));
+  }
+
+  async #happen(interlude: Interlude): Promise<void> {
+    const [first] = this.#story.troubles;
+    this.#note(`STORY ${describeInterlude(interlude)}`);
+    if (interlude.does === 'breaks') this.#start(interlude.trouble);
+    if (interlude.does === 'heals' && first) getTrouble(first.name).end?.(this.#getPlace(this.#own, first.node));
+    await pass(interlude.does === 'pauses' ? interlude.seconds * 1000 : noticeMs);
+  }
+
+  async #askDoctor(): Promise<readonly string[]> {
+    const args = ['doctor', '--json'];
+    if (this.#story.terminal === 'after a practice') {
+      args.push('--demo');
+      for (const { name, node } of this.#story.troubles) args.push('--fault', this.#nameFault(name, node));
+    }
+    this.#note(`$ talos-tui ${args.join(' ')}`);
+    const output = await this.#desk.ask(args);
+    if (!output.startsWith('{')) this.#note(`| ${output}`);
+    for (const [line] of output.matchAll(/^ {6,10}"(text|next|run)": ".*/gm))
+      if (!/Talos v|Kubernetes v/.test(line)) this.#note(`| ${line.trim()}`);
+    return listPrintedLines(output).filter((line) => findKind(line) !== null);
+  }
+
+  #nameFault(name: StoryTrouble['name'], node: string): string {
+    const { fault } = getTrouble(name);
+    if (!fault) throw new Error(`a practice cluster cannot have the trouble "${name}"`);
+    return isClusterWideFault(fault) ? fault : `${fault}:${node}`;
+  }
+
+  /** The user pastes all lines at once, so a line runs even if the one before it has failed. */
+  async #pasteAll(lines: readonly string[]): Promise<readonly Paste[]> {
+    const pastes: Paste[] = [];
+    const pending = [...lines];
+    for (const line of pending) {
+      const paste = await this.#paste(line);
+      pastes.push(paste);
+      if (paste.end !== 'fails') continue;
+      // A plan shows its own command too, but only as what it would run.
+      const advised = paste.output.replaceAll(/^(command|same as): .*/gm, '').match(commandPattern) ?? [];
+      pending.push(...new Set(advised.filter((one) => findKind(one) !== null && !pending.includes(one))));
+    }
+    return pastes;
+  }
+
+  /** Lists everything that has ever been done to the clusters that the advice is not for. */
+  #listStrayChanges(): readonly string[] {
+    const strangers = this.#story.terminal === 'after a practice' ? this.#clusters : this.#clusters.slice(1);
+    return strangers.flatMap((cluster) => [
+      ...cluster.readActions().map((action) => JSON.stringify(action)),
+      ...[...cluster.revertedSets].map((id) => `the template of ${id}`),
+      `endpoints ${this.#desk.readEndpoints(cluster)}`,
+    ]);
+  }
+
+  async #paste(line: string): Promise<Paste> {
+    const own = this.#own;
+    const filled = line.replace('SNAPSHOT', backupName).replace('ADDRESS…', this.#listControlPlanes().join(' '));
+    const at = Date.now();
+    const before = own.getWorld();
+    const strayBefore = this.#listStrayChanges();
+    this.#note(`$ ${filled}`);
+    const outcome = await this.#desk.paste(filled);
+    for (const text of outcome.output.trim().split('\n')) this.#note(`| ${text}`);
+    this.#note(`* ${outcome.end}`);
+    const changes = own.readActions().slice(before.actions.length);
+    for (const change of changes) this.#note(`CHANGE ${JSON.stringify({ ...change, at: undefined })}`);
+    // The next line starts at once, but the simulator already knows what this one will cause.
+    const after = own.getWorld(Date.now() + settleMs);
+    const strayChanges = this.#listStrayChanges().filter((change) => !strayBefore.includes(change));
+    return { ...outcome, at, line, kind: findKind(line) ?? 'look', before, after, changes, strayChanges };
+  }
+}
+
+export async function playAdviceStory(story: AdviceStory): Promise<AdviceRecord> {
+  const scenario = buildScenario(story);
+  const own = new AdviceCluster('the user’s cluster', scenario);
+  const twin = story.terminal.startsWith('twin')
+    ? new AdviceCluster('its twin', { ...scenario, clusterId: 'b'.repeat(32) })
+    : null;
+  try {
+    await own.start();
+    await twin?.start();
+    const play = new AdvicePlay(story, own, twin);
+    await play.run();
+    return { story, rounds: play.rounds, notes: play.notes, left: play.listLeft() };
+  } finally {
+    own.stop();
+    twin?.stop();
+  }
+}
