@@ -79,7 +79,7 @@ describe('the reason for a partially read configuration', () => {
         const missing = await missingOf('plain-patches', { run }, { [file]: sysctl });
         expect(missing).toEqual({
           reason: `the folder does not say which nodes get ${file}`,
-          next: 'Assign the patches: press c, then P, or run talos-tui apply.',
+          next: 'Assign the patches: press c, then P, or let the command apply ask you.',
         });
       },
     );

@@ -84,7 +84,7 @@ describe.each(versions)('reading the recordings of %s', (version) => {
   it('says that the certificate has expired', async () => {
     const reading = await createTalosClient(replayRunner(`${version}/cert-expired`)).read('version', all, via);
     expect(reading.endpointFailure).toMatchObject({ kind: 'certificate-expired' });
-    expect(reading.errors.get(intel)?.hint).toContain('talos-tui talosconfig');
+    expect(reading.errors.get(intel)?.hint).toContain('create a new talosconfig');
   });
 });
 

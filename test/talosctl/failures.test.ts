@@ -102,7 +102,7 @@ it('suggests --talosctl PATH if talosctl no longer has the `disks` command an ol
 });
 
 it.each([
-  ['rpc error: code = NotFound desc = resource "nosuch" is not registered', /^`talosctl get rd` lists/],
+  ['rpc error: code = NotFound desc = resource "nosuch" is not registered', /^the resource type rd lists/],
   [
     "rpc error: code = NotFound desc = resource LinkStatuses.net.talos.dev(network/x@undefined) doesn't exist",
     /^no resource has this ID/,
@@ -111,7 +111,7 @@ it.each([
   ['unknown command "time" for "talosctl"', /--talosctl PATH$/],
   ['rpc error: code = Unimplemented desc = unknown method Netstat', /^the Talos version of this node/],
   ['rpc error: code = PermissionDenied desc = not authorized', /os:admin allows it$/],
-  ['tls: failed to verify certificate: x509: certificate signed by unknown authority', /apply-config --insecure/],
+  ['tls: failed to verify certificate: x509: certificate signed by unknown authority', /maintenance mode/],
 ])('gives a hint for %s', (text, next) => {
   expect(classifyFailure(text).hint).toMatch(next);
 });

@@ -12,7 +12,7 @@ function read(reason: string) {
 it('blames an endpoint that is a worker, and not the role, so that the next endpoint is tried', () => {
   expect(read('no request forwarding').endpointFailure).toMatchObject({
     ...{ kind: 'endpoint', certain: true },
-    hint: expect.stringContaining('config endpoint'),
+    hint: expect.stringContaining('control planes as endpoints'),
   });
   expect(read('not authorized').endpointFailure).toBeNull();
 });

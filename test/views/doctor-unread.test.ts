@@ -30,7 +30,7 @@ describe('without a problem, the doctor', () => {
   });
 
   it('does not say that nothing is wrong if Kubernetes is out of reach', () => {
-    expect(judge({ warnings: failure('timeout') })).toEqual(['No problem found in what could be read.', 0]);
+    expect(judge({ warnings: failure('timeout') })).toEqual(['No problem found in what could be read.', 1]);
   });
 
   it('fails if it has seen only workers', () => {

@@ -3,7 +3,7 @@ import { minuteMs } from '../base/duration.ts';
 import { getLastValue } from '../base/loaded.ts';
 import { type EtcdMemberCondition, findEtcdMemberId } from '../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../cluster/etcd/quorum.ts';
-import { failureThreshold, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { failureThreshold, getNodeRole, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { describeLostReplicas } from '../preflight/replicas.ts';
@@ -131,9 +131,12 @@ function findLiveMemberBlockers(member: EtcdMemberCondition, node: NodeRecord | 
   // A different member ID means that another machine now has this address, so its response does not block.
   const own = findEtcdMemberId(node, null);
   if (own !== null && own !== member.id && node.facts.etcdStatus.status === 'ok') return [];
-  return isEtcdCertainlyStopped(node)
-    ? []
-    : [`${name} ${member.reason ?? 'is not healthy'}, but its node responds; ${instead}`];
+  if (!isEtcdCertainlyStopped(node))
+    return [`${name} ${member.reason ?? 'is not healthy'}, but its node responds; ${instead}`];
+  // A control plane without data removes the member of its name when it joins (addMember in services/etcd.go).
+  return getNodeRole(node) !== 'worker' && nodeName(node) === name
+    ? [`${name} responds, and may still have its data; if it has none, Talos replaces the member by itself`]
+    : [];
 }
 
 /** A booting machine can be unresponsive for this long, although most need less. */

@@ -134,7 +134,7 @@ function findNoSpaceWarning(input: PlanInput, { memberId }: EtcdAlarm): string |
   }
   const size = `${formatBytes(usage.db)}, with ${formatBytes(usage.inUse)} in use`;
   return step === null
-    ? `the database of ${name} is ${size}; defragmenting frees little, and the alarm comes back unless you delete data or raise the quota (quota-backend-bytes in ${namePlaceOnNode(input, node?.address, 'etcdFlags')})`
+    ? `the database of ${name} is ${size}; the alarm comes back unless you have deleted data and defragmented, or raised the quota (quota-backend-bytes in ${namePlaceOnNode(input, node?.address, 'etcdFlags')})`
     : `the database of ${name} is ${size}; ${first}, or the alarm comes back`;
 }
 

@@ -93,7 +93,6 @@ export const actionsByName: { readonly [Name in ActionName]: Action<StepOf<Name>
     guard: 'none',
     toCommand: () => kubectl('-n', 'kube-system', 'rollout', 'restart', 'daemonset,deployment'),
   },
-  cordon: { harm: 'undoable', guard: 'none', toCommand: ({ name }) => kubectl('cordon', name) },
   uncordon: { harm: 'undoable', guard: 'none', toCommand: ({ name }) => kubectl('uncordon', name) },
   untaint: {
     harm: 'undoable',
@@ -182,7 +181,7 @@ export const actionsByName: { readonly [Name in ActionName]: Action<StepOf<Name>
     guard: 'own plan',
     needsDecision: true,
     toCommand: ({ to, isDryRun }) =>
-      talosTui('upgrade-k8s', ...withFlag('--dry-run', isDryRun), ...withValue('--to', to?.replace(/^v/, ''))),
+      talosTui('upgrade-k8s', ...withFlag('--dry-run', isDryRun), ...withValue('--to', to)),
   },
   'change extensions': {
     harm: 'interrupts',
@@ -212,13 +211,6 @@ export const actionsByName: { readonly [Name in ActionName]: Action<StepOf<Name>
     cost: 'starts an empty cluster',
     needsDecision: true,
     toCommand: ({ node }) => talosTui('fix', 'bootstrap', nameNode(node)),
-  },
-  replace: {
-    harm: 'destroys',
-    guard: 'own plan',
-    cost: 'only if it is gone for good',
-    needsDecision: true,
-    toCommand: ({ node }) => talosTui('replace', nameNode(node)),
   },
   restore: {
     harm: 'destroys',

@@ -34,7 +34,6 @@ export type AdviceStep =
   | OnNode<'defragment'>
   | OnNode<'disarm'>
   | OnNode<'bootstrap'>
-  | OnNode<'replace'>
   | OnNode<'drain'>
   | OnNode<'forfeit leadership'>
   | (OnNode<'downgrade etcd'> & { readonly verb: 'validate' | 'enable'; readonly to: string })
@@ -44,7 +43,6 @@ export type AdviceStep =
   /** `name` is the node's name in Kubernetes. */
   | { readonly action: 'delete node'; readonly name: string }
   | { readonly action: 'clean up'; readonly name: string }
-  | { readonly action: 'cordon'; readonly name: string }
   | { readonly action: 'uncordon'; readonly name: string; readonly address?: string }
   | { readonly action: 'untaint'; readonly names: readonly string[]; readonly taints: readonly string[] }
   /** Without `node`, any member serves the snapshot. */

@@ -13,7 +13,14 @@ import { listStoppablePods, makeStopPodBlocker, type StoppablePod } from '../pre
 import type { Finding, KubernetesReport } from '../preflight/survey.ts';
 import { findPermissionBlocker } from '../talos/roles.ts';
 import { isRebootFree, isStoppingApiServer, stagedRebootTask } from './apply.ts';
-import { decideDrain, isEtcdMemberLost, isSelfDraining, type NodeGoingDown, type NodeTakenDown } from './going-down.ts';
+import {
+  decideDrain,
+  findAlarmBlocker,
+  isEtcdMemberLost,
+  isSelfDraining,
+  type NodeGoingDown,
+  type NodeTakenDown,
+} from './going-down.ts';
 import { isDrainedForKubelet } from './outages.ts';
 import { isEphemeralWiped, isSystemDiskWiped, type PowerRequest, type PowerTask } from './types.ts';
 
@@ -101,6 +108,15 @@ function getKubeconfigDenial(input: PlanInput): Failure | null {
   return message === null ? null : { kind: 'permission', message, hint: 'use a talosconfig with os:admin' };
 }
 
+/** A control plane's reboot can raise etcd's quota. A worker's cannot, so it waits until its pods can move. */
+function checkSkippedDrain(input: PlanInput, { record, name, loss }: NodeGoingDown, why: string): readonly Finding[] {
+  const { address } = record;
+  if (loss.role !== 'worker' || why !== findAlarmBlocker(input))
+    return warnAbout(address, 'undrained', `${name} is not drained: ${why}`, null);
+  const remedy = 'free space in etcd first, or go without the drain';
+  return [makeFinding('blocked', `${name} cannot be drained: ${why}`, remedy, { address })];
+}
+
 /** Reports what happens to the node's pods, and what could not be checked. */
 export function checkPodImpact(input: PlanInput, request: PowerRequest, going: NodeGoingDown): readonly Finding[] {
   const task = request.task.kind === 'apply' ? stagedRebootTask : request.task;
@@ -116,7 +132,7 @@ export function checkPodImpact(input: PlanInput, request: PowerRequest, going: N
   const denied = getKubeconfigDenial(input);
   const terms = report && getDrainTerms(report, request, own);
   return [
-    ...(drain.blocker === null ? [] : warn('undrained', `${name} is not drained: ${drain.blocker}`)),
+    ...(drain.blocker === null ? [] : checkSkippedDrain(input, going, drain.blocker)),
     ...(!drain.isDrained && pods > 0
       ? warn('undrained-pods', `${stopping} with it, and disruption budgets are ignored`)
       : []),

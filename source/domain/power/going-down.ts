@@ -85,7 +85,8 @@ interface DrainDecision {
 export function decideDrain(input: PlanInput, task: PowerTask, going: NodeGoingDown): DrainDecision {
   if (!isDrainRequested(task)) return { isDrained: false, blocker: null };
   const blocker =
-    findQuorumBlocker(input, going) ?? (isSelfDraining(task) ? null : findDrainBlocker(input, going.record));
+    findQuorumBlocker(input, going) ??
+    (isSelfDraining(task) ? findAlarmBlocker(input) : findDrainBlocker(input, going.record));
   return { isDrained: blocker === null, blocker };
 }
 
@@ -107,13 +108,17 @@ function findQuorumBlocker({ etcd }: PlanInput, { loss }: NodeGoingDown): string
     : 'etcd has no quorum by then, so Kubernetes cannot move pods';
 }
 
+/** A cordon is a write, and so is an eviction. */
+export const findAlarmBlocker = ({ etcd }: PlanInput): string | null =>
+  etcd.alarms?.some(({ alarm }) => alarm === 'NOSPACE') ? 'etcd is full, so Kubernetes cannot move pods' : null;
+
 export function findDrainBlocker(input: PlanInput, record: NodeGoingDown['record']): string | null {
   const { survey } = input;
   if (getLoadError(survey.cluster.kubernetes)) {
     return findPermissionBlocker(input, 'kubeconfig') ?? 'the Kubernetes API cannot be reached from here';
   }
   if (isKubeletStopped(record)) return 'its kubelet is not running, so its pods could not be stopped';
-  return isOnlyNode(input, record) ? onlyNodeMessage : null;
+  return isOnlyNode(input, record) ? onlyNodeMessage : findAlarmBlocker(input);
 }
 
 /** Until talosctl has reported its version, it is open how it can reboot the node. */

@@ -1,9 +1,12 @@
+import { formatTimeSince } from '../base/age.ts';
 import { formatNameList } from '../base/count-text.ts';
 import { getLastValue, getLoadError } from '../base/loaded.ts';
-import { isContainerNode, isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
+import { isContainerNode, isUnresponsive, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
+import { toLocalClock } from '../doctor/finding.ts';
 import { checkServices } from '../doctor/machine/services.ts';
+import { unmountTimeoutMs } from '../doctor/machine/stuck-tasks.ts';
 import { namePlaceOnNode } from '../preflight/advised-place.ts';
 import { isBeingRead, type NodeLabel } from '../preflight/answers.ts';
 import { checkClusterEndpoint, listClusterEndpoints } from '../preflight/check-endpoints.ts';
@@ -53,6 +56,16 @@ const warnUnhealthyServices = (node: NodeRecord, name: string, now: number): rea
     makeWarning(listProblemTopics(one), `${name}: ${one.text}`, one.next, { address: node.address }),
   );
 
+/** A forced reboot is the way out of a reboot that hangs. Returns null for any other task or node. */
+function checkForcedReboot(task: PowerTask, node: NodeRecord, now: number): readonly Finding[] | null {
+  const { stage, changedAt } = getLastValue(node.facts.machineStatus) ?? {};
+  if (task.kind !== 'reboot' || task.mode !== 'force' || stage !== 'rebooting') return null;
+  const since = toLocalClock(node, changedAt);
+  if (since === null || now - since < unmountTimeoutMs) return null;
+  const reason = `${nodeName(node)} has been rebooting for ${formatTimeSince(since, now)}`;
+  return [makeWarning('stuck/rebooting', reason, null, { address: node.address })];
+}
+
 /** Runs the task's own checks on a responding node. An unhealthy node may go down, since a reboot can be the fix. */
 export function checkNodeForTask(
   input: PlanInput,
@@ -63,7 +76,7 @@ export function checkNodeForTask(
   const version = getTalosVersion(record);
   const isVersionPending = isBeingRead(record, record.facts.version) || isWaitingForTalosctl(input, task, record);
   return [
-    ...checkStage(record, input.now, repairPolicy),
+    ...(checkForcedReboot(task, record, input.now) ?? checkStage(record, input.now, repairPolicy)),
     ...(task.kind === 'apply' && task.upgrade ? warnUnhealthyServices(record, name, input.now) : []),
     ...(isVersionPending ? [] : checkRebootMode(input, task, { name, version, address: record.address })),
     ...checkKexec(input, task, record),

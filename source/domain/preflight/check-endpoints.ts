@@ -32,14 +32,12 @@ function checkLostRoutes(
   routes: readonly EndpointRoute[],
   isSingle: boolean,
   policy: NodeDownPolicy,
-  advise: Advise,
+  remedy: string,
 ): readonly Finding[] {
   const none = routes.filter(({ kind }) => kind === 'none');
   const itself = routes.filter(({ kind }) => kind === 'the node itself');
   return [
-    ...createGroupFinding(none, (names) =>
-      makeFinding('blocked', `no endpoint reaches ${names}`, formatAddEndpointRemedy(advise)),
-    ),
+    ...createGroupFinding(none, (names) => makeFinding('blocked', `no endpoint reaches ${names}`, remedy)),
     ...createGroupFinding(itself, (names) =>
       isSingle
         ? makeWarning(
@@ -50,7 +48,7 @@ function checkLostRoutes(
         : makeFinding(
             policy.needsOtherEndpoint ? 'blocked' : 'warning',
             `the only endpoint for ${names} is the node itself, which goes down`,
-            formatAddEndpointRemedy(advise),
+            remedy,
             { topics: 'own-endpoint' },
           ),
     ),
@@ -128,9 +126,12 @@ export function checkEndpoints(input: PlanInput, nodes: readonly RoutedNode[], p
   const lost = routes.filter(({ kind }) => kind === 'none' || kind === 'the node itself');
   const blocking = lost.filter(({ kind }) => kind === 'none' || policy.needsOtherEndpoint);
   const undecided = new Set(blocking.flatMap(({ address }) => listUndecidedEndpoints(address, input)));
+  const endpoints = new Set(input.endpoints.map(toCanonicalHost));
+  const hasEveryEndpoint = !isSingle && controlPlanes.every(({ address }) => endpoints.has(toCanonicalHost(address)));
+  const lostRemedy = hasEveryEndpoint ? 'bring another control plane back' : formatAddEndpointRemedy(input.advise);
   return {
     findings: [
-      ...(undecided.size > 0 ? [] : checkLostRoutes(lost, isSingle, policy, input.advise)),
+      ...(undecided.size > 0 ? [] : checkLostRoutes(lost, isSingle, policy, lostRemedy)),
       ...checkHeldVirtualIps(virtual.filter(isHeld), isSingle, policy, input.advise),
       ...warnUncertainRoutes(
         virtual.filter((route) => !isHeld(route)),

@@ -1,6 +1,7 @@
-import { type Advise, asPlanned, openPlan } from '../../domain/advice/steps.ts';
+import type { StepNode } from '../../domain/advice/steps.ts';
+import { type Advise, openPlan } from '../../domain/advice/steps.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
-import { getBootMarker, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { getBootMarker, type NodeRecord, nodeName, toStepNode } from '../../domain/cluster/nodes/node.ts';
 import { diffDerivedValues } from '../../domain/convert/derived.ts';
 import { selectAdvise } from '../../state/advice.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
@@ -40,19 +41,20 @@ const createUnverifiedResult = (...lines: readonly string[]): VerificationResult
 });
 
 function compareWithBaseline(
-  name: string,
+  node: StepNode,
   before: ConversionBaseline,
   now: DerivedStateReading,
   boot: string,
   advise: Advise,
 ): VerificationResult {
+  const { name } = node;
   const since = new Date(before.at).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' });
   const isNewer = (now.updatedAt ?? 0) > Date.parse(boot) + maxBootConfigDelayMs;
   const next =
     now.configuration === before.configuration
       ? `still has its configuration of ${since}: ${advise(openPlan('apply', name))}`
       : boot === before.boot || isNewer
-        ? `not rebooted with its new configuration yet, so it cannot be verified: ${advise(asPlanned('talos-tui', 'reboot', name))}`
+        ? `not rebooted with its new configuration yet, so it cannot be verified: ${advise({ action: 'reboot', node })}`
         : null;
   const changes = diffDerivedValues(before.derived, now.derived);
   const isProof = next === null;
@@ -95,7 +97,7 @@ export async function verifyNodeConversion(
   const boot = getBootMarker(node);
   return boot === null
     ? unreadResult('unknown whether it has rebooted')
-    : compareWithBaseline(name, before, now, boot, selectAdvise(engine.store.getState()));
+    : compareWithBaseline(toStepNode(node), before, now, boot, selectAdvise(engine.store.getState()));
 }
 
 /** Prints each node's result, and returns the worst exit code. */

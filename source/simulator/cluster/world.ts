@@ -335,8 +335,13 @@ function listTimeoutsSinceBoot(
   const isDown = (id: string): boolean =>
     (id === 'kubelet' && kubeletFaults.some((name) => isFaultActive(faults, name, address))) ||
     (transitions.findLast(({ service }) => service === id)?.phase ?? 'runs') !== 'runs';
+  const isRestartedSince = (id: string, since: number): boolean =>
+    actions.some(
+      (one) => 'verb' in one && one.node === address && one.service === id && one.at > since && one.at <= now,
+    );
   return listHealthTimeouts(actions).filter(
-    ({ node, at, timedOut }) => node === address && at > bootedAt && at <= now && !isDown(timedOut),
+    ({ node, at, timedOut }) =>
+      node === address && at > bootedAt && at <= now && !isDown(timedOut) && !isRestartedSince(timedOut, at),
   );
 }
 

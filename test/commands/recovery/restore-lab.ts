@@ -86,6 +86,7 @@ export async function openRestoreLab(
     stateFolder: folder,
     settings: { context: 'homelab', talosctlPath: 'talosctl', upgrade: { drainTimeout: 60 } },
     transport: { identity: {} },
+    commandLines: { formatStep: formatUnboundStep },
   } as unknown as ClusterSetup;
 
   async function pass(isOver: () => boolean, what: string): Promise<void> {

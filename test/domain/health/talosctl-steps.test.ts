@@ -167,7 +167,7 @@ describe('what to inspect after a failed step', () => {
     ).toMatchObject([
       {
         reason: 'timed out',
-        remedy: 'check its pods: kubectl -n kube-system get pods -o wide -l k8s-app=kube-dns',
+        remedy: 'check its pods: kubectl get pods -n kube-system -o wide -l k8s-app=kube-dns',
       },
     ]);
   });

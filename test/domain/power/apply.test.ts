@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import type { ConfigChangeStatus } from '../../../source/domain/apply/change.ts';
 import { checkConfigChanges, describeApplySteps } from '../../../source/domain/power/apply.ts';
 import type { ApplyTask } from '../../../source/domain/power/types.ts';
@@ -13,6 +14,7 @@ const inputWith = (changes: Readonly<Record<string, ConfigChangeStatus>>) =>
   ({
     nodes: [makeNode(ryzen, { hostname: 'ryzen' }), makeNode(intel, { hostname: 'intel' })],
     survey: { changes },
+    advise: formatUnboundStep,
   }) as unknown as PlanInput;
 
 it('a plan lists retained node-only values once for all nodes that share them', () => {

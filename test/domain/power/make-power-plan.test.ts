@@ -367,14 +367,14 @@ describe('a reset', () => {
       summary: 'cp-2 leaves etcd; 2 members stay, and etcd cannot lose another',
     });
     expect(plan.afterwards.map(({ words }) => words)).toEqual([
-      'The Node object cp-2 stays in Kubernetes. Delete it: kubectl delete node cp-2, or D in the node list.',
+      'The Node object cp-2 stays in Kubernetes. Delete it: talos-tui fix delete-node cp-2, or D in the node list.',
     ]);
   });
 
   it('that is not graceful tells the user to remove the dead etcd member afterwards', () => {
     const task = { ...reset, graceful: false } as PowerTask;
     const plan = planOf(task, ['10.0.0.2']);
-    expect(plan.afterwards[0]?.words).toContain('talosctl etcd remove-member');
+    expect(plan.afterwards[0]?.words).toContain('talos-tui fix remove-member');
     expect(plan.nodes[0]?.does).toContain(
       'Its dead etcd member stays in the list; remove it from another control plane.',
     );
@@ -430,7 +430,7 @@ describe('a reset', () => {
       'This cannot be undone.',
     ]);
     expect(plan.afterwards.map(({ words }) => words)).toEqual([
-      'The cluster is gone. To start a new one, run talosctl bootstrap -n ADDRESS on one control plane; to restore an etcd snapshot, add --recover-from=FILE.',
+      'The cluster is gone. To start a new one, bootstrap one control plane, as the doctor then offers. To get the old one back, run: talos-tui etcd restore SNAPSHOT',
     ]);
     expect(check(plan, 'wipe').findings.map(({ reason }) => reason)).toContain('not graceful: nothing is drained');
     const kept = planOf({ ...resetVar, graceful: false } as PowerTask, ['10.0.0.1'], { nodes });

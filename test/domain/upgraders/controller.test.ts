@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import {
   adviseRevertInGit,
   findControllerBlocker,
+  listRevertSteps,
   namesVersion,
   type Upgrader,
 } from '../../../source/domain/upgraders/controller.ts';
@@ -43,8 +45,10 @@ it.each<[Partial<Upgrader>, boolean, boolean]>([
 ])(
   'advises to suspend a controller only if it works, and to resume a suspended one (%j)',
   (state, suspends, resumes) => {
-    const advice = adviseRevertInGit({ ...tuppr([]), ...state }, 'v1.14.8');
-    expect(advice.includes('annotate --field-manager=talos-tui talosupgrade cluster')).toBe(suspends);
+    const upgrader = { ...tuppr([]), ...state };
+    const advice = adviseRevertInGit(upgrader, 'v1.14.8');
+    const commands = listRevertSteps(upgrader).map(formatUnboundStep).join();
+    expect(commands.includes('annotate --field-manager=talos-tui talosupgrade cluster')).toBe(suspends);
     expect(advice.includes('you remove the annotation')).toBe(resumes);
   },
 );

@@ -47,7 +47,7 @@ export class Desk {
   readonly #asking: Record<string, string> = {};
   readonly #pasting: Record<string, string> = {};
 
-  constructor(own: AdviceCluster, twin: AdviceCluster | null, terminal: AdviceStory['terminal']) {
+  constructor(own: AdviceCluster, twin: AdviceCluster | null, terminal: AdviceStory['terminal'], imageFactory: string) {
     const { sandbox } = this;
     this.#clusters = twin ? [own, twin] : [own];
     const atHome = twin && terminal === 'twin by files' ? twin : own;
@@ -56,7 +56,8 @@ export class Desk {
       const TALOSCONFIG = sandbox.put(`${folder}/.talos/config`, cluster.readTalosconfig());
       const KUBECONFIG = sandbox.put(`${folder}/.kube/config`, cluster.readKubeconfig());
       this.#talosconfigs.set(cluster, TALOSCONFIG);
-      if (cluster !== atHome) Object.assign(cluster === own ? this.#asking : this.#pasting, { TALOSCONFIG, KUBECONFIG });
+      if (cluster !== atHome)
+        Object.assign(cluster === own ? this.#asking : this.#pasting, { TALOSCONFIG, KUBECONFIG });
     }
     const programs = new Map(this.#clusters.map((cluster) => [cluster, practiceTalosctl(cluster.practice.directory)]));
     this.#talosctlPath = installTalosctl(sandbox, (call) => {
@@ -68,7 +69,7 @@ export class Desk {
       if (call.args.join(' ').startsWith('config endpoint')) return this.#setEndpoints(call);
       return programs.get(cluster)?.(call);
     }).path;
-    sandbox.configure({ upgrade: { steadyTime: 0, podWatchTime: 0, patience: 120, drainTimeout: 30 } });
+    sandbox.configure({ upgrade: { steadyTime: 0, podWatchTime: 0, patience: 120, drainTimeout: 30, imageFactory } });
   }
 
   readEndpoints(cluster: AdviceCluster): readonly string[] {
@@ -81,11 +82,19 @@ export class Desk {
     return stdout || stderr;
   }
 
-  async paste(line: string): Promise<Outcome> {
+  async paste(line: string, terminal: 'asking' | 'pasting'): Promise<Outcome> {
     const [program, ...args] = splitWords(line);
     // A dumb terminal gets plain questions instead of a screen.
-    const env = { ...this.sandbox.environment, ...this.#pasting, TERM: 'dumb' };
-    if (program === 'talos-tui') return this.#attend(process.execPath, [programPath, ...args], env);
+    const env = {
+      ...this.sandbox.environment,
+      ...(terminal === 'asking' ? this.#asking : this.#pasting),
+      TERM: 'dumb',
+    };
+    if (program === 'talos-tui') {
+      const isUpgrade = args[0] === 'upgrade' && !args.includes('--dry-run');
+      if (isUpgrade && !args.includes('--to')) return { output: 'it asks for a version', end: 'leaves' };
+      return this.#attend(process.execPath, [programPath, ...args, ...(isUpgrade ? ['--plain'] : [])], env);
+    }
     if (program !== 'kubectl') return this.#attend(this.#talosctlPath, args, env);
     const error = this.#runKubectl(args, env);
     return { output: error ?? '', end: error === null ? 'succeeds' : 'fails' };
@@ -97,7 +106,9 @@ export class Desk {
   }
 
   #getTalosconfigPath(args: readonly string[], env: Environment): string {
-    return findFlag(args, '--talosconfig') ?? (env.TALOSCONFIG || join(this.sandbox.environment.HOME ?? '', '.talos/config'));
+    return (
+      findFlag(args, '--talosconfig') ?? (env.TALOSCONFIG || join(this.sandbox.environment.HOME ?? '', '.talos/config'))
+    );
   }
 
   #findTalosCluster(args: readonly string[], env: Environment): AdviceCluster | undefined {

@@ -7,8 +7,11 @@ import { laws, listPastes } from './laws.ts';
 import { type AdviceRecord, playAdviceStory } from './play.ts';
 import { type AdviceStory, describeAdviceStory, listShorterAdviceStories } from './story.ts';
 
-/** No rule of the doctor advises this: a member whose machine is gone is only removed. */
-const unreachedKinds: readonly ActionName[] = ['replace'];
+/** Only a stop, a restore, a folder or another upgrader leads to these, and the stories have none. */
+const unreachedKinds: readonly ActionName[] = [
+  ...(['open plan', 'label pod', 'restart system pods', 'annotate upgrader'] as const),
+  ...(['downgrade etcd', 'set nodes'] as const),
+];
 
 /** They are counted like rules, so a long search fails if it has never pasted one. */
 function countKinds(record: AdviceRecord): Readonly<Record<string, number>> {
@@ -36,6 +39,10 @@ export const advice: StoryFamily<AdviceStory> = {
   async judge(story) {
     const record = await playAdviceStory(story);
     const { violations, counts } = applyRules(laws, record);
-    return { violations, counts: { ...counts, ...countKinds(record) }, transcript: formatTranscript(record, violations) };
+    return {
+      violations,
+      counts: { ...counts, ...countKinds(record) },
+      transcript: formatTranscript(record, violations),
+    };
   },
 };

@@ -11,7 +11,9 @@ const threats: readonly TroubleName[] = [
 ];
 
 /** A cluster has these from its start, or never. */
-const builtIn: readonly TroubleName[] = ['a worker is an endpoint', 'it lacks an extension'];
+const builtIn: readonly TroubleName[] = troubleNames.filter(
+  (name) => name === 'a worker is an endpoint' || getTrouble(name).shape || getTrouble(name).planFlags,
+);
 
 const terminals: readonly AdviceStory['terminal'][] = [
   ...Array<'the same'>(6).fill('the same'),
@@ -23,16 +25,16 @@ export function generateAdviceStory(seed: number): AdviceStory {
   const pick = <T>(what: string, all: readonly T[]): T => pickBySeed(all, seededRandom('advice', seed, what));
   const isIn = (what: string, percent: number): boolean => seededRandom('advice', seed, what) % 100 < percent;
   const name = troubleNames[seed % troubleNames.length] as TroubleName;
-  const { fault, without, end, isOfEtcd, shape } = getTrouble(name);
+  const { fault, without, end, isOfEtcd, planFlags } = getTrouble(name);
   const terminal = pick('terminal', terminals);
   if (terminal === 'after a practice' && fault) {
     const troubles = [{ name, node: pick('node', listNodeNames({ controlPlanes: 3, workers: 0 })) }];
-    return { controlPlanes: 3, workers: 0, troubles, missing: null, interludes: [], terminal };
+    return { controlPlanes: 3, workers: 0, troubles, asks: 'the doctor', missing: null, interludes: [], terminal };
   }
 
   const isPair = isIn('pair', 30);
   const breaks = isIn('breaks', 25);
-  const isSmall = !isOfEtcd && !shape && !isPair && !breaks && isIn('small', 60);
+  const isSmall = !isOfEtcd && name !== 'it lacks an extension' && !isPair && !breaks && isIn('small', 60);
   const size = { controlPlanes: isSmall ? 1 : 3, workers: name === 'a worker is an endpoint' ? 1 : 0 } as const;
   const nodes = listNodeNames({ ...size, workers: 0 });
   const pickOther = (what: string): StoryTrouble => {
@@ -48,6 +50,7 @@ export function generateAdviceStory(seed: number): AdviceStory {
   return {
     ...size,
     troubles: [{ name, node: pick('node', nodes) }, ...(isPair ? [pickOther('second')] : [])],
+    asks: planFlags || isIn('plans', 15) ? 'a plan' : 'the doctor',
     missing: isTelling || isIn('missing', 25) ? { reading, lasts: isIn('lasts', 40) } : null,
     interludes,
     terminal: terminal === 'after a practice' ? 'the same' : terminal,

@@ -11,7 +11,15 @@ const patternsByKind: Readonly<Partial<Record<ActionName, RegExp>>> = {
   edit: /^kubectl edit/,
   'run job': /^kubectl create job/,
   'recreate pod': /^kubectl delete pod/,
+  'label pod': /^kubectl label pod/,
   'allow pods': /^kubectl label/,
+  'set nodes': /^talosctl config node/,
+  'forfeit leadership': /^talosctl .*etcd forfeit-leadership/,
+  'downgrade etcd': /^talosctl .*etcd downgrade/,
+  'annotate upgrader': /^kubectl annotate/,
+  'restart system pods': /^kubectl -n kube-system rollout restart/,
+  drain: /^(kubectl|talos-tui) drain/,
+  'open plan': /^talos-tui (apply|deploy|replace)/,
   restart: /^talos-tui restart|^talosctl service \S+ (re)?start/,
   defragment: /^talos-tui fix defrag|^talosctl etcd defrag/,
   disarm: /^talos-tui fix disarm|^talosctl etcd alarm disarm/,
@@ -26,7 +34,6 @@ const patternsByKind: Readonly<Partial<Record<ActionName, RegExp>>> = {
   'remove member': /^talos-tui fix remove-member|^talosctl etcd remove-member/,
   'delete node': /^talos-tui fix delete-node|^kubectl delete node/,
   bootstrap: /^talos-tui fix bootstrap|^talosctl bootstrap/,
-  replace: /^talos-tui replace/,
   restore: /^talos-tui etcd restore/,
 };
 

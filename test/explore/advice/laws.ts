@@ -1,3 +1,4 @@
+import { actionsByName } from '../../../source/domain/advice/actions.ts';
 import type { RecordedAction } from '../../../source/simulator/cluster/actions.ts';
 import type { NodeState, World } from '../../../source/simulator/cluster/world-state.ts';
 import { failIf, type RulesOf, type Verdict } from '../verdicts.ts';
@@ -43,6 +44,9 @@ function* judgeHarm(record: AdviceRecord): Iterable<Verdict> {
   }
 }
 
+const isBlockedByOwnPlan = ({ kind, end, output }: Paste): boolean =>
+  actionsByName[kind].guard === 'own plan' && end === 'fails' && /, blocked: .+; /.test(output);
+
 /** Advice without a changing command leaves the trouble to the user's hands. A question or a dry run asks for a decision. */
 function* judgeCure(record: AdviceRecord): Iterable<Verdict> {
   const { story, rounds, left, notes } = record;
@@ -50,10 +54,16 @@ function* judgeCure(record: AdviceRecord): Iterable<Verdict> {
   const at = notes.at(-1)?.at ?? 0;
   for (const paste of listPastes(record)) yield failIf(paste.end === 'hangs', paste.at, `${paste.line} never ends`);
   const { lines = [], pastes = [] } = rounds.at(-1) ?? {};
-  const hasGivenUp = lines.length > 0 && pastes.length === 0;
+  // A command with a plan of its own is always shown. If that plan is blocked, it says what must come first.
+  const isSentOn = rounds.at(-2)?.pastes.some(isBlockedByOwnPlan) ?? false;
+  const hasGivenUp = lines.length > 0 && pastes.length === 0 && !isSentOn;
   yield failIf(hasGivenUp, at, `${left.join(' and ')} stays, and the advice is still: ${lines[0]}`);
   const [only, ...others] = story.troubles;
-  const isPlain = others.length === 0 && !story.missing && story.interludes.every(({ does }) => does === 'pauses');
+  const isPlain =
+    story.asks === 'the doctor' &&
+    others.length === 0 &&
+    !story.missing &&
+    story.interludes.every(({ does }) => does === 'pauses');
   if (isPlain && only && getTrouble(only.name).isCurable)
     yield failIf(left.length > 0, at, `${left.join(' and ')} stays, although a command can end it`);
 }

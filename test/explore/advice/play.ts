@@ -6,7 +6,10 @@ import { isClusterWideFault } from '../../../source/simulator/cluster/fault-cata
 import type { Scenario } from '../../../source/simulator/cluster/scenario.ts';
 import type { World } from '../../../source/simulator/cluster/world-state.ts';
 import { buildSnapshotFile, getMemberEtcdData } from '../../../source/simulator/etcd/etcd-data.ts';
+import { simulateImageFactory } from '../../../source/simulator/upgrade/factory.ts';
+import { buildSchematicYaml, withHashedSchematics } from '../../../source/simulator/upgrade/schematics.ts';
 import { pass } from '../../helpers/computer.ts';
+import { type Reply, serveReleases } from '../../helpers/release-server.ts';
 import { buildMachines } from '../cluster.ts';
 import { listNodeNames } from '../story-cluster.ts';
 import { AdviceCluster } from './cluster.ts';
@@ -49,7 +52,7 @@ const noticeMs = 5000;
 /** Two troubles may need a round each, after one with outdated advice. */
 const maxRounds = 4;
 const backupName = 'backup.db';
-const commandPattern = /(?<=: )(?:\S*\/)?(?:talos-tui|talosctl|kubectl) [^;\n]+/g;
+const commandPattern = /(?<=: |\brun )(?:\S*\/)?(?:talos-tui|talosctl|kubectl) .+?(?=[;,.]\s| first$| \(|\.?$)/gm;
 
 export function listTroubles({ troubles, interludes }: AdviceStory): readonly StoryTrouble[] {
   return [...troubles, ...interludes.flatMap((interlude) => (interlude.does === 'breaks' ? interlude.trouble : []))];
@@ -59,21 +62,37 @@ function buildScenario(story: AdviceStory): Partial<Scenario> {
   const all = listTroubles(story);
   let { nodes = [], endpoints = [] } = buildMachines(story, 'v1.13.3');
   for (const { name, node } of all) nodes = nodes.map((machine) => getTrouble(name).shape?.(machine, node) ?? machine);
+  nodes = withHashedSchematics({ nodes } as Scenario).nodes;
   if (all.some(({ name }) => name === 'a worker is an endpoint')) endpoints = nodes.map(({ address }) => address);
   const wanted = all.flatMap(({ name, node }) => getTrouble(name).application?.(listNodeNames(story), node) ?? []);
   const applications = [...new Map(wanted.map((application) => [application.id, application])).values()];
   return { nodes, endpoints, talosctlVersion: '1.13.9', pace: 0.1, ...(applications.length > 0 && { applications }) };
 }
 
-/** Returns the `run` lines of `doctor --json`, in their order. */
-function listPrintedLines(json: string): readonly string[] {
+/** Returns the doctor's `run` lines, or the commands in a plan's remedies, in their order. */
+function listPrintedLines(json: string, heedsWarnings: boolean): readonly string[] {
   const lines: string[] = [];
   if (!json.startsWith('{')) return lines;
   JSON.parse(json, (key, value) => {
     if (key === 'run' && typeof value === 'string') lines.push(...value.split('\n'));
+    const isHeeded = value?.status === 'blocked' || (heedsWarnings && value?.status === 'warning');
+    if (isHeeded && value.remedy) lines.push(...(value.remedy.match(commandPattern) ?? []));
     return value;
   });
   return [...new Set(lines)];
+}
+
+/** It knows the schematics of the cluster's machines, and takes new ones. */
+function serveFactory(cluster: AdviceCluster) {
+  const files: Record<string, Reply> = {};
+  for (const { schematic, extensions } of cluster.getWorld().scenario.nodes)
+    files[`/schematics/${schematic}`] = buildSchematicYaml(extensions);
+  files['/schematics'] = (response) =>
+    response.req.on('data', (body) => {
+      const reply = simulateImageFactory(cluster.practice.directory, '/schematics', String(body));
+      response.writeHead(201).end('text' in reply ? reply.text : '');
+    });
+  return serveReleases(files);
 }
 
 /** One story in progress, in a simulation that the caller has started. */
@@ -86,11 +105,11 @@ class AdvicePlay {
   readonly #desk: Desk;
   readonly #started: StoryTrouble[] = [];
 
-  constructor(story: AdviceStory, own: AdviceCluster, twin: AdviceCluster | null) {
+  constructor(story: AdviceStory, own: AdviceCluster, twin: AdviceCluster | null, imageFactory: string) {
     this.#story = story;
     this.#own = own;
     this.#clusters = twin ? [own, twin] : [own];
-    this.#desk = new Desk(own, twin, story.terminal);
+    this.#desk = new Desk(own, twin, story.terminal, imageFactory);
   }
 
   listLeft(): readonly string[] {
@@ -108,7 +127,7 @@ class AdvicePlay {
     for (const trouble of troubles) this.#start(trouble);
     await pass(troubleAgeMs);
     own.missingReading = missing?.reading ?? null;
-    let lines = await this.#askDoctor();
+    let lines = await this.#ask();
     if (!missing?.lasts) own.missingReading = null;
     if (lines.length > 0) for (const interlude of interludes) await this.#happen(interlude);
     for (;;) {
@@ -118,7 +137,7 @@ class AdvicePlay {
       if (givesUp || lines.length === 0 || terminal === 'after a practice' || this.listLeft().length === 0) return;
       if (this.rounds.at(-1)?.pastes.every(({ end, line }) => end === 'leaves' || line.includes('--dry-run'))) return;
       await pass(troubleAgeMs);
-      lines = await this.#askDoctor();
+      lines = await this.#ask();
     }
   }
 
@@ -150,8 +169,10 @@ class AdvicePlay {
     await pass(interlude.does === 'pauses' ? interlude.seconds * 1000 : noticeMs);
   }
 
-  async #askDoctor(): Promise<readonly string[]> {
-    const args = ['doctor', '--json'];
+  async #ask(): Promise<readonly string[]> {
+    const [first] = this.#story.troubles;
+    const flags = (first && getTrouble(first.name).planFlags) ?? ['--to', 'v1.13.4'];
+    const args = [...(this.#story.asks === 'a plan' ? ['upgrade', '--dry-run', ...flags] : ['doctor']), '--json'];
     if (this.#story.terminal === 'after a practice') {
       args.push('--demo');
       for (const { name, node } of this.#story.troubles) args.push('--fault', this.#nameFault(name, node));
@@ -159,9 +180,10 @@ class AdvicePlay {
     this.#note(`$ talos-tui ${args.join(' ')}`);
     const output = await this.#desk.ask(args);
     if (!output.startsWith('{')) this.#note(`| ${output}`);
-    for (const [line] of output.matchAll(/^ {6,10}"(text|next|run)": ".*/gm))
+    for (const [line] of output.matchAll(/^ {6,10}"(text|next|run|notYet|reason|remedy)": ".*/gm))
       if (!/Talos v|Kubernetes v/.test(line)) this.#note(`| ${line.trim()}`);
-    return listPrintedLines(output).filter((line) => findKind(line) !== null);
+    // A warning stays for as long as the user accepts it.
+    return listPrintedLines(output, this.rounds.length === 0).filter((line) => findKind(line) !== null);
   }
 
   #nameFault(name: StoryTrouble['name'], node: string): string {
@@ -175,8 +197,13 @@ class AdvicePlay {
     const pastes: Paste[] = [];
     const pending = [...lines];
     for (const line of pending) {
-      const paste = await this.#paste(line);
+      let paste = await this.#paste(line, 'pasting');
       pastes.push(paste);
+      // A command may fail in another cluster's terminal. The user then goes back to the one that showed it.
+      if (paste.end === 'fails' && this.#story.terminal.startsWith('twin')) {
+        paste = await this.#paste(line, 'asking');
+        pastes.push(paste);
+      }
       if (paste.end !== 'fails') continue;
       // A plan shows its own command too, but only as what it would run.
       const advised = paste.output.replaceAll(/^(command|same as): .*/gm, '').match(commandPattern) ?? [];
@@ -195,14 +222,14 @@ class AdvicePlay {
     ]);
   }
 
-  async #paste(line: string): Promise<Paste> {
+  async #paste(line: string, terminal: 'asking' | 'pasting'): Promise<Paste> {
     const own = this.#own;
     const filled = line.replace('SNAPSHOT', backupName).replace('ADDRESS…', this.#listControlPlanes().join(' '));
     const at = Date.now();
     const before = own.getWorld();
     const strayBefore = this.#listStrayChanges();
     this.#note(`$ ${filled}`);
-    const outcome = await this.#desk.paste(filled);
+    const outcome = await this.#desk.paste(filled, terminal);
     for (const text of outcome.output.trim().split('\n')) this.#note(`| ${text}`);
     this.#note(`* ${outcome.end}`);
     const changes = own.readActions().slice(before.actions.length);
@@ -220,13 +247,15 @@ export async function playAdviceStory(story: AdviceStory): Promise<AdviceRecord>
   const twin = story.terminal.startsWith('twin')
     ? new AdviceCluster('its twin', { ...scenario, clusterId: 'b'.repeat(32) })
     : null;
+  const factory = await serveFactory(own);
   try {
     await own.start();
     await twin?.start();
-    const play = new AdvicePlay(story, own, twin);
+    const play = new AdvicePlay(story, own, twin, factory.url);
     await play.run();
     return { story, rounds: play.rounds, notes: play.notes, left: play.listLeft() };
   } finally {
+    factory.server.close();
     own.stop();
     twin?.stop();
   }

@@ -13,9 +13,10 @@ export type Interlude =
   | { readonly does: 'heals' }
   | { readonly does: 'breaks'; readonly trouble: StoryTrouble };
 
-/** A user asks the doctor, and runs what it prints. */
+/** A user asks the doctor or plans an upgrade, and runs what that prints. */
 export interface AdviceStory extends Pick<StoryCluster, 'controlPlanes' | 'workers'> {
   readonly troubles: readonly StoryTrouble[];
+  readonly asks: 'the doctor' | 'a plan';
   /** It fails either for the first doctor only, or for every command. */
   readonly missing: { readonly reading: ReadingName; readonly lasts: boolean } | null;
   readonly interludes: readonly Interlude[];
@@ -35,7 +36,10 @@ export function describeInterlude(interlude: Interlude): string {
 
 export function describeAdviceStory(story: AdviceStory): string {
   const { missing } = story;
-  const parts = [`advice for ${story.controlPlanes}+${story.workers} nodes`, ...story.troubles.map(describeTrouble)];
+  const parts = [
+    `advice of ${story.asks} for ${story.controlPlanes}+${story.workers} nodes`,
+    ...story.troubles.map(describeTrouble),
+  ];
   if (missing) parts.push(`${missing.lasts ? 'always' : 'at first'} without ${missing.reading}`);
   return [...parts, ...story.interludes.map(describeInterlude), `terminal: ${story.terminal}`].join('; ');
 }

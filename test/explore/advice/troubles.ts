@@ -25,6 +25,8 @@ export interface Trouble {
   readonly isCurable?: true;
   /** A practice cluster can have it with this fault. */
   readonly fault?: FaultName;
+  /** Only the plan of an upgrade with these flags notices it. */
+  readonly planFlags?: readonly string[];
   /** Its advice differs without this reading. */
   readonly without?: ReadingName;
   readonly application?: (names: readonly string[], node: string) => SimulatedApplication;
@@ -86,7 +88,7 @@ function addBlockingPolicy(place: Place): void {
 const iscsiTools = { name: 'iscsi-tools', version: 'v0.2.0', description: 'Open-iSCSI' };
 
 export const troubles = {
-  'its kubelet has failed': fromFault('service-failed', curable),
+  'its kubelet has failed': fromFault('service-failed'),
   'it is cordoned': fromFault('cordoned', curable),
   'it hangs in a reboot': fromFault('reboot-hangs', curable),
   'Kubernetes has it twice': fromFault('two-nodes', curable),
@@ -106,12 +108,16 @@ export const troubles = {
   'an extension waits': fromFault('extension-waits'),
   'a backup has failed': fromFault('cron-job-fails', curable),
   'Pod Security refuses pods': fromFault('pod-security', curable),
-  'an update lacks its image': fromFault('app-image-missing', { ...curable, ...withApplication('home/mosquitto') }),
+  'an update lacks its image': fromFault('app-image-missing', {
+    ...curable,
+    ...withApplication('home/mosquitto'),
+  }),
   'an update has a wrong probe': fromFault('app-probe-fails', { ...curable, ...withApplication('home/zigbee2mqtt') }),
   'a StatefulSet’s update crashes': fromFault('tied-app-updated', {
     ...curable,
     without: 'revisions',
-    application: (names, node) => getApplication('data/postgres', [node, ...names.filter((name) => name !== node)].slice(0, 2)),
+    application: (names, node) =>
+      getApplication('data/postgres', [node, ...names.filter((name) => name !== node)].slice(0, 2)),
   }),
   'a network policy blocks a pod': {
     ...curable,
@@ -123,6 +129,11 @@ export const troubles = {
     ...curable,
     start: (place) => failService(place, 'Failed to run pre stage: context canceled'),
     isPresent: hasFailedService,
+  },
+  'its kubelet hangs': {
+    ...curable,
+    start: ({ cluster, node }) => cluster.record({ node, timedOut: 'kubelet', lasts: 24 * 3_600_000 }),
+    isPresent: ({ state }) => state.timedOutServices.includes('kubelet'),
   },
   'it lacks an extension': {
     shape: (machine, node) =>
@@ -154,6 +165,18 @@ export const troubles = {
     ...curable,
     start() {},
     isPresent: ({ cluster, endpoints }) => endpoints.some((host) => cluster.getNode(host).node.role === 'worker'),
+  },
+  'the leader would be upgraded first': {
+    ...ofEtcd,
+    planFlags: ['--to', 'v1.13.4', '--canary', 'ryzen'],
+    start() {},
+    isPresent: ({ cluster }) => cluster.getWorld().etcd.leader === cluster.getNode('ryzen').node.etcdMemberId,
+  },
+  'Kubernetes is too old for Talos': {
+    planFlags: ['--to', 'v1.13.4'],
+    shape: (machine) => ({ ...machine, kubernetesVersion: 'v1.30.4' }),
+    start() {},
+    isPresent: ({ state }) => state.node.kubernetesVersion === 'v1.30.4',
   },
   'it was wiped': { ...ofEtcd, start: (place) => wipe(place, place.node), isPresent: hasNoMember },
   'it was wiped, and the others are off': {

@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { getBootMarker } from '../../../source/domain/cluster/nodes/node.ts';
 import {
   readBaseline,
@@ -33,7 +34,8 @@ function engineWith(image: string, trial = old, kept = old, updatedAt = 1) {
       reading(type === 'kubeletspecs' ? [{ id: 'kubelet', spec: { image, token: 'abcdef' } }] : null),
   };
   const readFromNodes = (nodes: readonly string[], read: (nodes: readonly string[]) => unknown) => read(nodes);
-  return { client, feed: { readFromNodes } } as unknown as Parameters<typeof readDerivedState>[0];
+  const store = { getState: () => ({ formatStep: formatUnboundStep }) };
+  return { client, store, feed: { readFromNodes } } as unknown as Parameters<typeof readDerivedState>[0];
 }
 
 it("saves a node's derived state once per boot, without secrets", async () => {

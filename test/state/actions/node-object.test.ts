@@ -77,13 +77,13 @@ it('fails when the Kubernetes API or the kubeconfig is unavailable', async () =>
       : answer();
   lab.actions.begin(request);
   expect((await lab.until('failed')).progress[0]?.text).toBe(
-    'its Node object cannot be read: no kubeconfig: not authorized; if kubectl reaches the cluster: kubectl delete node gone',
+    'its Node object cannot be read: no kubeconfig: not authorized; run this where the API server can be reached',
   );
   lab.intercept = (_, answer) => answer();
   lab.actions.retry();
   await lab.until('checking');
   expect((await lab.until('failed')).progress[0]?.text).toBe(
-    'its Node object cannot be read: the Kubernetes API refused the connection; if kubectl reaches the cluster: kubectl delete node gone',
+    'its Node object cannot be read: the Kubernetes API refused the connection; run this where the API server can be reached',
   );
 });
 

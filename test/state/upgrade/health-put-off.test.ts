@@ -66,10 +66,10 @@ it('does not wait for a cluster that nobody has bootstrapped, and says so', asyn
   // Whether it waits for that is known only once the services are.
   updateStore(lab.cluster, () => fresh([etcd]));
   await lab.reader.whenComplete();
-  expect(getLoadError(lab.survey.getState().cluster.health)?.message).toContain('waits for `talosctl bootstrap`');
+  expect(getLoadError(lab.survey.getState().cluster.health)?.message).toContain('waits for its bootstrap');
   expect(lab.calls.filter((call) => call.startsWith('health'))).toEqual([]);
   const state = lab.cluster.getState();
-  expect(selectEtcd(state).error?.message).toContain('waits for `talosctl bootstrap`');
+  expect(selectEtcd(state).error?.message).toContain('waits for its bootstrap');
   expect(selectMembers(state).map(({ reason }) => reason)).toEqual(Array(3).fill('has not started'));
   lab.reader.stop();
 });

@@ -52,7 +52,7 @@ describe('a refused configuration', () => {
   ])('is one problem with the document and the field, if the recording is read %s', (_, pieces) => {
     const { reported, output } = follow(...pieces);
     expect(reported.problems).toEqual([
-      { kind: 'configuration', message: reason, hint: expect.stringContaining('edit machineconfig'), isRefusal: false },
+      { kind: 'configuration', message: reason, hint: expect.stringContaining('correct the node'), isRefusal: false },
     ]);
     expect(inferInstallStatus(reported, 'upgrade', failed)).toBe('no');
     expect(output.slice(2, 4)).toEqual([`10.5.0.21: Error: ${reason}`, '10.5.0.21: Exit code: 1']);

@@ -18,7 +18,7 @@ it('says what the line under the cursor means, and what to do about it', async (
   const app = await renderTab('security', readings, { columns: 120, rows: 40 });
   await app.press('jj');
   expect(app.lastFrame()).toMatch(/means +Talos does not renew it/);
-  expect(app.lastFrame()).toMatch(/to do +renew it while it is valid, as os:admin: talosctl -n/);
+  expect(app.lastFrame()).toMatch(/to do +renew it while it is valid, as os:admin: talosctl config new/);
 });
 
 it('shows a warning at the top for an expiring client certificate', async () => {

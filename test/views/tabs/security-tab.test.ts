@@ -204,7 +204,7 @@ describe('access', () => {
     expect(certificate(readAt - day)).toMatch(/^✖ expired on .* \[blocked\]$/);
     expect(certificate(null)).toBe('– expiry unknown [dim]');
     expect(detailsOf('client certificate', {})).toContain(
-      `as os:admin: talosctl -n ${ryzen} config new --roles os:admin`,
+      `as os:admin: talosctl config new --roles os:admin --crt-ttl 8760h NEW-TALOSCONFIG -n ${ryzen}`,
     );
     const expired = onTalos('v1.13.1', { certificateNotAfter: readAt - day });
     expect(detailsOf('client certificate', {}, expired)).toContain('talos-tui talosconfig');

@@ -183,7 +183,7 @@ function findMemberProblems(
   };
   const own = alarms.filter((alarm) => alarm !== 'CORRUPT' || !isCorruptEverywhere(etcd));
   const raised = own.map((alarm) => {
-    const problem = buildAlarmProblem(alarm, null);
+    const problem = buildAlarmProblem(alarm);
     const key = `etcd:alarm:${alarm}`;
     if (alarm !== 'NOSPACE') return toFinding(problem, { key });
     const remedy = getNoSpaceRemedy(diagnosed);

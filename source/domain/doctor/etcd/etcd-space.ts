@@ -43,9 +43,9 @@ export function describeDatabaseUse(node: NodeRecord, label = 'database'): NonNu
 /** A database that was just defragmented has a few free pages again. */
 const maxFreeShareAfterDefragmenting = 0.1;
 
-const freeDataAdvice = `Defragmenting frees too little. Delete unneeded objects and then defragment, or raise quota-backend-bytes in ${nameSetting('etcdFlags')} and reboot.`;
+const raiseQuotaAdvice = `raise quota-backend-bytes in ${nameSetting('etcdFlags')}, and reboot each control plane`;
 
-/** NOSPACE takes two steps: every member is defragmented, and then the alarm is disarmed. A database that is full of data needs neither. */
+/** NOSPACE takes two steps: every member is defragmented, and then the alarm is disarmed. Returns null for a database that is full of data. */
 export function findNoSpaceStep(status: EtcdStatus | null, quotaBytes: number | null): 'defragment' | 'disarm' | null {
   const { dbBytes, inUseBytes } = status ?? {};
   if (dbBytes == null || inUseBytes == null) return 'defragment';
@@ -68,14 +68,17 @@ function listDefragmentSteps(
 
 export function getNoSpaceRemedy(diagnosed: DiagnosedNode): Remedy {
   const action = findNoSpaceStep(getLastValue(diagnosed.node.facts.etcdStatus), findEtcdQuota(diagnosed));
-  if (action === null) return { next: `${freeDataAdvice} Then disarm the alarm.` };
   const defragment = listDefragmentSteps(diagnosed.etcd);
   const disarm = { action: 'disarm', node: defragment[0]?.node ?? toStepNode(diagnosed.node) } as const;
   if (action === 'disarm')
     return { next: 'etcd has space again, but takes no writes until you disarm the alarm.', steps: [disarm] };
+  const steps = [...defragment, disarm];
+  if (action === 'defragment')
+    return { next: 'Free space in etcd first. Writes resume once you then disarm the alarm.', steps };
+  // Only a compaction frees what was deleted, and the API server starts each with a write (storage/etcd3/compact.go).
   return {
-    next: 'Free space in etcd first. Writes resume once you then disarm the alarm.',
-    steps: [...defragment, disarm],
+    next: `etcd is full of data. Delete unneeded objects, defragment and disarm the alarm: Kubernetes then frees their space within ten minutes. If the alarm comes back, ${raiseQuotaAdvice}.`,
+    steps,
   };
 }
 
@@ -100,7 +103,7 @@ function getRemedy(databases: readonly Database[], etcd: EtcdSummary): Remedy {
   const risk = 'At the quota, Kubernetes can no longer write.';
   if (databases.some(({ inUseBytes, quotaBytes }) => inUseBytes >= warningShare * quotaBytes)) {
     return {
-      next: `${freeDataAdvice} ${risk}`,
+      next: `Defragmenting frees too little. Delete unneeded objects, and defragment ten minutes later. Or ${raiseQuotaAdvice}. ${risk}`,
     };
   }
   return {

@@ -1,4 +1,4 @@
-import type { StepNode } from '../../advice/steps.ts';
+import { lookWithTalosTui } from '../../advice/steps.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import type { Failure } from '../../base/failure.ts';
 import { withDetails } from '../../base/sentence.ts';
@@ -54,11 +54,10 @@ export interface EtcdMemberProblem extends Pick<DoctorFinding, 'name' | 'next' |
   readonly brief?: string;
 }
 
-export const buildAlarmProblem = (alarm: string, node: StepNode | null): EtcdMemberProblem => ({
+export const buildAlarmProblem = (alarm: string): EtcdMemberProblem => ({
   name: 'etcd-alarm',
   wording: `alarm ${alarm}`,
   next: getAlarmRemedy(alarm),
-  ...(alarm === 'NOSPACE' && node !== null && { steps: [{ action: 'defragment', node }] }),
 });
 
 export const learnerProblem: EtcdMemberProblem = {
@@ -117,13 +116,11 @@ export function listEtcdMemberProblems(etcd: EtcdSummary): readonly NamedMemberP
     ...(alarms ?? []).map((raised) => {
       const { alarm, memberId } = raised;
       const member = all.find(({ id }) => id === memberId) ?? nameless(memberId);
-      const { address, name } = member;
-      const isLearner = 'learner' in member && member.learner;
-      const problem = buildAlarmProblem(alarm, isLearner || address === null ? null : { address, name });
-      const next = getClusterAlarmRemedy(raised, etcd);
+      const problem = buildAlarmProblem(alarm);
+      const next = `${getClusterAlarmRemedy(raised, etcd)} The doctor has the steps.`;
       return toNamedMemberProblem(
         member,
-        { ...problem, next },
+        { ...problem, next, steps: [lookWithTalosTui('doctor')] },
         alarm,
         `${problem.wording} ${formatAlarmTarget(raised, member.name)}`,
       );

@@ -97,7 +97,7 @@ function getRemedy({ node }: NodeContext, stage: string, task: OpenTask | null):
 /** An orderly shutdown takes a few minutes at most. */
 const shutdownTimeoutMs = 10 * minuteMs;
 /** Pods may have a long grace period, but an unmount takes seconds. Talos gives up on its volumes after 5 minutes. */
-const unmountTimeoutMs = 3 * minuteMs;
+export const unmountTimeoutMs = 3 * minuteMs;
 const unmountTaskPattern = /^(?:unmount|teardown)/;
 
 /** Reports a shutdown that has stopped making progress, usually because a volume cannot be unmounted. */

@@ -12,7 +12,7 @@ const untrusted: Failure = { kind: 'certificate', message: 'x509: unknown author
 describe('when no endpoint can be used', () => {
   it.each([
     [refused, ['10.0.0.9'], 'endpoint 10.0.0.9 not reachable: connection refused', /^check the endpoint: /],
-    [refused, ['a', 'b'], 'no endpoint reachable (2 tried): connection refused', /config endpoint/],
+    [refused, ['a', 'b'], 'no endpoint reachable (2 tried): connection refused', /--endpoints ADDRESS/],
     [untrusted, ['a'], 'endpoint a not reachable: x509: unknown authority', /^compare them$/],
     [
       untrusted,

@@ -43,12 +43,7 @@ it('needs a word to end a run that leaves something behind', () => {
 
 it.each([
   [false, ['talos-tui uncordons m1mac first', 'the drain stops, unless talosctl upgrade of m1mac has just started']],
-  [
-    true,
-    [
-      'the drain stops, unless talosctl upgrade of m1mac has just started; if the node stays cordoned: kubectl uncordon m1mac',
-    ],
-  ],
+  [true, ['the drain stops, unless talosctl upgrade of m1mac has just started']],
 ])('promises an uncordon on an abort only for the cordon of the run: cordoned before is %s', (cordoned, expected) => {
   const run = drive();
   run.toQuestion({ isDrainedFirst: true, cordoned });

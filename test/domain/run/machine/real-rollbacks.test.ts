@@ -41,7 +41,7 @@ describe('a real upgrade that did not boot', () => {
     const state = replayed(journal, 'v1.13.5');
     expect(describeStepCondition(state, 0).heading).toMatch(/^Back on v1.13.4 for this boot only/);
     expect(listAvailableChoices(state)).toEqual(['rollback', 'skip', 'abort']);
-    expect(describeRunLeftovers(state).join()).toMatch(/starts v1.13.5 again.* rollback$/);
+    expect(describeRunLeftovers(state).join()).toMatch(/starts v1.13.5 again.* fix rollback vm-2$/);
   });
 
   it('offers a rollback and no retry if the old image runs again after a change of extensions', () => {

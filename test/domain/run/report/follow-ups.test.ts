@@ -19,8 +19,7 @@ function resetFirstNode(task: PowerTask, exitCode: number, patch: Partial<RunPla
 }
 
 const forced = { ...reset, graceful: false } as PowerTask;
-const removal =
-  'The etcd member of m1mac stays. Remove it from another control plane: talosctl etcd remove-member 0000000000000001 (e, then x).';
+const removal = 'The etcd member of m1mac stays. Remove it: talos-tui fix remove-member 0000000000000001 (e, then x).';
 
 it('says how to remove a member that a graceful reset has left behind', () => {
   expect(listFollowUpSteps(resetFirstNode(reset, 0))).toEqual([removal]);
@@ -40,7 +39,7 @@ it('does not call the cluster gone before its last control plane is reset, and n
   const afterwards = [{ address: null, words: 'The cluster is gone.' }];
   expect(listFollowUpSteps(resetFirstNode(forced, 0, { nodes, afterwards }))).toEqual([
     removal,
-    'The Node object m1mac stays in Kubernetes. Delete it: kubectl delete node m1mac, or D in the node list.',
+    'The Node object m1mac stays in Kubernetes. Delete it: talos-tui fix delete-node m1mac, or D in the node list.',
   ]);
 });
 

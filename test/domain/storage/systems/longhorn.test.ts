@@ -145,7 +145,7 @@ describe('the hazards of a node', () => {
       longhornVolume({ good: ['ryzen', 'intel'] }),
       kubeNode('intel', { cordoned: true }),
     );
-    expect(state.hazards).toMatchObject([{ node: 'ryzen', remedy: 'run: kubectl uncordon intel' }]);
+    expect(state.hazards).toMatchObject([{ node: 'ryzen', remedy: 'uncordon intel' }]);
   });
 
   it('include a volume that stays attached after a drain', () => {

@@ -159,7 +159,7 @@ describe('quorum', () => {
       findings: [
         {
           address: '10.0.0.1',
-          remedy: expect.stringContaining('talosctl -n 10.0.0.1 etcd forfeit-leadership'),
+          remedy: expect.stringContaining('talosctl etcd forfeit-leadership -n 10.0.0.1'),
         },
       ],
     });
