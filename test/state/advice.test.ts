@@ -40,6 +40,19 @@ describe.each<AdviceStep>([
   });
 });
 
+describe('a node that is rebooting', () => {
+  function findBlocker(action: 'reboot' | 'force reboot', minutes: number) {
+    const changedAt = Date.now() - minutes * 60_000;
+    const machineStatus = { stage: 'rebooting', ready: false, unmetConditions: [], changedAt };
+    const state = clusterOf([ryzen, homelabNode('intel', { machineStatus }), m1mac]);
+    return selectShownAdvice(state, [{ action, node }]).blocker;
+  }
+
+  it('may be forced once it hangs', () => expect(findBlocker('force reboot', 4)).toBeNull());
+  it('is left to finish at first', () => expect(findBlocker('force reboot', 1)).toContain('intel is rebooting'));
+  it('gets no second orderly reboot', () => expect(findBlocker('reboot', 4)).toContain('intel is rebooting'));
+});
+
 it('a step is shown for the nodes that can take it', () => {
   const restart = (record: NodeRecord): AdviceStep => ({
     action: 'restart',

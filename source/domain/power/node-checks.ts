@@ -1,3 +1,4 @@
+import { unmountTimeoutMs } from '../cluster/status/transitions.ts';
 import { formatNameList } from '../base/count-text.ts';
 import { getLastValue, getLoadError } from '../base/loaded.ts';
 import { isContainerNode, isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
@@ -53,6 +54,13 @@ const warnUnhealthyServices = (node: NodeRecord, name: string, now: number): rea
     makeWarning(listProblemTopics(one), `${name}: ${one.text}`, one.next, { address: node.address }),
   );
 
+/** A forced reboot is the cure for a reboot that hangs. One that has only just begun is left to finish. */
+function isForcingHungReboot(task: PowerTask, record: NodeRecord, now: number): boolean {
+  const { stage, changedAt = null } = getLastValue(record.facts.machineStatus) ?? {};
+  if (task.kind !== 'reboot' || task.mode !== 'force' || stage !== 'rebooting' || changedAt === null) return false;
+  return now - (changedAt - record.clockDifferenceMs) >= unmountTimeoutMs;
+}
+
 /** Runs the task's own checks on a responding node. An unhealthy node may go down, since a reboot can be the fix. */
 export function checkNodeForTask(
   input: PlanInput,
@@ -63,7 +71,7 @@ export function checkNodeForTask(
   const version = getTalosVersion(record);
   const isVersionPending = isBeingRead(record, record.facts.version) || isWaitingForTalosctl(input, task, record);
   return [
-    ...checkStage(record, input.now, repairPolicy),
+    ...(isForcingHungReboot(task, record, input.now) ? [] : checkStage(record, input.now, repairPolicy)),
     ...(task.kind === 'apply' && task.upgrade ? warnUnhealthyServices(record, name, input.now) : []),
     ...(isVersionPending ? [] : checkRebootMode(input, task, { name, version, address: record.address })),
     ...checkKexec(input, task, record),

@@ -53,3 +53,6 @@ export const hasFinishedStarting = ({ contact, facts: { machineStatus } }: NodeR
   machineStatus.status === 'ok' &&
   machineStatus.value.stage === 'running' &&
   machineStatus.value.ready;
+
+/** Pods may have a long grace period, but an unmount takes seconds. Talos gives up on its volumes after 5 minutes. */
+export const unmountTimeoutMs = 3 * minuteMs;

@@ -1,7 +1,7 @@
 import { minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { toStepNode } from '../../cluster/nodes/node.ts';
-import { maxBootDurationMs } from '../../cluster/status/transitions.ts';
+import { maxBootDurationMs , unmountTimeoutMs } from '../../cluster/status/transitions.ts';
 import { parseLogLine } from '../../logs/line.ts';
 import { hasFeature } from '../../talos/talos-features.ts';
 import { asOfReading, getReadTime, type NodeContext } from '../diagnosed-node.ts';
@@ -96,8 +96,6 @@ function getRemedy({ node }: NodeContext, stage: string, task: OpenTask | null):
 
 /** An orderly shutdown takes a few minutes at most. */
 const shutdownTimeoutMs = 10 * minuteMs;
-/** Pods may have a long grace period, but an unmount takes seconds. Talos gives up on its volumes after 5 minutes. */
-const unmountTimeoutMs = 3 * minuteMs;
 const unmountTaskPattern = /^(?:unmount|teardown)/;
 
 /** Reports a shutdown that has stopped making progress, usually because a volume cannot be unmounted. */
