@@ -7,6 +7,7 @@ import { failureThreshold, type NodeRecord, nodeName } from '../cluster/nodes/no
 import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { describeLostReplicas } from '../preflight/replicas.ts';
+import type { FolderListing } from '../tabs/files.ts';
 import { stillCheckingMessage } from './dead-machine.ts';
 import {
   buildNodeCommand,
@@ -136,6 +137,21 @@ function findLiveMemberBlockers(member: EtcdMemberCondition, node: NodeRecord | 
     : [`${name} ${member.reason ?? 'is not healthy'}, but its node responds; ${instead}`];
 }
 
+export const etcdDataPath = '/var/lib/etcd';
+
+/**
+ * A stopped etcd may only wait for its image or the time, and then needs its member again. The folder itself is missing
+ * while its volume is not mounted, so only an empty one proves a wipe.
+ * @param listing - of `etcdDataPath` on the member's machine, which responds
+ */
+export function findKeptDataBlockers(name: string, listing: FolderListing | undefined): readonly string[] {
+  if (listing?.entries.some((entry) => entry.name === 'member'))
+    return [`${name} responds and still has its etcd data; find out why etcd does not run there`];
+  return listing?.isFolder && !listing.mayBeIncomplete
+    ? []
+    : [`${name} responds, and may still have its etcd data: ${etcdDataPath} cannot be read; try again`];
+}
+
 /** A booting machine can be unresponsive for this long, although most need less. */
 const maxBootDurationMs = 15 * minuteMs;
 
@@ -160,11 +176,7 @@ function listRemovalWarnings(
   const voters = rest.voters.filter(({ id }) => id !== member.id);
   const { tolerates } = computeQuorum(voters.length, voters.filter(({ healthy }) => healthy).length);
   return [
-    ...(isUp
-      ? [
-          `${nodeName(node)} responds, but etcd is not running on it; continue only if its data was wiped, e.g. by a reset that was not graceful`,
-        ]
-      : []),
+    ...(isUp ? [`${nodeName(node)} responds, but etcd is not running on it`] : []),
     ...(tolerates === 0 ? ['etcd cannot lose another member after that'] : []),
   ];
 }

@@ -200,7 +200,8 @@ function buildKubeletFolder(make: FileTreeBuilder): SimulatedFile {
   );
 }
 
-function buildEtcdFolder(make: FileTreeBuilder): SimulatedFile {
+function buildEtcdFolder(make: FileTreeBuilder, { etcdWaits }: NodeState): SimulatedFile {
+  if (etcdWaits) return make.folder('etcd');
   const wal = make.file('0000000000000004-0000000000021ff2.wal', 64_000_000);
   return make.folder(
     'etcd',
@@ -234,7 +235,7 @@ function buildVarFolder(world: World, state: NodeState): SimulatedFile {
         'lib',
         make.folder('cni'),
         buildContainerdFolder(make, world, state, fillBytes),
-        ...(state.node.role === 'controlplane' ? [buildEtcdFolder(make)] : []),
+        ...(state.node.role === 'controlplane' ? [buildEtcdFolder(make, state)] : []),
         buildKubeletFolder(make),
       ),
       buildLogFolder(make, world, state, fillBytes),

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { findKeptDataBlockers } from '../../../source/domain/actions/plan-etcd-members.ts';
 import { findNodeDeletionBlockers } from '../../../source/domain/actions/plan-node-object.ts';
 import { summarizeEtcd } from '../../../source/domain/cluster/etcd/etcd.ts';
 import { createNodeRecord, type NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
+import type { FileEntry } from '../../../source/domain/tabs/files.ts';
 import { failingContact, homelabMembers, homelabNode, memberId, ok } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput } from '../../helpers/plans.ts';
 import { inputOf, intel, m1mac, ryzen, serviceOf, silent, status, stepOf } from './lab.ts';
@@ -71,11 +73,22 @@ describe('removing an etcd member', () => {
     const nodes = listed.nodes.map((node) => (node.address === back.address ? back : node));
     const step = stepOf(remove(memberId('m1mac')), { ...listed, nodes });
     expect(step.blocked).toEqual([]);
-    expect(step.warnings[0]).toMatch(/^m1mac responds, but etcd is not running on it; continue only if its data/);
+    expect(step.warnings[0]).toBe('m1mac responds, but etcd is not running on it');
     // etcd that has merely failed keeps its member.
     const failing = homelabNode('m1mac', facts);
     const others = listed.nodes.map((node) => (node.address === back.address ? failing : node));
     expect(stepOf(remove(memberId('m1mac')), { ...listed, nodes: others }).blocked).toHaveLength(1);
+  });
+
+  it('needs proof that a machine which responds has lost its data', () => {
+    const empty = { isFolder: true, entries: [], mayBeIncomplete: false };
+    const unknown = ['m1mac responds, and may still have its etcd data: /var/lib/etcd cannot be read; try again'];
+    expect(findKeptDataBlockers('m1mac', empty)).toEqual([]);
+    expect(findKeptDataBlockers('m1mac', { ...empty, entries: [{ name: 'member' } as FileEntry] })).toEqual([
+      'm1mac responds and still has its etcd data; find out why etcd does not run there',
+    ]);
+    expect(findKeptDataBlockers('m1mac', { ...empty, mayBeIncomplete: true })).toEqual(unknown);
+    expect(findKeptDataBlockers('m1mac', undefined)).toEqual(unknown);
   });
 
   it.each([
