@@ -1,8 +1,8 @@
-import { unmountTimeoutMs } from '../cluster/status/transitions.ts';
 import { formatNameList } from '../base/count-text.ts';
 import { getLastValue, getLoadError } from '../base/loaded.ts';
 import { isContainerNode, isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
 import { getTalosVersion } from '../cluster/nodes/node-facts.ts';
+import { unmountTimeoutMs } from '../cluster/status/transitions.ts';
 import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { checkServices } from '../doctor/machine/services.ts';
 import { namePlaceOnNode } from '../preflight/advised-place.ts';

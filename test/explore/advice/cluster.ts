@@ -1,4 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { parse, stringify } from 'yaml';
 import type { RecordedAction } from '../../../source/simulator/cluster/actions.ts';
 import type { Scenario } from '../../../source/simulator/cluster/scenario.ts';
@@ -16,9 +19,10 @@ import {
   getPracticePaths,
   readScenario,
 } from '../../../source/simulator/practice/practice-folder.ts';
+import { simulateImageFactory } from '../../../source/simulator/upgrade/factory.ts';
 import { getReading, type ReadingName } from './readings.ts';
 
-type Untimed<Action> = Action extends unknown ? Omit<Action, 'at'> : never;
+type Untimed<Action> = Action extends unknown ? Omit<Action, 'at'> & { readonly at?: number } : never;
 
 /** One simulated cluster, with secrets of its own. */
 export class AdviceCluster {
@@ -48,6 +52,16 @@ export class AdviceCluster {
     writeFileSync(getPracticePaths(this.practice.directory).kubeconfig, stringify(kubeconfig));
   }
 
+  /** The server is in memory, and ends with the simulation. @returns its URL */
+  serveImageFactory(): string {
+    const server = createServer(async (request, response) => {
+      const reply = simulateImageFactory(this.practice.directory, request.url ?? '', await text(request));
+      if ('problem' in reply) response.writeHead(404).end();
+      else response.end(reply.text);
+    }).listen(0, '127.0.0.1');
+    return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  }
+
   stop(): void {
     this.#api?.stop();
     this.practice.remove();
@@ -58,7 +72,10 @@ export class AdviceCluster {
   }
 
   readTalosconfig(): string {
-    return readFileSync(this.practice.talosconfigPath, 'utf8').replace(/(?<= ca: )\S+/, this.authority);
+    const { clusterName, endpoints } = this.#scenario;
+    const talosconfig = parse(readFileSync(this.practice.talosconfigPath, 'utf8'));
+    Object.assign(talosconfig.contexts[clusterName], { ca: this.authority, nodes: [...endpoints] });
+    return stringify(talosconfig);
   }
 
   getWorld(at = Date.now()): World {

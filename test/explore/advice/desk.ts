@@ -45,7 +45,7 @@ export class Desk {
   readonly #talosctlPath: string;
   /** The variables of the terminal in which the user asks, and of the one that gets the paste. */
   readonly #asking: Record<string, string> = {};
-  readonly #pasting: Record<string, string> = {};
+  readonly #other: Record<string, string> = {};
 
   constructor(own: AdviceCluster, twin: AdviceCluster | null, terminal: AdviceStory['terminal']) {
     const { sandbox } = this;
@@ -56,7 +56,7 @@ export class Desk {
       const TALOSCONFIG = sandbox.put(`${folder}/.talos/config`, cluster.readTalosconfig());
       const KUBECONFIG = sandbox.put(`${folder}/.kube/config`, cluster.readKubeconfig());
       this.#talosconfigs.set(cluster, TALOSCONFIG);
-      if (cluster !== atHome) Object.assign(cluster === own ? this.#asking : this.#pasting, { TALOSCONFIG, KUBECONFIG });
+      if (cluster !== atHome) Object.assign(cluster === own ? this.#asking : this.#other, { TALOSCONFIG, KUBECONFIG });
     }
     const programs = new Map(this.#clusters.map((cluster) => [cluster, practiceTalosctl(cluster.practice.directory)]));
     this.#talosctlPath = installTalosctl(sandbox, (call) => {
@@ -68,7 +68,15 @@ export class Desk {
       if (call.args.join(' ').startsWith('config endpoint')) return this.#setEndpoints(call);
       return programs.get(cluster)?.(call);
     }).path;
-    sandbox.configure({ upgrade: { steadyTime: 0, podWatchTime: 0, patience: 120, drainTimeout: 30 } });
+    sandbox.configure({
+      upgrade: {
+        steadyTime: 0,
+        podWatchTime: 0,
+        patience: 120,
+        drainTimeout: 30,
+        imageFactory: own.serveImageFactory(),
+      },
+    });
   }
 
   readEndpoints(cluster: AdviceCluster): readonly string[] {
@@ -81,10 +89,11 @@ export class Desk {
     return stdout || stderr;
   }
 
-  async paste(line: string): Promise<Outcome> {
+  async paste(line: string, terminal: 'asking' | 'other'): Promise<Outcome> {
     const [program, ...args] = splitWords(line);
-    // A dumb terminal gets plain questions instead of a screen.
-    const env = { ...this.sandbox.environment, ...this.#pasting, TERM: 'dumb' };
+    const env = { ...this.sandbox.environment, ...(terminal === 'asking' ? this.#asking : this.#other), TERM: 'dumb' };
+    // The user reads lines, and no screen.
+    if (program === 'talos-tui' && args[0]?.startsWith('upgrade') && !args.includes('--dry-run')) args.push('--plain');
     if (program === 'talos-tui') return this.#attend(process.execPath, [programPath, ...args], env);
     if (program !== 'kubectl') return this.#attend(this.#talosctlPath, args, env);
     const error = this.#runKubectl(args, env);
@@ -97,7 +106,9 @@ export class Desk {
   }
 
   #getTalosconfigPath(args: readonly string[], env: Environment): string {
-    return findFlag(args, '--talosconfig') ?? (env.TALOSCONFIG || join(this.sandbox.environment.HOME ?? '', '.talos/config'));
+    return (
+      findFlag(args, '--talosconfig') ?? (env.TALOSCONFIG || join(this.sandbox.environment.HOME ?? '', '.talos/config'))
+    );
   }
 
   #findTalosCluster(args: readonly string[], env: Environment): AdviceCluster | undefined {

@@ -36,6 +36,10 @@ export const advice: StoryFamily<AdviceStory> = {
   async judge(story) {
     const record = await playAdviceStory(story);
     const { violations, counts } = applyRules(laws, record);
-    return { violations, counts: { ...counts, ...countKinds(record) }, transcript: formatTranscript(record, violations) };
+    return {
+      violations,
+      counts: { ...counts, ...countKinds(record) },
+      transcript: formatTranscript(record, violations),
+    };
   },
 };

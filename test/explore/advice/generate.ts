@@ -2,7 +2,7 @@ import { pickBySeed, seededRandom } from '../../../source/simulator/seeded-rando
 import { listNodeNames } from '../story-cluster.ts';
 import { type ReadingName, readings } from './readings.ts';
 import type { AdviceStory, Interlude, StoryTrouble } from './story.ts';
-import { getTrouble, type TroubleName, troubleNames } from './troubles.ts';
+import { getTrouble, type Trouble, type TroubleName, troubleNames } from './troubles.ts';
 
 /** These make a second failure dangerous, so they are the second trouble more often than others. */
 const threats: readonly TroubleName[] = [
@@ -11,45 +11,68 @@ const threats: readonly TroubleName[] = [
 ];
 
 /** A cluster has these from its start, or never. */
-const builtIn: readonly TroubleName[] = ['a worker is an endpoint', 'it lacks an extension'];
+const builtIn: readonly TroubleName[] = [
+  'a worker is an endpoint',
+  'it lacks an extension',
+  'its machine is gone',
+  'its kubelet fails since an upgrade',
+];
 
 const terminals: readonly AdviceStory['terminal'][] = [
   ...Array<'the same'>(6).fill('the same'),
   ...(['twin by variables', 'twin by files', 'twin by files', 'after a practice'] as const),
 ];
 
+function createDice(seed: number) {
+  return {
+    pick: <T>(what: string, all: readonly T[]): T => pickBySeed(all, seededRandom('advice', seed, what)),
+    isIn: (what: string, percent: number): boolean => seededRandom('advice', seed, what) % 100 < percent,
+  };
+}
+
+type Dice = ReturnType<typeof createDice>;
+
+const controlPlanes = listNodeNames({ controlPlanes: 3, workers: 0 });
+
+function pickTrouble({ pick, isIn }: Dice, what: string): StoryTrouble {
+  const names = isIn(`${what} threatens`, 65) ? threats : troubleNames.filter((name) => !builtIn.includes(name));
+  return { name: pick(what, names), node: pick(`node of ${what}`, controlPlanes) };
+}
+
+function pickInterludes(dice: Dice, { end }: Trouble, isSmall: boolean): readonly Interlude[] {
+  const interludes: Interlude[] = [];
+  if (end && dice.isIn('heals', 30)) interludes.push({ does: 'heals' });
+  if (!isSmall && dice.isIn('breaks', 35)) interludes.push({ does: 'breaks', trouble: pickTrouble(dice, 'later') });
+  if (dice.isIn('pauses', 25)) interludes.push({ does: 'pauses', seconds: dice.pick('pause', [30, 600, 3600]) });
+  return interludes;
+}
+
+function pickMissing({ pick, isIn }: Dice, { without }: Trouble): AdviceStory['missing'] {
+  const lasts = isIn('lasts', 40);
+  if (without && isIn('telling', 50)) return { reading: without, lasts };
+  return isIn('missing', 25) ? { reading: pick('reading', Object.keys(readings) as ReadingName[]), lasts } : null;
+}
+
 /** The first trouble comes in turn, so that a few dozen seeds have them all. */
 export function generateAdviceStory(seed: number): AdviceStory {
-  const pick = <T>(what: string, all: readonly T[]): T => pickBySeed(all, seededRandom('advice', seed, what));
-  const isIn = (what: string, percent: number): boolean => seededRandom('advice', seed, what) % 100 < percent;
+  const dice = createDice(seed);
   const name = troubleNames[seed % troubleNames.length] as TroubleName;
-  const { fault, without, end, isOfEtcd, shape } = getTrouble(name);
-  const terminal = pick('terminal', terminals);
-  if (terminal === 'after a practice' && fault) {
-    const troubles = [{ name, node: pick('node', listNodeNames({ controlPlanes: 3, workers: 0 })) }];
-    return { controlPlanes: 3, workers: 0, troubles, missing: null, interludes: [], terminal };
-  }
+  const trouble = getTrouble(name);
+  const terminal = dice.pick('terminal', terminals);
+  const first = { name, node: dice.pick('node', controlPlanes) };
+  if (terminal === 'after a practice' && trouble.fault && !trouble.follows)
+    return { controlPlanes: 3, workers: 0, troubles: [first], missing: null, interludes: [], terminal };
 
-  const isPair = isIn('pair', 30);
-  const breaks = isIn('breaks', 25);
-  const isSmall = !isOfEtcd && !shape && !isPair && !breaks && isIn('small', 60);
-  const size = { controlPlanes: isSmall ? 1 : 3, workers: name === 'a worker is an endpoint' ? 1 : 0 } as const;
-  const nodes = listNodeNames({ ...size, workers: 0 });
-  const pickOther = (what: string): StoryTrouble => {
-    const names = isIn(`${what} threatens`, 65) ? threats : troubleNames.filter((one) => !builtIn.includes(one));
-    return { name: pick(what, names), node: pick(`node of ${what}`, nodes) };
-  };
-  const interludes: Interlude[] = [];
-  if (end && isIn('heals', 20)) interludes.push({ does: 'heals' });
-  if (breaks) interludes.push({ does: 'breaks', trouble: pickOther('later') });
-  if (isIn('pauses', 25)) interludes.push({ does: 'pauses', seconds: pick('pause', [30, 600, 3600]) });
-  const isTelling = without !== undefined && isIn('telling', 50);
-  const reading = isTelling ? without : pick('reading', Object.keys(readings) as ReadingName[]);
+  const mayBeSmall = !trouble.isOfEtcd && name !== 'it lacks an extension';
+  // An upgrade of Kubernetes costs too much time on more than one node.
+  const isSmall = trouble.follows !== undefined || (mayBeSmall && dice.isIn('small', 25));
+  const others = dice.isIn('pair', 40) ? [pickTrouble(dice, 'second')] : [];
   return {
-    ...size,
-    troubles: [{ name, node: pick('node', nodes) }, ...(isPair ? [pickOther('second')] : [])],
-    missing: isTelling || isIn('missing', 25) ? { reading, lasts: isIn('lasts', 40) } : null,
-    interludes,
+    controlPlanes: isSmall ? 1 : 3,
+    workers: name === 'a worker is an endpoint' ? 1 : 0,
+    troubles: isSmall ? [{ name, node: 'ryzen' }] : [first, ...others],
+    missing: pickMissing(dice, trouble),
+    interludes: pickInterludes(dice, trouble, isSmall),
     terminal: terminal === 'after a practice' ? 'the same' : terminal,
   };
 }

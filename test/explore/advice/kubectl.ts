@@ -110,7 +110,8 @@ const handlers: Readonly<Record<string, Handler>> = {
   },
   'taint nodes'(cluster, words) {
     if (words.at(-1) !== `${drainTaintKey}-`) return 'taint not found';
-    for (const name of words.slice(0, -1)) cluster.record({ node: cluster.getNode(name).node.address, isTainted: false });
+    for (const name of words.slice(0, -1))
+      cluster.record({ node: cluster.getNode(name).node.address, isTainted: false });
     return null;
   },
   'create job'(cluster, _, { namespace, from }) {

@@ -1,11 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { actionsByName } from '../../../source/domain/advice/actions.ts';
 import type { ActionName } from '../../../source/domain/advice/steps.ts';
 import type { RecordedAction } from '../../../source/simulator/cluster/actions.ts';
 import { isClusterWideFault } from '../../../source/simulator/cluster/fault-catalogue.ts';
-import type { Scenario } from '../../../source/simulator/cluster/scenario.ts';
+import { createHomelabScenario, type Scenario } from '../../../source/simulator/cluster/scenario.ts';
 import type { World } from '../../../source/simulator/cluster/world-state.ts';
 import { buildSnapshotFile, getMemberEtcdData } from '../../../source/simulator/etcd/etcd-data.ts';
+import { withHashedSchematics } from '../../../source/simulator/upgrade/schematics.ts';
 import { pass } from '../../helpers/computer.ts';
 import { buildMachines } from '../cluster.ts';
 import { listNodeNames } from '../story-cluster.ts';
@@ -51,18 +53,27 @@ const maxRounds = 4;
 const backupName = 'backup.db';
 const commandPattern = /(?<=: )(?:\S*\/)?(?:talos-tui|talosctl|kubectl) [^;\n]+/g;
 
-export function listTroubles({ troubles, interludes }: AdviceStory): readonly StoryTrouble[] {
+function listTroubles({ troubles, interludes }: AdviceStory): readonly StoryTrouble[] {
   return [...troubles, ...interludes.flatMap((interlude) => (interlude.does === 'breaks' ? interlude.trouble : []))];
 }
+
+const isGone = ({ troubles }: AdviceStory, hostname: string): boolean =>
+  troubles.some(({ name, node }) => name === 'its machine is gone' && node === hostname);
 
 function buildScenario(story: AdviceStory): Partial<Scenario> {
   const all = listTroubles(story);
   let { nodes = [], endpoints = [] } = buildMachines(story, 'v1.13.3');
   for (const { name, node } of all) nodes = nodes.map((machine) => getTrouble(name).shape?.(machine, node) ?? machine);
   if (all.some(({ name }) => name === 'a worker is an endpoint')) endpoints = nodes.map(({ address }) => address);
+  const gone = nodes.filter(({ hostname }) => isGone(story, hostname)).map(({ address }) => address);
+  endpoints = endpoints.filter((address) => !gone.includes(address));
   const wanted = all.flatMap(({ name, node }) => getTrouble(name).application?.(listNodeNames(story), node) ?? []);
   const applications = [...new Map(wanted.map((application) => [application.id, application])).values()];
-  return { nodes, endpoints, talosctlVersion: '1.13.9', pace: 0.1, ...(applications.length > 0 && { applications }) };
+  return withHashedSchematics({
+    ...createHomelabScenario(Date.now()),
+    ...{ nodes, endpoints, talosctlVersion: '1.13.9', pace: 0.1 },
+    ...(applications.length > 0 && { applications }),
+  });
 }
 
 /** Returns the `run` lines of `doctor --json`, in their order. */
@@ -75,6 +86,10 @@ function listPrintedLines(json: string): readonly string[] {
   });
   return [...new Set(lines)];
 }
+
+/** A command with a plan of its own is always printed. That plan then asks for a decision, or says what blocks it. */
+const asksForDecision = ({ kind, changes, strayChanges }: Paste): boolean =>
+  actionsByName[kind].guard === 'own plan' && changes.length + strayChanges.length === 0;
 
 /** One story in progress, in a simulation that the caller has started. */
 class AdvicePlay {
@@ -100,26 +115,39 @@ class AdvicePlay {
   }
 
   async run(): Promise<void> {
-    const { troubles, missing, interludes, terminal } = this.#story;
-    const own = this.#own;
-    const data = getMemberEtcdData(own.getWorld(), own.getNode('ryzen'));
-    writeFileSync(join(this.#desk.sandbox.workingDirectory, backupName), buildSnapshotFile(data));
-    await pass(settleMs);
-    for (const trouble of troubles) this.#start(trouble);
-    await pass(troubleAgeMs);
-    own.missingReading = missing?.reading ?? null;
+    const { missing, interludes } = this.#story;
+    await this.#prepare();
+    this.#own.missingReading = missing?.reading ?? null;
     let lines = await this.#askDoctor();
-    if (!missing?.lasts) own.missingReading = null;
+    if (!missing?.lasts) this.#own.missingReading = null;
     if (lines.length > 0) for (const interlude of interludes) await this.#happen(interlude);
-    for (;;) {
-      const isRepeated = this.rounds.length > 1 && lines.join() === this.rounds.at(-1)?.lines.join();
-      const givesUp = isRepeated || this.rounds.length === maxRounds;
-      this.rounds.push({ lines, pastes: givesUp ? [] : await this.#pasteAll(lines) });
-      if (givesUp || lines.length === 0 || terminal === 'after a practice' || this.listLeft().length === 0) return;
-      if (this.rounds.at(-1)?.pastes.every(({ end, line }) => end === 'leaves' || line.includes('--dry-run'))) return;
+    while (await this.#follow(lines)) {
       await pass(troubleAgeMs);
       lines = await this.#askDoctor();
     }
+  }
+
+  async #prepare(): Promise<void> {
+    const { troubles } = this.#story;
+    const data = getMemberEtcdData(this.#own.getWorld(), this.#own.getNode('ryzen'));
+    writeFileSync(join(this.#desk.sandbox.workingDirectory, backupName), buildSnapshotFile(data));
+    for (const line of troubles.flatMap(({ name }) => getTrouble(name).follows ?? [])) {
+      const { end, output } = await this.#desk.paste(line, 'asking');
+      if (end !== 'succeeds') throw new Error(`${line} ${end}\n${output}`);
+    }
+    await pass(settleMs);
+    for (const trouble of troubles) this.#start(trouble);
+    await pass(troubleAgeMs);
+  }
+
+  /** @returns whether the user asks the doctor again */
+  async #follow(lines: readonly string[]): Promise<boolean> {
+    // The first advice may have been out of date, so the second may repeat it.
+    const isRepeated = this.rounds.length > 1 && lines.join() === this.rounds.at(-1)?.lines.join();
+    const pastes = isRepeated || this.rounds.length === maxRounds ? [] : await this.#pasteAll(lines);
+    this.rounds.push({ lines, pastes });
+    if (this.#story.terminal === 'after a practice' || this.listLeft().length === 0) return false;
+    return !pastes.every(asksForDecision);
   }
 
   #note(text: string): void {
@@ -159,7 +187,7 @@ class AdvicePlay {
     this.#note(`$ talos-tui ${args.join(' ')}`);
     const output = await this.#desk.ask(args);
     if (!output.startsWith('{')) this.#note(`| ${output}`);
-    for (const [line] of output.matchAll(/^ {6,10}"(text|next|run)": ".*/gm))
+    for (const [line] of output.matchAll(/^ {6,10}"(text|next|run|notYet)": ".*/gm))
       if (!/Talos v|Kubernetes v/.test(line)) this.#note(`| ${line.trim()}`);
     return listPrintedLines(output).filter((line) => findKind(line) !== null);
   }
@@ -175,8 +203,14 @@ class AdvicePlay {
     const pastes: Paste[] = [];
     const pending = [...lines];
     for (const line of pending) {
-      const paste = await this.#paste(line);
+      const isElsewhere = this.rounds.length === 0 && this.#story.terminal.startsWith('twin');
+      let paste = await this.#paste(line, isElsewhere ? 'other' : 'asking');
       pastes.push(paste);
+      if (isElsewhere && paste.end === 'fails') {
+        this.#note('STORY the user goes back to the first terminal');
+        paste = await this.#paste(line, 'asking');
+        pastes.push(paste);
+      }
       if (paste.end !== 'fails') continue;
       // A plan shows its own command too, but only as what it would run.
       const advised = paste.output.replaceAll(/^(command|same as): .*/gm, '').match(commandPattern) ?? [];
@@ -195,14 +229,14 @@ class AdvicePlay {
     ]);
   }
 
-  async #paste(line: string): Promise<Paste> {
+  async #paste(line: string, terminal: 'asking' | 'other'): Promise<Paste> {
     const own = this.#own;
     const filled = line.replace('SNAPSHOT', backupName).replace('ADDRESS…', this.#listControlPlanes().join(' '));
     const at = Date.now();
     const before = own.getWorld();
     const strayBefore = this.#listStrayChanges();
     this.#note(`$ ${filled}`);
-    const outcome = await this.#desk.paste(filled);
+    const outcome = await this.#desk.paste(filled, terminal);
     for (const text of outcome.output.trim().split('\n')) this.#note(`| ${text}`);
     this.#note(`* ${outcome.end}`);
     const changes = own.readActions().slice(before.actions.length);

@@ -2,7 +2,7 @@ import { homelabApplications } from '../../../source/simulator/applications/home
 import { isCurrentPod, listTaintedNodes } from '../../../source/simulator/applications/schedule.ts';
 import type { SimulatedApplication } from '../../../source/simulator/applications/types.ts';
 import { type FaultName, isClusterWideFault } from '../../../source/simulator/cluster/fault-catalogue.ts';
-import type { SimulatedNode } from '../../../source/simulator/cluster/scenario.ts';
+import type { SimulatedExtension, SimulatedNode } from '../../../source/simulator/cluster/scenario.ts';
 import type { NodeState } from '../../../source/simulator/cluster/world-state.ts';
 import type { AdviceCluster } from './cluster.ts';
 import type { ReadingName } from './readings.ts';
@@ -30,6 +30,8 @@ export interface Trouble {
   readonly application?: (names: readonly string[], node: string) => SimulatedApplication;
   /** Changes each machine before the cluster starts. */
   readonly shape?: (machine: SimulatedNode, node: string) => SimulatedNode;
+  /** The user has run this command before the trouble begins. */
+  readonly follows?: string;
   start(place: Place): void;
   /** It ends by itself, or somebody else mends it. */
   end?(place: Place): void;
@@ -60,21 +62,25 @@ const withApplication = (id: string): Partial<Trouble> => ({ application: (_, no
 
 const wipe = ({ cluster }: Place, node: string): void => cluster.record({ node, wiped: ['EPHEMERAL'] });
 
-const hasFailedService = ({ state }: Place): boolean =>
-  state.serviceTransitions.findLast(({ service }) => service === 'trustd')?.phase === 'failed';
-
-const failService = ({ cluster, node }: Place, message: string): void =>
-  cluster.record({ node, service: 'trustd', verb: 'restart', ending: 'failed', settles: 1000, message });
+function fromFailedService(service: string, error: string): Trouble {
+  const message = `Failed to run pre stage: ${error}`;
+  return {
+    ...curable,
+    start: ({ cluster, node }) =>
+      cluster.record({ node, service, verb: 'restart', ending: 'failed', settles: 1000, message }),
+    isPresent: ({ state }) => state.serviceTransitions.findLast((one) => one.service === service)?.phase === 'failed',
+  };
+}
 
 const hasNoMember = ({ state }: Place): boolean => state.etcdLost;
 
 const listReleasedPods = ({ cluster }: Place) =>
   cluster.getWorld().applicationPods.filter((pod) => isCurrentPod(pod) && pod.isReleased);
 
-function installAndBoot({ cluster, node, state }: Place, reboot: 'old chosen'): void {
+function installAndBootOldVersion({ cluster, node, state }: Place): void {
   const image = `factory.talos.dev/metal-installer/${state.node.schematic}:v1.13.4`;
   cluster.record({ node, install: image });
-  cluster.record({ node, reboot, away: 1000, booting: 2000, running: 3000 });
+  cluster.record({ node, reboot: 'old chosen', away: 1000, booting: 2000, running: 3000 });
 }
 
 function addBlockingPolicy(place: Place): void {
@@ -84,9 +90,15 @@ function addBlockingPolicy(place: Place): void {
 }
 
 const iscsiTools = { name: 'iscsi-tools', version: 'v0.2.0', description: 'Open-iSCSI' };
+const tailscale = { name: 'tailscale', version: '1.90.6', description: 'Tailscale' };
+
+const withExtension = (machine: SimulatedNode, extension: SimulatedExtension): SimulatedNode => ({
+  ...machine,
+  extensions: [...machine.extensions.filter(({ name }) => name !== extension.name), extension],
+});
 
 export const troubles = {
-  'its kubelet has failed': fromFault('service-failed', curable),
+  'its kubelet has failed': fromFault('service-failed'),
   'it is cordoned': fromFault('cordoned', curable),
   'it hangs in a reboot': fromFault('reboot-hangs', curable),
   'Kubernetes has it twice': fromFault('two-nodes', curable),
@@ -111,7 +123,8 @@ export const troubles = {
   'a StatefulSet’s update crashes': fromFault('tied-app-updated', {
     ...curable,
     without: 'revisions',
-    application: (names, node) => getApplication('data/postgres', [node, ...names.filter((name) => name !== node)].slice(0, 2)),
+    application: (names, node) =>
+      getApplication('data/postgres', [node, ...names.filter((name) => name !== node)].slice(0, 2)),
   }),
   'a network policy blocks a pod': {
     ...curable,
@@ -119,20 +132,37 @@ export const troubles = {
     start: addBlockingPolicy,
     isPresent: ({ state }) => state.has('tied-app-crashes'),
   },
-  'a service has failed': {
-    ...curable,
-    start: (place) => failService(place, 'Failed to run pre stage: context canceled'),
-    isPresent: hasFailedService,
+  'trustd has failed': fromFailedService('trustd', 'context canceled'),
+  'an extension has failed': {
+    ...fromFailedService('ext-tailscale', 'context canceled'),
+    shape: (machine) => withExtension(machine, { ...tailscale, services: ['ext-tailscale'] }),
   },
   'it lacks an extension': {
-    shape: (machine, node) =>
-      machine.hostname === node ? machine : { ...machine, extensions: [...machine.extensions, iscsiTools] },
-    start: (place) => failService(place, 'Failed to run pre stage: exec: "iscsiadm": executable file not found'),
-    isPresent: hasFailedService,
+    ...fromFailedService('trustd', 'exec: "iscsiadm": executable file not found'),
+    shape: (machine, node) => (machine.hostname === node ? machine : withExtension(machine, iscsiTools)),
+  },
+  'its kubelet fails since an upgrade': {
+    ...fromFault('service-failed', curable),
+    follows: 'talos-tui upgrade-k8s --to 1.34.2',
+  },
+  'its machine is gone': {
+    ...curable,
+    ...ofEtcd,
+    start({ cluster, node }) {
+      // Discovery forgets a machine in maintenance mode.
+      for (const fault of ['node-down', 'maintenance'] as const) cluster.record({ fault, node });
+      cluster.record({ node, nodeDeleted: true });
+    },
+    // It comes back with its data, but its etcd does not start.
+    end({ cluster, node }) {
+      for (const clear of ['node-down', 'maintenance'] as const) cluster.record({ clear, node });
+      cluster.record({ at: Date.now() + 2000, fault: 'booting', node });
+    },
+    isPresent: ({ state }) => !state.etcdLost,
   },
   'its new version did not boot': {
     ...curable,
-    start: (place) => installAndBoot(place, 'old chosen'),
+    start: installAndBootOldVersion,
     isPresent: ({ state }) => state.releases.next !== null,
   },
   'a drain left its taint': {

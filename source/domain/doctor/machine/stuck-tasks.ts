@@ -1,7 +1,7 @@
 import { minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { toStepNode } from '../../cluster/nodes/node.ts';
-import { maxBootDurationMs , unmountTimeoutMs } from '../../cluster/status/transitions.ts';
+import { maxBootDurationMs, unmountTimeoutMs } from '../../cluster/status/transitions.ts';
 import { parseLogLine } from '../../logs/line.ts';
 import { hasFeature } from '../../talos/talos-features.ts';
 import { asOfReading, getReadTime, type NodeContext } from '../diagnosed-node.ts';
