@@ -34,6 +34,8 @@ export class AdviceCluster {
   readonly extraObjects = new Map<string, readonly object[]>();
   /** The StatefulSets whose template works again, while their broken pods stay. */
   readonly revertedSets = new Set<string>();
+  /** The changes that the simulator has no state for. */
+  readonly otherChanges: string[] = [];
   missingReading: ReadingName | null = null;
   readonly #scenario: Scenario;
   #api: SimulatedKubernetesApi | null = null;

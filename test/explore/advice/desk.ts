@@ -24,7 +24,7 @@ export interface Outcome {
 const readingMs = 1000;
 const maxCommandMs = 20 * 60_000;
 const questionPattern = /^Type .*/gm;
-const confirmationPattern = /^Type (\S+) to (?!override)/;
+const confirmationPattern = /^Type (?:(\S+) to (?!override)|"(start|send)")/;
 
 const readYaml = (file: string) => (existsSync(file) ? parse(readFileSync(file, 'utf8')) : null);
 
@@ -66,6 +66,10 @@ export class Desk {
       if (getReading(cluster.missingReading).callPattern?.test(call.args.join(' ')))
         return this.#fail(call, 'rpc error: code = DeadlineExceeded desc = context deadline exceeded');
       if (call.args.join(' ').startsWith('config endpoint')) return this.#setEndpoints(call);
+      if (call.args.join(' ').startsWith('etcd downgrade')) {
+        cluster.otherChanges.push(call.args.slice(0, 4).join(' '));
+        return 0;
+      }
       return programs.get(cluster)?.(call);
     }).path;
     sandbox.configure({
@@ -160,7 +164,7 @@ export class Desk {
         await computer.wait(new Promise<void>((resolve) => (wake = resolve)));
         continue;
       }
-      const word = confirmationPattern.exec(question)?.[1];
+      const word = confirmationPattern.exec(question)?.slice(1).find(Boolean);
       answeredUpTo = output.length;
       await pass(readingMs);
       if (word === undefined) end = 'leaves';

@@ -18,6 +18,8 @@ const builtIn: readonly TroubleName[] = [
   'its kubelet fails since an upgrade',
 ];
 
+const canComeLater = (name: TroubleName): boolean => !builtIn.includes(name) && !getTrouble(name).asks;
+
 const terminals: readonly AdviceStory['terminal'][] = [
   ...Array<'the same'>(6).fill('the same'),
   ...(['twin by variables', 'twin by files', 'twin by files', 'after a practice'] as const),
@@ -35,7 +37,7 @@ type Dice = ReturnType<typeof createDice>;
 const controlPlanes = listNodeNames({ controlPlanes: 3, workers: 0 });
 
 function pickTrouble({ pick, isIn }: Dice, what: string): StoryTrouble {
-  const names = isIn(`${what} threatens`, 65) ? threats : troubleNames.filter((name) => !builtIn.includes(name));
+  const names = isIn(`${what} threatens`, 65) ? threats : troubleNames.filter(canComeLater);
   return { name: pick(what, names), node: pick(`node of ${what}`, controlPlanes) };
 }
 

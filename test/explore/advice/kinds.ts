@@ -4,6 +4,14 @@ import type { ActionName } from '../../../source/domain/advice/steps.ts';
 /** Each pattern also knows the plain talosctl or kubectl command, which earlier builds print. */
 const patternsByKind: Readonly<Partial<Record<ActionName, RegExp>>> = {
   'set endpoints': /^talosctl config endpoint/,
+  'set nodes': /^talosctl config node/,
+  'forfeit leadership': /^talosctl etcd forfeit-leadership/,
+  'downgrade etcd': /^talosctl etcd downgrade/,
+  'annotate upgrader': /^kubectl annotate/,
+  'label pod': /^kubectl label pod/,
+  'restart system pods': /^kubectl -n kube-system rollout restart/,
+  cordon: /^kubectl cordon/,
+  drain: /^(kubectl|talos-tui) drain/,
   uncordon: /^(kubectl|talos-tui) uncordon/,
   untaint: /^kubectl taint/,
   'undo rollout': /^kubectl rollout undo/,
@@ -11,7 +19,7 @@ const patternsByKind: Readonly<Partial<Record<ActionName, RegExp>>> = {
   edit: /^kubectl edit/,
   'run job': /^kubectl create job/,
   'recreate pod': /^kubectl delete pod/,
-  'allow pods': /^kubectl label/,
+  'allow pods': /^kubectl label (namespace|ns)/,
   restart: /^talos-tui restart|^talosctl service \S+ (re)?start/,
   defragment: /^talos-tui fix defrag|^talosctl etcd defrag/,
   disarm: /^talos-tui fix disarm|^talosctl etcd alarm disarm/,
@@ -28,6 +36,7 @@ const patternsByKind: Readonly<Partial<Record<ActionName, RegExp>>> = {
   bootstrap: /^talos-tui fix bootstrap|^talosctl bootstrap/,
   replace: /^talos-tui replace/,
   restore: /^talos-tui etcd restore/,
+  'open plan': /^talos-tui (apply|deploy|trust|kubeconfig)/,
 };
 
 export const changingKinds = (Object.keys(actionsByName) as ActionName[]).filter(

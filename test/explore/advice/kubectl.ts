@@ -17,6 +17,7 @@ export const parseKubectl = (args: readonly string[]) =>
     allowPositionals: true,
     options: {
       ...{ kubeconfig: stringOption, context: stringOption, from: stringOption, 'to-revision': stringOption },
+      'field-manager': stringOption,
       namespace: { ...stringOption, short: 'n', default: 'default' },
       overwrite: { type: 'boolean' },
     },
@@ -122,6 +123,14 @@ const handlers: Readonly<Record<string, Handler>> = {
   'label namespace'(cluster, [namespace, label]) {
     if (namespace === 'media' && label === 'pod-security.kubernetes.io/enforce=privileged')
       cluster.record({ clear: 'pod-security', node: null });
+    return null;
+  },
+  annotate(cluster, words) {
+    cluster.otherChanges.push(`annotate ${words.join(' ')}`);
+    return null;
+  },
+  'rollout restart'(cluster, words) {
+    cluster.otherChanges.push(`restart ${words.join(' ')}`);
     return null;
   },
   // The user knows what to write in the editor.

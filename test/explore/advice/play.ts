@@ -51,7 +51,9 @@ const noticeMs = 5000;
 /** Two troubles may need a round each, after one with outdated advice. */
 const maxRounds = 4;
 const backupName = 'backup.db';
-const commandPattern = /(?<=: )(?:\S*\/)?(?:talos-tui|talosctl|kubectl) [^;\n]+/g;
+const commandPattern = /(?<=: |run |then |^ +)(?:\S*\/)?(?:talos-tui|talosctl|kubectl) [^;\n]+?(?=;|, then |$)/gm;
+/** A plan also shows the commands that it would run itself. */
+const plannedPattern = /^(command|same as): .*|talosctl .* -e .*/gm;
 
 function listTroubles({ troubles, interludes }: AdviceStory): readonly StoryTrouble[] {
   return [...troubles, ...interludes.flatMap((interlude) => (interlude.does === 'breaks' ? interlude.trouble : []))];
@@ -62,7 +64,13 @@ const isGone = ({ troubles }: AdviceStory, hostname: string): boolean =>
 
 function buildScenario(story: AdviceStory): Partial<Scenario> {
   const all = listTroubles(story);
-  let { nodes = [], endpoints = [] } = buildMachines(story, 'v1.13.3');
+  const base: Scenario = {
+    ...createHomelabScenario(Date.now()),
+    ...buildMachines(story, 'v1.13.3'),
+    talosctlVersion: '1.13.9',
+    ...all.map(({ name }) => getTrouble(name).scenario?.()).find(Boolean),
+  };
+  let { nodes, endpoints } = base;
   for (const { name, node } of all) nodes = nodes.map((machine) => getTrouble(name).shape?.(machine, node) ?? machine);
   if (all.some(({ name }) => name === 'a worker is an endpoint')) endpoints = nodes.map(({ address }) => address);
   const gone = nodes.filter(({ hostname }) => isGone(story, hostname)).map(({ address }) => address);
@@ -70,21 +78,27 @@ function buildScenario(story: AdviceStory): Partial<Scenario> {
   const wanted = all.flatMap(({ name, node }) => getTrouble(name).application?.(listNodeNames(story), node) ?? []);
   const applications = [...new Map(wanted.map((application) => [application.id, application])).values()];
   return withHashedSchematics({
-    ...createHomelabScenario(Date.now()),
-    ...{ nodes, endpoints, talosctlVersion: '1.13.9', pace: 0.1 },
+    ...{ ...base, nodes, endpoints, pace: 0.1 },
     ...(applications.length > 0 && { applications }),
   });
 }
 
-/** Returns the `run` lines of `doctor --json`, in their order. */
+const listCommandsIn = (text: string): readonly string[] =>
+  text.replaceAll(plannedPattern, '').match(commandPattern) ?? [];
+
+const keepChanging = (lines: readonly string[]): readonly string[] =>
+  [...new Set(lines)].filter((line) => findKind(line) !== null);
+
+/** Returns the commands of `doctor --json` in their order, also those that must come before a step that is held back. */
 function listPrintedLines(json: string): readonly string[] {
   const lines: string[] = [];
   if (!json.startsWith('{')) return lines;
   JSON.parse(json, (key, value) => {
     if (key === 'run' && typeof value === 'string') lines.push(...value.split('\n'));
+    if (key === 'notYet') lines.push(...listCommandsIn(value));
     return value;
   });
-  return [...new Set(lines)];
+  return lines;
 }
 
 /** A command with a plan of its own is always printed. That plan then asks for a decision, or says what blocks it. */
@@ -118,7 +132,7 @@ class AdvicePlay {
     const { missing, interludes } = this.#story;
     await this.#prepare();
     this.#own.missingReading = missing?.reading ?? null;
-    let lines = await this.#askDoctor();
+    let lines = await this.#askFirst();
     if (!missing?.lasts) this.#own.missingReading = null;
     if (lines.length > 0) for (const interlude of interludes) await this.#happen(interlude);
     while (await this.#follow(lines)) {
@@ -178,6 +192,20 @@ class AdvicePlay {
     await pass(interlude.does === 'pauses' ? interlude.seconds * 1000 : noticeMs);
   }
 
+  async #askFirst(): Promise<readonly string[]> {
+    const line = this.#story.troubles.map(({ name }) => getTrouble(name).asks).find(Boolean);
+    if (line === undefined) return this.#askDoctor();
+    return keepChanging(listCommandsIn((await this.#type(line, 'asking')).output));
+  }
+
+  async #type(line: string, terminal: 'asking' | 'other'): Promise<Outcome> {
+    this.#note(`$ ${line}`);
+    const outcome = await this.#desk.paste(line, terminal);
+    for (const text of outcome.output.trim().split('\n')) this.#note(`| ${text}`);
+    this.#note(`* ${outcome.end}`);
+    return outcome;
+  }
+
   async #askDoctor(): Promise<readonly string[]> {
     const args = ['doctor', '--json'];
     if (this.#story.terminal === 'after a practice') {
@@ -189,7 +217,7 @@ class AdvicePlay {
     if (!output.startsWith('{')) this.#note(`| ${output}`);
     for (const [line] of output.matchAll(/^ {6,10}"(text|next|run|notYet)": ".*/gm))
       if (!/Talos v|Kubernetes v/.test(line)) this.#note(`| ${line.trim()}`);
-    return listPrintedLines(output).filter((line) => findKind(line) !== null);
+    return keepChanging(listPrintedLines(output));
   }
 
   #nameFault(name: StoryTrouble['name'], node: string): string {
@@ -212,9 +240,7 @@ class AdvicePlay {
         pastes.push(paste);
       }
       if (paste.end !== 'fails') continue;
-      // A plan shows its own command too, but only as what it would run.
-      const advised = paste.output.replaceAll(/^(command|same as): .*/gm, '').match(commandPattern) ?? [];
-      pending.push(...new Set(advised.filter((one) => findKind(one) !== null && !pending.includes(one))));
+      pending.push(...keepChanging(listCommandsIn(paste.output)).filter((advised) => !pending.includes(advised)));
     }
     return pastes;
   }
@@ -225,6 +251,7 @@ class AdvicePlay {
     return strangers.flatMap((cluster) => [
       ...cluster.readActions().map((action) => JSON.stringify(action)),
       ...[...cluster.revertedSets].map((id) => `the template of ${id}`),
+      ...cluster.otherChanges,
       `endpoints ${this.#desk.readEndpoints(cluster)}`,
     ]);
   }
@@ -235,10 +262,7 @@ class AdvicePlay {
     const at = Date.now();
     const before = own.getWorld();
     const strayBefore = this.#listStrayChanges();
-    this.#note(`$ ${filled}`);
-    const outcome = await this.#desk.paste(filled, terminal);
-    for (const text of outcome.output.trim().split('\n')) this.#note(`| ${text}`);
-    this.#note(`* ${outcome.end}`);
+    const outcome = await this.#type(filled, terminal);
     const changes = own.readActions().slice(before.actions.length);
     for (const change of changes) this.#note(`CHANGE ${JSON.stringify({ ...change, at: undefined })}`);
     // The next line starts at once, but the simulator already knows what this one will cause.

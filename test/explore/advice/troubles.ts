@@ -2,8 +2,10 @@ import { homelabApplications } from '../../../source/simulator/applications/home
 import { isCurrentPod, listTaintedNodes } from '../../../source/simulator/applications/schedule.ts';
 import type { SimulatedApplication } from '../../../source/simulator/applications/types.ts';
 import { type FaultName, isClusterWideFault } from '../../../source/simulator/cluster/fault-catalogue.ts';
-import type { SimulatedExtension, SimulatedNode } from '../../../source/simulator/cluster/scenario.ts';
+import type { Scenario, SimulatedExtension, SimulatedNode } from '../../../source/simulator/cluster/scenario.ts';
 import type { NodeState } from '../../../source/simulator/cluster/world-state.ts';
+import { createTuppr } from '../../../source/simulator/other-upgrader/state.ts';
+import { createCurrentCluster } from '../../helpers/current-cluster.ts';
 import type { AdviceCluster } from './cluster.ts';
 import type { ReadingName } from './readings.ts';
 
@@ -32,6 +34,10 @@ export interface Trouble {
   readonly shape?: (machine: SimulatedNode, node: string) => SimulatedNode;
   /** The user has run this command before the trouble begins. */
   readonly follows?: string;
+  /** The advice comes from this command, and not from the doctor. */
+  readonly asks?: string;
+  /** Changes the cluster before it starts. */
+  readonly scenario?: () => Partial<Scenario>;
   start(place: Place): void;
   /** It ends by itself, or somebody else mends it. */
   end?(place: Place): void;
@@ -96,6 +102,17 @@ const withExtension = (machine: SimulatedNode, extension: SimulatedExtension): S
   ...machine,
   extensions: [...machine.extensions.filter(({ name }) => name !== extension.name), extension],
 });
+
+/** The simulator cannot tell whether such advice has helped, so the user follows it once. */
+const fromPlan = (asks: string, more: Partial<Trouble> = {}): Trouble => ({
+  ...ofEtcd,
+  asks,
+  start() {},
+  isPresent: () => false,
+  ...more,
+});
+
+const upgradePlan = 'talos-tui upgrade --dry-run --to v1.13.9';
 
 export const troubles = {
   'its kubelet has failed': fromFault('service-failed'),
@@ -203,6 +220,15 @@ export const troubles = {
     end: ({ cluster, node }) => cluster.record({ node, bootstrapped: true }),
     isPresent: ({ cluster }) => cluster.getWorld().etcd.leader === null,
   },
+  'tuppr would undo an upgrade': fromPlan(upgradePlan, { application: (names) => createTuppr(names) }),
+  'the leader would go first': fromPlan(`${upgradePlan} --canary ryzen`),
+  'a downgrade needs an older etcd': fromPlan(upgradePlan, { scenario: createCurrentCluster }),
+  'a restore leaves a dead machine': fromPlan('talos-tui etcd restore backup.db', {
+    start({ cluster }) {
+      cluster.record({ fault: 'quorum-lost', node: null });
+      cluster.record({ fault: 'node-down', node: 'm1mac' });
+    },
+  }),
 } as const satisfies Record<string, Trouble>;
 
 export type TroubleName = keyof typeof troubles;
