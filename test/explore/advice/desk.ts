@@ -23,8 +23,9 @@ export interface Outcome {
 
 const readingMs = 1000;
 const maxCommandMs = 20 * 60_000;
-const questionPattern = /^Type .*/gm;
-const confirmationPattern = /^Type (?:(\S+) to (?!override)|"(start|send)")/;
+/** A run offers its pause without waiting for an answer. */
+const questionPattern = /^Type (?!"pause").*/gm;
+const confirmationPattern = /^Type (?:(\S+) to (?!override)|"(start|send|continue)")/;
 
 const readYaml = (file: string) => (existsSync(file) ? parse(readFileSync(file, 'utf8')) : null);
 

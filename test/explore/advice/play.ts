@@ -53,7 +53,7 @@ const maxRounds = 4;
 const backupName = 'backup.db';
 const commandPattern = /(?<=: |run |then |^ +)(?:\S*\/)?(?:talos-tui|talosctl|kubectl) [^;\n]+?(?=;|, then |$)/gm;
 /** A plan also shows the commands that it would run itself. */
-const plannedPattern = /^(command|same as): .*|talosctl .* -e .*/gm;
+const plannedPattern = /^same as: .*|talosctl .* -e .*/gm;
 
 function listTroubles({ troubles, interludes }: AdviceStory): readonly StoryTrouble[] {
   return [...troubles, ...interludes.flatMap((interlude) => (interlude.does === 'breaks' ? interlude.trouble : []))];
@@ -147,7 +147,7 @@ class AdvicePlay {
     writeFileSync(join(this.#desk.sandbox.workingDirectory, backupName), buildSnapshotFile(data));
     for (const line of troubles.flatMap(({ name }) => getTrouble(name).follows ?? [])) {
       const { end, output } = await this.#desk.paste(line, 'asking');
-      if (end !== 'succeeds') throw new Error(`${line} ${end}\n${output}`);
+      if (end === 'fails' || end === 'hangs') throw new Error(`${line} ${end}\n${output}`);
     }
     await pass(settleMs);
     for (const trouble of troubles) this.#start(trouble);

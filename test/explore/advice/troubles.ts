@@ -222,6 +222,9 @@ export const troubles = {
   },
   'tuppr would undo an upgrade': fromPlan(upgradePlan, { application: (names) => createTuppr(names) }),
   'the leader would go first': fromPlan(`${upgradePlan} --canary ryzen`),
+  'an upgrade would not drain': fromPlan(upgradePlan, {
+    start: ({ cluster, node }) => cluster.record({ fault: 'not-ready', node }),
+  }),
   'a downgrade needs an older etcd': fromPlan(upgradePlan, { scenario: createCurrentCluster }),
   'a restore leaves a dead machine': fromPlan('talos-tui etcd restore backup.db', {
     start({ cluster }) {
