@@ -10,21 +10,28 @@ import { memoize } from './selectors.ts';
 
 const unreadSurvey = createEmptySurvey([{ path: 'talosctl', minor: null }]);
 
-/** Read-only mode belongs to this session, and not to the terminal in which a command is pasted. */
-const selectGuardInput = memoize(
-  (state: ClusterState): PlanInput => ({
-    ...collectPlanInput(state, unreadSurvey, defaultUpgradeChoices, builtInReleases, Date.now(), state.formatStep),
+const guardSteps =
+  (formatStep: Advise, getInput: () => PlanInput): Advise =>
+  (step) => {
+    const blocker = findStepBlocker(step, getInput);
+    return blocker === null ? formatStep(step) : describeHeldStep(blocker);
+  };
+
+const selectGuardInput = memoize((state: ClusterState): PlanInput => {
+  const { formatStep, kubernetesNodes } = state;
+  const input: PlanInput = {
+    ...collectPlanInput(state, unreadSurvey, defaultUpgradeChoices, builtInReleases, Date.now(), formatStep),
+    // Read-only mode belongs to this session, and not to the terminal in which a command is pasted.
     readOnly: false,
-  }),
-);
+    nodeObjects: kubernetesNodes.status === 'ok' ? kubernetesNodes.value : [],
+  };
+  // What must come before a blocked step is advice too.
+  return { ...input, advise: guardSteps(formatStep, () => input) };
+});
 
 /** For a command inside a sentence. */
-export const selectAdvise =
-  (state: ClusterState): Advise =>
-  (step) => {
-    const blocker = findStepBlocker(step, () => selectGuardInput(state));
-    return blocker === null ? state.formatStep(step) : describeHeldStep(blocker);
-  };
+export const selectAdvise = (state: ClusterState): Advise =>
+  guardSteps(state.formatStep, () => selectGuardInput(state));
 
 export interface ShownAdvice extends CheckedSteps {
   /** One for each of the steps. */

@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { formatUnboundStep } from '../../source/domain/advice/actions.ts';
 import { type AdviceStep, lookWithTalosctl } from '../../source/domain/advice/steps.ts';
+import type { KubernetesMachine } from '../../source/domain/cluster/inventory/kubernetes-nodes.ts';
 import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import { toStepNode } from '../../source/domain/cluster/nodes/node.ts';
 import { selectAdvise, selectShownAdvice } from '../../source/state/advice.ts';
+import type { ClusterState } from '../../source/state/cluster.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { homelabNode, memberId, readAt, silentMember } from '../helpers/nodes.ts';
 
@@ -68,6 +70,28 @@ it('a member is to be removed only once its machine is gone', () => {
   const step = { action: 'remove member', memberId: memberId('m1mac') } as const;
   expect(selectShownAdvice(healthy, [step]).blocker).toContain('m1mac is healthy');
   expect(selectShownAdvice(withoutM1mac, [step]).steps).toEqual([step]);
+});
+
+describe('a member whose Talos API is silent', () => {
+  const removal = { action: 'remove member', memberId: memberId('m1mac') } as const;
+  function withNodeObject(ready: boolean): ClusterState {
+    const value = [
+      { name: 'm1mac', ready, addresses: [m1mac.address] } as Partial<KubernetesMachine> as KubernetesMachine,
+    ];
+    return { ...withoutM1mac, kubernetesNodes: { status: 'ok', at: readAt, value } };
+  }
+
+  it('stays while its Node is Ready', () => {
+    expect(selectShownAdvice(withNodeObject(true), [removal]).blocker).toContain('m1mac is still Ready');
+    expect(selectShownAdvice(withNodeObject(false), [removal]).blocker).toBeNull();
+  });
+
+  it('is not removed to unblock another step either', () => {
+    const findBlocker = (ready: boolean) =>
+      selectShownAdvice(withNodeObject(ready), [{ action: 'reboot', node }]).blocker;
+    expect(findBlocker(true)).toContain('remove it: not yet, because m1mac is still Ready');
+    expect(findBlocker(false)).toContain(`remove it: ${formatUnboundStep(removal)}`);
+  });
 });
 
 describe('a bootstrap', () => {

@@ -8,7 +8,7 @@ import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { describeLostReplicas } from '../preflight/replicas.ts';
 import type { FolderListing } from '../tabs/files.ts';
-import { stillCheckingMessage } from './dead-machine.ts';
+import { findMachineNodeObjects, getMachineIds, stillCheckingMessage, stillReadyMessage } from './dead-machine.ts';
 import {
   buildNodeCommand,
   checkNodeEtcdMember,
@@ -137,6 +137,12 @@ function findLiveMemberBlockers(member: EtcdMemberCondition, node: NodeRecord | 
     : [`${name} ${member.reason ?? 'is not healthy'}, but its node responds; ${instead}`];
 }
 
+function findReadyNodeBlockers({ nodeObjects = [], nodes }: PlanInput, name: string, node: NodeRecord | null) {
+  if (node === null || node.contact.state === 'answering') return [];
+  const own = findMachineNodeObjects(getMachineIds(node, null), nodeObjects, nodes);
+  return own.some(({ ready }) => ready) ? [stillReadyMessage(name)] : [];
+}
+
 export const etcdDataPath = '/var/lib/etcd';
 
 /**
@@ -220,6 +226,7 @@ export function planRemoveMember(input: PlanInput, memberId: string): ActionStep
     blocked: [
       ...denied,
       ...findLiveMemberBlockers(member, node),
+      ...findReadyNodeBlockers(input, member.name, node),
       ...findQuorumBlockers(membership, member),
       ...noNodeBlockers,
     ],

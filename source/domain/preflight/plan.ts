@@ -2,6 +2,7 @@ import type { Advise } from '../advice/steps.ts';
 import type { Application } from '../apps/types.ts';
 import type { Failure } from '../base/failure.ts';
 import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
+import type { KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts';
 import type { NodeRecord, NodeRole } from '../cluster/nodes/node.ts';
 import type { DoctorFinding } from '../doctor/finding.ts';
 import type { ForecastRequest } from '../forecast/interruptions.ts';
@@ -81,6 +82,8 @@ export interface PlanInput {
   readonly blamedApps?: readonly Application[];
   /** The problems shown in the header. If omitted, only each machine's own problems count. */
   readonly problems?: readonly DoctorFinding[];
+  /** As the live view last saw them. Only the guard of advice has these, because an action reads them again. */
+  readonly nodeObjects?: readonly KubernetesMachine[];
   readonly advise: Advise;
   readonly survey: PlanSurvey;
   readonly releases: ReleaseTable;
