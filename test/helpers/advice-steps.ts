@@ -31,7 +31,7 @@ export const stepsByAction: { readonly [Name in ActionName]: StepOf<Name> } = {
   uncordon: { action: 'uncordon', name: 'oak' },
   untaint: { action: 'untaint', names: ['oak'], taints: ['gpu'] },
   snapshot: { action: 'snapshot', file: 'etcd.db' },
-  restore: { action: 'restore', isDryRun: true },
+  restore: { action: 'restore' },
   upgrade: { action: 'upgrade', to: 'v1.13.2', node, isDryRun: true },
   'upgrade Kubernetes': { action: 'upgrade Kubernetes', to: 'v1.34.0' },
   'change extensions': { action: 'change extensions', verb: 'add', names: ['zfs'], node },

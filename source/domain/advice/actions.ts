@@ -225,7 +225,7 @@ export const actionsByName: { readonly [Name in ActionName]: Action<StepOf<Name>
     guard: 'own plan',
     cost: 'loses all changes since',
     needsDecision: true,
-    toCommand: ({ isDryRun }) => talosTui('etcd', 'restore', 'SNAPSHOT', ...withFlag('--dry-run', isDryRun)),
+    toCommand: () => talosTui('etcd', 'restore', 'SNAPSHOT'),
   },
 };
 

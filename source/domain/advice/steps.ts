@@ -49,7 +49,7 @@ export type AdviceStep =
   | { readonly action: 'untaint'; readonly names: readonly string[]; readonly taints: readonly string[] }
   /** Without `node`, any member serves the snapshot. */
   | { readonly action: 'snapshot'; readonly file: string; readonly node?: StepNode }
-  | { readonly action: 'restore'; readonly isDryRun?: boolean }
+  | { readonly action: 'restore' }
   /** Without `to`, the user chooses the version or the image. */
   | { readonly action: 'upgrade'; readonly to?: string; readonly node?: StepNode; readonly isDryRun?: boolean }
   | { readonly action: 'upgrade Kubernetes'; readonly to?: string; readonly isDryRun?: boolean }

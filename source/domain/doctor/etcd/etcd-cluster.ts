@@ -50,8 +50,8 @@ function getWipedMembersRemedy(missing: readonly DiagnosedNode[]): Partial<Pick<
   if (missing.length === 0 || !missing.every(({ node }) => !isUnresponsive(node) && isEtcdWaitingToJoin(node)))
     return {};
   return {
-    next: `etcd has not started on ${formatNameList(missing.map(({ node }) => nodeName(node)))}. If it is only waiting for its image, fix that. After a reset it cannot join without a quorum: restore a snapshot. The command only shows the steps.`,
-    steps: [{ action: 'restore', isDryRun: true }],
+    next: `etcd has not started on ${formatNameList(missing.map(({ node }) => nodeName(node)))}. If it is only waiting for its image, fix that. After a reset it cannot join without a quorum: restore a snapshot. The command asks before each step.`,
+    steps: [{ action: 'restore' }],
   };
 }
 

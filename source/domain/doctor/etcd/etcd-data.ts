@@ -101,8 +101,8 @@ function getDamagedDataRemedy(diagnosed: DiagnosedNode, isMajorityLeft: boolean)
   }
   if (isMajorityLeft) return { next: 'Wipe nothing yet. Bring the other members back first: they have the data.' };
   return {
-    next: 'Too few of the known members have intact data to form a quorum. Check the disks and any other control plane, then restore a snapshot. The command only shows the steps.',
-    steps: [{ action: 'restore', isDryRun: true }],
+    next: 'Too few of the known members have intact data to form a quorum. Check the disks and any other control plane, then restore a snapshot. The command asks before each step.',
+    steps: [{ action: 'restore' }],
   };
 }
 

@@ -187,7 +187,7 @@ const allCorruptFinding: FindingDraft = {
   severity: 'bad',
   text: 'every etcd member has the alarm CORRUPT, so etcd refuses all requests',
   next: allCorruptRemedy,
-  steps: [{ action: 'restore', isDryRun: true }],
+  steps: [{ action: 'restore' }],
 };
 
 /** Reports alarms that belong to no node, because they are cluster-wide or from a removed member. */
