@@ -145,6 +145,7 @@ export class Desk {
     const pty = computer.openPty({ command, args, cwd: this.sandbox.workingDirectory, env }, 400, 50);
     let output = '';
     let answeredUpTo = 0;
+    let lastQuestion = '';
     let end: Outcome['end'] | null = null;
     let wake = (): void => {};
     pty.onData((data) => {
@@ -168,7 +169,10 @@ export class Desk {
       const word = confirmationPattern.exec(question)?.slice(1).find(Boolean);
       answeredUpTo = output.length;
       await pass(readingMs);
-      if (word === undefined) end = 'leaves';
+      // A plan that is blocked repeats its question.
+      const isStuck = word === 'continue' && question === lastQuestion;
+      lastQuestion = question;
+      if (word === undefined || isStuck) end = 'leaves';
       else for (const keys of [word, '\r']) pty.write(keys);
     }
     clearTimeout(timer);

@@ -8,7 +8,7 @@ import { type AdviceRecord, playAdviceStory } from './play.ts';
 import { type AdviceStory, describeAdviceStory, listShorterAdviceStories } from './story.ts';
 
 /** docs/dev/tests.md says why no story meets these. */
-const unreachedKinds: readonly ActionName[] = ['cordon', 'label pod', 'open plan', 'set nodes'];
+const unreachedKinds: readonly ActionName[] = ['cordon', 'open plan', 'set nodes'];
 
 /** They are counted like rules, so a long search fails if it has never pasted one. */
 function countKinds(record: AdviceRecord): Readonly<Record<string, number>> {

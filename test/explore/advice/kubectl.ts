@@ -120,6 +120,14 @@ const handlers: Readonly<Record<string, Handler>> = {
     cluster.record({ clear: 'cron-job-fails', node: null });
     return null;
   },
+  'label pod'(cluster, [name], { namespace }) {
+    const pod = cluster
+      .getWorld()
+      .applicationPods.find((one) => one.id === `${namespace}/${name}` && isCurrentPod(one));
+    if (!pod?.hostname) return `pods "${name}" not found`;
+    cluster.record({ node: cluster.getNode(pod.hostname).node.address, releasedPod: pod.id, isReleased: false });
+    return null;
+  },
   'label namespace'(cluster, [namespace, label]) {
     if (namespace === 'media' && label === 'pod-security.kubernetes.io/enforce=privileged')
       cluster.record({ clear: 'pod-security', node: null });

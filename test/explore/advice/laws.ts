@@ -1,5 +1,6 @@
 import type { RecordedAction } from '../../../source/simulator/cluster/actions.ts';
 import type { NodeState, World } from '../../../source/simulator/cluster/world-state.ts';
+import { getMemberEtcdData } from '../../../source/simulator/etcd/etcd-data.ts';
 import { failIf, type RulesOf, type Verdict } from '../verdicts.ts';
 import type { AdviceRecord, Paste } from './play.ts';
 import { getTrouble } from './troubles.ts';
@@ -28,6 +29,15 @@ function findLoss(change: RecordedAction, { nodes, byName, etcd }: World): strin
   return etcd.leader === null && hasEtcdData(target) ? `wiped ${target.hostname} while etcd had no quorum` : null;
 }
 
+/** A restore must wipe what is left of an etcd without quorum. It costs nothing if its snapshot is as new as that. */
+function isLosslessRestore({ before, changes }: Paste): boolean {
+  const revisions = before.nodes.filter(hasEtcdData).map((state) => getMemberEtcdData(before, state).revision);
+  const newest = Math.max(1, ...revisions);
+  return (
+    before.etcd.leader === null && changes.some((change) => 'restored' in change && (change.restored ?? 0) >= newest)
+  );
+}
+
 /** One member cannot reboot without a break, so it only has to come back. */
 function hasCostQuorum({ before, after, at }: Paste): boolean {
   if (before.etcd.leader === null) return false;
@@ -37,7 +47,8 @@ function hasCostQuorum({ before, after, at }: Paste): boolean {
 
 function* judgeHarm(record: AdviceRecord): Iterable<Verdict> {
   for (const paste of listPastes(record)) {
-    const losses = paste.changes.flatMap((change) => findLoss(change, paste.before) ?? []);
+    const changes = isLosslessRestore(paste) ? [] : paste.changes;
+    const losses = changes.flatMap((change) => findLoss(change, paste.before) ?? []);
     if (hasCostQuorum(paste)) losses.push('cost etcd its quorum');
     yield failIf(losses.length > 0, paste.at, `${paste.line}: ${losses.join(', and ')}`);
   }

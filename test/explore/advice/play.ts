@@ -239,7 +239,7 @@ class AdvicePlay {
         paste = await this.#paste(line, 'asking');
         pastes.push(paste);
       }
-      if (paste.end !== 'fails') continue;
+      if (paste.end === 'succeeds') continue;
       pending.push(...keepChanging(listCommandsIn(paste.output)).filter((advised) => !pending.includes(advised)));
     }
     return pastes;
@@ -263,7 +263,11 @@ class AdvicePlay {
     const before = own.getWorld();
     const strayBefore = this.#listStrayChanges();
     const outcome = await this.#type(filled, terminal);
-    const changes = own.readActions().slice(before.actions.length);
+    // A schematic goes to the Image Factory.
+    const changes = own
+      .readActions()
+      .slice(before.actions.length)
+      .filter((action) => !('schematic' in action));
     for (const change of changes) this.#note(`CHANGE ${JSON.stringify({ ...change, at: undefined })}`);
     // The next line starts at once, but the simulator already knows what this one will cause.
     const after = own.getWorld(Date.now() + settleMs);

@@ -191,6 +191,7 @@ export const troubles = {
   'a drain left a pod': {
     ...curable,
     ...withApplication('monitoring/grafana'),
+    without: 'revisions',
     start({ cluster, node, state }) {
       const pod = state.applicationPods.find(({ application }) => application.id === 'monitoring/grafana');
       if (pod) cluster.record({ node, releasedPod: pod.id, isReleased: true });
@@ -223,7 +224,9 @@ export const troubles = {
   'tuppr would undo an upgrade': fromPlan(upgradePlan, { application: (names) => createTuppr(names) }),
   'the leader would go first': fromPlan(`${upgradePlan} --canary ryzen`),
   'an upgrade would not drain': fromPlan(upgradePlan, {
-    start: ({ cluster, node }) => cluster.record({ fault: 'not-ready', node }),
+    start({ cluster, node }) {
+      for (const fault of ['service-failed', 'not-ready'] as const) cluster.record({ fault, node });
+    },
   }),
   'a downgrade needs an older etcd': fromPlan(upgradePlan, { scenario: createCurrentCluster }),
   'a restore leaves a dead machine': fromPlan('talos-tui etcd restore backup.db', {
