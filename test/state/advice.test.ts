@@ -45,7 +45,7 @@ describe.each<AdviceStep>([
 describe('a node that is rebooting', () => {
   function findBlocker(action: 'reboot' | 'force reboot', minutes: number) {
     const changedAt = Date.now() - minutes * 60_000;
-    const machineStatus = { stage: 'rebooting', ready: false, unmetConditions: [], changedAt };
+    const machineStatus = { stage: 'rebooting', ready: false, unmetConditions: [], changedAt, bootMarker: '' };
     const state = clusterOf([ryzen, homelabNode('intel', { machineStatus }), m1mac]);
     return selectShownAdvice(state, [{ action, node }]).blocker;
   }

@@ -157,6 +157,18 @@ describe('remove a member', () => {
     },
   );
 
+  it('is blocked while its machine boots with its data', async () => {
+    const lab = await startActionsLab();
+    const memberId = memberOn(lab, m1mac);
+    lab.runner.fault({ name: 'booting', node: m1mac });
+    await vi.advanceTimersByTimeAsync(60_000);
+    lab.actions.begin({ kind: 'remove member', memberId });
+    expect((await lab.until('failed')).plan.steps[0]?.blocked).toContain(
+      'm1mac responds and still has its etcd data; find out why etcd does not run there',
+    );
+    expect(lab.changes).toEqual([]);
+  });
+
   it('is blocked if the Node becomes Ready during the confirmation', async () => {
     const { lab, request } = await labWithSilentMember();
     lab.actions.begin(request);
