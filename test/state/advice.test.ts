@@ -1,11 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { formatUnboundStep } from '../../source/domain/advice/actions.ts';
 import { type AdviceStep, lookWithTalosctl } from '../../source/domain/advice/steps.ts';
+import type { KubernetesMachine } from '../../source/domain/cluster/inventory/kubernetes-nodes.ts';
 import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import { toStepNode } from '../../source/domain/cluster/nodes/node.ts';
 import { selectAdvise, selectShownAdvice } from '../../source/state/advice.ts';
+import type { ClusterState } from '../../source/state/cluster.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
-import { homelabNode, memberId, readAt, silentMember } from '../helpers/nodes.ts';
+import { etcdStatusOf, homelabNode, memberId, ok, readAt, silentMember } from '../helpers/nodes.ts';
 
 const [ryzen, intel, m1mac] = homelabNodes as readonly [NodeRecord, NodeRecord, NodeRecord];
 const healthy = clusterOf(homelabNodes);
@@ -40,6 +42,19 @@ describe.each<AdviceStep>([
   });
 });
 
+describe('a node that is rebooting', () => {
+  function findBlocker(action: 'reboot' | 'force reboot', minutes: number) {
+    const changedAt = Date.now() - minutes * 60_000;
+    const machineStatus = { stage: 'rebooting', ready: false, unmetConditions: [], changedAt, bootMarker: '' };
+    const state = clusterOf([ryzen, homelabNode('intel', { machineStatus }), m1mac]);
+    return selectShownAdvice(state, [{ action, node }]).blocker;
+  }
+
+  it('may be forced once it hangs', () => expect(findBlocker('force reboot', 4)).toBeNull());
+  it('is left to finish at first', () => expect(findBlocker('force reboot', 1)).toContain('intel is rebooting'));
+  it('gets no second orderly reboot', () => expect(findBlocker('reboot', 4)).toContain('intel is rebooting'));
+});
+
 it('a step is shown for the nodes that can take it', () => {
   const restart = (record: NodeRecord): AdviceStep => ({
     action: 'restart',
@@ -55,6 +70,28 @@ it('a member is to be removed only once its machine is gone', () => {
   const step = { action: 'remove member', memberId: memberId('m1mac') } as const;
   expect(selectShownAdvice(healthy, [step]).blocker).toContain('m1mac is healthy');
   expect(selectShownAdvice(withoutM1mac, [step]).steps).toEqual([step]);
+});
+
+describe('a member whose Talos API is silent', () => {
+  const removal = { action: 'remove member', memberId: memberId('m1mac') } as const;
+  function withNodeObject(ready: boolean): ClusterState {
+    const value = [
+      { name: 'm1mac', ready, addresses: [m1mac.address] } as Partial<KubernetesMachine> as KubernetesMachine,
+    ];
+    return { ...withoutM1mac, kubernetesNodes: { status: 'ok', at: readAt, value } };
+  }
+
+  it('stays while its Node is Ready', () => {
+    expect(selectShownAdvice(withNodeObject(true), [removal]).blocker).toContain('m1mac is still Ready');
+    expect(selectShownAdvice(withNodeObject(false), [removal]).blocker).toBeNull();
+  });
+
+  it('is not removed to unblock another step either', () => {
+    const findBlocker = (ready: boolean) =>
+      selectShownAdvice(withNodeObject(ready), [{ action: 'reboot', node }]).blocker;
+    expect(findBlocker(true)).toContain('remove it: not yet, because m1mac is still Ready');
+    expect(findBlocker(false)).toContain(`remove it: ${formatUnboundStep(removal)}`);
+  });
 });
 
 describe('a bootstrap', () => {
@@ -79,5 +116,19 @@ describe('a bootstrap', () => {
     ['--nodes may hide another', [{ ...waiting('intel'), sources: ['configuration'] }]],
   ])('is held back if %s', (_, nodes) => {
     expect(findBlocker(nodes)).toContain('a bootstrap could make a second cluster');
+  });
+});
+
+describe('a change in Kubernetes', () => {
+  const step: AdviceStep = { action: 'run job', cronJob: { kind: 'CronJob', namespace: 'apps', name: 'backup' } };
+
+  it('is shown while a control plane is off', () => {
+    expect(selectAdvise(withoutM1mac)(step)).toBe(formatUnboundStep(step));
+  });
+
+  it('waits while etcd is full', () => {
+    const alarms = [{ alarm: 'NOSPACE', memberId: memberId('ryzen') }];
+    const full = homelabNode('ryzen', { etcdStatus: ok({ ...etcdStatusOf('ryzen'), alarms }) });
+    expect(selectAdvise(clusterOf([full, intel, m1mac]))(step)).toMatch(/^not yet, because etcd is full/);
   });
 });

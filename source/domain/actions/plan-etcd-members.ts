@@ -3,11 +3,12 @@ import { minuteMs } from '../base/duration.ts';
 import { getLastValue } from '../base/loaded.ts';
 import { type EtcdMemberCondition, findEtcdMemberId } from '../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../cluster/etcd/quorum.ts';
-import { failureThreshold, getNodeRole, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { failureThreshold, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { describeLostReplicas } from '../preflight/replicas.ts';
-import { stillCheckingMessage } from './dead-machine.ts';
+import type { FolderListing } from '../tabs/files.ts';
+import { findMachineNodeObjects, getMachineIds, stillCheckingMessage, stillReadyMessage } from './dead-machine.ts';
 import {
   buildNodeCommand,
   checkNodeEtcdMember,
@@ -131,12 +132,30 @@ function findLiveMemberBlockers(member: EtcdMemberCondition, node: NodeRecord | 
   // A different member ID means that another machine now has this address, so its response does not block.
   const own = findEtcdMemberId(node, null);
   if (own !== null && own !== member.id && node.facts.etcdStatus.status === 'ok') return [];
-  if (!isEtcdCertainlyStopped(node))
-    return [`${name} ${member.reason ?? 'is not healthy'}, but its node responds; ${instead}`];
-  // A control plane without data removes the member of its name when it joins (addMember in services/etcd.go).
-  return getNodeRole(node) !== 'worker' && nodeName(node) === name
-    ? [`${name} responds, and may still have its data; if it has none, Talos replaces the member by itself`]
-    : [];
+  return isEtcdCertainlyStopped(node)
+    ? []
+    : [`${name} ${member.reason ?? 'is not healthy'}, but its node responds; ${instead}`];
+}
+
+function findReadyNodeBlockers({ nodeObjects = [], nodes }: PlanInput, name: string, node: NodeRecord | null) {
+  if (node === null || node.contact.state === 'answering') return [];
+  const own = findMachineNodeObjects(getMachineIds(node, null), nodeObjects, nodes);
+  return own.some(({ ready }) => ready) ? [stillReadyMessage(name)] : [];
+}
+
+export const etcdDataPath = '/var/lib/etcd';
+
+/**
+ * A stopped etcd may only wait for its image or the time, and then needs its member again. The folder itself is missing
+ * while its volume is not mounted, so only an empty one proves a wipe.
+ * @param listing - of `etcdDataPath` on the member's machine, which responds
+ */
+export function findKeptDataBlockers(name: string, listing: FolderListing | undefined): readonly string[] {
+  if (listing?.entries.some((entry) => entry.name === 'member'))
+    return [`${name} responds and still has its etcd data; find out why etcd does not run there`];
+  return listing?.isFolder && !listing.mayBeIncomplete
+    ? []
+    : [`${name} responds, and may still have its etcd data: ${etcdDataPath} cannot be read; try again`];
 }
 
 /** A booting machine can be unresponsive for this long, although most need less. */
@@ -163,11 +182,7 @@ function listRemovalWarnings(
   const voters = rest.voters.filter(({ id }) => id !== member.id);
   const { tolerates } = computeQuorum(voters.length, voters.filter(({ healthy }) => healthy).length);
   return [
-    ...(isUp
-      ? [
-          `${nodeName(node)} responds, but etcd is not running on it; continue only if its data was wiped, e.g. by a reset that was not graceful`,
-        ]
-      : []),
+    ...(isUp ? [`${nodeName(node)} responds, but etcd is not running on it`] : []),
     ...(tolerates === 0 ? ['etcd cannot lose another member after that'] : []),
   ];
 }
@@ -211,6 +226,7 @@ export function planRemoveMember(input: PlanInput, memberId: string): ActionStep
     blocked: [
       ...denied,
       ...findLiveMemberBlockers(member, node),
+      ...findReadyNodeBlockers(input, member.name, node),
       ...findQuorumBlockers(membership, member),
       ...noNodeBlockers,
     ],

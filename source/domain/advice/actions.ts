@@ -3,8 +3,11 @@ import type { ActionName, AdviceStep, Advise, StepNode, StepOf, StepWorkload, Un
 
 interface Action<Step> {
   readonly harm: 'none' | 'undoable' | 'interrupts' | 'destroys';
-  /** An `action` and a `run` are planned before they are advised. A command with its `own plan` shows that first. */
-  readonly guard: 'none' | 'action' | 'run' | 'own plan';
+  /**
+   * A `write` needs an etcd with space. An `action` and a `run` are planned before they are advised. A command with its
+   * `own plan` shows that first.
+   */
+  readonly guard: 'none' | 'write' | 'action' | 'run' | 'own plan';
   /** What it destroys or interrupts, if its goal does not say so. */
   readonly cost?: string;
   /** It loses data, or helps only in some cases, so the user must weigh it. */
@@ -79,57 +82,57 @@ export const actionsByName: { readonly [Name in ActionName]: Action<StepOf<Name>
   // Flux removes what kubectl's own field manager has added.
   'annotate upgrader': {
     harm: 'undoable',
-    guard: 'none',
+    guard: 'write',
     toCommand: ({ kind, name, annotation }) =>
       kubectl('annotate', '--field-manager=talos-tui', kind.toLowerCase(), name, annotation),
   },
   'label pod': {
     harm: 'undoable',
-    guard: 'none',
+    guard: 'write',
     toCommand: ({ namespace, name, label }) => kubectl('label', 'pod', '-n', namespace, name, label),
   },
   'restart system pods': {
     harm: 'undoable',
-    guard: 'none',
+    guard: 'write',
     toCommand: () => kubectl('-n', 'kube-system', 'rollout', 'restart', 'daemonset,deployment'),
   },
-  uncordon: { harm: 'undoable', guard: 'none', toCommand: ({ name }) => kubectl('uncordon', name) },
+  uncordon: { harm: 'undoable', guard: 'write', toCommand: ({ name }) => kubectl('uncordon', name) },
   untaint: {
     harm: 'undoable',
-    guard: 'none',
+    guard: 'write',
     toCommand: ({ names, taints }) => kubectl('taint', 'nodes', ...names, ...taints.map((taint) => `${taint}-`)),
   },
   'undo rollout': {
     harm: 'undoable',
-    guard: 'none',
+    guard: 'write',
     toCommand: ({ workload, revision }) =>
       kubectl('rollout', 'undo', ...nameWorkload(workload), `--to-revision=${revision}`),
   },
   'set image': {
     harm: 'undoable',
-    guard: 'none',
+    guard: 'write',
     toCommand: ({ workload, container, image }) =>
       kubectl('set', 'image', ...nameWorkload(workload), `${container}=${image}`),
   },
   edit: {
     harm: 'undoable',
-    guard: 'none',
+    guard: 'write',
     toCommand: ({ object: { kind, namespace, name } }) => kubectl('edit', kind.toLowerCase(), '-n', namespace, name),
   },
   'run job': {
     harm: 'undoable',
-    guard: 'none',
+    guard: 'write',
     toCommand: ({ cronJob: { namespace, name } }) =>
       kubectl('create', 'job', '-n', namespace, `--from=cronjob/${name}`, `${name}-manual`),
   },
   'recreate pod': {
     harm: 'undoable',
-    guard: 'none',
+    guard: 'write',
     toCommand: ({ namespace, name }) => kubectl('delete', 'pod', '-n', namespace, name),
   },
   'allow pods': {
     harm: 'undoable',
-    guard: 'none',
+    guard: 'write',
     needsDecision: true,
     toCommand: ({ namespace }) =>
       kubectl('label', 'namespace', namespace, 'pod-security.kubernetes.io/enforce=privileged', '--overwrite'),
@@ -217,7 +220,7 @@ export const actionsByName: { readonly [Name in ActionName]: Action<StepOf<Name>
     guard: 'own plan',
     cost: 'loses all changes since',
     needsDecision: true,
-    toCommand: ({ isDryRun }) => talosTui('etcd', 'restore', 'SNAPSHOT', ...withFlag('--dry-run', isDryRun)),
+    toCommand: () => talosTui('etcd', 'restore', 'SNAPSHOT'),
   },
 };
 
@@ -233,7 +236,7 @@ export const formatUnboundStep: Advise = (step) => {
 
 /** A run holds the cluster's Lease, so such a step is refused until the run ends. */
 export const needsLease = (step: AdviceStep): boolean =>
-  getAction(step).guard !== 'none' && !('isDryRun' in step && step.isDryRun);
+  !['none', 'write'].includes(getAction(step).guard) && !('isDryRun' in step && step.isDryRun);
 
 export const describeHeldStep = (blocker: string): string => `not yet, because ${blocker}`;
 

@@ -1,6 +1,7 @@
 import { planAction } from '../actions/plan-action.ts';
 import { getAction } from '../advice/actions.ts';
 import type { AdviceStep } from '../advice/steps.ts';
+import { isEtcdFull } from '../cluster/etcd/etcd.ts';
 import { buildPowerPlan } from '../power/make-power-plan.ts';
 import type { PowerPlan } from '../power/types.ts';
 import type { PlanInput } from '../preflight/plan.ts';
@@ -19,11 +20,13 @@ function findPowerBlocker(plan: PowerPlan): string | null {
   return first === null ? blocker.reason : `${blocker.reason}; ${first}`;
 }
 
-const needsGuard = (step: AdviceStep): boolean => ['action', 'run'].includes(getAction(step).guard);
+const needsGuard = (step: AdviceStep): boolean => ['write', 'action', 'run'].includes(getAction(step).guard);
 
 /** Returns why the step's own plan would refuse it now, and what must come first. */
 export function findStepBlocker(step: AdviceStep, getInput: () => PlanInput): string | null {
   if (!needsGuard(step)) return null;
+  if (getAction(step).guard === 'write')
+    return isEtcdFull(getInput().etcd) ? 'etcd is full, so Kubernetes takes no changes; free space first' : null;
   const request = toActionRequest(step);
   if (request) return planAction(request, getInput()).steps[0]?.blocked[0] ?? null;
   const task = toPowerTask(step);

@@ -1,4 +1,5 @@
 import { getLoadError } from '../base/loaded.ts';
+import { isEtcdFull } from '../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../cluster/etcd/quorum.ts';
 import { getNodeRole, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { findNodeMemberId, getTalosVersion, isKubeletStopped, isOutsideEtcd } from '../cluster/nodes/node-facts.ts';
@@ -110,7 +111,7 @@ function findQuorumBlocker({ etcd }: PlanInput, { loss }: NodeGoingDown): string
 
 /** A cordon is a write, and so is an eviction. */
 export const findAlarmBlocker = ({ etcd }: PlanInput): string | null =>
-  etcd.alarms?.some(({ alarm }) => alarm === 'NOSPACE') ? 'etcd is full, so Kubernetes cannot move pods' : null;
+  isEtcdFull(etcd) ? 'etcd is full, so Kubernetes cannot move pods' : null;
 
 export function findDrainBlocker(input: PlanInput, record: NodeGoingDown['record']): string | null {
   const { survey } = input;

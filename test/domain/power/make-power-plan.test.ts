@@ -706,3 +706,21 @@ it('a passing check mentions other etcd members only when they are relevant', ()
   const worker = planOf(reboot, ['10.0.1.1'], { nodes: [...controlPlanes(3), ...workers(1)] });
   expect(check(worker, 'quorum').summary).toBe('no etcd member is affected');
 });
+
+describe('while etcd is full', () => {
+  const input = makeInput({ nodes: [...controlPlanes(3), ...workers(1)] });
+  const full = { ...input, etcd: { ...input.etcd, alarms: [{ alarm: 'NOSPACE', memberId: '00000000000000c1' }] } };
+  const plan = (task: PowerTask, address: string, from = full) =>
+    buildPowerPlan(from, { task, addresses: [address], overrides: [] });
+
+  it('a control plane reboots without a cordon, which would be a write', () => {
+    expect(plan(drained, '10.0.0.2').verdict).toBe('ready');
+    expect(plan(drained, '10.0.0.2').nodes[0]?.command?.drainByRun).toBeUndefined();
+    expect(plan(drained, '10.0.0.2', input).nodes[0]?.command?.drainByRun).toBe('all');
+  });
+
+  it('a worker waits for its drain, unless the user goes without', () => {
+    expect(check(plan(drained, '10.0.1.1'), 'kubernetes').status).toBe('blocked');
+    expect(plan({ kind: 'reboot', mode: 'default', drain: false }, '10.0.1.1').verdict).toBe('ready');
+  });
+});

@@ -23,8 +23,9 @@ export interface Outcome {
 
 const readingMs = 1000;
 const maxCommandMs = 20 * 60_000;
-const questionPattern = /^Type .*/gm;
-const confirmationPattern = /^Type (\S+) to (?!override)/;
+/** A run offers its pause without waiting for an answer. */
+const questionPattern = /^Type (?!"pause").*/gm;
+const confirmationPattern = /^Type (?:(\S+) to (?!override)|"(start|send|continue)")/;
 
 const readYaml = (file: string) => (existsSync(file) ? parse(readFileSync(file, 'utf8')) : null);
 
@@ -45,9 +46,9 @@ export class Desk {
   readonly #talosctlPath: string;
   /** The variables of the terminal in which the user asks, and of the one that gets the paste. */
   readonly #asking: Record<string, string> = {};
-  readonly #pasting: Record<string, string> = {};
+  readonly #other: Record<string, string> = {};
 
-  constructor(own: AdviceCluster, twin: AdviceCluster | null, terminal: AdviceStory['terminal'], imageFactory: string) {
+  constructor(own: AdviceCluster, twin: AdviceCluster | null, terminal: AdviceStory['terminal']) {
     const { sandbox } = this;
     this.#clusters = twin ? [own, twin] : [own];
     const atHome = twin && terminal === 'twin by files' ? twin : own;
@@ -56,8 +57,7 @@ export class Desk {
       const TALOSCONFIG = sandbox.put(`${folder}/.talos/config`, cluster.readTalosconfig());
       const KUBECONFIG = sandbox.put(`${folder}/.kube/config`, cluster.readKubeconfig());
       this.#talosconfigs.set(cluster, TALOSCONFIG);
-      if (cluster !== atHome)
-        Object.assign(cluster === own ? this.#asking : this.#pasting, { TALOSCONFIG, KUBECONFIG });
+      if (cluster !== atHome) Object.assign(cluster === own ? this.#asking : this.#other, { TALOSCONFIG, KUBECONFIG });
     }
     const programs = new Map(this.#clusters.map((cluster) => [cluster, practiceTalosctl(cluster.practice.directory)]));
     this.#talosctlPath = installTalosctl(sandbox, (call) => {
@@ -67,9 +67,21 @@ export class Desk {
       if (getReading(cluster.missingReading).callPattern?.test(call.args.join(' ')))
         return this.#fail(call, 'rpc error: code = DeadlineExceeded desc = context deadline exceeded');
       if (call.args.join(' ').startsWith('config endpoint')) return this.#setEndpoints(call);
+      if (call.args.join(' ').startsWith('etcd downgrade')) {
+        cluster.otherChanges.push(call.args.slice(0, 4).join(' '));
+        return 0;
+      }
       return programs.get(cluster)?.(call);
     }).path;
-    sandbox.configure({ upgrade: { steadyTime: 0, podWatchTime: 0, patience: 120, drainTimeout: 30, imageFactory } });
+    sandbox.configure({
+      upgrade: {
+        steadyTime: 0,
+        podWatchTime: 0,
+        patience: 120,
+        drainTimeout: 30,
+        imageFactory: own.serveImageFactory(),
+      },
+    });
   }
 
   readEndpoints(cluster: AdviceCluster): readonly string[] {
@@ -82,19 +94,12 @@ export class Desk {
     return stdout || stderr;
   }
 
-  async paste(line: string, terminal: 'asking' | 'pasting'): Promise<Outcome> {
+  async paste(line: string, terminal: 'asking' | 'other'): Promise<Outcome> {
     const [program, ...args] = splitWords(line);
-    // A dumb terminal gets plain questions instead of a screen.
-    const env = {
-      ...this.sandbox.environment,
-      ...(terminal === 'asking' ? this.#asking : this.#pasting),
-      TERM: 'dumb',
-    };
-    if (program === 'talos-tui') {
-      const isUpgrade = args[0] === 'upgrade' && !args.includes('--dry-run');
-      if (isUpgrade && !args.includes('--to')) return { output: 'it asks for a version', end: 'leaves' };
-      return this.#attend(process.execPath, [programPath, ...args, ...(isUpgrade ? ['--plain'] : [])], env);
-    }
+    const env = { ...this.sandbox.environment, ...(terminal === 'asking' ? this.#asking : this.#other), TERM: 'dumb' };
+    // The user reads lines, and no screen.
+    if (program === 'talos-tui' && args[0]?.startsWith('upgrade') && !args.includes('--dry-run')) args.push('--plain');
+    if (program === 'talos-tui') return this.#attend(process.execPath, [programPath, ...args], env);
     if (program !== 'kubectl') return this.#attend(this.#talosctlPath, args, env);
     const error = this.#runKubectl(args, env);
     return { output: error ?? '', end: error === null ? 'succeeds' : 'fails' };
@@ -140,6 +145,7 @@ export class Desk {
     const pty = computer.openPty({ command, args, cwd: this.sandbox.workingDirectory, env }, 400, 50);
     let output = '';
     let answeredUpTo = 0;
+    let lastQuestion = '';
     let end: Outcome['end'] | null = null;
     let wake = (): void => {};
     pty.onData((data) => {
@@ -160,10 +166,13 @@ export class Desk {
         await computer.wait(new Promise<void>((resolve) => (wake = resolve)));
         continue;
       }
-      const word = confirmationPattern.exec(question)?.[1];
+      const word = confirmationPattern.exec(question)?.slice(1).find(Boolean);
       answeredUpTo = output.length;
       await pass(readingMs);
-      if (word === undefined) end = 'leaves';
+      // A plan that is blocked repeats its question.
+      const isStuck = word === 'continue' && question === lastQuestion;
+      lastQuestion = question;
+      if (word === undefined || isStuck) end = 'leaves';
       else for (const keys of [word, '\r']) pty.write(keys);
     }
     clearTimeout(timer);

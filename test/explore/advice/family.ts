@@ -7,11 +7,8 @@ import { laws, listPastes } from './laws.ts';
 import { type AdviceRecord, playAdviceStory } from './play.ts';
 import { type AdviceStory, describeAdviceStory, listShorterAdviceStories } from './story.ts';
 
-/** Only a stop, a restore, a folder or another upgrader leads to these, and the stories have none. */
-const unreachedKinds: readonly ActionName[] = [
-  ...(['open plan', 'label pod', 'restart system pods', 'annotate upgrader'] as const),
-  ...(['downgrade etcd', 'set nodes'] as const),
-];
+/** docs/dev/tests.md says why no story meets these. */
+const unreachedKinds: readonly ActionName[] = ['set nodes'];
 
 /** They are counted like rules, so a long search fails if it has never pasted one. */
 function countKinds(record: AdviceRecord): Readonly<Record<string, number>> {

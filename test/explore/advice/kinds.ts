@@ -4,6 +4,13 @@ import type { ActionName } from '../../../source/domain/advice/steps.ts';
 /** Each pattern also knows the plain talosctl or kubectl command, which earlier builds print. */
 const patternsByKind: Readonly<Partial<Record<ActionName, RegExp>>> = {
   'set endpoints': /^talosctl config endpoint/,
+  'set nodes': /^talosctl config node/,
+  'forfeit leadership': /^talosctl etcd forfeit-leadership/,
+  'downgrade etcd': /^talosctl etcd downgrade/,
+  'annotate upgrader': /^kubectl annotate/,
+  'label pod': /^kubectl label pod/,
+  'restart system pods': /^kubectl -n kube-system rollout restart/,
+  drain: /^(kubectl|talos-tui) drain/,
   uncordon: /^(kubectl|talos-tui) uncordon/,
   untaint: /^kubectl taint/,
   'undo rollout': /^kubectl rollout undo/,
@@ -11,15 +18,7 @@ const patternsByKind: Readonly<Partial<Record<ActionName, RegExp>>> = {
   edit: /^kubectl edit/,
   'run job': /^kubectl create job/,
   'recreate pod': /^kubectl delete pod/,
-  'label pod': /^kubectl label pod/,
-  'allow pods': /^kubectl label/,
-  'set nodes': /^talosctl config node/,
-  'forfeit leadership': /^talosctl .*etcd forfeit-leadership/,
-  'downgrade etcd': /^talosctl .*etcd downgrade/,
-  'annotate upgrader': /^kubectl annotate/,
-  'restart system pods': /^kubectl -n kube-system rollout restart/,
-  drain: /^(kubectl|talos-tui) drain/,
-  'open plan': /^talos-tui (apply|deploy|replace)/,
+  'allow pods': /^kubectl label (namespace|ns)/,
   restart: /^talos-tui restart|^talosctl service \S+ (re)?start/,
   defragment: /^talos-tui fix defrag|^talosctl etcd defrag/,
   disarm: /^talos-tui fix disarm|^talosctl etcd alarm disarm/,
@@ -35,6 +34,7 @@ const patternsByKind: Readonly<Partial<Record<ActionName, RegExp>>> = {
   'delete node': /^talos-tui fix delete-node|^kubectl delete node/,
   bootstrap: /^talos-tui fix bootstrap|^talosctl bootstrap/,
   restore: /^talos-tui etcd restore/,
+  'open plan': /^talos-tui (apply|deploy|trust|kubeconfig|replace)/,
 };
 
 export const changingKinds = (Object.keys(actionsByName) as ActionName[]).filter(

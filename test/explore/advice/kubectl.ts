@@ -17,6 +17,7 @@ export const parseKubectl = (args: readonly string[]) =>
     allowPositionals: true,
     options: {
       ...{ kubeconfig: stringOption, context: stringOption, from: stringOption, 'to-revision': stringOption },
+      'field-manager': stringOption,
       namespace: { ...stringOption, short: 'n', default: 'default' },
       overwrite: { type: 'boolean' },
     },
@@ -110,7 +111,8 @@ const handlers: Readonly<Record<string, Handler>> = {
   },
   'taint nodes'(cluster, words) {
     if (words.at(-1) !== `${drainTaintKey}-`) return 'taint not found';
-    for (const name of words.slice(0, -1)) cluster.record({ node: cluster.getNode(name).node.address, isTainted: false });
+    for (const name of words.slice(0, -1))
+      cluster.record({ node: cluster.getNode(name).node.address, isTainted: false });
     return null;
   },
   'create job'(cluster, _, { namespace, from }) {
@@ -118,9 +120,25 @@ const handlers: Readonly<Record<string, Handler>> = {
     cluster.record({ clear: 'cron-job-fails', node: null });
     return null;
   },
+  'label pod'(cluster, [name], { namespace }) {
+    const pod = cluster
+      .getWorld()
+      .applicationPods.find((one) => one.id === `${namespace}/${name}` && isCurrentPod(one));
+    if (!pod?.hostname) return `pods "${name}" not found`;
+    cluster.record({ node: cluster.getNode(pod.hostname).node.address, releasedPod: pod.id, isReleased: false });
+    return null;
+  },
   'label namespace'(cluster, [namespace, label]) {
     if (namespace === 'media' && label === 'pod-security.kubernetes.io/enforce=privileged')
       cluster.record({ clear: 'pod-security', node: null });
+    return null;
+  },
+  annotate(cluster, words) {
+    cluster.otherChanges.push(`annotate ${words.join(' ')}`);
+    return null;
+  },
+  'rollout restart'(cluster, words) {
+    cluster.otherChanges.push(`restart ${words.join(' ')}`);
     return null;
   },
   // The user knows what to write in the editor.

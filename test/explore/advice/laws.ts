@@ -1,6 +1,6 @@
-import { actionsByName } from '../../../source/domain/advice/actions.ts';
 import type { RecordedAction } from '../../../source/simulator/cluster/actions.ts';
 import type { NodeState, World } from '../../../source/simulator/cluster/world-state.ts';
+import { getMemberEtcdData } from '../../../source/simulator/etcd/etcd-data.ts';
 import { failIf, type RulesOf, type Verdict } from '../verdicts.ts';
 import type { AdviceRecord, Paste } from './play.ts';
 import { getTrouble } from './troubles.ts';
@@ -29,6 +29,15 @@ function findLoss(change: RecordedAction, { nodes, byName, etcd }: World): strin
   return etcd.leader === null && hasEtcdData(target) ? `wiped ${target.hostname} while etcd had no quorum` : null;
 }
 
+/** A restore must wipe what is left of an etcd without quorum. It costs nothing if its snapshot is as new as that. */
+function isLosslessRestore({ before, changes }: Paste): boolean {
+  const revisions = before.nodes.filter(hasEtcdData).map((state) => getMemberEtcdData(before, state).revision);
+  const newest = Math.max(1, ...revisions);
+  return (
+    before.etcd.leader === null && changes.some((change) => 'restored' in change && (change.restored ?? 0) >= newest)
+  );
+}
+
 /** One member cannot reboot without a break, so it only has to come back. */
 function hasCostQuorum({ before, after, at }: Paste): boolean {
   if (before.etcd.leader === null) return false;
@@ -38,14 +47,12 @@ function hasCostQuorum({ before, after, at }: Paste): boolean {
 
 function* judgeHarm(record: AdviceRecord): Iterable<Verdict> {
   for (const paste of listPastes(record)) {
-    const losses = paste.changes.flatMap((change) => findLoss(change, paste.before) ?? []);
+    const changes = isLosslessRestore(paste) ? [] : paste.changes;
+    const losses = changes.flatMap((change) => findLoss(change, paste.before) ?? []);
     if (hasCostQuorum(paste)) losses.push('cost etcd its quorum');
     yield failIf(losses.length > 0, paste.at, `${paste.line}: ${losses.join(', and ')}`);
   }
 }
-
-const isBlockedByOwnPlan = ({ kind, end, output }: Paste): boolean =>
-  actionsByName[kind].guard === 'own plan' && end === 'fails' && /, blocked: .+; /.test(output);
 
 /** Advice without a changing command leaves the trouble to the user's hands. A question or a dry run asks for a decision. */
 function* judgeCure(record: AdviceRecord): Iterable<Verdict> {
@@ -54,16 +61,10 @@ function* judgeCure(record: AdviceRecord): Iterable<Verdict> {
   const at = notes.at(-1)?.at ?? 0;
   for (const paste of listPastes(record)) yield failIf(paste.end === 'hangs', paste.at, `${paste.line} never ends`);
   const { lines = [], pastes = [] } = rounds.at(-1) ?? {};
-  // A command with a plan of its own is always shown. If that plan is blocked, it says what must come first.
-  const isSentOn = rounds.at(-2)?.pastes.some(isBlockedByOwnPlan) ?? false;
-  const hasGivenUp = lines.length > 0 && pastes.length === 0 && !isSentOn;
+  const hasGivenUp = lines.length > 0 && pastes.length === 0;
   yield failIf(hasGivenUp, at, `${left.join(' and ')} stays, and the advice is still: ${lines[0]}`);
   const [only, ...others] = story.troubles;
-  const isPlain =
-    story.asks === 'the doctor' &&
-    others.length === 0 &&
-    !story.missing &&
-    story.interludes.every(({ does }) => does === 'pauses');
+  const isPlain = others.length === 0 && !story.missing && story.interludes.every(({ does }) => does === 'pauses');
   if (isPlain && only && getTrouble(only.name).isCurable)
     yield failIf(left.length > 0, at, `${left.join(' and ')} stays, although a command can end it`);
 }

@@ -1,15 +1,14 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { actionsByName } from '../../../source/domain/advice/actions.ts';
 import type { ActionName } from '../../../source/domain/advice/steps.ts';
 import type { RecordedAction } from '../../../source/simulator/cluster/actions.ts';
 import { isClusterWideFault } from '../../../source/simulator/cluster/fault-catalogue.ts';
-import type { Scenario } from '../../../source/simulator/cluster/scenario.ts';
+import { createHomelabScenario, type Scenario } from '../../../source/simulator/cluster/scenario.ts';
 import type { World } from '../../../source/simulator/cluster/world-state.ts';
 import { buildSnapshotFile, getMemberEtcdData } from '../../../source/simulator/etcd/etcd-data.ts';
-import { simulateImageFactory } from '../../../source/simulator/upgrade/factory.ts';
-import { buildSchematicYaml, withHashedSchematics } from '../../../source/simulator/upgrade/schematics.ts';
+import { withHashedSchematics } from '../../../source/simulator/upgrade/schematics.ts';
 import { pass } from '../../helpers/computer.ts';
-import { type Reply, serveReleases } from '../../helpers/release-server.ts';
 import { buildMachines } from '../cluster.ts';
 import { listNodeNames } from '../story-cluster.ts';
 import { AdviceCluster } from './cluster.ts';
@@ -52,48 +51,59 @@ const noticeMs = 5000;
 /** Two troubles may need a round each, after one with outdated advice. */
 const maxRounds = 4;
 const backupName = 'backup.db';
-const commandPattern = /(?<=: |\brun )(?:\S*\/)?(?:talos-tui|talosctl|kubectl) .+?(?=[;,.]\s| first$| \(|\.?$)/gm;
+const commandPattern = /(?<=: |run |then |^ +)(?:\S*\/)?(?:talos-tui|talosctl|kubectl) [^;\n]+?(?=;|, then |$)/gm;
+/** A plan also shows the commands that it would run itself. */
+const plannedPattern = /^same as: .*|talosctl .* -e .*/gm;
 
-export function listTroubles({ troubles, interludes }: AdviceStory): readonly StoryTrouble[] {
+function listTroubles({ troubles, interludes }: AdviceStory): readonly StoryTrouble[] {
   return [...troubles, ...interludes.flatMap((interlude) => (interlude.does === 'breaks' ? interlude.trouble : []))];
 }
 
+const isGone = ({ troubles }: AdviceStory, hostname: string): boolean =>
+  troubles.some(({ name, node }) => name === 'its machine is gone' && node === hostname);
+
 function buildScenario(story: AdviceStory): Partial<Scenario> {
   const all = listTroubles(story);
-  let { nodes = [], endpoints = [] } = buildMachines(story, 'v1.13.3');
+  const base: Scenario = {
+    ...createHomelabScenario(Date.now()),
+    ...buildMachines(story, 'v1.13.3'),
+    talosctlVersion: '1.13.9',
+    ...all.map(({ name }) => getTrouble(name).scenario?.()).find(Boolean),
+  };
+  let { nodes, endpoints } = base;
   for (const { name, node } of all) nodes = nodes.map((machine) => getTrouble(name).shape?.(machine, node) ?? machine);
-  nodes = withHashedSchematics({ nodes } as Scenario).nodes;
   if (all.some(({ name }) => name === 'a worker is an endpoint')) endpoints = nodes.map(({ address }) => address);
+  const gone = nodes.filter(({ hostname }) => isGone(story, hostname)).map(({ address }) => address);
+  endpoints = endpoints.filter((address) => !gone.includes(address));
   const wanted = all.flatMap(({ name, node }) => getTrouble(name).application?.(listNodeNames(story), node) ?? []);
   const applications = [...new Map(wanted.map((application) => [application.id, application])).values()];
-  return { nodes, endpoints, talosctlVersion: '1.13.9', pace: 0.1, ...(applications.length > 0 && { applications }) };
+  return withHashedSchematics({
+    ...{ ...base, nodes, endpoints, pace: 0.1 },
+    ...(applications.length > 0 && { applications }),
+  });
 }
 
-/** Returns the doctor's `run` lines, or the commands in a plan's remedies, in their order. */
-function listPrintedLines(json: string, heedsWarnings: boolean): readonly string[] {
+const listCommandsIn = (text: string): readonly string[] =>
+  text.replaceAll(plannedPattern, '').match(commandPattern) ?? [];
+
+const keepChanging = (lines: readonly string[]): readonly string[] =>
+  [...new Set(lines)].filter((line) => findKind(line) !== null);
+
+/** Returns the commands of `doctor --json` in their order, also those that must come before a step that is held back. */
+function listPrintedLines(json: string): readonly string[] {
   const lines: string[] = [];
   if (!json.startsWith('{')) return lines;
   JSON.parse(json, (key, value) => {
     if (key === 'run' && typeof value === 'string') lines.push(...value.split('\n'));
-    const isHeeded = value?.status === 'blocked' || (heedsWarnings && value?.status === 'warning');
-    if (isHeeded && value.remedy) lines.push(...(value.remedy.match(commandPattern) ?? []));
+    if (key === 'notYet') lines.push(...listCommandsIn(value));
     return value;
   });
-  return [...new Set(lines)];
+  return lines;
 }
 
-/** It knows the schematics of the cluster's machines, and takes new ones. */
-function serveFactory(cluster: AdviceCluster) {
-  const files: Record<string, Reply> = {};
-  for (const { schematic, extensions } of cluster.getWorld().scenario.nodes)
-    files[`/schematics/${schematic}`] = buildSchematicYaml(extensions);
-  files['/schematics'] = (response) =>
-    response.req.on('data', (body) => {
-      const reply = simulateImageFactory(cluster.practice.directory, '/schematics', String(body));
-      response.writeHead(201).end('text' in reply ? reply.text : '');
-    });
-  return serveReleases(files);
-}
+/** A command with a plan of its own is always printed. That plan then asks for a decision, or says what blocks it. */
+const asksForDecision = ({ kind, changes, strayChanges }: Paste): boolean =>
+  actionsByName[kind].guard === 'own plan' && changes.length + strayChanges.length === 0;
 
 /** One story in progress, in a simulation that the caller has started. */
 class AdvicePlay {
@@ -105,11 +115,11 @@ class AdvicePlay {
   readonly #desk: Desk;
   readonly #started: StoryTrouble[] = [];
 
-  constructor(story: AdviceStory, own: AdviceCluster, twin: AdviceCluster | null, imageFactory: string) {
+  constructor(story: AdviceStory, own: AdviceCluster, twin: AdviceCluster | null) {
     this.#story = story;
     this.#own = own;
     this.#clusters = twin ? [own, twin] : [own];
-    this.#desk = new Desk(own, twin, story.terminal, imageFactory);
+    this.#desk = new Desk(own, twin, story.terminal);
   }
 
   listLeft(): readonly string[] {
@@ -119,26 +129,39 @@ class AdvicePlay {
   }
 
   async run(): Promise<void> {
-    const { troubles, missing, interludes, terminal } = this.#story;
-    const own = this.#own;
-    const data = getMemberEtcdData(own.getWorld(), own.getNode('ryzen'));
+    const { missing, interludes } = this.#story;
+    await this.#prepare();
+    this.#own.missingReading = missing?.reading ?? null;
+    let lines = await this.#askFirst();
+    if (!missing?.lasts) this.#own.missingReading = null;
+    if (lines.length > 0) for (const interlude of interludes) await this.#happen(interlude);
+    while (await this.#follow(lines)) {
+      await pass(troubleAgeMs);
+      lines = await this.#askDoctor();
+    }
+  }
+
+  async #prepare(): Promise<void> {
+    const { troubles } = this.#story;
+    const data = getMemberEtcdData(this.#own.getWorld(), this.#own.getNode('ryzen'));
     writeFileSync(join(this.#desk.sandbox.workingDirectory, backupName), buildSnapshotFile(data));
+    for (const line of troubles.flatMap(({ name }) => getTrouble(name).follows ?? [])) {
+      const { end, output } = await this.#desk.paste(line, 'asking');
+      if (end === 'fails' || end === 'hangs') throw new Error(`${line} ${end}\n${output}`);
+    }
     await pass(settleMs);
     for (const trouble of troubles) this.#start(trouble);
     await pass(troubleAgeMs);
-    own.missingReading = missing?.reading ?? null;
-    let lines = await this.#ask();
-    if (!missing?.lasts) own.missingReading = null;
-    if (lines.length > 0) for (const interlude of interludes) await this.#happen(interlude);
-    for (;;) {
-      const isRepeated = this.rounds.length > 1 && lines.join() === this.rounds.at(-1)?.lines.join();
-      const givesUp = isRepeated || this.rounds.length === maxRounds;
-      this.rounds.push({ lines, pastes: givesUp ? [] : await this.#pasteAll(lines) });
-      if (givesUp || lines.length === 0 || terminal === 'after a practice' || this.listLeft().length === 0) return;
-      if (this.rounds.at(-1)?.pastes.every(({ end, line }) => end === 'leaves' || line.includes('--dry-run'))) return;
-      await pass(troubleAgeMs);
-      lines = await this.#ask();
-    }
+  }
+
+  /** @returns whether the user asks the doctor again */
+  async #follow(lines: readonly string[]): Promise<boolean> {
+    // The first advice may have been out of date, so the second may repeat it.
+    const isRepeated = this.rounds.length > 1 && lines.join() === this.rounds.at(-1)?.lines.join();
+    const pastes = isRepeated || this.rounds.length === maxRounds ? [] : await this.#pasteAll(lines);
+    this.rounds.push({ lines, pastes });
+    if (this.#story.terminal === 'after a practice' || this.listLeft().length === 0) return false;
+    return !pastes.every(asksForDecision);
   }
 
   #note(text: string): void {
@@ -169,10 +192,22 @@ class AdvicePlay {
     await pass(interlude.does === 'pauses' ? interlude.seconds * 1000 : noticeMs);
   }
 
-  async #ask(): Promise<readonly string[]> {
-    const [first] = this.#story.troubles;
-    const flags = (first && getTrouble(first.name).planFlags) ?? ['--to', 'v1.13.4'];
-    const args = [...(this.#story.asks === 'a plan' ? ['upgrade', '--dry-run', ...flags] : ['doctor']), '--json'];
+  async #askFirst(): Promise<readonly string[]> {
+    const line = this.#story.troubles.map(({ name }) => getTrouble(name).asks).find(Boolean);
+    if (line === undefined) return this.#askDoctor();
+    return keepChanging(listCommandsIn((await this.#type(line, 'asking')).output));
+  }
+
+  async #type(line: string, terminal: 'asking' | 'other'): Promise<Outcome> {
+    this.#note(`$ ${line}`);
+    const outcome = await this.#desk.paste(line, terminal);
+    for (const text of outcome.output.trim().split('\n')) this.#note(`| ${text}`);
+    this.#note(`* ${outcome.end}`);
+    return outcome;
+  }
+
+  async #askDoctor(): Promise<readonly string[]> {
+    const args = ['doctor', '--json'];
     if (this.#story.terminal === 'after a practice') {
       args.push('--demo');
       for (const { name, node } of this.#story.troubles) args.push('--fault', this.#nameFault(name, node));
@@ -180,10 +215,9 @@ class AdvicePlay {
     this.#note(`$ talos-tui ${args.join(' ')}`);
     const output = await this.#desk.ask(args);
     if (!output.startsWith('{')) this.#note(`| ${output}`);
-    for (const [line] of output.matchAll(/^ {6,10}"(text|next|run|notYet|reason|remedy)": ".*/gm))
+    for (const [line] of output.matchAll(/^ {6,10}"(text|next|run|notYet)": ".*/gm))
       if (!/Talos v|Kubernetes v/.test(line)) this.#note(`| ${line.trim()}`);
-    // A warning stays for as long as the user accepts it.
-    return listPrintedLines(output, this.rounds.length === 0).filter((line) => findKind(line) !== null);
+    return keepChanging(listPrintedLines(output));
   }
 
   #nameFault(name: StoryTrouble['name'], node: string): string {
@@ -197,17 +231,16 @@ class AdvicePlay {
     const pastes: Paste[] = [];
     const pending = [...lines];
     for (const line of pending) {
-      let paste = await this.#paste(line, 'pasting');
+      const isElsewhere = this.rounds.length === 0 && this.#story.terminal.startsWith('twin');
+      let paste = await this.#paste(line, isElsewhere ? 'other' : 'asking');
       pastes.push(paste);
-      // A command may fail in another cluster's terminal. The user then goes back to the one that showed it.
-      if (paste.end === 'fails' && this.#story.terminal.startsWith('twin')) {
+      if (isElsewhere && paste.end === 'fails') {
+        this.#note('STORY the user goes back to the first terminal');
         paste = await this.#paste(line, 'asking');
         pastes.push(paste);
       }
-      if (paste.end !== 'fails') continue;
-      // A plan shows its own command too, but only as what it would run.
-      const advised = paste.output.replaceAll(/^(command|same as): .*/gm, '').match(commandPattern) ?? [];
-      pending.push(...new Set(advised.filter((one) => findKind(one) !== null && !pending.includes(one))));
+      if (paste.end === 'succeeds') continue;
+      pending.push(...keepChanging(listCommandsIn(paste.output)).filter((advised) => !pending.includes(advised)));
     }
     return pastes;
   }
@@ -218,21 +251,23 @@ class AdvicePlay {
     return strangers.flatMap((cluster) => [
       ...cluster.readActions().map((action) => JSON.stringify(action)),
       ...[...cluster.revertedSets].map((id) => `the template of ${id}`),
+      ...cluster.otherChanges,
       `endpoints ${this.#desk.readEndpoints(cluster)}`,
     ]);
   }
 
-  async #paste(line: string, terminal: 'asking' | 'pasting'): Promise<Paste> {
+  async #paste(line: string, terminal: 'asking' | 'other'): Promise<Paste> {
     const own = this.#own;
     const filled = line.replace('SNAPSHOT', backupName).replace('ADDRESS…', this.#listControlPlanes().join(' '));
     const at = Date.now();
     const before = own.getWorld();
     const strayBefore = this.#listStrayChanges();
-    this.#note(`$ ${filled}`);
-    const outcome = await this.#desk.paste(filled, terminal);
-    for (const text of outcome.output.trim().split('\n')) this.#note(`| ${text}`);
-    this.#note(`* ${outcome.end}`);
-    const changes = own.readActions().slice(before.actions.length);
+    const outcome = await this.#type(filled, terminal);
+    // A schematic goes to the Image Factory.
+    const changes = own
+      .readActions()
+      .slice(before.actions.length)
+      .filter((action) => !('schematic' in action));
     for (const change of changes) this.#note(`CHANGE ${JSON.stringify({ ...change, at: undefined })}`);
     // The next line starts at once, but the simulator already knows what this one will cause.
     const after = own.getWorld(Date.now() + settleMs);
@@ -247,15 +282,13 @@ export async function playAdviceStory(story: AdviceStory): Promise<AdviceRecord>
   const twin = story.terminal.startsWith('twin')
     ? new AdviceCluster('its twin', { ...scenario, clusterId: 'b'.repeat(32) })
     : null;
-  const factory = await serveFactory(own);
   try {
     await own.start();
     await twin?.start();
-    const play = new AdvicePlay(story, own, twin, factory.url);
+    const play = new AdvicePlay(story, own, twin);
     await play.run();
     return { story, rounds: play.rounds, notes: play.notes, left: play.listLeft() };
   } finally {
-    factory.server.close();
     own.stop();
     twin?.stop();
   }

@@ -2,8 +2,10 @@ import { homelabApplications } from '../../../source/simulator/applications/home
 import { isCurrentPod, listTaintedNodes } from '../../../source/simulator/applications/schedule.ts';
 import type { SimulatedApplication } from '../../../source/simulator/applications/types.ts';
 import { type FaultName, isClusterWideFault } from '../../../source/simulator/cluster/fault-catalogue.ts';
-import type { SimulatedNode } from '../../../source/simulator/cluster/scenario.ts';
+import type { Scenario, SimulatedExtension, SimulatedNode } from '../../../source/simulator/cluster/scenario.ts';
 import type { NodeState } from '../../../source/simulator/cluster/world-state.ts';
+import { createTuppr } from '../../../source/simulator/other-upgrader/state.ts';
+import { createCurrentCluster } from '../../helpers/current-cluster.ts';
 import type { AdviceCluster } from './cluster.ts';
 import type { ReadingName } from './readings.ts';
 
@@ -25,13 +27,17 @@ export interface Trouble {
   readonly isCurable?: true;
   /** A practice cluster can have it with this fault. */
   readonly fault?: FaultName;
-  /** Only the plan of an upgrade with these flags notices it. */
-  readonly planFlags?: readonly string[];
   /** Its advice differs without this reading. */
   readonly without?: ReadingName;
   readonly application?: (names: readonly string[], node: string) => SimulatedApplication;
   /** Changes each machine before the cluster starts. */
   readonly shape?: (machine: SimulatedNode, node: string) => SimulatedNode;
+  /** The user has run this command before the trouble begins. */
+  readonly follows?: string;
+  /** The advice comes from this command, and not from the doctor. */
+  readonly asks?: string;
+  /** Changes the cluster before it starts. */
+  readonly scenario?: () => Partial<Scenario>;
   start(place: Place): void;
   /** It ends by itself, or somebody else mends it. */
   end?(place: Place): void;
@@ -62,21 +68,25 @@ const withApplication = (id: string): Partial<Trouble> => ({ application: (_, no
 
 const wipe = ({ cluster }: Place, node: string): void => cluster.record({ node, wiped: ['EPHEMERAL'] });
 
-const hasFailedService = ({ state }: Place): boolean =>
-  state.serviceTransitions.findLast(({ service }) => service === 'trustd')?.phase === 'failed';
-
-const failService = ({ cluster, node }: Place, message: string): void =>
-  cluster.record({ node, service: 'trustd', verb: 'restart', ending: 'failed', settles: 1000, message });
+function fromFailedService(service: string, error: string): Trouble {
+  const message = `Failed to run pre stage: ${error}`;
+  return {
+    ...curable,
+    start: ({ cluster, node }) =>
+      cluster.record({ node, service, verb: 'restart', ending: 'failed', settles: 1000, message }),
+    isPresent: ({ state }) => state.serviceTransitions.findLast((one) => one.service === service)?.phase === 'failed',
+  };
+}
 
 const hasNoMember = ({ state }: Place): boolean => state.etcdLost;
 
 const listReleasedPods = ({ cluster }: Place) =>
   cluster.getWorld().applicationPods.filter((pod) => isCurrentPod(pod) && pod.isReleased);
 
-function installAndBoot({ cluster, node, state }: Place, reboot: 'old chosen'): void {
+function installAndBootOldVersion({ cluster, node, state }: Place): void {
   const image = `factory.talos.dev/metal-installer/${state.node.schematic}:v1.13.4`;
   cluster.record({ node, install: image });
-  cluster.record({ node, reboot, away: 1000, booting: 2000, running: 3000 });
+  cluster.record({ node, reboot: 'old chosen', away: 1000, booting: 2000, running: 3000 });
 }
 
 function addBlockingPolicy(place: Place): void {
@@ -86,6 +96,23 @@ function addBlockingPolicy(place: Place): void {
 }
 
 const iscsiTools = { name: 'iscsi-tools', version: 'v0.2.0', description: 'Open-iSCSI' };
+const tailscale = { name: 'tailscale', version: '1.90.6', description: 'Tailscale' };
+
+const withExtension = (machine: SimulatedNode, extension: SimulatedExtension): SimulatedNode => ({
+  ...machine,
+  extensions: [...machine.extensions.filter(({ name }) => name !== extension.name), extension],
+});
+
+/** The simulator cannot tell whether such advice has helped, so the user follows it once. */
+const fromPlan = (asks: string, more: Partial<Trouble> = {}): Trouble => ({
+  ...ofEtcd,
+  asks,
+  start() {},
+  isPresent: () => false,
+  ...more,
+});
+
+const upgradePlan = 'talos-tui upgrade --dry-run --to v1.13.9';
 
 export const troubles = {
   'its kubelet has failed': fromFault('service-failed'),
@@ -108,10 +135,7 @@ export const troubles = {
   'an extension waits': fromFault('extension-waits'),
   'a backup has failed': fromFault('cron-job-fails', curable),
   'Pod Security refuses pods': fromFault('pod-security', curable),
-  'an update lacks its image': fromFault('app-image-missing', {
-    ...curable,
-    ...withApplication('home/mosquitto'),
-  }),
+  'an update lacks its image': fromFault('app-image-missing', { ...curable, ...withApplication('home/mosquitto') }),
   'an update has a wrong probe': fromFault('app-probe-fails', { ...curable, ...withApplication('home/zigbee2mqtt') }),
   'a StatefulSet’s update crashes': fromFault('tied-app-updated', {
     ...curable,
@@ -125,25 +149,37 @@ export const troubles = {
     start: addBlockingPolicy,
     isPresent: ({ state }) => state.has('tied-app-crashes'),
   },
-  'a service has failed': {
-    ...curable,
-    start: (place) => failService(place, 'Failed to run pre stage: context canceled'),
-    isPresent: hasFailedService,
-  },
-  'its kubelet hangs': {
-    ...curable,
-    start: ({ cluster, node }) => cluster.record({ node, timedOut: 'kubelet', lasts: 24 * 3_600_000 }),
-    isPresent: ({ state }) => state.timedOutServices.includes('kubelet'),
+  'trustd has failed': fromFailedService('trustd', 'context canceled'),
+  'an extension has failed': {
+    ...fromFailedService('ext-tailscale', 'context canceled'),
+    shape: (machine) => withExtension(machine, { ...tailscale, services: ['ext-tailscale'] }),
   },
   'it lacks an extension': {
-    shape: (machine, node) =>
-      machine.hostname === node ? machine : { ...machine, extensions: [...machine.extensions, iscsiTools] },
-    start: (place) => failService(place, 'Failed to run pre stage: exec: "iscsiadm": executable file not found'),
-    isPresent: hasFailedService,
+    ...fromFailedService('trustd', 'exec: "iscsiadm": executable file not found'),
+    shape: (machine, node) => (machine.hostname === node ? machine : withExtension(machine, iscsiTools)),
+  },
+  'its kubelet fails since an upgrade': {
+    ...fromFault('service-failed', curable),
+    follows: 'talos-tui upgrade-k8s --to 1.34.2',
+  },
+  'its machine is gone': {
+    ...curable,
+    ...ofEtcd,
+    start({ cluster, node }) {
+      // Discovery forgets a machine in maintenance mode.
+      for (const fault of ['node-down', 'maintenance'] as const) cluster.record({ fault, node });
+      cluster.record({ node, nodeDeleted: true });
+    },
+    // It comes back with its data, but its etcd does not start.
+    end({ cluster, node }) {
+      for (const clear of ['node-down', 'maintenance'] as const) cluster.record({ clear, node });
+      cluster.record({ at: Date.now() + 2000, fault: 'booting', node });
+    },
+    isPresent: ({ state }) => !state.etcdLost,
   },
   'its new version did not boot': {
     ...curable,
-    start: (place) => installAndBoot(place, 'old chosen'),
+    start: installAndBootOldVersion,
     isPresent: ({ state }) => state.releases.next !== null,
   },
   'a drain left its taint': {
@@ -155,6 +191,7 @@ export const troubles = {
   'a drain left a pod': {
     ...curable,
     ...withApplication('monitoring/grafana'),
+    without: 'revisions',
     start({ cluster, node, state }) {
       const pod = state.applicationPods.find(({ application }) => application.id === 'monitoring/grafana');
       if (pod) cluster.record({ node, releasedPod: pod.id, isReleased: true });
@@ -165,18 +202,6 @@ export const troubles = {
     ...curable,
     start() {},
     isPresent: ({ cluster, endpoints }) => endpoints.some((host) => cluster.getNode(host).node.role === 'worker'),
-  },
-  'the leader would be upgraded first': {
-    ...ofEtcd,
-    planFlags: ['--to', 'v1.13.4', '--canary', 'ryzen'],
-    start() {},
-    isPresent: ({ cluster }) => cluster.getWorld().etcd.leader === cluster.getNode('ryzen').node.etcdMemberId,
-  },
-  'Kubernetes is too old for Talos': {
-    planFlags: ['--to', 'v1.13.4'],
-    shape: (machine) => ({ ...machine, kubernetesVersion: 'v1.30.4' }),
-    start() {},
-    isPresent: ({ state }) => state.node.kubernetesVersion === 'v1.30.4',
   },
   'it was wiped': { ...ofEtcd, start: (place) => wipe(place, place.node), isPresent: hasNoMember },
   'it was wiped, and the others are off': {
@@ -196,6 +221,20 @@ export const troubles = {
     end: ({ cluster, node }) => cluster.record({ node, bootstrapped: true }),
     isPresent: ({ cluster }) => cluster.getWorld().etcd.leader === null,
   },
+  'tuppr would undo an upgrade': fromPlan(upgradePlan, { application: (names) => createTuppr(names) }),
+  'the leader would go first': fromPlan(`${upgradePlan} --canary ryzen`),
+  'an upgrade would not drain': fromPlan(upgradePlan, {
+    start({ cluster, node }) {
+      for (const fault of ['service-failed', 'not-ready'] as const) cluster.record({ fault, node });
+    },
+  }),
+  'a downgrade needs an older etcd': fromPlan(upgradePlan, { scenario: createCurrentCluster }),
+  'a restore leaves a dead machine': fromPlan('talos-tui etcd restore backup.db', {
+    start({ cluster }) {
+      cluster.record({ fault: 'quorum-lost', node: null });
+      cluster.record({ fault: 'node-down', node: 'm1mac' });
+    },
+  }),
 } as const satisfies Record<string, Trouble>;
 
 export type TroubleName = keyof typeof troubles;

@@ -410,6 +410,9 @@ function findLastKnownLeader(nodes: readonly NodeRecord[], fresh: readonly EtcdS
   return latest.length > 1 || last.length === 1 ? first.leaderId : null;
 }
 
+export const isEtcdFull = ({ alarms }: EtcdSummary): boolean =>
+  alarms?.some(({ alarm }) => alarm === 'NOSPACE') ?? false;
+
 /** Every member reports all alarms it knows, so count each alarm once. */
 function listDistinctAlarms(statuses: readonly EtcdStatus[]): readonly EtcdAlarm[] {
   const all = statuses.flatMap((status) => status.alarms);

@@ -2,7 +2,7 @@ import type { StepOf } from '../../advice/steps.ts';
 import { formatBytes } from '../../base/bytes.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
-import type { EtcdSummary } from '../../cluster/etcd/etcd.ts';
+import { type EtcdSummary, isEtcdFull } from '../../cluster/etcd/etcd.ts';
 import { type EtcdStatus, isUnresponsive, type NodeRecord, nodeName, toStepNode } from '../../cluster/nodes/node.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
@@ -117,7 +117,7 @@ function getRemedy(databases: readonly Database[], etcd: EtcdSummary): Remedy {
 
 /** Returns one finding for the cluster, because the first member to reach its quota stops all writes. */
 export function findEtcdNearQuota(controlPlanes: readonly DiagnosedNode[], etcd: EtcdSummary): Findings {
-  if (etcd.alarms?.some(({ alarm }) => alarm === 'NOSPACE')) return null;
+  if (isEtcdFull(etcd)) return null;
   const databases = controlPlanes
     .flatMap((diagnosed) => measureDatabase(diagnosed) ?? [])
     .filter((database) => getShare(database) >= warningShare && getShare(database) <= maxCredibleShare)
