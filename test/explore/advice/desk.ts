@@ -71,7 +71,8 @@ export class Desk {
         cluster.otherChanges.push(call.args.slice(0, 4).join(' '));
         return 0;
       }
-      return programs.get(cluster)?.(call);
+      const TALOSCONFIG = this.#getTalosconfigPath(call.args, call.env);
+      return programs.get(cluster)?.({ ...call, env: { ...call.env, TALOSCONFIG } });
     }).path;
     sandbox.configure({
       upgrade: {

@@ -10,6 +10,7 @@ import type { AdviceCluster } from './cluster.ts';
 // What kubectl's changes do to a simulated cluster. Each function returns kubectl's error, or null.
 
 const stringOption = { type: 'string' } as const;
+const booleanOption = { type: 'boolean' } as const;
 
 export const parseKubectl = (args: readonly string[]) =>
   parseArgs({
@@ -19,7 +20,7 @@ export const parseKubectl = (args: readonly string[]) =>
       ...{ kubeconfig: stringOption, context: stringOption, from: stringOption, 'to-revision': stringOption },
       'field-manager': stringOption,
       namespace: { ...stringOption, short: 'n', default: 'default' },
-      overwrite: { type: 'boolean' },
+      ...{ overwrite: booleanOption, 'ignore-daemonsets': booleanOption, 'delete-emptydir-data': booleanOption },
     },
   });
 
@@ -107,6 +108,12 @@ const handlers: Readonly<Record<string, Handler>> = {
   'delete node': deleteNode,
   uncordon(cluster, [name = '']) {
     cluster.record({ clear: 'cordoned', node: cluster.getNode(name).node.address });
+    return null;
+  },
+  drain(cluster, [name = '']) {
+    const { address: node } = cluster.getNode(name).node;
+    cluster.record({ fault: 'cordoned', node });
+    cluster.record({ node, evicted: true });
     return null;
   },
   'taint nodes'(cluster, words) {

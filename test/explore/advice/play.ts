@@ -51,7 +51,7 @@ const noticeMs = 5000;
 /** Two troubles may need a round each, after one with outdated advice. */
 const maxRounds = 4;
 const backupName = 'backup.db';
-const commandPattern = /(?<=: |run |then |^ +)(?:\S*\/)?(?:talos-tui|talosctl|kubectl) [^;\n]+?(?=;|, then |$)/gm;
+const commandPattern = /(?<=: |(?<!not )run |then |^ +)(?:\S*\/)?(?:talos-tui|talosctl|kubectl) [^;\n]+?(?=;|, then |$)/gm;
 /** A plan also shows the commands that it would run itself. */
 const plannedPattern = /^same as: .*|talosctl .* -e .*/gm;
 
@@ -86,8 +86,12 @@ function buildScenario(story: AdviceStory): Partial<Scenario> {
 const listCommandsIn = (text: string): readonly string[] =>
   text.replaceAll(plannedPattern, '').match(commandPattern) ?? [];
 
+/** talosctl takes these flags anywhere. */
+const withSubcommandFirst = (line: string): string =>
+  line.replace(/^(\S*talosctl)((?: -(?:n|e|-nodes|-endpoints|-context|-talosconfig) \S+)+)( .*)/, '$1$3$2');
+
 const keepChanging = (lines: readonly string[]): readonly string[] =>
-  [...new Set(lines)].filter((line) => findKind(line) !== null);
+  [...new Set(lines.map(withSubcommandFirst))].filter((line) => findKind(line) !== null);
 
 /** Returns the commands of `doctor --json` in their order, also those that must come before a step that is held back. */
 function listPrintedLines(json: string): readonly string[] {
