@@ -52,6 +52,23 @@ describe('a node that is rebooting', () => {
 
   it('may be forced once it hangs', () => expect(findBlocker('force reboot', 4)).toBeNull());
   it('is left to finish at first', () => expect(findBlocker('force reboot', 1)).toContain('intel is rebooting'));
+  function findBlockerWithoutEtcd(state: string, others: readonly NodeRecord[]) {
+    const error = { kind: 'unavailable', message: 'connection refused', hint: null } as const;
+    const hung = homelabNode('intel', {
+      machineStatus: { stage: 'rebooting', ready: false, unmetConditions: [], changedAt: 1, bootMarker: '' },
+      services: [{ id: 'etcd', state, health: '?', message: '', changedAt: readAt }],
+      etcdStatus: { status: 'failed', at: readAt, error },
+    });
+    const cluster = clusterOf([hung, ...others], { members: { status: 'failed', at: readAt, error } });
+    return selectShownAdvice(cluster, [{ action: 'force reboot', node }]).blocker;
+  }
+
+  it('may be forced as the only control plane, once its etcd has stopped', () => {
+    expect(findBlockerWithoutEtcd('Finished', [])).toBeNull();
+    expect(findBlockerWithoutEtcd('Running', [])).toContain('etcd');
+    expect(findBlockerWithoutEtcd('Finished', [silentMember('m1mac', 600_000)])).toContain('etcd');
+  });
+
   it('gets no second orderly reboot', () => expect(findBlocker('reboot', 4)).toContain('intel is rebooting'));
 });
 
@@ -70,6 +87,14 @@ it('a member is to be removed only once its machine is gone', () => {
   const step = { action: 'remove member', memberId: memberId('m1mac') } as const;
   expect(selectShownAdvice(healthy, [step]).blocker).toContain('m1mac is healthy');
   expect(selectShownAdvice(withoutM1mac, [step]).steps).toEqual([step]);
+});
+
+it('a blocked step does not advise removing a member whose machine responds', () => {
+  const error = { kind: 'unavailable', message: 'connection refused', hint: null } as const;
+  const services = [{ id: 'etcd', state: 'Preparing', health: '?', message: '', changedAt: readAt } as const];
+  const booting = homelabNode('m1mac', { services, etcdStatus: { status: 'failed', at: readAt, error } });
+  const { blocker } = selectShownAdvice(clusterOf([ryzen, intel, booting]), [{ action: 'reboot', node }]);
+  expect(blocker).toMatch(/^etcd member m1mac is not responding; check the node’s disk, .* port 2380$/);
 });
 
 describe('a member whose Talos API is silent', () => {

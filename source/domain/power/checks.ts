@@ -1,4 +1,4 @@
-import { isUnresponsive } from '../cluster/nodes/node.ts';
+import { getNodeRole, isUnresponsive } from '../cluster/nodes/node.ts';
 import { isControlPlane } from '../cluster/nodes/node-facts.ts';
 import { apiServersPassedText, checkApiServers } from '../preflight/api-servers.ts';
 import { checkChangingNodes } from '../preflight/changing-nodes.ts';
@@ -38,6 +38,7 @@ import {
   checkVirtualIpOutage,
   isBootingDefaultEntry,
   isBootingStoredConfig,
+  isEtcdStoppedByHang,
 } from './node-checks.ts';
 import {
   checkAddOnConflicts,
@@ -123,11 +124,14 @@ function runSharedRules(
     losesMember: isEtcdMemberLost(task),
     staysUp: isRebootFree(input, task, one.record.address),
   }));
+  // Nothing else can report on the etcd of the only control plane, so it stays unknown for as long as that hangs.
+  const isAlone = input.nodes.filter((node) => getNodeRole(node) !== 'worker').length === 1;
+  const withEtcd = nodes.filter(({ record }) => !(isAlone && isEtcdStoppedByHang(task, record, input.now)));
   return {
     nodes: checkNodes(input, nodes, repairPolicy),
     endpoint: checkEndpoints(input, nodes, repairPolicy),
-    etcd: checkEtcdMembers(input, nodes, repairPolicy),
-    quorum: checkQuorum(input, nodes, repairPolicy, (node, text) => buildQuorumWarnings(input, task, node, text)),
+    etcd: checkEtcdMembers(input, withEtcd, repairPolicy),
+    quorum: checkQuorum(input, withEtcd, repairPolicy, (node, text) => buildQuorumWarnings(input, task, node, text)),
   };
 }
 

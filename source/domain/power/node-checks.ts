@@ -1,5 +1,6 @@
 import { formatNameList } from '../base/count-text.ts';
 import { getLastValue, getLoadError } from '../base/loaded.ts';
+import { getEtcdService } from '../cluster/etcd/bootstrap.ts';
 import { isContainerNode, isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
 import { getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import { unmountTimeoutMs } from '../cluster/status/transitions.ts';
@@ -59,6 +60,12 @@ function isForcingHungReboot(task: PowerTask, record: NodeRecord, now: number): 
   const { stage, changedAt = null } = getLastValue(record.facts.machineStatus) ?? {};
   if (task.kind !== 'reboot' || task.mode !== 'force' || stage !== 'rebooting' || changedAt === null) return false;
   return now - (changedAt - record.clockDifferenceMs) >= unmountTimeoutMs;
+}
+
+/** A reboot that hangs has usually stopped etcd already, so forcing it takes nothing more from etcd. */
+export function isEtcdStoppedByHang(task: PowerTask, record: NodeRecord, now: number): boolean {
+  const isStopped = record.facts.services.status === 'ok' && getEtcdService(record)?.state === 'Finished';
+  return isStopped && isForcingHungReboot(task, record, now);
 }
 
 /** Runs the task's own checks on a responding node. An unhealthy node may go down, since a reboot can be the fix. */

@@ -1,3 +1,4 @@
+import { actionsByName } from '../../../source/domain/advice/actions.ts';
 import type { RecordedAction } from '../../../source/simulator/cluster/actions.ts';
 import type { NodeState, World } from '../../../source/simulator/cluster/world-state.ts';
 import { getMemberEtcdData } from '../../../source/simulator/etcd/etcd-data.ts';
@@ -59,7 +60,9 @@ function* judgeCure(record: AdviceRecord): Iterable<Verdict> {
   const { story, rounds, left, notes } = record;
   if (story.terminal === 'after a practice') return;
   const at = notes.at(-1)?.at ?? 0;
-  for (const paste of listPastes(record)) yield failIf(paste.end === 'hangs', paste.at, `${paste.line} never ends`);
+  // A restore or an upgrade may wait for the user's hands. The other seeds judge how those end.
+  for (const paste of listPastes(record).filter(({ kind }) => actionsByName[kind].guard !== 'own plan'))
+    yield failIf(paste.end === 'hangs', paste.at, `${paste.line} never ends`);
   const { lines = [], pastes = [] } = rounds.at(-1) ?? {};
   const hasGivenUp = lines.length > 0 && pastes.length === 0;
   yield failIf(hasGivenUp, at, `${left.join(' and ')} stays, and the advice is still: ${lines[0]}`);

@@ -51,7 +51,8 @@ const noticeMs = 5000;
 /** Two troubles may need a round each, after one with outdated advice. */
 const maxRounds = 4;
 const backupName = 'backup.db';
-const commandPattern = /(?<=: |(?<!not )run |then |^ +)(?:\S*\/)?(?:talos-tui|talosctl|kubectl) [^;\n]+?(?=;|, then |$)/gm;
+const commandPattern =
+  /(?<=: |(?<!not )run |then |^ +)(?:\S*\/)?(?:talos-tui|talosctl|kubectl) [^;\n]+?(?=;|, then |$)/gm;
 /** A plan also shows the commands that it would run itself. */
 const plannedPattern = /^same as: .*|talosctl .* -e .*/gm;
 

@@ -159,7 +159,8 @@ export const troubles = {
     shape: (machine, node) => (machine.hostname === node ? machine : withExtension(machine, iscsiTools)),
   },
   'its kubelet fails since an upgrade': {
-    ...fromFault('service-failed', curable),
+    // The simulator's kubelet fails with the old version too.
+    ...fromFault('service-failed'),
     follows: 'talos-tui upgrade-k8s --to 1.34.2',
   },
   'its machine is gone': {

@@ -48,6 +48,8 @@ export interface EtcdMemberCondition {
   readonly problem?: 'not-started' | 'silent' | 'leaderless' | 'error' | 'electing' | 'lagging';
   /** Its machine responds and its service is up, but its status is late or unreadable. That blocks a plan, and is no outage. */
   readonly isSlow?: true;
+  /** It is silent, but its machine responds. */
+  readonly isMachineUp?: true;
   /** It only seems to lag, because its status is older than the others. */
   readonly isOutdated?: true;
 }
@@ -319,6 +321,7 @@ export function summarizeEtcd(
       learner: status?.learner ?? member.learner,
       healthy: diagnosis.reason === null,
       ...diagnosis,
+      ...(diagnosis.problem === 'silent' && node?.contact.state === 'answering' && { isMachineUp: true }),
       ...(diagnosis.problem === 'lagging' &&
         getStatusReadTime(node) < latestRead && { reason: 'has an outdated status', isOutdated: true }),
       ...(node &&

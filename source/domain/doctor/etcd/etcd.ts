@@ -130,7 +130,8 @@ export function listEtcdMemberProblems(etcd: EtcdSummary): readonly NamedMemberP
       .map((member) => {
         const { id, reason, problem = 'error' } = member;
         const hasStatus = member.isSlow === true || (problem !== 'silent' && problem !== 'not-started');
-        return toNamedMemberProblem(member, buildUnhealthyProblem(reason, hasStatus, id), problem);
+        const removableId = member.isMachineUp ? undefined : id;
+        return toNamedMemberProblem(member, buildUnhealthyProblem(reason, hasStatus, removableId), problem);
       }),
     ...all.filter(({ learner }) => learner).map((member) => toNamedMemberProblem(member, learnerProblem, 'learner')),
   ];
