@@ -136,6 +136,7 @@ export const unusedFaultsByReason: Readonly<Record<string, readonly FaultName[]>
     'support-fails',
     'shutdown-hangs',
     'reset-fails',
+    'reset-hangs',
     'install-fails',
     'install-disk-gone',
     'bootstrapped-before',

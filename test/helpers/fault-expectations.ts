@@ -119,6 +119,7 @@ export const dormantFaults: readonly FaultName[] = [
   'reboot-fails',
   'rebuild-hangs',
   'reset-fails',
+  'reset-hangs',
   'restore-fails',
   'restore-forgotten',
   'service-fails',

@@ -27,9 +27,11 @@ import {
   validateTalosDocuments,
   type YamlMapping,
 } from '../generate/documents.ts';
+import { buildRootFolder } from '../machine/file-tree.ts';
 import { getNodeConfigurationText } from '../machine/machine-configuration.ts';
 import { formatGoDuration, formatMultiError } from '../output/go-format.ts';
 import { buildRebootAction } from '../power/await-reboot.ts';
+import { canBootWith } from './next-boot.ts';
 import { formatDryRun, formatUnifiedDiff } from './text-diff.ts';
 
 /** This is measured from when the node accepted a configuration, and is scaled by the scenario's `pace`. */
@@ -37,7 +39,7 @@ const otherUserTrialDelayMs = 1000;
 
 /** Simulates another user who applies one extra setting in `try` mode, on top of the active configuration. */
 function buildOtherUserTrialActions(
-  { at, node }: ApplyAction,
+  { at, node, isFirm }: ApplyAction,
   inUse: readonly YamlMapping[],
   pace: number,
 ): readonly RecordedAction[] {
@@ -45,7 +47,7 @@ function buildOtherUserTrialActions(
   const applied = toSimulatedConfiguration(documents, stringifyTalosDocuments(documents));
   const then = at + Math.round(otherUserTrialDelayMs * pace);
   return [
-    { at: then, node, applied, mode: 'try', trialMs: 60_000 },
+    { at: then, node, applied, mode: 'try', trialMs: 60_000, ...(isFirm && { isFirm }) },
     { at: then, clear: 'trial-elsewhere', node },
   ];
 }
@@ -125,6 +127,11 @@ const createInvalidArgumentError = (message: string) => createRpcError('InvalidA
 const missingV1alpha1Message =
   "the applied machine configuration doesn't contain v1alpha1 config, did you mean to patch the machine config instead?";
 
+function isAtLeast114({ node: { talosVersion } }: NodeState, patch: number): boolean {
+  const minor = parseMinorVersion(talosVersion);
+  return minor > 14 || (minor === 14 && Number.parseInt(talosVersion.split('.')[2] ?? '', 10) >= patch);
+}
+
 function validateAndApply(call: TalosctlCall, state: NodeState, text: string): ApplyResponse {
   const { world, line } = call;
   const { address } = state.node;
@@ -135,8 +142,9 @@ function validateAndApply(call: TalosctlCall, state: NodeState, text: string): A
   if (isFaultActive(world.faults, 'apply-forbidden', address)) {
     return createRpcError('Unimplemented', 'API is not implemented in agent mode');
   }
-  // As in Talos, a running trial is kept from reverting even before the file is parsed, and also in a dry run.
-  if (line.apply.mode !== 'try') call.record({ at: call.readActionLog().now, node: address, keepsTrial: true });
+  // Up to 1.14.0, Talos keeps a running trial from reverting even before the file is parsed, and also in a dry run.
+  if (line.apply.mode !== 'try' && !isAtLeast114(state, 1))
+    call.record({ at: call.readActionLog().now, node: address, keepsTrial: true });
   const documents = parseTalosDocuments(text, parseMinorVersion(state.node.talosVersion));
   if ('problem' in documents) return createInvalidArgumentError(documents.problem);
   if (!documents.some((one) => getDocumentKind(one) === '')) return createInvalidArgumentError(missingV1alpha1Message);
@@ -218,7 +226,9 @@ function recordApply(
     applied: toSimulatedConfiguration(documents, text),
     mode,
     ...(mode === 'try' && { trialMs: getTrialTimeoutMs(call) }),
+    ...(isAtLeast114(state, 3) && { isFirm: true }),
     ...(isNew && hasFault('trial-breaks-service') && { breaksKubelet: true }),
+    ...(!canBootWith(getActiveDocuments(call, state), documents, buildRootFolder(world, state)) && { failsBoot: true }),
   };
   call.record(action);
   if (hasFault('kubelet-hangs') && action.applied.kubernetesVersion !== state.node.kubernetesVersion) {

@@ -31,6 +31,10 @@ export interface ApplyAction {
   readonly trialMs?: number;
   /** If this is set, the kubelet is unhealthy while this configuration is active. */
   readonly breaksKubelet?: true;
+  /** A trial on top of another one reverts both. */
+  readonly isFirm?: true;
+  /** A boot with this configuration never finishes. */
+  readonly failsBoot?: true;
 }
 
 /** Records that the configuration on trial stays active, and is not reverted before the next boot. */
@@ -83,9 +87,10 @@ export interface RebootAction {
 
 /**
  * `rolled back` boots the previous version regardless of what was installed, and `old chosen` does so for this boot
- * only. `maintenance` boots without a machine configuration.
+ * only. `maintenance` boots without a machine configuration. A `stuck` machine responds, but never finishes its boot.
  */
-export type RebootOutcome = 'well' | 'never' | 'rolled back' | 'old chosen' | 'not ready' | 'etcd lost' | 'maintenance';
+export type RebootOutcome =
+  'well' | 'never' | 'rolled back' | 'old chosen' | 'not ready' | 'etcd lost' | 'maintenance' | 'stuck';
 
 /** Records that the machine's web pod was evicted. It comes back when the machine is uncordoned. */
 interface EvictAction {

@@ -100,7 +100,8 @@ export const faultsByName = {
   resetting: { where: 'node', symptom: 'The node is being reset.' },
   'shutdown-hangs': { where: 'node', symptom: 'A shutdown never finishes: the node stays up.' },
   'reboot-fails': { where: 'node', symptom: 'A reboot never finishes: the node stays up.' },
-  'reset-fails': { where: 'node', symptom: 'A reset cannot wipe the disk: the node stays up without services.' },
+  'reset-hangs': { where: 'node', symptom: 'A reset never finishes: the node stays up without services.' },
+  'reset-fails': { where: 'node', symptom: 'A reset cannot wipe the disk: the node reboots with its data.' },
   'request-pending': {
     where: 'node',
     symptom: 'Talos warns: nobody approves the certificate that the kubelet asks for.',

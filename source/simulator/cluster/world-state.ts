@@ -120,6 +120,8 @@ export interface NodeState {
   readonly drained: boolean;
   /** The number of raft entries by which this etcd member lags behind the others. */
   readonly raftLag: number;
+  /** The label of a partition, or the path of a user disk, for each time that it was wiped. */
+  readonly wipes: readonly string[];
   readonly installed: EffectiveInstallation;
   readonly has: (fault: FaultName) => boolean;
   /** These two give metadata.version and metadata.updated of `machinestatus` and `nodestatus`. */

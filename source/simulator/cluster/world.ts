@@ -127,6 +127,9 @@ const getIntervalEnd = (interval: TimeInterval | null): number | null =>
 const isApiServerLate = (has: (name: FaultName) => boolean, boot: TimeInterval | null, now: number): boolean =>
   has('api-server-late') && now < (boot?.to ?? 0) + lateApiServerMs;
 
+const listWipes = ({ actions, now }: WorldHistory, address: string): readonly string[] =>
+  actions.flatMap((action) => ('wiped' in action && action.node === address && action.at <= now ? action.wiped : []));
+
 function buildNodeState(original: SimulatedNode, index: number, past: WorldHistory): NodeState {
   const { scenario, actions, history, faults } = past;
   const { address } = original;
@@ -192,6 +195,7 @@ function buildNodeState(original: SimulatedNode, index: number, past: WorldHisto
     podSuffix: getPodSuffix(scenario, address, index),
     drained: (now('cordoned') && isDrained(past, address)) || hasRecordedAction(past, address, 'wiped', restoredAt),
     raftLag: now('etcd-behind') ? raftLagEntries : 0,
+    wipes: listWipes(past, address),
     installed: getInstallation(node, faults),
     has: now,
     machineStatusChange: toResourceRevision(bootedAt, [

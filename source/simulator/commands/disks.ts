@@ -4,7 +4,7 @@ import { failCall, requestAllNodes, type TalosctlCall } from '../call.ts';
 import { isTalosctlAtLeast } from '../cluster/scenario.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
 import { listSimulatedContainers } from '../machine/containers.ts';
-import { getPartitionDevice, getSimulatedSystemDisk, listSystemPartitions } from '../machine/disks.ts';
+import { getPartitionDevice, getSimulatedSystemDisk, listPartitions } from '../machine/disks.ts';
 import { formatGoTable, humanizeBytes } from '../output/go-format.ts';
 import { printNodeTable } from '../output/node-table.ts';
 import { getClaimVolumeName } from '../storage/workloads.ts';
@@ -59,9 +59,9 @@ export async function simulateMounts(call: TalosctlCall): Promise<number> {
 function listBaseMounts({ installed }: NodeState): readonly Mount[] {
   const { ephemeral } = installed;
   const findDevice = (label: string) =>
-    listSystemPartitions(installed)
+    listPartitions(installed)
       .filter((partition) => partition.label === label)
-      .map((partition) => `/dev/${getPartitionDevice(installed, partition)}`)
+      .map((partition) => `/dev/${getPartitionDevice(partition)}`)
       .join('');
   return [
     { device: '/dev/loop0', bytes: 80_000_000, availableBytes: 0, path: '/' },

@@ -10,7 +10,12 @@ import {
 import { isFaultActive } from '../cluster/faults.ts';
 import { isTalosctlAtLeast } from '../cluster/scenario.ts';
 import type { NodeState } from '../cluster/world-state.ts';
-import { buildRebootSequenceLines, buildTaskLines, listShutdownTasks } from '../logs/shutdown-lines.ts';
+import {
+  buildRebootSequenceLines,
+  buildSequenceFailureLines,
+  buildTaskLines,
+  listShutdownTasks,
+} from '../logs/shutdown-lines.ts';
 import { waitForNodeDown, withTruncatedOutput } from '../power/await-down.ts';
 import { buildRebootAction, recordUpgradeReboot, waitForReboot } from '../power/await-reboot.ts';
 import { drainFromClient, recordSelfDrain, shutdownDurationsMs, uncordonFromClient } from '../upgrade/drain.ts';
@@ -114,10 +119,15 @@ export async function simulateShutdown(originalCall: TalosctlCall): Promise<numb
   const off = Math.round(((drains ? shutdownDurationsMs.drain : 0) + shutdownDurationsMs.down) * pace);
   const hangs = isFaultActive(world.faults, 'shutdown-hangs', state.node.address);
   call.record({ at, node: state.node.address, descent: 'shutdown', off: hangs ? null : off });
-  if (drains) recordSelfDrain(call, state, at);
+  // Without etcd, Kubernetes takes no cordon. Talos then powers off without stopping its pods (`StoreShutdownEmergency`).
+  const failsDrain = drains && world.etcd.leader === null;
+  if (drains && !failsDrain) recordSelfDrain(call, state, at);
   if (line.wait === false) return 0;
-  const lines = buildTaskLines('shutdown', listShutdownTasks({ drains }));
-  const ending = hangs ? 'hangs' : 'down';
+  const tasks = listShutdownTasks({ drains });
+  const lines = buildTaskLines('shutdown', failsDrain ? tasks.slice(0, 2) : tasks);
+  const failure =
+    failsDrain && buildSequenceFailureLines('shutdown', tasks, 'cordonAndDrainNode', 'context deadline exceeded');
+  const ending = failure || (hangs ? 'hangs' : 'down');
   return (await waitForNodeDown(call, target, { at, durationMs: off, lines, ending, returnPollIntervalMs: null }))
     ? 0
     : 1;

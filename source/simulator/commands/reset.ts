@@ -39,10 +39,15 @@ export async function simulateReset(originalCall: TalosctlCall): Promise<number>
   const { at, durationMs, returnPollIntervalMs } = recordReset(call, state, plan);
   if (line.wait === false) return 0;
   const tasks = listResetTasks(plan.sequence);
-  const { failure } = plan;
-  const reached = tasks.slice(0, failure ? tasks.findIndex(([, task]) => task === failure.task) + 1 : undefined);
-  const ending = failure ? buildSequenceFailureLines('reset', tasks, failure.task, failure.reason) : 'down';
-  // Talos wipes the disks after its API has stopped, so talosctl does not print those phases.
-  const lines = buildTaskLines('reset', failure ? reached : reached.filter(([phase]) => !phase.startsWith('reset')));
+  const { leaveProblem } = plan;
+  const usualEnding = plan.hangs ? 'hangs' : 'down';
+  const ending =
+    leaveProblem === null ? usualEnding : buildSequenceFailureLines('reset', tasks, 'leaveEtcd', leaveProblem);
+  // Talos wipes the disks after its API has stopped, so talosctl sees neither those phases nor their failure.
+  const reached =
+    leaveProblem === null
+      ? tasks.filter(([phase]) => !phase.startsWith('reset'))
+      : tasks.slice(0, tasks.findIndex(([, task]) => task === 'leaveEtcd') + 1);
+  const lines = buildTaskLines('reset', reached);
   return (await waitForNodeDown(call, target, { at, durationMs, lines, ending, returnPollIntervalMs })) ? 0 : 1;
 }

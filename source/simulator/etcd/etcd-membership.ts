@@ -52,7 +52,18 @@ function applyActionToMember(
     'wiped' in action &&
     action.node === one.address &&
     ['EPHEMERAL', etcdWipeLabel].some((label) => action.wiped.includes(label));
-  return isWiped ? applyWipe(one, action.at) : one;
+  return isWiped ? applyWipe(one, action.at) : removeOldMember(one, before, faults);
+}
+
+/** A running machine without etcd's data removes the member with its name, if the others have a quorum (`addMember`). */
+function removeOldMember(
+  one: EtcdMembership,
+  members: readonly EtcdMembership[],
+  faults: readonly ActiveFault[],
+): EtcdMembership {
+  if (one.state !== 'waits' || one.stale.length === 0 || getReachability(faults, one.address) !== 'answers') return one;
+  if (notRunningFaults.some((name) => isFaultActive(faults, name, one.address))) return one;
+  return listRunningVoters({ faults, members }) === null ? one : { ...one, stale: [] };
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { NodeState, World } from '../cluster/world-state.ts';
-import { getPartitionDevice, listSystemPartitions } from '../machine/disks.ts';
+import { getPartitionDevice, listPartitions } from '../machine/disks.ts';
 import { getSystemInformation } from '../machine/hardware.ts';
 import { getUplinkName, getVethName, listHostLinks } from '../machine/network-links.ts';
 import { pickBySeed } from '../seeded-random.ts';
@@ -12,7 +12,7 @@ import { listRecordedBootLines } from './recorded-boot.ts';
 
 function listDiskMessages({ installed, node }: NodeState): readonly string[] {
   const { systemDisk } = installed;
-  const partitions = listSystemPartitions(installed).map((one) => getPartitionDevice(installed, one));
+  const partitions = listPartitions(installed).map((one) => getPartitionDevice(one));
   return [
     ...(systemDisk.startsWith('nvme') ? [`nvme nvme0: ${node.cores}/0/0 default/read/poll queues`] : []),
     ...[systemDisk, ...(installed.userDisks ?? [])]

@@ -1,5 +1,5 @@
 import type { NodeState, World } from '../cluster/world-state.ts';
-import { getPartitionDevice, listSystemPartitions } from '../machine/disks.ts';
+import { getPartitionDevice, listPartitions } from '../machine/disks.ts';
 import { getSystemInformation } from '../machine/hardware.ts';
 import { formatProcCmdline, inventKernelVersion } from '../machine/kernel.ts';
 import { getGatewayAddress, getUplinkName } from '../machine/network-links.ts';
@@ -16,9 +16,9 @@ type Replacement = readonly [recorded: RegExp, own: string];
 
 /** The recorded disk is vda, and its partitions 2 to 4 are META, STATE and EPHEMERAL. */
 function listDiskReplacements({ installed }: NodeState): readonly Replacement[] {
-  const partitions = listSystemPartitions(installed).slice(-3);
+  const partitions = listPartitions(installed).slice(-3);
   const devices = partitions.flatMap((partition, at): readonly Replacement[] => {
-    const device = getPartitionDevice(installed, partition);
+    const device = getPartitionDevice(partition);
     return [
       [new RegExp(`(?<=XFS \\()vda${at + 2}`), installed.encryptionKey ? `dm-${at - 1}` : device],
       [new RegExp(`(?<=/dev/)vda${at + 2}`), device],

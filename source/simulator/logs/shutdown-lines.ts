@@ -100,7 +100,7 @@ export function buildTaskLines(sequence: string, tasks: readonly SequenceTask[])
 /** The last event that a machine sends, from which talosctl knows that it is going down. */
 export const finalPhaseLine = 'phase: stopEverything action: START';
 
-/** When a task fails, the sequence ends and the machine stays as it is (v1alpha1_controller.go, Run). */
+/** When a task fails, the sequence ends. The machine then reboots, or powers off in a shutdown (machined/main.go). */
 export function buildSequenceFailureLines(
   sequence: 'reset' | 'shutdown',
   tasks: readonly SequenceTask[],

@@ -59,7 +59,8 @@ function applyEvent(history: ConfigurationHistory, event: ConfigurationEvent): C
   if ('keepsTrial' in event) return { ...history, trial: null };
   if (event.mode === 'staged') return appendState(history, at, { disk: event });
   if (event.mode === 'no-reboot') return appendState(history, at, { active: event, disk: event });
-  const trial = { ends: at + (event.trialMs ?? 0), before: active };
+  const before = event.isFirm && history.trial ? history.trial.before : active;
+  const trial = { ends: at + (event.trialMs ?? 0), before };
   return { ...appendState(history, at, { active: event }), trial };
 }
 

@@ -11,12 +11,16 @@ export interface SystemPartition {
   /** This is Talos's name for the content, or empty if Talos does not recognise it. */
   readonly content: string;
   readonly bytes: number;
+  /** A device name such as "nvme0n1". */
+  readonly disk: string;
 }
 
 const mebibyte = 1_048_576;
 
-/** Returns the partitions that the Talos installer creates, for GRUB or for a UKI. */
-export function listSystemPartitions({
+/** Returns the partitions that Talos creates, for GRUB or for a UKI. */
+export function listPartitions({
+  systemDisk,
+  ephemeralDisk,
   bootedWithUki,
   bootVolumeBytes,
   ephemeral,
@@ -29,17 +33,29 @@ export function listSystemPartitions({
         { label: 'BIOS', content: '', bytes: mebibyte },
         { label: 'BOOT', content: 'xfs', bytes: bootVolumeBytes },
       ];
-  return [
+  const data = { label: 'EPHEMERAL', content: 'xfs', bytes: ephemeral.totalBytes };
+  const system = [
     ...boot,
     { label: 'META', content: 'talosmeta', bytes: mebibyte },
     { label: 'STATE', content: 'xfs', bytes: 100 * mebibyte },
-    { label: 'EPHEMERAL', content: 'xfs', bytes: ephemeral.totalBytes },
-  ].map((partition, at) => ({ index: at + 1, ...partition }));
+  ];
+  const placeOn = (disk: string, partitions: readonly (typeof data)[]) =>
+    partitions.map((partition, at) => ({ index: at + 1, disk, ...partition }));
+  if (ephemeralDisk === undefined) return placeOn(systemDisk, [...system, data]);
+  const photos = { label: 'u-photos', content: 'xfs', bytes: 500_000 * mebibyte };
+  return [...placeOn(systemDisk, system), ...placeOn(ephemeralDisk, [data, photos])];
 }
 
 /** Returns a device name such as "nvme0n1p4" or "sda4". */
-export function getPartitionDevice({ systemDisk }: EffectiveInstallation, { index }: SystemPartition): string {
-  return /\d$/.test(systemDisk) ? `${systemDisk}p${index}` : `${systemDisk}${index}`;
+export function getPartitionDevice({ disk, index }: SystemPartition): string {
+  return /\d$/.test(disk) ? `${disk}p${index}` : `${disk}${index}`;
+}
+
+/** A file system gets a new UUID when it is made again. `name` is a partition's label or a disk's path. */
+export function getFileSystemUuid({ node, wipes }: Pick<NodeState, 'node' | 'wipes'>, name: string): string {
+  const count = wipes.filter((wiped) => wiped === name).length;
+  const digits = seededRandom(node.address, name).toString(16).padStart(8, '0');
+  return `${digits}-0000-4000-8000-${String(count).padStart(12, '0')}`;
 }
 
 const diskModelsByPrefix = {

@@ -51,9 +51,14 @@ export function recordUpgradeReboot(call: TalosctlCall, action: RebootAction): v
   }
 }
 
-function getRebootOutcome({ faults }: World, { node, releases }: NodeState, upgrades: boolean): RebootOutcome {
+function getRebootOutcome(
+  { faults }: World,
+  { node, releases, configHistory }: NodeState,
+  upgrades: boolean,
+): RebootOutcome {
   const hasFault = (name: Parameters<typeof isFaultActive>[1]) => isFaultActive(faults, name, node.address);
   if (hasFault('upgrade-never-comes-back')) return 'never';
+  if (configHistory.at(-1)?.disk?.failsBoot) return 'stuck';
   if (hasFault('upgrade-rolls-back') && (upgrades || releases.next !== null)) return 'rolled back';
   if (hasFault('upgrade-panics') && upgrades) return 'old chosen';
   if (hasFault('upgrade-panics') && releases.next !== null) return 'never';

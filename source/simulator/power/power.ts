@@ -53,12 +53,12 @@ export function expandReboot(action: RebootAction): readonly FaultAction[] {
       createClearFaultAction(booting, stage, node),
     ];
   }
-  if (reboot === 'maintenance') {
+  if (reboot === 'maintenance' || reboot === 'stuck') {
     return [
       ...start,
       createSetFaultAction(away, 'node-refused', node),
       createClearFaultAction(booting, 'node-refused', node),
-      createSetFaultAction(booting, 'maintenance', node),
+      createSetFaultAction(booting, reboot === 'stuck' ? 'booting' : 'maintenance', node),
       createClearFaultAction(booting, stage, node),
     ];
   }

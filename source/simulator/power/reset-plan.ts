@@ -7,7 +7,7 @@ import type { NodeState, World } from '../cluster/world-state.ts';
 import { findRemovalBlocker } from '../commands/etcd-changes.ts';
 import { etcdWipeLabel } from '../etcd/etcd-membership.ts';
 import type { ResetSequenceOptions } from '../logs/shutdown-lines.ts';
-import { listSystemPartitions } from '../machine/disks.ts';
+import { listPartitions } from '../machine/disks.ts';
 import { recordSelfDrain, shutdownDurationsMs } from '../upgrade/drain.ts';
 import { buildRebootAction } from './await-reboot.ts';
 
@@ -29,7 +29,7 @@ export function findResetRejection(flags: PowerFlags, { node, installed }: NodeS
   if (userDisks.length > 0 && wipeMode === 'system-disk') {
     return `${invalid} SYSTEM_DISK doesn't support UserDisksToWipe parameter`;
   }
-  const known = (installed.userDisks ?? []).map((disk) => `/dev/${disk}`);
+  const known = [installed.userDisks ?? [], installed.ephemeralDisk ?? []].flat().map((disk) => `/dev/${disk}`);
   const unknown = userDisks.find((disk) => !known.includes(disk));
   if (unknown !== undefined) {
     const isSystem = unknown === `/dev/${installed.systemDisk}`;
@@ -38,7 +38,7 @@ export function findResetRejection(flags: PowerFlags, { node, installed }: NodeS
   if (systemLabels.length > 0 && wipeMode === 'user-disks') {
     return `${invalid} USER_DISKS doesn't support SystemPartitionsToWipe parameter`;
   }
-  const labels = listSystemPartitions(installed).map(({ label }) => label);
+  const labels = listPartitions(installed).map(({ label }) => label);
   const unknownLabel = systemLabels.find((label) => !labels.includes(label));
   if (unknownLabel === undefined) return null;
   if (parseMinorVersion(node.talosVersion) < 8) return `label ${JSON.stringify(unknownLabel)} is not supported`;
@@ -49,14 +49,32 @@ export function findResetRejection(flags: PowerFlags, { node, installed }: NodeS
 interface ResetPlan {
   readonly sequence: ResetSequenceOptions;
   readonly reboots: boolean;
-  /** The labels of the partitions that are empty afterwards. */
+  /** The labels of the partitions, and the paths of the user disks, that are empty afterwards. */
   readonly wiped: readonly string[];
   readonly leavesEtcd: boolean;
-  readonly failure: { readonly task: string; readonly reason: string } | null;
+  /** Why its member cannot leave etcd. talosctl reports that. */
+  readonly leaveProblem: string | null;
+  /** Talos has given up and reboots with its data, even if it was to power off (`handle` in machined/main.go). */
+  readonly hasFailed: boolean;
+  readonly hangs: boolean;
+}
+
+/** Without labels, Talos from 1.10 on wipes every disk with a system volume (`GetSystemDiskPaths`). */
+function listWipedLabels({ node, installed }: NodeState, flags: PowerFlags): readonly string[] {
+  const { wipeMode, systemLabels, userDisks } = flags;
+  const wipesDisk = wipeMode !== 'user-disks' && systemLabels.length === 0;
+  const disks = new Set(userDisks.map((path) => path.replace('/dev/', '')));
+  if (wipesDisk) disks.add(installed.systemDisk);
+  if (wipesDisk && installed.ephemeralDisk && parseMinorVersion(node.talosVersion) >= 10)
+    disks.add(installed.ephemeralDisk);
+  const partitions = listPartitions(installed).filter(
+    ({ label, disk }) => disks.has(disk) || systemLabels.includes(label),
+  );
+  return [...partitions.map(({ label }) => label), ...userDisks];
 }
 
 export function planReset(world: World, state: NodeState, flags: PowerFlags): ResetPlan {
-  const { node, installed } = state;
+  const { node } = state;
   const { graceful, systemLabels, wipeMode, userDisks } = flags;
   const has = (name: Parameters<typeof isFaultActive>[1]) => isFaultActive(world.faults, name, node.address);
   const leaves = graceful && node.role === 'controlplane';
@@ -64,19 +82,15 @@ export function planReset(world: World, state: NodeState, flags: PowerFlags): Re
   const system = wipesDisk ? 'disk' : systemLabels.length > 0 ? 'partitions' : null;
   const member = leaves && !state.etcdLost ? node.etcdMemberId : null;
   const refusal = member === null ? null : findRemovalBlocker(world, member);
-  const wipeTask = system === 'partitions' ? 'resetSystemDiskSpec' : 'resetSystemDisk';
-  const isBusy = has('reset-fails') && system !== null;
+  const hasFailed = refusal !== null || has('reset-fails');
   return {
     sequence: { graceful, leaves, system, userDisks: userDisks.length > 0 },
     reboots: flags.reboots,
-    wiped: wipesDisk ? listSystemPartitions(installed).map(({ label }) => label) : systemLabels,
-    leavesEtcd: member !== null && !has('etcd-stays'),
-    failure:
-      refusal !== null
-        ? { task: 'leaveEtcd', reason: `failed to leave cluster: ${refusal}` }
-        : isBusy
-          ? { task: wipeTask, reason: `failed to wipe /dev/${installed.systemDisk}: device or resource busy` }
-          : null,
+    wiped: hasFailed ? [] : listWipedLabels(state, flags),
+    leavesEtcd: member !== null && refusal === null && !has('etcd-stays'),
+    leaveProblem: refusal === null ? null : `failed to leave cluster: ${refusal}`,
+    hasFailed,
+    hangs: has('reset-hangs'),
   };
 }
 
@@ -102,27 +116,34 @@ function recordRejoin(call: TalosctlCall, state: NodeState, wiped: readonly stri
   call.record({ at, node, clear: 'etcd-lost' });
 }
 
+function recordWipe(call: TalosctlCall, state: NodeState, plan: ResetPlan, at: number): void {
+  // A member that leaves etcd always deletes its etcd data (internal/pkg/etcd, LeaveCluster).
+  const wiped = plan.leavesEtcd ? [...plan.wiped, etcdWipeLabel] : plan.wiped;
+  if (wiped.length > 0) call.record({ at, node: state.node.address, wiped });
+  recordRejoin(call, state, wiped, at);
+}
+
+const getLeadMs = ({ sequence }: ResetPlan, pace: number): number =>
+  Math.round(((sequence.graceful ? shutdownDurationsMs.drain : 0) + resetExtraDelayMs) * pace);
+
 export function recordReset(call: TalosctlCall, state: NodeState, plan: ResetPlan): ResetTiming {
   const { address: node, etcdMemberId } = state.node;
   const { pace } = withCurrentWorld(call).world.scenario;
-  const { sequence, failure } = plan;
+  const { sequence, hasFailed } = plan;
   const at = call.readActionLog().now;
-  const leadMs = Math.round(((sequence.graceful ? shutdownDurationsMs.drain : 0) + resetExtraDelayMs) * pace);
+  const leadMs = getLeadMs(plan, pace);
   const durationMs = leadMs + Math.round(shutdownDurationsMs.down * pace);
   if (sequence.graceful) recordSelfDrain(call, state, at);
-  if (plan.leavesEtcd && etcdMemberId !== null && failure?.task !== 'leaveEtcd') {
+  if (plan.leavesEtcd && etcdMemberId !== null) {
     call.record({ at: at + leadMs, node, removedMember: etcdMemberId });
   }
-  if (failure) {
+  if (plan.hangs) {
     call.record({ at, node, descent: 'reset', off: null });
     return { at, durationMs, returnPollIntervalMs: null };
   }
-  // A member that leaves etcd always deletes its etcd data (internal/pkg/etcd, LeaveCluster).
-  const wiped = plan.leavesEtcd ? [...plan.wiped, etcdWipeLabel] : plan.wiped;
-  if (wiped.length > 0) call.record({ at: at + durationMs, node, wiped });
-  recordRejoin(call, state, wiped, at + durationMs);
+  recordWipe(call, state, plan, at + durationMs);
   const losesConfig = plan.wiped.includes('STATE');
-  if (!plan.reboots) {
+  if (!plan.reboots && !hasFailed) {
     call.record({ at, node, descent: 'reset', off: durationMs });
     if (losesConfig) call.record({ at: at + durationMs, fault: 'maintenance', node });
     return { at, durationMs, returnPollIntervalMs: null };
@@ -139,8 +160,9 @@ export function recordReset(call: TalosctlCall, state: NodeState, plan: ResetPla
   };
   call.record(action);
   const isOwnCordon = sequence.graceful && !state.cordoned;
-  if (isOwnCordon && !losesConfig && boot.reboot !== 'never') {
+  if (isOwnCordon && !['maintenance', 'never'].includes(action.reboot)) {
     call.record({ at: at + action.running, clear: 'cordoned', node });
   }
-  return { at, durationMs, returnPollIntervalMs: Math.ceil((action.booting - action.away) / 4) };
+  const returnPollIntervalMs = plan.reboots ? Math.ceil((action.booting - action.away) / 4) : null;
+  return { at, durationMs, returnPollIntervalMs };
 }

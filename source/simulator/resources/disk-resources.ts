@@ -1,6 +1,12 @@
 import type { AttachedDisk, SimulatedDisk } from '../cluster/scenario.ts';
 import type { NodeState } from '../cluster/world-state.ts';
-import { getPartitionDevice, listSimulatedDisks, listSystemPartitions, listUserDisks } from '../machine/disks.ts';
+import {
+  getFileSystemUuid,
+  getPartitionDevice,
+  listPartitions,
+  listSimulatedDisks,
+  listUserDisks,
+} from '../machine/disks.ts';
 import { humanizeBytes } from '../output/go-format.ts';
 import { buildUnchangedResource, type ResourceBuildersByType, type SimulatedResource } from './resource-specs.ts';
 
@@ -44,22 +50,23 @@ function toDiskResource(state: NodeState, disk: SimulatedDisk): SimulatedResourc
 function listVolumeStatuses(state: NodeState): readonly SimulatedResource[] {
   const { installed } = state;
   if (installed.systemDisk === '') return [];
-  const volumes = ['EFI', 'EPHEMERAL', 'META', 'STATE'];
-  const systemVolumes = listSystemPartitions(installed)
+  const volumes = ['EFI', 'EPHEMERAL', 'META', 'STATE', 'u-photos'];
+  const systemVolumes = listPartitions(installed)
     .filter(({ label }) => volumes.includes(label))
     .toSorted((a, b) => (a.label < b.label ? -1 : 1))
     .map((partition) => {
-      const { label, index, bytes } = partition;
-      const location = `/dev/${getPartitionDevice(installed, partition)}`;
+      const { label, index, bytes, disk } = partition;
+      const location = `/dev/${getPartitionDevice(partition)}`;
       const spec = {
         ...getEncryptionFields(state, label),
         location,
-        parentLocation: `/dev/${installed.systemDisk}`,
+        parentLocation: `/dev/${disk}`,
         partitionIndex: index,
         phase: 'ready',
         prettySize: humanizeBytes(bytes),
         size: bytes,
         type: 'partition',
+        ...getUuidField(state, label),
       };
       return buildUnchangedResource(state, label, spec);
     });
@@ -81,25 +88,32 @@ function getEncryptionFields(
   return isEncrypted ? { configuredEncryptionKeys: [installed.encryptionKey], encryptionProvider: 'luks2' } : {};
 }
 
+const getUuidField = (state: NodeState, name: string) =>
+  state.hasVaryingLoad || state.installed.hasUuids ? { uuid: getFileSystemUuid(state, name) } : {};
+
 function listDiscoveredVolumes(state: NodeState): readonly SimulatedResource[] {
   const { installed, node } = state;
   const disk = installed.systemDisk;
   const attached = (node.hardware?.disks ?? []).filter(({ id }) => id !== disk);
   if (disk === '') return attached.flatMap((one) => listAttachedVolumes(state, one));
-  const partitions = listSystemPartitions(installed).map((partition) => {
+  const partitions = listPartitions(installed).map((partition) => {
     const { index, label, content, bytes } = partition;
     const rest = {
-      parent: disk,
-      parent_dev_path: `/dev/${disk}`,
+      parent: partition.disk,
+      parent_dev_path: `/dev/${partition.disk}`,
       partition_index: index,
       partition_label: label,
     };
-    return toDiscoveredVolume(state, { id: getPartitionDevice(installed, partition), content, bytes }, rest);
+    return toDiscoveredVolume(state, { id: getPartitionDevice(partition), content, bytes }, rest);
   });
   if (node.hardware) return [...partitions, ...attached.flatMap((one) => listAttachedVolumes(state, one))];
-  const wholeDisks = listUserDisks(state).map(({ id, bytes }) =>
-    toDiscoveredVolume(state, { id, content: 'bluestore', bytes }, null),
-  );
+  const wholeDisks = listUserDisks(state).map(({ id, bytes }) => {
+    const path = `/dev/${id}`;
+    const content = state.wipes.includes(path)
+      ? { content: '' }
+      : { content: 'bluestore', ...getUuidField(state, path) };
+    return toDiscoveredVolume(state, { id, bytes, ...content }, null);
+  });
   return [...partitions, ...wholeDisks];
 }
 
@@ -129,12 +143,13 @@ interface VolumeInfo {
   readonly content: string;
   readonly bytes: number;
   readonly label?: string;
+  readonly uuid?: string;
 }
 
 /** @param partition - the partition's parent, index and label, or null for a whole disk */
 function toDiscoveredVolume(
   state: NodeState,
-  { id, content, bytes, label }: VolumeInfo,
+  { id, content, bytes, label, uuid }: VolumeInfo,
   partition: Readonly<Record<string, string | number>> | null,
 ): SimulatedResource {
   const type = partition === null ? 'disk' : 'partition';
@@ -150,6 +165,7 @@ function toDiscoveredVolume(
     size: bytes,
     type,
     ...(label === undefined ? {} : { label }),
+    ...(uuid && { uuid }),
     ...partition,
   };
   return buildUnchangedResource(state, id, spec);
@@ -158,8 +174,8 @@ function toDiscoveredVolume(
 function listMountStatuses(state: NodeState): readonly SimulatedResource[] {
   const mountPoints = { EPHEMERAL: '/var', STATE: '/system/state' };
   return Object.entries(mountPoints).map(([label, target]) => {
-    const partition = listSystemPartitions(state.installed).find((one) => one.label === label);
-    const source = partition ? `/dev/${getPartitionDevice(state.installed, partition)}` : '';
+    const partition = listPartitions(state.installed).find((one) => one.label === label);
+    const source = partition ? `/dev/${getPartitionDevice(partition)}` : '';
     return buildUnchangedResource(state, label, {
       encrypted: false,
       filesystemType: 'xfs',

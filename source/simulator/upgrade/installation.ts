@@ -20,6 +20,10 @@ export interface SimulatedInstallation {
   readonly encryptionKey?: 'nodeID' | 'tpm';
   /** The disks that Talos is not installed on, such as "sdb". */
   readonly userDisks?: readonly string[];
+  /** A second disk that holds EPHEMERAL and the user volume `photos`. Without it, EPHEMERAL is on the system disk. */
+  readonly ephemeralDisk?: string;
+  /** Its file systems report a UUID even with `life` off. Those of the recorded machines did not. */
+  readonly hasUuids?: true;
   /** The size of the EFI partition with a UKI, and otherwise of BOOT. */
   readonly bootVolumeBytes: number;
   /** The EPHEMERAL partition is mounted at /var. */

@@ -76,7 +76,7 @@ const troubles = [
   },
   {
     name: 'the disk cannot be wiped',
-    faults: [on('reset-fails', ryzen)],
+    faults: [on('reset-hangs', ryzen)],
     wording: /it could not wipe its disk: switch it off and on/,
     changes: [wiped, ordered, restarted],
   },
@@ -191,13 +191,13 @@ it('wipes nothing if the current etcd data cannot be saved locally', async () =>
 });
 
 it('a machine that came back with its old data is wiped again', async () => {
-  const { lab, file } = await lost(on('reset-fails', ryzen));
+  const { lab, file } = await lost(on('reset-hangs', ryzen));
   let hasFailed = false;
   const { said, exitCode } = await lab.restore(file, {
     meanwhile(words) {
       if (!words.startsWith('etcd has stopped') || hasFailed) return;
       hasFailed = true;
-      lab.runner.clear('reset-fails', ryzen);
+      lab.runner.clear('reset-hangs', ryzen);
       lab.runner.clear('resetting', ryzen);
       lab.runner.fault(on('rebooting', ryzen));
     },

@@ -43,6 +43,10 @@ export const configurationRules: ChangeRules = {
     }
   },
 
+  *'no node gets a configuration with which it cannot boot'(record) {
+    for (const { at, node, failsBoot } of listApplied(record)) yield failIf(failsBoot, at, node);
+  },
+
   *'a change that takes effect at once is tried first, and kept only at a question of its own'(record) {
     const applied = listApplied(record);
     const { edits = [] } = record.story.change;

@@ -9,7 +9,7 @@ export const editedSysctl = 'fs.file-max';
 
 /** The files differ from the nodes only in the story's edits. */
 export function buildChangeScenario(story: ChangeStory): Partial<Scenario> {
-  const { edits = [] } = story.change;
+  const { edits = [], reset } = story.change;
   const scenario = buildScenario(story);
   function prepare(node: SimulatedNode): SimulatedNode {
     const inFolder = {
@@ -17,7 +17,8 @@ export function buildChangeScenario(story: ChangeStory): Partial<Scenario> {
       ...(edits.includes('boot setting') && { features: { diskQuotaSupport: !story.hasDocuments } }),
     };
     const userDisks = node.hostname === nodeWithoutUserDisk ? [] : ['sdb'];
-    return { ...node, inFolder, installation: { ...node.installation, userDisks } };
+    const disks = reset?.hasSecondDisk ? { userDisks: [], ephemeralDisk: 'sdb' } : { userDisks };
+    return { ...node, inFolder, installation: { ...node.installation, ...disks, hasUuids: true } };
   }
   return { ...scenario, nodes: (scenario.nodes ?? []).map(prepare) };
 }
@@ -25,7 +26,15 @@ export function buildChangeScenario(story: ChangeStory): Partial<Scenario> {
 const addDocument = (text: string, lines: readonly string[]): string =>
   `${text}${['---', 'apiVersion: v1alpha1', ...lines].join('\n')}\n`;
 
+const addFile = (text: string, op: string): string =>
+  text.replace(
+    /^machine:.*\n( +)/m,
+    `$&files: [{op: ${op}, path: /var/etc/motd, content: hello, permissions: 420}]\n$1`,
+  );
+
 const textEdits: Partial<Record<FolderEdit, (text: string) => string>> = {
+  'new file': (text) => addFile(text, 'create'),
+  'overwritten file': (text) => addFile(text, 'overwrite'),
   installation: (text) => text.replace('wipe: false', 'wipe: true'),
   password: (text) =>
     addDocument(text, ['kind: RegistryAuthConfig', 'name: ghcr.io', 'username: me', 'password: FAKE-SECRET-registry']),

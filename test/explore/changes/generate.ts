@@ -77,6 +77,8 @@ const folderEdits: readonly (readonly FolderEdit[])[] = [
   ['address'],
   ['sysctl', 'address'],
   ['address', 'boot setting'],
+  ['new file'],
+  ['overwritten file'],
 ];
 
 function generateReset({ below, pick }: Dice): ResetChoices {
@@ -87,6 +89,7 @@ function generateReset({ below, pick }: Dice): ResetChoices {
     system,
     wipesUserDisk: system === 'nothing' || below(4) === 0,
     savesSnapshot: below(4) > 0,
+    hasSecondDisk: below(4) === 0,
   };
 }
 
@@ -107,7 +110,8 @@ function generateChoices(dice: Dice, task: Task): ChangeStory['change'] {
     edits,
     trialS: pick([60, 120] as const),
     keepsEditing: edits.includes('sysctl') && below(3) === 0,
-    overrides,
+    // The run would wait for that boot longer than a story lasts.
+    overrides: overrides && !edits.includes('overwritten file'),
   };
 }
 

@@ -67,6 +67,9 @@ function mayBeBlocked({ story }: ChangeRecord): boolean {
   const { flaw, reset, edits = [] } = story.change;
   // The last member cannot leave etcd.
   if (reset?.isGraceful && countControlPlaneTargets(story) === story.controlPlanes) return true;
+  if (edits.includes('overwritten file')) return true;
+  // The disk would go without being named, or EPHEMERAL without being chosen.
+  if (reset?.hasSecondDisk && reset.system === (reset.wipesUserDisk ? 'nothing' : 'everything')) return true;
   const isUntried = edits.includes('address') && edits.includes('boot setting');
   return flaw?.name === 'node-down' || isUntried || (story.task !== 'apply' && countControlPlaneTargets(story) > 1);
 }

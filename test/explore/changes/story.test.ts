@@ -12,7 +12,7 @@ it('takes the tasks in turn', () => {
 it('reaches every edit, every wipe and every flaw', () => {
   const changes = stories.map(({ change }) => change);
   expect(new Set(changes.flatMap(({ edits = [] }) => edits))).toEqual(
-    new Set(['sysctl', 'boot setting', 'installation', 'password', 'address']),
+    new Set(['sysctl', 'boot setting', 'installation', 'password', 'address', 'new file', 'overwritten file']),
   );
   expect(new Set(changes.flatMap(({ reset }) => reset?.system ?? []))).toEqual(
     new Set(['everything', 'STATE and EPHEMERAL', 'EPHEMERAL', 'nothing']),

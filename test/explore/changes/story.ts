@@ -3,8 +3,12 @@ import type { changeTasks } from '../fault-kind.ts';
 import { describeStory, type Story } from '../story.ts';
 import { listNodeNames } from '../story-cluster.ts';
 
-/** What the user has changed in the files of the nodes. The `address` is a wrong one, so it cuts its node off. */
-export type FolderEdit = 'sysctl' | 'boot setting' | 'installation' | 'password' | 'address';
+/**
+ * What the user has changed in the files of the nodes. The `address` is a wrong one, so it cuts its node off.
+ * No node boots with an `overwritten file`, which it lacks.
+ */
+export type FolderEdit =
+  'sysctl' | 'boot setting' | 'installation' | 'password' | 'address' | 'new file' | 'overwritten file';
 
 export interface ResetChoices {
   readonly isGraceful: boolean;
@@ -12,6 +16,8 @@ export interface ResetChoices {
   readonly system: 'everything' | 'STATE and EPHEMERAL' | 'EPHEMERAL' | 'nothing';
   readonly wipesUserDisk: boolean;
   readonly savesSnapshot: boolean;
+  /** Every node has EPHEMERAL on `userDisk`, beside a user volume. */
+  readonly hasSecondDisk?: boolean;
 }
 
 /** A run that applies the folder to some nodes, resets them or shuts them down. `leftOut` has the other nodes. */
@@ -40,22 +46,30 @@ export const listTargets = (story: Story): readonly string[] =>
 export const countControlPlaneTargets = (story: Story): number =>
   listTargets(story).filter((name) => !name.startsWith('worker')).length;
 
-function isResetDoomed(story: ChangeStory, { isGraceful, reboots, system, wipesUserDisk }: ResetChoices): boolean {
-  if (wipesUserDisk && listTargets(story).includes(nodeWithoutUserDisk)) return true;
-  // Its own dead member keeps such a control plane out of etcd, or no etcd is left to join.
-  const cannotJoin = !isGraceful || story.controlPlanes === 1;
-  return system === 'EPHEMERAL' && reboots && cannotJoin && countControlPlaneTargets(story) > 0;
+function isResetDoomed(story: ChangeStory, { reboots, system, wipesUserDisk, hasSecondDisk }: ResetChoices): boolean {
+  if (wipesUserDisk && !hasSecondDisk && listTargets(story).includes(nodeWithoutUserDisk)) return true;
+  // No etcd is left to join.
+  return system === 'EPHEMERAL' && reboots && story.controlPlanes === 1 && countControlPlaneTargets(story) > 0;
 }
 
 /** Whether the run cannot go smoothly, even without a fault. */
 export function isDoomed(story: ChangeStory): boolean {
   const { edits = [], reset, flaw } = story.change;
-  return flaw !== undefined || edits.includes('address') || (reset !== undefined && isResetDoomed(story, reset));
+  const isWrong = edits.includes('address') || edits.includes('overwritten file');
+  return flaw !== undefined || isWrong || (reset !== undefined && isResetDoomed(story, reset));
 }
 
-function describeReset({ isGraceful, reboots, system, wipesUserDisk, savesSnapshot }: ResetChoices): string {
+function describeReset({
+  isGraceful,
+  reboots,
+  system,
+  wipesUserDisk,
+  savesSnapshot,
+  hasSecondDisk,
+}: ResetChoices): string {
   const words = [isGraceful ? 'graceful' : 'not graceful', `wipes ${system} on the system disk`];
   if (wipesUserDisk) words.push(`wipes ${userDisk}`);
+  if (hasSecondDisk) words.push(`EPHEMERAL is on ${userDisk}`);
   if (!savesSnapshot) words.push('no snapshot');
   return [...words, reboots ? 'reboots' : 'powers off'].join(', ');
 }

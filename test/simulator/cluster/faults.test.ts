@@ -179,7 +179,7 @@ describe('faults toggled at run time', () => {
     Promise.all(commands.map((command) => simulate(command, { actions, now })));
 
   /** `log-cut` breaks streams only (streams.test.ts), the others are of Kubernetes, of upgrades (upgrade.test.ts), or of power (power.test.ts). */
-  const ofPower = ['shutdown-hangs', 'reboot-fails', 'reset-fails', 'etcd-stays'];
+  const ofPower = ['shutdown-hangs', 'reboot-fails', 'reset-fails', 'reset-hangs', 'etcd-stays'];
   /** Of commands that change something (service-actions.test.ts, etcd-actions.test.ts), and of `support` (disks.test.ts). */
   const ofActions = ['service-fails', 'defrag-fails', 'snapshot-fails', 'support-fails'];
   /** Of machines on their way into a cluster (deploy.test.ts). */

@@ -98,6 +98,13 @@ describe('shutdown', () => {
     expect(getWorldAt(scenario, both.actions, both.now + second).etcd.leader).toBeNull();
   });
 
+  it('a node whose drain fails powers off all the same', async () => {
+    const failed = await run('shutdown', { actions: [on('quorum-lost')] });
+    expect(failed.exitCode).toBe(1);
+    expect(phases(failed)).not.toContain('cleanup');
+    expect(stateAfter(failed, 60 * second).has('powered-off')).toBe(true);
+  });
+
   it('shutdown-hangs: the node stays up, and the command times out', async () => {
     const hung = await run('shutdown --timeout 60s', { actions: [on('shutdown-hangs', address)] });
     expect(hung.exitCode).toBe(1);
@@ -191,29 +198,41 @@ describe('reset', () => {
     expect(state.node.etcdMemberId).not.toBe(member);
   });
 
-  it('EPHEMERAL, not graceful: etcd waits until the old member is removed', async () => {
+  it('EPHEMERAL, not graceful: the node replaces its old member', async () => {
     const back = await run('reset --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL');
     expect(phases(back)).not.toContain('drain');
     expect(phases(back)).not.toContain('leave');
     const late = { ...back, now: back.now + 60 * second };
+    expect(stateAfter(late)).toMatchObject({ etcdLost: false, etcdWaits: false, staleMembers: [] });
+    const { stdout } = await ask('etcd members -n 192.168.1.101', late);
+    expect(stdout).not.toContain(member);
+    expect(stdout).toContain(stateAfter(late).node.etcdMemberId);
+  });
+
+  it('EPHEMERAL, not graceful: without a quorum, etcd waits', async () => {
+    const actions = [on('node-down', '192.168.1.102')];
+    const back = await run('reset --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL', { actions });
+    const late = { ...back, now: back.now + 60 * second };
     expect(stateAfter(late)).toMatchObject({ etcdLost: true, etcdWaits: true, staleMembers: [member] });
-    expect((await ask('etcd members -n 192.168.1.101', late)).stdout).toContain(member);
     expect((await ask(`service -n ${address}`, late)).stdout).toMatch(/ etcd +Preparing/);
     expect((await ask(`get machinestatus -o json -n ${address}`, late)).stdout).toContain('etcd not running');
-    const removed = await simulateOverTime(`etcd remove-member ${member} -n 192.168.1.101`, {
-      scenario,
-      actions: late.actions,
-      now: late.now,
-    });
-    expect(removed.exitCode).toBe(0);
-    expect(stateAfter(removed)).toMatchObject({ etcdLost: false, etcdWaits: false, staleMembers: [] });
-    const { stdout } = await ask('etcd members -n 192.168.1.101', removed);
-    expect(stdout).not.toContain(member);
-    expect(stdout).toContain(stateAfter(removed).node.etcdMemberId);
+  });
+
+  it('the system disk takes the disk of EPHEMERAL with it, but a label does not', async () => {
+    const nodes = scenario.nodes.map((node) => ({
+      ...node,
+      installation: { ...node.installation, ephemeralDisk: 'sdb' },
+    }));
+    const listWiped = async (flags: string) =>
+      (await run(`reset ${flags}`, { scenario: { ...scenario, nodes } })).actions.flatMap((action) =>
+        'wiped' in action ? action.wiped : [],
+      );
+    expect(await listWiped('--graceful=false')).toContain('u-photos');
+    expect(await listWiped('--graceful=false --system-labels-to-wipe=EPHEMERAL')).toEqual(['EPHEMERAL']);
   });
 
   it('a stale etcd member still counts towards the quorum size', async () => {
-    const first = await run('reset --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL');
+    const first = await run('reset --graceful=false --system-labels-to-wipe=EPHEMERAL');
     const late = first.now + 60 * second;
     const down: readonly RecordedAction[] = [...first.actions, on('node-down', '192.168.1.102', late)];
     expect(getWorldAt(scenario, first.actions, late).etcd.leader).not.toBeNull();
@@ -252,30 +271,24 @@ describe('reset', () => {
     expect((await ask('etcd members -n 192.168.1.101', back, 60 * second)).stdout).toContain(address);
   });
 
-  it('reset-fails: the wipe fails, and the node stays up in the middle of it', async () => {
-    const failed = await run('reset --reboot', { actions: [on('reset-fails', address)] });
-    expect(failed.exitCode).toBe(1);
-    expect(failed.stderr).toMatch(
-      /task: resetSystemDisk action: STOP\n.*phase: reset action: STOP\n.*sequence: reset action: NOOP error: \[code: sequence failed: error running phase 11 in reset sequence: task 1\/1: failed, .*busy message: FATAL\]\n/,
-    );
-    expect(stateAfter(failed, 60 * second)).toMatchObject({
-      reachability: 'answers',
-      goingDown: 'resetting',
-      etcdLost: true,
-    });
-    const services = await ask(`service -n ${address}`, failed, second);
-    expect(services.stdout).toMatch(/ kubelet +Finished/);
-    expect(services.stdout).toMatch(/ apid +Running/);
-  });
+  it.each(['--reboot', '--reboot=false'])(
+    'reset-fails: talosctl %s succeeds, and the node returns with its data',
+    async (flag) => {
+      const failed = await run(`reset --graceful=false ${flag}`, { actions: [on('reset-fails', address)] });
+      expect(failed.exitCode).toBe(0);
+      expect(stateAfter(failed, 60 * second)).toMatchObject({ reachability: 'answers', etcdLost: false, wipes: [] });
+    },
+  );
 
   it('the only control plane cannot leave etcd, so it needs --graceful=false', async () => {
     const alone = { ...scenario, nodes: scenario.nodes.slice(2), endpoints: [address] };
     const failed = await run('reset', { scenario: alone });
     expect(failed.exitCode).toBe(1);
     expect(failed.stderr).toContain('failed to leave cluster: etcdserver: re-configuration failed');
-    expect(getWorldAt(alone, failed.actions, failed.now + second).nodes[0]).toMatchObject({
+    expect(getWorldAt(alone, failed.actions, failed.now + 60 * second).nodes[0]).toMatchObject({
       etcdLost: false,
-      goingDown: 'resetting',
+      reachability: 'answers',
+      goingDown: null,
     });
     const forced = await run('reset --graceful=false', { scenario: alone });
     expect(forced.exitCode).toBe(0);
