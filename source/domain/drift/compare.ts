@@ -78,16 +78,26 @@ function enterField(location: CompareContext, key: string): CompareContext {
 const joinFieldNames = ({ document, path }: CompareContext): string =>
   [document.kind, ...path.filter((step) => typeof step === 'string')].join('.');
 
+/** Such a section chooses or enables something by being there, even if it is empty. */
+const meaningfulSectionPatterns: readonly RegExp[] = [
+  /\.keys\.(nodeID|static|kms|tpm|tpm\.options)$/,
+  /^v1alpha1\.machine\.network\.interfaces\.(bond|bridge|wireguard)$/,
+  /^BGPInstanceConfig\..*\b(bfd|gracefulRestart)$/,
+  /^VirtualMachineConfig\..*\bblank$/,
+];
+
 /** Returns true if Talos behaves as if the value were missing. */
 function isEffectivelyUnset(value: unknown, location: CompareContext): boolean {
   if (value === undefined || value === null || isValuePlaceholder(value)) return true;
   const { document, isOpen, publicKeyOf } = location;
-  const defaultValue = getTalosDefault(joinFieldNames(location));
+  const field = joinFieldNames(location);
+  const defaultValue = getTalosDefault(field);
   if (defaultValue !== undefined) return isSameTalosValue(value, defaultValue, publicKeyOf);
   if (isOpen) return false;
   // In the newer document kinds, an empty list may be meaningful.
   if (Array.isArray(value)) return value.length === 0 && document.kind === 'v1alpha1';
   if (!isPlainObject(value)) return value === false || value === '' || value === 0;
+  if (meaningfulSectionPatterns.some((pattern) => pattern.test(field))) return false;
   return Object.entries(value).every(([key, one]) => isEffectivelyUnset(one, enterField(location, key)));
 }
 

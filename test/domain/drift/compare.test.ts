@@ -314,3 +314,28 @@ describe('another spelling of a value', () => {
 it('takes a machine of the old type "join" for a worker', () => {
   expect(getConfigFacts(documentsOf('version: v1alpha1\nmachine: {type: join}')).role).toBe('worker');
 });
+
+describe('a section that is empty', () => {
+  const volume = (key: string) =>
+    `{apiVersion: v1alpha1, kind: VolumeConfig, name: STATE, encryption: {provider: luks2, keys: [{slot: 0, ${key}}]}}`;
+  const old = (key: string) => `machine: {systemDiskEncryption: {state: {provider: luks2, keys: [{slot: 0, ${key}}]}}}`;
+  const bgp = (fields: string) =>
+    `{apiVersion: v1alpha1, kind: BGPInstanceConfig, name: a, neighbors: [{address: 10.0.0.1, ${fields}}]}`;
+
+  it.each([
+    [volume('tpm: {}'), volume('nodeID: {}')],
+    [old('tpm: {}'), old('nodeID: {}')],
+    [volume('tpm: {options: {}}'), volume('tpm: {}')],
+    [bgp('bfd: {}'), bgp('')],
+  ])('makes %s differ from %s', (folder, node) => {
+    expect(compare(folder, node)).not.toEqual([]);
+  });
+
+  it.each([
+    [volume('tpm: {checkSecurebootStatusOnEnroll: false}'), volume('tpm: {}')],
+    [volume('nodeID: {}, tpm: null'), volume('nodeID: {}')],
+    ['machine: {network: {}}', 'machine: {}'],
+  ])('leaves %s the same as %s', (folder, node) => {
+    expect(compare(folder, node)).toEqual([]);
+  });
+});
