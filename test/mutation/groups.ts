@@ -26,7 +26,11 @@ export const mutationGroups = [
       'domain/run/recheck/etcd',
     ],
   ),
-  group('boot failures', ['domain/apply/boot-failures'], ['domain/apply/boot-failures']),
+  group(
+    'boot failures',
+    ['domain/apply/boot-failures', 'domain/apply/locked-volumes'],
+    ['domain/apply/boot-failures', 'domain/apply/locked-volumes'],
+  ),
   group('since the question', ['domain/run/recheck/since-check'], ['domain/run/recheck/since-check']),
   group('restore', ['domain/actions/plan-restore'], ['domain/actions/plan-restore'], 85),
   group('steps after a reset', ['domain/run/report/follow-ups'], ['domain/run/report/follow-ups'], 85),

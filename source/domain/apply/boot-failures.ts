@@ -1,47 +1,80 @@
 import { isPlainObject } from '../base/plain-object.ts';
 import type { ConfigDocuments } from '../drift/difference.ts';
 import { readOldSetting } from '../talos/setting-places.ts';
+import type { ChangeBlocker } from './change.ts';
 
-// Talos accepts these changes, and fails at the next boot. See docs/dev/talos.md.
+// Talos accepts any `machine.files`, and fails at the next boot if it cannot write one. See docs/dev/talos.md.
 
-export interface BootFailure {
-  readonly reason: string;
-  readonly remedy: string;
+/** What a node has at a path. `other` is a directory, a device or a socket, or lies below a file. */
+export type PathContent = 'file' | 'nothing' | 'other' | { readonly problem: string };
+
+interface MachineFile {
+  readonly op: string;
+  readonly path: string;
 }
 
 /** Talos treats a static pod's manifest and containerd's settings apart. */
 const creatablePathPattern =
   /^\/*var(\/|$)|^\/etc\/kubernetes\/manifests\/[^/]+$|^\/etc\/cri\/conf\.d\/20-customization\.part$/;
 
-function listForbiddenFiles(documents: ConfigDocuments): readonly string[] {
+function listFiles(documents: ConfigDocuments): readonly MachineFile[] {
   const files = readOldSetting(documents, 'files');
   return (Array.isArray(files) ? files : [])
-    .flatMap((file) => (isPlainObject(file) && file.op === 'create' ? String(file.path) : []))
-    .filter((path) => !creatablePathPattern.test(path));
-}
-
-const hasFields = (section: unknown): boolean => isPlainObject(section) && Object.keys(section).length > 0;
-
-function isEncrypted(documents: ConfigDocuments, volume: string): boolean {
-  const own = documents.find(({ kind, name }) => kind === 'VolumeConfig' && name === volume);
-  const old = readOldSetting(documents, 'diskEncryption');
-  return hasFields(own?.value.encryption) || (isPlainObject(old) && hasFields(old[volume.toLowerCase()]));
+    .filter(isPlainObject)
+    .map(({ op, path }) => ({ op: String(op ?? ''), path: String(path ?? '') }));
 }
 
 /** What the node already has is left out, so that it cannot block another repair. */
-export function listBootFailures(before: ConfigDocuments, after: ConfigDocuments): readonly BootFailure[] {
-  const oldFiles = listForbiddenFiles(before);
-  const files = listForbiddenFiles(after)
-    .filter((path) => !oldFiles.includes(path))
-    .map((path) => ({
-      reason: `Talos creates no file outside /var, such as ${path}`,
-      remedy: 'move it to /var, or use "op: overwrite" for a file that exists',
-    }));
-  const volumes = ['STATE', 'EPHEMERAL']
-    .filter((volume) => isEncrypted(before, volume) !== isEncrypted(after, volume))
-    .map((volume) => ({
-      reason: `Talos cannot ${isEncrypted(after, volume) ? 'encrypt' : 'decrypt'} ${volume} while it holds data`,
-      remedy: 'leave its encryption as it is, unless you wipe it before the next boot',
-    }));
-  return [...files, ...volumes];
+function listNewFiles(before: ConfigDocuments, after: ConfigDocuments): readonly MachineFile[] {
+  const old = listFiles(before);
+  const all = listFiles(after);
+  const isCreatedEarlier = (path: string, index: number): boolean =>
+    all.slice(0, index).some((file) => file.op === 'create' && file.path === path && creatablePathPattern.test(path));
+  return all.filter(({ op, path }, index) => {
+    if (old.some((file) => file.op === op && file.path === path)) return false;
+    return !(needsFile(op) && isCreatedEarlier(path, index));
+  });
+}
+
+const needsFile = (op: string): boolean => op === 'overwrite' || op === 'append';
+
+/** The paths that `listBootFailures` needs to know about. */
+export const listPathsToCheck = (before: ConfigDocuments, after: ConfigDocuments): readonly string[] => [
+  ...new Set(listNewFiles(before, after).map(({ path }) => path)),
+];
+
+const failBoot = (reason: string, remedy: string): ChangeBlocker => ({
+  key: 'boot-failure',
+  reason: `would not finish its next boot: ${reason}`,
+  remedy,
+});
+
+function checkFile({ op, path }: MachineFile, content: PathContent): ChangeBlocker | null {
+  if (op !== 'create' && !needsFile(op))
+    return failBoot(`Talos does not know "op: ${op}" of ${path}`, 'use create, overwrite or append');
+  if (op === 'create' && !creatablePathPattern.test(path)) {
+    const remedy = content === 'file' ? 'use "op: overwrite", because the file exists' : 'move it to /var';
+    return failBoot(`Talos creates no file outside /var, such as ${path}`, remedy);
+  }
+  if (content === 'other') return failBoot(`${path} is not a regular file`, 'choose another path');
+  if (op === 'create' || content === 'file') return null;
+  if (content === 'nothing') {
+    const remedy = creatablePathPattern.test(path) ? 'use "op: create"' : 'move it to /var, and use "op: create"';
+    return failBoot(`"op: ${op}" needs ${path}, which does not exist`, remedy);
+  }
+  return {
+    key: 'boot-failure',
+    reason: `may not finish its next boot: "op: ${op}" needs ${path}, which could not be checked: ${content.problem}`,
+    remedy: 'try again',
+  };
+}
+
+export function listBootFailures(
+  before: ConfigDocuments,
+  after: ConfigDocuments,
+  contents: ReadonlyMap<string, PathContent>,
+): readonly ChangeBlocker[] {
+  return listNewFiles(before, after).flatMap(
+    (file) => checkFile(file, contents.get(file.path) ?? { problem: 'it was not read' }) ?? [],
+  );
 }

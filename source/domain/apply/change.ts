@@ -1,6 +1,5 @@
 import type { ConfigDifference } from '../drift/difference.ts';
 import type { UpgradeTarget } from '../talos/image-reference.ts';
-import type { BootFailure } from './boot-failures.ts';
 
 // - The modes are `try`, `staged` and `no-reboot`. `--mode=auto` is never used, because up to Talos 1.13 it may
 //   reboot without a drain. Talos 1.14 accepts some values that only take effect after a reboot; a table for each
@@ -21,6 +20,15 @@ export type ApplyMethod = 'trial' | 'staged' | 'written';
 /** The paths of settings that exist only on the node and are retained, e.g. "machine.nodeLabels.gpu". */
 type RetainedPaths = readonly string[];
 
+/** Talos accepts the change, and its harm shows only when try mode can no longer undo it. */
+export interface ChangeBlocker {
+  /** This is what `--override` takes. */
+  readonly key: 'boot-failure' | 'cluster-network';
+  /** It follows the node's name. */
+  readonly reason: string;
+  readonly remedy: string;
+}
+
 /** The changes that a new configuration makes on one node. They contain no secrets and are safe to show. */
 export interface NodeConfigChange {
   /** In each difference, `folder` is the new value and `node` is the current one. */
@@ -30,7 +38,7 @@ export interface NodeConfigChange {
   readonly withMoves?: readonly ConfigDifference[] | undefined;
   /** Each note is a sentence about a risk, or about a setting that is not applied and how to apply it. */
   readonly notes: readonly string[];
-  readonly bootFailures?: readonly BootFailure[];
+  readonly blockers?: readonly ChangeBlocker[];
   readonly stays?: RetainedPaths | undefined;
   readonly method: ApplyMethod;
   /** The target of an upgrade, if some differences need one instead of a new configuration. */

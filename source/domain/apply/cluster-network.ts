@@ -2,9 +2,10 @@ import { getTalosDefault } from '../drift/compare.ts';
 import type { ConfigDocuments } from '../drift/difference.ts';
 import { getOldPlace, listPlaces, readPlace } from '../talos/setting-places.ts';
 import type { MachineSetting } from '../talos/setting-table.ts';
+import type { ChangeBlocker } from './change.ts';
 
 /** Kubernetes has already assigned addresses or names from these settings, and they remain after a change. */
-const changeWarnings = [
+const leftovers = [
   ['podSubnets', 'nodes and pods keep addresses of the old pod subnet'],
   ['serviceSubnets', 'Services keep addresses of the old service subnet'],
   ['dnsDomain', 'pods and CoreDNS keep the old DNS domain'],
@@ -22,13 +23,17 @@ function getNetworkFieldValues(documents: ConfigDocuments, field: MachineSetting
 }
 
 /**
- * Warns if the cluster network loses a subnet or its domain. Talos accepts that, and the harm shows only when pods
- * restart. Adding a subnet, e.g. for IPv6, removes nothing and gives no warning.
+ * Talos accepts the loss of a subnet or of the domain, and the harm shows only when pods restart. A subnet may be added,
+ * e.g. for IPv6, but not in front, because the first one decides the cluster's primary IP family.
  */
-export function listClusterNetworkWarnings(before: ConfigDocuments, after: ConfigDocuments): readonly string[] {
-  return changeWarnings.flatMap(([field, leftoverText]) => {
+export function listClusterNetworkBlockers(before: ConfigDocuments, after: ConfigDocuments): readonly ChangeBlocker[] {
+  return leftovers.flatMap(([field, leftover]) => {
     const newValues = getNetworkFieldValues(after, field);
-    const isRetained = getNetworkFieldValues(before, field).every((value) => newValues.includes(value));
-    return isRetained ? [] : [`${leftoverText}, so networking may break, also after the trial`];
+    if (getNetworkFieldValues(before, field).every((value, index) => newValues[index] === value)) return [];
+    return {
+      key: 'cluster-network',
+      reason: `would break the cluster's network, which try mode does not show: ${leftover}`,
+      remedy: `keep ${field} as it is${field === 'dnsDomain' ? '' : '; a new subnet may follow the old one'}`,
+    };
   });
 }

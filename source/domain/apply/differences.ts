@@ -141,6 +141,7 @@ export function selectDifferencesToApply(
 const connectionFieldPatterns: readonly RegExp[] = [
   matchSettings('interfaces', 'kubeSpan'),
   /^(\w*Route|RoutingRule|VRF|Ethernet|NetworkRule|NetworkDefaultAction)Config\b/,
+  /^(BGPInstance|Veth|MacVLAN|VXLAN|NetworkLinkIngress|KubeSpanEndpoints|SideroLink)Config\b/,
 ];
 
 /** Whether a mistake in it can cut the node off: links, addresses, routes and the firewall. */

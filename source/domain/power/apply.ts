@@ -137,11 +137,8 @@ export function checkConfigChanges(
     return [
       ...checkUntriedConnection(status.change, { name, address }),
       // An override is needed to undo such a change, or to make it together with a wipe.
-      ...(status.change.bootFailures ?? []).map(({ reason, remedy }) =>
-        makeFinding('blocked', `${name} would not finish its next boot: ${reason}`, remedy, {
-          address,
-          key: 'boot-failure',
-        }),
+      ...(status.change.blockers ?? []).map(({ key, reason, remedy }) =>
+        makeFinding('blocked', `${name} ${reason}`, remedy, { address, key }),
       ),
       ...status.change.notes.map((note) => makeWarning(`note/${note}`, `${name}: ${note}`, null, { address })),
     ];

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
-import { listBootFailures } from '../../domain/apply/boot-failures.ts';
-import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
-import { listClusterNetworkWarnings } from '../../domain/apply/cluster-network.ts';
+import type { ChangeBlocker, ConfigChangeStatus } from '../../domain/apply/change.ts';
+import { listClusterNetworkBlockers } from '../../domain/apply/cluster-network.ts';
 import { chooseApplyMethod } from '../../domain/apply/differences.ts';
+import { listLockedVolumes } from '../../domain/apply/locked-volumes.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { isPlainObject } from '../../domain/base/plain-object.ts';
@@ -146,6 +146,7 @@ export interface PreparedChange {
   readonly status: Extract<ConfigChangeStatus, { readonly kind: 'ready' }>;
   /** The whole configuration. It contains secrets, so it must only be sent to the node. */
   readonly text: string;
+  readonly documents: ConfigDocuments;
   readonly replacement: ConfigReplacement;
 }
 
@@ -231,6 +232,11 @@ function describeMovedSettings(inForm: ConfigDocuments, kept: ConfigDocuments): 
 const isRemoval = ({ folder, node, path }: ConfigDifference): boolean =>
   folder === undefined || (typeof path.at(-1) === 'object' && node !== undefined && typeof node !== 'object');
 
+export const sanitizeBlocker = (blocker: ChangeBlocker): ChangeBlocker => ({
+  ...blocker,
+  reason: sanitizeLine(blocker.reason),
+});
+
 /** Returns the changes that a new configuration makes, or the reason why there is nothing to apply. */
 export function prepareConfigChange(
   input: ChangeInput,
@@ -258,19 +264,18 @@ export function prepareConfigChange(
   }
   const method = chooseApplyMethod(all, talosVersion);
   const lines = [...differences.map(formatDifference), ...describeMovedSettings(inForm, kept)];
-  const warnings = [...listClusterNetworkWarnings(kept, read.documents), ...notes];
-  const bootFailures = listBootFailures(kept, read.documents).map((one) => ({
-    ...one,
-    reason: sanitizeLine(one.reason),
-  }));
+  const blockers = [
+    ...listLockedVolumes(kept, read.documents),
+    ...listClusterNetworkBlockers(kept, read.documents),
+  ].map(sanitizeBlocker);
   return {
     status: {
       kind: 'ready',
       change: {
         differences,
         lines,
-        notes: warnings,
-        ...(bootFailures.length > 0 && { bootFailures }),
+        notes,
+        ...(blockers.length > 0 && { blockers }),
         stays,
         method,
         upgrade,
@@ -278,6 +283,7 @@ export function prepareConfigChange(
       },
     },
     text,
+    documents: read.documents,
     replacement: { method, from: computeConfigDigest(kept), to: computeConfigDigest(read.documents) },
   };
 }

@@ -1,3 +1,4 @@
+import { listBootFailures, listPathsToCheck } from '../../domain/apply/boot-failures.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { getKubernetesVersion, isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
@@ -23,12 +24,14 @@ import {
   readCurrentConfigs,
 } from './current-config.ts';
 import type { CurrentNodeConfig, MatchedFolder, ProposedConfig, UnreadyStatus } from './from-folder.ts';
-import { type ConfigValidator, type PreparedChange, prepareConfigChange } from './make-change.ts';
+import { type ConfigValidator, type PreparedChange, prepareConfigChange, sanitizeBlocker } from './make-change.ts';
+import { type PathReadOptions, readPaths } from './read-paths.ts';
 
 /** talosctl reads the nodes one by one, at about 20 kB each, so a call for more nodes is too slow on a poor link. */
 const maxNodesPerConfigRead = 10;
 
 export interface ConfigPreparerOptions extends ConfigReadOptions {
+  readonly client: ConfigReadOptions['client'] & PathReadOptions['client'];
   readonly cluster: ClusterStore;
   readonly surveyStore: SurveyStore;
   readonly publicKeyOf: PublicKeyGetter;
@@ -95,6 +98,24 @@ async function validateChange(
   return { ...prepared, status: { kind: 'ready', change: { ...change, notes: [...change.notes, note] } } };
 }
 
+/** Whether Talos can write a new file depends on what the node has at its path. */
+async function withFileBlockers(
+  options: ConfigPreparerOptions,
+  prepared: PreparedChange,
+  address: string,
+  current: CurrentNodeConfig,
+  signal: AbortSignal,
+): Promise<PreparedChange> {
+  const before = getPersistedDocuments(current) ?? [];
+  const after = prepared.documents;
+  const contents = await readPaths(options, address, listPathsToCheck(before, after), signal);
+  const failures = listBootFailures(before, after, contents).map(sanitizeBlocker);
+  if (failures.length === 0) return prepared;
+  const { change } = prepared.status;
+  const blockers = [...failures, ...(change.blockers ?? [])];
+  return { ...prepared, status: { kind: 'ready', change: { ...change, blockers } } };
+}
+
 /** A folder or an edit can change the Kubernetes version too, so it needs the same checks as an upgrade. */
 async function checkKubernetesVersions(
   { cluster }: ConfigPreparerOptions,
@@ -149,7 +170,9 @@ async function buildNodeChange(
     bundledEtcd: findRelease(options.releases, talosVersion ?? '')?.etcd,
     publicKeyOf,
   });
-  return 'status' in change ? validateChange(options, change, { node, kept: current.kept }, signal) : change;
+  if (!('status' in change)) return change;
+  const checked = await withFileBlockers(options, change, node.address, current, signal);
+  return validateChange(options, checked, { node, kept: current.kept }, signal);
 }
 
 /** Returns why a node is not responding, or null if it responds or has only missed its last response. */

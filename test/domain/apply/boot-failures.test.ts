@@ -1,14 +1,23 @@
 import { expect, it } from 'vitest';
-import { listBootFailures } from '../../../source/domain/apply/boot-failures.ts';
+import { listBootFailures, listPathsToCheck, type PathContent } from '../../../source/domain/apply/boot-failures.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
 const plain = 'machine: {}';
-const file = (op: string, path: string) => `machine: {files: [{op: ${op}, path: ${path}, content: a}]}`;
-const old = (volume: string) => `machine: {systemDiskEncryption: {${volume}: {provider: luks2}}}`;
-const document = (name: string, fields = 'encryption: {provider: luks2}') =>
-  `${plain}\n---\n{apiVersion: v1alpha1, kind: VolumeConfig, name: ${name}, ${fields}}`;
-const reasons = (before: string, after: string) =>
-  listBootFailures(documentsOf(before), documentsOf(after)).map(({ reason }) => reason);
+const files = (...entries: readonly (readonly [op: string, path: string])[]) =>
+  `machine: {files: [${entries.map(([op, path]) => `{op: ${op}, path: ${path}, content: a}`).join(', ')}]}`;
+const file = (op: string, path: string) => files([op, path]);
+
+const onNode: Readonly<Record<string, PathContent>> = {
+  '/etc/nfsmount.conf': 'file',
+  '/var/lib': 'other',
+  '/var/unread': { problem: 'timed out' },
+};
+
+function check(before: string, after: string) {
+  const paths = listPathsToCheck(documentsOf(before), documentsOf(after));
+  const contents = new Map(paths.map((path) => [path, onNode[path] ?? 'nothing']));
+  return listBootFailures(documentsOf(before), documentsOf(after), contents);
+}
 
 it.each([
   '/data/traefik/.keep',
@@ -18,27 +27,38 @@ it.each([
   '/etc/cri/conf.d/20-customization.part.old',
   '/etc/kubernetes/manifests/more/pod.yaml',
 ])('foresees that Talos will not create %s', (path) => {
-  expect(reasons(plain, file('create', path))).toEqual([`Talos creates no file outside /var, such as ${path}`]);
+  expect(check(plain, file('create', path))).toEqual([
+    {
+      key: 'boot-failure',
+      reason: `would not finish its next boot: Talos creates no file outside /var, such as ${path}`,
+      remedy: 'move it to /var',
+    },
+  ]);
+});
+
+it('advises to overwrite only a file that exists', () => {
+  expect(check(plain, file('create', '/etc/nfsmount.conf'))[0]?.remedy).toContain('op: overwrite');
 });
 
 it.each([
-  [plain, old('ephemeral'), 'encrypt EPHEMERAL'],
-  [old('ephemeral'), `${old('ephemeral')}${document('STATE').slice(plain.length)}`, 'encrypt STATE'],
-  [old('state'), plain, 'decrypt STATE'],
-  [document('EPHEMERAL'), document('EPHEMERAL', 'encryption: {}'), 'decrypt EPHEMERAL'],
-])('foresees the failure if %j becomes %j', (before, after, what) => {
-  expect(reasons(before, after)).toEqual([`Talos cannot ${what} while it holds data`]);
+  [file('overwrite', '/etc/multipath.conf'), 'which does not exist'],
+  [file('append', '/var/etc/a'), 'which does not exist'],
+  [files(['append', '/var/a'], ['create', '/var/a']), 'which does not exist'],
+  [file('create', '/var/lib'), 'is not a regular file'],
+  [file('replace', '/var/a'), 'does not know "op: replace"'],
+  [file('overwrite', '/var/unread'), 'could not be checked: timed out'],
+])('blocks %s', (after, reason) => {
+  expect(check(plain, after)).toMatchObject([{ reason: expect.stringContaining(reason) }]);
 });
 
 it.each([
   ['a new file in /var', plain, file('create', '/var/etc/a')],
+  ['a new file at a path that could not be read', plain, file('create', '/var/unread')],
   ['a static pod', plain, file('create', '/etc/kubernetes/manifests/pod.yaml')],
   ["containerd's settings", plain, file('create', '/etc/cri/conf.d/20-customization.part')],
   ['a file that is overwritten', plain, file('overwrite', '/etc/nfsmount.conf')],
+  ['appending to a file that an earlier entry creates', plain, files(['create', '/var/a'], ['append', '/var/a'])],
   ['a file that the node already has', file('create', '/data/a'), file('create', '/data/a')],
-  ['encryption that moves to a document', old('state'), document('STATE')],
-  ['the size of a volume', plain, document('EPHEMERAL', 'provisioning: {maxSize: 40GB}')],
-  ['the encryption of another volume', plain, document('IMAGECACHE')],
 ])('allows %s', (_, before, after) => {
-  expect(reasons(before, after)).toEqual([]);
+  expect(check(before, after)).toEqual([]);
 });

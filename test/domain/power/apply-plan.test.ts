@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import type { BootFailure } from '../../../source/domain/apply/boot-failures.ts';
-import type { ApplyMethod } from '../../../source/domain/apply/change.ts';
+import type { ApplyMethod, ChangeBlocker } from '../../../source/domain/apply/change.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { ConfigDifference } from '../../../source/domain/drift/difference.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
@@ -16,10 +15,10 @@ function planFor(
   nodes: readonly NodeRecord[],
   address: string,
   differences: readonly ConfigDifference[] = [],
-  bootFailures: readonly BootFailure[] = [],
+  blockers: readonly ChangeBlocker[] = [],
 ) {
   const input = makeInput({ nodes });
-  const change = { differences, lines: ['machine.env: A → B'], notes: [], bootFailures, method };
+  const change = { differences, lines: ['machine.env: A → B'], notes: [], blockers, method };
   const survey = { ...input.survey, changes: { [address]: { kind: 'ready', change } as const } };
   const task = { kind: 'apply', source: 'folder', trial: 120, kubernetes: false } as const;
   return buildPowerPlan({ ...input, survey }, { task, addresses: [address], overrides: [] });
@@ -58,6 +57,10 @@ it.each(['trial', 'staged'] as const)('allows applying a fix to a machine that i
 
 it.each([
   ['staged', 'LinkConfig', [], undefined, ['untried-network']],
+  ['staged', 'BGPInstanceConfig', [], undefined, ['untried-network']],
+  ['staged', 'VethConfig', [], undefined, ['untried-network']],
+  ['staged', 'VXLANConfig', [], undefined, ['untried-network']],
+  ['staged', 'HTTPProbeConfig', [], undefined, []],
   ['staged', 'NetworkDefaultActionConfig', [], undefined, ['untried-network']],
   ['staged', 'v1alpha1', ['machine', 'network'], { interfaces: [] }, ['untried-network']],
   ['staged', 'v1alpha1', ['machine', 'network'], { nameservers: [] }, []],
@@ -73,7 +76,11 @@ it.each([
 );
 
 it('blocks a change with which the node would not boot, until the user overrides that', () => {
-  const failure = { reason: 'Talos cannot encrypt STATE', remedy: 'leave it' };
+  const failure = {
+    key: 'boot-failure',
+    reason: 'would not finish its next boot: Talos cannot encrypt STATE',
+    remedy: 'leave it',
+  } as const;
   const { checks } = planFor('staged', [...controlPlanes(3), ...workers(1)], worker, [], [failure]);
   expect(checks.flatMap(({ findings }) => findings).filter(({ status }) => status === 'blocked')).toMatchObject([
     {

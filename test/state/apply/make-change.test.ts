@@ -69,9 +69,9 @@ describe('a new configuration', () => {
     });
   });
 
-  it('warns if it gives the cluster another pod subnet', () => {
+  it('has a blocker if it gives the cluster another pod subnet', () => {
     expect(make(`${node}cluster: {network: {podSubnets: [10.42.0.0/16]}}\n`)).toMatchObject({
-      status: { change: { notes: [expect.stringContaining('keep addresses of the old pod subnet')] } },
+      status: { change: { notes: [], blockers: [{ key: 'cluster-network' }] } },
     });
   });
 

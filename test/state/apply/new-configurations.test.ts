@@ -26,11 +26,12 @@ function open(options: Partial<ConfigPreparerOptions> = {}, source: 'edit' | 'fo
     const values = new Map(addresses.map((one) => [one, { active: there, disk: there }]));
     return { values, errors: new Map(), endpointFailure: null };
   };
+  const refuse = () => Promise.reject(new Error('only the channel asks'));
   const surveyStore = createSurveyStore([{ path: 'talosctl', minor: null }]);
   const configurations = createConfigPreparer({
     cluster: createStore(() => clusterOf(nodes)),
     surveyStore,
-    client: { readConfigurations: () => Promise.reject(new Error('only the channel asks')) },
+    client: { readConfigurations: refuse, read: refuse },
     channel: { readFromNodes: askAll as never },
     publicKeyOf: () => null,
     readFolder: async () => ({ kind: 'none' }),

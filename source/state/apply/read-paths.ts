@@ -1,0 +1,39 @@
+import type { PathContent } from '../../domain/apply/boot-failures.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
+
+export interface PathReadOptions {
+  readonly client: Pick<TalosClient, 'read'>;
+  readonly channel: Pick<FailoverChannel, 'readFromNodes'>;
+}
+
+async function readPath(
+  { client, channel }: PathReadOptions,
+  address: string,
+  path: string,
+  signal: AbortSignal,
+): Promise<PathContent> {
+  // With a leading slash, talosctl cannot take the path for a flag.
+  const request = { part: 'list', args: [path.replace(/^\/*/, '/')] } as const;
+  const reading = await channel.readFromNodes([address], (nodes, via) => client.read(request, nodes, via), { signal });
+  const listing = reading.values.get(address);
+  if (listing) {
+    const kind = listing.isFolder ? 'folder' : listing.entries[0]?.kind;
+    return kind === 'file' || kind === 'link' ? 'file' : 'other';
+  }
+  const problem = (reading.errors.get(address) ?? reading.endpointFailure)?.message ?? 'no response';
+  if (problem.includes('no such file or directory')) return 'nothing';
+  return problem.includes('not a directory') ? 'other' : { problem };
+}
+
+/** Reads what a node has at each of these paths. */
+export async function readPaths(
+  options: PathReadOptions,
+  address: string,
+  paths: readonly string[],
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, PathContent>> {
+  const contents = new Map<string, PathContent>();
+  for (const path of paths) contents.set(path, await readPath(options, address, path, signal));
+  return contents;
+}
