@@ -1,3 +1,4 @@
+import { compareVersions } from '../../talos/versions.ts';
 import { shouldDrainForStep } from '../../upgrade-k8s/images.ts';
 import type {
   ConfigReplacement,
@@ -135,20 +136,22 @@ export function assessApply(input: ApplyAssessmentInput): StepVerdict {
   const { configuration } = before;
   const used = identifyConfigVersion(configuration, active);
   const stored = disk === null ? assumeConfigOnDisk(configuration, step) : identifyConfigVersion(configuration, disk);
-  const externalChange = describeExternalChange(configuration, used, stored, step);
+  const externalChange = describeExternalChange(configuration, used, stored, input);
   if (externalChange !== null)
     return { condition: 'not as planned', reasons: [externalChange], isFinal: step.end !== null };
   if (used === 'new' && stored === 'new') return assessPermanentConfig(input, configuration);
-  if (used === 'new') return assessTrialConfig(step);
+  if (used === 'new') return assessTrialConfig(input);
   return stored === 'new' ? assessStagedConfig(input) : assessUnchangedConfig(step);
 }
+
+const isAtLeast = ({ version }: StateBeforeStep, first: string): boolean => compareVersions(version, first) >= 0;
 
 /** Describes how somebody else has changed the configuration and what that means, or returns null. */
 function describeExternalChange(
   { method }: ConfigReplacement,
   used: ConfigVersion,
   stored: ConfigVersion,
-  step: ApplyCommandStatus,
+  { step, before }: ApplyAssessmentInput,
 ): string | null {
   const isOnTrial = method === 'trial' && step.action === 'apply';
   // Any permanent change made during a trial builds on the trial, and so writes it to the disk.
@@ -159,9 +162,10 @@ function describeExternalChange(
   if (used === stored) {
     return 'somebody else has applied another configuration: it is permanent and does not revert. Compare it with yours before you apply again';
   }
-  return stored === 'other'
-    ? 'somebody else has staged another configuration: it takes effect at the next reboot'
-    : 'somebody else has another configuration on trial: after it, yours stays active until the next reboot';
+  if (stored === 'other') return 'somebody else has staged another configuration: it takes effect at the next reboot';
+  // A newer Talos returns to the configuration from before the first trial.
+  const sequel = isAtLeast(before, 'v1.14.3') ? 'yours is gone too' : 'yours stays active until the next reboot';
+  return `somebody else has another configuration on trial: after it, ${sequel}`;
 }
 
 /** Only a successful permanent change writes to the disk. */
@@ -184,10 +188,15 @@ function assessPermanentConfig(
   return { condition: 'configured', reasons: [], isFinal: true };
 }
 
-/** Any other command stops the trial's timer, even if that command is refused. */
-function assessTrialConfig({ action, end, isTrialOver }: ApplyCommandStatus): StepVerdict {
+/** Up to Talos 1.14.0, any other command stops the trial's timer, even if that command is refused. */
+function assessTrialConfig({ before, step: { action, end, isTrialOver } }: ApplyAssessmentInput): StepVerdict {
   if (end === null) return createPendingVerdict('on its way', []);
-  const isEndless = isTrialOver || (action !== 'apply' && !isSuccessfulExit(end));
+  const isRefused = action !== 'apply' && !isSuccessfulExit(end);
+  if (isRefused && !isTrialOver && isAtLeast(before, 'v1.14.1')) {
+    const reasons = ['the new configuration could not be kept, and reverts when its trial ends'];
+    return { condition: 'not as planned', reasons, isFinal: true };
+  }
+  const isEndless = isTrialOver || isRefused;
   return isEndless
     ? { condition: 'on trial, without an end', reasons: [], isFinal: true }
     : { condition: 'on trial', reasons: [], isFinal: false };

@@ -86,3 +86,10 @@ it('a reboot that does not activate the staged configuration is "not as planned"
     isFinal: true,
   });
 });
+
+it.each([
+  ['v1.14.0', 'on trial, without an end'],
+  ['v1.14.1', 'not as planned'],
+])('a refused command stops the timer of a trial only on an older Talos (%s)', (version, condition) => {
+  expect(verdict(has('new', 'old'), notKept, { ...beforeApply('trial'), version }).condition).toBe(condition);
+});
