@@ -57,6 +57,8 @@ export interface ChangeGateOptions {
   /** @throws Error without secrets */
   readonly requestLease: (request: LeaseRequest, limits: ApiCallLimits) => Promise<LeaseResponse>;
   readonly hasApiFailed: () => boolean;
+  /** A dry run does not reach etcd, so it passes even if etcd takes no writes. */
+  readonly hasEtcdAlarm: () => boolean;
   /** @throws AppError if the audit log cannot be written */
   readonly note: (entry: Omit<AuditEntry, 'cluster'>) => void;
 }
@@ -148,7 +150,11 @@ export function createChangeGate(options: ChangeGateOptions): ChangeGate {
   }
 
   return {
-    read: (change, signal) => createSender(options, change)('read', signal),
+    async read(change, signal) {
+      const reading = await createSender(options, change)('read', signal);
+      if ('problem' in reading || reading.holder || !options.hasEtcdAlarm()) return reading;
+      return { writeProblem: 'etcd takes no writes while it has an alarm', ...reading };
+    },
     async findHolder(signal) {
       const reading = await createSender(options, { subject: '' })('find', signal);
       return 'holder' in reading ? reading.holder : null;

@@ -24,6 +24,7 @@ export interface LeaseApi {
 export const openGate = (api: LeaseApi = { holder: null }, options: Partial<ChangeGateOptions> = {}) =>
   createChangeGate({
     getIdentity: async () => 'admin@desktop_1',
+    hasEtcdAlarm: () => false,
     hasApiFailed: () => false,
     note() {},
     async requestLease(request) {

@@ -124,3 +124,11 @@ it('a long check that finds a blocker is not repeated', async () => {
   await passSeconds(60);
   expect(await timeResult(passing)).toEqual([{ problem: 'no quorum' }, 61]);
 });
+
+it.each([
+  [true, 'etcd takes no writes while it has an alarm'],
+  [false, undefined],
+])('a dry run of the lease proves nothing if etcd has an alarm (%s)', async (hasAlarm, writeProblem) => {
+  const reading = await openGate(undefined, { hasEtcdAlarm: () => hasAlarm }).read({ subject: 'intel' }, never);
+  expect(reading).toEqual({ holder: null, now: expect.any(Number), writeProblem });
+});
