@@ -1,5 +1,6 @@
 import { getLastValue, type Loaded } from '../../source/domain/base/loaded.ts';
 import { summarizeEtcd } from '../../source/domain/cluster/etcd/etcd.ts';
+import type { DiskLayout, DiskPart } from '../../source/domain/cluster/nodes/disk-layout.ts';
 import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import type { CheckId } from '../../source/domain/preflight/check-list.ts';
 import type { Check, ImageChoice, PlanInput, UpgradeChoices, UpgradePlan } from '../../source/domain/preflight/plan.ts';
@@ -38,6 +39,21 @@ export function readSurvey(facts: Partial<NodeSurvey> = {}): NodeSurvey {
     ...facts,
   };
 }
+
+/** A Talos volume on a partition such as /dev/sda4, whose UUID is that path. */
+export const volumeAt = (volume: string, path: string): DiskPart => ({
+  path,
+  disk: path.replace(/\d+$/, ''),
+  volume,
+  label: null,
+  uuid: path,
+  partitionUuid: null,
+});
+
+const plainDisks: DiskLayout = {
+  parts: [volumeAt('META', '/dev/sda2'), volumeAt('STATE', '/dev/sda3'), volumeAt('EPHEMERAL', '/dev/sda4')],
+  directories: [],
+};
 
 /** A talosctl of this version that can be started. */
 export function talosctl(version: string, minor: string | null = null, path = 'talosctl'): TalosctlProgram {
@@ -130,6 +146,7 @@ export function makeInput(options: InputOptions = {}): PlanInput {
     survey: {
       nodes: Object.fromEntries(nodes.map(({ address }) => [address, surveys[address] ?? readSurvey(survey)])),
       cluster: { ...readCluster(nodes), ...cluster },
+      disks: Object.fromEntries(nodes.map(({ address }) => [address, ok(plainDisks)])),
       ownCordons: [],
       pulls,
     },

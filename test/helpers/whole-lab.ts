@@ -17,6 +17,7 @@ import type { Scenario } from '../../source/simulator/cluster/scenario.ts';
 import { isApiServerServing } from '../../source/simulator/machine/static-pods.ts';
 import { openAuditLog } from '../../source/state/audit.ts';
 import { buildPlanInput } from '../../source/state/preflight/plan-input.ts';
+import { readDiskLayouts } from '../../source/state/preflight/read-disk-layouts.ts';
 import { createRunDriver, type RunDriver } from '../../source/state/run/run-driver.ts';
 import type { RunTimings } from '../../source/state/run/run-tools.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
@@ -208,6 +209,8 @@ export async function applyRun(
   const addresses = only ?? selectNodes(lab.state().nodes).map(({ address }) => address);
   const request: PowerRequest = { task, addresses, overrides: [] };
   if (task.kind === 'apply') await passUntil(configurations.make(task, addresses, never), stepMs);
+  const sources = { client: lab.client, feed: lab.feed, surveyStore };
+  if (task.kind === 'reset') await passUntil(readDiskLayouts(sources, addresses, never), stepMs);
   const input = buildPlanInput(lab.state(), surveyStore.getState(), defaultUpgradeChoices, builtInReleases, Date.now());
   const made = buildPowerPlan(input, request);
   const plan = buildPowerRunPlan(made, input, options);

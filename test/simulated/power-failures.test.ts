@@ -35,16 +35,24 @@ it('a node rejoins etcd after a reset that wipes only EPHEMERAL', async () => {
   expect(run.lab.steps.started[0]?.command.arguments.join(' ')).toContain('--system-labels-to-wipe EPHEMERAL');
 });
 
-it('a failed reset succeeds on retry', async () => {
-  const run = await attendRun(reset(), ['intel'], { faults: ['reset-fails:intel'] });
-  await run.choose('stop waiting');
-  expect(run.progress()?.step?.reported.problems[0]?.message).toContain('failed to wipe');
-  run.lab.runner.clear();
-  await run.choose('retry');
-  expect([await run.stop(), run.started()]).toEqual([
-    ['ended', 'reset'],
-    ['reset', 'reset'],
-  ]);
+describe.each([
+  ['that powers off', reset({ graceful: false })],
+  ['into maintenance mode', reset({ graceful: false, reboot: true, labels: ['STATE', 'EPHEMERAL'] })],
+  ['of EPHEMERAL', reset({ graceful: false, reboot: true, labels: ['EPHEMERAL'] })],
+])('a reset %s', (_, task) => {
+  const nodes = createHomelabScenario(simulatedStart).nodes.map((node) => ({
+    ...node,
+    installation: { ...node.installation, hasUuids: true as const },
+  }));
+
+  it('fails if the node comes back with its data, and succeeds on retry', async () => {
+    const run = await attendRun(task, ['intel'], { scenario: { nodes }, faults: ['reset-fails:intel'] });
+    expect(await run.stop()).toEqual(['failed', 'not as planned']);
+    run.lab.runner.clear();
+    await run.choose('retry');
+    expect(await run.stop()).toEqual(['ended', 'reset']);
+    expect(run.started()).toEqual(['reset', 'reset']);
+  });
 });
 
 it('a graceful reset fails if its etcd member remains', async () => {

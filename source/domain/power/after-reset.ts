@@ -1,13 +1,18 @@
 import { kubectlLine, talosctlLine } from '../base/command-line.ts';
 import { keyLabel } from '../base/custom-keys.ts';
-import { isEphemeralWiped, isStateWiped, type ResetTask } from './types.ts';
+import { isRejoiningAfterReset, isStateWiped, type ResetTask } from './types.ts';
 
 interface ResetNode {
   readonly name: string;
   /** Each of these is null if the node has none, or it is unknown. */
   readonly memberId: string | null;
   readonly kubernetesName: string | null;
+  readonly wipesEtcd: boolean;
 }
+
+/** A node that boots with its configuration and without etcd's data removes its old member itself. */
+export const isMemberLeftBehind = (task: ResetTask, wipesEtcd: boolean): boolean =>
+  !task.graceful && !isRejoiningAfterReset(task) && (wipesEtcd || isStateWiped(task));
 
 export const formatMemberRemoval = (memberId: string): string =>
   `${talosctlLine('etcd', 'remove-member', memberId)} (${keyLabel('etcd', 'e')}, then ${keyLabel('remove-member', 'x')})`;
@@ -16,9 +21,12 @@ export const describeMemberRemoval = (name: string, memberId: string): string =>
   `The etcd member of ${name} stays. Remove it from another control plane: ${formatMemberRemoval(memberId)}.`;
 
 /** What the user must remove after a reset that goes as planned. */
-export function listStepsAfterReset(task: ResetTask, { name, memberId, kubernetesName }: ResetNode): readonly string[] {
+export function listStepsAfterReset(
+  task: ResetTask,
+  { name, memberId, kubernetesName, wipesEtcd }: ResetNode,
+): readonly string[] {
   const steps: string[] = [];
-  if (memberId !== null && !task.graceful && isEphemeralWiped(task)) steps.push(describeMemberRemoval(name, memberId));
+  if (memberId !== null && isMemberLeftBehind(task, wipesEtcd)) steps.push(describeMemberRemoval(name, memberId));
   if (kubernetesName !== null && isStateWiped(task))
     steps.push(
       `The Node object ${kubernetesName} stays in Kubernetes. Delete it: ${kubectlLine('delete', 'node', kubernetesName)}, or ${keyLabel('delete-node', 'D')} in the node list.`,

@@ -39,6 +39,7 @@ import {
   isBootingDefaultEntry,
   isBootingStoredConfig,
 } from './node-checks.ts';
+import { getDiskLayout } from './node-wipe.ts';
 import {
   checkAddOnConflicts,
   checkDrainDuration,
@@ -48,6 +49,7 @@ import {
   listNodeOutages,
 } from './outages.ts';
 import type { PowerCheck, PowerNodePlan, PowerRequest, PowerTask } from './types.ts';
+import { checkWipedDisks } from './wipe-checks.ts';
 
 /** Returns the text that each check shows if it has no findings. */
 function getPassedMessages(
@@ -99,8 +101,12 @@ function describePendingReads(
   const ofBoot =
     configurationOf(isBootingStoredConfig(task) ? loading : null) ??
     (unbooted ? `the boot entries of ${unbooted.name}` : null);
+  const withUnreadDisks = going.find(
+    ({ record }) => !isUnresponsive(record) && getDiskLayout(survey, record.address).status === 'loading',
+  );
   return {
     nodes: ofBoot,
+    wipe: withUnreadDisks ? `the volumes of ${withUnreadDisks.name}` : null,
     endpoint: configurationOf(needsClusterEndpoint || isRestartingApi(task, going) ? loading : null),
     kubernetes: survey.cluster.kubernetes.status === 'loading' && input.accessFailure === null ? 'Kubernetes' : null,
     configuration: configurationOf(unmade),
@@ -192,7 +198,11 @@ export function listPowerChecks(
       task.kind === 'apply'
         ? checkConfigChanges(input, addresses, going)
         : all((one) => checkRollbackConfig(input, one)),
-    wipe: [...checkWipedReplicas(input, task, going), ...checkWipeOptions(task, going)],
+    wipe: [
+      ...(task.kind === 'reset' ? all((one) => checkWipedDisks(input, task, one)) : []),
+      ...checkWipedReplicas(input, task, going),
+      ...checkWipeOptions(task, going),
+    ],
   };
   const own = {
     ...describePendingReads(input, task, going, kept.length > 0),

@@ -12,6 +12,7 @@ import type { PlanInput } from '../preflight/plan.ts';
 import { listStoppablePods, makeStopPodBlocker, type StoppablePod } from '../preflight/stop-pods.ts';
 import type { Finding, KubernetesReport } from '../preflight/survey.ts';
 import { findPermissionBlocker } from '../talos/roles.ts';
+import { isMemberLeftBehind } from './after-reset.ts';
 import { isRebootFree, isStoppingApiServer, stagedRebootTask } from './apply.ts';
 import { decideDrain, isEtcdMemberLost, isSelfDraining, type NodeGoingDown, type NodeTakenDown } from './going-down.ts';
 import { isDrainedForKubelet } from './outages.ts';
@@ -21,11 +22,11 @@ import { isEphemeralWiped, isSystemDiskWiped, type PowerRequest, type PowerTask 
 export function buildQuorumWarnings(
   input: PlanInput,
   task: PowerTask,
-  { record: { address }, endsCluster }: NodeGoingDown,
+  { record: { address }, endsCluster, wipesEtcd }: NodeGoingDown,
   warning: string,
 ): readonly Finding[] {
   if (isRebootFree(input, task, address)) return [];
-  const isWipedOut = endsCluster && task.kind === 'reset' && isEphemeralWiped(task);
+  const isWipedOut = endsCluster && wipesEtcd;
   const reason = isWipedOut ? 'the only etcd member, so all etcd data is permanently lost' : warning;
   return warnAbout(address, isWipedOut ? 'etcd-lost' : 'no-spare-member', reason, null);
 }
@@ -128,8 +129,8 @@ export function checkPodImpact(input: PlanInput, request: PowerRequest, going: N
 }
 
 /**
- * The node may still reach the Kubernetes API even if we cannot. If it cannot either, Talos aborts a shutdown but
- * continues a reset (v1alpha1_sequencer.go).
+ * The node may still reach the Kubernetes API even if we cannot. If it cannot either, Talos continues a reset, and
+ * powers off at once in a shutdown (`StoreShutdownEmergency`).
  */
 function buildApiUnreachableFinding(
   task: PowerTask,
@@ -142,11 +143,11 @@ function buildApiUnreachableFinding(
     return makeWarning('pods-unknown', reason, hint, { address });
   }
   const isShutdown = task.kind === 'shutdown';
-  const end = isShutdown ? 'does not shut down' : 'is wiped anyway';
+  const end = isShutdown ? 'powers off without stopping its pods cleanly' : 'is wiped anyway';
   return makeWarning(
     'drain-unknown',
     `${reason}; it drains itself, and ${end} if it cannot reach Kubernetes either`,
-    isShutdown ? 'if Kubernetes is down, choose force, which skips the drain' : hint,
+    isShutdown ? 'if Kubernetes is down, choose force, which skips the drain and stops them cleanly' : hint,
     { address },
   );
 }
@@ -171,7 +172,10 @@ export function checkUnreadyNodes(input: PlanInput, going: readonly NodeGoingDow
 /** Reports contradictions and risks in the choice of what to wipe. */
 export function checkWipeOptions(task: PowerTask, going: readonly NodeGoingDown[]): readonly Finding[] {
   if (task.kind !== 'reset') return [];
-  const leavesMember = going.some(({ loss, endsCluster }) => loss.role !== 'worker' && !loss.isOutside && !endsCluster);
+  const leavesMember = going.some(
+    ({ loss, endsCluster, wipesEtcd }) =>
+      loss.role !== 'worker' && !loss.isOutside && !endsCluster && isMemberLeftBehind(task, wipesEtcd),
+  );
   const member = leavesMember ? ', and its etcd member stays in the list' : '';
   const { wipeMode, userDisks, labels, reboot } = task;
   const bad = userDisks.filter((disk) => !/^\/dev\/[A-Za-z0-9/_.:-]+$/.test(disk));

@@ -6,12 +6,15 @@ import type { EtcdNodeOutage } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { chooseTalosctl, isOnlyNode, onlyNodeMessage } from '../preflight/planned-commands.ts';
 import { findPermissionBlocker } from '../talos/roles.ts';
+import { getNodeWipe } from './node-wipe.ts';
 import { isEphemeralWiped, isRejoiningAfterReset, isStateWiped, type PowerTask } from './types.ts';
 
 export interface NodeGoingDown {
   readonly record: NodeRecord;
   readonly name: string;
   readonly loss: EtcdNodeOutage;
+  /** Whether the task wipes the volume that holds etcd's data. */
+  readonly wipesEtcd: boolean;
   /** Whether the task destroys the cluster, by wiping the last etcd member or control plane configuration. */
   readonly endsCluster: boolean;
 }
@@ -48,10 +51,11 @@ export function listNodesGoingDown(
     const before = [...going];
     if (memberId !== null && isEtcdMemberLost(task)) going.push(memberId);
     const [down, left] = leaves ? [lost, before] : [[...lost, ...before], []];
-    const isWiped = task.kind === 'reset' && (isEphemeralWiped(task) || isStateWiped(task)) && role !== 'worker';
+    const wipesEtcd = task.kind === 'reset' && getNodeWipe(input.survey, task, record).wipesEtcd;
+    const isWiped = task.kind === 'reset' && (wipesEtcd || isStateWiped(task)) && role !== 'worker';
     const endsCluster = isWiped && isLastControlPlane(input, records, record, gone);
     const isOutside = isOutsideEtcd(record, input.etcd);
-    return { record, name, loss: { name, role, memberId, isOutside, leaves, down, left }, endsCluster };
+    return { record, name, loss: { name, role, memberId, isOutside, leaves, down, left }, wipesEtcd, endsCluster };
   });
 }
 

@@ -4,6 +4,7 @@ import { getLastValue, type Loaded, loadingState } from '../base/loaded.ts';
 import type { PastChange } from '../cluster/history/history.ts';
 import type { BootRecord } from '../cluster/history/installations.ts';
 import type { LeaseHolder } from '../cluster/history/lease-holder.ts';
+import type { DiskLayout } from '../cluster/nodes/disk-layout.ts';
 import type { FolderLocation } from '../drift/drift-state.ts';
 import type { PendingConfigKind } from '../drift/node-drift.ts';
 import type { PastClient } from '../forecast/clients.ts';
@@ -343,6 +344,8 @@ export interface PlanSurvey {
   readonly pulls: Readonly<Record<string, { readonly image: string; readonly pull: ImagePullState }>>;
   /** The new configurations by address. Only plans that apply a configuration have them. */
   readonly changes?: Readonly<Record<string, ConfigChangeStatus>>;
+  /** What is on the nodes' disks, by address. Only a reset reads it, and it is null before Talos 1.8. */
+  readonly disks?: Readonly<Record<string, Loaded<DiskLayout | null>>>;
   /** If a Kubernetes upgrade is planned, these are its findings about the whole cluster and the user's folder. */
   readonly upgradeFindings?: readonly Finding[];
   /** The Kubernetes upgrade repairs the failed API servers of the control planes with these addresses. */

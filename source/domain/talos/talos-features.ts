@@ -16,6 +16,7 @@ export const firstMinorWith = {
   platformInstallers: '1.10',
   /** A node may boot a UKI without Secure Boot, and reports that. */
   ukiBoot: '1.10',
+  resetOfAllSystemDisks: '1.10',
   selinuxStatus: '1.10',
   ethernetStatus: '1.10',
   userVolumeConfig: '1.10',
@@ -30,6 +31,7 @@ export const firstMinorWith = {
   fipsStatus: '1.11',
 
   forcedReboot: '1.12',
+  resetRemovesPartitions: '1.12',
   /** The installer rejects `extraKernelArgs` together with `grubUseUKICmdline`. */
   kernelArgsValidation: '1.12',
   /** `gen config` writes documents that the previous minor does not know. */

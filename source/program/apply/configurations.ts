@@ -8,6 +8,7 @@ import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { createConfigValidator } from '../../state/apply/make-change.ts';
 import { type ConfigPreparer, createConfigPreparer } from '../../state/apply/new-configurations.ts';
+import { readDiskLayouts } from '../../state/preflight/read-disk-layouts.ts';
 import type { RunDriver } from '../../state/run/run-driver.ts';
 import { updateStore } from '../../state/store.ts';
 import { runLocalProgram } from '../../talosctl/child-process.ts';
@@ -25,7 +26,7 @@ interface PendingConfigOptions extends Pick<ClusterSetup, 'stateFolder' | 'progr
 
 export interface PendingConfigurations {
   readonly all: ConfigPreparer;
-  /** Generates the configurations for a plan. They stay valid until another plan needs different ones. */
+  /** Generates the configurations for an apply, or reads the disks for a reset. They stay valid until the next plan. */
   readonly prepare: (request: PowerRequest) => void;
   /** Deletes edit files once a run has applied them. Returns a function that unsubscribes. */
   readonly follow: (runner: Pick<RunDriver, 'getState' | 'subscribe'>) => () => void;
@@ -100,6 +101,7 @@ export function openPendingConfigurations(
       controller = new AbortController();
       for (const address of addresses) applied.delete(address);
       if (task.kind === 'apply') void prepareForTask(task, addresses, controller.signal);
+      if (task.kind === 'reset') void readDiskLayouts(engine, addresses, controller.signal);
     },
   };
 }

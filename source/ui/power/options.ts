@@ -1,9 +1,11 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { formatTrialDuration } from '../../domain/base/duration.ts';
-import { type ApplyTask, isEphemeralWiped, type PowerTask, type ResetTask } from '../../domain/power/types.ts';
+import { isMemberLeftBehind } from '../../domain/power/after-reset.ts';
+import type { ApplyTask, PowerTask, ResetTask } from '../../domain/power/types.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { buildChoiceRow, type ChoiceRow } from '../pages/choice-rows.ts';
 import type { PowerCapabilities } from './plan.ts';
+import { isEtcdWiped } from './tasks.ts';
 
 export type PowerOption = ChoiceRow<PowerTask>;
 type PowerTaskOfKind<K extends PowerTask['kind']> = Extract<PowerTask, { readonly kind: K }>;
@@ -68,7 +70,10 @@ const buildShutdownOption = (task: PowerTaskOfKind<'shutdown'>) =>
 const formatDeadMemberWarning = (): string =>
   `Its dead etcd member stays in the list and counts for quorum until you remove it from another control plane (${keyLabel('etcd', 'e')}).`;
 
-function buildGracefulOption(task: ResetTask, { hasControlPlane }: PowerCapabilities) {
+function buildGracefulOption(task: ResetTask, abilities: PowerCapabilities) {
+  const { hasControlPlane } = abilities;
+  const leavesMember =
+    hasControlPlane && isMemberLeftBehind({ ...task, graceful: false }, isEtcdWiped(task, abilities));
   const help = hasControlPlane
     ? 'If you reset one of three control planes, two are left, and etcd stops if either fails.'
     : '';
@@ -77,7 +82,7 @@ function buildGracefulOption(task: ResetTask, { hasControlPlane }: PowerCapabili
       value: 'yes',
       short: hasControlPlane ? 'drained, leaves etcd' : 'drained',
       explanation: `It is cordoned and drained first.${
-        hasControlPlane ? '\nA control plane leaves etcd first, unless it is the only member.' : ''
+        hasControlPlane ? '\nA control plane leaves etcd and deletes its etcd data. The only member cannot leave.' : ''
       }`,
       change: { graceful: true },
     },
@@ -85,7 +90,7 @@ function buildGracefulOption(task: ResetTask, { hasControlPlane }: PowerCapabili
       value: 'no',
       short: hasControlPlane ? 'stays in the etcd member list' : 'not drained',
       explanation: `It is neither cordoned nor drained. Its pods stop with it.${
-        hasControlPlane && isEphemeralWiped(task) ? `\n${formatDeadMemberWarning()}` : ''
+        leavesMember ? `\n${formatDeadMemberWarning()}` : ''
       }`,
       change: { graceful: false },
     },
@@ -114,13 +119,13 @@ const buildWipeModeOption = (task: ResetTask) =>
     {
       value: 'user-disks',
       short: 'the listed user disks only',
-      explanation: 'Keeps Talos, its configuration, and the pod and etcd data on the system disk.',
+      explanation: 'Keeps the system disk. If graceful, a control plane still deletes its etcd data and joins again.',
       blocker: task.labels.length > 0 ? 'system disk partitions are chosen' : null,
       change: { wipeMode: 'user-disks' },
     },
   ]);
 
-function buildPartitionsOption(task: ResetTask) {
+function buildPartitionsOption(task: ResetTask, { isEtcdApart }: PowerCapabilities) {
   const isDisabled = task.wipeMode === 'user-disks';
   const blocker = isDisabled ? 'only user disks are wiped' : null;
   return buildChoiceRow(task, { key: 'labels', label: 'system disk' }, [
@@ -144,9 +149,7 @@ function buildPartitionsOption(task: ResetTask) {
     {
       value: 'EPHEMERAL',
       short: 'keeps the configuration',
-      explanation:
-        'Wipes pod data, images and etcd data. The node rejoins the cluster under the same name.\n' +
-        'Does not wipe a separate etcd volume (Talos 1.14 and newer).',
+      explanation: `Wipes /var${isEtcdApart ? '' : ', with etcd’s data'}. The node rejoins the cluster under the same name.`,
       blocker,
       change: { labels: ['EPHEMERAL'] },
     },
@@ -194,7 +197,7 @@ const listResetOptions = (task: ResetTask, abilities: PowerCapabilities): readon
     { value: 'power off', explanation: manualPowerOnHint, change: { reboot: false } },
   ]),
   buildWipeModeOption(task),
-  buildPartitionsOption(task),
+  buildPartitionsOption(task, abilities),
   buildUserDisksOption(task),
   ...(abilities.hasControlPlane
     ? [

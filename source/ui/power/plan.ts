@@ -1,5 +1,6 @@
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { isEtcdApart } from '../../domain/power/node-wipe.ts';
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
 import { chooseTalosctl, isOnlyNode, onlyNodeMessage } from '../../domain/preflight/planned-commands.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
@@ -19,6 +20,8 @@ export interface PowerCapabilities {
   readonly forceBlocker: string | null;
   /** True if any of the nodes may be a control plane, in which case etcd is affected. */
   readonly hasControlPlane: boolean;
+  /** True if each of those keeps etcd on a partition of its own, so that EPHEMERAL does not hold it. */
+  readonly isEtcdApart?: boolean;
 }
 
 function isOlderThanMinor(version: string | null, minor: string): boolean {
@@ -56,10 +59,12 @@ function findForceBlocker(screen: Screen, nodes: readonly NodeRecord[]): string 
 function getPowerCapabilities(screen: Screen, addresses: readonly string[]): PowerCapabilities {
   const { byId } = screen.cluster().nodes;
   const nodes = addresses.flatMap((address) => byId[address] ?? []);
+  const controlPlanes = nodes.filter((node) => getNodeRole(node) !== 'worker');
   return {
     drainBlocker: findDrainBlocker(screen, nodes),
     forceBlocker: findForceBlocker(screen, nodes),
-    hasControlPlane: nodes.some((node) => getNodeRole(node) !== 'worker'),
+    hasControlPlane: controlPlanes.length > 0,
+    isEtcdApart: controlPlanes.every(({ address }) => isEtcdApart(screen.upgrade.survey.getState(), address)),
   };
 }
 

@@ -1,3 +1,4 @@
+import { isMemberLeftBehind } from '../../domain/power/after-reset.ts';
 import {
   type ApplyTask,
   isEphemeralWiped,
@@ -33,9 +34,12 @@ export const defaultTasksByKind: Readonly<Record<PowerKind, PowerTask>> = {
   apply: defaultApplyTask,
 };
 
-function describeWhatResetKeeps(task: ResetTask, { hasControlPlane }: PowerCapabilities): string {
+export const isEtcdWiped = (task: ResetTask, { isEtcdApart }: PowerCapabilities): boolean =>
+  isEtcdApart ? isSystemDiskWiped(task) : isEphemeralWiped(task);
+
+function describeWhatResetKeeps(task: ResetTask, abilities: PowerCapabilities): string {
   if (task.wipeMode === 'user-disks') return 'The system disk is not wiped.';
-  const copy = hasControlPlane ? ['its copy of etcd'] : [];
+  const copy = abilities.hasControlPlane && isEtcdWiped(task, abilities) ? ['its copy of etcd'] : [];
   if (isSystemDiskWiped(task)) {
     const gone = ['Talos', 'its configuration', ...copy].join(', ');
     return `${gone} and its pods’ data are wiped. The machine needs a new installation.`;
@@ -55,11 +59,13 @@ function describeAfterReset(task: ResetTask): string {
 }
 
 /** If the reset keeps a node's etcd data, the node is an etcd member again as soon as the machine is back. */
-function describeEtcdAfterReset(task: ResetTask): readonly string[] {
+function describeEtcdAfterReset(task: ResetTask, abilities: PowerCapabilities): readonly string[] {
   if (task.graceful) {
     return ['A control plane leaves etcd first. Select a node to see what remains of etcd.'];
   }
-  if (!isEphemeralWiped(task)) return [];
+  const wipesEtcd = isEtcdWiped(task, abilities);
+  if (!isMemberLeftBehind(task, wipesEtcd))
+    return wipesEtcd ? ['A control plane replaces its old etcd member when it boots.'] : [];
   return ['A control plane’s etcd member stays in the list, dead. Remove it from another control plane.'];
 }
 
@@ -69,7 +75,7 @@ export const summarizeReset = (task: ResetTask): string => `wipes ${describeWipe
 export const explainReset = (task: ResetTask, abilities: PowerCapabilities): readonly string[] => [
   describeWhatResetKeeps(task, abilities),
   describeAfterReset(task),
-  ...(abilities.hasControlPlane ? describeEtcdAfterReset(task) : []),
+  ...(abilities.hasControlPlane ? describeEtcdAfterReset(task, abilities) : []),
   ...(isStateWiped(task) ? ['The Node object stays in Kubernetes until it is deleted.'] : []),
   'talosctl does not ask, and powers off unless you add --reboot. Here you confirm each node by typing its name.',
 ];

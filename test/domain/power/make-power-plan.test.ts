@@ -309,8 +309,8 @@ describe('a node that drains itself', () => {
   it('gets a task-specific warning when talos-tui cannot reach the Kubernetes API', () => {
     expect(reasons(shutdown, failed(error))).toEqual([
       [
-        'could not check the pods on w-1: the API refused the connection; it drains itself, and does not shut down if it cannot reach Kubernetes either',
-        'if Kubernetes is down, choose force, which skips the drain',
+        'could not check the pods on w-1: the API refused the connection; it drains itself, and powers off without stopping its pods cleanly if it cannot reach Kubernetes either',
+        'if Kubernetes is down, choose force, which skips the drain and stops them cleanly',
       ],
     ]);
     expect(reasons(reset, failed(error))).toEqual([
@@ -353,7 +353,7 @@ describe('a reset', () => {
     expect(node?.does).toEqual([
       'Its pods are evicted (cordon and drain).',
       'Its etcd member leaves the cluster.',
-      'The whole system disk is wiped, including Talos. No user disk is named, so all are kept.',
+      'The whole system disk is wiped, including Talos. Other disks are kept.',
       'The machine powers off.',
       'This cannot be undone.',
     ]);
@@ -402,7 +402,7 @@ describe('a reset', () => {
     expect(plan.nodes[0]?.does).toEqual([
       'Its pods are evicted (cordon and drain).',
       'Its etcd member leaves the cluster.',
-      'The whole system disk is wiped, including Talos. No user disk is named, so all are kept.',
+      'The whole system disk is wiped, including Talos. Other disks are kept.',
       'The machine powers off.',
       'This cannot be undone.',
     ]);
@@ -425,7 +425,7 @@ describe('a reset', () => {
     expect(plan.nodes[0]?.does).toEqual([
       'The node is not drained; its pods stop with it.',
       'It is the last control plane, so etcd and the cluster are lost.',
-      'The whole system disk is wiped, including Talos. No user disk is named, so all are kept.',
+      'The whole system disk is wiped, including Talos. Other disks are kept.',
       'The machine powers off.',
       'This cannot be undone.',
     ]);

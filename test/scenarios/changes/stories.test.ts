@@ -77,10 +77,19 @@ it('says at the stop how to remove a member that a graceful reset has left, and 
       reset: { isGraceful: true, reboots: false, system: 'EPHEMERAL', wipesUserDisk: true, savesSnapshot: true },
       flaw: { name: 'etcd-stays', node: 'intel' },
     },
-    whims: [{ does: 'stop waiting', time: [1, 'installation', 20] }],
+    whims: [{ does: 'stop waiting', time: [1, 'installation', 210] }],
   });
   expect(transcript).toMatch(/what now.*\n.*The etcd member of intel stays\. Remove it/);
   expect(transcript).toMatch(/try intel again +wipes intel; asks first/);
+});
+
+it.each([
+  [false, /There is no report/],
+  [true, /1 node reset/],
+])('wipes the second disk that holds EPHEMERAL only if the user names it (%s)', async (wipesUserDisk, expected) => {
+  const choices = { isGraceful: true, reboots: true, system: 'everything', savesSnapshot: false } as const;
+  const change = { reset: { ...choices, wipesUserDisk, hasSecondDisk: true } };
+  expect(await play({ task: 'reset', change })).toMatch(expected);
 });
 
 it('shuts no control plane down once another has died during the question', async () => {

@@ -78,16 +78,8 @@ it.each([
     'wipes the whole system disk, /dev/sdb; cannot be undone',
     /new installation/,
   ],
-  [
-    { labels: ['STATE', 'EPHEMERAL'] },
-    'wipes STATE and EPHEMERAL of the system disk; cannot be undone',
-    /maintenance mode/,
-  ],
-  [
-    { labels: ['EPHEMERAL'], graceful: false },
-    'wipes EPHEMERAL of the system disk; cannot be undone',
-    /in the list, dead/,
-  ],
+  [{ labels: ['STATE', 'EPHEMERAL'] }, 'wipes STATE and EPHEMERAL; cannot be undone', /maintenance mode/],
+  [{ labels: ['EPHEMERAL'], graceful: false }, 'wipes EPHEMERAL; cannot be undone', /replaces its old etcd member/],
   [{ reboot: false }, 'wipes the whole system disk; cannot be undone', /powers off. It cannot be started from here/],
 ])('describes the effect of a reset with %j', (change, short, sentence) => {
   const task = { ...defaultTasksByKind.reset, ...change } as ResetTask;
@@ -100,7 +92,8 @@ it.each([
   [{ graceful: false }, /dead/, /leaves etcd/],
   // What etcd has there stays: its member comes back with it, as its Node does.
   [{ graceful: false, wipeMode: 'user-disks', userDisks: ['/dev/sdb'] }, /rejoins the cluster/, /dead|Node object/],
-  [{ graceful: false, labels: ['EPHEMERAL'] }, /dead/, /Node object/],
+  [{ graceful: false, labels: ['EPHEMERAL'] }, /replaces its old/, /dead|Node object/],
+  [{ graceful: false, labels: ['EPHEMERAL'], reboot: false }, /dead/, /Node object/],
 ])('describes what a reset with %j leaves behind in etcd and Kubernetes', (change, said, unsaid) => {
   const story = explainReset({ ...defaultTasksByKind.reset, ...change } as ResetTask, able).join(' ');
   expect(story).toMatch(said);

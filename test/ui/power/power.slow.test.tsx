@@ -275,7 +275,7 @@ describe('options', () => {
     await app.press(' ');
     expect(taskOf(opened)).toMatchObject({ labels: ['STATE', 'EPHEMERAL'] });
     await app.press('g');
-    expect(app.lastFrame()).toContain('wipes STATE and EPHEMERAL of the system disk;');
+    expect(app.lastFrame()).toContain('wipes STATE and EPHEMERAL;');
     expect(app.lastFrame()).toContain('Then it reboots into maintenance mode and waits for a configuration.');
     await app.press('jjjj');
     await app.press(' ');

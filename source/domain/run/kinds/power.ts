@@ -1,4 +1,5 @@
-import { isRejoiningAfterReset } from '../../power/types.ts';
+import { formatNameList } from '../../base/count-text.ts';
+import { isRejoiningAfterReset, isStateWiped } from '../../power/types.ts';
 import { compareVersions } from '../../talos/versions.ts';
 import type {
   Direction,
@@ -128,11 +129,12 @@ export function assessPowerTask(task: PowerCommandStepTask, input: PowerAssessme
     case 'rollback':
       return assessReturningNode(input, assessAfterRollback);
     case 'shutdown':
-      return assessNodeStayingDown(input, 'shut down', () => []);
+      return assessNodeStayingDown(input, 'shut down', () => ({ condition: 'shut down', reasons: [], isFinal: true }));
     case 'reset':
+      if (input.now.unwiped?.length) return createUnwipedVerdict(input.now, input.now.unwiped);
       return isRejoiningAfterReset(task)
         ? assessReturningNode(input, assessAfterReset)
-        : assessNodeStayingDown(input, 'reset', (now) => listMemberRemovalProblems(task, input, now));
+        : assessNodeStayingDown(input, 'reset', () => assessAbsenceAfterReset(task, input));
   }
 }
 
@@ -189,8 +191,19 @@ function assessAfterRollback({ before, now, isMember }: PowerAssessmentInput): S
   return { condition: 'not as planned', reasons, isFinal: now.stage === 'running' };
 }
 
-/** A boot alone does not prove that anything was wiped. */
+const createUnwipedVerdict = ({ stage }: NodeObservation, unwiped: readonly string[]): StepVerdict => ({
+  condition: 'not as planned',
+  reasons: [`was not wiped: it has rebooted, and still has ${formatNameList(unwiped)}`],
+  isFinal: stage === 'running',
+});
+
+/** Neither a boot nor talosctl's report proves a wipe. The report has to do if Talos gave no UUID to look for. */
 function assessAfterReset({ before, now, isMember, step }: PowerAssessmentInput): StepVerdict {
+  if (now.unwiped) return verdictIfHealthy('reset', before, now, isMember);
+  if (before.wipeMarks?.length) {
+    const reason = 'unknown whether it was wiped, because its volumes have not been read';
+    return createPendingVerdict('on its way', [reason, ...listStageProblems(now)]);
+  }
   if (step.end === null && !step.isSequenceDone) return createPendingVerdict('on its way', listStageProblems(now));
   if (!step.isSequenceDone && !isSuccessfulExit(step.end)) {
     const reason = 'has rebooted, but talosctl did not report a wipe';
@@ -216,7 +229,7 @@ function verdictIfHealthy(
 function assessNodeStayingDown(
   input: PowerAssessmentInput,
   condition: NodeCondition,
-  findLeftovers: (now: NodeObservation) => readonly string[],
+  assessAbsence: () => StepVerdict,
 ): StepVerdict {
   const { before, now, step } = input;
   const isDone = step.isSequenceDone || isSuccessfulExit(step.end);
@@ -228,12 +241,20 @@ function assessNodeStayingDown(
         : 'has rebooted and is still a node of this cluster';
     return { condition: 'not as planned', reasons: [reason], isFinal: now.stage === 'running' };
   }
-  if (isDone) {
-    const reasons = findLeftovers(now);
-    return reasons.length > 0 ? createPendingVerdict('not well', reasons) : { condition, reasons: [], isFinal: true };
-  }
+  if (isDone) return assessAbsence();
   if (step.end === null) return createPendingVerdict('on its way', ['not responding']);
   return createPendingVerdict('does not answer', ['not responding; its progress is unknown']);
+}
+
+/** The node goes silent before Talos wipes it. If the wipe fails, it reboots with its data, even if it was to power off. */
+function assessAbsenceAfterReset(task: PowerTaskOfKind<'reset'>, input: PowerAssessmentInput): StepVerdict {
+  const { before, now } = input;
+  const isWiped = now.hasStayedAway || (now.hasLostIdentity && isStateWiped(task));
+  if (before.wipeMarks && !isWiped)
+    return createPendingVerdict('on its way', ['waiting up to 3 min, because a failed wipe would bring it back']);
+  const reasons = listMemberRemovalProblems(task, input, now);
+  if (reasons.length > 0) return createPendingVerdict('not well', reasons);
+  return { condition: 'reset', reasons: [], isFinal: true };
 }
 
 /** A graceful reset must remove the etcd member. An unknown member state does not prove that it did. */

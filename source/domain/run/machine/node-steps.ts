@@ -143,7 +143,8 @@ function buildVerifyRow(
   const text = reasons.length > 0 ? reasons.join('; ') : null;
   const isPastServices = reported?.steps.some(({ name, state: how }) => name === 'services' && how === 'done') ?? false;
   // A machine that stays down can still be verified, because the other etcd members report whether it has left.
-  const isAwayForGood = condition === 'not well' && turn.nodeState.observation?.answers === false;
+  const isWipeWatched = condition === 'on its way' && step.action === 'reset' && step.isSequenceDone;
+  const isAwayForGood = (condition === 'not well' || isWipeWatched) && turn.nodeState.observation?.answers === false;
   if (!watch.isBooted && !isPastServices && !isAwayForGood) return row;
   if (state !== 'working') return { ...row, ...times, state: 'failed', text };
   return { ...row, startedAt: times.startedAt, text };
@@ -187,6 +188,12 @@ function withObservedInstall(row: StepRow, { nodeState: { condition, observation
   if (row.state !== 'failed' && row.state !== 'not seen') return row;
   if (observation?.isInstalling) return { ...row, text: null, state: 'running' };
   return condition === 'perhaps installed' ? { ...untimed, state: 'not seen' } : row;
+}
+
+/** talosctl's last event comes before the wipe, so only the verdict can say that it is done. */
+function withUnprovenWipe(row: StepRow, { nodeState: { condition, before } }: CurrentStep): StepRow {
+  if (row.name !== 'wipe' || row.state !== 'done' || !before?.wipeMarks || condition === 'reset') return row;
+  return { ...row, state: 'not seen', startedAt: null, endedAt: null };
 }
 
 interface StepActivity {
@@ -281,7 +288,7 @@ export function buildNodeStepRows({ state, step: followed, milestones }: NodeSte
     reported,
     milestones: seen,
   });
-  const rows = watched.map((row) => withoutFalseDuration(withObservedInstall(row, turn), turn));
+  const rows = watched.map((row) => withoutFalseDuration(withUnprovenWipe(withObservedInstall(row, turn), turn), turn));
   return withSingleRunningRow(rows, { isAtWork: turn.nodeState.state === 'working', step });
 }
 

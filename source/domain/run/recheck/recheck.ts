@@ -1,6 +1,7 @@
 import { getLastValue } from '../../base/loaded.ts';
 import { stagedRebootTask } from '../../power/apply.ts';
 import { buildPowerPlan } from '../../power/make-power-plan.ts';
+import { getNodeWipe } from '../../power/node-wipe.ts';
 import type { PowerCheck } from '../../power/types.ts';
 import { getEtcdSpare } from '../../preflight/availability.ts';
 import { formatFindingWithRemedy, isWarning } from '../../preflight/finding.ts';
@@ -121,7 +122,7 @@ interface Replanned {
   readonly optional?: readonly RunCheck['id'][];
 }
 
-function concludeRecheck({ node, input, bootId }: StepContext, own: Replanned): RecheckResult {
+function concludeRecheck({ node, task, input, bootId }: StepContext, own: Replanned): RecheckResult {
   const { checks, planned, does = [] } = own;
   const findings = checks.flatMap((check) => check.findings);
   const reading = checks.filter(({ id, status }) => status === 'reading' && !own.optional?.includes(id));
@@ -131,8 +132,9 @@ function concludeRecheck({ node, input, bootId }: StepContext, own: Replanned): 
     ...new Set(reading.map(({ summary }) => `still ${summary}`)),
   ];
   const record = input.nodes.find(({ address }) => address === node.address);
-  const before = record && captureStateBefore(input, record, bootId);
-  if (!before || !planned?.command) return { blocked, found: null, checks };
+  const state = record && captureStateBefore(input, record, bootId);
+  if (!state || !planned?.command) return { blocked, found: null, checks };
+  const before = task.kind === 'reset' ? { ...state, wipeMarks: getNodeWipe(input.survey, task, record).marks } : state;
   const { command, meanwhile } = planned;
   const warnings = toQuestionWarnings([...foldWarnings(checks, input.nodes), ...own.warnings]);
   const spare = meanwhile.length > 0 && getEtcdSpare(input.etcd, node.address);

@@ -1,4 +1,9 @@
-import { describeMemberRemoval, formatMemberRemoval, listStepsAfterReset } from '../../power/after-reset.ts';
+import {
+  describeMemberRemoval,
+  formatMemberRemoval,
+  isMemberLeftBehind,
+  listStepsAfterReset,
+} from '../../power/after-reset.ts';
 import { isEphemeralWiped, type ResetTask } from '../../power/types.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getCurrentStep, getKubeUpgrade, isRunComplete } from '../machine/transitions.ts';
@@ -17,6 +22,9 @@ function isSurelyWiped({ nodeState: { condition, before, observation } }: Curren
   return !observation.answers || hasRebooted(before, observation) === true;
 }
 
+const isSurelyUnwiped = ({ nodeState: { before, observation } }: CurrentStep): boolean =>
+  observation?.unwiped !== undefined && observation.unwiped.length === before?.wipeMarks?.length;
+
 /** Says how to remove a member that the others still list after its graceful reset. It is null for any other node. */
 export function describeMemberInTheWay(turn: CurrentStep): string | null {
   const { task, node, nodeState } = turn;
@@ -26,12 +34,13 @@ export function describeMemberInTheWay(turn: CurrentStep): string | null {
   return isListed ? describeMemberRemoval(node.name, before.memberId) : null;
 }
 
-/** A graceful reset should remove the member, but only a node that is done has proved that. */
+/** Leaving etcd or joining it again should remove the member, but only a node that is done has proved that. */
 function listMemberSteps(task: ResetTask, turn: CurrentStep): readonly string[] {
   const { before, condition, observation } = turn.nodeState;
   const inTheWay = describeMemberInTheWay(turn);
   if (inTheWay !== null) return [inTheWay];
-  if (!task.graceful || !isEphemeralWiped(task) || !before?.memberId || condition === 'reset') return [];
+  if (isMemberLeftBehind(task, true) || !isEphemeralWiped(task) || !before?.memberId || condition === 'reset')
+    return [];
   if (isSurelyWiped(turn) && observation?.member === 'healthy') return [];
   return [
     `If etcd still lists the old member of ${turn.node.name}, remove it: ${formatMemberRemoval(before.memberId)}.`,
@@ -44,10 +53,16 @@ function listAfterReset({ plan }: RunState, task: ResetTask, turns: readonly Cur
   function listSteps({ node: { name, address }, nodeState }: CurrentStep): readonly string[] {
     // A plan that ends the cluster has no steps for the nodes before the last.
     if (last && !ending)
-      return listStepsAfterReset(task, { name, memberId: nodeState.before?.memberId ?? null, kubernetesName: name });
+      return listStepsAfterReset(task, {
+        name,
+        memberId: nodeState.before?.memberId ?? null,
+        kubernetesName: name,
+        wipesEtcd: isEphemeralWiped(task),
+      });
     return plan.afterwards.flatMap((step) => ((step.address ?? address) === address ? step.words : []));
   }
   return (ending ? [ending] : turns).flatMap((turn) => {
+    if (isSurelyUnwiped(turn)) return [];
     const steps = [...listMemberSteps(task, turn), ...listSteps(turn)];
     if (isSurelyWiped(turn)) return steps;
     return steps.map((step) => `This applies only if ${turn.node.name} was wiped, so check that first. ${step}`);

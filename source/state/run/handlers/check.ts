@@ -22,6 +22,7 @@ import { getReadingTerms } from '../../../talosctl/readings/table.ts';
 import { toReadResults } from '../../batches.ts';
 import { resolveTarget, verifyMachineIdentity } from '../../find-machine.ts';
 import { abortableDelay, raceWithAbort } from '../../pause.ts';
+import { readDiskLayouts } from '../../preflight/read-disk-layouts.ts';
 import { readInstallerStatus } from '../../preflight/read-installer.ts';
 import { findStaleEtcdListBlocker, refreshLiveData } from '../../preflight/read-live.ts';
 import { withNodeFact } from '../../preflight/survey-store.ts';
@@ -186,6 +187,7 @@ export async function runStepCheck(
   const [boot, unread] = await Promise.all([
     readBootId(options, node, signal),
     infoByAction[action].takesDown ? readGuarded() : null,
+    action === 'reset' ? readDiskLayouts(options, [node.address], signal) : null,
   ]);
   // Any step but an upgrade may be a repair, and relies on the last known values.
   const blocker =

@@ -7,6 +7,7 @@ import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import { type Comparer, maxSteadyWaitMs } from './comparer.ts';
 import type { EarlyCheck } from './early-check.ts';
 import { type ObserverMemory, observeRunNode } from './observe.ts';
+import { createWipeObserver } from './observe-wipe.ts';
 import type { PodWatch } from './pod-watch.ts';
 
 export function createObserveHandlers(
@@ -14,6 +15,7 @@ export function createObserveHandlers(
   { watch, comparer, early }: { readonly watch: PodWatch; readonly comparer: Comparer; readonly early: EarlyCheck },
 ): Pick<EffectHandlers, 'observe' | 'getLastObservationTime'> {
   const memory: ObserverMemory = {};
+  const observeWipe = createWipeObserver(options);
   /** How long the node itself took to read. The last observation begins that much before the steady time ends. */
   let leadMs = 0;
 
@@ -31,7 +33,8 @@ export function createObserveHandlers(
       const node = withCurrentAddress(planned, known);
       const begunAt = options.now();
       const isWaiting = isOnlyWaiting(state);
-      const own = await observeRunNode(options, state, node, memory, signal, isWaiting);
+      const seen = await observeRunNode(options, state, node, memory, signal, isWaiting);
+      const own = { ...seen, ...(await observeWipe(state, node.address, seen, signal)) };
       const observation = await watch.complete(state, node, own, signal);
       if (!isWaiting) leadMs = Math.min(maxSteadyWaitMs, options.now() - begunAt);
       const verified = await comparer.verify(state, observation, signal, isWaiting);

@@ -5,7 +5,7 @@ import { chooseEndpointForNode } from '../../../domain/preflight/endpoint.ts';
 import type { PlanInput } from '../../../domain/preflight/plan.ts';
 import { isDownAfterTask } from '../../../domain/run/kinds.ts';
 import { getTaskAt } from '../../../domain/run/machine/transitions.ts';
-import type { NodeObservation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import type { NodeObservation, RunPlanNode, RunState, StateBeforeStep } from '../../../domain/run/types.ts';
 import { buildObservation, hasRebooted } from '../../../domain/run/verify/health.ts';
 import { isNoResponseError, type NodeFailure, type Reading, type RequestOptions } from '../../../talosctl/reading.ts';
 import { defaultCallTimeoutMs } from '../../call-limits.ts';
@@ -64,6 +64,13 @@ function explainSilence(
   if (kind === 'certificate-expired') return { isCertificateExpired: true };
   return toCanonicalHost(endpoint) === toCanonicalHost(address) ? {} : { through: endpoint };
 }
+
+/** In maintenance mode, a machine has a certificate that nobody has signed. Only a reset's verdict needs that. */
+const findLostIdentity = (
+  before: StateBeforeStep | null,
+  { kind }: NodeFailure,
+): Pick<NodeObservation, 'hasLostIdentity'> =>
+  before?.wipeMarks && kind === 'certificate' ? { hasLostIdentity: true } : {};
 
 /** Any error that is left here has come from the node. */
 const explainNoFacts = (error: NodeFailure | undefined): Pick<NodeObservation, 'isUnreadable'> =>
@@ -140,8 +147,9 @@ export async function observeRunNode(
     // For a wiped machine, the other control planes report whether its etcd member has left.
     const isAwayForGood = isDownAfterTask(getTaskAt(plan, at));
     if (!isAwayForGood) feed.seek(address);
-    if (!isMember || !isAwayForGood) return { ...silent, ...explainSilence(node, via, error) };
-    return buildObservation({ member: await checkMemberRemoved(options, node, before, via) });
+    const identity = findLostIdentity(before, error);
+    if (!isMember || !isAwayForGood) return { ...silent, ...explainSilence(node, via, error), ...identity };
+    return { ...buildObservation({ member: await checkMemberRemoved(options, node, before, via) }), ...identity };
   }
   feed.note('machineStatus', first.reading.values);
   const slowVia = { ...via, timeoutMs: defaultCallTimeoutMs, signal };

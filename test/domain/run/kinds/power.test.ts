@@ -116,6 +116,20 @@ describe('assessing a reset', () => {
     expect(verdict(task, listed, reported)).toMatchObject({ condition: 'reset', isFinal: true });
   });
 
+  const marked = { ...before, wipeMarks: [{ name: 'EPHEMERAL', uuid: 'a' }] };
+
+  it.each([
+    ['back with its old file system', resetVar, { ...back, unwiped: ['EPHEMERAL'] }, reported, 'not as planned'],
+    ['back, its volumes unread', resetVar, back, reported, 'on its way'],
+    ['back with a new file system', resetVar, { ...back, unwiped: [] }, reported, 'reset'],
+    ['back with a new file system, talosctl is lost', resetVar, { ...back, unwiped: [] }, lost, 'reset'],
+    ['just gone silent', reset, gone, reported, 'on its way'],
+    ['silent for long', reset, { ...gone, hasStayedAway: true }, reported, 'reset'],
+    ['in maintenance mode', reset, { ...gone, hasLostIdentity: true }, reported, 'reset'],
+  ] as const)('needs proof of the wipe: %s', (_, task, now, step, condition) => {
+    expect(verdict(task, now, step, marked).condition).toBe(condition);
+  });
+
   it('waits for the node to come back healthy if the configuration is kept', () => {
     expect(verdict(resetVar, back, reported)).toMatchObject({ condition: 'reset', isFinal: true });
     expect(verdict(resetVar, { ...back, member: 'gone' }, reported)).toMatchObject({ condition: 'not well' });
