@@ -1,3 +1,4 @@
+import { adviseNewTalosconfig } from '../domain/advice/actions.ts';
 import type { Advise } from '../domain/advice/steps.ts';
 import { toCanonicalHost } from '../domain/base/address.ts';
 import type { Failure, FailureKind } from '../domain/base/failure.ts';
@@ -213,7 +214,7 @@ export function createExpiredCertFailure(notAfter: number, advise: Advise): Fail
   return {
     kind: 'certificate-expired',
     message: `the client certificate in the talosconfig expired on ${day}`,
-    hint: `${expiredCertRemedy}: ${advise({ action: 'create talosconfig' })}`,
+    hint: adviseNewTalosconfig(advise),
   };
 }
 

@@ -1,4 +1,5 @@
 import { quoteForShell } from '../base/shell-quote.ts';
+import { expiredCertRemedy } from '../talos/talosconfig.ts';
 import type { ActionName, AdviceStep, Advise, StepNode, StepOf, StepWorkload, UnboundCommand } from './steps.ts';
 
 interface Action<Step> {
@@ -242,3 +243,6 @@ export const describeHeldStep = (blocker: string): string => `not yet, because $
 
 /** For a text that is made where no cluster is known. Such a command fails until the user names a context. */
 export const formatStepWithoutCluster: Advise = (step) => `${formatUnboundStep(step)} --context CONTEXT`;
+
+export const adviseNewTalosconfig = (advise: Advise): string =>
+  `${expiredCertRemedy}: ${advise({ action: 'create talosconfig' })}`;

@@ -1,3 +1,4 @@
+import { adviseNewTalosconfig } from '../../domain/advice/actions.ts';
 import type { Failure } from '../../domain/base/failure.ts';
 import { explainEndpointFailure } from '../../domain/cluster/inventory/endpoint-failure.ts';
 import type { DiscoveryMember, KubernetesMachine } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
@@ -240,7 +241,9 @@ function listCutOffNodes({ nodes }: ClusterState): readonly string[] {
 }
 
 function withEndpointFailure(state: ClusterState, failure: Failure, tried: readonly string[]): ClusterState {
-  const { kind, message, hint } = explainEndpointFailure(failure, tried, selectNodes(state.nodes), state.route);
+  const explained = explainEndpointFailure(failure, tried, selectNodes(state.nodes), state.route);
+  const { kind, message } = explained;
+  const hint = kind === 'certificate-expired' ? adviseNewTalosconfig(state.formatStep) : explained.hint;
   const isSame = state.accessFailure?.message === message && state.accessFailure.hint === hint;
   return isSame ? state : { ...state, accessFailure: { kind, message, hint } };
 }

@@ -35,6 +35,7 @@ function describeGoal(step: AdviceStep, count: number): string {
 
 const safeguardByGuard = {
   none: 'asks first',
+  write: 'asks first',
   action: 'asks first',
   run: 'shows the checks first',
   'own plan': 'opens the plan',

@@ -1,3 +1,4 @@
+import { adviseNewTalosconfig } from '../../domain/advice/actions.ts';
 import { describeExpiry, formatUtcDateTime } from '../../domain/base/age.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import {
@@ -8,7 +9,6 @@ import {
   type SessionPermissions,
   talosRoles,
 } from '../../domain/talos/roles.ts';
-import { expiredCertRemedy } from '../../domain/talos/talosconfig.ts';
 import { selectAdvise } from '../../state/advice.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodes } from '../../state/selectors.ts';
@@ -97,7 +97,7 @@ function clientCertificateItem(cluster: ClusterState, now: number): SecurityItem
       meaningDetail('Talos does not renew it; once it expires, no node responds'),
       remedyDetail(
         isExpired
-          ? `${expiredCertRemedy}: ${selectAdvise(cluster)({ action: 'create talosconfig' })}`
+          ? adviseNewTalosconfig(selectAdvise(cluster))
           : `renew it while it is valid, as os:admin: ${selectAdvise(cluster)({ action: 'renew certificate', role: 'os:admin', address: getControlPlaneAddress(cluster) })}`,
       ),
     ],

@@ -1,5 +1,10 @@
 import type { Advise } from '../../advice/steps.ts';
-import { describeMemberRemoval, formatMemberRemoval, listStepsAfterReset } from '../../power/after-reset.ts';
+import {
+  describeMemberRemoval,
+  formatMemberRemoval,
+  isMemberLeftBehind,
+  listStepsAfterReset,
+} from '../../power/after-reset.ts';
 import { isEphemeralWiped, type ResetTask } from '../../power/types.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getCurrentStep, getKubeUpgrade, isRunComplete } from '../machine/transitions.ts';
@@ -18,6 +23,9 @@ function isSurelyWiped({ nodeState: { condition, before, observation } }: Curren
   return !observation.answers || hasRebooted(before, observation) === true;
 }
 
+const isSurelyUnwiped = ({ nodeState: { before, observation } }: CurrentStep): boolean =>
+  observation?.unwiped !== undefined && observation.unwiped.length === before?.wipeMarks?.length;
+
 /** Says how to remove a member that the others still list after its graceful reset. It is null for any other node. */
 export function describeMemberInTheWay(turn: CurrentStep, advise: Advise): string | null {
   const { task, node, nodeState } = turn;
@@ -27,12 +35,13 @@ export function describeMemberInTheWay(turn: CurrentStep, advise: Advise): strin
   return isListed ? describeMemberRemoval(node.name, before.memberId, advise) : null;
 }
 
-/** A graceful reset should remove the member, but only a node that is done has proved that. */
+/** Leaving etcd or joining it again should remove the member, but only a node that is done has proved that. */
 function listMemberSteps(task: ResetTask, turn: CurrentStep, advise: Advise): readonly string[] {
   const { before, condition, observation } = turn.nodeState;
   const inTheWay = describeMemberInTheWay(turn, advise);
   if (inTheWay !== null) return [inTheWay];
-  if (!task.graceful || !isEphemeralWiped(task) || !before?.memberId || condition === 'reset') return [];
+  if (isMemberLeftBehind(task, true) || !isEphemeralWiped(task) || !before?.memberId || condition === 'reset')
+    return [];
   if (isSurelyWiped(turn) && observation?.member === 'healthy') return [];
   return [
     `If etcd still lists the old member of ${turn.node.name}, remove it: ${formatMemberRemoval(before.memberId, advise)}.`,
@@ -47,12 +56,18 @@ function listAfterReset({ advise, plan }: RunState, task: ResetTask, turns: read
     if (last && !ending)
       return listStepsAfterReset(
         task,
-        { name, memberId: nodeState.before?.memberId ?? null, kubernetesName: name },
+        {
+          name,
+          memberId: nodeState.before?.memberId ?? null,
+          kubernetesName: name,
+          wipesEtcd: isEphemeralWiped(task),
+        },
         advise,
       );
     return plan.afterwards.flatMap((step) => ((step.address ?? address) === address ? step.words : []));
   }
   return (ending ? [ending] : turns).flatMap((turn) => {
+    if (isSurelyUnwiped(turn)) return [];
     const steps = [...listMemberSteps(task, turn, advise), ...listSteps(turn)];
     if (isSurelyWiped(turn)) return steps;
     return steps.map((step) => `This applies only if ${turn.node.name} was wiped, so check that first. ${step}`);
