@@ -12,8 +12,8 @@ const unreadSurvey = createEmptySurvey([{ path: 'talosctl', minor: null }]);
 
 const guardSteps =
   (formatStep: Advise, getInput: () => PlanInput): Advise =>
-  (step) => {
-    const blocker = findStepBlocker(step, getInput);
+  (step, when) => {
+    const blocker = when === 'after the plan' ? null : findStepBlocker(step, getInput);
     return blocker === null ? formatStep(step) : describeHeldStep(blocker);
   };
 

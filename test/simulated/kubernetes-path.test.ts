@@ -106,7 +106,10 @@ it('each known step failure is diagnosed and can be recovered from', async () =>
   const { runner } = program;
   const node = plan.nodes[0]?.address ?? '';
   const failures = [
-    ['service-failed', /the kubelet of worker-001 is not healthy: restart it first/],
+    [
+      'service-failed',
+      /the kubelet of worker-001 is not healthy: end this run, and restart it first: talos-tui restart/,
+    ],
     ['kubernetes-unpublished', /kubelet:v1\.35\.8: not found\. Check that this version exists/],
     ['apply-forbidden', /API is not implemented in agent mode/],
     ['kubernetes-too-old', /too old to be used with Talos 1\.13\.1.*\. Talos is ahead of Kubernetes/],

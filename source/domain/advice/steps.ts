@@ -78,8 +78,11 @@ export type ActionName = AdviceStep['action'];
 
 export type StepOf<Name extends ActionName> = Extract<AdviceStep, { readonly action: Name }>;
 
-/** Returns the line to paste for a step, or else why it must wait. It can end a sentence after a colon. */
-export type Advise = (step: AdviceStep) => string;
+/**
+ * Returns the line to paste for a step, or else why it must wait. It can end a sentence after a colon. Today's readings
+ * say nothing about a step `after the plan`, so only its paste checks that.
+ */
+export type Advise = (step: AdviceStep, when?: 'after the plan') => string;
 
 type Words = readonly string[];
 

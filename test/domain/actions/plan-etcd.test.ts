@@ -164,7 +164,7 @@ describe('disarm', () => {
       'the database of intel is 59 MB, with 21 MB in use; defragment first, or the alarm comes back',
     ]);
     expect(stepOf(disarm, alarmed('NOSPACE', { dbBytes: 2.1e9, inUseBytes: 2e9 })).warnings[0]).toMatch(
-      /^the database of intel is 2.1 GB, with 2.0 GB in use; defragmenting frees little,.*quota/,
+      /^the database of intel is 2.1 GB, with 2.0 GB in use; the alarm comes back unless.*quota/,
     );
     expect(stepOf(disarm, alarmed('NOSPACE', { dbBytes: null })).warnings).toEqual([
       'intel ran out of space; its current size is unknown; defragment first, or the alarm comes back',

@@ -13,12 +13,12 @@ const kubelet = (tag: string): string => `ghcr.io/siderolabs/kubelet:${tag}`;
 
 describe('differences that are not applied', () => {
   it.each([
-    ['running Kubernetes', 'v1.36.1', 'v1.35.0', 'Kubernetes stays at v1.35.0: run talos-tui upgrade-k8s --to 1.36.1'],
+    ['running Kubernetes', 'v1.36.1', 'v1.35.0', 'Kubernetes stays at v1.35.0: run talos-tui upgrade-k8s --to v1.36.1'],
     [
       'v1alpha1 machine.kubelet.image',
       kubelet('v1.36.1'),
       kubelet('v1.35.0'),
-      'machine.kubelet.image stays at v1.35.0: run talos-tui upgrade-k8s --to 1.36.1',
+      'machine.kubelet.image stays at v1.35.0: run talos-tui upgrade-k8s --to v1.36.1',
     ],
     [
       'v1alpha1 cluster.apiServer.image',
@@ -30,7 +30,7 @@ describe('differences that are not applied', () => {
       'KubeletConfig image',
       kubelet('v1.36.1'),
       kubelet('v1.35.0'),
-      'KubeletConfig: image stays at v1.35.0: run talos-tui upgrade-k8s --to 1.36.1',
+      'KubeletConfig: image stays at v1.35.0: run talos-tui upgrade-k8s --to v1.36.1',
     ],
   ])('%s', (place, folder, node, note) => {
     const one = difference(place, folder, node);
@@ -54,7 +54,7 @@ it('several images of the same version share one note', () => {
     difference(`v1alpha1 ${place}`, 'a/b:v1.36.1', 'a/b:v1.35.0'),
   );
   expect(selectDifferencesToApply(images, false, formatUnboundStep).notes).toEqual([
-    'Kubernetes stays at v1.35.0: run talos-tui upgrade-k8s --to 1.36.1',
+    'Kubernetes stays at v1.35.0: run talos-tui upgrade-k8s --to v1.36.1',
   ]);
 });
 

@@ -481,9 +481,7 @@ describe('no harmful advice', () => {
     const isLostEverywhere = ({ kindDetails }: DoctorFinding) => kindDetails === 'it runs on no control plane';
 
     it('the cause is the lost quorum, and the cure a restore instead of a bootstrap', () => {
-      expect(diagnose(3 * minute, hour)).toMatchObject([
-        { name: 'etcd-quorum', run: expect.stringContaining('etcd restore') },
-      ]);
+      expect(diagnose(3 * minute, hour)).toMatchObject([{ name: 'etcd-quorum', steps: [{ action: 'restore' }] }]);
       expect(diagnose(3 * minute, hour).some(isLostEverywhere)).toBe(true);
     });
 

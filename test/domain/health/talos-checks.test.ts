@@ -130,7 +130,7 @@ describe('the Talos-only health checks', () => {
     expect(checkOf(state, 'etcd-alarms')).toMatchObject({
       state: 'failed',
       summary: 'intel: alarm NOSPACE',
-      findings: [{ remedy: expect.stringMatching(/talos-tui fix defrag intel$/) }],
+      findings: [{ remedy: expect.stringMatching(/disarm the alarm.*: talos-tui doctor$/) }],
     });
     expect(checkOf(state, 'etcd-members')).toMatchObject({ state: 'warning' });
     expect(checkOf(state, 'etcd-quorum').summary).toBe('etcd has two members and stops if either is down');

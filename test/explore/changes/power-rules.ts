@@ -213,7 +213,7 @@ export const powerRules: ChangeRules = {
       // A talosctl that still runs may yet wipe it.
       if (!isWell(getNodeAt(record, at + 60_000, node))) continue;
       yield failIf(isStated(record, `remove-member ${etcdMemberId}`), at, `the member of ${node.name}`);
-      yield failIf(isStated(record, `delete node ${node.name}`), at, `the Node ${node.name}`);
+      yield failIf(isStated(record, `delete-node ${node.name}`), at, `the Node ${node.name}`);
     }
   },
 
@@ -234,7 +234,7 @@ export const powerRules: ChangeRules = {
 
   *'the report says how to delete the Node of a machine that has left, and how to start one that is off'(record) {
     for (const { at, node } of isReported(record, 'cluster is gone') ? [] : listLastWipes(record, 'STATE'))
-      yield failIf(!isReported(record, `delete node ${node.name}`), at, node.name);
+      yield failIf(!isReported(record, `delete-node ${node.name}`), at, node.name);
     const { at } = getLastMoment(record);
     for (const { descent, node, downAt } of record.report === null ? [] : listDescents(record))
       if (descent === 'shutdown' && downAt < at) yield failIf(!isReported(record, /Power .* on/), at, node.name);

@@ -2,7 +2,6 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { getBootMarker } from '../../../source/domain/cluster/nodes/node.ts';
 import {
   readBaseline,
@@ -11,6 +10,7 @@ import {
 } from '../../../source/program/convert/derived-state.ts';
 import { verifyAllConversions } from '../../../source/program/convert/verify-conversion.ts';
 import type { Engine } from '../../../source/program/engine.ts';
+import { clusterOf } from '../../helpers/cluster.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 import { makeNode } from '../../helpers/nodes.ts';
 
@@ -34,7 +34,7 @@ function engineWith(image: string, trial = old, kept = old, updatedAt = 1) {
       reading(type === 'kubeletspecs' ? [{ id: 'kubelet', spec: { image, token: 'abcdef' } }] : null),
   };
   const readFromNodes = (nodes: readonly string[], read: (nodes: readonly string[]) => unknown) => read(nodes);
-  const store = { getState: () => ({ formatStep: formatUnboundStep }) };
+  const store = { getState: () => clusterOf([node]) };
   return { client, store, feed: { readFromNodes } } as unknown as Parameters<typeof readDerivedState>[0];
 }
 

@@ -25,7 +25,7 @@ it('a script can cordon, drain and uncordon a node with --yes and the exact node
     action: 'cordon',
     verdict: 'ready',
     node: { name: 'intel', address: '192.168.1.102' },
-    command: 'kubectl cordon intel --context admin@homelab',
+    command: 'kubectl cordon intel --context CONTEXT',
   });
 
   const cordoned = await lab.run('cordon', '192.168.1.102', '--yes', 'intel');

@@ -176,7 +176,7 @@ it('reports the dead member left by a non-graceful reset, and removes it on the 
   await choose(run, 'snapshot', 'no');
   await begin(run, 'intel');
   await sees(/intel +✔ reset, now offline/);
-  await sees('The etcd member of intel stays. Remove it from another control plane');
+  await sees('The etcd member of intel stays. Remove it: talos-tui fix remove-member');
   await backToTable(run);
   key('e');
   await sees(/^ . intel .*✖ not responding/m);

@@ -159,7 +159,7 @@ describe('talos-tui etcd', () => {
     const args = ['etcd', 'snapshot', 'backups/', '--demo', '--fault', 'certificate-ends-soon', '--json'];
     const { exitCode, stderr } = await runProgram(openSandbox(), args);
     expect([exitCode, stderr]).toEqual([0, expect.stringContaining('the client certificate expires in 12 days')]);
-    expect(stderr).toContain('→ renew it with an os:admin talosconfig: talosctl -n 192.168.1.101 config new');
+    expect(stderr).toContain('→ renew it with an os:admin talosconfig: talosctl config new');
     expect(stderr).not.toContain(inSource('another cluster'));
   });
 

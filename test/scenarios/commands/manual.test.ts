@@ -17,7 +17,7 @@ function runsUnattended(args: readonly string[]): boolean {
 }
 
 /** The examples that find something wrong on purpose, and so exit with 1. */
-const findsSomething = /^drift|^convert|^(doctor|etcd restore) .*--fault/;
+const findsSomething = /^drift|^convert|^(doctor|etcd restore|--demo) .*--fault/;
 
 /** The practice cluster of an example that names none. */
 const demoFor = (args: readonly string[]): readonly string[] =>

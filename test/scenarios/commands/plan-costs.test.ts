@@ -116,6 +116,16 @@ const changes: readonly Change[] = [
     risks: [],
   },
   {
+    command: 'fix defrag intel',
+    steps: [
+      ['e', 'in use'],
+      ['j', '▸ intel'],
+      ['f', 'Esc: other keys'],
+    ],
+    outages: {},
+    risks: [],
+  },
+  {
     command: 'replace m1mac',
     fault: 'node-down:m1mac',
     steps: [['r', 'm1mac is not responding'], ...select('m1mac'), ['P', /Type m1mac to remove/]],

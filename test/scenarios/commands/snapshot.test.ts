@@ -278,7 +278,7 @@ describe.each(versions)('--json on the recordings of $talosctl', (version) => {
       ...machines.map(({ address }) => `${kindOfNodes} ${address}`),
     ]);
     const remedy = expect.stringContaining(
-      scenario === 'cert-expired' ? 'talos-tui talosconfig' : 'talosctl config endpoint',
+      scenario === 'cert-expired' ? 'talos-tui talosconfig' : '--endpoints ADDRESS',
     );
     expect(snapshot.errors[0]).toMatchObject({ message, hint: remedy });
   });

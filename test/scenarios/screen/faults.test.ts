@@ -2,7 +2,6 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { appendAction } from '../../../source/simulator/practice/practice-folder.ts';
-import { classifyFailure } from '../../../source/talosctl/failures.ts';
 import { eventually, isRunning } from '../../helpers/computer.ts';
 import { openLab, rebootOf } from '../../helpers/lab.ts';
 import {
@@ -125,13 +124,11 @@ describe('an expired certificate', () => {
     await waitForScreen(terminal, /^ +error +remote error: tls: expired certificate/m);
     await terminal.waitFor(/192\.168\.1\.101 .*○ cannot be read/);
     terminal.write('\r');
-    const { hint } = classifyFailure('remote error: tls: expired certificate');
-    expect(hint).toContain('talos-tui talosconfig');
     await terminal.waitFor(() =>
       terminal
         .text()
         .replace(/\s+/g, ' ')
-        .includes(hint ?? ''),
+        .includes('create a new talosconfig from the cluster’s secrets: talos-tui talosconfig'),
     );
     terminal.write('q');
     await terminal.waitFor(/^ ▸ 192\.168\.1\.101/m);

@@ -52,7 +52,7 @@ describe('the environment', () => {
 
   it('TERM=dumb gets the same plain output as a pipe', async () => {
     const terminal = openLab().view({ environment: { TERM: 'dumb' }, columns: 200 });
-    expect(await terminal.waitForExit()).toEqual({ exitCode: 0, signal: 0 });
+    expect(await terminal.waitForExit()).toEqual({ exitCode: 1, signal: 0 });
     expect(terminal.text()).toMatch(/^homelab · 3 nodes .*● healthy nodes · Kubernetes not reached\n\nNODE /);
     expect(terminal.raw()).not.toContain('\x1b');
   });

@@ -87,10 +87,10 @@ it('stops a pod in an upgrade from 1.12 once its budget is overridden', async ()
   expect(report).toMatch(/^# .*, complete$/m);
 });
 
-it('does not wait for talosctl if a node has lost its etcd member, and advises to replace it', async () => {
+it('does not wait for talosctl if a node has lost its etcd member, and advises to wipe it', async () => {
   const faults = [lasting('loses its etcd member in a reboot', 'intel')];
   const { transcript } = await play({ step: 'from 1.12', faults });
-  expect(transcript).toMatch(/Stopped: intel: .*etcd.*talos-tui replace/s);
+  expect(transcript).toMatch(/Stopped: intel: .*etcd.*talos-tui fix wipe-ephemeral/s);
 });
 
 it('is not complete if another node has lost its etcd member during the last one', async () => {

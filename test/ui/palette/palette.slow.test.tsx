@@ -278,6 +278,7 @@ it('resolves every CLI command name to a page, a row action or a command line', 
     cordon: o in table
     drain: O in table
     uncordon: U in table
+    fix: table
     replace: P in table
     overview: node-overview
     disks: node-disks

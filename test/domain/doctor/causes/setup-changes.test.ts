@@ -133,7 +133,7 @@ describe('the row of what changed on a node', () => {
   it('offers the way back if nothing else explains the problem', () => {
     expect(explain([kubelet], unknown)).toMatchObject({
       evidence: [{ label: 'changed', text: expect.stringContaining('kubelet v1.34.1 → v1.35.0') }],
-      steps: printedAs(expect.stringContaining('--to 1.34.1')),
+      steps: printedAs(expect.stringContaining('--to v1.34.1')),
     });
     expect(explain([address], unknown).next).toMatch(/give it 192\.0\.2\.7 again/);
   });

@@ -76,7 +76,7 @@ it('the remedy for an etcd alarm skips learners, which etcd refuses to defragmen
 
 describe('suggests rolling back a Kubernetes upgrade only when relevant', () => {
   const kubernetesRollback = { from: 'v1.34.0', to: 'v1.34.1' };
-  const goBack = `talos-tui upgrade-k8s --to 1.34.0${context}`;
+  const goBack = `talos-tui upgrade-k8s --to v1.34.0${context}`;
   const failed = {
     id: 'kubelet',
     state: 'Failed',

@@ -63,8 +63,5 @@ it('a remedy names its subject before any pronoun, because the live view shows i
 });
 
 it('a remedy fits three rows, unless it is about corrupt etcd data', () => {
-  expect(sentences.filter((text) => text.length > 3 * 76)).toEqual([
-    expect.stringContaining('whose data is wrong'),
-    expect.stringContaining('a plain reset wipes'),
-  ]);
+  expect(sentences.filter((text) => text.length > 3 * 76)).toEqual([expect.stringContaining('whose data is wrong')]);
 });

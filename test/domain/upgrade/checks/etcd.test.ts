@@ -125,7 +125,7 @@ describe('etcd', () => {
         findings: [
           {
             address: '192.168.1.103',
-            remedy: expect.stringMatching(/disarm the alarm: talos-tui fix defrag m1mac$/),
+            remedy: expect.stringMatching(/disarm the alarm.*: talos-tui doctor$/),
           },
         ],
       });
@@ -138,7 +138,7 @@ describe('etcd', () => {
     expect(etcdCheck({ nodes })).toMatchObject({
       status: 'blocked',
       summary: 'etcd alarm CORRUPT on ffffffffffffffff',
-      findings: [{ address: null, remedy: expect.stringContaining('--system-labels-to-wipe') }],
+      findings: [{ address: null, remedy: expect.stringContaining('wipe its etcd data') }],
     });
   });
 

@@ -174,7 +174,10 @@ describe('a drain', () => {
   it('evicts nothing if the cordon fails', async () => {
     const { drain, setCordon, evictPods } = open();
     setCordon.mockRejectedValue(refused);
-    expect([await drain(), evictPods.mock.calls]).toEqual([expect.stringContaining('cordon m1mac'), []]);
+    expect([await drain(), evictPods.mock.calls]).toEqual([
+      expect.stringContaining('could not be cordoned: refused'),
+      [],
+    ]);
   });
 });
 
