@@ -13,7 +13,7 @@ const unreadSurvey = createEmptySurvey([{ path: 'talosctl', minor: null }]);
 const guardSteps =
   (formatStep: Advise, getInput: () => PlanInput): Advise =>
   (step, when) => {
-    const blocker = when === 'after the plan' ? null : findStepBlocker(step, getInput);
+    const blocker = when === 'later' ? null : findStepBlocker(step, getInput);
     return blocker === null ? formatStep(step) : describeHeldStep(blocker);
   };
 

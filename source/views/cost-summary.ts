@@ -32,8 +32,11 @@ export const summarizeUpgradeCosts = (plan: UpgradePlan): CostSummary =>
   summarizePlanCosts({ kind: 'talos', plan, duration: null });
 
 /** An action's page shows the step's own warnings. A drain is the only action that takes apps down. */
+export const listStepRisks = ({ outage, warnings }: ActionStep): readonly string[] =>
+  outage ? [outage, ...warnings] : warnings;
+
 export function summarizeActionCosts({ kind }: ActionRequest, step: ActionStep): CostSummary {
-  return { outages: kind === 'drain' ? listOutages(listNodeCosts([step])) : [], risks: step.warnings };
+  return { outages: kind === 'drain' ? listOutages(listNodeCosts([step])) : [], risks: listStepRisks(step) };
 }
 
 export function costSummaryLines({ outages, risks }: CostSummary): string[] {

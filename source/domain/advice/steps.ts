@@ -80,9 +80,9 @@ export type StepOf<Name extends ActionName> = Extract<AdviceStep, { readonly act
 
 /**
  * Returns the line to paste for a step, or else why it must wait. It can end a sentence after a colon. Today's readings
- * say nothing about a step `after the plan`, so only its paste checks that.
+ * say nothing about a step for `later`, such as after a plan or in a report, so only its paste checks that.
  */
-export type Advise = (step: AdviceStep, when?: 'after the plan') => string;
+export type Advise = (step: AdviceStep, when?: 'later') => string;
 
 type Words = readonly string[];
 

@@ -11,6 +11,7 @@ import { toWholeFact } from '../../domain/run/page/facts.ts';
 import { listOutageFacts } from '../../domain/run/page/question.ts';
 import { answerStopOffer, getOpenStopOffer } from '../../state/actions/stop-offer.ts';
 import { fitToWidth, maxWidth, padEnd, truncateMiddle } from '../../text/width.ts';
+import { listStepRisks } from '../../views/cost-summary.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { type ConfirmPrompt, defineConfirmField, formatOpenFieldHint } from '../pages/confirm-field.ts';
@@ -38,8 +39,6 @@ import { onActionPageClose } from './commands.ts';
 /** The answer, the title, the command and the field, with the rows between them. */
 const rowsAroundQuestion = 8;
 
-const listRisks = ({ outage, warnings }: ActionStep): readonly string[] => (outage ? [outage, ...warnings] : warnings);
-
 const listEffects = ({ does, goal, outage }: ActionStep): readonly string[] =>
   does.filter((text) => text !== goal && text !== outage);
 
@@ -48,7 +47,7 @@ function listQuestionFacts(step: ActionStep, isDrain: boolean): readonly Fact[] 
   const later = 'Nothing changes yet: you confirm the drain itself afterwards.';
   return [
     ...(isDrain ? listOutageFacts(forecastForQuestion(step)) : []),
-    toWholeFact('risk', 'warning', stopOffer ? [stopOffer.text] : listRisks(step)),
+    toWholeFact('risk', 'warning', stopOffer ? [stopOffer.text] : listStepRisks(step)),
     toWholeFact('effect', 'plain', stopOffer ? [later] : listEffects(step)),
   ];
 }
@@ -62,7 +61,7 @@ function listStepFacts({ plan }: ActionState, at: StepWithProgress): readonly Fa
   const effect = toWholeFact('effect', 'plain', listEffects(step));
   switch (getActionStepStatus(at)) {
     case 'waiting':
-      return [blocked, toWholeFact('risk', 'warning', listRisks(step)), effect];
+      return [blocked, toWholeFact('risk', 'warning', listStepRisks(step)), effect];
     case 'confirming':
       return [...listQuestionFacts(step, plan.request.kind === 'drain'), now];
     case 'failed':

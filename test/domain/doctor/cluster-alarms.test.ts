@@ -6,7 +6,7 @@ import { parseErrorsCell } from '../../../source/talosctl/parse/etcd.ts';
 import { etcdView } from '../../../source/views/etcd.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { doctorInput } from '../../helpers/doctor.ts';
-import { homelabMembers, homelabNode, member, ok, readAt } from '../../helpers/nodes.ts';
+import { homelabMembers, homelabNode, member, memberId, ok, readAt } from '../../helpers/nodes.ts';
 
 it.each([
   ['without a member', 'alarm:CORRUPT ', 'CORRUPT on the whole cluster'],
@@ -41,4 +41,12 @@ it('does not call the cluster degraded if a listed member is only slow', () => {
   const { cluster } = doctorInput({ cluster: clusterOf([member('ryzen'), intel, member('m1mac')]) });
   expect(selectFindings(cluster).map(({ name }) => name)).toEqual(['etcd-member']);
   expect(selectClusterVerdict(cluster).health).not.toBe('degraded');
+});
+
+it('advises wiping only the member whose data differs', () => {
+  const alarms = [{ alarm: 'CORRUPT', memberId: memberId('intel') }];
+  const names = ['ryzen', 'intel', 'm1mac'] as const;
+  const { cluster, viewState } = doctorInput({ cluster: clusterOf(names.map((name) => member(name, { alarms }))) });
+  const steps = selectDiagnosis(cluster, viewState).problems.flatMap(({ steps = [] }) => steps);
+  expect(steps).toMatchObject([{ action: 'wipe', node: { name: 'intel' }, isGraceful: false }]);
 });

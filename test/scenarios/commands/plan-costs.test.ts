@@ -118,12 +118,12 @@ const changes: readonly Change[] = [
   {
     command: 'fix defrag intel',
     steps: [
-      ['e', 'in use'],
+      ['e', 'IN USE'],
       ['j', '▸ intel'],
       ['f', 'Esc: other keys'],
     ],
     outages: {},
-    risks: [],
+    risks: ['The member is unavailable for seconds, or for minutes if its database is large.'],
   },
   {
     command: 'replace m1mac',

@@ -77,7 +77,7 @@ export function getAlarmRemedy(alarm: string, hasMember = true): string {
   }
   if (alarm === 'CORRUPT') {
     if (!hasMember) return unnamedCorruptionRemedy;
-    return 'The data of this member differs from that of the others. Take a snapshot from a healthy member, and remove this one. The doctor then offers to wipe its etcd data, so that it joins again. After that, disarm the alarm.';
+    return 'The data of this member differs from that of the others. Take a snapshot from a healthy member. Then wipe this member’s etcd data, with the local volumes on that partition, so that it joins again, and disarm the alarm.';
   }
   return 'etcd keeps the alarm until you disarm it; the etcd log has more.';
 }

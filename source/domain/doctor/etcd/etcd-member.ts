@@ -185,6 +185,7 @@ function findMemberProblems(
   const raised = own.map((alarm) => {
     const problem = buildAlarmProblem(alarm);
     const key = `etcd:alarm:${alarm}`;
+    if (alarm === 'CORRUPT') return toFinding({ ...problem, steps: getWipeInstructions(diagnosed).steps }, { key });
     if (alarm !== 'NOSPACE') return toFinding(problem, { key });
     const remedy = getNoSpaceRemedy(diagnosed);
     return toFinding(

@@ -48,7 +48,12 @@ function listMemberSteps(task: ResetTask, turn: CurrentStep, advise: Advise): re
   ];
 }
 
-function listAfterReset({ advise, plan }: RunState, task: ResetTask, turns: readonly CurrentStep[]): readonly string[] {
+function listAfterReset(
+  { advise: adviseNow, plan }: RunState,
+  task: ResetTask,
+  turns: readonly CurrentStep[],
+): readonly string[] {
+  const advise: Advise = (step) => adviseNow(step, 'later');
   const last = plan.nodes.find(({ confirmation }) => confirmation === 'cluster');
   const ending = turns.find(({ node }) => node === last);
   function listSteps({ node: { name, address }, nodeState }: CurrentStep): readonly string[] {

@@ -138,7 +138,7 @@ describe('etcd', () => {
     expect(etcdCheck({ nodes })).toMatchObject({
       status: 'blocked',
       summary: 'etcd alarm CORRUPT on ffffffffffffffff',
-      findings: [{ address: null, remedy: expect.stringContaining('wipe its etcd data') }],
+      findings: [{ address: null, remedy: expect.stringContaining('wipe this member’s etcd data') }],
     });
   });
 
