@@ -1,4 +1,4 @@
-import { buildConfigNewArgs } from '../../../source/domain/advice/actions.ts';
+import { buildConfigNewArgs, toCommand } from '../../../source/domain/advice/actions.ts';
 import { buildApplyConfigCommand } from '../../../source/domain/apply/change.ts';
 import { buildEtcdRestoreArgs, buildEtcdWipeArgs } from '../../../source/domain/cluster/etcd/etcd.ts';
 import { buildPowerCommand } from '../../../source/domain/power/effects-on-node.ts';
@@ -13,6 +13,7 @@ import { listCalls, splitUpgrade } from '../../../source/domain/preflight/split-
 import { buildManifestsCommand } from '../../../source/domain/upgrade-k8s/images.ts';
 import { buildLogCommand } from '../../../source/state/logs/commands.ts';
 import { buildSupportCommand } from '../../../source/talosctl/run-client.ts';
+import { stepsByAction } from '../../helpers/advice-steps.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
 type Lines = readonly (readonly string[])[];
@@ -56,10 +57,17 @@ function listManifestUpdates(): Lines {
   return [built.command, [...built.command, '--dry-run']];
 }
 
+/** The advised commands for a node, without that node. */
+const advisedCommands = Object.values(stepsByAction)
+  .map(toCommand)
+  .filter(({ program, args }) => program === 'talosctl' && args[0] === 'etcd')
+  .map(({ args }) => args.slice(0, args.indexOf('-n')));
+
 /** An example of each command with computed parts, from its builder if it has one. */
 export const listNodeCommands = (talosctlVersion: string): Lines => [
   ...listUpgrades(talosctlVersion),
   ...listManifestUpdates(),
+  ...advisedCommands,
   ...powerTasks.map((task) => buildPowerCommand(task, { talosctlVersion })),
   ...(['trial', 'staged', 'written'] as const).map((method) => buildApplyConfigCommand(method, 120)),
   ...(['kernel', 'events', 'container', 'service'] as const).flatMap((kind) =>

@@ -11,7 +11,6 @@ interface WrittenCommand {
 const arrayPattern = /(?<![\w\])>])(?=(\[\s*'[a-z][^[\]]*(?:\[[^[\]]*\][^[\]]*)*\]))/g;
 const flagPattern = /(?<=['`])--?[a-zA-Z][\w-]*(?=['=])/g;
 const leadingWordsPattern = /^\[(?:\s*'[^']*',?)+\s*/;
-const advicePattern = /\wLine\((?:[^()]|\([^()]*\))*\)/g;
 /** Other lists also start with "etcd" or "service". A command has a flag, or stands in such a line or function. */
 const commandLinePattern = /command|Reader\(|Arguments\(|runOnNode\(|\b(?:act|call|run)\(/i;
 const builderPattern = /^(?:export )?(?:function|const) build\w*(?:Args|Command)\b/;
@@ -32,14 +31,18 @@ export function findWrittenCommands(source: string, names: readonly string[]): r
   );
 }
 
-/** These only classify commands. */
-const otherFiles = ['source/talosctl/commands.ts', 'source/domain/cluster/history/history.ts'];
+/** These only classify commands. The table of advice has other programs too, and examples of its own. */
+const otherFiles = [
+  'source/talosctl/commands.ts',
+  'source/domain/cluster/history/history.ts',
+  'source/domain/advice/actions.ts',
+];
 
 /** Also returns all flags in the files that have a command, because a builder may add them anywhere. */
 export function readWrittenCommands(names: readonly string[]) {
   const files = globSync('source/{domain,folder,jump,program,state,talosctl}/**/*.ts')
     .filter((file) => !otherFiles.includes(file))
-    .map((file) => readFileSync(file, 'utf8').replace(advicePattern, ''))
+    .map((file) => readFileSync(file, 'utf8'))
     .map((text) => ({ commands: findWrittenCommands(text, names), flags: text.match(flagPattern) ?? [] }))
     .filter(({ commands }) => commands.length > 0);
   return { commands: files.flatMap(({ commands }) => commands), flags: files.flatMap(({ flags }) => flags) };
