@@ -151,6 +151,11 @@ describe('a change in Kubernetes', () => {
     expect(selectAdvise(withoutM1mac)(step)).toBe(formatUnboundStep(step));
   });
 
+  it('waits while etcd has no quorum', () => {
+    const alone = clusterOf([ryzen, silentMember('intel', 600_000), silentMember('m1mac', 600_000)]);
+    expect(selectAdvise(alone)(step)).toMatch(/^not yet, because etcd has no quorum/);
+  });
+
   it('waits while etcd is full', () => {
     const alarms = [{ alarm: 'NOSPACE', memberId: memberId('ryzen') }];
     const full = homelabNode('ryzen', { etcdStatus: ok({ ...etcdStatusOf('ryzen'), alarms }) });

@@ -186,6 +186,7 @@ export async function runPowerTask(
   } else {
     let blocked = earlier;
     if (earlier === null) {
+      power.prepare(request);
       const plan = await waitForPlan(engine, power, request, hasClusterFacts);
       request = { ...request, overrides: resolveOverrideKeys(plan, overrides) };
       const blocker = await findBlocker?.(plan);

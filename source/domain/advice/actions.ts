@@ -5,7 +5,7 @@ import type { ActionName, AdviceStep, Advise, StepNode, StepOf, StepWorkload, Un
 interface Action<Step> {
   readonly harm: 'none' | 'undoable' | 'interrupts' | 'destroys';
   /**
-   * A `write` needs an etcd with space. An `action` and a `run` are planned before they are advised. A command with its
+   * A `write` needs an etcd with quorum and space. An `action` and a `run` are planned before they are advised. A command with its
    * `own plan` shows that first.
    */
   readonly guard: 'none' | 'write' | 'action' | 'run' | 'own plan';

@@ -20,13 +20,17 @@ function findPowerBlocker(plan: PowerPlan): string | null {
   return first === null ? blocker.reason : `${blocker.reason}; ${first}`;
 }
 
+function findWriteBlocker({ etcd }: PlanInput): string | null {
+  if (etcd.quorum?.held === false) return 'etcd has no quorum, so Kubernetes takes no changes; bring it back first';
+  return isEtcdFull(etcd) ? 'etcd is full, so Kubernetes takes no changes; free space first' : null;
+}
+
 const needsGuard = (step: AdviceStep): boolean => ['write', 'action', 'run'].includes(getAction(step).guard);
 
 /** Returns why the step's own plan would refuse it now, and what must come first. */
 export function findStepBlocker(step: AdviceStep, getInput: () => PlanInput): string | null {
   if (!needsGuard(step)) return null;
-  if (getAction(step).guard === 'write')
-    return isEtcdFull(getInput().etcd) ? 'etcd is full, so Kubernetes takes no changes; free space first' : null;
+  if (getAction(step).guard === 'write') return findWriteBlocker(getInput());
   const request = toActionRequest(step);
   if (request) return planAction(request, getInput()).steps[0]?.blocked[0] ?? null;
   const task = toPowerTask(step);

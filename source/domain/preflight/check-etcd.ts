@@ -129,16 +129,16 @@ function findQuorumRisk(input: QuorumInput & EtcdInput, node: DownNode, policy: 
   }
   const [lost] = policy.needsWorkingNode ? checkEtcdQuorum(etcd).findings : [];
   if (lost) return makeFinding('blocked', lost.text, formatRemedyClause(lost, input.advise));
+  if (policy.needsWorkingNode && isMember && !etcd.members?.some(({ id }) => id === loss.memberId)) {
+    const remedy = `check its etcd: ${input.advise(lookWithTalosctl(node.address, 'service', 'etcd'))}`;
+    return makeFinding('blocked', `${name}: its etcd member is unknown`, remedy);
+  }
   if (breaks !== null) {
     const key = policy.canOverrideQuorum ? 'break-quorum' : undefined;
     const [outsider] = listOutsiders(input, node.address);
     const causes = describeNonVoters(input, node.address);
     const reason = causes.length > 0 ? `${causes.join(', ')}, so ${breaks}` : breaks;
     return makeFinding('blocked', reason, chooseQuorumRemedy(etcd, node, policy, outsider), { key });
-  }
-  if (policy.needsWorkingNode && isMember && !etcd.members?.some(({ id }) => id === loss.memberId)) {
-    const remedy = `check its etcd: ${input.advise(lookWithTalosctl(node.address, 'service', 'etcd'))}`;
-    return makeFinding('blocked', `${name}: its etcd member is unknown`, remedy);
   }
   return null;
 }
