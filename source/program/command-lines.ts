@@ -3,7 +3,7 @@ import { findKubectlContext } from '../config/kubectl-context.ts';
 import type { HostEnv } from '../config/paths.ts';
 import type { Settings, SettingsFlags } from '../config/settings.ts';
 import { toCommand } from '../domain/advice/actions.ts';
-import type { Advise, UnboundCommand } from '../domain/advice/steps.ts';
+import type { Advise, FormatStep, UnboundCommand } from '../domain/advice/steps.ts';
 import { quoteForShell } from '../domain/base/shell-quote.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
 import { talosTuiProgramName } from '../domain/preflight/planned-commands.ts';
@@ -67,7 +67,7 @@ interface CommandLineContext {
 /** Turns steps and planned commands into lines that reach one cluster from any terminal, or fail. */
 export interface CommandLines {
   /** Its kubectl commands have a placeholder for the context. */
-  readonly formatStep: Advise;
+  readonly formatStep: FormatStep;
   /** The cluster's own kubeconfig shows which of the user's kubectl contexts belongs to it. */
   withKubeconfig(kubeconfig: string): Advise;
   /** The first word is the program. */

@@ -1,5 +1,5 @@
 import { describeHeldStep } from '../domain/advice/actions.ts';
-import type { AdviceStep, Advise } from '../domain/advice/steps.ts';
+import type { AdviceStep, Advise, FormatStep } from '../domain/advice/steps.ts';
 import { type CheckedSteps, checkSteps, findStepBlocker } from '../domain/guards/check-steps.ts';
 import { defaultUpgradeChoices, type PlanInput } from '../domain/preflight/plan.ts';
 import { createEmptySurvey } from '../domain/preflight/survey.ts';
@@ -11,7 +11,7 @@ import { memoize } from './selectors.ts';
 const unreadSurvey = createEmptySurvey([{ path: 'talosctl', minor: null }]);
 
 const guardSteps =
-  (formatStep: Advise, getInput: () => PlanInput): Advise =>
+  (formatStep: FormatStep, getInput: () => PlanInput): Advise =>
   (step, when) => {
     const blocker = when === 'later' ? null : findStepBlocker(step, getInput);
     return blocker === null ? formatStep(step) : describeHeldStep(blocker);

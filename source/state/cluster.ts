@@ -1,5 +1,5 @@
 import { formatUnboundStep } from '../domain/advice/actions.ts';
-import type { Advise } from '../domain/advice/steps.ts';
+import type { FormatStep } from '../domain/advice/steps.ts';
 import type { FullCheck } from '../domain/answer/healthy-answer.ts';
 import type { AppCheck } from '../domain/apps/app-checks.ts';
 import type { AppPod, AppRecord } from '../domain/apps/types.ts';
@@ -89,7 +89,7 @@ export interface ClusterState {
   /** This key comes from the talosconfig's CA and distinguishes clusters of the same name. It is null without a CA. */
   readonly clusterKey: string | null;
   /** Binds a step to this cluster, without its guard. Ask `selectAdvise` or `selectShownAdvice` instead. */
-  readonly formatStep: Advise;
+  readonly formatStep: FormatStep;
   /** If true, everything that changes a node is disabled. */
   readonly readOnly: boolean;
   /** In a production cluster, a single key press never confirms a change. */

@@ -1,6 +1,15 @@
 import { quoteForShell } from '../base/shell-quote.ts';
 import { expiredCertRemedy } from '../talos/talosconfig.ts';
-import type { ActionName, AdviceStep, Advise, StepNode, StepOf, StepWorkload, UnboundCommand } from './steps.ts';
+import type {
+  ActionName,
+  AdviceStep,
+  Advise,
+  FormatStep,
+  StepNode,
+  StepOf,
+  StepWorkload,
+  UnboundCommand,
+} from './steps.ts';
 
 interface Action<Step> {
   readonly harm: 'none' | 'undoable' | 'interrupts' | 'destroys';
@@ -230,7 +239,7 @@ export const getAction = (step: AdviceStep): Action<AdviceStep> => actionsByName
 export const toCommand = (step: AdviceStep): UnboundCommand => getAction(step).toCommand(step);
 
 /** For a command that needs no cluster, and for tests. */
-export const formatUnboundStep: Advise = (step) => {
+export const formatUnboundStep: FormatStep = (step) => {
   const { program, args } = toCommand(step);
   return quoteForShell([program, ...args]);
 };

@@ -84,6 +84,9 @@ export type StepOf<Name extends ActionName> = Extract<AdviceStep, { readonly act
  */
 export type Advise = (step: AdviceStep, when?: 'later') => string;
 
+/** Returns the line to paste for a step, without asking its guard. */
+export type FormatStep = (step: AdviceStep) => string;
+
 type Words = readonly string[];
 
 export const lookWithKubectl = (verb: 'get' | 'describe' | 'logs' | 'version', ...args: Words): AdviceStep => ({
