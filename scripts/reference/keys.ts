@@ -2,7 +2,6 @@ import { formatKey } from '../../source/domain/base/custom-keys.ts';
 import type { KeyBinding } from '../../source/ui/core/screen.ts';
 import { getKeyGroups, type KeyGroup, keyGroups } from '../../source/ui/help/key-groups.ts';
 import { defaultBindings } from '../../source/ui/keys/keymap.ts';
-import { formerRollbackBindingName } from '../../source/ui/pages/run-view.ts';
 
 const explainedGroups = [
   ['everywhere', 'Common keys'],
@@ -18,9 +17,7 @@ function keyRow({ keys, name, description }: KeyBinding): string {
 }
 
 const listBindings = (group: KeyGroup): readonly KeyBinding[] =>
-  defaultBindings.filter(
-    (binding) => binding.name !== formerRollbackBindingName && getKeyGroups(binding).includes(group),
-  );
+  defaultBindings.filter((binding) => getKeyGroups(binding).includes(group));
 
 /** A page without any key that can be changed has no row. */
 function listPageRows(group: KeyGroup): readonly string[] {

@@ -20,12 +20,6 @@ export const rebindableActionNames = [...new Set(defaultBindings.flatMap(({ name
 /** Escape goes back, Ctrl+C quits and Ctrl+Z suspends on every screen. */
 const reservedExitKeys: readonly string[] = ['escape', 'ctrl+c', 'ctrl+z'];
 
-/** Both start the rollback. */
-const rollbackActions: readonly (string | null)[] = ['run-rollback', 'run-rollback-earlier'];
-
-const isSameAction = (a: string | null, b: string | null): boolean =>
-  a === b || (rollbackActions.includes(a) && rollbackActions.includes(b));
-
 /** Maps each action to the actions that share a key with it on one screen. Null stands for a non-rebindable action. */
 function findKeyConflicts(customKeys: CustomKeysByAction): ReadonlyMap<string, ReadonlySet<string | null>> {
   const owners = new Map<string, string | null>();
@@ -36,7 +30,7 @@ function findKeyConflicts(customKeys: CustomKeysByAction): ReadonlyMap<string, R
   for (const { name = null, keys, focus } of withCustomKeys(defaultBindings, customKeys)) {
     for (const at of keys.flatMap((key) => focus.map((focusName) => `${focusName} ${key}`))) {
       const other = owners.get(at);
-      if (other !== undefined && !isSameAction(name, other)) {
+      if (other !== undefined && other !== name) {
         addConflict(name, other);
         addConflict(other, name);
       }

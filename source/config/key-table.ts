@@ -77,7 +77,6 @@ run-abort | x | run
 run-skip-watch | n | run
 run-skip-jobs | J | run | yields
 run-go-back | D | run | yields
-run-rollback-earlier | Z | run | yields
 - | enter | report | yields
 compare | c | report | yields
 uncordon | U | report

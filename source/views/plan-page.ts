@@ -1,4 +1,4 @@
-import { formatNameList, pluralize } from '../domain/base/count-text.ts';
+import { formatNameList, joinFirst, pluralize } from '../domain/base/count-text.ts';
 import type { Answer, Fact } from '../domain/base/frame.ts';
 import type { PowerPlan, PowerTask } from '../domain/power/types.ts';
 import type { UpgradePlan } from '../domain/preflight/plan.ts';
@@ -161,11 +161,33 @@ function listKept({ nodes }: UpgradePlan): readonly string[] {
   return outcomes.length > 0 && outcomes.every((one) => one === 'kept') ? ['every node’s extensions'] : [];
 }
 
-function listFacts(input: PlanPageInput, risks: Fact): readonly Fact[] {
+/** A node that the header does not count as OK. */
+export interface UnhealthyNode {
+  readonly address: string;
+  readonly name: string;
+  readonly problem: string;
+}
+
+/** "Ready" would otherwise seem to contradict the count of nodes above it. */
+function explainUnhealthyNodes({ plan }: PlanPageInput, unhealthy: readonly UnhealthyNode[]): string | null {
+  const [first] = unhealthy;
+  if (!first || plan.verdict !== 'ready') return null;
+  const names = unhealthy.map(({ name }) => name);
+  const who =
+    unhealthy.length === 1 ? `${first.name} is not OK (${first.problem})` : `${joinFirst(names, 2)} are not OK`;
+  const isOverridden = listOverriddenFindings(plan.checks).some(({ address }) =>
+    unhealthy.some((node) => node.address === address),
+  );
+  return `${who}, but ${isOverridden ? 'you have overridden that' : 'that does not block this plan'}`;
+}
+
+function listFacts(input: PlanPageInput, risks: Fact, unhealthy: readonly UnhealthyNode[]): readonly Fact[] {
   const { plan } = input;
   if (plan.verdict === 'nothing to do' && input.kind === 'power') return [];
   if (plan.verdict === 'blocked') return [risks];
   const facts = [risks];
+  const explanation = explainUnhealthyNodes(input, unhealthy);
+  if (explanation !== null) facts.push({ label: 'now', mood: 'plain', items: [explanation], keep: 1 });
   const storage = findHealthyStorage(plan);
   if (storage) facts.push({ label: 'storage', mood: 'done', items: [storage.summary] });
   if (input.kind === 'talos') facts.push({ label: 'kept', mood: 'done', items: listKept(input.plan) });
@@ -177,7 +199,7 @@ function listFacts(input: PlanPageInput, risks: Fact): readonly Fact[] {
   return facts;
 }
 
-export function buildPlanPage(input: PlanPageInput): PlanPage {
+export function buildPlanPage(input: PlanPageInput, unhealthy: readonly UnhealthyNode[] = []): PlanPage {
   const { problems: blockers, quorumRisks } = findPlanProblems(input);
   const blocked = new Set(blockers.flatMap(({ concerns }) => concerns));
   const nodes = listPlanRows(input).map((row, index) => ({
@@ -194,7 +216,7 @@ export function buildPlanPage(input: PlanPageInput): PlanPage {
     nodes,
     blockers,
     answer: buildAnswer(input, nodes, blockers.length),
-    facts: listFacts(input, buildRisks(input, ownRisks, warnings)),
+    facts: listFacts(input, buildRisks(input, ownRisks, warnings), unhealthy),
     warnings: [...new Set([...ownRisks, ...describeWarnings(input, warnings)])],
   };
 }

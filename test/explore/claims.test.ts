@@ -6,9 +6,9 @@ const phases = ['failed', 'working', 'working', 'failed', 'failed', 'failed', 'e
 const moments = phases.map((phase, index) => ({ at: index * 1000, run: { phase } }) as Moment);
 
 it.each([
-  ['Why it stopped: intel stopped responding', 2000],
-  [' now   Why it stopped: intel stopped responding', 2000],
-  ['paused: intel stopped responding', 2000],
+  ['cause: earlier, intel stopped responding', 2000],
+  [' cause   earlier, intel stopped responding', 2000],
+  ['what stopped the run: intel stopped responding', 2000],
   ['what stopped the run: intel: not responding', 2000],
   ['Stopped: intel: not responding', 5000],
 ])('%j is about the time from %i ms on', (line, from) => {

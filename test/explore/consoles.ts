@@ -41,7 +41,7 @@ const toQuestion = (line = ''): Page['question'] => {
   const [, harmless] = /^ Press Enter to ([^:]*):/.exec(line) ?? [];
   if (harmless) return { word: '', purpose: harmless, isOfChoice: true };
   const [, word, purpose = ''] =
-    /^ ?Type ((?:go back|take over|break quorum|all \d+)|[^\s"]+)(?: or [^\s"]+)* to ([^:,]*)/.exec(line) ?? [];
+    /^ ?Type ((?:take over|break quorum|all \d+)|[^\s"]+)(?: or [^\s"]+)* to ([^:,]*)/.exec(line) ?? [];
   const isOfChoice = !/^(ryzen|intel|m1mac|worker-\d+|homelab|y)$/.test(word ?? '') || purpose.startsWith('override');
   return word === undefined ? null : { word, purpose: purpose.trim(), isOfChoice };
 };

@@ -35,7 +35,7 @@ const listOnScreen = (record: StoryRecord): readonly Statement[] =>
 /** A question's lines end with its prompt. */
 function getSubject(line: string, before: Statement['about']): Statement['about'] {
   if (/^(Do you want to .*\?$|With "all \d+")/.test(line)) return 'choice';
-  if (/^(Upgrade|Take|Reboot) .*\?( It will reboot\.)?( \(node \d+ of \d+\))?$/.test(line)) return 'step';
+  if (/^(Upgrade|Downgrade|Roll|Reboot) .*\?( It will reboot\.)?( \(node \d+ of \d+\))?$/.test(line)) return 'step';
   return line.startsWith('Type ') ? 'now' : before;
 }
 

@@ -165,7 +165,7 @@ export function listStops({ moments }: StoryRecord): readonly (readonly Moment[]
 export function getStopText({ page: { lines, built } }: Moment): string {
   if (built) return [built.data.answer.text, ...formatFacts(built.data.facts)].join('\n');
   const at = lines.findLastIndex((line) =>
-    /^(Stopped|The run can go on|You stopped|Paused|Rolled back to|The rollback did not help|The pods have left)\b/.test(
+    /^(Stopped|The run can go on|You stopped|Paused|Rolled back to|The rollback did not help|The pods have left|\S+ is back(?= on|, but))\b/.test(
       line,
     ),
   );

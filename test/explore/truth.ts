@@ -243,7 +243,7 @@ export const truthRules: Rules = {
       const choice = chosen.find((one) => one !== 'end talosctl') ?? '';
       const isBlamed =
         undoChoices.includes(choice) ||
-        moment.page.news.some((line) => /is the likely cause|cause +probably v/.test(line));
+        moment.page.news.some((line) => /is the likely cause|cause:? +probably v/.test(line));
       if (isBlamed) yield failIf(!isSuspect(moment), moment.at, choice || 'the likely cause');
     }
   },

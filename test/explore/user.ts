@@ -1,5 +1,5 @@
 import { maxBootDurationMs } from '../../source/domain/cluster/status/transitions.ts';
-import { listOpenChoices, runChoices } from '../../source/domain/run/choices/choices.ts';
+import { getChoiceName, listOpenChoices, runChoices } from '../../source/domain/run/choices/choices.ts';
 import type { OfferedChoice, RunState } from '../../source/domain/run/types.ts';
 import type { FaultSchedule } from './fault-schedule.ts';
 import { getFaultKind } from './faults.ts';
@@ -140,7 +140,8 @@ export class User {
   #press(kind: 'chooses' | 'pauses' | 'goes on' | 'ends the run', choice: OfferedChoice | 'pause'): Act {
     const key = choice === 'pause' || choice === 'continue' ? 'p' : String(runChoices[choice].keys[0]);
     this.#noteChoice();
-    return { kind, choice, word: this.#story.output === 'screen' ? key : choice };
+    const name = choice === 'pause' ? choice : getChoiceName(choice);
+    return { kind, choice, word: this.#story.output === 'screen' ? key : name };
   }
 
   #noteChoice(): void {

@@ -84,7 +84,7 @@ export const mutationGroups = [
     'choice of repairs',
     ['domain/run/{choices/{choices,choice-rules},machine/{confirmation,installation},kinds/upgrade}'],
     [
-      'domain/run/{choices/{choices,choice-keys,offers,*-edges},overview/{overview,run-text},drain/job-wait,machine/{worker-row,*-edges,installation,real-rollbacks,trial},recheck/*-edges,kinds/upgrade*}',
+      'domain/run/{choices/{choices,choice-keys,*-edges},stop/offers,page/nodes,overview/run-text,drain/job-wait,machine/{worker-row,*-edges,installation,real-rollbacks,trial},recheck/*-edges,kinds/upgrade*}',
       'domain/run/{machine/{state-machine,apply-machine,power-machine,kubernetes-upgrade,steps},verify/final-check,undo/move-back}',
     ],
   ),
@@ -97,7 +97,7 @@ export const mutationGroups = [
       'domain/upgrade/checks/going-back',
     ],
     [
-      'domain/run/{undo/go-back,machine/direction,choices/{offers,choices},verify/upgraded-before}',
+      'domain/run/{undo/go-back,machine/direction,choices/choices,stop/offers,verify/upgraded-before}',
       'domain/upgrade/going-back',
     ],
   ),
@@ -112,16 +112,11 @@ export const mutationGroups = [
     ['domain/run/{undo/missing-snapshot,drain/drain-first}', 'domain/upgrade/{going-back,checks/drain*}'],
   ),
   group('regressions', ['domain/upgrade/{,checks/}regressions'], ['domain/upgrade/regressions']),
-  group(
-    'stops',
-    ['domain/run/stop/*'],
-    ['domain/run/{stop/*,choices/{offers,stop-text},overview/overview,undo/go-back}'],
-    85,
-  ),
+  group('stops', ['domain/run/stop/*'], ['domain/run/{stop/*,page/{nodes,page},undo/go-back}'], 85),
   group(
     'overview',
-    ['domain/run/{overview/{overview,estimate},choices/{stop-text,offers}}'],
-    ['domain/run/{overview/{overview,estimate},choices/{stop-text,offers}}'],
+    ['domain/run/{overview/estimate,page/{nodes,progress}}'],
+    ['domain/run/{overview/estimate,page/{nodes,page},stop/topic}'],
     85,
   ),
   group(

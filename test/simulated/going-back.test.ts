@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { listOffers } from '../../source/domain/run/choices/offers.ts';
+import { listOffers } from '../../source/domain/run/stop/offers.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
 import { assessRollback } from '../../source/domain/run/undo/go-back-text.ts';
 import { createReportReader } from '../../source/program/preflight/read-reports.ts';

@@ -12,10 +12,8 @@ import { viewNames } from '../../source/views/views.ts';
 const focuses = Object.keys(keyGroupByFocus) as readonly KeyboardFocus[];
 
 it('no key is bound twice in the same focus', () => {
-  // It does the same as run-rollback.
-  const distinct = defaultBindings.filter(({ name }) => name !== 'run-rollback-earlier');
   for (const focus of focuses) {
-    const keys = distinct.filter((binding) => binding.focus.includes(focus)).flatMap(({ keys: own }) => own);
+    const keys = defaultBindings.filter((binding) => binding.focus.includes(focus)).flatMap(({ keys: own }) => own);
     expect(keys.length).toBe(new Set(keys).size);
   }
 });

@@ -33,3 +33,14 @@ it('joins a risk that several nodes share', () => {
   const warnings = homelabNodes.map(({ address }) => makeWarning('last', 'a pod is lost', null, { address }));
   expect(listRisks(check('drain', warnings))).toEqual(['ryzen, intel, m1mac: a pod is lost']);
 });
+
+const unhealthy = ['intel', 'm1mac', 'ryzen'].map((name) => ({ name, address: name, problem: 'memory is low' }));
+
+it.each([
+  [0, undefined],
+  [1, ['intel is not OK (memory is low), but that does not block this plan']],
+  [3, ['intel, m1mac and 1 more are not OK, but that does not block this plan']],
+])('explains why it is ready although %i nodes are not OK', (count, items) => {
+  const { facts } = buildPlanPage({ kind: 'talos', plan: planWith(), duration: null }, unhealthy.slice(0, count));
+  expect(facts.find(({ label }) => label === 'now')?.items).toEqual(items);
+});

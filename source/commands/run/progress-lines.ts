@@ -1,35 +1,29 @@
-import { lookWithTalosTui } from '../../domain/advice/steps.ts';
 import { joinFirst, pluralize } from '../../domain/base/count-text.ts';
 import { formatDuration } from '../../domain/base/duration.ts';
-import type { RunStop } from '../../domain/run/choices/stop-text.ts';
 import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/drain/storage-wait.ts';
+import type { CurrentStep } from '../../domain/run/kinds/kind.ts';
 import { formatRunTitle, getRunUnit } from '../../domain/run/kinds.ts';
 import {
   getCurrentStep,
   hasRunSucceeded,
   isInFinalCheck,
   isRunComplete,
+  isStopped,
 } from '../../domain/run/machine/transitions.ts';
-import { describeStepCondition } from '../../domain/run/overview/condition-text.ts';
-import { describeRunNode, describeRunPhase } from '../../domain/run/overview/run-text.ts';
+import { describeRunPhase, describeVerification } from '../../domain/run/overview/run-text.ts';
+import { formatStopPage, listAllFacts } from '../../domain/run/page/page.ts';
 import { listPageSteps } from '../../domain/run/page/steps.ts';
 import type { RunPageData } from '../../domain/run/page/types.ts';
 import { describeDowngradeOption, describeNextUpgradeStep } from '../../domain/run/report/report.ts';
 import { isAwaitingDiagnosis, isSameStop } from '../../domain/run/stop/diagnosis.ts';
-import type { RunNodeState, RunPlanNode, RunState, TalosctlExit } from '../../domain/run/types.ts';
+import type { RunState, TalosctlExit } from '../../domain/run/types.ts';
 import { isMovingBack } from '../../domain/run/undo/undo-state.ts';
 import { describeComparison } from '../../domain/run/verify/comparison.ts';
-import { formatEvidence } from '../../domain/run/verify/evidence.ts';
-import {
-  formatSummaryItem,
-  getOwnStep,
-  getRunOverview,
-  summarizeRun,
-  toRunFacts,
-} from '../../state/run/run-summary.ts';
+import { formatEvidence, listEvidenceRows } from '../../domain/run/verify/evidence.ts';
+import { formatSummaryItem, getRecordedPage, summarizeRun, toRunFacts } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';
-import { describeStepChanges, harmLines, type PageReader } from './page-lines.ts';
+import { describeStepChanges, factLinesWithLabels, maxPrintedItems, type PageReader } from './page-lines.ts';
 
 /** Lists the current node's progress and the errors that talosctl printed. */
 function stepProgressLines(before: RunProgress | null, now: RunProgress, at: number): readonly string[] {
@@ -56,10 +50,6 @@ function talosctlErrorLines(before: RunProgress | null, { step, state }: RunProg
       ...(hint === null ? [] : [`what to do: ${hint}`]),
     ]);
 }
-
-/** Prefixes the text with the node's name, unless the text already contains it. */
-export const prefixWithNodeName = (name: string, text: string): string =>
-  text.includes(name) ? text : `${name}: ${text}`;
 
 /** A progress line lists at most this many reasons. Pressing Enter shows the rest. */
 const maxReasonsPerLine = 3;
@@ -93,25 +83,28 @@ function talosctlExitLines(before: RunState | null, { step, plan, at }: RunState
   return [`${plan.nodes[at]?.name ?? 'the node'}: talosctl ${describeProcessEnd(step.end)}`];
 }
 
+const getNodeStatus = (run: RunProgress, index: number): string =>
+  getRecordedPage(run).nodes.find(({ at }) => at === index)?.status ?? '';
+
 /** The versions are shown only if they differ, as in a Talos upgrade. */
-function nodeDoneLines({ state, turns }: RunProgress, index: number, node: RunPlanNode, own: RunNodeState) {
-  const { startedAt = null, endedAt = null } = turns[index] ?? {};
-  const took = startedAt === null || endedAt === null ? null : formatDuration(endedAt - startedAt);
-  const { from, to } = own.direction;
-  const text = `${node.name}: ${describeRunNode(state, index)}`;
-  if (from === to) return [took === null ? text : `${text}; took ${took}`];
-  return [`${node.name}: from ${from} to ${to}${took === null ? '' : ` after ${took}`}`, text];
+function describeDoneStep(run: RunProgress, index: number, { nodeState }: CurrentStep): string {
+  const { startedAt = null, endedAt = null } = run.turns[index] ?? {};
+  const took = startedAt === null || endedAt === null ? '' : ` after ${formatDuration(endedAt - startedAt)}`;
+  const { from, to } = nodeState.direction;
+  return (from === to ? getNodeStatus(run, index) : `from ${from} to ${to}`) + took;
 }
 
-function nodeVerdictLines(run: RunProgress, index: number, node: RunPlanNode, own: RunNodeState): readonly string[] {
-  if (own.state === 'done') {
-    const compared = describeComparison(own.observation?.workloads?.comparison, node.name);
-    return [
-      ...nodeDoneLines(run, index, node, own),
-      ...compared.map((line) => `${node.name}: ${line.replaceAll(' → ', ' to ').replaceAll(' · ', '; ')}`),
-    ];
-  }
-  return own.state === 'skipped' ? [`${node.name}: ${describeRunNode(run.state, index)}`] : [];
+function nodeVerdictLines(run: RunProgress, index: number): readonly string[] {
+  const step = getCurrentStep({ ...run.state, at: index });
+  if (!step) return [];
+  const { node, nodeState } = step;
+  if (nodeState.state === 'skipped') return [`${node.name}: ${getNodeStatus(run, index)}`];
+  if (nodeState.state !== 'done') return [];
+  const compared = describeComparison(nodeState.observation?.workloads?.comparison, node.name);
+  const texts = [describeDoneStep(run, index, step), describeVerification(step), ...compared];
+  return texts
+    .filter((text) => text !== null)
+    .map((text) => `${node.name}: ${text.replaceAll(' → ', ' to ').replaceAll(' · ', '; ')}`);
 }
 
 function nodeChangeLines(before: RunState | null, run: RunProgress): readonly string[] {
@@ -120,60 +113,31 @@ function nodeChangeLines(before: RunState | null, run: RunProgress): readonly st
     const old = before?.nodes[index];
     const own = nodes[index];
     if (!own) return [];
-    if (old?.state !== own.state) return nodeVerdictLines(run, index, node, own);
+    if (old?.state !== own.state) return nodeVerdictLines(run, index);
     const isWaiting = own.state === 'working' && own.reasons.length > 0 && isChanged(old?.reasons, own.reasons);
     return isWaiting ? [`${node.name}: waiting: ${joinFirst(own.reasons, maxReasonsPerLine)}`] : [];
   });
 }
 
-/** What the stop leaves out about a node whose step has failed. */
-function failedNodeLines(run: RunProgress, stop: RunStop): readonly string[] {
-  const { state } = run;
-  const turn = getCurrentStep(state);
-  if (turn?.nodeState.state !== 'failed') return [];
-  const isPostCheckPassed = getOwnStep(run)?.reported.isPostCheckPassed === true;
-  const { heading, explanation } = describeStepCondition(state, state.at, isPostCheckPassed);
-  const printed = [...stop.causes, ...stop.notes.map(({ text }) => text)].join('\n');
-  return [heading, explanation, ...turn.nodeState.reasons]
-    .filter((text) => !printed.includes(text))
-    .map((text) => `${turn.node.name}: ${text}`);
+function stopLines(run: RunProgress, { isUnattended, readPage }: Audience): readonly string[] {
+  const page = readPage(run, { endsAtStop: isUnattended });
+  const lines = formatStopPage(page, maxPrintedItems);
+  return page.outlook === undefined ? lines : [...lines, page.outlook];
 }
 
-/** Scripts wait for these lines, so they keep their words, and the page adds what they lack. */
-function stopLines(run: RunProgress, { isUnattended, readPage }: Audience): readonly string[] {
-  const { stop, nodes } = getRunOverview(run);
-  if (!stop) return [];
-  const isPaused = run.state.phase === 'paused';
-  // An unattended run ends at its first stop.
-  const outlook = stop.outlook.filter(({ needsOpenRun }) => !(needsOpenRun && isUnattended));
-  const lines = [
-    ...(isPaused ? ['paused'] : []),
-    stop.headline.text,
-    ...stop.causes.map((cause) => (isPaused ? `paused: ${cause}` : cause)),
-    ...nodes
-      .filter(({ node, mark }) => mark === 'faulty' && !stop.nodes.includes(node.name))
-      .map(({ node, status }) => `${node.name}: ${status}`),
-    ...failedNodeLines(run, stop),
-    ...[...stop.notes, ...outlook].map(({ label, text }) => (label === 'what to do' ? `what to do: ${text}` : text)),
-    ...(stop.nodeToInspect
-      ? [
-          `what to do: run ${run.state.advise(lookWithTalosTui('doctor'))}, and ${run.state.advise(lookWithTalosTui('logs', stop.nodeToInspect))}`,
-        ]
-      : []),
-  ];
-  return [
-    ...lines,
-    ...harmLines(readPage(run), lines),
-    ...(isPaused || isUnattended ? [] : [describeRunPhase(run.state)]),
-  ];
+/** What is down comes and goes, and is no reason to print a whole stop again. */
+function getStopContent(run: RunProgress) {
+  const page = getRecordedPage(run);
+  return [page.answer, page.outlook, listAllFacts(page).filter(({ label }) => label !== 'down')];
 }
 
 /** Printed after each node, and when a row begins. */
 function overviewLines(before: RunProgress | null, run: RunProgress): readonly string[] {
-  const { progress, row, evidence } = getRunOverview(run);
-  const countDone = ({ state }: RunProgress): number => state.nodes.filter((one) => one.state === 'done').length;
+  const { progress, row } = getRecordedPage(run);
+  const evidence = run.evidence ? listEvidenceRows(run.evidence) : [];
+  const countDone = ({ state }: RunProgress): number => state.nodes.filter((node) => node.state === 'done').length;
   const hasAdvanced = before !== null && countDone(run) > countDone(before);
-  const hasRowBegun = row !== null && before !== null && getRunOverview(before).row === null;
+  const hasRowBegun = row !== null && before !== null && getRecordedPage(before).row === null;
   if (progress.length === 0 || !(hasAdvanced || hasRowBegun)) return [];
   return [
     ...(hasAdvanced ? formatEvidence(evidence, run.state.plan.step) : []),
@@ -193,13 +157,13 @@ function stopChangeLines(last: RunProgress | null, run: RunProgress, audience: A
   const isHeldBack = ({ state }: RunProgress): boolean => audience.isOwn && isAwaitingDiagnosis(state);
   if (isHeldBack(run)) return last && isSameStop(last.state, run.state) ? [] : ['checking what can be done next'];
   const wasShown = last?.state.phase === run.state.phase && !isHeldBack(last);
-  return wasShown && !isChanged(getRunOverview(last).stop, getRunOverview(run).stop) ? [] : stopLines(run, audience);
+  return wasShown && !isChanged(getStopContent(last), getStopContent(run)) ? [] : stopLines(run, audience);
 }
 
 function phaseChangeLines(last: RunProgress | null, run: RunProgress, audience: Audience): readonly string[] {
   const { state } = run;
   const before = last?.state;
-  if (getRunOverview(run).stop) return stopChangeLines(last, run, audience);
+  if (isStopped(state)) return stopChangeLines(last, run, audience);
   const statusFields = ({ phase, at, reasons, pauseWanted, action, isGatePassed }: RunState) => [
     isGatePassed,
     phase,
@@ -216,7 +180,7 @@ function phaseChangeLines(last: RunProgress | null, run: RunProgress, audience: 
   if (isInFinalCheck(state) || isMovingBack(state)) return [text];
   const { length } = state.plan.nodes;
   const position = length === 1 ? '' : `${getRunUnit(state.plan.nodes)} ${state.at + 1} of ${length}: `;
-  return [`${position}${prefixWithNodeName(turn.node.name, text)}`];
+  return [position + text];
 }
 
 /** Printed once the report has been written. It ends with how to go back, and the next step of the upgrade path. */
@@ -234,8 +198,8 @@ function closingLines(run: RunProgress): readonly string[] {
 function endedRunLines(run: RunProgress, page: RunPageData): readonly string[] {
   const { outcome, known } = summarizeRun(run, 0);
   const heading = `the run ${hasRunSucceeded(run.state) ? 'is' : 'has'} ${outcome}`;
-  const lines = [heading, ...known.map(formatSummaryItem)];
-  return [...lines, ...harmLines(page, lines), ...(run.report === null ? [] : closingLines(run))];
+  const closing = run.report === null ? [] : closingLines(run);
+  return [heading, ...known.map(formatSummaryItem), ...factLinesWithLabels(page, ['down', 'risk']), ...closing];
 }
 
 function newReportLines(before: RunProgress | null, run: RunProgress): readonly string[] {

@@ -6,6 +6,7 @@ import { waitForState } from '../../state/pause.ts';
 import { toLivePageInput } from '../../state/run/live-facts.ts';
 import { describeMissingReport } from '../../state/run/run-summary.ts';
 import type { RunView } from '../../state/run/run-view.ts';
+import { submitChoice } from '../../state/run/submit-choice.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { RunSource, UpgradeSource } from '../../ui/core/screen.ts';
@@ -132,7 +133,7 @@ export function followRun(options: FollowRunOptions): Promise<FollowRunResult> {
           break;
         case 'choose':
           pendingChoice = null;
-          run.choose(intent.choice);
+          void submitChoice(run, intent.choice);
           show();
           break;
         case 'back':

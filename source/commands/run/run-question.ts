@@ -1,21 +1,27 @@
 import { listDecisiveDifferences } from '../../domain/judge/findings.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { listCalls } from '../../domain/preflight/split-upgrade.ts';
-import { getChoicePrompt, listAvailableChoices, needsTypedConfirmation } from '../../domain/run/choices/choices.ts';
+import {
+  getChoiceName,
+  getChoicePrompt,
+  listAvailableChoices,
+  needsTypedConfirmation,
+} from '../../domain/run/choices/choices.ts';
+import { canChoose } from '../../domain/run/choices/prompts.ts';
 import { getAwaitedBlockers } from '../../domain/run/drain/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/machine/transitions.ts';
 import { canConfirmRow } from '../../domain/run/machine/worker-row.ts';
 import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
-import { formatFacts } from '../../domain/run/page/page.ts';
+import { formatFacts, formatPage } from '../../domain/run/page/page.ts';
 import { listRowFacts } from '../../domain/run/page/question.ts';
-import type { RunPageData } from '../../domain/run/page/types.ts';
+import type { PageChoice, RunPageData } from '../../domain/run/page/types.ts';
 import { getDiagnosisKey, isAwaitingDiagnosis } from '../../domain/run/stop/diagnosis.ts';
 import type { RunState, RunUserChoice } from '../../domain/run/types.ts';
 import { planMoveBack } from '../../domain/run/undo/move-back.ts';
-import { getRunOverview } from '../../state/run/run-summary.ts';
+import { getRecordedPage, toRunFacts } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { createOption, type Question, type QuestionOption } from '../shared/question.ts';
-import { answerAndFactLines, maxPrintedItems, type PageReader } from './page-lines.ts';
+import { maxPrintedItems, type PageReader } from './page-lines.ts';
 
 export type AnswerIntent =
   | { readonly kind: 'confirm'; readonly ticket: number; readonly word: string }
@@ -61,15 +67,18 @@ type OptionWithIntent = readonly [QuestionOption, AnswerIntent];
 const toIntent = (choice: RunUserChoice): AnswerIntent =>
   needsTypedConfirmation(choice) ? { kind: 'want', choice } : { kind: 'choose', choice };
 
-/** The option has only a label, such as "skip" or "abort", and no description. */
-const toChoiceOption = (choice: RunUserChoice): OptionWithIntent => [createOption(choice), toIntent(choice)];
+/** The option has only a label, such as "skip", and no description. */
+const toChoiceOption = (choice: RunUserChoice): OptionWithIntent => [
+  createOption(getChoiceName(choice)),
+  toIntent(choice),
+];
 
 const pauseOption: OptionWithIntent = [createOption('pause'), { kind: 'pause' }];
 const resumeOption: OptionWithIntent = [createOption('continue'), { kind: 'resume' }];
 
 function buildQuestion(key: string, text: readonly string[], offers: readonly OptionWithIntent[]): RunQuestion {
   return {
-    question: { key, text, typed: null, options: offers.map(([one]) => one), other: null, isByLabel: true },
+    question: { key, text, typed: null, options: offers.map(([option]) => option), other: null, isByLabel: true },
     typed: null,
     options: offers.map(([, intent]) => intent),
   };
@@ -85,7 +94,7 @@ type CommandFormatter = (command: PlannedCommand) => string;
 
 const describeRowOffer = (state: RunState, word: string): readonly string[] => [
   `With "${word}", the remaining workers follow without a question:`,
-  ...formatFacts(listRowFacts(state, true), maxPrintedItems),
+  ...formatFacts(listRowFacts(state), maxPrintedItems),
 ];
 
 function buildStepConfirmation(
@@ -106,11 +115,11 @@ function buildStepConfirmation(
     toChoiceOption('abort'),
   ];
   const rowWord = canConfirmRow(state) ? getChoicePrompt('all workers', state)?.word : undefined;
-  const lines = answerAndFactLines(page);
+  const lines = formatPage(page, maxPrintedItems);
   const text = [
     ...lines,
     ...listCalls(pendingConfirmation.command).map((call) => `Will run: ${formatCommand(call)}`),
-    ...(lines.some((line) => line.endsWith(confirm.scope)) ? [] : [confirm.scope]),
+    ...(confirm.hasFollowers ? [] : [confirm.scope]),
     ...(rowWord ? describeRowOffer(state, rowWord) : []),
   ];
   const { ticket } = state;
@@ -122,30 +131,25 @@ function buildStepConfirmation(
   return { ...asked, question: { ...asked.question, synonyms: [...synonyms.keys()] }, synonyms };
 }
 
-/** The options keep their numbers, so they stay in the order of the run's choices. */
+function toStopOption({ choice, goal, cost, isRecommended }: PageChoice, isMinor: boolean): OptionWithIntent {
+  const option = createOption(getChoiceName(choice), `${goal} (${cost}).${isRecommended ? ' Recommended.' : ''}`);
+  return [{ ...option, isMinor }, choice === 'continue' ? { kind: 'resume' } : toIntent(choice)];
+}
+
+const supportOption: OptionWithIntent = [{ ...createOption('support bundle'), isMinor: true }, { kind: 'support' }];
+
 function stopQuestion(run: RunProgress): RunQuestion {
   const { state } = run;
-  const { offers } = getRunOverview(run);
-  const isPaused = state.phase === 'paused';
-  const choices = listAvailableChoices(state);
-  const options = [...(isPaused ? (['continue'] as const) : []), ...choices]
-    .flatMap((choice) => offers.find((one) => one.choice === choice) ?? [])
-    .map(
-      ({ choice, does, isRecommended, isInSight }): OptionWithIntent => [
-        { ...createOption(choice, isRecommended ? `${does} Recommended.` : does), isMinor: !isInSight },
-        choice === 'continue' ? { kind: 'resume' } : toIntent(choice),
-      ],
-    );
-  const recommended = offers.find(({ isRecommended }) => isRecommended)?.choice;
+  const { choices, otherChoices } = getRecordedPage(run);
+  const options = [
+    ...choices.map((choice) => toStopOption(choice, false)),
+    ...otherChoices.map((choice) => toStopOption(choice, true)),
+  ];
+  const labels = options.map(([{ label }]) => label);
+  const recommended = choices.find(({ isRecommended }) => isRecommended)?.choice;
   const found = state.diagnosis && getDiagnosisKey(state.diagnosis);
-  const key = `${state.phase} ${getRunStateKey(state)} ${choices.join()} ${recommended} ${found}`;
-  const support: OptionWithIntent = [{ ...createOption('support bundle'), isMinor: true }, { kind: 'support' }];
-  const asked = isPaused
-    ? buildQuestion(key, ['It does not continue on its own.', 'What you can do:'], options)
-    : buildQuestion(key, ['What you can do:'], [...options, support]);
-  const words = choices.includes('rollback') ? ['rollback earlier'] : [];
-  const synonyms = new Map(words.map((word) => [word, toIntent('rollback')]));
-  return { ...asked, question: { ...asked.question, synonyms: words }, synonyms };
+  const key = `${state.phase} ${getRunStateKey(state)} ${labels.join()} ${recommended} ${found}`;
+  return buildQuestion(key, ['What you can do:'], state.phase === 'paused' ? options : [...options, supportOption]);
 }
 
 /** A menu takes answers, but is printed only on request. */
@@ -170,7 +174,7 @@ function buildChoiceConfirmation({ state }: RunProgress, page: RunPageData, choi
   const prompt = getChoicePrompt(choice, state);
   if (!prompt) return null;
   const { word, purpose } = prompt;
-  const asked = buildQuestion(`${word} ${getRunStateKey(state, choice)}`, answerAndFactLines(page), [
+  const asked = buildQuestion(`${word} ${getRunStateKey(state, choice)}`, formatPage(page, maxPrintedItems), [
     [createOption('back'), { kind: 'back' }],
   ]);
   return withTypedWord(asked, { word, prompt: `Type ${word} to ${purpose}` }, { kind: 'choose', choice });
@@ -187,8 +191,9 @@ function ownRunQuestion(
   const isChoicePending =
     pendingChoice !== null &&
     pendingChoice.stateKey === getRunStateKey(state, pendingChoice.choice) &&
-    listAvailableChoices(state).includes(pendingChoice.choice);
-  if (isChoicePending) return buildChoiceConfirmation(run, readPage(run, pendingChoice.choice), pendingChoice.choice);
+    canChoose(state, pendingChoice.choice, toRunFacts(run).reported);
+  if (isChoicePending)
+    return buildChoiceConfirmation(run, readPage(run, { pendingChoice: pendingChoice.choice }), pendingChoice.choice);
   switch (state.phase) {
     case 'ended':
       return null;

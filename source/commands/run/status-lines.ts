@@ -5,12 +5,11 @@ import { getStepDurationKind } from '../../domain/run/machine/node-steps.ts';
 import { describeTrialCountdown } from '../../domain/run/machine/trial.ts';
 import { formatFacts, listAllFacts } from '../../domain/run/page/page.ts';
 import type { RunPageData } from '../../domain/run/page/types.ts';
-import { formatEvidence } from '../../domain/run/verify/evidence.ts';
-import { getRunOverview, listDoneNodeDurations } from '../../state/run/run-summary.ts';
+import { formatEvidence, listEvidenceRows } from '../../domain/run/verify/evidence.ts';
+import { listDoneNodeDurations } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';
-import { maxPrintedItems, type PageReader, runningStepLines } from './page-lines.ts';
-import { prefixWithNodeName } from './progress-lines.ts';
+import { factLinesWithLabels, type PageReader, runningStepLines } from './page-lines.ts';
 
 const trialReminderIntervalMs = 30_000;
 
@@ -18,7 +17,7 @@ const trialReminderIntervalMs = 30_000;
 function trialCountdownLine(view: RunView, now: number): string | null {
   const run = getRunProgress(view);
   if (run?.trialEndsAt == null) return null;
-  return describeTrialCountdown(run.state, run.trialEndsAt - now, 'on trial');
+  return describeTrialCountdown(run.state, run.trialEndsAt - now);
 }
 
 /** Returns a function to call often. It periodically prints the time left until an unconfirmed change is reverted. */
@@ -49,19 +48,17 @@ const heartbeatLabels: readonly FactLabel[] = ['waiting', 'now', 'what to do'];
 export function heartbeatLinesForRun(view: RunView, at: number, page: RunPageData | null): readonly string[] {
   if (view.kind === 'looking') return ['still looking for an unfinished upgrade'];
   if (!page) return [];
-  const facts = listAllFacts(page).filter(({ label }) => heartbeatLabels.includes(label));
-  return [page.answer.text, ...runningStepLines(page, at), ...formatFacts(facts, maxPrintedItems)];
+  return [page.answer.text, ...runningStepLines(page, at), ...factLinesWithLabels(page, heartbeatLabels)];
 }
 
 /** What the screen has in its details. */
-function detailLines(run: RunProgress): readonly string[] {
+function detailLines(run: RunProgress, { symptoms = [] }: RunPageData): readonly string[] {
   const { state, step } = run;
-  const { stop, evidence } = getRunOverview(run);
+  const evidence = run.evidence ? listEvidenceRows(run.evidence) : [];
   const isWorking = state.phase === 'working';
   const lastPrinted = isWorking && step?.endedAt === null ? step.output.at(-1) : undefined;
   return [
-    ...(stop?.causes ?? []),
-    ...(state.phase === 'confirming' ? describeStepQuestion(state).map(({ text }) => text) : []),
+    ...symptoms.map((text) => `also seen: ${text}`),
     ...formatEvidence(evidence, state.plan.step),
     ...(isWorking
       ? [`per node: ${describeTypicalDuration(listDoneNodeDurations(run), getStepDurationKind(state))}`]
@@ -78,13 +75,17 @@ export function fullRunStatusLines(view: RunView, at: number, readPage: PageRead
   const page = readPage(run);
   const { text, aside } = page.answer;
   const trial = trialCountdownLine(view, at);
-  const lines = [
+  // A question has its risks and effects in full here, instead of the page's selection.
+  const question = run.state.phase === 'confirming' ? describeStepQuestion(run.state) : [];
+  const facts = listAllFacts(page).filter(({ label }) => !question.some((item) => item.label === label));
+  return [
     ...(view.kind === 'theirs' ? [view.text] : []),
     ...(trial === null ? [] : [trial]),
     aside ? `${text} (${aside})` : text,
-    ...page.nodes.map(({ node, status }) => prefixWithNodeName(node.name, status)),
+    ...page.nodes.map(({ node, status }) => `${node.name}: ${status}`),
     ...runningStepLines(page, at),
-    ...formatFacts(listAllFacts(page)),
+    ...formatFacts(facts),
+    ...question.map((item) => `${item.label}: ${item.text}`),
+    ...detailLines(run, page),
   ];
-  return [...lines, ...detailLines(run).filter((detail) => !lines.some((line) => line.endsWith(detail)))];
 }

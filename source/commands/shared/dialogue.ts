@@ -1,13 +1,6 @@
 import type { ReadStream } from 'node:tty';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import {
-  formatQuestionPrompt,
-  isSameOptionAsShown,
-  parseAnswer,
-  type Question,
-  questionLines,
-  type TypedAnswer,
-} from './question.ts';
+import { formatQuestionPrompt, parseAnswer, type Question, questionLines, type TypedAnswer } from './question.ts';
 
 export interface LineSource {
   /** Calls `onChunk` as text arrives and `onEnd` when the input ends. Returns a function that stops listening. */
@@ -182,8 +175,6 @@ const quoteInput = (line: string): string => {
 export function createDialogue({ source, write, onEnd, now }: DialogueOptions): Dialogue {
   let current: OpenQuestion | null = null;
   let getStatusLines: () => readonly string[] = () => [];
-  /** The question that was printed last, or null once it has been answered. */
-  let shownQuestion: Question | null = null;
   let hasShownMenu = false;
   let printedAt = now();
   let printing: Promise<unknown> = Promise.resolve();
@@ -196,25 +187,12 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
     await written;
   };
 
-  const promptAgain = (): readonly string[] => {
-    if (!current?.isLive) return [];
-    shownQuestion = current.question;
-    return [formatQuestionPrompt(shownQuestion)];
-  };
+  const promptAgain = (): readonly string[] => (current?.isLive ? [formatQuestionPrompt(current.question)] : []);
 
   const answer = (open: OpenQuestion, line: string): void => {
     const parsed = parseAnswer(open.question, line);
-    if (!parsed) void print([`${quoteInput(line)} does not match. Nothing was done.`, ...promptAgain()]);
-    else if (
-      open.question.isMenu &&
-      /^\d+$/.test(line.trim()) &&
-      !isSameOptionAsShown(open.question, shownQuestion, parsed)
-    ) {
-      void print(['The choices have changed. Nothing was done.', ...promptAgain()]);
-    } else {
-      shownQuestion = null;
-      open.onAnswer(parsed);
-    }
+    if (parsed) open.onAnswer(parsed);
+    else void print([`${quoteInput(line)} does not match. Nothing was done.`, ...promptAgain()]);
   };
 
   const handleBurst = ({ tag, lines }: InputBurst<OpenQuestion | null>): void => {
@@ -249,7 +227,6 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
     current = mine;
     const isQuiet = question.isMenu === true && hasShownMenu;
     hasShownMenu ||= question.isMenu === true;
-    if (!isQuiet) shownQuestion = question;
     void print(isQuiet ? [] : questionLines(question)).then(() => goLive(mine));
   };
 

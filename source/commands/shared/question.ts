@@ -14,13 +14,12 @@ export interface Question {
   readonly text: readonly string[];
   /** The confirmation word and its prompt, e.g. "Type intel to continue". It is null if none is needed. */
   readonly typed: { readonly word: string; readonly prompt: string } | null;
-  /** The options are numbered from 1. */
   readonly options: readonly QuestionOption[];
   /** Describes the free text that is also accepted, e.g. "a version as v1.13.9", or is null if none is. */
   readonly other: string | null;
   /** Further words that are accepted as `other`, although the prompt does not name them. */
   readonly synonyms?: readonly string[];
-  /** If true, options are chosen by label, which stays the same across questions. Numbers still work. */
+  /** If true, options are chosen by label, which stays the same across questions. Otherwise they have numbers. */
   readonly isByLabel?: boolean;
   /** Marks the question as an optional menu. Only the first menu is printed unasked; Enter prints the current one. */
   readonly isMenu?: boolean;
@@ -98,20 +97,13 @@ export function questionLines(question: Question): readonly string[] {
   return [...text, ...(hasOptionDescriptions(question) ? list : []), formatQuestionPrompt(question)];
 }
 
-/** Returns true if the typed number selects the same option as in the question that the user last saw. */
-export function isSameOptionAsShown(question: Question, shown: Question | null, answer: TypedAnswer): boolean {
-  if (answer.kind !== 'option') return true;
-  const [now, then] = [question, shown].map((one) => one?.options[answer.index]);
-  return now?.label === then?.label;
-}
-
 /** Returns null if the line is not a valid answer. A confirmation word must match exactly. */
 export function parseAnswer(question: Question, line: string): TypedAnswer | null {
   if (question.typed !== null && line === question.typed.word) return { kind: 'typed' };
   const text = line.trim();
   const isByLabel = isAnsweredByLabel(question);
   const index = question.options.findIndex(
-    ({ label }, at) => formatOptionNumber(question, at) === text || (isByLabel && label === text),
+    ({ label }, at) => (isByLabel ? label : formatOptionNumber(question, at)) === text,
   );
   if (index >= 0) return { kind: 'option', index };
   if (question.synonyms?.includes(line)) return { kind: 'other', text: line };

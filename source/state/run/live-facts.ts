@@ -87,6 +87,12 @@ function getCurrentContact({ nodes, moved, answeredAt }: ClusterState, state: Ru
   return { isUnresponsive: isUnresponsive(node), respondedAt: respondedAt ?? null };
 }
 
+function isCurrentNodeCordoned({ nodes, moved }: ClusterState, state: RunState): boolean {
+  const address = getCurrentStep(state)?.node.address ?? '';
+  const node = nodes.byId[moved[address] ?? address];
+  return node !== undefined && getLastValue(node.facts.kubernetes)?.cordoned === true;
+}
+
 function listCrashes(cluster: ClusterState, state: RunState): NonNullable<LiveFacts['crashes']> {
   const host = getCurrentStep(state)?.nodeState.before?.workloads?.baseline?.kubernetesName;
   if (!host || state.phase !== 'working') return [];
@@ -121,6 +127,7 @@ function getLiveFacts(cluster: ClusterState, survey: PlanSurvey, state: RunState
     mutedApps: apps.flatMap((app) => (isAppMuted(app, cluster) ? app.key : [])),
     etcdSpare: quorum && isReduced ? quorum.tolerates - Number(!quorum.held) : null,
     contact: getCurrentContact(cluster, state),
+    isCordoned: isCurrentNodeCordoned(cluster, state),
     crashes: listCrashes(cluster, state),
     lostLink: selectLinkAnswer(cluster),
     risks: listLiveRisks(cluster, state),

@@ -90,9 +90,9 @@ export async function finishRunReport(
   live.ended = report;
   live.breakages = listRunBreakages({ state: track.state, entries });
   const reported = getOwnStep({ step, state: track.state })?.reported ?? null;
-  // The page would only point to the report's own section on these images, and repeat its opening.
-  const ended = { ...report, broke: [], installImages: { stale: [], notRead: [] } };
-  const page = buildRunPage({ ...track, reported, ended }, endedAt);
+  // The page would only point to the report's own section on these images.
+  const ended = { ...report, installImages: { stale: [], notRead: [] } };
+  const page = buildRunPage({ ...track, reported, ended, alsoLeft: live.alsoLeft }, endedAt);
   const evidence = live.evidence ? listEvidenceRows(live.evidence) : [];
   live.report = formatReportMarkdown(report, describeDowngradeOption(track.state), page, evidence);
   try {

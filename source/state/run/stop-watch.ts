@@ -15,13 +15,8 @@ import {
   weighRemedies,
   withRelapse,
 } from '../../domain/run/stop/recommendation.ts';
-import {
-  isGoingOn,
-  isUndoing,
-  listRemedies,
-  listRetryBlockers,
-  listStartBlockers,
-} from '../../domain/run/stop/remedies.ts';
+import { isGoingOn, isUndoing, listRemedies } from '../../domain/run/stop/remedies.ts';
+import { listRetryBlockers, listStartBlockers } from '../../domain/run/stop/remedy-blockers.ts';
 import type { OfferedChoice, RunState, StopDiagnosis } from '../../domain/run/types.ts';
 import { listStoppingDifferences, planMoveBack } from '../../domain/run/undo/move-back.ts';
 import { explainError } from '../../text/file-text.ts';
@@ -33,7 +28,7 @@ import { getOwnStep } from './run-summary.ts';
 
 type WatchContext = Pick<EffectContext, 'tools' | 'tasks' | 'state' | 'dispatch' | 'isStuck' | 'stepHandler'>;
 
-type StopFindings = Omit<StopDiagnosis, 'remedy' | 'status' | 'blockers'>;
+type Findings = Omit<StopDiagnosis, 'remedy' | 'status' | 'blockers'>;
 
 /** A stop is shown with its diagnosis. If that takes longer than this, it is shown with what is known. */
 const firstResultMs = 15 * secondMs;
@@ -115,7 +110,7 @@ class StopWatch {
       dispatch({ type: 'diagnosed', ticket, diagnosis });
   }
 
-  async #findCause(signal: AbortSignal): Promise<StopFindings> {
+  async #findCause(signal: AbortSignal): Promise<Findings> {
     const { tools, state } = this.#context;
     const last = state().diagnosis;
     const [found, leaseHolder] = await Promise.all([
@@ -139,7 +134,7 @@ class StopWatch {
     };
   }
 
-  async #checkRemedies(found: StopFindings, signal: AbortSignal): Promise<readonly CheckedRemedy[]> {
+  async #checkRemedies(found: Findings, signal: AbortSignal): Promise<readonly CheckedRemedy[]> {
     const { tools, state, stepHandler } = this.#context;
     const reported = getOwnStep({ step: stepHandler.followed(), state: state() })?.reported ?? null;
     const checked: CheckedRemedy[] = [];

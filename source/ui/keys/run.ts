@@ -9,13 +9,8 @@ import { getOwnStep, toRunFacts } from '../../state/run/run-summary.ts';
 import { showCrashLog } from '../apps/apps-page.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { getPageViewState, openPage, toggleFullDetails } from '../pages/commands.ts';
-import {
-  formerRollbackBindingName,
-  getActiveRunNode,
-  getChoiceBindingName,
-  getRunProgress,
-} from '../pages/run-view.ts';
-import { getChoiceFooter, isFolderOutdated, listKeyChoices } from '../run/choice-keys.ts';
+import { getActiveRunNode, getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
+import { isFolderOutdated, listKeyChoices } from '../run/choice-keys.ts';
 import {
   collectRunSupportBundle,
   copyReport,
@@ -53,15 +48,15 @@ function isOutOfSight(screen: Screen, choice: RunUserChoice): boolean {
 
 /** A choice that takes effect at once must be confirmed by typing, after an explanation. Others need only the key. */
 function createChoiceBinding(own: RunUserChoice): KeyBinding {
-  const { keys, yields, footer, help, prompt } = runChoices[own];
+  const { keys, yields, name, help, prompt } = runChoices[own];
   const unavailable = (screen: Screen): string | null => findRunChoiceBlocker(screen, own);
   return {
     name: getChoiceBindingName(own),
     keys,
     ...(yields && { yields }),
     focus: ['run'],
-    footer,
-    footerNow: (screen) => (isOutOfSight(screen, own) ? null : getChoiceFooter(own)),
+    footer: name,
+    footerNow: (screen) => (isOutOfSight(screen, own) ? null : name),
     description: prompt ? `${help}; explains the result and asks first` : help,
     urgent: (screen) => own !== 'abort' && own !== 'skip' && own !== 'end talosctl' && unavailable(screen) === null,
     unavailable,
@@ -92,11 +87,6 @@ const runPageBindings: readonly KeyBinding[] = [
     run: toggleRunPause,
   },
   ...runUserChoices.map(createChoiceBinding),
-  {
-    ...createChoiceBinding('rollback'),
-    name: formerRollbackBindingName,
-    description: 'roll the node back; config.json accepts this name for run-rollback too',
-  },
 ];
 
 const runDetailBindings: readonly KeyBinding[] = [

@@ -41,6 +41,3 @@ export function isOwnRunInProgress(view: RunView): boolean {
 /** No run may start during a manifest update: talosctl resends each control plane's config, which ends a config trial. */
 export const findManifestsRunBlocker = ({ sources }: Screen): string | null =>
   sources.manifests.getState().work === null ? null : 'the update of the manifests is in progress';
-
-/** Custom keys from earlier versions may use this second name of the rollback. */
-export const formerRollbackBindingName = 'run-rollback-earlier';

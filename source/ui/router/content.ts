@@ -1,5 +1,10 @@
+import { nodeName } from '../../domain/cluster/nodes/node.ts';
+import type { ClusterState } from '../../state/cluster.ts';
 import { selectLinkAnswer } from '../../state/cluster-answer.ts';
-import { buildPlanPage, type PlanPage } from '../../views/plan-page.ts';
+import { selectNodeVerdict } from '../../state/problems.ts';
+import { countReadyNodes } from '../../state/ready-counts.ts';
+import { selectNodes } from '../../state/selectors.ts';
+import { buildPlanPage, type PlanPage, type UnhealthyNode } from '../../views/plan-page.ts';
 import type { PageName } from '../core/page-names.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
@@ -18,11 +23,21 @@ export function buildPageContent(screen: Screen, name: PageName, columns: number
   return { ...withAnswerInHead(shown, columns), keys, cursor: at ?? 0 };
 }
 
+/** Empty unless the header counts fewer nodes than there are. */
+function listUnhealthyNodes(cluster: ClusterState): readonly UnhealthyNode[] {
+  const { ready, total } = countReadyNodes(cluster);
+  if (ready === null || ready === total) return [];
+  return selectNodes(cluster.nodes).flatMap((node) => {
+    const { health, reasons } = selectNodeVerdict(cluster, node.address);
+    return health === 'healthy' ? [] : { address: node.address, name: nodeName(node), problem: reasons[0] ?? health };
+  });
+}
+
 /** Returns null if the page belongs to no plan. */
 export function getPlanPage(screen: Screen, name: PageName): PlanPage | null {
   const input = pageDefinitionsByName[name].plan?.(screen);
   if (!input) return null;
-  const page = buildPlanPage(input);
+  const page = buildPlanPage(input, listUnhealthyNodes(screen.cluster()));
   return { ...page, answer: selectLinkAnswer(screen.cluster()) ?? page.answer };
 }
 

@@ -1,34 +1,22 @@
 import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
 import type { KeyChoice } from '../../domain/base/frame.ts';
-import { runChoices } from '../../domain/run/choices/choices.ts';
 import { getKubeUpgrade, isRunComplete } from '../../domain/run/machine/transitions.ts';
 import type { RunPageData } from '../../domain/run/page/types.ts';
 import { describeNextUpgradeStep } from '../../domain/run/report/report.ts';
-import type { OfferedChoice, RunUserChoice } from '../../domain/run/types.ts';
+import type { OfferedChoice } from '../../domain/run/types.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import type { Screen } from '../core/screen.ts';
-import { formerRollbackBindingName, getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
+import { getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
 import { findDismissBlocker, findGoBackBlocker, findRunControlBlocker, findRunUncordonBlocker } from './commands.ts';
 
 /** If the user's own keys have taken an action's key, the palette still finds the action. */
-export function getActionKey({ bindings }: Screen, ...names: readonly string[]): string {
-  const [key] = names.flatMap(
-    (name) => bindings.find((one) => one.name === name && one.focus.includes('run'))?.keys ?? [],
-  );
+export function getActionKey({ bindings }: Screen, name: string): string {
+  const key = bindings.find((binding) => binding.name === name && binding.focus.includes('run'))?.keys[0];
   return key === undefined ? keyLabel('palette', ':') : formatKey(key);
 }
 
-/** `--plain` and the report keep the words of the journal. */
-const footersByChoice: Partial<Record<RunUserChoice, string>> = { abort: 'end the run', 'go back': 'downgrade' };
-
-export const getChoiceFooter = (choice: RunUserChoice): string => footersByChoice[choice] ?? runChoices[choice].footer;
-
 export const getChoiceKey = (screen: Screen, choice: OfferedChoice): string =>
-  getActionKey(
-    screen,
-    choice === 'continue' ? 'pause' : getChoiceBindingName(choice),
-    ...(choice === 'rollback' ? [formerRollbackBindingName] : []),
-  );
+  getActionKey(screen, choice === 'continue' ? 'pause' : getChoiceBindingName(choice));
 
 /** Whether the files of the config folder may still name the versions from before the run. */
 export function isFolderOutdated(screen: Screen): boolean {

@@ -1,7 +1,7 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
-import { listAvailableChoices, runChoices } from '../../domain/run/choices/choices.ts';
-import { canChoose, endsTalosctlFirst } from '../../domain/run/choices/screen-choices.ts';
+import { runChoices } from '../../domain/run/choices/choices.ts';
+import { canChoose } from '../../domain/run/choices/prompts.ts';
 import { getKubeUpgrade, isInFinalCheck } from '../../domain/run/machine/transitions.ts';
 import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
 import type { RunPhase, RunUserChoice } from '../../domain/run/types.ts';
@@ -11,6 +11,7 @@ import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import { waitForState } from '../../state/pause.ts';
 import { toRunFacts } from '../../state/run/run-summary.ts';
 import { stillLookingText } from '../../state/run/run-view.ts';
+import { submitChoice } from '../../state/run/submit-choice.ts';
 import { findRunningActionBlocker, startAction } from '../actions/commands.ts';
 import type { RunPageState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
@@ -103,30 +104,9 @@ export function findRunChoiceBlocker(screen: Screen, choice: RunUserChoice): str
 
 export function submitRunChoice(screen: Screen, choice: RunUserChoice): void {
   updateRunPageView(screen, { isNewsRead: true });
-  const run = getRunProgress(screen.upgrade.run.getState());
-  if (run && endsTalosctlFirst(run.state, choice, toRunFacts(run).reported)) void chooseAfterTalosctl(screen, choice);
-  else choose(screen, choice);
-}
-
-function choose(screen: Screen, choice: RunUserChoice): void {
-  screen.upgrade.run.choose(choice);
-  if (choice === 'go back') void goBackAfterReport(screen);
-}
-
-/** The choice waits until talosctl has exited, and is dropped if it is no longer open by then. */
-async function chooseAfterTalosctl(screen: Screen, choice: RunUserChoice): Promise<void> {
-  const { run } = screen.upgrade;
-  const ticket = getRunState(screen)?.step?.ticket;
-  run.choose('end talosctl');
-  await waitForState(run, () => {
-    const { step, phase, nodes, at = 0 } = getRunState(screen) ?? {};
-    // The end of talosctl clears the observation, and without one the rollback would pass this node over.
-    const isObserved = step?.end !== null && Boolean(nodes?.[at]?.observation);
-    return phase !== 'working' && (phase !== 'failed' || isObserved);
+  void submitChoice(screen.upgrade.run, choice).then(async (isMade) => {
+    if (isMade && choice === 'go back') await goBackAfterReport(screen);
   });
-  const state = getRunState(screen);
-  const isSameStop = state?.phase === 'failed' && state.step?.ticket === ticket;
-  if (isSameStop && listAvailableChoices(state).includes(choice)) choose(screen, choice);
 }
 
 /** The plan needs the report, which says what each node ran before. */

@@ -1,20 +1,21 @@
 import { formatClockTime } from '../../domain/base/clock-time.ts';
 import { describeTemporaryChanges, noTemporaryChanges } from '../../domain/drain/temporary-changes.ts';
+import { formatDifferences } from '../../domain/judge/findings.ts';
 import { listCalls } from '../../domain/preflight/split-upgrade.ts';
-import { runUserChoices } from '../../domain/run/choices/choice-words.ts';
-import { endsTalosctlFirst } from '../../domain/run/choices/screen-choices.ts';
 import { listPendingInterruptions } from '../../domain/run/drain/pending-forecast.ts';
 import { formatRunHeading } from '../../domain/run/kinds.ts';
 import { describeChoiceEffects, describeStepQuestion } from '../../domain/run/machine/dialogue.ts';
-import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
+import { getCurrentStep, isStopped } from '../../domain/run/machine/transitions.ts';
 import { canConfirmRow } from '../../domain/run/machine/worker-row.ts';
-import { toPageChoice } from '../../domain/run/page/choices.ts';
+import { describeVerification } from '../../domain/run/overview/run-text.ts';
 import { listAllFacts } from '../../domain/run/page/page.ts';
+import type { PageNode } from '../../domain/run/page/types.ts';
 import type { RunState } from '../../domain/run/types.ts';
+import { listStoppingDifferences } from '../../domain/run/undo/move-back.ts';
 import { describeComparison } from '../../domain/run/verify/comparison.ts';
-import { type EvidenceRow, hasNewNodes } from '../../domain/run/verify/evidence.ts';
+import { type EvidenceRow, hasNewNodes, listEvidenceRows } from '../../domain/run/verify/evidence.ts';
 import { selectAdvise } from '../../state/advice.ts';
-import { formatSummaryItem, getRunOverview, summarizeRun, toRunFacts } from '../../state/run/run-summary.ts';
+import { formatSummaryItem, summarizeRun } from '../../state/run/run-summary.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import { padEnd, padStart } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
@@ -86,29 +87,29 @@ function listQuestionDetails(screen: Screen, state: RunState, columns: number): 
   ];
 }
 
+function describeNode(state: RunState, { node, at, mark, status }: PageNode): string {
+  const step = mark === 'done' && at !== null ? getCurrentStep({ ...state, at }) : null;
+  const verification = step && describeVerification(step);
+  return verification ? `${node.name}: ${status}; ${verification}` : `${node.name}: ${status}`;
+}
+
+/** The causes and symptoms of a stop already have the differences that stop the run. */
+function describeOtherDifferences(state: RunState): readonly string[] {
+  const { comparison } = state;
+  const stopping = isStopped(state) ? listStoppingDifferences(state) : [];
+  if (!comparison || stopping.length === 0) return describeComparison(comparison, null);
+  return formatDifferences(comparison.differences.filter((difference) => !stopping.includes(difference)));
+}
+
 function listDetails(screen: Screen, run: RunProgress, columns: number): readonly (readonly Line[])[] {
-  const { state, startedAt } = run;
-  const { stop, offers, evidence, nodes } = getRunOverview(run);
-  const whole = listAllFacts(buildScreenRunPage(screen, run, screen.now())).map((one) =>
-    one.label === 'cause' ? { ...one, items: [...new Set([...one.items, ...(stop?.causes ?? [])])] } : one,
-  );
-  const turn = getCurrentStep(state);
-  const afterTalosctl = runUserChoices
-    .filter((choice) => endsTalosctlFirst(state, choice, toRunFacts(run).reported))
-    .map((choice) => ({ choice, isRecommended: false }));
-  const choices =
-    stop && turn && findRunControlBlocker(screen) === null
-      ? [...afterTalosctl, ...offers].map((offer) => ({
-          ...toPageChoice(state, turn, offer),
-          key: getChoiceKey(screen, offer.choice),
-        }))
-      : [];
-  // The details of a stop leave out what has not caused it, and what its causes say already.
-  const shownChecks = stop ? run.checks.filter(({ status }) => status === 'blocked') : run.checks;
-  const shownNodes = stop ? [] : nodes;
-  const compared = describeComparison(state.comparison, null).filter(
-    (line) => !stop?.causes.some((cause) => line.endsWith(cause)),
-  );
+  const { state, startedAt, evidence } = run;
+  const page = buildScreenRunPage(screen, run, screen.now());
+  const isStop = isStopped(state);
+  const offers = isStop && findRunControlBlocker(screen) === null ? [...page.choices, ...page.otherChoices] : [];
+  const choices = offers.map((offer) => ({ ...offer, key: getChoiceKey(screen, offer.choice) }));
+  // The details of a stop leave out what has not caused it.
+  const shownChecks = isStop ? run.checks.filter(({ status }) => status === 'blocked') : run.checks;
+  const shownNodes = isStop ? [] : page.nodes;
   const checks = shownChecks.flatMap(({ status, title, summary, findings }): readonly Line[] => [
     ...wrapHanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, status),
     ...findings.flatMap((one) => findingLines(one, one.address && screen.nodeName(one.address), columns)),
@@ -120,7 +121,8 @@ function listDetails(screen: Screen, run: RunProgress, columns: number): readonl
   return [
     ...listQuestionDetails(screen, state, columns),
     withTitle('What you can do, after Esc:', keyChoiceLines(choices, columns)),
-    factLines(whole, columns),
+    factLines(listAllFacts(page), columns),
+    withTitle('Also seen:', itemLines(page.symptoms ?? [], columns)),
     withTitle(
       'Temporary changes:',
       itemLines(
@@ -128,12 +130,12 @@ function listDetails(screen: Screen, run: RunProgress, columns: number): readonl
         columns,
       ),
     ),
-    evidenceTableLines(state, evidence),
-    withTitle('Compared with the start:', itemLines(compared, columns)),
+    evidenceTableLines(state, evidence ? listEvidenceRows(evidence) : []),
+    withTitle('Compared with the start:', itemLines(describeOtherDifferences(state), columns)),
     withTitle('The last checks:', checks),
     withTitle(
       `${formatRunHeading(state.plan)}, started ${formatClockTime(startedAt)}:`,
-      itemLines([...files, ...shownNodes.map(({ node, status }) => `${node.name}: ${status}`)], columns),
+      itemLines([...files, ...shownNodes.map((node) => describeNode(state, node))], columns),
     ),
   ];
 }

@@ -1,6 +1,6 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getChoicePrompt, isRunChoice } from '../../domain/run/choices/choices.ts';
-import { getScreenPrompt } from '../../domain/run/choices/screen-choices.ts';
+import { getScreenPrompt } from '../../domain/run/choices/prompts.ts';
 import { toRunFacts } from '../../state/run/run-summary.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';

@@ -1,6 +1,5 @@
 import { formatDuration } from '../../domain/base/duration.ts';
-import type { NodeMark } from '../../domain/run/overview/overview.ts';
-import type { PageNode, RunPageData } from '../../domain/run/page/types.ts';
+import type { NodeMark, PageNode, RunPageData } from '../../domain/run/page/types.ts';
 import { padEnd } from '../../text/width.ts';
 import type { ShortTableProps } from '../components/short-table.tsx';
 import { fitNodeNames } from '../format/cells.ts';

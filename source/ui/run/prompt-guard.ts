@@ -1,5 +1,5 @@
 import { isRunChoice } from '../../domain/run/choices/choices.ts';
-import { canChoose } from '../../domain/run/choices/screen-choices.ts';
+import { canChoose } from '../../domain/run/choices/prompts.ts';
 import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
 import { toRunFacts } from '../../state/run/run-summary.ts';
 import type { RunView } from '../../state/run/run-view.ts';

@@ -83,7 +83,7 @@ function RunSectionList({ screen, run, layout, now, columns }: RunSectionListPro
       {advice.length + choices.length > 0 && (
         <Section
           title={isStopped(state) || state.phase === 'ended' ? 'what now' : 'if you cannot wait'}
-          hint={countMore(page.moreChoices, 'choice')}
+          hint={countMore(page.otherChoices.length, 'choice')}
           {...frame}
         >
           <LineList lines={adviceLines(advice, columns)} />

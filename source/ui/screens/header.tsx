@@ -1,5 +1,7 @@
 import { Box, Text } from 'ink';
 import { Fragment, type ReactElement, useSyncExternalStore } from 'react';
+import { toLivePageInput } from '../../state/run/live-facts.ts';
+import type { RunProgress } from '../../state/run/run-view.ts';
 import { actionHeaderText } from '../actions/action-view.ts';
 import { practiceBadgeText, type Screen } from '../core/screen.ts';
 import { useCluster, useView } from '../core/stores.tsx';
@@ -40,14 +42,15 @@ const placeKinds: readonly FittedHeaderPart['kind'][] = ['production', 'name', '
 
 export interface HeaderProps {
   readonly columns: number;
-  readonly screen: Pick<Screen, 'upgrade' | 'sources' | 'faults'>;
+  readonly screen: Pick<Screen, 'cluster' | 'upgrade' | 'sources' | 'faults'>;
 }
 
 /** Row 1 of every page: the place, any work in progress, and the three counts. */
 export function Header({ columns, screen }: HeaderProps): ReactElement {
   const content = useCluster(selectHeader);
   const isOpen = useView(isWizardOpen);
-  const runText = useRunText(screen.upgrade.run, (view) => describeRunForHeader(view)?.text ?? null);
+  const toInput = (run: RunProgress) => toLivePageInput(run, screen.cluster(), screen.upgrade.survey.getState());
+  const runText = useRunText(screen.upgrade.run, (view) => describeRunForHeader(view, toInput)?.text ?? null);
   const shortRunText = useRunText(screen.upgrade.run, (view) => describeRunForHeader(view)?.short ?? null);
   const marked = useView((view) => view.marked.length);
   const isActionOpen = useView((view) => view.pages.at(-1) === 'action');

@@ -1,8 +1,10 @@
 import { pluralize } from '../../domain/base/count-text.ts';
-import type { Answer } from '../../domain/base/frame.ts';
+import type { Answer, Fact } from '../../domain/base/frame.ts';
+import { isStopped } from '../../domain/run/machine/transitions.ts';
+import { buildRunPage, formatStopPage } from '../../domain/run/page/page.ts';
 import { createReportDraft, type ReportDraft } from '../../domain/share/draft.ts';
 import type { ShareSubject } from '../../state/doctor/share-reads.ts';
-import { getRunOverview } from '../../state/run/run-summary.ts';
+import { toLivePageInput } from '../../state/run/live-facts.ts';
 import { explainError } from '../../text/file-text.ts';
 import type { DoctorRow } from '../../views/doctor.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
@@ -38,15 +40,15 @@ async function openSharePage(screen: Screen, subject: ShareSubject, stop: readon
 
 function listStopLines(screen: Screen): readonly string[] {
   const run = getRunProgress(screen.upgrade.run.getState());
-  const stop = run && getRunOverview(run).stop;
-  if (!run || !stop) return [];
-  const { plan, diagnosis } = run.state;
+  if (!run || !isStopped(run.state)) return [];
+  const { task, step } = run.state.plan;
+  const page = buildRunPage(toLivePageInput(run, screen.cluster(), screen.upgrade.survey.getState()), screen.now());
+  // The advice has commands with the user's paths.
+  const withoutAdvice = (facts: readonly Fact[]) => facts.filter(({ label }) => label !== 'what to do');
   return [
-    `task: ${plan.task.kind}${plan.step ? ` from ${plan.step.from} to ${plan.step.to}` : ''}`,
-    stop.headline.text,
-    ...stop.causes,
-    ...stop.notes.map(({ text }) => text),
-    ...(diagnosis?.crash ? [`${diagnosis.crash.pod}: ${diagnosis.crash.error}`] : []),
+    `task: ${task.kind}${step ? ` from ${step.from} to ${step.to}` : ''}`,
+    ...formatStopPage({ ...page, facts: withoutAdvice(page.facts), moreFacts: withoutAdvice(page.moreFacts) }),
+    ...(page.symptoms ?? []).map((text) => `also seen: ${text}`),
   ];
 }
 

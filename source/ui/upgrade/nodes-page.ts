@@ -1,6 +1,7 @@
 import type { Fact } from '../../domain/base/frame.ts';
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import type { ImageChoice, NodePlan, UpgradePlan } from '../../domain/preflight/plan.ts';
+import type { Finding } from '../../domain/preflight/survey.ts';
 import { describeSchematicEdits } from '../../domain/talos/schematic-change.ts';
 import {
   describeExtensionOutcome,
@@ -47,11 +48,10 @@ function imageLines(choice: ImageChoice, columns: number): readonly Line[] {
   ];
 }
 
-/** Shows why the node's image was refused, leaving out the reasons that a check already reports. */
-function refusalLines({ image }: NodePlan, reportedReasons: readonly string[], columns: number): readonly Line[] {
-  const unreported = (image?.refusals ?? []).filter(
-    ({ reason }) => !reportedReasons.some((one) => one.includes(reason)),
-  );
+/** The check of the images reports the refusals itself once it has read the node, with their keys. */
+function refusalLines({ image }: NodePlan, findings: readonly Finding[], columns: number): readonly Line[] {
+  const blockerKeys = findings.filter(({ status }) => status === 'blocked').map(({ key }) => key);
+  const unreported = (image?.refusals ?? []).filter(({ key }) => !blockerKeys.includes(key));
   return unreported.flatMap(({ reason, remedy }) => [
     ...wrapHanging(` ${statusGlyphs.blocked} `, `refused: ${reason}`, columns, 'blocked'),
     ...wrapHanging('   → ', remedy, columns),
@@ -60,11 +60,9 @@ function refusalLines({ image }: NodePlan, reportedReasons: readonly string[], c
 
 function nodeDetailLines(screen: Screen, node: NodePlan, columns: number): readonly Line[] {
   const findings = listNodeFindings(screen.plan(), node.address);
-  const reportedReasons = findings.map(({ reason }) => reason);
-
   const problems = [
-    ...findings.flatMap((one) => findingLines(one, null, columns)),
-    ...refusalLines(node, reportedReasons, columns),
+    ...findings.flatMap((finding) => findingLines(finding, null, columns)),
+    ...refusalLines(node, findings, columns),
   ];
   const facts = [
     ...(node.image ? imageLines(node.image, columns) : []),

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createPageReader } from '../../../source/commands/run/page-lines.ts';
 import { followRun } from '../../../source/commands/run/run-flow.ts';
-import { listAvailableChoices } from '../../../source/domain/run/choices/choices.ts';
-import { listOffers } from '../../../source/domain/run/choices/offers.ts';
+import { getChoiceName, listAvailableChoices } from '../../../source/domain/run/choices/choices.ts';
+import { listPageChoices } from '../../../source/domain/run/stop/offers.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';
 import { applyPlan } from '../../domain/run/apply-lab.ts';
 import { afterFirstNode, askWith, comparing, failedIn, failingOn, workersPlan } from '../../domain/run/overview-lab.ts';
@@ -48,7 +48,7 @@ describe("at a worker's question", () => {
     expect(run.asked).toEqual(['all workers']);
   });
 
-  it.each(['all', 'all workers', '1'])('"%s" asks for "all 26" first', async (word) => {
+  it.each(['all', 'all workers'])('"%s" asks for "all 26" first', async (word) => {
     const { run, type, lines } = followSecondWorker();
     await type(word);
     expect(lines().at(-1)).toMatch(/^Type all 26 /);
@@ -103,28 +103,32 @@ describe("at a worker's question", () => {
 
 describe('at a stop', () => {
   const state = failedIn('not well', {}, comparing(failingOn('m1mac')));
-  const hidden = listOffers(state, null).flatMap(({ choice, isInSight }) => (isInSight ? [] : choice));
+  const hidden = listPageChoices(state, null).otherChoices.map(({ choice }) => choice);
 
   it('three choices are explained, and the prompt names all', async () => {
     const { lines } = follow(state);
     await vi.advanceTimersByTimeAsync(aMoment);
-    const choices = listAvailableChoices(state);
+    const choices = listAvailableChoices(state).map(getChoiceName);
     expect(choices.filter((one) => lines().some((line) => line.startsWith(`${one}: `)))).toHaveLength(3);
     for (const choice of choices) expect(lines().at(-1)).toContain(`"${choice}"`);
   });
 
   it.each([
-    ['watch', []],
-    ['accept all', ['all']],
-    ['skip', ['skip']],
-    ['abort', ['abort']],
-  ] as const)('the hidden choice "%s" works by its word and by its number', async (choice, confirmation) => {
+    ['watch', ['watch']],
+    ['accept all', ['accept on all', 'all']],
+    ['skip', ['skip', 'skip']],
+    ['abort', ['end the run', 'end']],
+  ] as const)('the hidden choice "%s" works by its name', async (choice, answers) => {
     expect(hidden).toContain(choice);
-    for (const answer of [choice, String(listAvailableChoices(state).indexOf(choice) + 1)]) {
-      const { run, type } = follow(state);
-      for (const line of [answer, ...confirmation]) await type(line);
-      expect(run.asked).toEqual([choice]);
-    }
+    const { run, type } = follow(state);
+    for (const line of answers) await type(line);
+    expect(run.asked).toEqual([choice]);
+  });
+
+  it('a number chooses nothing', async () => {
+    const { type, lines } = follow(state);
+    await type('1');
+    expect(lines().at(-2)).toBe('"1" does not match. Nothing was done.');
   });
 });
 

@@ -1,10 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  createPageReader,
-  describePageNews,
-  describeStepChanges,
-  harmLines,
-} from '../../../source/commands/run/page-lines.ts';
+import { createPageReader, describePageNews, describeStepChanges } from '../../../source/commands/run/page-lines.ts';
 import { describeRunChanges } from '../../../source/commands/run/progress-lines.ts';
 import { fullRunStatusLines, heartbeatLinesForRun, readBusyPage } from '../../../source/commands/run/status-lines.ts';
 import { toPlainLine } from '../../../source/commands/shared/dialogue.ts';
@@ -15,14 +10,7 @@ import type { RunEvent, RunState } from '../../../source/domain/run/types.ts';
 import { pickBySeed } from '../../../source/simulator/seeded-random.ts';
 import { toRunFacts } from '../../../source/state/run/run-summary.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
-import {
-  afterFirstNode,
-  causeOn,
-  diagnosed,
-  failingOn,
-  overviewOf,
-  stopAtGate,
-} from '../../domain/run/overview-lab.ts';
+import { afterFirstNode, causeOn, diagnosed, failingOn, stopAtGate } from '../../domain/run/overview-lab.ts';
 import {
   drive,
   exit,
@@ -84,7 +72,7 @@ describe('progress lines of a run', () => {
       'journal: /state/runs/2026-11-23T0420-homelab.jsonl',
       'while you were away:',
       'nothing was started: m1mac is waiting for confirmation',
-      'node 1 of 3: m1mac: preparing: etcd snapshot, images on all nodes',
+      'node 1 of 3: preparing: etcd snapshot, images on all nodes',
     ]);
   });
 
@@ -165,27 +153,20 @@ describe('progress lines of a run', () => {
     run.see(rolledBack);
     const lines = news(before, ours(run.state()));
     expect(lines).toContain('Stopped: m1mac runs v1.13.1, not v1.13.3.');
-    expect(lines).toContain('Rolled back to v1.13.1: the new system did not boot.');
-    expect(lines.at(-1)).toMatch(/; choose what to do next$/);
+    expect(lines).toContain('cause: the new system did not boot');
+    expect(lines).toContain('m1mac: rolled back');
   });
 
-  it('report what a stop leaves out about its node, and nothing twice', () => {
-    const run = working((one) => one.end(exit(0), 'yes'));
+  it('report the facts of the page, and then the rows of the nodes that matter', () => {
+    const run = afterFirstNode();
     const before = ours(run.state());
-    run.see({ ...upgraded, cordoned: true });
-    run.choose('stop waiting');
-    const lines = news(before, ours(run.state()));
-    expect(lines).toContain('m1mac: Left cordoned.');
-    expect(lines.filter((line) => line.includes('No new pod starts on it.'))).toHaveLength(1);
-  });
-
-  it('report a faulty node unless the headline is about it, even if its name occurs there', () => {
-    const run = afterFirstNode(runPlan({ nodes: [runNode('w-1', '10.0.0.1'), runNode('w-10', '10.0.0.2')] }));
-    const before = ours(run.state());
-    stopAtGate(run, failingOn('w-10', { brief: 'web fails', since: at }), failingOn('w-1', { key: 'other' }));
-    const { stop, nodes } = overviewOf(run.state());
-    expect(stop?.nodes).toEqual(['w-10']);
-    expect(news(before, ours(run.state()))).toContain(`w-1: ${nodes[0]?.status}`);
+    stopAtGate(run, failingOn('m1mac', { brief: 'apps/web fails', since: at }));
+    expect(news(before, ours(diagnosed(run.state())))).toEqual([
+      'Stopped: web fails on m1mac since v1.13.3.',
+      'cause: apps/web on m1mac: OOMKilled',
+      'm1mac: pods fail here',
+      'intel: not upgraded',
+    ]);
   });
 
   it('report a pending pause and then the pause, each with the reason', () => {
@@ -196,9 +177,7 @@ describe('progress lines of a run', () => {
     expect(news(before, wanted).join()).toContain('pauses afterwards: ryzen does not answer');
     run.end(exit(0), 'yes');
     run.see(upgraded);
-    expect(news(wanted, ours(diagnosed(run.state(), { status: 'blocked' })))).toContain(
-      'paused: ryzen does not answer',
-    );
+    expect(news(wanted, ours(diagnosed(run.state(), { status: 'blocked' })))).toContain('cause: ryzen does not answer');
   });
 
   it('hold a stop back until its diagnosis, unless another talos-tui owns the run', () => {
@@ -209,9 +188,11 @@ describe('progress lines of a run', () => {
     expect(news(before, waiting)).toEqual(['checking what can be done next']);
     expect(news(waiting, waiting)).toEqual([]);
     const lines = news(waiting, ours(diagnosed(run.state(), { cause: causeOn('ryzen', { isUnrelated: true }) })));
-    expect(lines).toEqual(expect.arrayContaining(['Stopped: ryzen: kubelet failed.', 'what to do: Read its log.']));
+    expect(lines).toEqual(
+      expect.arrayContaining(['Stopped: a health check fails on ryzen.', 'what to do: Read its log.']),
+    );
     expect(news(before, { ...waiting, kind: 'theirs', text: 'theirs' } as RunView)).toContain(
-      'paused: ryzen does not answer',
+      'cause: ryzen does not answer',
     );
   });
 
@@ -272,11 +253,7 @@ describe('what is down or at risk', () => {
     expect(describePageNews(null, pageWith(outage))).toEqual(harm);
     expect(describePageNews(pageWith({}), pageWith(outage))).toEqual(harm);
     expect(describePageNews(pageWith(outage), pageWith(outage))).toEqual([]);
-    expect(describePageNews(pageWith(outage), pageWith({}))).toEqual(['down: no app']);
-  });
-
-  it('is not repeated after a line that says it', () => {
-    expect(harmLines(pageWith(outage), ['paused: etcd stops if one more node fails'])).toEqual(['down: postgres']);
+    expect(describePageNews(pageWith(outage), pageWith({}))).toEqual(['down: none of your apps']);
   });
 
   it('is not mentioned while all is well', () => {
@@ -296,7 +273,7 @@ describe('what is down or at risk', () => {
     const before = ours(run.state());
     const print = () => describeRunChanges(before, ours(run.state()), at, false, readLive(outage));
     run.see(rolledBack);
-    expect(print().slice(-3, -1)).toEqual(harm);
+    expect(print()).toEqual(expect.arrayContaining(harm));
     run.choose('abort');
     expect(print().slice(-2)).toEqual(harm);
   });

@@ -105,11 +105,11 @@ describe('a run in plain mode', () => {
   it('requires typing "skip" to skip a node, and allows going back', async () => {
     const run = atQuestion();
     const { type, lines } = follow(run);
-    await type('1');
+    await type('skip');
     expect(lines().at(-1)).toBe('Type skip to skip m1mac, or "back".');
-    await type('1');
-    expect(lines().at(-1)).toBe('Type m1mac to upgrade it, or "skip", "pause" or "abort".');
-    await type('1');
+    await type('back');
+    expect(lines().at(-1)).toBe('Type m1mac to upgrade it, or "skip", "pause" or "end the run".');
+    await type('skip');
     await type('skip');
     expect(run.asked).toEqual(['skip']);
     expect(run.state().at).toBe(1);
@@ -119,10 +119,10 @@ describe('a run in plain mode', () => {
   it('stays paused until the user continues', async () => {
     const run = atQuestion();
     const { type, lines } = follow(run);
-    await type('2');
+    await type('pause');
     expect(run.state().phase).toBe('paused');
-    expect(lines().at(-1)).toBe('Type "continue", "skip" or "abort".');
-    await type('1');
+    expect(lines().at(-1)).toBe('Type "continue", "end the run" or "skip".');
+    await type('continue');
     expect(run.state().phase).toBe('checking');
   });
 
@@ -134,9 +134,9 @@ describe('a run in plain mode', () => {
     await vi.advanceTimersByTimeAsync(aMoment);
     await type('support bundle');
     expect(lines()).toContain('the bundle is in /state/support/m1mac.zip');
-    await type('abort');
-    expect(lines().at(-1)).toBe('Type abort to end the run, or "back".');
-    await type('abort');
+    await type('end the run');
+    expect(lines().at(-1)).toBe('Type end to end the run, or "back".');
+    await type('end');
     run.set(ours(run.state(), { report: '# Report' }));
     await vi.advanceTimersByTimeAsync(aMoment);
     expect(ended).toHaveBeenCalledWith('incomplete');
@@ -144,8 +144,8 @@ describe('a run in plain mode', () => {
 
   it('stops waiting for the report after two minutes, without saying that there is none', async () => {
     const { type, ended, lines } = follow(atQuestion());
-    await type('abort');
-    await type('abort');
+    await type('end the run');
+    await type('end');
     await vi.advanceTimersByTimeAsync(121_000);
     expect(lines().at(-1)).toContain('if it is missing, run: talos-tui upgrade --plain');
     expect(ended).toHaveBeenCalledWith('incomplete');
@@ -154,8 +154,8 @@ describe('a run in plain mode', () => {
   it('waits for a slow report, and names it last', async () => {
     const run = atQuestion();
     const { type, ended, lines } = follow(run);
-    await type('abort');
-    await type('abort');
+    await type('end the run');
+    await type('end');
     await vi.advanceTimersByTimeAsync(40_000);
     expect(ended).not.toHaveBeenCalled();
     run.set(ours(run.state(), { report: '# Report' }));
@@ -186,7 +186,7 @@ describe('a run in plain mode', () => {
     const { type, lines, ended } = follow(run);
     await type('m1mac');
     expect(lines()[0]).toBe('talos-tui with pid 7 is already changing this cluster');
-    await type('1');
+    await type('quit');
     expect(ended).toHaveBeenCalledWith('quit');
     expect(run.asked).toEqual([]);
   });

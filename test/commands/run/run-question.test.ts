@@ -44,7 +44,7 @@ describe('the prompt of a run', () => {
       'risk: certificate expires in 27 days',
       'Will run: talosctl upgrade -n 10.0.0.3',
       'You confirm only m1mac now.',
-      'Type m1mac to upgrade it, or "skip", "pause" or "abort".',
+      'Type m1mac to upgrade it, or "skip", "pause" or "end the run".',
     ]);
     expect(ask(view)?.typed).toEqual({ kind: 'confirm', ticket: run.state().ticket, word: 'm1mac' });
     expect(ask(view)?.options).toEqual([
@@ -61,7 +61,7 @@ describe('the prompt of a run', () => {
     run.toQuestion();
     run.choose('skip');
     run.toQuestion();
-    expect(lines(ours(run.state())).at(-1)).toBe('Type y to upgrade it, or "skip", "pause" or "abort".');
+    expect(lines(ours(run.state())).at(-1)).toBe('Type y to upgrade it, or "skip", "pause" or "end the run".');
   });
 
   it('names twelve outages in the offer for all workers, and every warning', () => {
@@ -92,14 +92,14 @@ describe('the prompt of a run', () => {
     const run = working();
     expect(lines(ours(run.state()))).toEqual([
       'Press Enter at any time for the current state and choices. A pause waits for the step in progress.',
-      'Type "pause", "end talosctl" or "abort".',
+      'Type "pause", "end talosctl" or "end the run".',
     ]);
     run.send({ type: 'paused' });
     run.end(exit(0), 'yes');
-    expect(lines(ours(run.state())).at(-1)).toBe('Type "continue", "stop waiting" or "abort".');
+    expect(lines(ours(run.state())).at(-1)).toBe('Type "continue", "stop waiting" or "end the run".');
   });
 
-  it('explains three choices after a failure, and never starts an action from a number alone', () => {
+  it('explains three choices after a failure, and never starts an action from its name alone', () => {
     const run = working((one) => {
       one.end(exit(1), 'yes');
       one.see({ ...unchanged, cordoned: true });
@@ -121,7 +121,7 @@ describe('the prompt of a run', () => {
     const asked = wanted(run.state(), 'end talosctl');
     expect(asked && questionLines(asked.question).at(-1)).toBe('Type end to stop talosctl, or "back".');
     expect(asked?.typed).toEqual({ kind: 'choose', choice: 'end talosctl' });
-    expect(wanted(run.state(), 'abort')?.question.typed?.word).toBe('abort');
+    expect(wanted(run.state(), 'abort')?.question.typed?.word).toBe('end');
     const stateKey = getRunStateKey(run.state());
     run.end(exit(0), 'yes');
     run.see(upgraded);

@@ -128,7 +128,7 @@ it('ignores input after it is stopped', async () => {
   expect(lines()).toEqual([prompt]);
 });
 
-it('prints only the first of several menus, and rejects a number whose meaning has changed', async () => {
+it('prints only the first of several menus, and takes the answers of the latest', async () => {
   const { dialogue, type, lines } = plainTerminal();
   const answers: TypedAnswer[] = [];
   for (const labels of [
@@ -140,14 +140,12 @@ it('prints only the first of several menus, and rejects a number whose meaning h
       typed: null,
       options: labels.map((one) => createOption(one)),
       isMenu: true,
+      isByLabel: true,
     };
     dialogue.open(menu, (answer) => answers.push(answer));
     await vi.advanceTimersByTimeAsync(aMoment);
   }
-  expect(lines()).toEqual(['Type a number: 1 pause, 2 abort.']);
-  await type('2');
-  expect(answers).toEqual([]);
-  expect(lines().at(-1)).toBe('Type a number: 1 pause, 2 stop waiting, 3 abort.');
-  await type('3');
+  expect(lines()).toEqual(['Type "pause" or "abort".']);
+  await type('abort');
   expect(answers).toEqual([{ kind: 'option', index: 2 }]);
 });

@@ -58,11 +58,12 @@ describe('a question', () => {
   });
 });
 
-it('accepts an option by label or by number', () => {
+it('accepts an option by its label, and then has no number for it', () => {
   const typed = { word: 'intel', prompt: 'Type intel to continue' };
   const question = ask({ typed, isByLabel: true });
   expect(formatQuestionPrompt(question)).toBe('Type intel to continue, or "skip", "pause" or "abort".');
-  for (const line of ['pause', '2']) expect(parseAnswer(question, line)).toEqual({ kind: 'option', index: 1 });
+  expect(parseAnswer(question, 'pause')).toEqual({ kind: 'option', index: 1 });
+  expect(parseAnswer(question, '2')).toBeNull();
   // A node with the name of an option.
   expect(formatQuestionPrompt({ ...question, typed: { ...typed, word: 'skip' } })).toContain('1 skip');
 });

@@ -1,8 +1,12 @@
+import { expect } from 'vitest';
+import type { FactLabel } from '../../../source/domain/base/frame.ts';
 import type { Difference } from '../../../source/domain/judge/findings.ts';
+import type { CurrentStep } from '../../../source/domain/run/kinds/kind.ts';
 import type { ReportedProgress } from '../../../source/domain/run/machine/progress.ts';
 import { advanceRun } from '../../../source/domain/run/machine/state-machine.ts';
-import { withNodeState } from '../../../source/domain/run/machine/transitions.ts';
-import { buildRunOverview, type RunFacts, type RunOverview } from '../../../source/domain/run/overview/overview.ts';
+import { getCurrentStep, withNodeState } from '../../../source/domain/run/machine/transitions.ts';
+import { buildRunPage, listAllFacts } from '../../../source/domain/run/page/page.ts';
+import type { RunPageData, RunPageInput } from '../../../source/domain/run/page/types.ts';
 import { isGoingOn, listRemedies } from '../../../source/domain/run/stop/remedies.ts';
 import type {
   NodeCondition,
@@ -42,8 +46,12 @@ export function withFirstDiagnosis(state: RunState, reported: ReportedProgress |
     : found;
 }
 
-export const overviewOf = (state: RunState, facts: Partial<RunFacts> = {}, now = 0): RunOverview =>
-  buildRunOverview({ state: withFirstDiagnosis(state, facts.reported), turns: [], reported: null, ...facts }, now);
+export const buildPage = (state: RunState, facts: Partial<RunPageInput> = {}, now = 0): RunPageData =>
+  buildRunPage({ state: withFirstDiagnosis(state, facts.reported), turns: [], reported: null, ...facts }, now);
+
+/** Those on the page, and those in its details. */
+export const listItems = (page: RunPageData, label: FactLabel): readonly string[] =>
+  listAllFacts(page).find((fact) => fact.label === label)?.items ?? [];
 
 /** The workers are named w0, w1 and so on. */
 export const workersPlan = (count: number, patch: Partial<RunPlan> = {}): RunPlan =>
@@ -126,3 +134,6 @@ export function failedIn(
 export const comparing = (...differences: readonly Difference[]): Partial<RunState> => ({
   comparison: { workloads: null, differences },
 });
+
+export const getFirstStep = (state: RunState): CurrentStep =>
+  getCurrentStep({ ...state, at: 0 }) ?? expect.unreachable();

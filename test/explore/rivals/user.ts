@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { listOpenChoices, runChoices } from '../../../source/domain/run/choices/choices.ts';
+import { getChoiceName, listOpenChoices, runChoices } from '../../../source/domain/run/choices/choices.ts';
 import { isAwaitingLease } from '../../../source/domain/run/machine/lease.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';
 import { computer, pass } from '../../helpers/computer.ts';
@@ -82,8 +82,9 @@ export class Visit {
 
   #choose(choice: 'abort' | 'take over' | 'pause' | 'continue', page: Page): Promise<void> {
     const key = choice === 'pause' || choice === 'continue' ? 'p' : String(runChoices[choice].keys[0]);
+    const name = choice === 'pause' ? choice : getChoiceName(choice);
     this.#choices++;
-    return this.#answer('choose', this.session.wish.output === 'screen' ? key : choice, page);
+    return this.#answer('choose', this.session.wish.output === 'screen' ? key : name, page);
   }
 
   async #confirm(page: Page, { word, isOfChoice }: NonNullable<Page['question']>): Promise<void> {

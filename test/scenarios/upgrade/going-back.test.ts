@@ -74,8 +74,8 @@ it('--plain goes on with the downgrade, and still reports the failed upgrade', a
     await answerPlainly(terminal, /Type intel to/, 'intel', next);
   }
   await planAndConfirm(/What you can do:/);
-  await answerPlainly(terminal, /What you can do:/, 'go back', /Type go back to/);
-  await answerPlainly(terminal, /Type go back to/, 'go back', /Type "continue", "exclude"/);
+  await answerPlainly(terminal, /What you can do:/, 'downgrade', /Type downgrade to/);
+  await answerPlainly(terminal, /Type downgrade to/, 'downgrade', /Type "continue", "exclude"/);
   await planAndConfirm(/applications work again/);
   expect((await terminal.waitForExit()).exitCode).toBe(1);
 });

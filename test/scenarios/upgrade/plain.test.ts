@@ -24,8 +24,8 @@ it('exits with 1 if the run is aborted after only one of its nodes was upgraded'
   await start(terminal, 'intel');
   await answerPlainly(terminal, questionFor('intel'), 'intel', questionFor('m1mac'));
   await answerPlainly(terminal, questionFor('m1mac'), 'm1mac', /What you can do:/);
-  await answerPlainly(terminal, /What you can do:/, 'abort', /Type abort to end/);
-  await answerPlainly(terminal, /Type abort to end/, 'abort', /ended early/);
+  await answerPlainly(terminal, /What you can do:/, 'end the run', /Type end to end/);
+  await answerPlainly(terminal, /Type end to end/, 'end', /ended early/);
   expect((await terminal.waitForExit()).exitCode).toBe(1);
   expect(lab.installs()).toEqual({ [intel]: 1 });
   const report = readFileSync(/^report: (\S+)/m.exec(terminal.raw())?.[1] ?? '', 'utf8');

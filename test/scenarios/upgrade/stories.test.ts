@@ -193,7 +193,7 @@ it('says in --plain what is down, and the rules object to false and missing line
   expect(listBroken((line) => line.replace(/^down: postgres, until/, 'down: web, postgres, until'))).toEqual([
     'down in --plain: an application that is named has no ready pod',
   ]);
-  for (const lie of ['down: no app', ''])
+  for (const lie of ['down: none of your apps', ''])
     expect(listBroken((line) => (/^down: postgres(,|$)/.test(line) ? lie : line))).toEqual([
       'down in --plain: an application without a ready pod is named, or that is called unknown',
     ]);

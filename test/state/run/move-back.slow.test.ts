@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { createPageReader } from '../../../source/commands/run/page-lines.ts';
 import { getRunQuestion, getRunStateKey } from '../../../source/commands/run/run-question.ts';
-import { listOffers } from '../../../source/domain/run/choices/offers.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/machine/transitions.ts';
 import { describeRunLeftovers } from '../../../source/domain/run/recheck/leftovers.ts';
+import { listOffers, listPageChoices } from '../../../source/domain/run/stop/offers.ts';
 import { createReportReader } from '../../../source/program/preflight/read-reports.ts';
 import { heldByOther, type LeaseApi, openGate, otherRun } from '../../helpers/gate.ts';
 import { passUntil } from '../../helpers/handler-lab.ts';
@@ -100,9 +100,12 @@ it('rolls the blamed node back after a question of its own, and then uncordons i
   await runToEnd(lab, program);
   const awaitDiagnosis = () => lab.until(() => stateIn(program).diagnosis !== undefined, 'diagnosed');
   await awaitDiagnosis();
-  expect(listOffers(stateIn(program), null).find((one) => one.isRecommended)?.does).toContain(
-    'reboots intel into v1.13.1',
-  );
+  expect(listPageChoices(stateIn(program), null).choices[0]).toEqual({
+    choice: 'rollback',
+    goal: 'roll back to v1.13.1',
+    cost: 'intel reboots',
+    isRecommended: true,
+  });
   program.runner.choose('rollback');
   await lab.until(() => ['confirming', 'paused'].includes(stateIn(program).phase), 'asked');
   expect([stateIn(program).reasons, lab.steps.started.length]).toEqual([[], 1]);

@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { getScreenPrompt } from '../../../source/domain/run/choices/screen-choices.ts';
-import { describeStop } from '../../../source/domain/run/choices/stop-text.ts';
+import { getScreenPrompt } from '../../../source/domain/run/choices/prompts.ts';
 import { withDrainFirst } from '../../../source/domain/run/drain/drain-first.ts';
 import { describeRunPhase } from '../../../source/domain/run/overview/run-text.ts';
 import { describeRunLeftovers } from '../../../source/domain/run/recheck/leftovers.ts';
@@ -8,6 +7,7 @@ import type { NodeObservation, RunPlan } from '../../../source/domain/run/types.
 import { abortableDelay } from '../../../source/state/pause.ts';
 import { listOwnCordons } from '../../../source/state/run/own-cordons.ts';
 import type { RunDriver } from '../../../source/state/run/run-driver.ts';
+import { buildPage, listItems } from '../../domain/run/overview-lab.ts';
 import { powerPlan, reboot, reset, shutdown } from '../../domain/run/power-lab.ts';
 import { foundAt, unchanged, upgraded } from '../../domain/run/run-lab.ts';
 import { clusterId, type Lab, openLab, plan, runOf, stateOf, until } from './runner-lab.ts';
@@ -116,10 +116,7 @@ describe('the cordon of a drain by the run alone', () => {
 
   it('is named and offered at a stop, but not as one of the faults', async () => {
     const state = stateOf(await stoppedWithoutEtcd());
-    expect(describeStop(state, null)?.notes).toContainEqual({
-      label: 'now',
-      text: 'm1mac stays cordoned until it is fit for pods.',
-    });
+    expect(listItems(buildPage(state), 'now')).toContain('m1mac stays cordoned until it is fit for pods.');
     expect(getScreenPrompt(state, 'uncordon')?.text).toBe('Type uncordon to uncordon m1mac');
     expect(state.nodes[0]?.reasons).toEqual([
       'service etcd is not healthy',

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { listOffers } from '../../../source/domain/run/stop/offers.ts';
 import type { StopCause } from '../../../source/domain/run/types.ts';
 import type { RunDriver } from '../../../source/state/run/run-driver.ts';
-import { getRunOverview } from '../../../source/state/run/run-summary.ts';
 import { causeOn } from '../../domain/run/overview-lab.ts';
-import { type Lab, openLab, plan, runOf, stateOf, until } from './runner-lab.ts';
+import { type Lab, openLab, plan, stateOf, until } from './runner-lab.ts';
 
 let lab: Lab;
 let cluster: { cause: StopCause | null; blockers: string[]; checks: number; watches: Set<(isWorse: boolean) => void> };
@@ -25,7 +25,7 @@ afterEach(() => lab.remove());
 
 const pass = (seconds: number) => vi.advanceTimersByTimeAsync(seconds * 1000);
 const findRecommended = (runner: RunDriver) =>
-  getRunOverview(runOf(runner)).offers.find((one) => one.isRecommended)?.choice;
+  listOffers(stateOf(runner), null).find(({ isRecommended }) => isRecommended)?.choice;
 const countRecorded = () => lab.entries().filter(({ event }) => event.type === 'diagnosed').length;
 
 function change(cause: StopCause | null): void {

@@ -16,7 +16,7 @@ describe('the header', () => {
     const lines: string[] = [];
     for (const [columns] of sizes) {
       const { lastFrame } = await renderPart(
-        <Header columns={columns} screen={{ upgrade, sources: fakeSources(), faults: null }} />,
+        <Header columns={columns} screen={{ cluster: () => state, upgrade, sources: fakeSources(), faults: null }} />,
         state,
         {
           columns,

@@ -18,7 +18,7 @@ it('lists the remaining clean-up and the report path for an ended run', () => {
   const alsoLeft = ['worker-1 is cordoned, not by this run: kubectl uncordon worker-1'];
   expect(said({ kind: 'ours', run: progressOf(state, { report: '# Report', alsoLeft }) })).toEqual([
     'Upgrade of homelab: v1.13.1 → v1.13.3, ended early: 0 of 3 nodes upgraded',
-    expect.stringMatching(/^m1mac: Installed, not rebooted/),
+    'm1mac: installed, not rebooted',
     'not upgraded: intel, ryzen',
     'left: m1mac boots the new system at its next boot',
     'left: m1mac stays cordoned: kubectl uncordon m1mac',

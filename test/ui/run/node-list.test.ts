@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { NodeMark } from '../../../source/domain/run/overview/overview.ts';
 import { buildRunPage } from '../../../source/domain/run/page/page.ts';
+import type { NodeMark } from '../../../source/domain/run/page/types.ts';
 import { countUrgentNodeRows, fitNodeTable } from '../../../source/ui/run/node-list.ts';
 import { lineToText } from '../../../source/ui/text/lines.ts';
 import { workersPlan } from '../../domain/run/overview-lab.ts';

@@ -427,7 +427,7 @@ describe('the run', () => {
     await app.press('');
     expect(app.lastFrame()).toContain('Stopped: the upgrade of intel did not take place.');
     await app.press('x');
-    await type(app, 'abort\r');
+    await type(app, 'end\r');
     expect(getFocus(app.screen.view.getState())).toBe('report');
     await app.press('q');
     expect(header(app)).toContain('upgrade ended early');

@@ -3,8 +3,7 @@ import { listCustomKeyErrors } from '../../../source/config/custom-keys.ts';
 import type { AppPod } from '../../../source/domain/apps/types.ts';
 import { type CustomKeysByAction, keyLabel } from '../../../source/domain/base/custom-keys.ts';
 import { createContainerLogSource } from '../../../source/domain/logs/source.ts';
-import { listOffers } from '../../../source/domain/run/choices/offers.ts';
-import { listPageChoices } from '../../../source/domain/run/page/choices.ts';
+import { listPageChoices } from '../../../source/domain/run/stop/offers.ts';
 import type { OfferedChoice, RunState } from '../../../source/domain/run/types.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { afterFirstNode, failedIn, failingOn, stopAtGate } from '../../domain/run/overview-lab.ts';
@@ -80,12 +79,10 @@ it.each<[OfferedChoice, CustomKeysByAction, string, RunState | undefined]>([
   ['reboot', {}, 'R', notBooted],
   ['reboot', { 'run-retry': 'R' }, 'b', notBooted],
   ['rollback', { 'run-rollback': 'B' }, 'B', notAsPlanned],
-  ['rollback', { 'run-rollback-earlier': 'Z' }, 'Z', notAsPlanned],
   ['rollback', { 'run-rollback': 'Z' }, 'Z', podsFail],
 ])('for "%s" with the keys %j, names %s, which starts it', async (choice, keys, key, state = podsFail) => {
   const { app, listAsked } = await openRunPage(state, { keys });
-  const label =
-    listPageChoices(state, listOffers(state, null)).find((one) => one.choice === choice)?.goal ?? expect.unreachable();
+  const label = listPageChoices(state, null).choices.find((one) => one.choice === choice)?.goal ?? expect.unreachable();
   expect(findKey(app.lastFrame(), label)).toBe(key);
   await app.press(key);
   expect(listAsked().at(-1)).toBe(`choose ${choice}`);
@@ -112,7 +109,7 @@ it.each([
   expect(app.screen.bindings.find(({ name }) => name === 'override-blocker')?.keys).toContain(key);
 });
 
-it.each(['', 'end', 'abort'])('x ends a stopped run that leaves nothing behind after "%s" and Enter', async (word) => {
+it.each(['', 'end'])('x ends a stopped run that leaves nothing behind after "%s" and Enter', async (word) => {
   const { app, listAsked, type } = await openRunPage(podsFail);
   await app.press('x');
   expect(app.lastFrame()).toContain('Press Enter to end the run');

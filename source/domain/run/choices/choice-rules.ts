@@ -7,7 +7,7 @@ import { mayAwaitFirstBoot } from '../machine/installation.ts';
 import { isAwaitingLease } from '../machine/lease.ts';
 import { isAwaitingStorage, isBackAtVerifiedNode, isInFinalCheck } from '../machine/transitions.ts';
 import type { NodeCondition, RunState } from '../types.ts';
-import { isBlameElsewhere } from '../undo/move-back.ts';
+import { isOtherNodeAtFault } from '../undo/move-back.ts';
 import { isEmptied, isMovingBack } from '../undo/undo-state.ts';
 import { hasRebooted, isLeftCordoned } from '../verify/health.ts';
 
@@ -116,7 +116,7 @@ const conditionsOfferingRollback: readonly NodeCondition[] = ['not well', 'not a
 export function isWorthRollingBack(state: RunState, turn: CurrentStep): boolean {
   const isToBlame =
     isEmptied(state, turn.node) ||
-    (conditionsOfferingRollback.includes(turn.nodeState.condition) && !isBlameElsewhere(state));
+    (conditionsOfferingRollback.includes(turn.nodeState.condition) && !isOtherNodeAtFault(state));
   return isToBlame && stepDefinitionByKind[turn.task.kind].canRollBack?.(state, turn) === true;
 }
 

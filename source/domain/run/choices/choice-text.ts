@@ -140,11 +140,3 @@ export function describeAbort(state: RunState): string {
   const count = formatCountOfTotal(done.length, nodes.length, unit);
   return `You cannot resume it later. So far, ${count} ${are}.${left.join('')}`;
 }
-
-export const describeRepair = (action: 'reboot' | 'rollback', turn: CurrentStep): string =>
-  `Asks first, then ${stepDefinitionByKind[turn.task.kind].repairs?.[action]?.does(turn) ?? `starts a ${action}.`}`;
-
-export const describeRetry = ({ task, nodeState }: CurrentStep): string =>
-  nodeState.starts === 0
-    ? 'No node goes down before you confirm it.'
-    : `Checks and asks first, then starts the ${infoByAction[task.kind].noun} from the beginning.`;

@@ -1,4 +1,4 @@
-/** What only the user can decide, by the words of `--plain` and the journal. `--plain` also numbers them in this order. */
+/** What only the user can decide, by the words of the journal. */
 export const runUserChoices = [
   'move back',
   'retry',

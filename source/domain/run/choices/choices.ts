@@ -5,11 +5,11 @@ import { summarizeBlockers } from '../../storage/blockers.ts';
 import { isCordonedAsUnfit } from '../drain/fitness.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import type { ReportedProgress } from '../machine/progress.ts';
-import { getCurrentStep, isInFinalCheck, isStopped } from '../machine/transitions.ts';
+import { getCurrentStep, isStopped } from '../machine/transitions.ts';
 import { canConfirmRow, listRowWorkers } from '../machine/worker-row.ts';
 import type { OfferedChoice, RunEventOfType, RunState, RunUserChoice } from '../types.ts';
 import { isAtRest, needsDowngrade, planGoBack } from '../undo/go-back.ts';
-import { describeGoBack, getGoBackVersion } from '../undo/go-back-text.ts';
+import { getGoBackVersion } from '../undo/go-back-text.ts';
 import { planMoveBack } from '../undo/move-back.ts';
 import { describeMoveBack } from '../undo/move-back-text.ts';
 import { canAcceptDifferences } from '../verify/comparison.ts';
@@ -26,10 +26,10 @@ import {
   isWorthRebooting,
   type RunSituation,
 } from './choice-rules.ts';
-import { describeAbort, describeRepair, describeRetry, describeSkip, describeStoppingTalosctl } from './choice-text.ts';
+import { describeAbort, describeSkip, describeStoppingTalosctl } from './choice-text.ts';
 import { runUserChoices } from './choice-words.ts';
 
-// A new choice needs its word in `runUserChoices`, a record here, and a case in the state machine. Then run `npm run docs`.
+// A new choice needs its word in `runUserChoices`, a record here, a goal in `goals.ts`, and a case in the state machine. Then run `npm run docs`.
 
 type FromStep<T> = (state: RunState, turn: CurrentStep) => T;
 
@@ -44,15 +44,16 @@ export interface RunChoice {
   readonly keys: readonly string[];
   /** The key is newer than some users' own keys, and gives way to them. */
   readonly yields?: true;
-  readonly footer: string;
+  /** The footer and the report show it, and the user of `--plain` types it. */
+  readonly name: string;
   readonly help: string;
   readonly offered: Partial<Readonly<Record<RunSituation, true | FromStep<boolean>>>>;
   /** Why its key does nothing at other times. */
   readonly unavailable: string;
-  /** What it does, and what it leaves behind. `progress` is that of the running talosctl, if known. */
-  readonly does: (state: RunState, turn: CurrentStep, progress: ReportedProgress | null) => string;
   /** Set if it ends, skips or changes something at once, so that the user must type a word first. */
   readonly prompt?: FromStep<ChoicePrompt>;
+  /** For that prompt: what it does, and what it leaves behind. `progress` is that of the running talosctl, if known. */
+  readonly does?: (state: RunState, turn: CurrentStep, progress: ReportedProgress | null) => string;
 }
 
 const canMoveBack = (state: RunState): boolean => planMoveBack(state) !== null;
@@ -74,7 +75,7 @@ const overridesDrain = ({ phase }: RunState): boolean => phase === 'failed';
 export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   'move back': {
     keys: ['m'],
-    footer: 'move back',
+    name: 'move back',
     help: 'drain the upgraded node on which pods fail',
     offered: { waiting: canMoveBack, stopped: canMoveBack },
     unavailable: 'no pods can move back to an old node',
@@ -83,23 +84,21 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   retry: {
     keys: ['r'],
-    footer: 'retry',
+    name: 'retry',
     help: 'retry this node; checks and asks first',
     offered: { stopped: canRetry },
     unavailable: 'no failed node can be retried',
-    does: (_state, turn) => describeRetry(turn),
   },
   watch: {
     keys: ['w'],
-    footer: 'watch',
+    name: 'watch',
     help: 'go on once the node is well, and wait for it until then; starts nothing',
     offered: { stopped: isWorthCheckingAgain, 'stopped while talosctl runs': true },
     unavailable: 'no failed node to wait for',
-    does: (_state, { node }) => `Changes nothing. The run goes on once ${node.name} is verified.`,
   },
   'end talosctl': {
     keys: ['E'],
-    footer: 'end talosctl',
+    name: 'end talosctl',
     help: 'stop the running talosctl',
     offered: { working: ({ step }) => step?.end === null, 'stopped while talosctl runs': true },
     unavailable: 'no talosctl is running',
@@ -109,19 +108,15 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   'stop waiting': {
     keys: ['W'],
-    footer: 'stop waiting',
+    name: 'stop waiting',
     help: 'stop waiting; talosctl has exited, so use what is known of the node',
     offered: { working: ({ step }) => step?.end !== null, 'final check has problems': true },
     unavailable: 'not waiting for a node whose talosctl has exited',
-    does: (state, { node }) =>
-      isInFinalCheck(state)
-        ? 'Ends the run now. Its summary names what is still wrong.'
-        : `Assesses ${node.name} from what was seen so far, and shows what you can do. Nothing is started or stopped.`,
   },
   'all workers': {
     keys: ['Y'],
     yields: true,
-    footer: 'all workers',
+    name: 'all workers',
     help: 'confirm the remaining workers',
     offered: { waiting: canConfirmRow },
     unavailable: 'possible at a worker’s question, once another is verified',
@@ -131,7 +126,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   accept: {
     keys: ['a'],
-    footer: 'accept',
+    name: 'accept',
     help: 'accept the differences that stopped the run',
     offered: { waiting: canAcceptDifferences, stopped: canAcceptDifferences },
     unavailable: 'no difference has stopped the run',
@@ -143,7 +138,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   'accept all': {
     keys: ['A'],
-    footer: 'accept on all',
+    name: 'accept on all',
     help: 'accept the same differences on every node',
     offered: { waiting: canAcceptDifferences, stopped: canAcceptDifferences },
     unavailable: 'no difference has stopped the run',
@@ -152,7 +147,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   override: {
     keys: ['o'],
-    footer: 'override',
+    name: 'override',
     help: 'stop waiting for the storage before this node',
     offered: { 'waiting for storage': true, stopped: ({ failedDrain }) => failedDrain !== undefined },
     unavailable: 'the run is not waiting for the storage',
@@ -168,7 +163,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   'take over': {
     keys: ['O'],
-    footer: 'take over',
+    name: 'take over',
     help: "take the cluster's lease from another run",
     offered: { 'waiting for the lease': true },
     unavailable: 'no other run holds the lease',
@@ -178,33 +173,29 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   revert: {
     keys: ['V'],
-    footer: 'let it revert',
+    name: 'let it revert',
     help: 'revert the configuration in try mode',
     offered: { 'on trial': true },
     unavailable: 'no configuration is in try mode',
-    does: (_state, { node }) =>
-      `Stops asking, and watches ${node.name} until its previous configuration is back. Nothing is started.`,
   },
   keep: {
     keys: ['K'],
-    footer: 'keep',
+    name: 'keep',
     help: 'keep the configuration in try mode; checks and asks first',
     offered: { stopped: canKeep },
     unavailable: 'no configuration is in try mode',
-    does: (_state, { node }) => `Asks first, then makes the new configuration of ${node.name} permanent.`,
   },
   reboot: {
     keys: ['R', 'b'],
     yields: true,
-    footer: 'reboot',
+    name: 'reboot',
     help: 'reboot the node to finish; checks and asks first',
     offered: { stopped: isWorthRebooting },
     unavailable: 'no node is waiting to boot its new system',
-    does: (_state, turn) => describeRepair('reboot', turn),
   },
   uncordon: {
     keys: ['U'],
-    footer: 'uncordon',
+    name: 'uncordon',
     help: 'uncordon the node, so that pods can be scheduled on it',
     offered: { stopped: canUncordon, 'stopped while talosctl runs': canUncordonBesideTalosctl },
     unavailable: 'this run left no node cordoned',
@@ -215,15 +206,14 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   rollback: {
     keys: ['Z'],
     yields: true,
-    footer: 'roll back',
+    name: 'roll back',
     help: 'boot the previous installation; checks and asks before each node',
     offered: { waiting: canRollBack, stopped: canRollBack, 'stopped before a rollback': true },
     unavailable: 'no node can be rolled back now',
-    does: describeGoBack,
   },
   skip: {
     keys: ['s'],
-    footer: 'skip',
+    name: 'skip',
     help: 'skip this node and continue with the next',
     offered: { waiting: canSkipWaitingNode, stopped: canSkipFailedNode, 'stopped before a rollback': true },
     unavailable: 'only a waiting or failed node can be skipped',
@@ -232,7 +222,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   abort: {
     keys: ['x'],
-    footer: 'abort',
+    name: 'end the run',
     help: 'end the run; undoes nothing',
     offered: {
       waiting: true,
@@ -248,35 +238,33 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     },
     unavailable: 'no run to end',
     does: describeAbort,
-    prompt: () => ({ word: 'abort', purpose: 'end the run' }),
+    prompt: () => ({ word: 'end', purpose: 'end the run' }),
   },
   'skip watch': {
     keys: ['n'],
-    footer: 'skip watch',
+    name: 'skip watch',
     help: 'stop watching the moved pods, and go on',
     offered: { working: ({ podWatch }) => podWatch === 'running' },
     unavailable: 'no moved pods are being watched',
-    does: (_state, { node }) => `Goes on with ${node.name} without watching the moved pods any longer.`,
   },
   'skip jobs': {
     keys: ['J'],
     yields: true,
-    footer: 'skip Jobs',
+    name: 'skip jobs',
     help: 'stop waiting for the Jobs',
     offered: { working: ({ isAwaitingJobs, step }) => isAwaitingJobs === true && !step?.isStarted },
     unavailable: 'the run is not waiting for a Job',
-    does: (_state, { node }) => `Stops waiting. The Jobs on ${node.name} will be interrupted.`,
   },
   'go back': {
     keys: ['D'],
     yields: true,
-    footer: 'go back',
+    name: 'downgrade',
     help: 'end the run, and plan a downgrade to the previous version',
     offered: { waiting: canGoBack, stopped: canGoBack, 'stopped before a rollback': canGoBack },
     unavailable: 'possible at a stop, once a node runs the new version',
     does: ({ plan }) =>
       `Ends this run, and plans one that takes every node on ${plan.step?.to} back to ${plan.step?.from}. You can exclude nodes, and confirm each.`,
-    prompt: () => ({ word: 'go back', purpose: 'end this run and plan the downgrade' }),
+    prompt: () => ({ word: 'downgrade', purpose: 'end this run and plan the downgrade' }),
   },
 };
 
@@ -314,11 +302,15 @@ export function getChoicePrompt(choice: RunUserChoice, state: RunState): ChoiceP
   return (turn && runChoices[choice].prompt?.(state, turn)) ?? null;
 }
 
+export const getChoiceName = (choice: OfferedChoice): string =>
+  choice === 'continue' ? choice : runChoices[choice].name;
+
+/** What the user reads before typing the word. Returns null if the choice needs none, or the run is over. */
 export function describeRunChoice(
   choice: RunUserChoice,
   state: RunState,
   progress: ReportedProgress | null = null,
-): string {
+): string | null {
   const turn = getCurrentStep(state);
-  return turn ? runChoices[choice].does(state, turn, progress) : 'The run is over.';
+  return (turn && runChoices[choice].does?.(state, turn, progress)) ?? null;
 }

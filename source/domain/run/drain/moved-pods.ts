@@ -1,5 +1,3 @@
-import { formatNameList } from '../../base/count-text.ts';
-import { type FactItem, toFactItems } from '../../base/frame.ts';
 import { noTemporaryChanges, type TemporaryChanges, withoutChanges } from '../../drain/temporary-changes.ts';
 import type { Comparison } from '../../judge/findings.ts';
 import { getOverallVerdict, listDecisiveDifferences } from '../../judge/findings.ts';
@@ -7,7 +5,6 @@ import { getAppName } from '../../kubernetes/workload.ts';
 import { infoByAction } from '../kinds.ts';
 import { getTaskAt } from '../machine/transitions.ts';
 import type { RunPlanNode, RunState } from '../types.ts';
-import { isAboutPods } from '../undo/move-back.ts';
 import { getReturnedName, listNewNodes } from '../verify/comparison.ts';
 
 /** Each taint is two requests for every drain, so a large cluster gets only these. */
@@ -43,18 +40,11 @@ export function listKeptPods({ comparison, temporary, phase }: RunState): Tempor
 export const listChangesToUndo = (run: RunState): TemporaryChanges =>
   withoutChanges(run.temporary ?? noTemporaryChanges, { pods: listKeptPods(run) });
 
-/** For a stop that has found new pods failing while their old ones serve. */
-export function describeServingPods({ comparison }: RunState): readonly FactItem[] {
-  const { differences = [] } = comparison ?? {};
-  const apps = differences.flatMap(
-    ({ subject, isOldPodServing, verdict }) => (isOldPodServing && verdict !== 'fine' && subject.app) || [],
+/** Whether new pods fail while their old ones serve. */
+export const hasServingOldPods = ({ comparison }: RunState): boolean =>
+  (comparison?.differences ?? []).some(
+    ({ subject, isOldPodServing, verdict }) => isOldPodServing && verdict !== 'fine' && subject.app !== undefined,
   );
-  if (apps.length === 0) return [];
-  const serving = `${formatNameList(apps)} ${apps.length === 1 ? 'still runs its old pod' : 'still run their old pods'}`;
-  // Any other fault, such as a broken pod network, may harm pods that are ready.
-  const isAllUp = differences.every((one) => !one.isDown && (one.verdict === 'fine' || isAboutPods(one)));
-  return toFactItems('down', [isAllUp ? `Nothing is down: ${serving}.` : `${serving}.`]);
-}
 
 /** Whether the comparison waits only for the pods of other applications. Anything else may harm a pod that is ready. */
 export const isClearOf = ({ differences }: Comparison, workload: string): boolean =>

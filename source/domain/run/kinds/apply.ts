@@ -80,12 +80,6 @@ export const applyStepDefinition: StepKindDefinition<Extract<RunTask, { readonly
     return condition === 'staged' ? 'reboot' : null;
   },
   canRetry: (turn) => !isAppliedExternally(turn),
-  repairs: {
-    reboot: {
-      does: ({ nodeState }) =>
-        `drains and reboots it. It ${nodeState.condition === 'staged' ? 'uses its new' : 'has its previous'} configuration after that.`,
-    },
-  },
   wording: { untouched: () => ['Untouched: the new configuration was not applied.'] },
 };
 

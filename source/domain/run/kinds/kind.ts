@@ -55,14 +55,6 @@ export interface ConditionHistory {
   readonly isDrainedFirst: boolean;
 }
 
-/** A repair finishes or undoes a step that has failed. */
-interface RepairAction {
-  /** Says what typing the node's name will do, if that differs from the action's default text. */
-  purpose?(toVersion: string): string;
-  /** Says what happens after the confirmation, e.g. "reboots it". */
-  does(turn: CurrentStep): string;
-}
-
 /**
  * This holds everything that is specific to one kind of step. To add a kind, define it, list it in
  * `stepDefinitionByKind`, and add it to the journal's schema.
@@ -82,7 +74,7 @@ export interface StepKindDefinition<Task extends RunTask = RunTask> extends Acti
   canRetry?(turn: CurrentStep): boolean;
   /** Whether the previous installation can be booted. The default is false. */
   canRollBack?(state: RunState, turn: CurrentStep): boolean;
-  readonly repairs?: { readonly [Name in RunAction]?: RepairAction };
+  readonly repairPurposes?: { readonly [Name in RunAction]?: (toVersion: string) => string };
   /** These override the default texts of conditions that mean something else for this kind. */
   readonly wording?: {
     readonly [Name in NodeCondition]?: (node: RunPlanNode, history: ConditionHistory) => HeadingWithDetails;

@@ -2,12 +2,7 @@ import type { TalosUpgradeStep } from '../../preflight/plan.ts';
 import { getBootEntryVersion } from '../../talos/boot-entries.ts';
 import { compareMinors, getMinorVersion } from '../../talos/minor-versions.ts';
 import { toReplacementKey } from '../../talos/schematic-change.ts';
-import {
-  formatOldSystem,
-  mayAwaitFirstBoot,
-  resolveInstallStatus,
-  shouldDrainForRepair,
-} from '../machine/installation.ts';
+import { mayAwaitFirstBoot, resolveInstallStatus } from '../machine/installation.ts';
 import type {
   InstallStatus,
   NodeObservation,
@@ -54,18 +49,9 @@ export const upgradeStepDefinition: StepKindDefinition = {
   // No retry while the new version may be the boot default, because an upgrade would delete the working installation.
   canRetry: (turn) => !isRunningNewSystem(turn) && !isNewStillDefault(turn) && !mayAwaitFirstBoot(turn),
   canRollBack,
-  repairs: {
-    reboot: {
-      purpose: (toVersion) => `reboot it into ${toVersion}`,
-      does: describeRepairReboot,
-    },
-    rollback: {
-      purpose: (toVersion) => `roll it back to ${toVersion}`,
-      does: (turn) =>
-        isNewStillDefault(turn)
-          ? `makes ${formatOldSystem(turn.node)} the default, and reboots into it.`
-          : `reboots it into ${turn.node.fromVersion}, which is still on its disk.`,
-    },
+  repairPurposes: {
+    reboot: (toVersion) => `reboot it into ${toVersion}`,
+    rollback: (toVersion) => `roll it back to ${toVersion}`,
   },
   wording: {
     untouched: ({ fromVersion }, { isDrainedFirst }) => [
@@ -81,14 +67,6 @@ export const upgradeStepDefinition: StepKindDefinition = {
     ],
   },
 };
-
-function describeRepairReboot(turn: CurrentStep): string {
-  const doubt = turn.nodeState.condition === 'perhaps installed' ? ', if that is installed' : '';
-  const reboots = `reboots it into ${turn.node.toVersion}${doubt}.`;
-  return shouldDrainForRepair(turn)
-    ? `drains it if possible, and ${reboots}`
-    : `${reboots} It goes down without a drain: its pods stop, despite any disruption budget.`;
-}
 
 /** A rollback expects only a version, because nothing else is known about the previous installation. */
 function getExpectedSystem(node: RunPlanNode, action: RunAction): ExpectedSystem {

@@ -56,11 +56,7 @@ export function getTrialDeadline(state: RunState, appliedAt: number | null): num
     : null;
 }
 
-export function describeTrialCountdown(
-  state: RunState,
-  remainingMs: number,
-  mode: 'in try mode' | 'on trial' = 'in try mode',
-): string {
+export function describeTrialCountdown(state: RunState, remainingMs: number): string {
   const { node, nodeState, task } = getCurrentStep(state) ?? {};
   const name = node?.name ?? 'the node';
   const seconds = Math.max(0, Math.ceil(remainingMs / 1000));
@@ -73,7 +69,7 @@ export function describeTrialCountdown(
   }
   const unless = task && getKubeUpgrade(task) ? 'unless it is healthy' : 'unless you keep it';
   const end = state.step?.isRevertChosen ? 'as you chose' : unless;
-  return `The new configuration of ${name} is ${mode}. It reverts in ${clock}, ${end}.`;
+  return `The new configuration of ${name} is in try mode. It reverts in ${clock}, ${end}.`;
 }
 
 /**

@@ -4,9 +4,9 @@ import type { ConditionHistory, HeadingWithDetails } from '../kinds/kind.ts';
 import { infoByAction, stepDefinitionByKind } from '../kinds.ts';
 import { getPlannedDirection } from '../machine/direction.ts';
 import { formatNewSystem, formatOldSystem } from '../machine/installation.ts';
-import { getTaskAt } from '../machine/transitions.ts';
+import { getCurrentStep, getTaskAt } from '../machine/transitions.ts';
 import type { NodeCondition, RunNodeState, RunPlanNode, RunState, RunTask } from '../types.ts';
-import { isBlameElsewhere } from '../undo/move-back.ts';
+import { isOtherNodeAtFault } from '../undo/move-back.ts';
 import { formatBlamedNodes } from '../undo/move-back-text.ts';
 import { getOtherBootVersion, hasRebooted, mayBeUp } from '../verify/health.ts';
 
@@ -28,6 +28,8 @@ const conditionLabels: Partial<Readonly<Record<NodeCondition, string>>> = {
   'on its way': 'in progress',
   'does not answer': 'not responding',
   'not well': 'degraded',
+  'on trial': 'in try mode',
+  'on trial, without an end': 'try mode, no timeout',
 };
 
 /** Run journals store the condition values, so they cannot be renamed. Some get a different display label. */
@@ -36,37 +38,53 @@ export const getConditionLabel = (condition: NodeCondition): string => condition
 /** `noun` names the task, e.g. "reboot". */
 type ConditionDescriber = (node: RunPlanNode, history: ConditionHistory, noun: string) => HeadingWithDetails;
 
+interface Fallback {
+  /** Where the node is now. */
+  readonly result: string;
+  readonly cause: string;
+  readonly advice?: string;
+}
+
 /** Only the boot loader's default shows whether Talos rolled back or somebody chose the old entry for one boot. */
-function describeRolledBack(
-  { fromVersion, toVersion }: RunPlanNode,
-  { action, direction, installed, observation }: ConditionHistory,
-): HeadingWithDetails {
-  if (action === 'rollback') return [`Rolled back to ${direction.to}, as chosen.`];
+function assessFallback(node: RunPlanNode, { action, installed, observation }: ConditionHistory): Fallback {
+  const { fromVersion } = node;
   if (getOtherBootVersion(observation) !== null) {
-    const old = formatOldSystem({ fromVersion, toVersion });
-    const failed = formatNewSystem({ fromVersion, toVersion });
-    return [
-      `Back on ${old} for this boot only: ${failed} did not boot, but is still the default.`,
-      `The next reboot or power cut starts ${failed} again. Roll back to make ${old} the default.`,
-    ];
+    const old = formatOldSystem(node);
+    const failed = formatNewSystem(node);
+    return {
+      result: `Back on ${old} for this boot only`,
+      cause: `${failed} did not boot, but is still the default`,
+      advice: `The next reboot or power cut starts ${failed} again. Roll back to make ${old} the default.`,
+    };
   }
-  if (installed === 'no') {
-    return [`Installer failed: nothing new was installed, and Talos booted ${fromVersion} again.`];
-  }
+  if (installed === 'no')
+    return { result: 'Installer failed', cause: `nothing new was installed, and Talos booted ${fromVersion} again` };
   if (action === 'reboot' && installed === 'not known') {
-    return [
-      `Back on ${fromVersion}: the new system was not installed, or did not boot.`,
-      'Try again, unless somebody chose the old one in the boot menu. In that case, end the run and go back first.',
-    ];
+    return {
+      result: `Back on ${fromVersion}`,
+      cause: 'the new system was not installed, or did not boot',
+      advice:
+        'Try again, unless somebody chose the old one in the boot menu. In that case, end the run and go back first.',
+    };
   }
-  const heading = `Rolled back to ${fromVersion}: the new system did not boot`;
+  const result = `Rolled back to ${fromVersion}`;
   if (observation?.defaultVersion === fromVersion) {
-    return [`${heading}, so Talos returned to the old one.`, 'To see why, watch its console while it boots.'];
+    const cause = 'the new system did not boot, so Talos returned to the old one';
+    return { result, cause, advice: 'To see why, watch its console while it boots.' };
   }
-  return [
-    `${heading}.`,
-    'It is unknown which version the next boot starts. If somebody chose the old one in the boot menu, a rollback makes it the default.',
-  ];
+  return {
+    result,
+    cause: 'the new system did not boot',
+    advice:
+      'It is unknown which version the next boot starts. If somebody chose the old one in the boot menu, a rollback makes it the default.',
+  };
+}
+
+function describeRolledBack(node: RunPlanNode, history: ConditionHistory): HeadingWithDetails {
+  if (history.action === 'rollback') return [`Rolled back to ${history.direction.to}, as chosen.`];
+  const { result, cause, advice } = assessFallback(node, history);
+  const heading = `${result}: ${cause}.`;
+  return advice === undefined ? [heading] : [heading, advice];
 }
 
 /** The default texts. A kind of step can override them. */
@@ -99,16 +117,16 @@ const describerByCondition: Readonly<Record<NodeCondition, ConditionDescriber>> 
   'shut down': () => ['Shut down: it no longer responds, as talosctl announced.'],
   reset: () => ['Reset.'],
   'on trial': () => [
-    'On trial: it has the new configuration.',
+    'In try mode: it has the new configuration.',
     'Unless you keep it, it reverts to its previous configuration.',
   ],
   'on trial, without an end': (_node, { action }) => [
-    'On trial, no timeout: something else was applied, and that stopped the timer.',
+    'In try mode, no timeout: something else was applied, and that stopped the timer.',
     'The new configuration stays active until the next reboot, which brings back the previous one. Keep it, or reboot.',
     // Talos stops the timer only after its lock and the role are checked (ApplyConfiguration, v1.13.3).
     ...(action === 'keep' ? ['If the node never took up the request to keep it, it still reverts in time.'] : []),
   ],
-  reverted: () => ['Reverted: it has its previous configuration again.', 'Its trial ended before it was kept.'],
+  reverted: () => ['Reverted: it has its previous configuration again.', 'Try mode ended before it was kept.'],
   staged: () => ['Staged: the new configuration takes effect at the next reboot.'],
   configured: () => ['It has the new configuration, verified.'],
 };
@@ -149,28 +167,40 @@ export function describeCondition(
   };
 }
 
+function getConditionHistory({ plan, step }: RunState, at: number, nodeState: RunNodeState): ConditionHistory {
+  const { kind: task } = getTaskAt(plan, at);
+  const { action = task, installed = 'not known' } = step ?? {};
+  return {
+    action,
+    installed: task === 'upgrade' && action === 'reboot' ? nodeState.installed : installed,
+    observation: nodeState.observation,
+    isDrainedFirst: nodeState.before?.isDrainedFirst === true,
+    direction: nodeState.direction,
+  };
+}
+
 /** Describes the condition of the step at index `at`. `isPostCheckPassed` means that talosctl reported success. */
 export function describeStepCondition(state: RunState, at: number, isPostCheckPassed = false): ConditionText {
-  const { plan, nodes, step } = state;
-  const node = plan.nodes[at];
-  const own = nodes[at];
-  const { kind: task } = getTaskAt(plan, at);
-  if (!node || !own) return { heading: '', explanation: '' };
-  if (at === state.at && isBlameElsewhere(state))
-    return {
-      heading: own.starts === 0 ? 'not started' : `back, but not verified until ${formatBlamedNodes(state)} is well`,
-      explanation: '',
-    };
-  const { action = task, installed = 'not known' } = step ?? {};
-  return describeCondition(own.condition, node, {
-    action,
-    task,
-    installed: task === 'upgrade' && action === 'reboot' ? own.installed : installed,
+  const node = state.plan.nodes[at];
+  const nodeState = state.nodes[at];
+  if (!node || !nodeState) return { heading: '', explanation: '' };
+  if (at === state.at && isOtherNodeAtFault(state)) {
+    const unverified = `back, but not verified until ${formatBlamedNodes(state)} is well`;
+    return { heading: nodeState.starts === 0 ? 'not started' : unverified, explanation: '' };
+  }
+  return describeCondition(nodeState.condition, node, {
+    ...getConditionHistory(state, at, nodeState),
+    task: getTaskAt(state.plan, at).kind,
     isPostCheckPassed,
-    observation: own.observation,
-    isDrainedFirst: own.before?.isDrainedFirst === true,
-    direction: own.direction,
   });
+}
+
+/** Why the current node runs its old system again. Returns null if the user has rolled it back. */
+export function explainFallback(state: RunState): string | null {
+  const turn = getCurrentStep(state);
+  if (!turn) return null;
+  const history = getConditionHistory(state, state.at, turn.nodeState);
+  return history.action === 'rollback' ? null : assessFallback(turn.node, history).cause;
 }
 
 /** Whether the current node has booted its old system again only because its installer failed. */

@@ -12,6 +12,7 @@ import { getActionParticiple, isDownAfterTask } from '../kinds.ts';
 import { isAwaitingStorage, isInFinalCheck } from '../machine/transitions.ts';
 import { describeMissingNode } from '../recheck/missing-node.ts';
 import { listTalosctlErrors } from '../stop/classify.ts';
+import { formatReason } from '../stop/recorded.ts';
 import type { RunState } from '../types.ts';
 import { formatBlamedNodes } from '../undo/move-back-text.ts';
 import { isMovingBack } from '../undo/undo-state.ts';
@@ -19,7 +20,6 @@ import { listServicesDown } from '../verify/health.ts';
 import { buildChecklist } from './checklist.ts';
 import { isCurrentNodeSilent } from './contact.ts';
 import { getDownFact, getLiveRiskFact, getSoFarFact, toWholeFact } from './facts.ts';
-import { formatReason } from './recorded.ts';
 import type { PageStep, PageTopic, RunPageData, RunPageInput } from './types.ts';
 
 const answerAsPlanned = (text: string): Answer => ({ mood: 'planned', text });

@@ -167,7 +167,7 @@ function getStepTimes(transitions: readonly StateTransition[], index: number): S
 function describeChoice(choice: RunUserChoice, name: string, after: RunState): string {
   if (choice === 'move back') return describeRunPhase(after);
   // A rollback may turn to another node than the one at which the run has stopped.
-  return `${choice === 'rollback' ? getCurrentStep(after)?.node.name : name}: ${runChoices[choice].footer}`;
+  return `${choice === 'rollback' ? getCurrentStep(after)?.node.name : name}: ${runChoices[choice].name}`;
 }
 
 function describeNewFindings(before: StopDiagnosis | undefined, { cause, crash }: StopDiagnosis): string | null {

@@ -254,7 +254,7 @@ function staleImageLines({ stale, notRead }: RunReport['installImages']): readon
 
 /**
  * Untrusted content is escaped, and all times are in UTC.
- * @param undoHints - the sentences of `report.left` that only say how to undo the run and need no attention
+ * @param undoHints - how to undo the run
  */
 export function formatReportMarkdown(
   report: RunReport,
@@ -262,8 +262,7 @@ export function formatReportMarkdown(
   page: RunPageData | null = null,
   evidence: readonly EvidenceRow[] = [],
 ): string {
-  const { from, to } = report;
-  const left = report.left.filter((sentence) => !undoHints.includes(sentence));
+  const { from, to, left } = report;
   const lines = [
     ...summaryLines(report),
     ...sectionLines('In short', page ? pageLines(page) : []),
@@ -281,7 +280,7 @@ export function formatReportMarkdown(
     ...sectionLines('Overridden', bulletLines(report.overrides.map(escapeText))),
     ...sectionLines(
       'Decisions and problems',
-      bulletLines(report.incidents.map(({ at, words }) => `${formatUtcTime(at)}: ${escapeText(words)}`)),
+      bulletLines(report.interruptions.map(({ at, words }) => `${formatUtcTime(at)}: ${escapeText(words)}`)),
     ),
     ...sectionLines('Install images', staleImageLines(report.installImages)),
     ...sectionLines('To undo', undoHints.map(escapeText)),

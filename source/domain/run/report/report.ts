@@ -218,8 +218,8 @@ export interface RunReport {
   readonly working?: readonly string[];
   /** The workloads that went down, or had a pod on a node that did. Missing if none was watched. */
   readonly downtime?: readonly Downtime[];
-  /** The run's interruptions, oldest first. The JSON report was released with this name. */
-  readonly incidents: readonly { readonly at: string; readonly words: string }[];
+  /** The oldest comes first. */
+  readonly interruptions: readonly { readonly at: string; readonly words: string }[];
   /** These describe what is still running or was left in a bad state. */
   readonly left: readonly string[];
   readonly installImages: {
@@ -388,13 +388,8 @@ export function buildRunReport(input: ReportInput): RunReport {
     ...(wayBack && { wayBack }),
     ...(working.length > 0 && { working }),
     ...(downtime.length > 0 && { downtime }),
-    incidents: interruptions.map(({ at, words }) => ({ at: toIso(at), words })),
-    left: [
-      ...describeRunLeftovers(state),
-      ...alsoLeft,
-      ...listFollowUpSteps(state),
-      ...(plan.step ? [] : describeDowngradeOption(state)),
-    ],
+    interruptions: interruptions.map(({ at, words }) => ({ at: toIso(at), words })),
+    left: [...describeRunLeftovers(state), ...alsoLeft, ...listFollowUpSteps(state)],
     installImages: findStaleInstallImages(state, installImages),
     next: describeNextUpgradeStep(state),
   };

@@ -3,17 +3,19 @@ import { hasReachedTarget, isRolledBackByUser } from '../choices/choice-rules.ts
 import type { CurrentStep } from '../kinds/kind.ts';
 import type { ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep, isBackAtVerifiedNode, isStopped } from '../machine/transitions.ts';
-import { describeStepCondition } from '../overview/condition-text.ts';
-import type { NodeCondition, RunState, StopDiagnosis } from '../types.ts';
+import { explainFallback, hasInstallerFailed } from '../overview/condition-text.ts';
+import type { NodeCondition, RunState, StopCause, StopDiagnosis } from '../types.ts';
 import { assessMoveBack, assessRollback, isRestored } from '../undo/go-back-text.ts';
 import {
   hasJustMovedBack,
   isAfterMoveBack,
-  isBlameElsewhere,
+  isOtherNodeAtFault,
   isUnread,
   listStoppingDifferences,
 } from '../undo/move-back.ts';
 import { listServiceProblems } from '../verify/health.ts';
+import { findAbsence } from './absence.ts';
+import { type Blame, findBlame } from './blame.ts';
 import { needsDiagnosis, pendingDiagnosis } from './diagnosis.ts';
 import {
   listReasonTexts,
@@ -48,14 +50,22 @@ export type StopKind =
 
 export interface Stop {
   readonly kind: StopKind;
+  readonly blame: Blame;
+  readonly turn: CurrentStep;
+  /** Set if only waiting or the node's console can help. */
+  readonly absence: ReturnType<typeof findAbsence>;
   /** Whose account leads. `recovery` means that what held the run up is over. */
   readonly lead: 'run' | 'doctor' | 'recovery';
+  /** The doctor's cause, if that leads. */
+  readonly cause: StopCause | null;
   /** False if the user has asked for this, or it has turned out well. */
   readonly isProblem: boolean;
   /** Something is known to be wrong with the current node. That counts for more than what could not be compared. */
   readonly isNodeAtFault: boolean;
   /** The first is the cause. The others are further faults, or follow from it. */
   readonly reasons: readonly StopReason[];
+  /** What was recorded when the run stopped, if a later check has replaced it. */
+  readonly earlierReasons: readonly StopReason[];
   /** Why the repair that the user has chosen cannot start, unless that is the cause. */
   readonly refusals: readonly StopReason[];
   /** The remedy for talosctl's error, if that is the cause. */
@@ -65,8 +75,6 @@ export interface Stop {
 /** In these conditions talosctl has given up, so its error is the cause. In others it may only be a consequence. */
 const abandonedConditions: readonly NodeCondition[] = ['untouched', 'installed, not rebooted', 'perhaps installed'];
 const unfinishedConditions: readonly NodeCondition[] = [...abandonedConditions, 'left cordoned', 'on its way'];
-/** The headline does not say all that the heading of these says. */
-const detailedConditions: readonly NodeCondition[] = ['rolled back', 'on trial, without an end'];
 /** In these, the node's own step has failed for a reason that the run knows better than the doctor. */
 const explainedConditions: readonly NodeCondition[] = [
   'untouched',
@@ -83,7 +91,7 @@ const maxRefusals = 2;
 function listCausesFirst(state: RunState): readonly Difference[] {
   const stopping = listStoppingDifferences(state);
   const isBasic = ({ subject, node, verdict }: Difference): boolean =>
-    verdict !== 'fine' && stopping.some((one) => one.node === node) && basicKinds.includes(subject.kind);
+    verdict !== 'fine' && stopping.some((difference) => difference.node === node) && basicKinds.includes(subject.kind);
   return [...new Set([...(state.comparison?.differences.filter(isBasic) ?? []), ...stopping])];
 }
 
@@ -91,7 +99,7 @@ const isUntouched = ({ phase }: RunState, { nodeState }: CurrentStep): boolean =
   nodeState.starts === 0 || phase === 'paused';
 
 const listOwnReasons = (state: RunState, turn: CurrentStep): readonly StopReason[] =>
-  isUntouched(state, turn) || isBlameElsewhere(state)
+  isUntouched(state, turn) || isOtherNodeAtFault(state)
     ? []
     : toUnkeyedReasons('node', turn.nodeState.ownReasons ?? turn.nodeState.reasons, turn.node.name);
 
@@ -129,28 +137,50 @@ function isProblemKind(kind: StopKind, state: RunState): boolean {
 export const listTalosctlErrors = (problems: ReportedProgress['problems'] = []): readonly string[] =>
   problems.map(({ message, hint }) => `talosctl: ${message}${hint === null ? '' : ` (${hint})`}`);
 
-type Account = Pick<Stop, 'reasons'> & Partial<Pick<Stop, 'hint'>>;
+type Account = Pick<Stop, 'reasons'> & Partial<Pick<Stop, 'hint' | 'earlierReasons'>>;
 
-function explainFailedStep(
-  state: RunState,
-  { node, nodeState }: CurrentStep,
-  reported: ReportedProgress | null,
-): Account {
+/** Why the node is in its condition. Returns null if only its observation can tell. */
+function explainCondition(state: RunState, { nodeState: { condition } }: CurrentStep): string | null {
+  if (condition === 'rolled back') return explainFallback(state);
+  if (condition !== 'on trial, without an end') return null;
+  return state.step?.action === 'keep'
+    ? 'the request to keep it failed, and may have stopped the timer of try mode'
+    : 'something else was applied, and that stopped the timer';
+}
+
+function explainFailedStep(state: RunState, turn: CurrentStep, reported: ReportedProgress | null): Account {
+  const { node, nodeState } = turn;
+  const problems = reported?.problems ?? [];
+  if (state.reasons.length === 0 && hasInstallerFailed(state) && problems.length > 0) {
+    // Their hints point to a kernel log that the reboot has cleared.
+    const messages = problems.map(({ message }) => message);
+    return { reasons: toUnkeyedReasons('talosctl', messages, node.name) };
+  }
   const { condition } = nodeState;
   const observed = toUnkeyedReasons('node', condition === 'left cordoned' ? [] : nodeState.reasons);
   const own = listReasonTexts(mergeReasons(state.reasons, observed).filter(({ origin }) => origin === 'node'));
-  const heading = detailedConditions.includes(condition) ? [describeStepCondition(state, state.at).heading] : [];
+  const why = explainCondition(state, turn);
   const joined = own.length > 0 ? [own.slice(0, maxJoinedReasons).join('; '), ...own.slice(maxJoinedReasons)] : [];
-  const seen = toUnkeyedReasons('node', [...heading, ...joined], node.name);
+  const seen = toUnkeyedReasons('node', why === null ? joined : [why, ...joined], node.name);
   const isAbandoned = abandonedConditions.includes(condition);
   const isErrorTheCause = state.reasons.length === 0 && (isAbandoned || seen.length === 0);
-  const { problems = [] } = reported ?? {};
-  const withoutHint = problems.map((one, index) => (index === 0 && isErrorTheCause ? { ...one, hint: null } : one));
+  const withoutHint = problems.map((problem, index) =>
+    index === 0 && isErrorTheCause ? { ...problem, hint: null } : problem,
+  );
   const errors = toUnkeyedReasons('talosctl', listTalosctlErrors(withoutHint), node.name);
   return {
     reasons: [...state.reasons, ...(isAbandoned ? [...errors, ...seen] : [...seen, ...errors])],
     hint: (isErrorTheCause && problems[0]?.hint) || null,
   };
+}
+
+/**
+ * After a failed preparation, what blocks the run now is the same fault, and comes with its remedy. No check finds a
+ * failed snapshot again.
+ */
+function explainHeldStep({ isPrepared, snapshotProblem, diagnosis = pendingDiagnosis, reasons }: RunState): Account {
+  if (isPrepared || snapshotProblem || diagnosis.cause || diagnosis.blockers.length === 0) return { reasons };
+  return { reasons: toUnkeyedReasons('check', diagnosis.blockers), earlierReasons: reasons };
 }
 
 function explain(kind: StopKind, state: RunState, turn: CurrentStep, reported: ReportedProgress | null): Account {
@@ -174,6 +204,8 @@ function explain(kind: StopKind, state: RunState, turn: CurrentStep, reported: R
         ),
       };
     }
+    case 'held':
+      return explainHeldStep(state);
     case 'interrupted':
     case 'node failed':
       return explainFailedStep(state, turn, reported);
@@ -200,7 +232,7 @@ function listRefusals(
   { step, action, reasons: halts }: RunState,
   reasons: readonly StopReason[],
 ): readonly StopReason[] {
-  const refusals = step && step.action !== action ? reasons.filter((one) => halts.includes(one)) : [];
+  const refusals = step && step.action !== action ? reasons.filter((reason) => halts.includes(reason)) : [];
   return refusals[0] === reasons[0] ? [] : refusals.slice(0, maxRefusals);
 }
 
@@ -211,21 +243,27 @@ export function classifyStop(state: RunState, reported: ReportedProgress | null)
   const isNodeAtFault = listStoppingDifferences(state).every(isUnread) && listOwnReasons(state, turn).length > 0;
   const kind = findChosenKind(state, turn) ?? getUnwantedKind(state, turn, isNodeAtFault);
   const lead = getLead(state, turn, isProblemKind(kind, state));
-  const { reasons: known, hint = null } = explain(kind, state, turn, reported);
-  const cause = lead === 'doctor' ? state.diagnosis?.cause : null;
+  const { reasons: known, hint = null, earlierReasons = [] } = explain(kind, state, turn, reported);
+  const { diagnosis = pendingDiagnosis } = state;
+  const cause = lead === 'doctor' ? diagnosis.cause : null;
   const quote = toReasons(
     'doctor',
     cause?.error ? [{ key: cause.key, node: cause.nodes[0] ?? null, text: cause.error }] : [],
   );
   const all = [...quote, ...known];
   const refusals = listRefusals(state, all);
-  const reasons = all.filter((one) => !refusals.includes(one));
+  const reasons = all.filter((reason) => !refusals.includes(reason));
   return {
     kind,
+    blame: findBlame(state, diagnosis),
+    turn,
+    absence: findAbsence(state, reported),
     lead,
+    cause,
     isProblem: lead !== 'recovery' && isProblemKind(kind, state),
     isNodeAtFault,
     reasons,
+    earlierReasons,
     refusals,
     hint,
   };

@@ -3,12 +3,9 @@ import { formatCoarseDuration } from '../../base/duration.ts';
 import type { Comparison } from '../../judge/findings.ts';
 import type { UpgradeChoices } from '../../preflight/plan.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
-import { describeRepair } from '../choices/choice-text.ts';
-import type { CurrentStep } from '../kinds/kind.ts';
 import { formatNewSystem, formatOldSystem } from '../machine/installation.ts';
 import { getCurrentStep, isRunComplete } from '../machine/transitions.ts';
 import type { RunState } from '../types.ts';
-import { planGoBack } from './go-back.ts';
 import { hasSameCauseAfterRollback } from './lasting-fault.ts';
 import { hasJustMovedBack, listBlamedNodes } from './move-back.ts';
 import { getGoBackPlan } from './undo-state.ts';
@@ -22,26 +19,8 @@ export interface UndoResult {
   readonly text: string;
 }
 
-const formatSteps = ({ plan }: RunState, steps: readonly number[]): string =>
-  formatNameList(steps.flatMap((at) => plan.nodes[at]?.name ?? []));
-
-/** The first step that goes back, and the names of all nodes that do. */
-function summarizeGoBack(state: RunState, turn: CurrentStep) {
-  const { steps = [state.at], reserve = [] } = planGoBack(state) ?? {};
-  const first = getCurrentStep({ plan: state.plan, nodes: state.nodes, at: steps[0] ?? state.at }) ?? turn;
-  return { first, names: formatSteps(state, steps), isOne: steps.length === 1, reserve };
-}
-
-export function describeGoBack(state: RunState, turn: CurrentStep): string {
-  const { first, names, isOne, reserve } = summarizeGoBack(state, turn);
-  const does =
-    isOne && first.node === turn.node
-      ? describeRepair('rollback', first)
-      : `Asks first, then reboots ${names} into ${formatOldSystem(first.node)}${isOne ? '' : ', one at a time'}.`;
-  return reserve.length === 0
-    ? does
-    : `${does} If something still fails then, it asks about ${formatSteps(state, reserve)}.`;
-}
+export const describeVerdict = ({ isLikelyCause, version, text }: UndoResult): string =>
+  isLikelyCause ? `probably ${version}, because undoing it has helped` : text;
 
 /** The nodes that run the target of the run, whichever run has upgraded them. */
 const listNodesOnTarget = ({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): readonly string[] => [

@@ -16,7 +16,7 @@ export const describeUncordonFirst = ({ name }: RunNodeRef): string =>
   `no further node goes down while ${name} is cordoned`;
 
 /** Says how to lift the cordon of a move without a rollback. After a rollback, the run lifts it. */
-export const describeBlame = (state: RunState): readonly string[] =>
+export const describeEmptiedCordons = (state: RunState): readonly string[] =>
   listBlamedNodes(state)
     .filter((node) => isEmptied(state, node))
     .filter(({ address }) => address !== state.plan.nodes[state.at]?.address || state.step?.action !== 'rollback')

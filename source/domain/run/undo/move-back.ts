@@ -75,7 +75,7 @@ export const listBlamedNodes = (state: RunState): readonly RunNodeRef[] => [
 ];
 
 /** Whether the run has stopped because of other nodes, and nothing is wrong with the current one. */
-export function isBlameElsewhere(state: RunState): boolean {
+export function isOtherNodeAtFault(state: RunState): boolean {
   const turn = getCurrentStep(state);
   const blamed = listBlamedNodes(state);
   if (!turn || blamed.length === 0 || blamed.some(({ address }) => address === turn.node.address)) return false;

@@ -5,7 +5,7 @@ import { handleChecked } from '../../../domain/run/machine/confirmation.ts';
 import { getCurrentStep, getKubeUpgrade } from '../../../domain/run/machine/transitions.ts';
 import { withCurrentAddress } from '../../../domain/run/plan-run.ts';
 import { listReasonTexts } from '../../../domain/run/stop/reasons.ts';
-import { listBudgetBlockers } from '../../../domain/run/stop/remedies.ts';
+import { listBudgetBlockers } from '../../../domain/run/stop/remedy-blockers.ts';
 import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { areOnlySignalsDue } from '../../../domain/run/verify/changed-nodes.ts';
 import { describeDecisiveDifferences, isComparisonDue } from '../../../domain/run/verify/comparison.ts';

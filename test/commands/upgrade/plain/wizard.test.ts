@@ -79,19 +79,19 @@ describe('the upgrade wizard in plain mode', () => {
     expect(lines().slice(0, 2)).toEqual(['connecting to homelab', 'ryzen: v1.13.1']);
     expect(lines()).toContain('node 1 of 3: ryzen 192.168.1.101, control plane, v1.13.1 to v1.13.9');
     expect(lines().at(-1)).toBe(nodesPrompt);
-    await type('1');
+    await type('continue');
     expect(lines()).toContain('check all nodes answer: passed: nothing blocks it');
     expect(lines().at(-1)).toBe(preflightPrompt);
     news();
-    await type('1');
+    await type('continue');
     const commands = news();
     expect(commands).toContain('1 of 3: ryzen:');
     expect(commands).toContain('while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes');
     expect(commands.some((line) => line.startsWith('talosctl -e 192.168.1.101 -n 192.168.1.102 upgrade '))).toBe(true);
     expect(run.asked).toEqual(['open']);
-    await type('1');
+    await type('start');
     expect(run.asked).toEqual(['open', 'begin']);
-    expect(lines().at(-1)).toBe('Type "pause" or "abort".');
+    expect(lines().at(-1)).toBe('Type "pause" or "end the run".');
     for (const line of lines()) expect(line).toMatch(/^[\x20-\x7e]*$/);
   });
 
@@ -108,24 +108,24 @@ describe('the upgrade wizard in plain mode', () => {
 
   it('lets the user exclude, re-include and reorder nodes', async () => {
     const { type, lines, last } = start();
-    await type('2');
+    await type('exclude');
     expect(lines().at(-1)).toBe('Type "ryzen", "intel", "m1mac" or "back".');
-    await type('2');
+    await type('intel');
     expect(last()?.leftOut).toEqual(['192.168.1.102']);
     expect(lines()).toContain('not upgraded: intel 192.168.1.102, control plane, v1.13.1: excluded');
-    await type('2');
-    await type('3');
+    await type('include');
+    await type('intel');
     expect(last()?.leftOut).toEqual([]);
-    await type('4');
-    await type('3');
+    await type('canary');
+    await type('m1mac');
     expect(last()?.canary).toBe('192.168.1.103');
-    await type('3');
-    await type('2');
+    await type('reorder');
+    await type('workers first');
     expect(last()).toMatchObject({ order: 'workers-first', sequence: [] });
-    await type('3');
-    await type('3');
-    await type('1');
-    await type('3');
+    await type('reorder');
+    await type('move');
+    await type('ryzen');
+    await type('after intel');
     const { sequence, canary } = last() ?? given;
     expect(canary).toBeNull();
     expect(sequence).toHaveLength(3);
@@ -147,15 +147,15 @@ describe('the upgrade wizard in plain mode', () => {
   it('prints each check as it finishes, and prompts when all are done', async () => {
     const { type, lines, news, find } = start();
     find(checksWith(check('quorum', [], 'etcd')));
-    await type('1');
+    await type('continue');
     expect(lines().at(-1)).not.toBe(preflightPrompt);
     const heading = 'check quorum stays';
     expect(lines().join('\n')).not.toContain(heading);
     news();
     await type('');
     expect(news()).toEqual(['still loading: quorum stays']);
-    await type('1');
-    expect(news()).toEqual(['Dropped "1": there was no question.']);
+    await type('continue');
+    expect(news()).toEqual(['Dropped "continue": there was no question.']);
     find(checksWith());
     await vi.advanceTimersByTimeAsync(aMoment);
     const known = news();
@@ -166,12 +166,12 @@ describe('the upgrade wizard in plain mode', () => {
   it('waits for a flap after "continue", and gives up if it lasts', async () => {
     const { type, news, find, answer } = start();
     find(checksWith(check('stages', [finding('blocked', 'a pod is not ready', { isSettling: true })])));
-    await type('1');
-    await type('1');
+    await type('continue');
+    await type('continue');
     expect(news().at(-1)).toBe('waiting to settle: a pod is not ready');
     await vi.advanceTimersByTimeAsync(91_000);
     expect(news().at(-1)).toBe(preflightPrompt);
-    await type('1');
+    await type('continue');
     find(checksWith());
     answer();
     await vi.advanceTimersByTimeAsync(aMoment);
@@ -182,22 +182,22 @@ describe('the upgrade wizard in plain mode', () => {
     const { type, lines, news, find, planned, refresh, run } = start();
     const problem = finding('blocked', 'etcd has lost its quorum', { remedy: 'mend it first' });
     find(checksWith(check('quorum', [problem])));
-    await type('1');
+    await type('continue');
     expect(lines()).toContain('blocked: etcd has lost its quorum');
     expect(lines()).toContain('what to do: mend it first');
     news();
-    await type('1');
+    await type('continue');
     expect(news()).toContain('cannot continue: blocked by: quorum stays');
-    await type('3');
+    await type('override');
     expect(news()).toContain('none of the findings can be overridden');
-    await type('2');
+    await type('refresh');
     expect(planned.asked).toContain('refresh');
     expect(refresh).toHaveBeenCalledOnce();
     news();
     find(checksWith());
     await vi.advanceTimersByTimeAsync(aMoment);
     expect(news()).toEqual(['check quorum stays: passed: nothing blocks it']);
-    await type('1');
+    await type('continue');
     expect(news()).toContain('1 of 3: ryzen:');
     expect(run.asked).not.toContain('begin');
   });
@@ -210,8 +210,8 @@ describe('the upgrade wizard in plain mode', () => {
       key: 'schematic',
     });
     find(checksWith(check('images', [problem])));
-    await type('1');
-    await type('3');
+    await type('continue');
+    await type('override');
     expect(lines().at(-1)).toBe('Type m1mac to override it, or "back".');
     await type('');
     await type('y');
@@ -223,9 +223,9 @@ describe('the upgrade wizard in plain mode', () => {
 
   it('says why the run did not start, and lets the user quit', async () => {
     const { type, lines, ended } = start({ refusal: 'another talos-tui is already changing this cluster' });
-    for (const number of ['1', '1', '1']) await type(number);
+    for (const word of ['continue', 'continue', 'start']) await type(word);
     expect(lines()).toContain('the run was not started: another talos-tui is already changing this cluster');
-    await type('3');
+    await type('quit');
     expect(ended).toHaveBeenCalledWith(1);
   });
 });

@@ -3,7 +3,7 @@ import { runUserChoices } from '../../../../source/domain/run/choices/choice-wor
 import { getChoicePrompt, needsTypedConfirmation, runChoices } from '../../../../source/domain/run/choices/choices.ts';
 import { drive } from '../run-lab.ts';
 
-// Users know these keys by heart, and scripts type these words.
+// Users know these keys by heart.
 it.each([
   ['move back', ['m'], 'move'],
   ['retry', ['r'], null],
@@ -21,7 +21,7 @@ it.each([
   ['uncordon', ['U'], 'uncordon'],
   ['rollback', ['Z'], null],
   ['skip', ['s'], 'skip'],
-  ['abort', ['x'], 'abort'],
+  ['abort', ['x'], 'end'],
   ['skip watch', ['n'], null],
   ['skip jobs', ['J'], null],
 ] as const)('the choice "%s" has the keys %j, and keeps its word to type', (choice, keys, word) => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { WorkloadForecast } from '../../../../source/domain/forecast/types.ts';
 import type { Difference } from '../../../../source/domain/judge/findings.ts';
 import {
-  describeServingPods,
+  hasServingOldPods,
   listChangesToUndo,
   listSteeringNodes,
 } from '../../../../source/domain/run/drain/moved-pods.ts';
@@ -96,30 +96,13 @@ it.each([
 });
 
 it.each([
-  [
-    ['Nothing is down: apps/web still runs its old pod.'],
-    stopped([
-      about('apps/web'),
-      about('apps/wiki', { verdict: 'fine' }),
-      about('apps/dns', { isOldPodServing: undefined }),
-    ]),
-  ],
-  [
-    ['Nothing is down: apps/web, apps/wiki still run their old pods.'],
-    stopped([about('apps/web'), about('apps/wiki', { verdict: 'settling' })]),
-  ],
-  [
-    ['apps/web still runs its old pod.'],
-    stopped([about('apps/web'), about('apps/db', { verdict: 'fine', isDown: true })]),
-  ],
-  [
-    ['apps/web still runs its old pod.'],
-    stopped([about('apps/web'), about('apps/wiki', { isOldPodServing: undefined, subject: { kind: 'pod network' } })]),
-  ],
-  [[], stopped([about('apps/web', { isOldPodServing: undefined })])],
-  [[], stopped([], { comparison: undefined })],
-])('a stop says %j (%#)', (texts, run) => {
-  expect(describeServingPods(run).map(({ text }) => text)).toEqual(texts);
+  [true, stopped([about('apps/web'), about('apps/dns', { isOldPodServing: undefined })])],
+  [true, stopped([about('apps/wiki', { verdict: 'settling' })])],
+  [false, stopped([about('apps/wiki', { verdict: 'fine' })])],
+  [false, stopped([about('apps/web', { isOldPodServing: undefined })])],
+  [false, stopped([], { comparison: undefined })],
+])('old pods serve beside failing new ones: %s (%#)', (isServing, run) => {
+  expect(hasServingOldPods(run)).toBe(isServing);
 });
 
 const forecast = (more: Partial<WorkloadForecast>): WorkloadForecast => ({

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { describeRunChoice, listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
+import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import {
   findRebootBlocker,
   hasInstalled,
   isBeforeReboot,
   joinProgress,
   resolveInstallStatus,
+  shouldDrainForRepair,
   withRebootAhead,
 } from '../../../../source/domain/run/machine/installation.ts';
 import { getCommandTraits, inferInstallStatus, interpretExit } from '../../../../source/domain/run/machine/progress.ts';
@@ -14,6 +15,7 @@ import { getCurrentStep } from '../../../../source/domain/run/machine/transition
 import { describeStepCondition } from '../../../../source/domain/run/overview/condition-text.ts';
 import type { InstallStatus, NodeObservation, RunPlanNode } from '../../../../source/domain/run/types.ts';
 import { createUpgradeProgressParser } from '../../../../source/talosctl/parse/upgrade-progress.ts';
+import { getFirstStep } from '../overview-lab.ts';
 import {
   before,
   exit,
@@ -137,13 +139,13 @@ describe('the repair of an interrupted installation', () => {
   });
 
   it.each([
-    [['--drain-timeout', '300s'], false, 'drains it'],
-    [['--drain-timeout', '300s'], true, 'without a drain'],
-    [['--drain-timeout', '300s'], null, 'without a drain'],
-    [['--drain=false'], false, 'without a drain'],
-  ])('planned with %j, cordoned %s: %s', (flags, cordoned, text) => {
+    [['--drain-timeout', '300s'], false, true],
+    [['--drain-timeout', '300s'], true, false],
+    [['--drain-timeout', '300s'], null, false],
+    [['--drain=false'], false, false],
+  ])('planned with %j, cordoned %s, drains: %s', (flags, cordoned, isDrained) => {
     const command = { program: 'talosctl', command: ['upgrade', ...flags], endpoint: '', node: '' };
-    expect(describeRunChoice('reboot', interrupted({ cordoned }, { command }).state())).toContain(text);
+    expect(shouldDrainForRepair(getFirstStep(interrupted({ cordoned }, { command }).state()))).toBe(isDrained);
   });
 });
 

@@ -5,15 +5,17 @@ import type { PowerTask } from '../../../../source/domain/power/types.ts';
 import { makeKeyedWarning } from '../../../../source/domain/preflight/warning-keys.ts';
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import { getAutoConfirmation } from '../../../../source/domain/run/machine/confirmation.ts';
-import { describeRunPhase, getRunConfirmationText } from '../../../../source/domain/run/overview/run-text.ts';
+import { getRunConfirmationText } from '../../../../source/domain/run/overview/run-text.ts';
 import { withWarnings } from '../../../../source/domain/run/recheck/question-warnings.ts';
 import { buildRunReport, describeNextUpgradeStep } from '../../../../source/domain/run/report/report.ts';
 import { formatReportMarkdown } from '../../../../source/domain/run/report/report-markdown.ts';
-import { listRemedies, listRetryBlockers } from '../../../../source/domain/run/stop/remedies.ts';
+import { listRemedies } from '../../../../source/domain/run/stop/remedies.ts';
+import { listRetryBlockers } from '../../../../source/domain/run/stop/remedy-blockers.ts';
 import type { RunTask } from '../../../../source/domain/run/types.ts';
 import type { KubernetesPart } from '../../../../source/domain/upgrade-k8s/pods.ts';
 import { ours, startedAt } from '../../../commands/upgrade/plain/plain-lab.ts';
 import { applyPlan, beforeApply, has, replacement } from '../apply-lab.ts';
+import { buildPage } from '../overview-lab.ts';
 import { stepsPlan } from '../power-lab.ts';
 import { type Recorder, record } from '../recorder.ts';
 import { nodesOfLab } from '../run-lab.ts';
@@ -249,7 +251,7 @@ it('a finished step reports its component and duration, not the Talos version', 
     false,
     createPageReader(() => startedAt),
   );
-  expect(line).toMatch(/^\S+: API server: verified: .*; took 57 s$/);
+  expect(line).toMatch(/^\S+: API server: configured after 57 s$/);
 });
 
 describe('a step that the user has stopped waiting for', () => {
@@ -261,8 +263,8 @@ describe('a step that the user has stopped waiting for', () => {
   }
 
   it('is described as unfinished, not as failed', () => {
-    expect(describeRunPhase(stopped().state())).toBe(
-      `stopped: the configuration change of ${names[0]} is not finished; choose what to do next`,
+    expect(buildPage(stopped().state()).answer.text).toBe(
+      `Stopped: the configuration change of ${names[0]} is not finished.`,
     );
   });
 
@@ -276,10 +278,9 @@ describe('a step that the user has stopped waiting for', () => {
       afterwards: [{ address: null, words: 'Update the manifests.' }],
     };
     const times = { startedAt: 0, endedAt: 0, entries: run.entries() };
-    const alsoLeft = ['Downgrade it.'];
     const markdown = formatReportMarkdown(
-      buildRunReport({ state: { ...state, plan }, journal: 'j', ...times, installImages: {}, alsoLeft }),
-      alsoLeft,
+      buildRunReport({ state: { ...state, plan }, journal: 'j', ...times, installImages: {}, alsoLeft: [] }),
+      ['Downgrade it.'],
     );
     expect(markdown).toContain('## To undo\n\nDowngrade it.');
     expect(markdown).not.toContain('- Downgrade it.');

@@ -7,8 +7,8 @@ import { advanceRun, initRunState } from '../../../../source/domain/run/machine/
 import { getTaskAt } from '../../../../source/domain/run/machine/transitions.ts';
 import { describeCondition } from '../../../../source/domain/run/overview/condition-text.ts';
 import {
-  describeRunNode,
   describeRunPhase,
+  describeVerification,
   getRunConfirmationText,
 } from '../../../../source/domain/run/overview/run-text.ts';
 import { describeOtherCordons } from '../../../../source/domain/run/recheck/leftovers.ts';
@@ -17,6 +17,7 @@ import { formatReportMarkdown } from '../../../../source/domain/run/report/repor
 import type { RunEvent, RunState } from '../../../../source/domain/run/types.ts';
 import { cases } from '../../../helpers/property-seed.ts';
 import { replayRun } from '../../../helpers/replay-run.ts';
+import { getFirstStep } from '../overview-lab.ts';
 import { alternating, powerPlan, reboot, reset, resetVar, rollback, shutdown } from '../power-lab.ts';
 import { draws, eventOf } from '../random-events.ts';
 import { drive, exit, rolledBack, silent, unchanged, upgraded } from '../run-lab.ts';
@@ -87,7 +88,9 @@ describe('a reboot of three nodes', () => {
     }
     expect(run.state()).toMatchObject({ phase: 'ended', outcome: 'complete' });
     expect(describeRunPhase(run.state())).toBe('complete: 3 of 3 nodes rebooted');
-    expect(describeRunNode(run.state(), 0)).toBe('verified: version, boot id, services, etcd in sync, Ready');
+    expect(describeVerification(getFirstStep(run.state()))).toBe(
+      'verified: version, boot id, services, etcd in sync, Ready',
+    );
   });
 
   it('fails soon after talosctl is killed during the drain, even if the node was already unhealthy', () => {
@@ -175,7 +178,7 @@ describe('a reset', () => {
     expect(run.effects().map(({ type }) => type)).toContain('grace');
     run.timeIsUp();
     expect(run.state().nodes[0]).toMatchObject({ state: 'done', condition: 'reset', isTalosctlLeft: true });
-    expect(describeRunNode(run.state(), 0)).toBe('reset, now offline; its talosctl was left running');
+    expect(describeVerification(getFirstStep(run.state()))).toBe('its talosctl was left running');
   });
 
   it('does not report the cordon that Talos has set, but one on any other node', () => {

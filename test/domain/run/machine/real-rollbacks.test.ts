@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { type AuditLine, listPastChanges } from '../../../../source/domain/cluster/history/history.ts';
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import { describeStepCondition } from '../../../../source/domain/run/overview/condition-text.ts';
-import { describeRunNode, describeRunPhase } from '../../../../source/domain/run/overview/run-text.ts';
+import { describeRunPhase } from '../../../../source/domain/run/overview/run-text.ts';
 import { describeRunLeftovers } from '../../../../source/domain/run/recheck/leftovers.ts';
 import type { RunEvent, RunPlan, RunPlanNode } from '../../../../source/domain/run/types.ts';
 import { vanillaSchematicId } from '../../../../source/domain/talos/image-reference.ts';
@@ -64,7 +64,6 @@ describe('a real upgrade that did not boot', () => {
 
 it('a recorded second rollback reports that the node went forward to the newer version', () => {
   const state = replayed('second-rollback.jsonl');
-  expect(describeRunNode(state, 0)).toMatch(/^went forward to v1.13.4, verified/);
   expect(describeRunPhase(state)).toBe('complete: 1 node rolled back (vm-2 went forward to v1.13.4)');
   expect(renderNodeList(state)[0]).toContain('went forward to v1.13.4');
 });

@@ -1,14 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { describeRunChoice, listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
+import { describeGoal } from '../../../../source/domain/run/choices/goals.ts';
 import { getCurrentStep } from '../../../../source/domain/run/machine/transitions.ts';
-import { describeRunNode, describeRunPhase } from '../../../../source/domain/run/overview/run-text.ts';
-import { toPageChoice } from '../../../../source/domain/run/page/choices.ts';
+import { describeRunPhase } from '../../../../source/domain/run/overview/run-text.ts';
 import { describeRunLeftovers } from '../../../../source/domain/run/recheck/leftovers.ts';
 import { buildRunReport } from '../../../../source/domain/run/report/report.ts';
 import { formatReportMarkdown } from '../../../../source/domain/run/report/report-markdown.ts';
 import type { NodeObservation } from '../../../../source/domain/run/types.ts';
 import { saying } from '../../../helpers/reasons.ts';
 import { replayRun } from '../../../helpers/replay-run.ts';
+import { buildPage } from '../overview-lab.ts';
 import { alternating, reboot, rollback, shutdown, stepsPlan } from '../power-lab.ts';
 import { type Recorder, record } from '../recorder.ts';
 import { before, exit, rolledBack, silent, unchanged, upgraded } from '../run-lab.ts';
@@ -91,7 +92,7 @@ describe('a step that failed', () => {
   it("can be skipped, and the run then pauses before that node's next step", () => {
     const run = failed();
     const turn = getCurrentStep(run.state()) ?? expect.unreachable();
-    expect(toPageChoice(run.state(), turn, { choice: 'skip', isRecommended: false }).goal).toBe('skip this step');
+    expect(describeGoal('skip', run.state(), turn).goal).toBe('skip this step');
     run.choose('skip');
     expect(run.state()).toMatchObject({ phase: 'between', at: 1 });
     take(run, rolledBack);
@@ -102,7 +103,7 @@ describe('a step that failed', () => {
       nodes: [{ state: 'skipped' }, { state: 'done' }, { state: 'waiting', starts: 0 }],
     });
     expect(listAvailableChoices(run.state())).toEqual(['skip', 'abort']);
-    expect(describeRunNode(run.state(), 0)).toBe('reboot: skipped: untouched');
+    expect(buildPage(run.state()).nodes[0]?.status).toBe('reboot: skipped: untouched');
     run.send({ type: 'continued' });
     take(run, upgraded);
     expect(describeRunPhase(run.state())).toBe('ended: 2 of 3 steps done, 1 skipped');

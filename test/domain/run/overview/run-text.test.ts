@@ -5,13 +5,17 @@ import {
   describeStoppingTalosctl,
   filterSlowEvictions,
 } from '../../../../source/domain/run/choices/choice-text.ts';
-import { describeRunChoice, listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
+import {
+  describeRunChoice,
+  listAvailableChoices,
+  needsTypedConfirmation,
+} from '../../../../source/domain/run/choices/choices.ts';
 import { formatRunHeading } from '../../../../source/domain/run/kinds.ts';
 import type { ReportedProgress } from '../../../../source/domain/run/machine/progress.ts';
 import { describeCondition } from '../../../../source/domain/run/overview/condition-text.ts';
 import {
-  describeRunNode,
   describeRunPhase,
+  describeVerification,
   describeVerifiedFacts,
   getRunConfirmationText,
 } from '../../../../source/domain/run/overview/run-text.ts';
@@ -25,6 +29,7 @@ import type {
 } from '../../../../source/domain/run/types.ts';
 import { createUpgradeProgressParser } from '../../../../source/talosctl/parse/upgrade-progress.ts';
 import { readRecordings } from '../../../helpers/recordings.ts';
+import { buildPage, getFirstStep } from '../overview-lab.ts';
 import { type Recorder, record, upgradeNext } from '../recorder.ts';
 import { before, exit, nodesOfLab, runNode, runPlan, unchanged, upgraded } from '../run-lab.ts';
 
@@ -108,8 +113,8 @@ describe.each(keysOf(conditions))('the condition "%s"', (condition) => {
     const texts = states.flatMap((state) => {
       const own: RunNodeState = { ...base.nodes[0], state, condition } as RunNodeState;
       const at: RunState = { ...base, phase, nodes: [own, ...base.nodes.slice(1)] };
-      const said = listAvailableChoices(at).map((choice) => describeRunChoice(choice, at));
-      return [describeRunPhase(at), ...nodesOfLab.map((_node, index) => describeRunNode(at, index)), ...said];
+      const said = listAvailableChoices(at).flatMap((choice) => describeRunChoice(choice, at) ?? []);
+      return [describeRunPhase(at), ...buildPage(at).nodes.map(({ status }) => status), ...said];
     });
     expect(texts.filter((text) => text.trim() === '' || bad.test(text))).toEqual([]);
   });
@@ -156,7 +161,7 @@ describe('describeCondition', () => {
 });
 
 describe('the text for run choices and phases', () => {
-  it.each(keysOf(choices))('gives "%s" a description', (choice) => {
+  it.each(keysOf(choices).filter(needsTypedConfirmation))('explains "%s" before its word is typed', (choice) => {
     const does = describeRunChoice(choice, atWork().state());
     expect(does).toMatch(/^[A-Z].*\.$/);
     expect(does).not.toMatch(bad);
@@ -194,7 +199,7 @@ describe('the text for run choices and phases', () => {
     const run = atWork();
     expect(describeRunPhase(run.state())).toBe('m1mac is being upgraded');
     run.end(exit(143), 'not known');
-    expect(describeRunPhase(run.state())).toBe('talosctl exited with code 143: checking the node');
+    expect(describeRunPhase(run.state())).toBe('talosctl exited with code 143: checking m1mac');
   });
 
   it('names the blocking node instead of reporting the blocked one as failed', () => {
@@ -204,7 +209,7 @@ describe('the text for run choices and phases', () => {
     const { ticket } = run.state();
     const blocked = ['intel is not responding'];
     run.send({ type: 'checked', blocked, found: null, address: m1mac.address, ticket });
-    expect(describeRunPhase(run.state())).toBe('paused: intel is not responding');
+    expect(buildPage(run.state()).facts[0]?.items).toEqual(['intel is not responding']);
     expect(buildRunHistory(plan, run.entries()).interruptions).toEqual([
       expect.objectContaining({ words: 'm1mac was not started: intel is not responding' }),
     ]);
@@ -217,7 +222,7 @@ describe('the text for run choices and phases', () => {
     run.confirm();
     const ticket = run.state().step?.ticket ?? -1;
     run.send({ type: 'not started', address: m1mac.address, ticket, reason: 'disk full' });
-    expect(describeRunPhase(run.state())).toBe('stopped before m1mac goes down; choose what to do next');
+    expect(buildPage(run.state()).answer.text).toBe('Stopped before m1mac goes down.');
   });
 
   it('names the next node after a skip, or says that this is the last one', () => {
@@ -281,7 +286,7 @@ describe('the confirmation', () => {
     run.prepare(null);
     run.check();
     expect(getRunConfirmationText(run.state())).toMatchObject({ word: 'm1mac', prompt: 'Type m1mac to upgrade it' });
-    expect(describeRunPhase(run.state())).toBe('waiting for confirmation');
+    expect(describeRunPhase(run.state())).toBe('m1mac: waiting for confirmation');
     run.confirm();
     run.started();
     run.end(exit(0), 'yes');
@@ -300,16 +305,14 @@ describe('the confirmation', () => {
   });
 });
 
-describe('the status text next to a node', () => {
+describe('the verification of a node', () => {
   it('lists what was verified', () => {
     const run = record(runPlan());
     run.prepare(null);
     upgradeNext(run, upgraded);
-    expect(describeRunNode(run.state(), 0)).toBe(
+    expect(describeVerification(getFirstStep(run.state()))).toBe(
       'verified: version, boot id, schematic, extensions, services, etcd in sync, Ready',
     );
-    expect(describeRunNode(run.state(), 2)).toBe('waiting');
-    expect(describeRunNode(run.state(), 7)).toBe('');
   });
 
   it('omits facts that the node did not report', () => {

@@ -3,9 +3,9 @@ import type { Fact, FactLabel, Mood } from '../../../../source/domain/base/frame
 import { findingNames } from '../../../../source/domain/cluster/status/finding-kinds.ts';
 import { makeStopPodBlocker } from '../../../../source/domain/preflight/stop-pods.ts';
 import { listFindingKeys } from '../../../../source/domain/preflight/warning-keys.ts';
+import { describeGoal } from '../../../../source/domain/run/choices/goals.ts';
 import { getCurrentStep } from '../../../../source/domain/run/machine/transitions.ts';
 import { addTurnTime } from '../../../../source/domain/run/overview/estimate.ts';
-import { toPageChoice } from '../../../../source/domain/run/page/choices.ts';
 import { toWholeFact } from '../../../../source/domain/run/page/facts.ts';
 import {
   buildRunPage,
@@ -100,7 +100,7 @@ describe('a question', () => {
     expect(itemsOf(page, 'checks')).toEqual(['1 warning as before']);
   });
 
-  it('repeats a warning of the plan only if it is grave and concerns the node, except in --plain', () => {
+  it('repeats a warning of the plan only if it is grave and concerns the node', () => {
     const run = afterFirstNode();
     const own = getCurrentStep(run.state())?.node.address ?? '';
     const warnings = [
@@ -112,11 +112,6 @@ describe('a question', () => {
     const asked = run.state();
     const state = { ...asked, plan: { ...asked.plan, warningKeys: warnings.flatMap(({ keys }) => keys) } };
     expect(itemsOf(pageOf(state), 'risk')).toEqual(['last replica here']);
-    expect(itemsOf(pageOf(state, { isPlain: true }), 'risk')).toEqual([
-      'last replica here',
-      'last replica elsewhere',
-      'little space',
-    ]);
   });
 
   it('names what goes down and what restarts, but not what keeps running', () => {
@@ -244,22 +239,20 @@ describe('a stop', () => {
     run.send({ type: 'prepared', problems: ['m1mac cannot pull a:1: no such host'], snapshot: null, ticket: 1 });
     const blockers = ['m1mac cannot pull the image: no such host; check the version'];
     const state = diagnosed(run.state(), { remedy: 'continue', status: 'blocked', blockers });
-    const countErrors = (page: RunPageData) =>
-      JSON.stringify({ ...page, moreFacts: [] }).match(/no such host/g)?.length;
+    const countErrors = (page: RunPageData) => JSON.stringify({ ...page, symptoms: [] }).match(/no such host/g)?.length;
     expect(itemsOf(pageOf(state), 'cause')).toEqual(blockers);
     expect(countErrors(pageOf(state))).toBe(1);
-    expect(itemsOf(pageOf(state, { isPlain: true }), 'cause')).toEqual(['m1mac cannot pull a:1: no such host']);
+    expect(pageOf(state).symptoms).toEqual(['m1mac cannot pull a:1: no such host']);
   });
 
   it.each([
     ['on trial', 'Stopped: m1mac is still in try mode.'],
     ['on trial, without an end', 'Stopped: try mode on m1mac has lost its timeout.'],
-  ] as const)('says "try mode" for the condition %j, except in --plain', (condition, answer) => {
+  ] as const)('says "try mode" for the condition %j', (condition, answer) => {
     const page = pageOf(failedIn(condition));
     expect(page.answer.text).toBe(answer);
     expect(page.nodes[0]?.status).toContain('try mode');
     expect(itemsOf(page, 'cause').join()).not.toContain('trial');
-    expect(pageOf(failedIn(condition), { isPlain: true }).answer.text).toContain('trial');
   });
 
   it('blames no other change for a lost timeout if its own request to keep has failed', () => {
@@ -313,7 +306,7 @@ describe('a stop', () => {
     for (const kind of [...findingNames, undefined]) {
       const page = pageOf(diagnosed(stopped, { cause: causeOn('m1mac', { kind, text: 'EOF' }) }));
       expect(page.answer.text, kind).not.toContain('EOF');
-      expect(formatFacts(listAllFacts(page)).join(), kind).toContain('EOF');
+      expect([...formatFacts(listAllFacts(page)), page.symptoms].join(), kind).toContain('EOF');
     }
   });
 
@@ -540,15 +533,6 @@ it('names a choice in its advice as the list of choices does', () => {
 });
 
 it.each([
-  [true, 'Take'],
-  [false, 'Roll'],
-])('keeps the released question about a rollback only in --plain: %s', (isPlain, verb) => {
-  const run = drive();
-  run.toQuestion();
-  expect(pageOf({ ...run.state(), action: 'rollback' }, { isPlain }).answer.text).toContain(`${verb} m1mac back to`);
-});
-
-it.each([
   ['before', unchanged, 'talosctl keeps running'],
   ['after', upgraded, 'm1mac stays as it is'],
 ])('words the cost of ending a run whose talosctl still runs %s the reboot', (_, observation, cost) => {
@@ -556,7 +540,7 @@ it.each([
   run.see(observation);
   const state = run.state();
   const turn = getCurrentStep(state) ?? expect.unreachable();
-  expect(toPageChoice(state, turn, { choice: 'abort', isRecommended: false }).cost).toBe(cost);
+  expect(describeGoal('abort', state, turn).cost).toBe(cost);
 });
 
 it('leaves the wait for the user out of the time that a node took', () => {
@@ -583,5 +567,4 @@ it('says that the installation failed, not that the node rolled back, if nothing
   expect(page.answer.text).toBe('Stopped: the installation on m1mac failed.');
   expect(page.nodes[0]?.status).toBe('not upgraded');
   expect(itemsOf(page, 'cause')).toEqual(['the installer failed: exit code 1']);
-  expect(pageOf(state, { isPlain: true }).answer.text).toBe('Stopped: m1mac runs v1.13.1, not v1.13.3.');
 });

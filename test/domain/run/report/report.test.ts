@@ -138,7 +138,7 @@ describe('the report of an aborted run', () => {
     expect(report.outcome).toBe('aborted');
     expect(report.left).toEqual(['talosctl upgrade of intel is running and continues on its own']);
     expect(report.overrides).toEqual(['health: m1mac is degraded']);
-    expect(report.incidents.map(({ words }) => words)).toEqual(['paused by you', 'intel: abort, as chosen']);
+    expect(report.interruptions.map(({ words }) => words)).toEqual(['paused by you', 'intel: end the run, as chosen']);
     expect(report.nodes[1]?.commands[0]).toMatchObject({
       end: 'not ended',
       exitCode: null,
@@ -180,7 +180,7 @@ describe('the report of a run with a failure', () => {
     const [node] = report.nodes;
     expect(node).toMatchObject({ state: 'skipped', condition: 'rolled back', versionAfter: 'v1.13.1' });
     expect(node?.commands.map(({ end }) => end)).toEqual(['never started', 'not known']);
-    expect(report.incidents.map(({ words }) => words)).toEqual([
+    expect(report.interruptions.map(({ words }) => words)).toEqual([
       'talosctl upgrade of m1mac was not started: disk full',
       'm1mac: retry, as chosen',
       'resumed by a new talos-tui',
@@ -200,9 +200,9 @@ describe('the report of a run with a failure', () => {
     other.check();
     other.send({ type: 'confirmed', typed: 'intel', address: '10.0.0.3', ticket: other.state().ticket });
     other.choose('rollback');
-    const { nodes, incidents } = reported(other);
+    const { nodes, interruptions } = reported(other);
     expect(nodes[0]?.commands).toEqual([]);
-    expect(incidents).toEqual([]);
+    expect(interruptions).toEqual([]);
   });
 
   it('lists a node where the new system is installed but not booted', () => {

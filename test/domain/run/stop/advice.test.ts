@@ -1,21 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { describeStop } from '../../../../source/domain/run/choices/stop-text.ts';
 import { advanceRun } from '../../../../source/domain/run/machine/state-machine.ts';
+import { buildRunPage } from '../../../../source/domain/run/page/page.ts';
 import { getDiagnosisKey, pendingDiagnosis } from '../../../../source/domain/run/stop/diagnosis.ts';
 import type { RunEvent, RunState } from '../../../../source/domain/run/types.ts';
 import { byCheck, disturbedBy } from '../../../helpers/reasons.ts';
-import { afterFirstNode, causeOn, comparing, diagnosed, failedIn, failingOn } from '../overview-lab.ts';
+import { afterFirstNode, causeOn, comparing, diagnosed, failedIn, failingOn, listItems } from '../overview-lab.ts';
 import { rolledBack, unchanged, upgraded } from '../run-lab.ts';
 
-function textOf(state: RunState) {
-  const { outlook, ...stop } = describeStop(state, null) ?? expect.unreachable();
-  return { ...stop, notes: [...stop.notes, ...outlook] };
-}
-const stopOf = (state: RunState, found = {}) => textOf(diagnosed(state, found));
-const adviceOf = (state: RunState, found = {}) =>
-  stopOf(state, found).notes.flatMap(({ label, text }) => (label === 'what to do' ? text : []));
-const isWatching = (state: RunState, found = {}) =>
-  stopOf(state, found).notes.some(({ text }) => text.includes('keeps watching'));
+const pageOf = (state: RunState, endsAtStop = false) =>
+  buildRunPage({ state, turns: [], reported: null, endsAtStop }, 0);
+const stopOf = (state: RunState, found = {}) => pageOf(diagnosed(state, found));
+const adviceOf = (state: RunState, found = {}) => listItems(stopOf(state, found), 'what to do');
+const isWatching = (state: RunState, found = {}) => stopOf(state, found).outlook !== undefined;
 
 function disturbed() {
   const run = afterFirstNode();
@@ -28,13 +24,10 @@ const crash = { pod: 'apps/web-1', error: 'cannot open a socket' };
 
 describe('the text of a diagnosed stop', () => {
   it("has the doctor's cause as its headline, and the error before what follows from it", () => {
-    const stop = stopOf(failedIn('not well', {}, comparing(failingOn('m1mac'))), { cause: causeOn('m1mac'), crash });
-    expect(stop).toMatchObject({
-      headline: { mood: 'failure', text: 'Stopped: m1mac: kubelet failed.' },
-      brief: 'stopped: m1mac: kubelet failed',
-      nodes: ['m1mac'],
-      causes: ['last event: exit code 1', 'apps/web on m1mac: OOMKilled'],
-    });
+    const cause = causeOn('m1mac', { kind: 'service' });
+    const stop = stopOf(failedIn('not well', {}, comparing(failingOn('m1mac'))), { cause, crash });
+    expect(stop.answer).toEqual({ mood: 'failure', text: 'Stopped: kubelet is not healthy on m1mac.' });
+    expect(listItems(stop, 'cause')).toEqual(['last event: exit code 1', 'apps/web on m1mac: OOMKilled']);
     expect(JSON.stringify(stop)).not.toContain('socket');
   });
 
@@ -47,11 +40,10 @@ describe('the text of a diagnosed stop', () => {
   });
 
   it('names no node for a cause of the whole cluster', () => {
-    const cause = causeOn('', { nodes: [], text: 'etcd has no quorum.', error: undefined });
-    expect(stopOf(disturbed(), { cause })).toMatchObject({
-      headline: { text: 'Stopped: etcd has no quorum.' },
-      causes: ['ryzen stopped responding'],
-    });
+    const cause = causeOn('', { kind: 'etcd-quorum', nodes: [], text: 'etcd has no quorum', error: undefined });
+    const stop = stopOf(disturbed(), { cause });
+    expect(stop.answer.text).toBe('Stopped: etcd has no quorum.');
+    expect(listItems(stop, 'cause')).toEqual(['ryzen stopped responding']);
   });
 
   it.each([
@@ -59,61 +51,43 @@ describe('the text of a diagnosed stop', () => {
     ['a rollback', failedIn('rolled back', { observation: rolledBack }, {}, { action: 'rollback' }), /^Rolled back/],
   ])('keeps the headline of %s, and adds the cause below', (_, state, headline) => {
     const stop = stopOf(state, { cause: causeOn('ryzen') });
-    expect(stop.headline.text).toMatch(headline);
-    expect(stop.notes[0]).toEqual({
-      label: 'error',
-      screenLabel: 'also',
-      text: 'ryzen: kubelet failed: last event: exit code 1',
-    });
+    expect(stop.answer.text).toMatch(headline);
+    expect(listItems(stop, 'also')).toEqual(['ryzen: kubelet failed: last event: exit code 1']);
   });
 
   it('has the cause as its headline if that has interrupted the step', () => {
-    const { headline } = stopOf({ ...untouched, reasons: byCheck('quorum') }, { cause: causeOn('ryzen') });
-    expect(headline.text).toBe('Stopped: ryzen: kubelet failed.');
+    const cause = causeOn('ryzen', { kind: 'service' });
+    const { answer } = stopOf({ ...untouched, reasons: byCheck('quorum') }, { cause });
+    expect(answer.text).toBe('Stopped: kubelet is not healthy on ryzen.');
   });
 
   it('quotes the log of a pod that has crashed, until the run can go on', () => {
-    const quote = {
-      label: 'error',
-      screenLabel: 'log',
-      text: 'the log of apps/web-1 ends with: cannot open a socket',
-      screenText: 'apps/web-1: cannot open a socket',
-    };
-    expect(stopOf(failedIn('not well'), { crash }).notes[0]).toEqual(quote);
-    expect(stopOf(disturbed(), { crash }).notes).not.toContainEqual(quote);
+    expect(listItems(stopOf(failedIn('not well'), { crash }), 'log')).toEqual(['apps/web-1: cannot open a socket']);
+    expect(listItems(stopOf(disturbed(), { crash }), 'log')).toEqual([]);
   });
 
   it('says that the run can go on only after the calm time, and keeps what had stopped it', () => {
-    const why = { label: 'now', text: 'Why it stopped: ryzen stopped responding' };
-    expect(stopOf(disturbed())).toEqual({
-      headline: { mood: 'done', text: 'The run can go on: its checks pass again.' },
-      ...{ brief: 'the run can go on', nodes: [], causes: [], notes: [why] },
-    });
-    expect(stopOf(disturbed(), { status: 'passing' })).toMatchObject({
-      headline: { mood: 'plain', text: 'Stopped, but the checks pass again.' },
-      notes: [why, { label: 'what to do', text: 'Wait a minute or two, to see whether the checks keep passing.' }],
-    });
-    expect(stopOf(untouched).headline.mood).toBe('failure');
+    const ready = stopOf(disturbed());
+    expect(ready.answer).toEqual({ mood: 'done', text: 'The run can go on: its checks pass again.' });
+    expect(listItems(ready, 'cause')).toEqual(['earlier, ryzen stopped responding']);
+    const passing = stopOf(disturbed(), { status: 'passing' });
+    expect(passing.answer).toEqual({ mood: 'plain', text: 'Stopped, but the checks pass again.' });
+    expect(listItems(passing, 'what to do')).toEqual(['Wait a minute or two, to see whether the checks keep passing.']);
+    expect(stopOf(untouched).answer.mood).toBe('failure');
   });
 
   it('says that the run can go on after another node has interrupted a step that changed nothing', () => {
     const { reasons } = disturbed();
-    expect(stopOf({ ...untouched, reasons })).toMatchObject({
-      brief: 'the run can go on',
-      causes: [],
-      notes: [{ label: 'now', text: 'Why it stopped: ryzen stopped responding' }],
-    });
-    expect(stopOf({ ...untouched, reasons: byCheck('quorum') }).headline.mood).toBe('failure');
-    expect(stopOf({ ...failedIn('installed, not rebooted'), reasons }).headline.mood).toBe('failure');
+    expect(stopOf({ ...untouched, reasons }).answer.text).toBe('The run can go on: its checks pass again.');
+    expect(stopOf({ ...untouched, reasons: byCheck('quorum') }).answer.mood).toBe('failure');
+    expect(stopOf({ ...failedIn('installed, not rebooted'), reasons }).answer.mood).toBe('failure');
   });
 
-  it('says that it is looking for the cause, except in a pause of the user', () => {
-    expect(textOf(disturbed()).notes).toEqual([
-      { label: 'now', text: 'Looking for the cause…', screenText: 'Checking what can help…' },
-    ]);
+  it('says that it is still checking, except in a pause of the user', () => {
+    expect(listItems(pageOf(disturbed()), 'now')).toEqual(['Checking what can help…']);
     const run = afterFirstNode();
     run.send({ type: 'paused' });
-    expect(textOf(run.state()).notes).toEqual([]);
+    expect(pageOf(run.state()).facts).toEqual([]);
   });
 });
 
@@ -136,7 +110,7 @@ describe('the advice', () => {
   });
 
   it('does not promise to watch what no check can show', () => {
-    const repeat = ['Fix the cause, then choose "retry". No check can show that it is fixed.'];
+    const repeat = ['Fix the cause, then choose "try m1mac again".'];
     for (const found of [{ status: 'failed' }, { status: 'blocked', remedy: null }]) {
       expect(adviceOf(untouched, found)).toEqual(repeat);
       expect(isWatching(untouched, found)).toBe(false);
@@ -192,11 +166,11 @@ describe('a repair that its checks refuse', () => {
 
   it('is explained beside the cause of the stop, and only once', () => {
     const stop = refused('rollback', 'no quorum', 'no image', 'no key');
-    expect(stop.notes.slice(0, 2)).toEqual([
-      { label: 'error', screenLabel: 'blocked', text: 'The rollback cannot start: no quorum' },
-      { label: 'error', screenLabel: 'blocked', text: 'The rollback cannot start: no image' },
+    expect(listItems(stop, 'blocked')).toEqual([
+      'The rollback cannot start: no quorum',
+      'The rollback cannot start: no image',
     ]);
-    expect(stop.causes).toEqual(['apps/web on m1mac: OOMKilled', 'no key']);
+    expect(listItems(stop, 'cause')).toEqual(['apps/web on m1mac: OOMKilled', 'no key']);
   });
 
   it('is not confused with what has interrupted the step', () => {
@@ -237,13 +211,14 @@ it('takes back its recommendation once the user has chosen to end talosctl', () 
 
 it('does not repeat a refusal that is already the first cause, and shows at most two', () => {
   const first = stopOf(failedIn('left cordoned', {}, { action: 'rollback', reasons: byCheck('no quorum') }));
-  expect([first.causes[0], JSON.stringify(first.notes).includes('cannot start')]).toEqual(['no quorum', false]);
+  expect(listItems(first, 'cause')[0]).toBe('no quorum');
+  expect(listItems(first, 'blocked')).toEqual([]);
   const many = failedIn(
     'not well',
     {},
     { ...comparing(failingOn('m1mac')), action: 'rollback', reasons: byCheck(...'abc') },
   );
-  expect(stopOf(many).notes.filter(({ text }) => text.includes('cannot start'))).toHaveLength(2);
+  expect(listItems(stopOf(many), 'blocked')).toHaveLength(2);
 });
 
 it('advises to fix what has interrupted a step from outside, and keeps watching', () => {
@@ -271,17 +246,21 @@ it('advises waiting for any other node that is starting if the disturbance names
   expect(adviceOf(disturbed(), found)).toEqual(['Give ryzen a few minutes to start.']);
 });
 
-it('marks all advice to wait, so that a command that ends at the stop leaves it out', () => {
+it('advises no waiting if the run ends at its stop', () => {
   const doubt = failedIn('not well', {}, comparing(failingOn('m1mac', { verdict: 'settling', isInDoubt: true })));
-  const notes = [
-    ...stopOf(doubt, { remedy: null, status: 'blocked' }).notes,
-    ...stopOf(disturbed(), { remedy: 'continue', status: 'passing' }).notes,
-  ].filter(({ text }) => text.startsWith('Wait'));
-  expect(notes.map(({ needsOpenRun }) => needsOpenRun)).toEqual([true, true]);
+  const states = [
+    diagnosed(doubt, { remedy: null, status: 'blocked' }),
+    diagnosed(disturbed(), { remedy: 'continue', status: 'passing' }),
+  ];
+  for (const state of states) {
+    expect(listItems(pageOf(state), 'what to do')).toEqual([expect.stringMatching(/^Wait/)]);
+    expect(listItems(pageOf(state, true), 'what to do')).toEqual([]);
+    expect(pageOf(state, true).outlook).toBeUndefined();
+  }
 });
 
 it.each(['blocked', 'passing', 'ready'])('names the holder of the lease at a stop whose remedy is %s', (status) => {
   const leaseHolder = { identity: 'admin@laptop_1a2b', node: 'ryzen', since: 0, until: 1 };
-  const { notes } = stopOf(disturbed(), { remedy: 'continue', status, leaseHolder });
-  expect(notes.map(({ text }) => text)).toContain("admin@laptop is changing ryzen, and holds the cluster's lease.");
+  const page = stopOf(disturbed(), { remedy: 'continue', status, leaseHolder });
+  expect(listItems(page, 'now')).toContain("admin@laptop is changing ryzen, and holds the cluster's lease.");
 });

@@ -2,14 +2,12 @@ import { describe, expect, it } from 'vitest';
 import type { ReportedProblemKind } from '../../../../source/domain/run/machine/progress.ts';
 import { withNodeState } from '../../../../source/domain/run/machine/transitions.ts';
 import { isAwaitingDiagnosis, needsDiagnosis } from '../../../../source/domain/run/stop/diagnosis.ts';
+import { isGoingOn, isUndoing, listRemedies } from '../../../../source/domain/run/stop/remedies.ts';
 import {
-  isGoingOn,
-  isUndoing,
   listBudgetBlockers,
-  listRemedies,
   listRetryBlockers,
   listStartBlockers,
-} from '../../../../source/domain/run/stop/remedies.ts';
+} from '../../../../source/domain/run/stop/remedy-blockers.ts';
 import type { NodeCondition, RunNodeState, RunState } from '../../../../source/domain/run/types.ts';
 import { applyPlan } from '../apply-lab.ts';
 import {
@@ -56,7 +54,7 @@ it('only moves the pods if they may still recover, and undoes nothing for what c
   expect(list(stopFor({ subject: { kind: 'unread' } }))).toEqual(['continue']);
 });
 
-it("undoes nothing for damage while the old nodes' API servers cannot be read either", () => {
+it("compares again instead of undoing while the old nodes' API servers could not be read either", () => {
   const state = stopAtGate(
     afterFirstNode(),
     failingOn('m1mac'),
@@ -64,7 +62,7 @@ it("undoes nothing for damage while the old nodes' API servers cannot be read ei
   ).state();
   const unread = { ...state, comparison: { ...state.comparison, workloads: null } } as RunState;
   const workers = state.plan.nodes.map((node, at) => (at === 0 ? node : { ...node, role: 'worker' as const }));
-  expect(list(unread)).toEqual([]);
+  expect(list(unread)).toEqual(['continue']);
   expect(list({ ...unread, plan: { ...state.plan, nodes: workers, controlPlanesStaying: 0 } })).toContain('rollback');
 });
 

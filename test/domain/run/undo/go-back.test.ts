@@ -26,12 +26,13 @@ import { listEmptied, withGoBack } from '../../../../source/domain/run/undo/undo
 import { journalEntrySchema } from '../../../../source/state/run/journal-schema.ts';
 import {
   afterFirstNode,
+  buildPage,
   causeOn,
   diagnosed,
   failedIn,
   failingOn,
   finishNode,
-  overviewOf,
+  listItems,
   stopAtGate,
   webKey,
   workersPlan,
@@ -70,8 +71,14 @@ function rollBack(run: Drive, observation: NodeObservation): void {
 
 const getPosition = (run: Drive) => [run.state().phase, run.state().at, run.state().action];
 const describeStop = (state: RunState) => {
-  const { headline, offers, nodes } = overviewOf(state, { milestones: { verifiedAt: 300_000 } });
-  return { ...headline, advice: offers.find((one) => one.isRecommended)?.choice, marks: nodes.map(({ mark }) => mark) };
+  const page = buildPage(state);
+  return {
+    mood: page.answer.mood,
+    text: page.answer.text,
+    cause: listItems(page, 'cause')[0],
+    advice: page.choices.find(({ isRecommended }) => isRecommended)?.choice,
+    marks: page.nodes.map(({ mark }) => mark),
+  };
 };
 
 it.each([
@@ -86,9 +93,10 @@ it.each([
 
 it('takes all suspects back with one choice, without waiting for pods in between, and names the likely cause', () => {
   const run = stopAfterTwo(client);
-  expect(overviewOf(run.state()).offers[0]).toMatchObject({
+  expect(buildPage(run.state()).choices[0]).toMatchObject({
     choice: 'rollback',
-    does: `Asks first, then reboots w1, w0 into ${oldVersion}, one at a time.`,
+    goal: `roll back to ${oldVersion}`,
+    cost: 'w1, w0 reboot',
   });
   run.choose('rollback');
   rollBack(run, toObservation('starting', [client]));
@@ -96,7 +104,8 @@ it('takes all suspects back with one choice, without waiting for pods in between
   rollBack(run, toObservation('steady'));
   expect(describeStop(run.state())).toEqual({
     mood: 'done',
-    text: `Rolled back to ${oldVersion}: all 16 applications work again after 4 min, so ${newVersion} is the likely cause.`,
+    text: `w0 is back on ${oldVersion}, and the apps work again.`,
+    cause: `probably ${newVersion}, because undoing it has helped`,
     advice: 'abort',
     marks: ['rolled back', 'rolled back', 'waiting'],
   });
@@ -156,7 +165,8 @@ it('goes on with the other upgraded nodes while something fails, and then doubts
   rollBack(run, toObservation('broken', [client]));
   expect(describeStop(run.state())).toMatchObject({
     mood: 'failure',
-    text: `Rolled back to ${oldVersion}: apps/web still fails, so ${newVersion} may not be the cause.`,
+    text: `w0 is back on ${oldVersion}, but a problem remains.`,
+    cause: `apps/web still fails, so ${newVersion} may not be the cause`,
   });
 });
 
@@ -167,7 +177,7 @@ it('does not blame the version if things recover only after the verdict', () => 
   run.see(toObservation('steady'));
   expect(describeStop(run.state())).toMatchObject({
     mood: 'done',
-    text: `Rolled back to ${oldVersion}: all 16 applications work again, but the rollback alone did not help, so ${newVersion} may not be the cause.`,
+    cause: `perhaps not ${newVersion}, because the rollback alone did not help`,
   });
 });
 
@@ -177,7 +187,7 @@ it('blames the version if things recover after the user has stopped waiting', ()
   rollBack(run, toObservation('starting', [{ ...client, verdict: 'settling' }]));
   run.choose('stop waiting');
   run.see(toObservation('steady'));
-  expect(describeStop(run.state()).text).toContain(`work again, so ${newVersion} is the likely cause`);
+  expect(describeStop(run.state()).cause).toBe(`probably ${newVersion}, because undoing it has helped`);
 });
 
 const withoutKubelet = (observation: NodeObservation): NodeObservation => ({
@@ -188,10 +198,10 @@ const withoutKubelet = (observation: NodeObservation): NodeObservation => ({
 it('gives a kubelet the patience of an upgrade, and the pods their back-off once it has started', () => {
   const run = stopAtGate(afterFirstNode(workersPlan(2)), client);
   const starting = toObservation('starting', [{ ...client, verdict: 'settling' }]);
-  const getProgress = () => [getPatienceMs(run.state(), 60_000) / 60_000, overviewOf(run.state()).nodes[0]?.status];
+  const getProgress = () => [getPatienceMs(run.state(), 60_000) / 60_000, buildPage(run.state()).nodes[0]?.status];
   run.choose('rollback');
   rollBack(run, withoutKubelet(starting));
-  expect(getProgress()).toEqual([1, 'being rolled back']);
+  expect(getProgress()).toEqual([1, 'starting']);
   run.see(starting);
   expect(getProgress()).toEqual([6, 'being verified']);
 });
@@ -217,10 +227,11 @@ it.each([
   run.send({ type: 'diagnosed', ticket: run.state().ticket, diagnosis });
   run.choose('rollback');
   rollBack(run, withoutKubelet(toObservation('broken', [failingOn(name)])));
-  const { stop } = overviewOf(diagnosed(run.state(), { cause: causeOn(name, { key }) }));
-  expect(stop?.headline.text).toBe(`${text ? 'The rollback did not help' : 'Stopped'}: ${name}: kubelet failed.`);
-  expect(stop?.nodeToInspect).toBe(text ? name : undefined);
-  if (text) expect(stop?.notes[0]?.text).toBe(text);
+  const page = buildPage(diagnosed(run.state(), { cause: causeOn(name, { key }) }));
+  expect(page.answer.text).toBe(`${text ? 'The rollback did not help' : 'Stopped'}: a health check fails on ${name}.`);
+  const inspection = `Read the log of ${name}, ask the doctor, or share a report.`;
+  expect(listItems(page, 'what to do').includes(inspection)).toBe(text !== null);
+  if (text) expect(listItems(page, 'now')[0]).toBe(text);
 });
 
 it('knows the cause again after a rollback that was chosen while the stop was being diagnosed anew', () => {
@@ -229,14 +240,14 @@ it('knows the cause again after a rollback that was chosen while the stop was be
     run.send({ type: 'diagnosed', ticket: run.state().ticket, diagnosis: { ...pendingDiagnosis, cause } });
   run.choose('rollback');
   rollBack(run, withoutKubelet(toObservation('broken', [failingOn('w0')])));
-  expect(overviewOf(diagnosed(run.state(), { cause: causeOn('w0') })).stop?.nodeToInspect).toBe('w0');
+  expect(buildPage(diagnosed(run.state(), { cause: causeOn('w0') })).answer.text).toMatch(/^The rollback did not help/);
 });
 
 it('proves nothing while the applications cannot be read', () => {
   const run = stopAtGate(afterFirstNode(workersPlan(2)), client);
   run.choose('rollback');
   rollBack(run, toObservation('broken', [{ ...client, subject: { kind: 'unread' } }]));
-  expect(describeStop(run.state()).text).not.toContain('cause');
+  expect(describeStop(run.state()).cause).not.toContain(newVersion);
 });
 
 it('stops between two nodes for a pause, and recommends the rest', () => {
@@ -248,7 +259,7 @@ it('stops between two nodes for a pause, and recommends the rest', () => {
   run.end(exit(0), 'not known');
   run.see(toObservation('broken', [client]));
   expect(describeStop(run.state())).toMatchObject({
-    text: `Rolled back to ${oldVersion}: apps/web still fails, and w0 still runs ${newVersion}.`,
+    cause: `apps/web still fails, and w0 still runs ${newVersion}`,
     advice: 'rollback',
   });
 });
@@ -460,14 +471,18 @@ it('plans the downgrade without the order, the exclusions and the overrides of t
 });
 
 it.each([
-  [[], 'done', `all 16 applications work again after 2 min, so ${newVersion} is the likely cause`],
+  [[], 'done', `probably ${newVersion}, because undoing it has helped`],
   [['apps/web'], 'failure', `apps/web still fails, and w0 still runs ${newVersion}`],
 ])('says after a move that %j fail', (failing, mood, text) => {
   const run = stopAtGate(afterFirstNode(workersPlan(2)), failingOn('w0'));
   run.choose('move back');
   const recovery = { total: 16, failing, tookMs: 120_000 };
   run.send({ type: 'moved back', problem: null, uncordoned: [], recovery, ticket: run.state().ticket });
-  expect(describeStop(run.state())).toMatchObject({ mood, text: `The pods have left w0: ${text}.` });
+  expect(describeStop(run.state())).toMatchObject({
+    mood,
+    text: expect.stringMatching(/^The pods have left w0/),
+    cause: text,
+  });
 });
 
 it.each([

@@ -1,14 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { Comparison } from '../../../../source/domain/judge/findings.ts';
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
-import { listOffers } from '../../../../source/domain/run/choices/offers.ts';
 import { replayRunEvent } from '../../../../source/domain/run/machine/state-machine.ts';
-import { describeRunPhase } from '../../../../source/domain/run/overview/run-text.ts';
+import { listOffers } from '../../../../source/domain/run/stop/offers.ts';
 import { planGoBack } from '../../../../source/domain/run/undo/go-back.ts';
 import { canAnyPodMove, planMoveBack } from '../../../../source/domain/run/undo/move-back.ts';
-import { describeBlame } from '../../../../source/domain/run/undo/move-back-text.ts';
+import { describeEmptiedCordons } from '../../../../source/domain/run/undo/move-back-text.ts';
 import { placementWithPending } from '../../../helpers/workloads.ts';
-import { diagnosed } from '../overview-lab.ts';
+import { buildPage, diagnosed } from '../overview-lab.ts';
 import { type Drive, exit, nodesOfLab, runPlan, upgraded, working } from '../run-lab.ts';
 
 const failingOn = (name: string): Comparison => ({
@@ -46,7 +45,7 @@ describe('a stop while the second node is verified', () => {
 
   it('blames the first if the pods fail there, and offers to roll it back', () => {
     const run = stop('m1mac');
-    expect(describeRunPhase(run.state())).toContain('m1mac has a new problem');
+    expect(buildPage(run.state()).answer.text).toContain('m1mac has a new problem');
     expect(planGoBack(run.state())).toMatchObject({ steps: [0], reserve: [1] });
   });
 
@@ -56,7 +55,7 @@ describe('a stop while the second node is verified', () => {
   });
 
   it('gives no rollback command if the old etcd could not start', () => {
-    expect(describeBlame(stop('m1mac', upgraded, runPlan({ etcdMinor: 'changes' })).state())).toEqual([]);
+    expect(describeEmptiedCordons(stop('m1mac', upgraded, runPlan({ etcdMinor: 'changes' })).state())).toEqual([]);
   });
 
   it('offers to move the pods back only while an old node is left', () => {

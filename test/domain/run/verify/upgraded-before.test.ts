@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { UpgradeChoices } from '../../../../source/domain/preflight/plan.ts';
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
-import { listOffers } from '../../../../source/domain/run/choices/offers.ts';
-import { describeRunPhase } from '../../../../source/domain/run/overview/run-text.ts';
+import { listOffers } from '../../../../source/domain/run/stop/offers.ts';
 import type { UpgradedNode } from '../../../../source/domain/run/types.ts';
 import { beginMoveBack, listNodesToUncordonFirst, planMoveBack } from '../../../../source/domain/run/undo/move-back.ts';
 import { isComparisonDue, isPodWatchDue, listNewNodes } from '../../../../source/domain/run/verify/comparison.ts';
@@ -12,6 +11,7 @@ import { addExtension } from '../../../helpers/extensions.ts';
 import { type FactOverrides, homelabNode, schematic } from '../../../helpers/nodes.ts';
 import { makeChoices } from '../../../helpers/plans.ts';
 import { makeInput } from '../../upgrade/checks/homelab.ts';
+import { buildPage } from '../overview-lab.ts';
 import { drive, runPlan } from '../run-lab.ts';
 
 const canary: UpgradedNode = {
@@ -84,11 +84,8 @@ describe('if pods fail on a node that was upgraded before', () => {
   }
 
   it('the stop blames it, and offers the downgrade', () => {
-    expect(describeRunPhase(stop())).toContain('canary has a new problem');
-    expect(listOffers(stop(), null).slice(0, 2)).toMatchObject([
-      { choice: 'move back' },
-      { choice: 'go back', does: expect.stringContaining('back to v1.13.1') },
-    ]);
+    expect(buildPage(stop()).answer.text).toContain('canary has a new problem');
+    expect(listOffers(stop(), null).slice(0, 2)).toMatchObject([{ choice: 'move back' }, { choice: 'go back' }]);
   });
 
   it('its pods can move back, and no node goes down until it is uncordoned', () => {

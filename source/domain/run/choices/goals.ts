@@ -1,25 +1,22 @@
 import { joinFirst } from '../../base/count-text.ts';
-import { hasReachedTarget } from '../choices/choice-rules.ts';
-import { withoutTalosctl } from '../choices/choices.ts';
-import type { Offer } from '../choices/offers.ts';
-import { endsTalosctlFirst } from '../choices/screen-choices.ts';
+import type { KeyChoice } from '../../base/frame.ts';
 import { isCordonedAsUnfit } from '../drain/fitness.ts';
 import { shouldUncordonOnAbort } from '../drain/own-cordon.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getRunUnit, infoByAction, isDownAfterTask } from '../kinds.ts';
 import { formatOldSystem } from '../machine/installation.ts';
-import type { ReportedProgress } from '../machine/progress.ts';
-import { getCurrentStep, isInFinalCheck, isStopped } from '../machine/transitions.ts';
+import { isInFinalCheck } from '../machine/transitions.ts';
 import { countDoneSteps } from '../overview/run-text.ts';
 import { describeRunLeftovers, findStepCordon } from '../recheck/leftovers.ts';
-import { findAbsence } from '../stop/absence.ts';
-import { pendingDiagnosis } from '../stop/diagnosis.ts';
-import { listRemedies } from '../stop/remedies.ts';
 import type { OfferedChoice, RunState } from '../types.ts';
 import { planGoBack } from '../undo/go-back.ts';
 import { listEmptied } from '../undo/undo-state.ts';
 import { hasRebooted } from '../verify/health.ts';
-import type { PageChoice } from './types.ts';
+import { hasReachedTarget } from './choice-rules.ts';
+import { withoutTalosctl } from './choices.ts';
+import { endsTalosctlFirst } from './prompts.ts';
+
+// Each choice as the user reads it: what it is for, and what it costs.
 
 type GoalAndCost = readonly [goal: string, cost: string];
 
@@ -56,7 +53,11 @@ function describeEnding(state: RunState, { node: { name }, nodeState }: CurrentS
   return isUniform ? `all nodes stay on ${step.from}` : 'all nodes keep their versions';
 }
 
-function describeGoalAndCost(choice: OfferedChoice, state: RunState, turn: CurrentStep): GoalAndCost {
+export function describeGoal(
+  choice: OfferedChoice,
+  state: RunState,
+  turn: CurrentStep,
+): Pick<KeyChoice, 'goal' | 'cost'> {
   const { name, toVersion } = turn.node;
   const next = state.plan.nodes[state.at + 1]?.name;
   const checkAgain = `asks about ${name} if the checks pass`;
@@ -99,46 +100,6 @@ function describeGoalAndCost(choice: OfferedChoice, state: RunState, turn: Curre
     'skip watch': () => ['skip the watch', 'a late crash may go unseen'],
     'skip jobs': () => ['skip the Jobs', 'they are interrupted'],
   };
-  return texts[choice]();
-}
-
-type ShownOffer = Pick<Offer, 'choice' | 'isRecommended'>;
-
-/** Ending talosctl is only the way to the user's goal. */
-function withGoal(offer: ShownOffer, state: RunState): ShownOffer {
-  if (offer.choice !== 'end talosctl') return offer;
-  const [best] = listRemedies(withoutTalosctl(state), state.diagnosis ?? pendingDiagnosis, null);
-  return best && endsTalosctlFirst(state, best) ? { ...offer, choice: best } : offer;
-}
-
-/** While the run goes on by itself, only these shorten a wait. */
-const shortcuts: readonly OfferedChoice[] = ['skip watch', 'skip jobs', 'take over', 'override'];
-
-function pickOffers(
-  state: RunState,
-  offers: readonly Offer[],
-  reported: ReportedProgress | null,
-): readonly ShownOffer[] {
-  if (findAbsence(state, reported)) return offers.filter(({ choice }) => choice === 'uncordon' || choice === 'abort');
-  if (!isStopped(state) && !state.finalProblems?.length)
-    return offers.filter(({ choice }) => shortcuts.includes(choice));
-  const isLastResort = ({ choice, isRecommended }: ShownOffer): boolean => choice === 'end talosctl' && !isRecommended;
-  return offers
-    .filter(({ isInSight }) => isInSight)
-    .map((offer) => withGoal(offer, state))
-    .sort((a, b) => Number(isLastResort(a)) - Number(isLastResort(b)));
-}
-
-export function toPageChoice(state: RunState, turn: CurrentStep, { choice, isRecommended }: ShownOffer): PageChoice {
-  const [goal, cost] = describeGoalAndCost(choice, state, turn);
-  return { choice, goal, cost, isRecommended };
-}
-
-export function listPageChoices(
-  state: RunState,
-  offers: readonly Offer[],
-  reported: ReportedProgress | null = null,
-): readonly PageChoice[] {
-  const turn = getCurrentStep(state);
-  return turn ? pickOffers(state, offers, reported).map((offer) => toPageChoice(state, turn, offer)) : [];
+  const [goal, cost] = texts[choice]();
+  return { goal, cost };
 }

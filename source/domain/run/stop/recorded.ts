@@ -2,10 +2,10 @@ import { formatClockTime } from '../../base/clock-time.ts';
 import { joinFirst } from '../../base/count-text.ts';
 import { type Difference, formatDifferences, groupByCause } from '../../judge/findings.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
-import { getDifferenceKey, type StopReason } from '../stop/reasons.ts';
+import type { RunPageInput } from '../page/types.ts';
 import { listStoppingDifferences } from '../undo/move-back.ts';
 import type { Breakage } from '../verify/breakage.ts';
-import type { RunPageInput } from './types.ts';
+import { getDifferenceKey, type StopReason } from './reasons.ts';
 
 // A run records why it has stopped, but the rest of its page is live. So a reason that may be over gets its time.
 
@@ -21,11 +21,16 @@ function isInLiveList(difference: Difference, { live }: RunPageInput): boolean {
 export const hasRecovered = (difference: Difference, input: RunPageInput): boolean =>
   isInLiveList(difference, input) && !includesApp(input.live?.apps?.withProblem ?? [], difference);
 
-/** Whether the header counts the application as ready. `--plain` has no header. */
-export const isCountedAsReady = (difference: Difference, input: RunPageInput): boolean =>
-  input.isPlain
-    ? hasRecovered(difference, input)
-    : isInLiveList(difference, input) && !includesApp(input.live?.apps?.notReady ?? [], difference);
+export const listApps = (differences: readonly Difference[]): readonly string[] => [
+  ...new Set(differences.flatMap(({ subject }) => subject.app ?? [])),
+];
+
+/** The applications that have stopped the run, without those that the header counts as ready. */
+export function listFailingApps(input: RunPageInput): readonly string[] {
+  const isReady = (difference: Difference): boolean =>
+    isInLiveList(difference, input) && !includesApp(input.live?.apps?.notReady ?? [], difference);
+  return listApps(listStoppingDifferences(input.state).filter((difference) => !isReady(difference)));
+}
 
 const withTime = (text: string, at: number | undefined): string =>
   at === undefined ? `earlier, ${text}` : `as of ${formatClockTime(at)}: ${text}`;
@@ -51,26 +56,31 @@ function formatRecordedDifferences(
 }
 
 function isDisturbanceOver({ key, origin, node }: StopReason, input: RunPageInput): boolean {
-  const { state, live, nodeProblems, reasonTimes, isPlain } = input;
+  const { state, live, nodeProblems, reasonTimes } = input;
   if (!live) return false;
   if (key === 'quorum') return live.etcdSpare !== -1;
-  if (isPlain || origin !== 'cluster' || key === null || !reasonTimes?.has(key)) return false;
+  if (origin !== 'cluster' || key === null || !reasonTimes?.has(key)) return false;
   return state.plan.nodes.some(({ name, address }) => name === node && !nodeProblems?.has(address));
 }
 
 const findDifferences = ({ key }: StopReason, { state }: RunPageInput): readonly Difference[] | undefined =>
   groupByCause(listStoppingDifferences(state)).find(([first]) => first && getDifferenceKey(first) === key);
 
-/** Returns only the cause if several applications share it, and the screen lists them all by itself. */
+/** Returns only the cause if several applications share it, and the page lists them all by itself. */
 export function describeSharedCause(
   reason: StopReason,
   input: RunPageInput,
   listedApps: readonly string[],
 ): string | null {
-  if (input.isPlain || reason.origin !== 'judge') return null;
+  if (reason.origin !== 'judge') return null;
   const lasting = (findDifferences(reason, input) ?? []).filter((difference) => !hasRecovered(difference, input));
   const isListed = lasting.length > 1 && lasting.every(({ subject }) => listedApps.includes(subject.app ?? ''));
   return isListed ? `the pods are not ready ${lasting[0]?.cause}` : null;
+}
+
+function getLatestTime(differences: readonly Difference[]): number | undefined {
+  const times = differences.flatMap(({ since }) => since ?? []);
+  return times.length > 0 ? Math.max(...times) : undefined;
 }
 
 export function formatReason(reason: StopReason, input: RunPageInput): string {
@@ -78,11 +88,17 @@ export function formatReason(reason: StopReason, input: RunPageInput): string {
   if (origin === 'judge') {
     const differences = findDifferences(reason, input);
     if (!differences?.some((difference) => hasRecovered(difference, input))) return text;
-    const times = differences.flatMap(({ since }) => since ?? []);
-    return formatRecordedDifferences(differences, times.length > 0 ? Math.max(...times) : undefined, input);
+    return formatRecordedDifferences(differences, getLatestTime(differences), input);
   }
   if (!isDisturbanceOver(reason, input)) return text;
-  return withTime(text, input.isPlain || key === null ? undefined : input.reasonTimes?.get(key));
+  return withTime(text, key === null ? undefined : input.reasonTimes?.get(key));
+}
+
+/** For a stop whose checks pass again. */
+export function formatPastReason(reason: StopReason, input: RunPageInput): string {
+  const differences = reason.origin === 'judge' ? findDifferences(reason, input) : undefined;
+  if (differences) return formatPastDifferences(differences, getLatestTime(differences));
+  return withTime(reason.text, reason.key === null ? undefined : input.reasonTimes?.get(reason.key));
 }
 
 /** An ended run no longer compares anything, so only the live list can show that a fault lasts. */

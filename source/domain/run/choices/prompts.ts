@@ -7,8 +7,6 @@ import type { OfferedChoice, RunState, RunUserChoice } from '../types.ts';
 import { hasRebooted } from '../verify/health.ts';
 import { getChoicePrompt, listAvailableChoices, withoutTalosctl } from './choices.ts';
 
-// The screen asks for less than `--plain`, whose prompts scripts rely on.
-
 const repairs: readonly OfferedChoice[] = ['rollback', 'uncordon', 'move back', 'go back', 'skip'];
 
 /**
@@ -37,13 +35,11 @@ function isHarmless(state: RunState, choice: RunUserChoice): boolean {
   return endsRun && isStopped(state) && describeRunLeftovers(state).length === 0;
 }
 
-const shownWords: Partial<Record<RunUserChoice, string>> = { abort: 'end', 'go back': 'downgrade' };
-
 interface ScreenPrompt {
   /** E.g. "Press Enter to uncordon intel". */
   readonly text: string;
   readonly purpose: string;
-  /** The word of `--plain` is always among them. */
+  /** An empty one stands for Enter alone. */
   readonly answers: readonly string[];
 }
 
@@ -56,7 +52,6 @@ export function getScreenPrompt(
   const prompt = canChoose(state, choice, reported) && getChoicePrompt(choice, state);
   if (!prompt) return null;
   const { word, purpose } = prompt;
-  const shown = shownWords[choice] ?? word;
-  if (isHarmless(state, choice)) return { text: `Press Enter to ${purpose}`, purpose, answers: ['', shown, word] };
-  return { text: `Type ${shown} to ${purpose}`, purpose, answers: [shown, word] };
+  if (isHarmless(state, choice)) return { text: `Press Enter to ${purpose}`, purpose, answers: ['', word] };
+  return { text: `Type ${word} to ${purpose}`, purpose, answers: [word] };
 }

@@ -53,30 +53,13 @@ describe('the recorded reason of a stop', () => {
     expect(readPage(diagnosed(stopWith(logged)), [])).toContain('failing: web, api, db');
   });
 
-  it('keeps its words in --plain while the applications fail', () => {
-    expect(readPage(diagnosed(stopWith()), names, { isPlain: true })).toEqual([
-      `Stopped: 3 apps fail on m1mac since ${newVersion}.`,
-      'cause: 3 applications are not ready on m1mac: OOMKilled (apps/web, apps/api, apps/db)',
-      'failing: web, api, db',
-      'down: no app',
-    ]);
-  });
-
-  it('calls no recovered application failing in --plain', () => {
-    expect(readPage(diagnosed(stopWith()), [], { isPlain: true })).toEqual([
-      `Stopped: 3 apps failed on m1mac since ${newVersion}.`,
-      pastCause,
-      'down: no app',
-    ]);
-  });
-
   it.each(['quorum', 'silent pi'])('has its time once "%s" is over', (key) => {
     const reason = { key, origin: 'cluster', node: 'pi', text: 'a fault' } as const;
     const state = { ...stopWith(), comparison: undefined, reasons: [reason], disturbances: [reason] };
     const input = { reasonTimes: new Map([[key, at]]) };
     const recovered = diagnosed(state, { remedy: 'continue', status: 'ready' });
     expect(readPage(state, [], input)).toContain(`cause: as of ${time}: a fault`);
-    expect(readPage(recovered, [], input)).toContain(`now: Why it stopped: as of ${time}: a fault`);
+    expect(readPage(recovered, [], input)).toContain(`cause: as of ${time}: a fault`);
   });
 });
 
@@ -88,18 +71,14 @@ it('ends a run with what had stopped it in the past, unless that lasts', () => {
   expect(readPage(run.state(), names, { breakages })[1]).toContain('3 applications are not ready');
 });
 
-it.each([
-  [false, 'log: apps/web-1: no socket'],
-  [true, 'error: the log of apps/web-1 ends with: no socket'],
-])('labels a crash log as a log, except in --plain: %s', (isPlain, line) => {
+it('labels a crash log as a log', () => {
   const state = diagnosed(stopWith(), { crash: { pod: 'apps/web-1', error: 'no socket' } });
-  expect(readPage(state, names, { isPlain })).toContain(line);
+  expect(readPage(state, names)).toContain('log: apps/web-1: no socket');
 });
 
-it('leaves out a row that repeats the headline, except in --plain', () => {
+it('leaves out a row that repeats the headline', () => {
   const state = diagnosed(stopWith(), { cause: causeOn('m1mac', { kind: 'disk-full', text: 'the disk is full' }) });
   expect(readPage(state, names).filter((line) => line.includes('is full'))).toEqual([
     'Stopped: the disk is full on m1mac.',
   ]);
-  expect(readPage(state, names, { isPlain: true })).toContain('cause: the disk is full');
 });

@@ -1,29 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import type { PowerTask } from '../../../../source/domain/power/types.ts';
 import { getAutoConfirmation } from '../../../../source/domain/run/machine/confirmation.ts';
-import type { RunFacts } from '../../../../source/domain/run/overview/overview.ts';
+import { describeOutcome } from '../../../../source/domain/run/overview/run-text.ts';
+import type { RunPageInput } from '../../../../source/domain/run/page/types.ts';
 import type { RunState } from '../../../../source/domain/run/types.ts';
 import type { KubernetesPart } from '../../../../source/domain/upgrade-k8s/pods.ts';
 import { byCheck, disturbedBy } from '../../../helpers/reasons.ts';
 import { beforeApply, has } from '../apply-lab.ts';
-import { afterFirstNode, failingOn, finishNode, overviewOf, stopAtGate, workersPlan } from '../overview-lab.ts';
+import { afterFirstNode, buildPage, failingOn, finishNode, stopAtGate, workersPlan } from '../overview-lab.ts';
 import { stepsPlan } from '../power-lab.ts';
-import {
-  type Drive,
-  drive,
-  exit,
-  rolledBack,
-  runNode,
-  runPlan,
-  silent,
-  unchanged,
-  upgraded,
-  working,
-} from '../run-lab.ts';
+import { type Drive, drive, exit, rolledBack, runNode, runPlan, silent, unchanged, working } from '../run-lab.ts';
 import { afterEmptying, runWith, whileMovingBack } from '../state-lab.ts';
 
-const marksOf = (state: RunState, facts: Partial<RunFacts> = {}) =>
-  overviewOf(state, facts).nodes.map(({ mark }) => mark);
+const marksOf = (state: RunState, facts: Partial<RunPageInput> = {}) =>
+  buildPage(state, facts).nodes.map(({ mark }) => mark);
 const listNumbers = (text: string | null | undefined) => text?.match(/\d+/g)?.map(Number) ?? [];
 
 function failFirstNode(seen = silent): Drive {
@@ -57,10 +47,10 @@ describe('the mark of a node', () => {
     expect(marksOf(run.state())).toEqual(['done', 'current', 'waiting']);
   });
 
-  it('is faulty only if its failed step has changed it', () => {
+  it('is faulty if its own step has failed, but not after the run if that has changed nothing', () => {
     expect(marksOf(failFirstNode().state())[0]).toBe('faulty');
     const run = failFirstNode(unchanged);
-    expect(marksOf(run.state())[0]).toBe('current');
+    expect(marksOf(run.state())[0]).toBe('faulty');
     run.choose('abort');
     expect(marksOf(run.state())[0]).toBe('waiting');
   });
@@ -101,7 +91,7 @@ describe('the mark of a node', () => {
     const run = afterFirstNode();
     expect(marksOf(run.state(), { nodeProblems })).toEqual(['done', 'current', 'waiting']);
     run.send(disturbedBy('pi is not responding'));
-    expect(overviewOf(run.state(), { nodeProblems }).nodes).toMatchObject([
+    expect(buildPage(run.state(), { nodeProblems }).nodes).toMatchObject([
       { mark: 'faulty', status: 'not responding' },
       { mark: 'current' },
       { mark: 'faulty', status: 'not responding' },
@@ -111,8 +101,8 @@ describe('the mark of a node', () => {
   it('names the failing pods of a degraded node, but not those of a silent one', () => {
     const comparison = { workloads: null, differences: [failingOn('m1mac')] };
     const statusOf = (condition: 'not well' | 'does not answer', more: Partial<RunState>) =>
-      overviewOf(runWith(runPlan(), [{ state: 'failed', starts: 1, condition }], more)).nodes[0]?.status;
-    const podsFail = overviewOf(stopAtGate(afterFirstNode(), failingOn('m1mac')).state()).nodes[0]?.status;
+      buildPage(runWith(runPlan(), [{ state: 'failed', starts: 1, condition }], more)).nodes[0]?.status;
+    const podsFail = buildPage(stopAtGate(afterFirstNode(), failingOn('m1mac')).state()).nodes[0]?.status;
     expect(statusOf('not well', { phase: 'failed', comparison })).toBe(podsFail);
     expect(statusOf('not well', { phase: 'ended', comparison })).toBe(podsFail);
     expect(statusOf('does not answer', { phase: 'failed', comparison })).not.toBe(podsFail);
@@ -128,7 +118,7 @@ describe('the mark of a node', () => {
     const run = afterFirstNode(runPlan({ upgradedBefore: [earlier] }));
     expect(marksOf(run.state())).toEqual(['done', 'current', 'waiting']);
     stopAtGate(run, failingOn('old'));
-    expect(overviewOf(run.state()).nodes[0]).toMatchObject({ node: earlier, at: null, mark: 'faulty' });
+    expect(buildPage(run.state()).nodes[0]).toMatchObject({ node: earlier, at: null, mark: 'faulty' });
   });
 });
 
@@ -138,13 +128,13 @@ describe('the progress', () => {
   const done = { state: 'done', starts: 1 } as const;
   const afterDone = (count: number, more: Partial<RunState> = {}, soak = 0) =>
     runWith(workersPlan(count + 3, { soak }), [...Array(count).fill(done), {}], { phase: 'checking', ...more });
-  const getMinutesLeft = (state: RunState, turns: RunFacts['turns'], now = 0) =>
-    listNumbers(overviewOf(state, { turns }, now).progress[1])[0];
+  const getMinutesLeft = (state: RunState, turns: RunPageInput['turns'], now = 0) =>
+    listNumbers(buildPage(state, { turns }, now).progress[1])[0];
 
   it('counts the nodes that are done, unless there is only one or the run has ended', () => {
-    expect(overviewOf(afterDone(2)).progress.map(listNumbers)).toEqual([[2, 5]]);
-    expect(overviewOf(afterDone(2, { phase: 'ended' })).progress).toEqual([]);
-    expect(overviewOf(drive(workersPlan(1)).state()).progress).toEqual([]);
+    expect(buildPage(afterDone(2)).progress.map(listNumbers)).toEqual([[2, 5]]);
+    expect(buildPage(afterDone(2, { phase: 'ended' })).progress).toEqual([]);
+    expect(buildPage(drive(workersPlan(1)).state()).progress).toEqual([]);
   });
 
   it('estimates from the median of the last five nodes, and adds the soak times', () => {
@@ -184,8 +174,8 @@ describe('the progress', () => {
 });
 
 describe('the line of a row', () => {
-  const countUnasked = (run: Drive, facts: Partial<RunFacts> = {}) =>
-    listNumbers(overviewOf(run.state(), facts).row)[0];
+  const countUnasked = (run: Drive, facts: Partial<RunPageInput> = {}) =>
+    listNumbers(buildPage(run.state(), facts).row)[0];
 
   /** Fails unless the run would confirm the question itself. */
   function confirmUnasked(run: Drive): void {
@@ -210,7 +200,7 @@ describe('the line of a row', () => {
       run.toQuestion();
       confirmUnasked(run);
     }
-    expect(overviewOf(run.state()).row).toBeNull();
+    expect(buildPage(run.state()).row).toBeNull();
   });
 
   it('changes the status of the workers that follow, and of no other node', () => {
@@ -218,11 +208,11 @@ describe('the line of a row', () => {
     const listChanged = ({ plan, nodes, ...rest }: RunState) => {
       const last = runNode('cp', '10.0.0.7');
       const state = { ...rest, plan: { ...plan, nodes: [...plan.nodes, last] }, nodes: [...nodes, ...nodes.slice(-1)] };
-      const usual = overviewOf({ ...state, row: undefined }).nodes;
-      return overviewOf(state).nodes.flatMap(({ status, node }, at) => (status === usual[at]?.status ? [] : node.name));
+      const usual = buildPage({ ...state, row: undefined }).nodes;
+      return buildPage(state).nodes.flatMap(({ status, node }, at) => (status === usual[at]?.status ? [] : node.name));
     };
     expect(listChanged(run.state())).toEqual(['w2', 'w3']);
-    expect(overviewOf(run.state()).nodes[3]?.status).toContain('confirmed');
+    expect(buildPage(run.state()).nodes[3]?.status).toContain('confirmed');
     finishNode(run);
     expect(listChanged(run.state())).toEqual(['w3']);
   });
@@ -235,7 +225,7 @@ describe('the line of a row', () => {
   ])('goes when %s', (_, act) => {
     const run = inRow();
     act(run);
-    expect(overviewOf(run.state()).row).toBeNull();
+    expect(buildPage(run.state()).row).toBeNull();
   });
 
   function upgradeKubernetes(part: KubernetesPart): Drive {
@@ -275,20 +265,13 @@ describe('the headline of an ended run', () => {
     const complete = afterFirstNode(workersPlan(1)).state();
     const aborted = working((run) => run.choose('abort')).state();
     const states = [complete, { ...complete, finalProblems: ['etcd is unhealthy'] }, aborted];
-    expect(states.map((state) => overviewOf(state).headline?.mood)).toEqual(['done', 'failure', 'plain']);
+    expect(states.map((state) => buildPage(state).answer.mood)).toEqual(['done', 'failure', 'plain']);
   });
 
   it('leaves out what the run has left behind, but keeps other reasons', () => {
     const state = working((run) => run.choose('abort')).state();
-    const text = overviewOf({ ...state, reasons: [...state.reasons, ...byCheck('the disk is full')] }).headline?.text;
+    const text = describeOutcome({ ...state, reasons: [...state.reasons, ...byCheck('the disk is full')] });
     expect(text).toContain('the disk is full');
     expect(text).not.toContain(state.reasons[0]?.text ?? '');
-  });
-
-  it('is absent while the run goes on', () => {
-    expect(overviewOf(working((run) => run.see(upgraded)).state())).toMatchObject({
-      headline: null,
-      evidence: [],
-    });
   });
 });

@@ -1,11 +1,13 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { advanceRun, initRunState } from '../../../../source/domain/run/machine/state-machine.ts';
-import type { RunOverview } from '../../../../source/domain/run/overview/overview.ts';
+import { listAllFacts } from '../../../../source/domain/run/page/page.ts';
+import type { RunPageData } from '../../../../source/domain/run/page/types.ts';
+import { classifyStop } from '../../../../source/domain/run/stop/classify.ts';
 import type { OfferedChoice, RunEvent, RunState } from '../../../../source/domain/run/types.ts';
 import { listBlamedNodes } from '../../../../source/domain/run/undo/move-back.ts';
 import { cases } from '../../../helpers/property-seed.ts';
-import { overviewOf } from '../overview-lab.ts';
+import { buildPage, listItems } from '../overview-lab.ts';
 import { draws, eventOf } from '../random-events.ts';
 import { nodesOfLab, runPlan } from '../run-lab.ts';
 
@@ -14,7 +16,7 @@ function hold(claim: boolean, rule: string, about: unknown = ''): void {
   if (!claim) throw new Error(`${rule} ${JSON.stringify(about)}`);
 }
 
-function holdMarks(state: RunState, { nodes }: RunOverview, silent: string | undefined): void {
+function holdMarks(state: RunState, { nodes }: RunPageData, silent: string | undefined): void {
   const blamed = listBlamedNodes(state).map(({ address }) => address);
   for (const { node, at, mark, status } of nodes) {
     const isUntouched = state.nodes[at ?? -1]?.starts === 0;
@@ -26,23 +28,25 @@ function holdMarks(state: RunState, { nodes }: RunOverview, silent: string | und
 
 const neverRecommended: readonly OfferedChoice[] = ['accept', 'accept all', 'override', 'skip'];
 
-function holdStop({ phase }: RunState, { stop, offers }: RunOverview): void {
-  hold((stop !== null) === (phase === 'failed' || phase === 'paused'), 'a stop is shown while the run waits');
-  const recommended = offers.filter(({ isRecommended }) => isRecommended);
+function holdStop(state: RunState, page: RunPageData): void {
+  const { choices, otherChoices, answer } = page;
+  const stop = classifyStop(state, null);
+  hold(
+    (stop !== null) === (state.phase === 'failed' || state.phase === 'paused'),
+    'a stop is shown while the run waits',
+  );
+  const recommended = choices.filter(({ isRecommended }) => isRecommended);
   hold(recommended.length <= Number(stop !== null), 'only a stop has a recommendation, and only one');
   if (!stop) return;
-  const choices = offers.map(({ choice }) => choice);
-  hold(offers.filter(({ isInSight }) => isInSight).length <= 3, 'at most three choices are in sight');
-  const hasAdvice = [...stop.notes, ...stop.outlook].some(({ label }) => label === 'what to do');
-  hold(
-    recommended.length === 1 || hasAdvice || stop.brief === 'paused',
-    'a remedy is named, or advice is given',
-    choices,
-  );
-  for (const { choice, isInSight } of recommended)
-    hold(isInSight && !neverRecommended.includes(choice), 'the recommendation is a remedy in sight', choice);
-  if (stop.headline.mood === 'failure')
-    hold(stop.causes.length + stop.notes.length + stop.outlook.length > 0, 'a problem is explained', stop);
+  hold(choices.length <= 3, 'at most three choices are in sight');
+  const all = [...choices, ...otherChoices].map(({ choice }) => choice);
+  hold(new Set(all).size === all.length, 'no choice is listed twice', all);
+  const hasAdvice = listItems(page, 'what to do').length > 0;
+  hold(recommended.length === 1 || hasAdvice || stop.kind === 'paused', 'a remedy is named, or advice is given', all);
+  for (const { choice } of recommended)
+    hold(!neverRecommended.includes(choice), 'the recommendation is a remedy', choice);
+  const isExplained = listAllFacts(page).length > 0 || recommended.length > 0;
+  if (answer.mood === 'failure') hold(isExplained, 'a problem is explained', page);
 }
 
 const inSteps = [nodesOfLab[0], nodesOfLab[1], nodesOfLab[0], nodesOfLab[2]].flatMap((node) => node ?? []);
@@ -59,11 +63,11 @@ it('after any events, the marks are about their nodes, and a stop has a cause an
       const event = eventOf(draw, state, events);
       events.push(event);
       state = advanceRun(state, event).state;
-      const overview = overviewOf(state, { nodeProblems });
-      holdMarks(state, overview, silent);
-      holdStop(state, overview);
-      for (const { mark } of overview.nodes) reached.add(mark);
-      for (const { choice, isRecommended } of overview.offers) if (isRecommended) reached.add(choice);
+      const page = buildPage(state, { nodeProblems });
+      holdMarks(state, page, silent);
+      holdStop(state, page);
+      for (const { mark } of page.nodes) reached.add(mark);
+      for (const { choice, isRecommended } of page.choices) if (isRecommended) reached.add(choice);
     }
   });
   await fc.assert(runs, { numRuns: cases(5000) });

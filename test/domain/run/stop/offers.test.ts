@@ -1,20 +1,21 @@
 import { expect, it } from 'vitest';
 import type { PodFate } from '../../../../source/domain/forecast/types.ts';
 import { toWorkloadSubject } from '../../../../source/domain/judge/findings.ts';
-import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
-import { listOffers } from '../../../../source/domain/run/choices/offers.ts';
+import { describeRunChoice, listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import type { ReportedProgress } from '../../../../source/domain/run/machine/progress.ts';
+import { listOffers, listPageChoices } from '../../../../source/domain/run/stop/offers.ts';
 import { listRemedies } from '../../../../source/domain/run/stop/remedies.ts';
 import type { NodeCondition, RunState } from '../../../../source/domain/run/types.ts';
 import { applyPlan } from '../apply-lab.ts';
 import {
   afterFirstNode,
+  buildPage,
   causeOn,
   comparing,
   diagnosed,
   failedIn,
   failingOn,
-  overviewOf,
+  listItems,
   stopAtGate,
   webKey,
 } from '../overview-lab.ts';
@@ -22,8 +23,7 @@ import { before, rolledBack, runPlan, unchanged, working } from '../run-lab.ts';
 
 const findRecommended = (state: RunState, found = {}) =>
   listOffers(diagnosed(state, found), null).find(({ isRecommended }) => isRecommended)?.choice;
-const listInSight = (state: RunState) =>
-  listOffers(diagnosed(state), null).flatMap(({ choice, isInSight }) => (isInSight ? choice : []));
+const listInSight = (state: RunState) => listPageChoices(diagnosed(state), null).choices.map(({ choice }) => choice);
 
 const workload = (key: string, ...fates: readonly PodFate[]) => ({
   key,
@@ -59,7 +59,7 @@ it.each([
     isSequenceDone: false,
   };
   const offers = listOffers(diagnosed(failedIn('untouched', { observation: unchanged }), {}, reported), reported);
-  expect(offers.find(({ choice }) => choice === 'retry')).toMatchObject({ isRecommended, isInSight: true });
+  expect(offers.find(({ choice }) => choice === 'retry')).toMatchObject({ isRecommended });
   expect(listOffers(diagnosed(failedIn('left cordoned', {})), reported)[0]).toMatchObject({
     choice: 'uncordon',
     isRecommended: true,
@@ -112,8 +112,9 @@ it.each([
     listOffers(diagnosed(run.state()), null).filter(({ choice }) => ['rollback', 'move back'].includes(choice)),
   ).toMatchObject([
     { choice: 'rollback', isRecommended: true },
-    { does: expect.stringContaining(`That does not help ${app}, which cannot move.`) },
+    { choice: 'move back', isRecommended: false },
   ]);
+  expect(describeRunChoice('move back', run.state())).toContain(`That does not help ${app}, which cannot move.`);
 });
 
 it('recommends the move if the network of a node fails and all its pods can move', () => {
@@ -186,8 +187,8 @@ it('lists continuing first in a pause of the user, and recommends nothing there 
 it('describes each choice with its own text', () => {
   const run = afterFirstNode();
   run.send({ type: 'paused' });
-  const texts = listOffers(run.state(), null).map(({ does }) => does);
-  expect(new Set(texts.filter(Boolean)).size).toBe(4);
+  const { choices, otherChoices } = listPageChoices(run.state(), null);
+  expect(new Set([...choices, ...otherChoices].map(({ goal }) => goal)).size).toBe(4);
 });
 
 it('lists every open choice once, with only the first three in sight', () => {
@@ -235,7 +236,7 @@ it('recommends the rollback before the move if the doctor finds the new node its
 it('neither recommends going back nor puts it in sight while the cause has nothing to do with the version', () => {
   const found = { cause: causeOn('ryzen', { isUnrelated: true }) };
   const state = stopAtGate(afterFirstNode(), failingOn('m1mac')).state();
-  expect(listOffers(diagnosed(state, found), null).filter(({ isInSight }) => isInSight)).toMatchObject(
+  expect(listPageChoices(diagnosed(state, found), null).choices).toMatchObject(
     ['continue', 'accept', 'abort'].map((choice) => ({ choice, isRecommended: false })),
   );
   expect(findRecommended(failedIn('left cordoned'), found)).toBe('uncordon');
@@ -277,10 +278,8 @@ it('recommends neither another move nor the uncordon if a problem remains on a n
     undo: { pods: { status: 'moved', emptied: ['10.0.0.3'], ticket: state.ticket } },
   };
   expect(listRemedies(moved, { cause: null }, null)).toEqual(['rollback']);
-  expect(overviewOf(moved).stop).toMatchObject({
-    headline: { text: 'Stopped: the pods have left m1mac, but a problem remains.' },
-    causes: ['apps/web on m1mac: OOMKilled'],
-  });
+  expect(buildPage(moved).answer.text).toBe('Stopped: the pods have left m1mac, but a problem remains.');
+  expect(listItems(buildPage(moved), 'cause')).toEqual(['apps/web on m1mac: OOMKilled']);
 });
 
 it('recommends no retry for a version that has not been tried', () => {

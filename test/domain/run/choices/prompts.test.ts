@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
-import { endsTalosctlFirst, getScreenPrompt } from '../../../../source/domain/run/choices/screen-choices.ts';
+import { endsTalosctlFirst, getScreenPrompt } from '../../../../source/domain/run/choices/prompts.ts';
 import { describeAbortLeftovers } from '../../../../source/domain/run/recheck/leftovers.ts';
 import type { NodeObservation } from '../../../../source/domain/run/types.ts';
 import { buildObservation } from '../../../../source/domain/run/verify/health.ts';
@@ -32,13 +32,13 @@ it('offers no skip while talosctl may still reboot a silent node', () => {
   expect(getScreenPrompt(run.state(), 'skip')).toBeNull();
 });
 
-it('ends a stopped run on Enter if it leaves nothing behind, and still takes its words', () => {
+it('ends a stopped run on Enter if it leaves nothing behind, and still takes its word', () => {
   const state = stopAtGate(afterFirstNode(), failingOn('m1mac')).state();
-  expect(getScreenPrompt(state, 'abort')?.answers).toEqual(['', 'end', 'abort']);
+  expect(getScreenPrompt(state, 'abort')?.answers).toEqual(['', 'end']);
 });
 
 it('needs a word to end a run that leaves something behind', () => {
-  expect(getScreenPrompt(stopCordoned(upgraded), 'abort')?.answers).toEqual(['end', 'abort']);
+  expect(getScreenPrompt(stopCordoned(upgraded), 'abort')?.answers).toEqual(['end']);
 });
 
 it.each([

@@ -1,30 +1,45 @@
 import { describe, expect, it } from 'vitest';
-import { describeStop, type RunStop } from '../../../../source/domain/run/choices/stop-text.ts';
+import type { ReportedProgress } from '../../../../source/domain/run/machine/progress.ts';
 import { describeStepCondition } from '../../../../source/domain/run/overview/condition-text.ts';
+import { buildRunPage } from '../../../../source/domain/run/page/page.ts';
 import { classifyStop, listTalosctlErrors } from '../../../../source/domain/run/stop/classify.ts';
 import type { NodeCondition, RunState } from '../../../../source/domain/run/types.ts';
 import { byCheck, disturbedBy } from '../../../helpers/reasons.ts';
 import { applyPlan } from '../apply-lab.ts';
 import {
   afterFirstNode,
+  buildPage,
   comparing,
+  diagnosed,
   failedIn,
   failingOn,
-  overviewOf,
+  listItems,
   reportedWith,
   stopAtGate,
 } from '../overview-lab.ts';
 import { newVersion, oldVersion, rolledBack, step, upgraded, working } from '../run-lab.ts';
 
 const hasOwnFault = (state: RunState) => classifyStop(state, null)?.isNodeAtFault;
-const stopOf = (state: RunState, error?: string): RunStop =>
-  describeStop(state, error === undefined ? null : reportedWith(error)) ?? expect.unreachable();
+
+function readStop(state: RunState, reported: ReportedProgress | null) {
+  const page = buildRunPage({ state, turns: [], reported }, 0);
+  return {
+    headline: page.answer,
+    causes: listItems(page, 'cause'),
+    symptoms: page.symptoms,
+    advice: listItems(page, 'what to do'),
+    risks: listItems(page, 'risk'),
+    notes: listItems(page, 'now').filter((text) => text !== 'Checking what can help…'),
+  };
+}
+
+const stopOf = (state: RunState, error?: string) => readStop(state, error === undefined ? null : reportedWith(error));
 const moodOf = (state: RunState) => stopOf(state).headline.mood;
-const listNames = ({ headline }: RunStop) => headline.text.match(/m1mac|intel/g) ?? [];
+const listNames = ({ headline }: ReturnType<typeof stopOf>) => headline.text.match(/m1mac|intel/g) ?? [];
 
 it('describes no stop while the run goes on, or after its end', () => {
-  expect(describeStop(working().state(), null)).toBeNull();
-  expect(describeStop(working((run) => run.choose('abort')).state(), null)).toBeNull();
+  expect(classifyStop(working().state(), null)).toBeNull();
+  expect(classifyStop(working((run) => run.choose('abort')).state(), null)).toBeNull();
 });
 
 describe('what the user chose is no problem:', () => {
@@ -99,7 +114,7 @@ describe('a worse cluster', () => {
   it('is not claimed if the new version has only not been tried', () => {
     const untried = headlineFor({ subject: { kind: 'untried' }, failsOn: undefined });
     expect(untried.headline.text).toContain(newVersion);
-    expect(untried.notes.map(({ label }) => label)).toEqual(['what to do']);
+    expect(untried.advice).toEqual([expect.stringMatching(/^To try one/)]);
   });
 
   it('names no version if only the image changes', () => {
@@ -167,15 +182,15 @@ describe('a failed step', () => {
     expect(stopOf(failedIn('not well', own), 'timeout').causes).toEqual(['kubelet is down', 'talosctl: timeout']);
   });
 
-  it('has what interrupted it as its cause, and the state of the node as a note', () => {
+  it('has what interrupted it as its cause, and the state of the node in its row', () => {
     const state = failedIn('not well', { reasons: ['quorum', ...own.reasons] }, { reasons: byCheck('quorum') });
     expect(stopOf(state).causes).toEqual(['quorum', 'kubelet is down']);
-    expect(stopOf(state).notes).toEqual([{ label: 'now', text: 'm1mac is degraded.' }]);
+    expect(buildPage(state).nodes[0]?.status).toBe('degraded');
   });
 
   it('keeps the explanation of the node’s state if something has interrupted it', () => {
     const state = failedIn('installed, not rebooted', {}, { reasons: byCheck('quorum') });
-    expect(stopOf(state).notes).toContainEqual({ label: 'now', text: describeStepCondition(state, 0).explanation });
+    expect(stopOf(state).notes).toEqual(['Any reboot will start v1.13.3.']);
   });
 
   it('has every reason of the node among its causes', () => {
@@ -185,8 +200,8 @@ describe('a failed step', () => {
 
   it('says why Talos has rolled back, and what the next boot does', () => {
     const state = failedIn('rolled back', { observation: rolledBack });
-    const { heading, explanation } = describeStepCondition(state, 0);
-    expect(stopOf(state)).toMatchObject({ causes: [heading], notes: [{ text: explanation }] });
+    const { explanation } = describeStepCondition(state, 0);
+    expect(stopOf(state)).toMatchObject({ causes: ['the new system did not boot'], notes: [explanation] });
   });
 
   it('has a note if it is only unfinished', () => {
@@ -196,9 +211,7 @@ describe('a failed step', () => {
 
   it('adds a note if talosctl has reported success', () => {
     const countNotes = (isPostCheckPassed: boolean) =>
-      overviewOf(failedIn('not well', own), {
-        reported: { ...reportedWith('late'), isPostCheckPassed },
-      }).stop?.notes.filter(({ text }) => text.startsWith('talosctl')).length;
+      readStop(failedIn('not well', own), { ...reportedWith('late'), isPostCheckPassed }).notes.length;
     expect([true, false].map(countNotes)).toEqual([1, 0]);
   });
 
@@ -229,13 +242,13 @@ it('puts what is wrong with a node before what could not be compared', () => {
   } as const;
   const stoppedWith = (...reasons: string[]) =>
     failedIn('not well', { reasons, ownReasons: reasons.filter((one) => one !== text) }, comparing(unread));
-  expect(stopOf(stoppedWith(text)).brief).toBe('stopped: the state of the cluster is unknown');
-  expect(overviewOf(stoppedWith(text)).nodes[0]?.status).toBe('not fully checked');
+  expect(stopOf(stoppedWith(text)).headline.text).toBe('Stopped: the state of the cluster is unknown.');
+  expect(buildPage(stoppedWith(text)).nodes[0]?.status).toBe('not fully checked');
   expect(stopOf(stoppedWith('its etcd member is gone', text))).toMatchObject({
-    brief: 'stopped: m1mac is degraded',
+    headline: { text: 'Stopped: m1mac is degraded.' },
     causes: [expect.stringMatching(/^its etcd member is gone/)],
   });
-  expect(overviewOf(stoppedWith('its etcd member is gone', text)).nodes[0]?.status).toBe('degraded');
+  expect(buildPage(stoppedWith('its etcd member is gone', text)).nodes[0]?.status).toBe('degraded');
 });
 
 it('counts a fault as the node’s own only if it was changed, and all else is only unread', () => {
@@ -279,19 +292,14 @@ it.each([
 ])('keeps every remedy, and gives it once, when talosctl’s first error is %s', (_, state, causes) => {
   const first = reportedWith('no space', 'free some');
   const problems = [...first.problems, ...reportedWith('timeout', 'wait').problems];
-  const stop = describeStop(state, { ...first, problems });
-  expect(stop?.causes).toEqual(causes);
-  expect(JSON.stringify(stop).match(/free some/g)).toHaveLength(1);
+  const stop = readStop(state, { ...first, problems });
+  expect(stop.causes).toEqual(causes);
+  expect(JSON.stringify(stop).match(/free some/gi)).toHaveLength(1);
 });
 
 it('advises on talosctl’s error only if that is the cause', () => {
-  const listAdvice = (state: RunState) =>
-    overviewOf(state, { reported: reportedWith('no space left', 'free some') }).stop?.notes.filter(
-      ({ text }) => text === 'free some',
-    );
-  expect(listAdvice(failedIn('untouched'))).toEqual([
-    { label: 'what to do', text: 'free some', screenText: 'Free some.' },
-  ]);
+  const listAdvice = (state: RunState) => readStop(state, reportedWith('no space left', 'free some')).advice;
+  expect(listAdvice(failedIn('untouched'))).toEqual(['Free some.']);
   expect(listAdvice(failedIn('does not answer', { reasons: ['not responding'] }))).toEqual([]);
 });
 
@@ -316,11 +324,10 @@ it.each([
 });
 
 it.each([
-  ['has not rebooted', null, 'risk'],
-  ['has rebooted', upgraded, 'now'],
-])('says whether a talosctl that still runs is a danger to a node that %s', (_, observation, label) => {
-  const { notes } = stopOf(failedIn('not well', { observation }, {}, { end: null }));
-  expect(notes.filter(({ text }) => text.startsWith('talosctl')).map((one) => one.label)).toEqual([label]);
+  ['has not rebooted', null, ['talosctl is still running, and may still take m1mac down.']],
+  ['has rebooted', upgraded, []],
+])('says whether a talosctl that still runs is a danger to a node that %s', (_, observation, risks) => {
+  expect(stopOf(failedIn('not well', { observation }, {}, { end: null })).risks).toEqual(risks);
 });
 
 it('doubts an upgraded node while its pods are not ready, and then gives no time left', () => {
@@ -329,9 +336,31 @@ it('doubts an upgraded node while its pods are not ready, and then gives no time
     type: 'compared',
     comparison: { workloads: null, differences: [failingOn('m1mac', { verdict: 'settling' })] },
   });
-  const { nodes, progress } = overviewOf(run.state(), { turns: [{ startedAt: 0, endedAt: 60_000 }] });
+  const { nodes, progress } = buildPage(run.state(), { turns: [{ startedAt: 0, endedAt: 60_000 }] });
   expect(nodes[0]).toMatchObject({ mark: 'doubtful', status: 'pods are not ready here' });
   expect(progress).toEqual(['1 of 3 upgraded']);
+});
+
+it('names the version only if nothing else may be to blame', () => {
+  const state = failedIn('not well', {}, comparing(failingOn('m1mac', { brief: 'apps/web fails' })));
+  expect(stopOf(diagnosed(state)).headline.text).toBe('Stopped: web fails on m1mac since v1.13.3.');
+  expect(stopOf(diagnosed(state, { hadUnrelatedCause: true })).headline.text).toBe('Stopped: web fails on m1mac.');
+});
+
+it('names a cordon from before the step, which only the live view knows', () => {
+  const run = afterFirstNode();
+  run.send(disturbedBy('ryzen stopped responding'));
+  const live = { apps: null, etcdSpare: null, risks: [], blocked: [], isCordoned: true };
+  expect(listItems(buildPage(run.state(), { live }), 'now')).toEqual(['intel is cordoned.']);
+});
+
+it('leaves the etcd member of a silent node to the details', () => {
+  const reasons = [
+    { key: 'silent pi', origin: 'cluster', node: 'pi', text: 'pi stopped responding' },
+    { key: 'member pi', origin: 'cluster', node: 'pi', text: 'the etcd member of pi is no longer healthy' },
+  ] as const;
+  const state = { ...afterFirstNode().state(), phase: 'paused', reasons, disturbances: reasons } as const;
+  expect(stopOf(state)).toMatchObject({ causes: [reasons[0].text], symptoms: [reasons[1].text] });
 });
 
 describe('the first line of a stop', () => {
@@ -346,12 +375,9 @@ describe('the first line of a stop', () => {
   } as const;
 
   it.each([
-    ['apps/web keeps crashing on m1mac (v1.13.3), first seen at 14:02', [crashes]],
-    ['apps/web keeps crashing, first seen at 14:02', [{ ...crashes, failsOn: undefined }]],
-    [
-      'the kernel keeps logging errors on m1mac (v1.13.3), first seen at 14:02',
-      [{ ...crashes, subject: { kind: 'unread' } }, ofKernel],
-    ],
+    ['web keeps crashing on m1mac since v1.13.3', [crashes]],
+    ['web keeps crashing', [{ ...crashes, failsOn: undefined }]],
+    ['the kernel keeps logging errors on m1mac', [{ ...crashes, subject: { kind: 'unread' } }, ofKernel]],
     ['m1mac has a new problem since the upgrade to v1.13.3', [failingOn('m1mac')]],
   ] as const)('is "%s"', (text, differences) => {
     expect(stopOf(failedIn('not well', {}, comparing(...differences))).headline.text).toBe(`Stopped: ${text}.`);
@@ -362,6 +388,6 @@ describe('the first line of a stop', () => {
     ['signal', 'has a new problem'],
   ] as const)('goes with a status that says whether pods fail: %s', (kind, status) => {
     const state = failedIn('not well', {}, comparing({ ...crashes, subject: { kind } }));
-    expect(overviewOf(state).nodes[0]?.status).toBe(status);
+    expect(buildPage(state).nodes[0]?.status).toBe(status);
   });
 });
