@@ -53,7 +53,7 @@ it('applies configuration drift from the TUI: one node with a reboot, one on tri
   await run.asked('m1mac');
   await sees('machine.sysctls["vm.max_map_count"]: 1048576 → 262144');
   await run.confirm('m1mac');
-  await sees(/is in try mode\. It reverts in \d:\d\d, unless you keep it/);
+  await sees(/reverts in \d:\d\d, unless you keep it/);
   await run.asked('m1mac');
   await sees('vm.max_map_count: 1048576 → 262144');
   await run.confirm('m1mac');

@@ -49,7 +49,7 @@ it('keeps the edited file until the node has the configuration for good', async 
   run.key('E');
   await run.start('R start');
   await run.confirm('m1mac');
-  await run.sees('is in try mode');
+  await run.sees('in try mode');
   const file = join(lab.stateFolder, 'edits/homelab/m1mac.yaml');
   expect(existsSync(file)).toBe(true);
   await run.confirm('m1mac');

@@ -31,6 +31,11 @@ function describeWayBack(state: RunState, turn: CurrentStep): GoalAndCost {
   return [`roll back to ${formatOldSystem(nodes[0] ?? turn.node)}`, reboots];
 }
 
+function describeConfigurationReboot({ node, nodeState }: CurrentStep): GoalAndCost {
+  const configuration = nodeState.condition === 'staged' ? 'new' : 'old';
+  return [`reboot ${node.name}`, `it boots the ${configuration} configuration`];
+}
+
 /** Once the node has rebooted, talosctl only waits for it. */
 function describeEndingInStep(name: string, { before, observation }: CurrentStep['nodeState']): string {
   const isBack = before && observation && hasRebooted(before, observation);
@@ -41,9 +46,10 @@ function describeEnding(state: RunState, { node: { name }, nodeState }: CurrentS
   const { step, nodes, upgradedBefore = [] } = state.plan;
   const { done } = countDoneSteps(state);
   if (shouldUncordonOnAbort(state)) return `first waits to uncordon ${name}`;
+  // The facts of the stop already name these cordons.
+  if (isCordonedAsUnfit(state) || listEmptied(state).length > 0) return 'leaves the cordon for you to lift';
   const cordon = findStepCordon(state, state.at);
   if (cordon) return `${name} ${cordon === 'stays' ? 'stays' : 'may stay'} cordoned`;
-  if (listEmptied(state).length > 0) return 'the drained nodes stay cordoned';
   if (nodeState.condition === 'does not answer') return `stops waiting for ${name}`;
   if (state.step?.end === null) return describeEndingInStep(name, nodeState);
   if (describeRunLeftovers(state).length > 0) return 'first shows what is unfinished';
@@ -87,7 +93,7 @@ export function describeGoal(
     'take over': () => ['take over the lease', 'only if the other run has ended'],
     revert: () => ['let it revert', 'the old configuration returns'],
     keep: () => ['keep the change', 'makes it permanent'],
-    reboot: () => [turn.task.kind === 'upgrade' ? 'finish the upgrade' : `reboot ${name}`, reboots],
+    reboot: () => (turn.task.kind === 'upgrade' ? ['finish the upgrade', reboots] : describeConfigurationReboot(turn)),
     uncordon: () => [
       `uncordon ${name}`,
       isCordonedAsUnfit(state) ? 'new pods may fail on it' : 'pods may run on it again',

@@ -69,7 +69,7 @@ export function describeTrialCountdown(state: RunState, remainingMs: number): st
   }
   const unless = task && getKubeUpgrade(task) ? 'unless it is healthy' : 'unless you keep it';
   const end = state.step?.isRevertChosen ? 'as you chose' : unless;
-  return `The new configuration of ${name} is in try mode. It reverts in ${clock}, ${end}.`;
+  return `The new configuration of ${name} reverts in ${clock}, ${end}.`;
 }
 
 /**

@@ -20,8 +20,6 @@ export interface ConditionText {
 interface ConditionContext extends Partial<ConditionHistory> {
   /** The kind of the node's step. The default is an upgrade. */
   readonly task?: RunTask['kind'];
-  /** True if talosctl reported success. */
-  readonly isPostCheckPassed?: boolean;
 }
 
 const conditionLabels: Partial<Readonly<Record<NodeCondition, string>>> = {
@@ -70,7 +68,7 @@ function assessFallback(node: RunPlanNode, { action, installed, observation }: C
   const result = `Rolled back to ${fromVersion}`;
   if (observation?.defaultVersion === fromVersion) {
     const cause = 'the new system did not boot, so Talos returned to the old one';
-    return { result, cause, advice: 'To see why, watch its console while it boots.' };
+    return { result, cause, advice: 'Only its console shows why, while it boots.' };
   }
   return {
     result,
@@ -131,21 +129,12 @@ const describerByCondition: Readonly<Record<NodeCondition, ConditionDescriber>> 
   configured: () => ['It has the new configuration, verified.'],
 };
 
-/** These conditions need a comment on talosctl's "post check passed". */
-const conditionsMissedByTalosctl: readonly NodeCondition[] = [
-  'rolled back',
-  'not as planned',
-  'left cordoned',
-  'not well',
-];
-
 export function describeCondition(
   condition: NodeCondition,
   node: RunPlanNode,
   {
     action = 'upgrade',
     task = 'upgrade',
-    isPostCheckPassed = false,
     installed = 'not known',
     observation = null,
     isDrainedFirst = false,
@@ -159,12 +148,7 @@ export function describeCondition(
     { action, direction, installed, observation, isDrainedFirst },
     infoByAction[task].noun,
   );
-  const isSuccessReported = isPostCheckPassed && task === 'upgrade' && action === 'upgrade';
-  const isMissed = isSuccessReported && conditionsMissedByTalosctl.includes(condition);
-  return {
-    heading,
-    explanation: [...sentences, ...(isMissed ? ['talosctl missed this, and reported success.'] : [])].join(' '),
-  };
+  return { heading, explanation: sentences.join(' ') };
 }
 
 function getConditionHistory({ plan, step }: RunState, at: number, nodeState: RunNodeState): ConditionHistory {
@@ -179,8 +163,8 @@ function getConditionHistory({ plan, step }: RunState, at: number, nodeState: Ru
   };
 }
 
-/** Describes the condition of the step at index `at`. `isPostCheckPassed` means that talosctl reported success. */
-export function describeStepCondition(state: RunState, at: number, isPostCheckPassed = false): ConditionText {
+/** Describes the condition of the step at index `at`. */
+export function describeStepCondition(state: RunState, at: number): ConditionText {
   const node = state.plan.nodes[at];
   const nodeState = state.nodes[at];
   if (!node || !nodeState) return { heading: '', explanation: '' };
@@ -191,7 +175,6 @@ export function describeStepCondition(state: RunState, at: number, isPostCheckPa
   return describeCondition(nodeState.condition, node, {
     ...getConditionHistory(state, at, nodeState),
     task: getTaskAt(state.plan, at).kind,
-    isPostCheckPassed,
   });
 }
 

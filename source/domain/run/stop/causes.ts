@@ -2,7 +2,7 @@ import type { RunPageInput } from '../page/types.ts';
 import type { NodeCondition, RunState, StopCause } from '../types.ts';
 import { listStoppingDifferences } from '../undo/move-back.ts';
 import type { Stop } from './classify.ts';
-import type { StopReason } from './reasons.ts';
+import { conditionKey, type StopReason } from './reasons.ts';
 import { describeSharedCause, formatPastReason, formatReason, listApps, listFailingApps } from './recorded.ts';
 
 // One fault is often seen several times: by the doctor, by a check, by talosctl and on the node. Keys decide which to show.
@@ -33,10 +33,10 @@ function isSymptomOfSilence({ key, origin, node }: StopReason, { reasons }: Stop
 /** In these conditions, the headline or the node's row says all that was seen of the node. */
 const evidentConditions: readonly NodeCondition[] = ['rolled back', 'installed, not rebooted'];
 
-function isEvident(reason: StopReason, { kind, turn, reasons }: Stop): boolean {
+function isEvident({ origin, key }: StopReason, { kind, turn }: Stop): boolean {
   const isAboutStep = kind === 'node failed' || kind === 'interrupted';
-  const isLaterSighting = reason.origin === 'node' && reasons.indexOf(reason) > 0;
-  return isAboutStep && isLaterSighting && evidentConditions.includes(turn.nodeState.condition);
+  const isSighting = origin === 'node' && key !== conditionKey;
+  return isAboutStep && isSighting && evidentConditions.includes(turn.nodeState.condition);
 }
 
 function isSymptom(reason: StopReason, stop: Stop, state: RunState): boolean {

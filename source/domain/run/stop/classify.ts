@@ -18,6 +18,7 @@ import { findAbsence } from './absence.ts';
 import { type Blame, findBlame } from './blame.ts';
 import { needsDiagnosis, pendingDiagnosis } from './diagnosis.ts';
 import {
+  conditionKey,
   listReasonTexts,
   mergeReasons,
   type StopReason,
@@ -139,13 +140,18 @@ export const listTalosctlErrors = (problems: ReportedProgress['problems'] = []):
 
 type Account = Pick<Stop, 'reasons'> & Partial<Pick<Stop, 'hint' | 'earlierReasons'>>;
 
-/** Why the node is in its condition. Returns null if only its observation can tell. */
-function explainCondition(state: RunState, { nodeState: { condition } }: CurrentStep): string | null {
-  if (condition === 'rolled back') return explainFallback(state);
-  if (condition !== 'on trial, without an end') return null;
-  return state.step?.action === 'keep'
+function explainLostTimeout({ step }: RunState): string {
+  return step?.action === 'keep'
     ? 'the request to keep it failed, and may have stopped the timer of try mode'
     : 'something else was applied, and that stopped the timer';
+}
+
+/** Why the node is in its condition. Empty if only its observation can tell. */
+function explainCondition(state: RunState, { node, nodeState: { condition } }: CurrentStep): readonly StopReason[] {
+  let text: string | null = null;
+  if (condition === 'rolled back') text = explainFallback(state);
+  if (condition === 'on trial, without an end') text = explainLostTimeout(state);
+  return text === null ? [] : [{ key: conditionKey, origin: 'node', node: node.name, text }];
 }
 
 function explainFailedStep(state: RunState, turn: CurrentStep, reported: ReportedProgress | null): Account {
@@ -159,9 +165,8 @@ function explainFailedStep(state: RunState, turn: CurrentStep, reported: Reporte
   const { condition } = nodeState;
   const observed = toUnkeyedReasons('node', condition === 'left cordoned' ? [] : nodeState.reasons);
   const own = listReasonTexts(mergeReasons(state.reasons, observed).filter(({ origin }) => origin === 'node'));
-  const why = explainCondition(state, turn);
   const joined = own.length > 0 ? [own.slice(0, maxJoinedReasons).join('; '), ...own.slice(maxJoinedReasons)] : [];
-  const seen = toUnkeyedReasons('node', why === null ? joined : [why, ...joined], node.name);
+  const seen = [...explainCondition(state, turn), ...toUnkeyedReasons('node', joined, node.name)];
   const isAbandoned = abandonedConditions.includes(condition);
   const isErrorTheCause = state.reasons.length === 0 && (isAbandoned || seen.length === 0);
   const withoutHint = problems.map((problem, index) =>

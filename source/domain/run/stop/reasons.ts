@@ -29,6 +29,9 @@ export interface KeyedReason extends BareReason {
   readonly key: string;
 }
 
+/** That reason explains the node's condition. Its other reasons are only what was seen of it. */
+export const conditionKey = 'condition';
+
 export const toReasons = (origin: StopReason['origin'], all: readonly BareReason[]): readonly StopReason[] =>
   all.map((reason) => ({ ...reason, origin }));
 

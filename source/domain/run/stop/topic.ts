@@ -8,6 +8,7 @@ import { isBeforeReboot } from '../machine/installation.ts';
 import { describeStepCondition } from '../overview/condition-text.ts';
 import { getDownFact, getLiveRiskFact, listDownApps, toWholeFact } from '../page/facts.ts';
 import type { PageTopic, RunPageInput } from '../page/types.ts';
+import type { NodeCondition } from '../types.ts';
 import { describeUselessRollback } from '../undo/go-back-text.ts';
 import { listStoppingDifferences } from '../undo/move-back.ts';
 import { isEmptied } from '../undo/undo-state.ts';
@@ -73,13 +74,27 @@ function describeCordon({ turn: { node, nodeState } }: Stop, { state, live }: Ru
 }
 
 /** What follows from the condition, which the node's row names. */
-function explainCondition({ kind, lead, turn }: Stop, { state, reported }: RunPageInput): readonly string[] {
+function explainCondition({ kind, lead, turn }: Stop, { state }: RunPageInput): readonly string[] {
   const isAboutStep = kind === 'interrupted' || kind === 'node failed' || kind === 'talosctl ended';
   if (!isAboutStep || lead === 'recovery') return [];
   if (kind === 'node failed' && turn.nodeState.condition === 'on its way')
     return ['The wait for it has ended, but it may still finish.'];
-  const { explanation } = describeStepCondition(state, state.at, reported?.isPostCheckPassed);
+  const { explanation } = describeStepCondition(state, state.at);
   return explanation === '' ? [] : [explanation];
+}
+
+const conditionsMissedByTalosctl: readonly NodeCondition[] = [
+  'rolled back',
+  'not as planned',
+  'left cordoned',
+  'not well',
+];
+
+/** Whoever reads talosctl's output finds "post check passed" there. */
+function describeFalseSuccess({ turn }: Stop, { state, reported }: RunPageInput): readonly string[] {
+  const isSuccessReported = reported?.isPostCheckPassed && state.step?.action === 'upgrade';
+  const isMissed = isSuccessReported && conditionsMissedByTalosctl.includes(turn.nodeState.condition);
+  return isMissed ? ['talosctl missed this, and reported success'] : [];
 }
 
 function listPresentState(stop: Stop, input: RunPageInput): readonly string[] {
@@ -132,7 +147,7 @@ export function buildStopTopic(stop: Stop, input: RunPageInput): PageTopic {
       { label: 'now', mood: 'plain', items: advice.isChecking ? ['Checking what can help…'] : [] },
       toWholeFact('now', 'plain', describeCordon(stop, input)),
     ],
-    symptoms: [...finding, ...symptoms],
+    symptoms: [...finding, ...symptoms, ...describeFalseSuccess(stop, input)],
     outlook: advice.outlook,
   };
 }

@@ -23,7 +23,7 @@ export const describeEmptiedCordons = (state: RunState): readonly string[] =>
     .slice(0, maxNames)
     .map(
       ({ name }) =>
-        `${name} stays cordoned, and no other node goes down meanwhile. If you fix it without a rollback, run: ${state.advise({ action: 'uncordon', name })}`,
+        `No other node goes down until ${name} is uncordoned. If you fix it without a rollback, run: ${state.advise({ action: 'uncordon', name })}`,
     );
 
 export function describeMoveBack(state: RunState): string {

@@ -53,7 +53,7 @@ const hasDifference = (state: RunState, step: { readonly node: RunNodeRef }): bo
 export function describeNodeFault(state: RunState, node: RunNodeRef): string | null {
   const ofApps = listAppDifferences(state, node);
   if (ofApps.some(isAboutPods)) return 'pods fail here';
-  if (isEmptied(state, node)) return 'cordoned; its pods were moved back';
+  if (isEmptied(state, node)) return 'cordoned';
   const own = [...ofApps, ...listOwnDifferences(state, node)];
   if (own.length === 0) return null;
   return own.every(isUnread) ? 'not fully checked' : 'has a new problem';

@@ -103,7 +103,7 @@ const m1mac = runNode('m1mac', '10.0.0.3');
 
 describe.each(keysOf(conditions))('the condition "%s"', (condition) => {
   it.each(['upgrade', 'reboot', 'rollback'] as const)('has a heading after the action %s', (action) => {
-    const { heading, explanation } = describeCondition(condition, m1mac, { action, isPostCheckPassed: true });
+    const { heading, explanation } = describeCondition(condition, m1mac, { action });
     expect(heading).toMatch(/\.$/);
     expect(`${heading} ${explanation}`).not.toMatch(bad);
   });
@@ -121,19 +121,11 @@ describe.each(keysOf(conditions))('the condition "%s"', (condition) => {
 });
 
 describe('describeCondition', () => {
-  it('explains that the old version booted again although talosctl reported success', () => {
-    expect(describeCondition('rolled back', m1mac, { isPostCheckPassed: true })).toEqual({
+  it('explains that the old version booted again', () => {
+    expect(describeCondition('rolled back', m1mac)).toEqual({
       heading: 'Rolled back to v1.13.1: the new system did not boot.',
-      explanation: expect.stringMatching(
-        /^It is unknown which version .* talosctl missed this, and reported success\.$/,
-      ),
+      explanation: expect.stringMatching(/^It is unknown which version /),
     });
-  });
-
-  it('does not call talosctl wrong about a node that is upgraded but degraded', () => {
-    expect(describeCondition('not well', m1mac, { isPostCheckPassed: true }).explanation).toBe(
-      'talosctl missed this, and reported success.',
-    );
   });
 
   it('says that pods may have moved only if the run drained a node that was not upgraded', () => {
@@ -153,7 +145,6 @@ describe('describeCondition', () => {
     const { heading, explanation } = describeCondition('rolled back', m1mac, {
       action: 'rollback',
       direction: { from: 'v1.13.3', to: 'v1.13.1' },
-      isPostCheckPassed: true,
     });
     expect(heading).toBe('Rolled back to v1.13.1, as chosen.');
     expect(explanation).toBe('');

@@ -209,10 +209,9 @@ describe('a failed step', () => {
     expect(stopOf(failedIn('not well', own)).notes).toEqual([]);
   });
 
-  it('adds a note if talosctl has reported success', () => {
-    const countNotes = (isPostCheckPassed: boolean) =>
-      readStop(failedIn('not well', own), { ...reportedWith('late'), isPostCheckPassed }).notes.length;
-    expect([true, false].map(countNotes)).toEqual([1, 0]);
+  it.each([true, false])('says in the details that talosctl has reported success: %s', (isPostCheckPassed) => {
+    const { symptoms } = readStop(failedIn('not well', own), { ...reportedWith('late'), isPostCheckPassed });
+    expect(symptoms?.includes('talosctl missed this, and reported success')).toBe(isPostCheckPassed);
   });
 
   it('is a success if the node has reached its target late', () => {
