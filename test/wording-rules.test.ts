@@ -35,6 +35,18 @@ it('source/ matches only on messages of other programs, each with a cited origin
   expect(found.length).toBeGreaterThan(100);
 });
 
+/** A sentence may warn of such a command, and the list of actions names the one that each action replaces. */
+const disruptiveCommandPattern =
+  /(?<!(?:Never|not) run )\b(?:talosctl (?:reset|reboot|shutdown|rollback|bootstrap|patch|etcd (?:remove-member|leave|defrag))|kubectl (?:delete|drain))\b/;
+
+it('no rule writes a command that interrupts or destroys, because only a step passes the guard', () => {
+  const found = [...sources]
+    .filter(([file]) => /^(domain|state|views)\//.test(file))
+    .flatMap(([file, code]) => code.split('\n').map((line) => `${file}: ${line.replace(/^\s*(\/?\*|\/\/).*/, '')}`))
+    .filter((line) => disruptiveCommandPattern.test(line));
+  expect(found).toEqual([]);
+});
+
 /** Elsewhere, equal texts only save a redraw or a repeated line. */
 const rulesPattern = /^(domain|state\/run)\//;
 

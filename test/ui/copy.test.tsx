@@ -27,7 +27,18 @@ it('copies the service, and the command of an action', async () => {
   expect(app.asked.at(-1)).toBe('copy kubelet');
   await app.press('ag');
   await app.press('y');
-  expect(app.asked.at(-1)).toBe('copy talosctl service kubelet restart -n 192.168.1.101');
+  expect(app.asked.at(-1)).toBe('copy talos-tui restart ryzen kubelet');
+});
+
+it('copies no plain command for an action that has no checked one', async () => {
+  const app = await homelab();
+  await app.press('aG');
+  const isResetSelected = () => app.lastFrame()?.includes('Shows what is wiped');
+  for (let row = 0; row < 30 && !isResetSelected(); row++) await app.press('k');
+  expect(isResetSelected()).toBe(true);
+  await app.press('y');
+  expect(app.lastFrame()).toContain('y: this action has no command');
+  expect(app.asked).not.toContainEqual(expect.stringContaining('copy'));
 });
 
 it('copies the target, the node and the check of an upgrade', async () => {

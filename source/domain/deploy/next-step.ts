@@ -98,7 +98,7 @@ export const deployStateTexts: Readonly<Record<MachineDeployState, DeployStateTe
   },
   foreign: {
     short: 'in another cluster',
-    long: 'It has a configuration with other secrets, so it belongs to another cluster, or is still installing for one. To use it here, reset it with the talosconfig of that cluster: `talosctl reset`.',
+    long: 'It has a configuration with other secrets, so it belongs to another cluster, or is still installing for one. To use it here, open that cluster in talos-tui, and reset the machine there.',
   },
   'too old': {
     short: 'booted from an old image',

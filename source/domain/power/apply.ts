@@ -147,30 +147,29 @@ export function checkConfigChanges(
     ...own,
     ...(input.survey.upgradeFindings ?? []),
     ...groupFindingsByReason(input, left),
-    ...groupFindingsByReason(input, retained, formatRemoveFieldsRemedy(input.advise)),
+    ...groupFindingsByReason(input, retained, (addresses) => formatRemoveFieldsRemedy(input.advise, addresses)),
   ];
 }
 
-const formatRemoveFieldsRemedy = (advise: Advise): string =>
-  `to remove it, set "only on the node" to remove, or run: ${advise(openPlan('apply', '--remove'))}`;
+/** Without its nodes, the command would also remove what only other nodes have. */
+const formatRemoveFieldsRemedy = (advise: Advise, addresses: readonly string[]): string =>
+  `to remove it, set "only on the node" to remove, or run: ${advise(openPlan('apply', '--remove', ...addresses))}`;
 
 /** Nodes with the same reason share one finding, because there may be hundreds. */
 function groupFindingsByReason(
   { nodes }: PlanInput,
   reasons: readonly { readonly address: string; readonly reason: string }[],
-  remedy: string | null = null,
+  getRemedy?: (addresses: readonly string[]) => string,
 ): readonly Finding[] {
   return [...Map.groupBy(reasons, ({ reason }) => reason)].map(([reason, of]) => {
-    const names = of.map(({ address }) => {
+    const addresses = of.map(({ address }) => address);
+    const names = addresses.map((address) => {
       const node = nodes.find((one) => one.address === address);
       return node ? nodeName(node) : address;
     });
     const subject = names.length > maxListedNodes ? pluralize(names.length, 'node') : formatNameList(names);
-    return makeWarning(
-      { id: `unchanged/${reason}`, nodes: of.map(({ address }) => address) },
-      `${subject}: ${reason}`,
-      remedy,
-    );
+    const remedy = getRemedy?.(addresses) ?? null;
+    return makeWarning({ id: `unchanged/${reason}`, nodes: addresses }, `${subject}: ${reason}`, remedy);
   });
 }
 

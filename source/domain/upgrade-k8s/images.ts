@@ -246,7 +246,7 @@ export function listUnmetUpgradeConditions(
 const errorRemedies: readonly (readonly [RegExp, string])[] = [
   [
     /too old to be used with Talos/,
-    'Talos is ahead of Kubernetes here. Go back to the previous Talos (talosctl rollback), and upgrade Kubernetes first',
+    'Talos is ahead of Kubernetes here. Roll the node back to its previous Talos, and upgrade Kubernetes first',
   ],
   [/: not found$/, 'Check that this version exists; its images may be published hours after its release'],
   [/unsupported upgrade path/, 'This talosctl is too old for this version. Install a newer one'],

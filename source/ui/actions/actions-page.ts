@@ -1,9 +1,7 @@
-import { asPlanned } from '../../domain/advice/steps.ts';
 import { capitalize } from '../../domain/base/count-text.ts';
 import { formatKey } from '../../domain/base/custom-keys.ts';
 import type { ServiceVerb } from '../../domain/talos/service-verbs.ts';
 import { isNodeCordoned } from '../../domain/upgraders/outside-upgrade.ts';
-import { selectAdvise } from '../../state/advice.ts';
 import { displayWidth, fitToWidth, maxWidth } from '../../text/width.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import type { KeyboardFocus } from '../core/view-state.ts';
@@ -61,7 +59,7 @@ function createEntry(
   return { key, focus: 'table', group, title: () => title, commands: () => commands, saferAlternative };
 }
 
-function getCordonVerb(screen: Screen): 'cordon' | 'uncordon' {
+export function getCordonVerb(screen: Screen): 'cordon' | 'uncordon' {
   const node = getSingleTargetNode(screen);
   return node && isNodeCordoned(node) ? 'uncordon' : 'cordon';
 }
@@ -273,17 +271,7 @@ export function runActionByKey(screen: Screen, key: KeyName): boolean {
   return true;
 }
 
-/** Returns the equivalent commands for copying. Without -n, talosctl would act on all nodes of the talosconfig. */
-export function getSelectedActionCommands(screen: Screen): readonly string[] {
-  const [first = 'NODE', ...others] = getTargetAddresses(screen);
-  const node = others.length === 0 ? first : 'NODE';
-  return (getSelectedAction(screen)?.entry.commands(screen) ?? []).map((command) => {
-    const [program, ...words] = command.split(' ').filter((word) => !word.startsWith('['));
-    return selectAdvise(screen.cluster())(
-      program === 'kubectl' ? asPlanned('kubectl', ...words) : asPlanned('talosctl', ...words, '-n', node),
-    );
-  });
-}
+export const getSelectedActionKey = (screen: Screen): KeyName | undefined => getSelectedAction(screen)?.entry.key;
 
 /** With more nodes than this, only their count is shown. */
 const maxNamedNodes = 4;

@@ -19,25 +19,8 @@ import { blankLine, type Line } from '../text/lines.ts';
 import { alreadyInstalledText } from './deploy-view.ts';
 
 /** The command names the talosconfig and context explicitly, because the new cluster is not the one currently open. */
-export const buildDeployCommand = (
-  { talosconfig, name }: DeployRecord,
-  address: string,
-  verb: string,
-  ...flags: readonly string[]
-): string =>
-  quoteForShell([
-    'talosctl',
-    verb,
-    '-n',
-    address,
-    '-e',
-    address,
-    ...flags,
-    '--talosconfig',
-    talosconfig,
-    '--context',
-    name,
-  ]);
+export const buildDeployCommand = ({ talosconfig, name }: DeployRecord, ...words: readonly string[]): string =>
+  quoteForShell([...words, '--talosconfig', talosconfig, '--context', name]);
 
 const remedyByWaitReason: Readonly<Record<string, string>> = {
   time: 'Check that it reaches a time server (NTP, UDP port 123); its default is time.cloudflare.com.',
@@ -92,7 +75,11 @@ function describeStuckMachine(
     ];
     return {
       ...page,
-      details: factsAndCommandLines(facts, buildDeployCommand(record, address, 'reboot', '--wait=false'), columns),
+      details: factsAndCommandLines(
+        facts,
+        buildDeployCommand(record, 'talos-tui', 'reboot', address, '--no-drain'),
+        columns,
+      ),
     };
   }
   const isBack = situation === 'returned';
@@ -173,7 +160,11 @@ function describeBootstrap(
   const page = toQuestionPage(
     hostname,
     `${hostname} starts etcd, and with it the cluster`,
-    factsAndCommandLines(facts, buildDeployCommand(record, address, 'bootstrap'), columns),
+    factsAndCommandLines(
+      facts,
+      buildDeployCommand(record, 'talosctl', 'bootstrap', '-n', address, '-e', address),
+      columns,
+    ),
   );
   if (stuck.length === 0) return page;
   const need = stuck.length === 1 ? 'needs' : 'need';
@@ -183,14 +174,20 @@ function describeBootstrap(
   };
 }
 
+function adviseNewEndpoints(record: DeployRecord): string | null {
+  const added = record.machines.filter(({ role, isLeftOut }) => role === 'controlplane' && !isLeftOut);
+  if (added.length === 0) return null;
+  const addresses = added.map(({ address }) => address);
+  const command = buildDeployCommand(record, 'talosctl', 'config', 'endpoint', 'EXISTING', ...addresses);
+  return `Add the new control planes to the endpoints of your talosconfig, so that upgrades can use them: ${command}`;
+}
+
 function describeEnd({ record }: DeployState, columns: number): TaskPage {
   const isAddition = record?.isAddition === true;
   const headline = isAddition ? 'The new machines are part of the cluster.' : 'The cluster is running.';
   const then = isAddition ? '' : `there, ${keyLabel('kubeconfig', 'K')} writes your kubeconfig`;
   const backupAdvice = 'Keep a copy of the cluster’s secrets somewhere safe. You need them to recover it.';
-  const added = record?.machines.filter(({ role, isLeftOut }) => role === 'controlplane' && !isLeftOut) ?? [];
-  const endpointAdvice = `Add the new control planes to the endpoints of your talosconfig, so that upgrades can use them: talosctl config endpoint EXISTING ${added.map(({ address }) => address).join(' ')}`;
-  const advice = isAddition ? (added.length > 0 ? endpointAdvice : null) : backupAdvice;
+  const advice = record?.isAddition ? adviseNewEndpoints(record) : backupAdvice;
   const facts: readonly Fact[] = [
     { label: 'what to do', mood: 'plain', items: advice === null ? [] : [advice] },
     { label: 'files', mood: 'plain', items: record ? [record.folder] : [] },

@@ -1,6 +1,5 @@
 import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
-import { quoteForShell } from '../../domain/base/shell-quote.ts';
 import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type { FolderLocation, NodeComparison } from '../../domain/drift/drift-state.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -20,13 +19,6 @@ export function openDriftForNode(screen: Screen): void {
   if (address !== null) openPage(screen, 'drift', { filter: screen.nodeName(address) });
 }
 
-interface RowPatch {
-  readonly text: string;
-  readonly command: string;
-  /** This is ", node by node" if the row has several nodes, and empty otherwise. */
-  readonly each: string;
-}
-
 /** A patch is unsafe in these states, because talosctl patches the active configuration and saves it to disk. */
 const patchBlockerByPendingState = {
   trial: 'in try mode: a patch would make all of it permanent',
@@ -44,38 +36,24 @@ function findPatchBlocker(comparison: NodeComparison | undefined, { kind }: Conf
     : null;
 }
 
-const patchCommandArgs = ['patch', 'machineconfig', '--patch', '@FILE'] as const;
-
 /** Returns the patch that makes the selected row's nodes match the folder, or the reason why there is none. */
-export function getSelectedRowPatch(screen: Screen): RowPatch | { readonly problem: string } {
+export function getSelectedRowPatch(screen: Screen): { readonly text: string } | { readonly problem: string } {
   const row = getSelectedRow(screen);
-  const address = getViewNodeAtCursor(screen, 'drift');
-  if (row?.finding.kind !== 'difference' || address === null) return { problem: 'no difference is selected' };
-  const { drift, tabs } = screen.sources;
+  if (row?.finding.kind !== 'difference') return { problem: 'no difference is selected' };
+  const { drift } = screen.sources;
   const { difference } = row.finding;
   const { nodes } = drift.getState();
   // The patch must be allowed on every node of the row.
   const [blocker] = row.addresses.flatMap((one) => findPatchBlocker(nodes[one], difference) ?? []);
   if (blocker !== undefined) return { problem: blocker };
-  const patch = drift.patch(difference);
-  if ('problem' in patch) return patch;
-  const command = tabs.command(patchCommandArgs, address);
-  return {
-    text: patch.text,
-    command: command ? screen.upgrade.shown(command) : quoteForShell(['talosctl', '-n', address, ...patchCommandArgs]),
-    each: row.addresses.length > 1 ? ', node by node' : '',
-  };
+  return drift.patch(difference);
 }
 
-/** This copies the patch, with the command that applies it as a comment. */
+/** It comes without a command, because talosctl would apply it unchecked, and might reboot the node. */
 export const copyNodePatchAction = defineKeyAction((screen) => {
   const patch = getSelectedRowPatch(screen);
   if ('problem' in patch) return patch.problem;
-  const { text, command, each } = patch;
-  return async () => {
-    const copied = await screen.exporter.copy(`# Apply it${each}: ${command}\n${text}`);
-    screen.showNote(`${copied}; apply it${each}: ${command}`);
-  };
+  return async () => screen.showNote(await screen.exporter.copy(patch.text));
 });
 
 async function copyFolderPatch(screen: Screen, addresses: readonly string[], one: ConfigDifference): Promise<void> {

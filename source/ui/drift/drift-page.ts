@@ -1,10 +1,13 @@
+import { openPlan } from '../../domain/advice/steps.ts';
 import { isTalosUpgradeDifference } from '../../domain/apply/differences.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { formatAssignments, reassignHint } from '../../domain/drift/assignment.ts';
+import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { getShortHostname } from '../../domain/drift/match-nodes.ts';
 import { findOlderSide, getFolderVersionUpdate, isSchematicDifference } from '../../domain/drift/meaning.ts';
 import { canChangeKubernetesVersion } from '../../domain/upgrade-k8s/images.ts';
+import { selectAdvise } from '../../state/advice.ts';
 import { memoize } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { formatUntrustedCommand, trustPromptDetails } from '../../views/drift/drift.ts';
@@ -22,7 +25,6 @@ import {
 import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { getViewRowAtCursor } from '../pages/view-table.ts';
-import { fullCommandLines } from '../text/command-lines.ts';
 import { type Line, labelledLines } from '../text/lines.ts';
 import { createViewPage } from '../views/view-page.ts';
 import {
@@ -174,7 +176,7 @@ function getQuestionDetails(screen: Screen): readonly DetailLine[] | null {
   return kind !== undefined && kind === getUntrustedProgram(screen) ? trustPromptDetails(state.folder) : null;
 }
 
-function describeFix({ difference }: Extract<DriftRow['finding'], { kind: 'difference' }>): string {
+function describeFix(difference: ConfigDifference, removeCommand: string): string {
   const apply = keyLabel('apply', 'A');
   if (findOlderSide(difference) === 'folder')
     return `press ${keyLabel('write-versions', 'v')} to write the newer version into your files; you see the line first`;
@@ -185,26 +187,19 @@ function describeFix({ difference }: Extract<DriftRow['finding'], { kind: 'diffe
   if (difference.folder === undefined && canChangeKubernetesVersion(difference))
     return `add the image to your files; applying never removes it, because that would change the Kubernetes version`;
   return difference.folder === undefined
-    ? `applying keeps what only the node has; \`talos-tui apply --remove\` removes it`
+    ? `applying keeps what only the node has; to remove it, run: ${removeCommand}`
     : `press ${apply} to apply your config files; you see the changes first`;
 }
 
-/** Shows the keys that fix a difference, and the patch command or the reason why there is none. */
+/** Shows the keys that fix a difference, and the reason if there is no patch. */
 function fixAdviceLines(screen: Screen, columns: number): readonly Line[] {
-  const { finding } = getViewRowAtCursor(screen, 'drift') as DriftRow;
+  const { finding, addresses } = getViewRowAtCursor(screen, 'drift') as DriftRow;
   if (finding.kind !== 'difference') return [];
+  const removeCommand = selectAdvise(screen.cluster())(openPlan('apply', '--remove', ...addresses));
   const patch = getSelectedRowPatch(screen);
-  const fixLines = labelledLines('to fix it', describeFix(finding), columns);
+  const fixLines = labelledLines('to fix it', describeFix(finding.difference, removeCommand), columns);
   if ('problem' in patch) return [...fixLines, ...labelledLines('no patch', patch.problem, columns)];
-  return [
-    ...fixLines,
-    ...labelledLines(
-      'or',
-      `press ${keyLabel('copy', 'y')} to copy a patch that gives the node what your files have; save it as FILE and run${patch.each}:`,
-      columns,
-    ),
-    ...fullCommandLines(patch.command, columns),
-  ];
+  return [...fixLines, ...labelledLines('or', `press ${keyLabel('copy', 'y')} to copy it as a patch`, columns)];
 }
 
 const driftBindings: readonly KeyBinding[] = [

@@ -3,8 +3,8 @@ import type { Check } from '../../domain/preflight/plan.ts';
 import { containsSecret } from '../../domain/secrets/secret-values.ts';
 import { truncate } from '../../text/width.ts';
 import type { TabName } from '../../views/sheet.ts';
-import { getSelectedActionCommands } from '../actions/actions-page.ts';
 import { getTargetServiceIds } from '../actions/commands.ts';
+import { getSelectedActionAdvice } from '../actions/copy-action.ts';
 import { getTargetAddresses } from '../actions/marks.ts';
 import { getCertificateCommands } from '../certificate/certificate-page.ts';
 import { tabPages } from '../core/page-names.ts';
@@ -113,9 +113,12 @@ export const copyBindings: readonly KeyBinding[] = [
     getTargetServiceIds(screen).join('\n'),
   ),
   createCopyBinding([...tabPages], 'copy the selected row: its name or path, or the whole line', selectedTabRowText),
-  createCopyBinding(['actions'], 'copy the action’s talosctl commands', (screen) =>
-    getSelectedActionCommands(screen).join('\n'),
-  ),
+  {
+    ...createCopyBinding(['actions'], 'copy the action as a talos-tui command', (screen) =>
+      getSelectedActionAdvice(screen).commands.join('\n'),
+    ),
+    unavailable: (screen) => getSelectedActionAdvice(screen).blocker,
+  },
   {
     ...createCopyBinding(['certificate'], 'copy the talosctl commands', (screen) =>
       getCertificateCommands(screen).join('\n'),

@@ -24,7 +24,7 @@ it('a plan lists retained node-only values once for all nodes that share them', 
   expect(findings.at(-1)).toMatchObject({
     status: 'warning',
     reason: 'ryzen, intel: not in the folder, and stays: machine.nodeLabels.gpu',
-    remedy: expect.stringContaining('talos-tui apply --remove'),
+    remedy: expect.stringContaining(`talos-tui apply --remove ${ryzen} ${intel}`),
   });
 });
 

@@ -37,7 +37,7 @@ it('shows the reboot command that retries a timed-out etcd join', () => {
     },
   } as const;
   expect(JSON.stringify(describeDeployStep(state, getNextDeployStep(state, 2), 200))).toContain(
-    `talosctl reboot -n ${address} -e ${address}`,
+    `talos-tui reboot ${address} --no-drain`,
   );
 });
 

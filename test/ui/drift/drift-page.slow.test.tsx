@@ -166,12 +166,10 @@ describe('drift page keys', () => {
     expect(app.lastFrame()).toContain('60 lines: d');
   });
 
-  it('y copies the patch with its command, but refuses for a secret', async () => {
+  it('y copies the patch without a command, but refuses for a secret', async () => {
     const app = await openDrift(differing);
     await app.press('y');
-    expect(app.asked.at(-1)).toBe(
-      `copy # Apply it, node by node: talosctl -n ${ryzen} patch machineconfig --patch @FILE\nmachine:\n  sysctls:\n    vm.max_map_count: "262144"\n`,
-    );
+    expect(app.asked.at(-1)).toBe('copy machine:\n  sysctls:\n    vm.max_map_count: "262144"\n');
     await app.press('j');
     await app.press('y');
     expect(app.lastFrame()).toContain('y: this is a secret');

@@ -119,7 +119,7 @@ function findWorkerEndpoints(endpoints: readonly string[], diagnosedNodes: reado
     key: 'access:workers',
     severity: 'notice',
     isAlone: true,
-    text: `workers forward no requests, so remove ${formatNameList(workers.map(nodeName))} from the endpoints with talosctl config endpoint`,
+    text: `workers forward no requests, so remove ${formatNameList(workers.map(nodeName))} from the endpoints`,
     next: 'Set only control planes as endpoints. Until then, talosctl fails whenever it picks a worker.',
     steps: [{ action: 'set endpoints' }],
   };
