@@ -67,6 +67,6 @@ it('removes no member whose machine has begun to boot just before the answer', a
       { does: 'goes wrong', mishap: 'reboots by itself', node: 'ryzen', time },
     ],
   });
-  expect(transcript).toContain('ryzen responds again');
+  expect(transcript).toContain('ryzen responds and still has its etcd data');
   expect(changes).toEqual([]);
 });

@@ -53,7 +53,8 @@ describe('the environment', () => {
   it('TERM=dumb gets the same plain output as a pipe', async () => {
     const terminal = openLab().view({ environment: { TERM: 'dumb' }, columns: 200 });
     expect(await terminal.waitForExit()).toEqual({ exitCode: 1, signal: 0 });
-    expect(terminal.text()).toMatch(/^homelab · 3 nodes .*● healthy nodes · Kubernetes not reached\n\nNODE /);
+    expect(terminal.text()).toMatch(/^homelab · 3 nodes .*○ unknown\n\nNODE /);
+    expect(terminal.text()).toContain('cannot read the Kubernetes API');
     expect(terminal.raw()).not.toContain('\x1b');
   });
 });
