@@ -56,7 +56,7 @@ function reportBlocker(plan: KubeconfigPlan, reason: string, advise: Advise): Co
     return emptyOutput(exitCodes.notHealthy);
   }
   const name = plan.freeName === null ? '' : '; --context-name NAME uses another name';
-  printWarning(`→ --force replaces it and saves a backup beside it${name}`);
+  printWarning(`→ --force replaces it and saves a backup${name}`);
   return emptyOutput(exitCodes.notHealthy);
 }
 

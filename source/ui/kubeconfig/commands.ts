@@ -99,7 +99,7 @@ export function kubeconfigSettingRows(screen: Screen): readonly ChoiceRow<Partia
       key: 'overwrite',
       label: 'On conflict',
       value: overwrites ? 'replace the existing entry' : 'keep the existing entry',
-      help: 'Keep or replace entries with the same name. Replacing asks for y first and saves a backup beside the file.',
+      help: 'Keep or replace entries with the same name. Replacing asks for y first and saves a backup in the state directory.',
       next: () => withOptions({ overwrites: !overwrites }),
     },
   ];
