@@ -42,9 +42,16 @@ function describeEndingInStep(name: string, { before, observation }: CurrentStep
   return isBack ? `${name} stays as it is` : 'talosctl keeps running';
 }
 
-function describeEnding(state: RunState, { node: { name }, nodeState }: CurrentStep): string {
+function describeVersionsLeft(state: RunState): string {
   const { step, nodes, upgradedBefore = [] } = state.plan;
   const { done } = countDoneSteps(state);
+  if (!step || step.from === step.to) return 'undoes nothing';
+  if (done > 0) return `${done} of ${nodes.length} nodes ${done === 1 ? 'stays' : 'stay'} on ${step.to}`;
+  const isUniform = upgradedBefore.length === 0 && nodes.every(({ fromVersion }) => fromVersion === step.from);
+  return isUniform ? `all nodes stay on ${step.from}` : 'all nodes keep their versions';
+}
+
+function describeEnding(state: RunState, { node: { name }, nodeState }: CurrentStep): string {
   if (shouldUncordonOnAbort(state)) return `first waits to uncordon ${name}`;
   // The facts of the stop already name these cordons.
   if (isCordonedAsUnfit(state) || listEmptied(state).length > 0) return 'leaves the cordon for you to lift';
@@ -53,10 +60,7 @@ function describeEnding(state: RunState, { node: { name }, nodeState }: CurrentS
   if (nodeState.condition === 'does not answer') return `stops waiting for ${name}`;
   if (state.step?.end === null) return describeEndingInStep(name, nodeState);
   if (describeRunLeftovers(state).length > 0) return 'first shows what is unfinished';
-  if (!step || step.from === step.to) return 'undoes nothing';
-  if (done > 0) return `${done} of ${nodes.length} nodes ${done === 1 ? 'stays' : 'stay'} on ${step.to}`;
-  const isUniform = upgradedBefore.length === 0 && nodes.every(({ fromVersion }) => fromVersion === step.from);
-  return isUniform ? `all nodes stay on ${step.from}` : 'all nodes keep their versions';
+  return describeVersionsLeft(state);
 }
 
 export function describeGoal(
