@@ -132,7 +132,9 @@ function buildStepConfirmation(
 }
 
 function toStopOption({ choice, goal, cost, isRecommended }: PageChoice, isMinor: boolean): OptionWithIntent {
-  const option = createOption(getChoiceName(choice), `${goal} (${cost}).${isRecommended ? ' Recommended.' : ''}`);
+  const name = getChoiceName(choice);
+  const description = goal === name ? cost : `${goal} (${cost})`;
+  const option = createOption(name, `${description}.${isRecommended ? ' Recommended.' : ''}`);
   return [{ ...option, isMinor }, choice === 'continue' ? { kind: 'resume' } : toIntent(choice)];
 }
 

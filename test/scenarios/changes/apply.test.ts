@@ -97,10 +97,10 @@ it('the CLI reports an invalid configuration, and lets the user revert a trial',
 
   const terminal = lab.open(['apply', 'm1mac', '--trial', '10m']);
   const apply = /Type m1mac to apply its new configuration/;
-  const keep = /Type m1mac to keep .* "revert"/;
+  const keep = /Type m1mac to keep .* "let it revert"/;
   await answerPlainly(terminal, /Type "start"/, 'start', apply);
   await answerPlainly(terminal, apply, 'm1mac', keep);
-  await answerPlainly(terminal, keep, '1', /It reverts in \d+:\d\d, as you chose/);
+  await answerPlainly(terminal, keep, 'let it revert', /reverts in \d+:\d\d, as you chose/);
   expect(applied(lab)).toEqual(['try']);
   expect(lab.talosctl.calls().find((call) => /--mode try/.test(call) && !/--dry-run/.test(call))).toContain(
     ' --timeout 600s',
@@ -148,7 +148,7 @@ it('the CLI resumes an interrupted run before it handles the requested node', as
   await second.waitFor(/this comes first; then intel is compared with the folder/);
   await answerPlainly(second, apply, 'm1mac', keep);
   await answerPlainly(second, keep, 'm1mac', /intel: 2 changes, active after a reboot/);
-  await answerPlainly(second, /Type "start" or "quit"/, '2', /nothing is in progress|nothing was started/);
+  await answerPlainly(second, /Type "start" or "quit"/, 'quit', /nothing is in progress|nothing was started/);
   expect(await second.waitForExit()).toMatchObject({ exitCode: 1 });
   expect(applied(lab)).toEqual(['try', 'no-reboot']);
 });

@@ -232,7 +232,7 @@ it('breaking quorum needs a typed override; a reboot that never starts can be ab
   await sees(/phase: \w+ action: START/);
   await endTalosctl(run, 'talosctl has ended, but intel is not rebooted yet');
   await sees('You stopped talosctl: the reboot of intel is not finished.');
-  await run.choose('x', 'abort');
+  await run.choose('x', 'end');
   await sees('Ended early: no node rebooted');
   expect(started(lab, 'reboot')).toEqual([intel]);
   expect(await run.quit()).toEqual(left);

@@ -108,11 +108,11 @@ describe('talos-tui doctor', { timeout: 300_000 }, () => {
     const driven = await driveRun({ args, faults: ['upgrade-rolls-back:intel'] });
     await driven.begin();
     await driven.confirm('intel');
-    await driven.sees('Rolled back to v1.13.1');
+    await driven.sees('Stopped: intel runs v1.13.1');
     const { stdout } = await driven.lab.run('doctor', '--json');
     const { troubles } = JSON.parse(stdout) as { readonly troubles: readonly Told[] };
     expect(troubles.map((one) => `${one.names.join()}: ${one.name}`)).toEqual(['intel: old-version']);
-    await driven.choose('x', 'abort');
+    await driven.choose('x', 'end');
     await driven.sees('Ended early');
     await driven.quit();
   });

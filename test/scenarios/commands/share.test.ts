@@ -51,12 +51,14 @@ it('H on a stopped upgrade begins the report with the reason for the stop', asyn
   const driven = await driveRun({ args, faults: ['upgrade-rolls-back:intel'] });
   await driven.begin();
   await driven.confirm('intel');
-  await driven.sees('Rolled back to v1.13.1');
+  await driven.sees('Stopped: intel runs v1.13.1');
   driven.terminal.write('H');
-  await driven.terminal.waitFor(/Why the run has stopped[\s\S]*from v1\.13\.1 to v1\.13\.3[\s\S]*Rolled back/);
+  await driven.terminal.waitFor(
+    /Why the run has stopped[\s\S]*from v1\.13\.1 to v1\.13\.3[\s\S]*Stopped: intel runs v1\.13\.1/,
+  );
   driven.terminal.write('q');
   await driven.terminal.waitFor(/end the run/);
-  await driven.choose('x', 'abort');
+  await driven.choose('x', 'end');
   await driven.sees('Ended early');
   await driven.quit();
 });

@@ -15,7 +15,7 @@ it('a version that failed to boot remains the boot default until a rollback', as
   key('Z');
   await run.confirm('intel');
   await sees('✔ Rolled back to v1.13.1: intel is healthy');
-  await run.choose('x', 'abort');
+  await run.choose('x', 'end');
   await sees('Ended early');
   await run.quit();
   expect(await lab.run('reboot', 'intel', '--dry-run')).toMatchObject({ exitCode: 0 });
@@ -55,7 +55,7 @@ it('the first page marks a version that has just broken the cluster', async () =
   run.key('Z');
   await run.confirm('intel');
   await run.sees(/✔ intel is back on v1\.13\.1, and the apps work again/);
-  await run.choose('x', 'abort');
+  await run.choose('x', 'end');
   await run.sees('Ended early');
   await run.sees((shown) => !shown.text().includes('writing the report'));
   run.key('n');

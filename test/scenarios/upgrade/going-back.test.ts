@@ -56,7 +56,7 @@ it('a stop leads to a downgrade, which says that the applications work again', a
   await seesScreenOfManual(run, 'run');
   await run.sees('Z roll back to v1.13.1');
   await seesScreenOfManual(run, 'stop');
-  await run.choose('D', 'go back');
+  await run.choose('D', 'downgrade');
   await run.begin();
   await run.confirm('intel');
   await run.sees('✔ Complete: 1 node downgraded');
@@ -135,7 +135,7 @@ it('a rollback that leaves the kubelet in its restart loop stops as early as the
   run.key('u');
   run.lab.practice.clearFaults();
   await run.sees(/x end the run .* recommended/);
-  await run.choose('x', 'abort');
+  await run.choose('x', 'end');
   await run.sees('intel: kubelet');
   await run.sees(/cause +all \d+ applications work again, but the rollback alone did not/);
   await run.quit();
@@ -154,7 +154,7 @@ it('a downgrade takes over the cordon of a node that was rolled back, and leaves
   run.key('Z');
   await run.confirm('m1mac');
   await run.sees('The rollback did not help');
-  await run.choose('D', 'go back');
+  await run.choose('D', 'downgrade');
   await run.sees('↵ see the checks');
   expect(await listCordoned(run)).toEqual(['m1mac']);
   run.lab.practice.clearFaults();
@@ -181,7 +181,7 @@ it('the last page after a rollback gives the failure its time, in the past', asy
   run.key('Z');
   await run.confirm('intel');
   await run.sees(/x end the run .* recommended/);
-  await run.choose('x', 'abort');
+  await run.choose('x', 'end');
   await run.sees(/at \d\d:\d\d, .* (was|were) not ready on intel/);
   await run.quit();
 });

@@ -98,8 +98,8 @@ it('on Talos 1.6, upgrades one node and reports a rollback when the next install
   await run.asked('oak');
   lab.fault('upgrade-install-fails:oak');
   await run.confirm('oak');
-  await sees('Rolled back to v1.6.4');
-  await run.choose('x', 'abort');
+  await sees(/✖ rolled back +v1\.6\.4/);
+  await run.choose('x', 'end');
   await sees('Ended early');
   expectNoDoubleUpgrade(lab);
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });

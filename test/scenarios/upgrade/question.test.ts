@@ -54,7 +54,7 @@ it('a pending confirmation handles quorum loss, pause, skip, quit, other session
 
   const third = drive(lab, lab.open(args));
   await third.asked('m1mac');
-  await third.choose('x', 'abort');
+  await third.choose('x', 'end');
   await third.sees('Ended early: 0 of 3 nodes upgraded');
   await third.sees((shown) => !shown.text().includes('writing the report'));
   expect([lab.installs(), lab.upgradeCalls()]).toEqual([{}, {}]);

@@ -36,7 +36,7 @@ it('stops with nothing down if a new pod crashes on the new version, and moving 
   await answerPlainly(terminal, /Type "start"/, 'start', /Type intel to upgrade/);
   await answerPlainly(terminal, /Type intel to upgrade/, 'intel', /Type m1mac to upgrade/);
   await answerPlainly(terminal, /Type m1mac to upgrade/, 'm1mac', /What you can do:/);
-  expect(terminal.text()).toMatch(/Nothing is down: .*monitoring\/grafana.* still runs? (its|their) old pod/);
+  expect(terminal.text()).toMatch(/grafana.*down: none: only the new pods fail, and the old pods still serve/s);
   expect((await lab.run('doctor')).stdout).toMatch(/a drain by talos-tui keeps .*grafana/);
 
   await answerPlainly(terminal, /What you can do:/, 'move back', /Type move to/);

@@ -29,14 +29,14 @@ it('blames the node that has died, not the version, and goes on once it is repai
     user: 'repairs',
     faults: [lasting('dies', 'ryzen', [1, 'start', 15])],
   });
-  expect(transcript).toMatch(/Stopped: ryzen: not responding.*what to do: .*the console.*The run can go on/s);
+  expect(transcript).toMatch(/Stopped: ryzen is not responding.*what to do: .*the console.*The run can go on/s);
   expect(choices).toEqual(['continue']);
   expect(report).toMatch(/^# .*, complete$/m);
 });
 
 it('names the kubelet that fails with the new version, and leads back to the old one', async () => {
   const { transcript, choices } = await play({ faults: [lasting('loses its kubelet with the new version', 'intel')] });
-  expect(transcript).toMatch(/Stopped: intel: kubelet/);
+  expect(transcript).toMatch(/Stopped: kubelet is not healthy on intel/);
   expect(choices.slice(-2)).toEqual(['rollback', 'abort']);
 });
 
@@ -90,7 +90,7 @@ it('stops a pod in an upgrade from 1.12 once its budget is overridden', async ()
 it('does not wait for talosctl if a node has lost its etcd member, and advises to wipe it', async () => {
   const faults = [lasting('loses its etcd member in a reboot', 'intel')];
   const { transcript } = await play({ step: 'from 1.12', faults });
-  expect(transcript).toMatch(/Stopped: intel: .*etcd.*talos-tui fix wipe-ephemeral/s);
+  expect(transcript).toMatch(/Stopped: intel is no longer an etcd member.*talos-tui fix wipe-ephemeral/s);
 });
 
 it('is not complete if another node has lost its etcd member during the last one', async () => {
@@ -214,7 +214,7 @@ it('does not blame etcd for a node that hangs in its reboot', async () => {
   const { transcript } = await play({
     faults: [lasting('hangs in a reboot of its own', 'intel', [1, 'verification', 0])],
   });
-  expect(transcript.match(/Stopped: intel: .*/)?.[0]).toContain('rebooting');
+  expect(transcript.match(/Stopped: .* on intel.*\n.*cause: .*/)?.[0]).toContain('rebooting');
 });
 
 it('names a certificate that expires during a reboot, instead of sending the user to the console', async () => {
@@ -252,7 +252,7 @@ it.each([
     ...{ leftOut: ['ryzen', 'm1mac'], user: 'aborts', faults: [lasting(kind, 'intel', [1, 'reboot', 1])] },
     whims: [{ does: 'stop waiting', time: [1, 'reboot', 75] }],
   });
-  expect(transcript).toContain(`Leaves intel as it is (${label})`);
+  expect(transcript).toContain(`| intel: ${label}\n`);
   expect(transcript.includes('for intel to respond')).toBe(kind === 'dies');
 });
 
@@ -415,8 +415,11 @@ it('stops a database with one instance if the user overrides the wait that it ha
 });
 
 it('starts no upgrade on a control plane that has lost its etcd member during its question', async () => {
-  const { transcript } = await play({ faults: [lasting('loses its etcd member', 'intel', [0, 'question', 1])] });
-  expect(transcript).toContain('intel changed after the check: no longer an etcd member');
+  const { transcript, report } = await play({
+    faults: [lasting('loses its etcd member', 'intel', [0, 'question', 1])],
+  });
+  expect(transcript).toContain('Stopped: intel is no longer an etcd member.');
+  expect(report).toContain('intel changed after the check: no longer an etcd member');
 });
 
 it('advises waiting for a reverted node that is ready without its static pods, and then names them', async () => {
@@ -424,5 +427,5 @@ it('advises waiting for a reverted node that is ready without its static pods, a
     task: 'Kubernetes upgrade',
     faults: [lasting('loses its static pods', 'intel', [0, 'last check', 0.25])],
   });
-  expect(transcript).toMatch(/Give intel a few minutes to start.*Stopped: intel: /s);
+  expect(transcript).toMatch(/Give intel a few minutes to start.*Stopped: a static pod is not ready on intel/s);
 });

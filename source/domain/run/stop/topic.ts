@@ -69,7 +69,9 @@ function describeRunningTalosctl({ turn }: Stop, { state, reported }: RunPageInp
 
 /** A cordon of the run's own step shows in the node's condition. An older one shows only in the live view. */
 function describeCordon({ turn: { node, nodeState } }: Stop, { state, live }: RunPageInput): readonly string[] {
-  const isOlder = nodeState.starts === 0 && !nodeState.mayBeCordoned && !isEmptied(state, node);
+  // The live view may not have seen yet that the run has lifted its own.
+  const isUntouched = nodeState.starts === 0 && !nodeState.wasDrained && !nodeState.mayBeCordoned;
+  const isOlder = isUntouched && !isEmptied(state, node);
   return isOlder && live?.isCordoned ? [`${node.name} is cordoned.`] : describeKeptCordon(state);
 }
 
