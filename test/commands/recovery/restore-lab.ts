@@ -17,6 +17,7 @@ import { createSurveyReader } from '../../../source/state/preflight/survey.ts';
 import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';
 import { createAuditedRunner } from '../../../source/talosctl/audited-runner.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
+import { commandLinesFor } from '../../helpers/advice.ts';
 import { type FeedLab, type FeedLabOptions, standardPoll, startLab } from '../../helpers/feed-lab.ts';
 import { finishFileWork } from '../../helpers/finish-file-work.ts';
 import { type LeaseApi, openGate } from '../../helpers/gate.ts';
@@ -86,7 +87,10 @@ export async function openRestoreLab(
     stateFolder: folder,
     settings: { context: 'homelab', talosctlPath: 'talosctl', upgrade: { drainTimeout: 60 } },
     transport: { identity: {} },
-    commandLines: { formatStep: formatUnboundStep },
+    commandLines: {
+      ...commandLinesFor({ talosconfig: 'talosconfig', context: 'homelab' }),
+      formatStep: formatUnboundStep,
+    },
   } as unknown as ClusterSetup;
 
   async function pass(isOver: () => boolean, what: string): Promise<void> {
