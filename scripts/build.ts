@@ -57,7 +57,7 @@ const lateStringWidth = loadLate(
     tryMeasureWidth(text, options) ?? (whole ??= require('string-width').default)(text, options);`,
 );
 
-/** marked takes 50 ms to load, and only a run's report needs it. */
+/** marked takes 50 ms to load, and only a run's report and the manual need it. */
 const lateMarked = loadLate('marked', "export const lexer = (text) => require('marked').lexer(text);");
 
 /** V8 keeps the text of all code in memory, and each name in it once more. Our own names stay, for the traces of --debug. */
@@ -84,6 +84,8 @@ const options = {
     fetch: 'undefined',
     'Intl.Segmenter': 'LateSegmenter',
   },
+  // Its default entry is a UMD module, whose `require` calls esbuild cannot follow.
+  alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
   inject: ['source/text/late-segmenter.ts'],
   // Bundled CommonJS modules (ink-table) still call require.
   banner: {

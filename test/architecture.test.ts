@@ -24,7 +24,8 @@ const imports = /^(?:import|export)\b[^;'"`]*?\bfrom '([^']+)'|\bimport\('([^']+
 const importsOf = (file: string): readonly string[] =>
   [...readFileSync(join('source', file), 'utf8').matchAll(imports)].map(([, name, loaded]) => name ?? loaded ?? '');
 const topOf = (file: string): string => file.split(sep)[0] ?? '';
-const packageOf = (name: string): string => (name.startsWith('node:') ? 'node' : (name.split('/')[0] ?? ''));
+const packageOf = (name: string): string =>
+  name.startsWith('node:') ? 'node' : (/^(?:@[^/]+\/)?[^/]+/.exec(name)?.[0] ?? '');
 
 /** Each import that leaves its folder, as "folder/file.ts → other". */
 function forbiddenOf({ folder, folders, packages }: Row): readonly string[] {

@@ -1,7 +1,6 @@
 import { dirname, join } from 'node:path';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { parseJsonWithComments } from './json.ts';
 import { expandPath, getEnvVariable, getUserConfigPath, type HostEnv } from './paths.ts';
 import { readConfigurationFile } from './read-file.ts';
 import type { Config, ConfigInput } from './schema.ts';
@@ -52,7 +51,8 @@ export async function findWorkingDirectoryConfig(places: HostEnv): Promise<Confi
   const path = join(places.workingDirectory, 'config.json');
   // A read error is ignored, because this config.json may belong to another program.
   const text = await readConfigurationFile(path, 'configuration file').catch(() => null);
-  if (text === null || !hasTalosTuiSchema(text) || (await isTalosTuiCheckout(places.workingDirectory))) return null;
+  if (text === null || !(await hasTalosTuiSchema(text))) return null;
+  if (await isTalosTuiCheckout(places.workingDirectory)) return null;
   return parseConfigFile(path, text, true);
 }
 
@@ -75,16 +75,19 @@ async function readExplicitConfigFile(places: HostEnv, named: string, namedBy: s
   return parseConfigFile(path, text, false);
 }
 
+/** The parser is imported on demand, because most users have no config.json. */
+const parseJson = async (text: string) => (await import('./json.ts')).parseJsonWithComments(text);
+
 /** Invalid JSON is searched as text, so that a syntax error in a talos-tui file is not silently ignored. */
-function hasTalosTuiSchema(text: string): boolean {
-  const parsed = parseJsonWithComments(text);
+async function hasTalosTuiSchema(text: string): Promise<boolean> {
+  const parsed = await parseJson(text);
   if ('problem' in parsed) return isTalosTuiSchema(/"\$schema"\s*:\s*"([^"]*)"/.exec(text)?.[1]);
   const value = parsed.value;
   return typeof value === 'object' && value !== null && '$schema' in value && isTalosTuiSchema(value.$schema);
 }
 
 async function parseConfigFile(path: string, text: string, fromWorkingDirectory: boolean): Promise<ConfigFile> {
-  const parsed = parseJsonWithComments(text);
+  const parsed = await parseJson(text);
   const name = `The configuration file ${sanitizeLine(path)}`;
   const hint = fromWorkingDirectory
     ? 'Fix it, or use another file with --config. `talos-tui docs configuration` lists every key.'
@@ -93,7 +96,6 @@ async function parseConfigFile(path: string, text: string, fromWorkingDirectory:
     const { line, column, what } = parsed.problem;
     throw new AppError('configuration', `${name} is not valid JSON:\nline ${line}, column ${column}: ${what}`, hint);
   }
-  // The validation code is imported on demand, because most users have no config.json.
   const [{ configSchema }, { describeConfigProblems }, { normalizeChoices }] = await Promise.all([
     import('./schema.ts'),
     import('./problems.ts'),

@@ -2,7 +2,6 @@ import { mkdir, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
 import type { NodesByPatch } from '../domain/drift/assignment.ts';
 import { AppError } from '../text/errors.ts';
-import { withJsonKey } from './json.ts';
 import { type ConfigFile, findConfigFile } from './load.ts';
 import { expandPath, getUserConfigPath, type HostEnv } from './paths.ts';
 import { replaceFileAtomically } from './private-file.ts';
@@ -38,6 +37,7 @@ export function createPatchAssignmentStore(places: HostEnv, configPath: string |
       if (file && !(await isTrusted(file)))
         throw new AppError('configuration', `./config.json is not trusted: read it, then run talos-tui trust`);
       const configPatches = { ...file?.value.configPatches, [findFolderKey(file, folder)]: answers };
+      const { withJsonKey } = await import('./json.ts');
       const text = withJsonKey(file?.text ?? '{}\n', 'configPatches', configPatches);
       // The file may be a symbolic link into the user's dotfiles.
       const target = file ? await realpath(file.path) : getUserConfigPath(places);
