@@ -121,7 +121,7 @@ describe('error reporting', () => {
     `);
     await writeFile(path, Buffer.from('{}', 'utf16le'));
     expect(await errorOf(places.root, () => findConfigFile(places, path))).toMatchInlineSnapshot(`
-      "The configuration file /config.json cannot be read: it is not text, or UTF-16 without a byte order mark.
+      "The configuration file /config.json cannot be read: line 1 is not valid UTF-8.
       → Save it as UTF-8."
     `);
   });
@@ -129,7 +129,7 @@ describe('error reporting', () => {
   it('gives the line and column of a JSON syntax error', async () => {
     expect(await errorFor('{\n  "nodes": ["192.168.1.101"}\n}')).toMatchInlineSnapshot(`
       "The configuration file /config.json is not valid JSON:
-      line 2, column 28: expected a comma or ]
+      line 2, column 28: expected a comma or the closing bracket
       → Fix it. \`talos-tui docs configuration\` lists every key and its values."
     `);
   });
@@ -139,7 +139,7 @@ describe('error reporting', () => {
     await put(join(places.workingDirectory, 'config.json'), '{"$schema": "./config.schema.json";}');
     expect(await errorOf(places.root, () => findConfigFile(places, undefined))).toMatchInlineSnapshot(`
       "The configuration file /work/config.json is not valid JSON:
-      line 1, column 35: expected a comma or }
+      line 1, column 35: unexpected text; keys and strings need double quotes
       → Fix it, or use another file with --config. \`talos-tui docs configuration\` lists every key."
     `);
   });

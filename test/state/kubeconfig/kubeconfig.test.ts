@@ -178,7 +178,7 @@ describe('nothing is written to', () => {
   it.each([
     ['a broken symbolic link', () => symlinkSync(at('gone'), at('config')), 'is a broken symbolic link'],
     ['a folder', () => mkdirSync(at('config')), 'the path is a directory'],
-    ['what is no text', () => writeFileSync(at('config'), Buffer.from([0xff, 0xfe, 0])), 'is not valid UTF-16'],
+    ['what is no text', () => writeFileSync(at('config'), Buffer.from([0xff, 0xfe, 0])), 'is not valid UTF-8'],
     ['what is too big', () => writeFileSync(at('config'), Buffer.alloc(5 * 1024 * 1024)), 'larger than 4 MiB'],
     ['what is broken', () => writeFileSync(at('config'), `a: [${secret}`), 'is not valid YAML'],
   ])('%s', async (_, make, reason) => {
