@@ -72,16 +72,16 @@ function chooseNewContextName(text: string, { named, clusterName, endpoints }: C
  * @param now - the current time in ms since the epoch
  * @throws AppError `configuration`, e.g. if the name belongs to another cluster
  */
-export function renewCredentials(
+export async function renewCredentials(
   text: string,
   authority: TalosKeyPair,
   request: ContextRenewalRequest,
   now: number,
-): RenewedTalosconfig {
+): Promise<RenewedTalosconfig> {
   const old = findExistingContext(text, authority.crt, request.named);
   const context = old ?? chooseNewContextName(text, request);
   const roles = request.roles ?? (old === null ? ['os:admin'] : readContextRoles(text, old));
-  const credentials = { ca: authority.crt, ...signClientCertificate(authority, roles, now) };
+  const credentials = { ca: authority.crt, ...(await signClientCertificate(authority, roles, now)) };
   const generated = stringify({ contexts: { made: credentials } }, { lineWidth: 0 });
   const entry = { name: context, endpoints: request.endpoints, nodes: [], keepsCurrent: true };
   const changed = old === null ? mergeTalosconfig(text, generated, entry) : withNewCertificate(text, old, generated);

@@ -9,9 +9,9 @@ const decoded = (text: string): string => Buffer.from(text, 'base64').toString()
 it.each([
   ['os', '2027-01-01T12:00:00Z', '2028-01-01T12:00:00Z'],
   ['etcd', '2049-06-01T00:00:00Z', '2050-06-01T00:00:00Z'],
-] as const)('OpenSSL accepts what the CA %s signs on %s', (name, now, end) => {
+] as const)('OpenSSL accepts what the CA %s signs on %s', async (name, now, end) => {
   const roles = ['os:reader', 'os:etcd:backup'];
-  const { crt, key } = signClientCertificate(authorities[name], roles, Date.parse(now));
+  const { crt, key } = await signClientCertificate(authorities[name], roles, Date.parse(now));
   const authority = new X509Certificate(decoded(authorities[name].crt));
   const certificate = new X509Certificate(decoded(crt));
   expect(certificate.checkIssued(authority)).toBe(true);
@@ -21,8 +21,8 @@ it.each([
   expect(parseClientCertificate(crt)).toEqual({ roles, notAfter: Date.parse(end) });
 });
 
-it('refuses to sign with a damaged or mismatched CA key', () => {
-  const withKey = (key: string) => () => signClientCertificate({ ...authorities.os, key }, ['os:admin'], 0);
-  expect(withKey('S0VZ')).toThrow('is not a valid certificate with a key');
-  expect(withKey(authorities.etcd.key)).toThrow('does not match its key');
+it('refuses to sign with a damaged or mismatched CA key', async () => {
+  const withKey = (key: string) => signClientCertificate({ ...authorities.os, key }, ['os:admin'], 0);
+  await expect(withKey('S0VZ')).rejects.toThrow('is not a valid certificate with a key');
+  await expect(withKey(authorities.etcd.key)).rejects.toThrow('does not match its key');
 });

@@ -8,15 +8,15 @@ import { authorities } from '../helpers/talos-authority.ts';
 const { os: home, etcd: work, k8s: third } = authorities;
 const now = Date.parse('2027-01-01T00:00:00Z');
 
-const expired = (authority: TalosKeyPair, role: string) => ({
+const expired = async (authority: TalosKeyPair, role: string) => ({
   endpoints: ['10.0.0.1'],
   ca: authority.crt,
-  ...signClientCertificate(authority, [role], 0),
+  ...(await signClientCertificate(authority, [role], 0)),
 });
 const contexts = {
-  home: expired(home, 'os:admin'),
-  reader: expired(home, 'os:reader'),
-  work: expired(work, 'os:admin'),
+  home: await expired(home, 'os:admin'),
+  reader: await expired(home, 'os:reader'),
+  work: await expired(work, 'os:admin'),
 };
 const fileWith = (context: string, all: object = contexts): string =>
   `# mine\n${stringify({ context, contexts: all }, { lineWidth: 0 })}`;
@@ -27,40 +27,40 @@ const run = (text: string, authority: TalosKeyPair, wanted: Partial<ContextRenew
 const certificateIn = (text: string, name: string) => parseClientCertificate(parse(text).contexts[name].crt);
 
 describe('a talosconfig that has expired', () => {
-  it('gets new credentials in the context of the same cluster, and keeps the rest', () => {
-    const { text, ...reported } = run(file, home);
+  it('gets new credentials in the context of the same cluster, and keeps the rest', async () => {
+    const { text, ...reported } = await run(file, home);
     expect(reported).toEqual({ context: 'home', isNew: false, roles: ['os:admin'], currentContext: 'work' });
     const { crt, key } = parse(text).contexts.home;
     expect(text).toBe(file.replace(contexts.home.crt, crt).replace(contexts.home.key, key));
     expect(certificateIn(text, 'home').notAfter).toBeGreaterThan(now);
   });
 
-  it('keeps the os:reader role unless other roles are requested', () => {
-    const { text, context } = run(fileWith('reader'), home);
+  it('keeps the os:reader role unless other roles are requested', async () => {
+    const { text, context } = await run(fileWith('reader'), home);
     expect([context, certificateIn(text, 'reader').roles]).toEqual(['reader', ['os:reader']]);
-    const raised = run(file, home, { named: 'reader', roles: ['os:operator'] });
+    const raised = await run(file, home, { named: 'reader', roles: ['os:operator'] });
     expect(certificateIn(raised.text, 'reader').roles).toEqual(['os:operator']);
   });
 
-  it('guesses no role for a damaged certificate', () => {
+  it('guesses no role for a damaged certificate', async () => {
     const damaged = fileWith('home', { home: { ...contexts.home, crt: 'Q1JU' } });
-    expect(() => run(damaged, home)).toThrow('the role of the context home cannot be read');
-    expect(run(damaged, home, { roles: ['os:reader'] }).roles).toEqual(['os:reader']);
+    await expect(run(damaged, home)).rejects.toThrow('the role of the context home cannot be read');
+    expect((await run(damaged, home, { roles: ['os:reader'] })).roles).toEqual(['os:reader']);
   });
 
-  it('is not changed for another cluster', () => {
-    expect(() => run(file, home, { named: 'work' })).toThrow(
+  it('is not changed for another cluster', async () => {
+    await expect(run(file, home, { named: 'work' })).rejects.toThrow(
       'the context work and these secrets belong to different clusters',
     );
-    expect(() => run(file, third, { clusterName: 'work', endpoints: ['10.1.1.1'] })).toThrow(
+    await expect(run(file, third, { clusterName: 'work', endpoints: ['10.1.1.1'] })).rejects.toThrow(
       'belong to different clusters',
     );
   });
 });
 
 describe('a lost talosconfig', () => {
-  it('gets an admin context named after the cluster, with the control planes as endpoints', () => {
-    const { text, isNew } = run('', home, { clusterName: 'home', endpoints: ['10.0.0.1'] });
+  it('gets an admin context named after the cluster, with the control planes as endpoints', async () => {
+    const { text, isNew } = await run('', home, { clusterName: 'home', endpoints: ['10.0.0.1'] });
     expect([isNew, certificateIn(text, 'home').roles]).toEqual([true, ['os:admin']]);
     expect(parse(text)).toMatchObject({
       context: 'home',
@@ -68,18 +68,18 @@ describe('a lost talosconfig', () => {
     });
   });
 
-  it('gets a context with the given name, keeping the other contexts and the current one', () => {
-    const { text } = run(file, third, { named: 'lab', endpoints: ['10.1.1.1'] });
+  it('gets a context with the given name, keeping the other contexts and the current one', async () => {
+    const { text } = await run(file, third, { named: 'lab', endpoints: ['10.1.1.1'] });
     expect(parse(text)).toEqual({ context: 'work', contexts: { ...contexts, lab: expect.anything() } });
   });
 
-  it('needs the endpoints', () => {
-    expect(() => run('', home)).toThrow('the addresses of the control planes are unknown');
+  it('needs the endpoints', async () => {
+    await expect(run('', home)).rejects.toThrow('the addresses of the control planes are unknown');
   });
 });
 
-it('a kubeconfig is refused', () => {
-  expect(() => run('kind: Config\nclusters: []\ncontexts: []\n', home, { endpoints: ['10.0.0.1'] })).toThrow(
+it('a kubeconfig is refused', async () => {
+  await expect(run('kind: Config\nclusters: []\ncontexts: []\n', home, { endpoints: ['10.0.0.1'] })).rejects.toThrow(
     'is a kubeconfig',
   );
 });

@@ -106,7 +106,7 @@ export async function recreateTalosconfig(
     clusterName: secrets.clusterName,
     endpoints: flags.endpoints ?? config.endpoints ?? secrets.addresses,
   };
-  const { text, ...created } = renewCredentials(target.text ?? '', authority, request, Date.now());
+  const { text, ...created } = await renewCredentials(target.text ?? '', authority, request, Date.now());
   if (config.contexts[created.context]?.readOnly) {
     throw createReadOnlyError(`config.json sets readOnly for the context ${sanitizeLine(created.context)}`);
   }
