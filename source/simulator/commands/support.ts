@@ -11,8 +11,8 @@ import {
 import { isFaultActive } from '../cluster/faults.ts';
 import type { NodeState } from '../cluster/world-state.ts';
 import { listServiceIds } from '../machine/services.ts';
-import { createZipArchive, type ZipInputFile } from '../output/checksums.ts';
 import { formatGoTable } from '../output/go-format.ts';
+import type { ZipInputFile } from '../output/zip.ts';
 
 const collectDurationMs = 3000;
 
@@ -36,7 +36,8 @@ export async function simulateSupport(call: TalosctlCall): Promise<number> {
   const collected = await collectBundle(call, problem);
   if (collected === null) return failCall(call, 'context canceled');
   const { errors, zipped } = collected;
-  files.write(path, createZipArchive(zipped));
+  const { createZipArchive } = await import('../output/zip.ts');
+  files.write(path, await createZipArchive(zipped));
   if (errors.length > 0) call.stderr(`Processed with errors:\n${formatGoTable([['', 'SOURCE', 'ERROR'], ...errors])}`);
   call.stderr(`Support bundle is written to ${path}\n`);
   return problem === null ? 0 : 1;

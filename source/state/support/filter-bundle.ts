@@ -7,8 +7,7 @@ import {
 } from '../../domain/support/bundle-secrets.ts';
 import { createTurnLimit } from '../../event-loop/turns.ts';
 import { changeYamlDocuments } from '../../text/yaml.ts';
-import { readZipFiles, type ZipFile } from './zip-reader.ts';
-import { writeZipFiles } from './zip-writer.ts';
+import { readZipFiles, writeZipFiles, type ZipFile } from './zip.ts';
 
 const maxBusyMs = 20;
 const linesPerTurn = 500;
@@ -38,7 +37,7 @@ async function filterFile({ name, content }: ZipFile, takeTurn: () => Promise<vo
   }
 }
 
-/** Copies a bundle without its secrets. It stops early if aborted. @throws an error of the file system or of zlib */
+/** Copies a bundle without its secrets. It stops early if aborted. @throws if a file cannot be read or written */
 export function filterBundle(from: string, to: string, signal: AbortSignal): Promise<void> {
   const takeTurn = createTurnLimit(maxBusyMs);
   async function* listFiltered(): AsyncGenerator<ZipFile> {

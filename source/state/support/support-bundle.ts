@@ -14,8 +14,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DataSource } from '../data-source.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
-import { filterBundle } from './filter-bundle.ts';
-import { readZipEntries, type ZipEntry } from './zip-reader.ts';
+import type { ZipEntry } from './zip.ts';
 
 // An age file (https://age-encryption.org/v1) has header lines, a nonce, and 64 KiB chunks with a tag each.
 const ageHeaderPrefix = 'age-encryption.org/v1\n';
@@ -119,6 +118,9 @@ async function saveBundle(from: string, file: string): Promise<number> {
 /** An empty ZIP archive consists of its end record alone. */
 const emptyZipBytes = 22;
 
+/** The libraries for ZIP are imported on demand, because most sessions collect no bundle. */
+const readZipEntries = async (file: string) => (await import('./zip.ts')).readZipEntries(file);
+
 /**
  * Returns the file that the user may have, or null if talosctl's is incomplete or empty. For a node that does not
  * respond, talosctl writes an empty archive and encrypts that too.
@@ -129,6 +131,7 @@ async function prepareBundle(collected: string, hasEnded: boolean, signal: Abort
   if (encryptedBytes !== null) return hasEnded && encryptedBytes > emptyZipBytes ? collected : null;
   if (!(await readZipEntries(collected))?.length) return null;
   const filtered = `${collected}.filtered`;
+  const { filterBundle } = await import('./filter-bundle.ts');
   await filterBundle(collected, filtered, signal);
   return filtered;
 }

@@ -31,7 +31,7 @@ function withTouch(write: AnyFunction, fileAt: number): AnyFunction {
 }
 
 /** Gives a synchronous function the callback that a stream expects. */
-const withCallback =
+export const withCallback =
   (run: AnyFunction) =>
   (...values: never[]): void => {
     const callback = values.pop() as unknown as AnyFunction;
@@ -109,6 +109,8 @@ export function createFileModules(system: System, owner: SimulatedProcess): Reco
     fs: {
       ...fs,
       ...createFileWatchers(owner),
+      ...streamMethods,
+      fstat: withCallback(fs.fstatSync),
       promises: blocking,
       renameSync: withTouch(fs.renameSync, 1),
       writeFileSync: withTouch(fs.writeFileSync, 0),

@@ -5,9 +5,10 @@ import os from 'node:os';
 import path from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
+import zlib from 'node:zlib';
 import { type Bundle, getBundlePath } from './bundles.ts';
 import { spawnChild } from './child-process.ts';
-import { createFileModules, withBlockingMethods } from './files.ts';
+import { createFileModules, withBlockingMethods, withCallback } from './files.ts';
 import { type Descriptor, type SimulatedProcess, systemError } from './process.ts';
 import type { System } from './system.ts';
 
@@ -150,6 +151,7 @@ function createModules(system: System, owner: SimulatedProcess): Record<string, 
     ...system.network.createModules(owner),
     child_process: { ...childProcess, spawn: spawnChild.bind(null, system, owner) },
     os: { ...os, availableParallelism: () => 4, homedir: () => owner.env.HOME, tmpdir: () => owner.env.TMPDIR },
+    zlib: { ...zlib, deflateRaw: withCallback(zlib.deflateRawSync) },
     tty: { isatty: (descriptor: number) => owner.descriptors[descriptor]?.terminal !== undefined },
     // These would change the process of the test.
     v8: { ...realRequire('node:v8'), setFlagsFromString: ignore },

@@ -7,7 +7,7 @@ import {
   createPracticeCluster,
   parseFault,
 } from '../../../source/simulator/practice/practice.ts';
-import { readZipEntries } from '../../../source/state/support/zip-reader.ts';
+import { readZipEntries } from '../../../source/state/support/zip.ts';
 
 const program = join(import.meta.dirname, '..', '..', '..', 'dist', 'simulated-talosctl.js');
 const node = '192.168.1.103';

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { createZipArchive } from '../../../source/simulator/output/checksums.ts';
+import { createZipArchive } from '../../../source/simulator/output/zip.ts';
 import { createFailoverChannel } from '../../../source/state/feed/channel.ts';
 import { createEndpointSelector } from '../../../source/state/feed/endpoints.ts';
 import {
@@ -10,7 +10,7 @@ import {
   collectBundle,
   createBundleCollector,
 } from '../../../source/state/support/support-bundle.ts';
-import { readZipFiles } from '../../../source/state/support/zip-reader.ts';
+import { readZipFiles } from '../../../source/state/support/zip.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import type { CallResult, RunnerCall } from '../../../source/talosctl/runner.ts';
 import { answer } from '../../helpers/fake-runner.ts';
@@ -38,7 +38,8 @@ const table = `Processed with errors:
 Support bundle is written to x
 `;
 
-const archive = createZipArchive([{ name: 'dmesg.log', text: 'up' }]);
+const archive = await createZipArchive([{ name: 'dmesg.log', text: 'up' }]);
+const emptyArchive = await createZipArchive([]);
 
 /** A talosctl that does this at its one call, or at each, through endpoints in turn. */
 function talosctl(run: (call: RunnerCall) => CallResult | Promise<CallResult>, endpoints: readonly string[] = ['e']) {
@@ -108,9 +109,9 @@ describe('a bundle', () => {
       'service-logs/kubelet.log':
         'up\nlogin with password=sunflower\n-----BEGIN EC PRIVATE KEY-----\nsunflower\n-----END',
     };
-    const { options } = talosctl((call) => {
+    const { options } = talosctl(async (call) => {
       const files = Object.entries(textsByName).map(([name, text]) => ({ name: `${intel}/${name}`, text }));
-      writeFileSync(fileOf(call), createZipArchive(files));
+      writeFileSync(fileOf(call), await createZipArchive(files));
       return answer({});
     });
     await collectBundle(options, job());
@@ -167,7 +168,7 @@ describe('a bundle', () => {
 
   it('fails if the archive has no entries, as for an unresponsive node', async () => {
     const { options } = talosctl((call) => {
-      writeFileSync(fileOf(call), createZipArchive([]));
+      writeFileSync(fileOf(call), emptyArchive);
       return answer({ stderr: table.replace(/^ {3}cluster .*\n/m, '$&$&') });
     });
     expect(await collectBundle(options, job())).toEqual({
@@ -181,7 +182,7 @@ describe('a bundle', () => {
     const reason = `rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: ${dial}"`;
     const rows = [reason, `failed to create kubernetes client: ${reason}`, `error creating collectors: ${reason}`];
     const { options } = talosctl((call) => {
-      writeFileSync(fileOf(call), createZipArchive([]));
+      writeFileSync(fileOf(call), emptyArchive);
       return answer({
         stderr: `Processed with errors:\n   SOURCE   ERROR\n${rows.map((row) => `   10.0.0.4   ${row}\n`).join('')}`,
       });
@@ -215,7 +216,7 @@ describe('a bundle', () => {
   });
 
   it.each([
-    ['encrypted without a file', encrypted(createZipArchive([]).length)],
+    ['encrypted without a file', encrypted(emptyArchive.length)],
     ['cut off', archive.subarray(0, -10)],
   ])('is discarded if it is %s', async (_, content) => {
     const { options } = talosctl((call) => {

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RunNodeState, RunState } from '../../../../source/domain/run/types.ts';
 import { sharingWarningText } from '../../../../source/domain/support/bundle-texts.ts';
-import { createZipArchive } from '../../../../source/simulator/output/checksums.ts';
+import { createZipArchive } from '../../../../source/simulator/output/zip.ts';
 import type { HandlerOptions } from '../../../../source/state/run/effect-handlers.ts';
 import { updateStore } from '../../../../source/state/store.ts';
 import { AppError } from '../../../../source/text/errors.ts';
@@ -225,7 +225,7 @@ describe('the gate', () => {
   });
 });
 
-const archive = createZipArchive([{ name: 'dmesg.log', text: 'up' }]);
+const archive = await createZipArchive([{ name: 'dmesg.log', text: 'up' }]);
 
 describe('a support bundle', () => {
   const collect = (lab: HandlerLab) =>

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { readZipEntries } from '../../../source/state/support/zip-reader.ts';
+import { readZipEntries } from '../../../source/state/support/zip.ts';
 
 /** Of Python's zipfile: a folder, three files, one with an escape in its name, and a comment with a signature in it. */
 const archive = Buffer.from(
