@@ -1,4 +1,5 @@
-import { on } from 'node:events';
+import { once } from 'node:events';
+import { type IncomingMessage, request } from 'node:http';
 import { connect, isIP, type Socket } from 'node:net';
 import { unescape as decoded } from 'node:querystring';
 import { Duplex } from 'node:stream';
@@ -8,68 +9,37 @@ import type { ApiConnection } from '../kubeconfig/kubeconfig.ts';
 import { createApiError } from './failures.ts';
 import { getBareHostname, getUrlPort } from './proxy.ts';
 
-/** Reads exactly `count` bytes. No server data can follow the proxy's response, as in TLS the client speaks first. */
-type ByteReader = (count: number) => Promise<Buffer>;
-
 /** Requests a connection to the server from the proxy. Returns the reason for a failure, or null on success. */
-type ProxyHandshake = (socket: Socket, read: ByteReader, proxy: URL, server: URL) => Promise<string | null>;
+type ProxyHandshake = (socket: Socket, proxy: URL, server: URL) => Promise<string | null>;
 
 const loginRequiredText = 'needs a valid user name and password';
-const maxHeaderBytes = 16 * 1024;
 
-/** This follows RFC 9110, section 9.3.6. */
-const httpConnectHandshake: ProxyHandshake = async (socket, read, { username, password }, server) => {
+/** No data of the server can follow the proxy's response, as in TLS the client speaks first. */
+const httpConnectHandshake: ProxyHandshake = async (socket, { username, password }, server) => {
   const target = `${server.hostname}:${getUrlPort(server)}`;
   const login = Buffer.from(`${decoded(username)}:${decoded(password)}`).toString('base64');
-  const headers = [`Host: ${target}`, ...(username === '' ? [] : [`Proxy-Authorization: Basic ${login}`])];
-  socket.write([`CONNECT ${target} HTTP/1.1`, ...headers, '', ''].join('\r\n'));
-  let head = '';
-  while (!head.endsWith('\r\n\r\n') && head.length < maxHeaderBytes) head += (await read(1)).toString('latin1');
-  const status = /^HTTP\/1\.[01] (\d{3})/.exec(head)?.[1];
-  if (status === undefined) return 'is not an HTTP proxy';
-  if (status === '407') return loginRequiredText;
-  return status.startsWith('2') ? null : `returned ${status}`;
+  const headers = { Host: target, ...(username !== '' && { 'Proxy-Authorization': `Basic ${login}` }) };
+  const sent = request({ method: 'CONNECT', path: target, headers, createConnection: () => socket }).end();
+  const [{ statusCode = 0 }] = (await once(sent, 'connect')) as [IncomingMessage];
+  if (statusCode === 407) return loginRequiredText;
+  return statusCode >= 200 && statusCode < 300 ? null : `returned ${statusCode}`;
 };
 
-const withLengthPrefix = (text: string): readonly number[] => [Buffer.byteLength(text), ...Buffer.from(text)];
+/** The errors of `socks` have no codes. */
+const socksLoginErrorPattern = /authentication/i;
 
-/** This follows RFC 1928, and RFC 1929 for the login. The proxy resolves the name, as it does for kubectl. */
-const socks5Handshake: ProxyHandshake = async (socket, read, { username, password }, server) => {
-  const noLogin = 0;
-  const login = 2;
-  const ipv4 = 1;
-  const name = 3;
-  socket.write(Buffer.from(username === '' ? [5, 1, noLogin] : [5, 2, noLogin, login]));
-  const [version, method] = await read(2);
-  if (version !== 5) return 'is not a SOCKS5 proxy';
-  if (method === login) {
-    socket.write(Buffer.from([1, ...withLengthPrefix(decoded(username)), ...withLengthPrefix(decoded(password))]));
-    if ((await read(2))[1] !== 0) return loginRequiredText;
-  } else if (method !== noLogin) return loginRequiredText;
-  const host = getBareHostname(server);
-  const address = isIP(host) === 4 ? [ipv4, ...host.split('.').map(Number)] : [name, ...withLengthPrefix(host)];
-  const port = getUrlPort(server);
-  socket.write(Buffer.from([5, 1, 0, ...address, port >> 8, port & 255]));
-  const [, code, , type, length = 0] = await read(5);
-  if (code !== 0) return `could not connect (SOCKS5 error ${code})`;
-  // Skip the rest of the proxy's own address, and its port.
-  await read((type === name ? length : type === ipv4 ? 3 : 15) + 2);
-  return null;
+const socks5Handshake: ProxyHandshake = async (socket, proxy, server) => {
+  const { requestSocksConnection } = await import('./socks.ts');
+  try {
+    // The library would wait for a socket that has closed while it was loading.
+    if (socket.destroyed) return 'closed the connection';
+    await requestSocksConnection(socket, proxy, server);
+    return null;
+  } catch (error) {
+    const { message } = error as Error;
+    return socksLoginErrorPattern.test(message) ? loginRequiredText : `could not connect (${message})`;
+  }
 };
-
-function createByteReader(chunks: AsyncIterator<Buffer[]>): ByteReader {
-  let buffered = Buffer.alloc(0);
-  return async (count) => {
-    while (buffered.length < count) {
-      const { done, value } = await chunks.next();
-      if (done) throw new Error('closed');
-      buffered = Buffer.concat([buffered, ...value]);
-    }
-    const bytes = buffered.subarray(0, count);
-    buffered = buffered.subarray(count);
-    return bytes;
-  };
-}
 
 function connectToProxy(proxy: URL): Socket {
   const to = { host: getBareHostname(proxy), port: getUrlPort(proxy) };
@@ -95,6 +65,7 @@ const socketErrorTextByCode: Readonly<Record<string, string>> = {
   ECONNRESET: 'closed the connection',
   ENOTFOUND: 'has a name that could not be resolved',
   ETIMEDOUT: 'is not responding',
+  HPE_INVALID_CONSTANT: 'is not an HTTP proxy',
 };
 
 /** This timeout covers both the connection to the proxy and the proxy's connection to the server. */
@@ -104,16 +75,16 @@ const tunnelTimeoutMs = 10_000;
 async function negotiateTunnel(socket: Socket, proxy: URL, server: URL): Promise<string | null> {
   const timeoutError = Object.assign(new Error('timed out'), { code: 'ETIMEDOUT' });
   const timer = setTimeout(() => socket.destroy(timeoutError), tunnelTimeoutMs);
-  const chunks = on(socket, 'data', { close: ['close'] });
   try {
     const handshake = proxy.protocol.startsWith('socks') ? socks5Handshake : httpConnectHandshake;
-    return await handshake(socket, createByteReader(chunks), proxy, server);
+    const problem = await handshake(socket, proxy, server);
+    if (socket.errored) throw socket.errored;
+    return problem;
   } catch (error) {
     const { code = 'ECONNRESET' } = error as NodeJS.ErrnoException;
     return socketErrorTextByCode[code] ?? `failed (${code})`;
   } finally {
     clearTimeout(timer);
-    await chunks.return?.();
   }
 }
 

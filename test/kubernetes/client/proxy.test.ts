@@ -63,7 +63,7 @@ describe('getProxyFromEnvironment', () => {
 
 describe.each([
   ['http', openHttpProxy, 'returned 502'],
-  ['socks5', openSocksProxy, 'could not connect (SOCKS5 error 5)'],
+  ['socks5', openSocksProxy, 'could not connect (Socks5 proxy rejected connection - ConnectionRefused)'],
 ])('through a %s proxy', (scheme, openProxy, notConnected) => {
   it('HTTPS_PROXY: the proxy resolves the name, and gets the password', async () => {
     const { port } = await openApiServer(healthy, { certificate: 'elsewhere' });
