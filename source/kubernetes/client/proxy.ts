@@ -1,4 +1,5 @@
-import { BlockList, isIP } from 'node:net';
+import { isIP } from 'node:net';
+import { isInSubnet } from '../../domain/base/subnet.ts';
 import { AppError } from '../../text/errors.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -22,31 +23,19 @@ export function parseProxy(text: string): URL | null {
   return url && Object.hasOwn(defaultPortByProtocol, url.protocol) && url.hostname !== '' ? url : null;
 }
 
-/** @param network - an address, optionally with a prefix length */
-function isInNetwork(address: string, network: string): boolean {
-  const version = isIP(address);
-  const maxBits = version === 4 ? 32 : 128;
-  const [, first = '', bits = maxBits] = /^([^/]+)(?:\/(\d+))?$/.exec(network) ?? [];
-  if (version === 0 || isIP(first) !== version || Number(bits) > maxBits) return false;
-  const family = version === 4 ? 'ipv4' : 'ipv6';
-  const list = new BlockList();
-  list.addSubnet(first, Number(bits), family);
-  return list.check(address, family);
-}
-
 /** "example.com" matches that domain and its subdomains, while ".example.com" matches only the subdomains. */
 function matchesNoProxyEntry(entry: string, server: URL): boolean {
   if (entry === '*') return true;
   const [, name = entry, port] = /^\[(.+)\]:(\d+)$/.exec(entry) ?? /^([^:]+):(\d+)$/.exec(entry) ?? [];
   if (port !== undefined && Number(port) !== getUrlPort(server)) return false;
   const host = getBareHostname(server);
-  if (isIP(host)) return isInNetwork(host, name);
+  if (isIP(host)) return isInSubnet(host, name);
   const domain = name.replace(/^\*\./, '.');
   return domain.startsWith('.') ? host.endsWith(domain) : `.${host}`.endsWith(`.${domain}`);
 }
 
 const isLoopbackHost = (host: string): boolean =>
-  host === 'localhost' || isInNetwork(host, '127.0.0.0/8') || isInNetwork(host, '::1');
+  host === 'localhost' || isInSubnet(host, '127.0.0.0/8') || isInSubnet(host, '::1');
 
 /**
  * Returns the proxy for an HTTPS server, if any, by the rules of kubectl and talosctl

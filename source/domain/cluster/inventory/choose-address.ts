@@ -1,5 +1,5 @@
 import { toCanonicalHost } from '../../base/address.ts';
-import { splitAddressGroups } from '../../base/subnet.ts';
+import { parseIpAddress } from '../../base/subnet.ts';
 
 /** Hints for choosing between the addresses of a machine. All hosts are normalised (address.ts). */
 export interface AddressHints {
@@ -13,11 +13,10 @@ export interface AddressHints {
 
 /** Returns the site (/16 or /48) and the network (/24 or /64) of an address. A host name has none. */
 function listPrefixes(host: string): readonly string[] {
-  const groups = splitAddressGroups(host);
-  if (!groups) return [];
-  return groups.length === 4
-    ? [2, 3].map((length) => groups.slice(0, length).join('.'))
-    : [3, 4].map((length) => groups.slice(0, length).join(':'));
+  const bytes = parseIpAddress(host)?.toByteArray();
+  if (!bytes) return [];
+  const prefixBytes = bytes.length === 4 ? [2, 3] : [6, 8];
+  return prefixBytes.map((length) => bytes.slice(0, length).join('.'));
 }
 
 const countSharedPrefixes = (host: string, prefixes: ReadonlySet<string>): number =>
