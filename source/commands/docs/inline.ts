@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
+import type { MarkedToken, Token } from 'marked';
 import { displayWidth } from '../../text/width.ts';
 import { findManualPage } from './pages.ts';
 
@@ -22,45 +23,46 @@ export const colourMarkdownStyles: MarkdownStyles = {
 };
 export const plainMarkdownStyles: MarkdownStyles = { heading: identity, bold: identity, dim: identity, code: null };
 
-/** Links cannot be clicked, so the URL or `docs` command is added. Links to other files keep only their text. */
-function formatLink(text: string, target: string): string {
-  if (/^https?:/.test(target)) return text === target ? text : `${text} (${target})`;
-  const file = target.replace(/#.*/, '');
-  const page = findManualPage(file);
-  if (page === null) return text;
-  const command = `\`talos-tui docs ${page}\``;
-  return text === file ? command : `${text} (${command})`;
-}
-
-const codeSpanRegexSource = /(?<ticks>`+)(?<code>.+?)\k<ticks>(?!`)/.source;
-const linkPattern = new RegExp(
-  `${codeSpanRegexSource}|(?<image>!?)\\[(?<text>[^\\]]*)\\]\\((?<target>[^)\\s]+)\\)`,
-  'g',
-);
-const emphasisPattern = new RegExp(`${codeSpanRegexSource}|\\*\\*(?<bold>.+?)\\*\\*|\\\\(?<escaped>[^\\w\\s])`, 'g');
-
-type MatchGroups = Readonly<Record<string, string | undefined>>;
-
-const replaceWithGroups = (
-  text: string,
-  pattern: RegExp,
-  replacer: (groups: MatchGroups, whole: string) => string,
-): string => text.replace(pattern, (whole, ...rest) => replacer(rest.at(-1) as MatchGroups, whole));
-
 /** Each word is styled separately, so that a line can break at any space. */
 export const styleEachWord = (text: string, style: (text: string) => string): string =>
   text.split(' ').map(style).join(' ');
 
-/** Renders one paragraph or table cell of Markdown, dropping its markup and images. */
-export function renderInline(markdown: string, styles: MarkdownStyles): string {
-  const unlinked = replaceWithGroups(markdown, linkPattern, ({ image, text = '', target }, whole) => {
-    if (target === undefined) return whole;
-    return image ? '' : formatLink(text, target);
-  });
-  return replaceWithGroups(unlinked, emphasisPattern, ({ code, bold, escaped }, whole) => {
-    if (code !== undefined) return styles.code ? styleEachWord(code.trim(), styles.code) : whole;
-    return bold === undefined ? (escaped ?? whole) : styleEachWord(renderInline(bold, styles), styles.bold);
-  }).trim();
+const formatCode = (code: string, styles: MarkdownStyles): string =>
+  styles.code ? styleEachWord(code, styles.code) : `\`${code}\``;
+
+/** Links cannot be clicked, so the URL or `docs` command is added. Links to other files keep only their text. */
+function formatLink(text: string, target: string, styles: MarkdownStyles): string {
+  if (/^https?:/.test(target)) return text === target ? text : `${text} (${target})`;
+  const file = target.replace(/#.*/, '');
+  const page = findManualPage(file);
+  if (page === null) return text;
+  const command = formatCode(`talos-tui docs ${page}`, styles);
+  return text === file ? command : `${text} (${command})`;
+}
+
+function renderToken(token: MarkedToken, styles: MarkdownStyles): string {
+  switch (token.type) {
+    case 'image':
+      return '';
+    case 'html':
+      return token.raw.startsWith('<!--') ? '' : token.raw;
+    case 'codespan':
+      return formatCode(token.text, styles);
+    case 'strong':
+      return styleEachWord(renderInline(token.tokens, styles), styles.bold);
+    case 'link':
+      return formatLink(renderInline(token.tokens, styles), token.href, styles);
+    case 'escape':
+      return token.text;
+    default:
+      return token.raw.replaceAll('\n', ' ');
+  }
+}
+
+/** Renders one paragraph or table cell, dropping its markup and images. */
+export function renderInline(tokens: readonly Token[], styles: MarkdownStyles): string {
+  const parts = tokens.map((token) => renderToken(token as MarkedToken, styles));
+  return parts.join('').trim();
 }
 
 export const styledWidth = (text: string): number => displayWidth(stripVTControlCharacters(text));

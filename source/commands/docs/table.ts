@@ -1,3 +1,4 @@
+import type { Tokens } from 'marked';
 import { type MarkdownStyles, renderInline, styledWidth, styleEachWord, wrapStyled, wrapWithPrefix } from './inline.ts';
 
 type TableRow = readonly string[];
@@ -6,15 +7,8 @@ const columnGap = '  ';
 /** Columns are not narrowed below this width, because their text would be hard to read. */
 const minColumnWidth = 18;
 
-const parseCells = (line: string, styles: MarkdownStyles): TableRow =>
-  line
-    .trim()
-    .split(/(?<!\\)\|/)
-    .slice(1, -1)
-    .map((cell) => renderInline(cell.replaceAll('\\|', '|'), styles));
-
 const getMaxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(styledWidth));
-const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
 
 /** Narrows the widest columns until the table fits. Returns null if it cannot fit. */
 function fitColumnWidths(rows: readonly TableRow[], columns: number): readonly number[] | null {
@@ -57,12 +51,15 @@ function stackedRowLines(
   return [...wrapStyled(styleEachWord(first, styles.bold), columns), ...labelled];
 }
 
-const joinWithBlankLines = (groups: readonly (readonly string[])[]): readonly string[] =>
+export const joinWithBlankLines = (groups: readonly (readonly string[])[]): readonly string[] =>
   groups.flatMap((lines) => ['', ...lines]).slice(1);
 
 /** Renders a Markdown table in wrapping columns, or with stacked cells if the terminal is too narrow. */
-export function tableLines(lines: readonly string[], columns: number, styles: MarkdownStyles): readonly string[] {
-  const [header = [], , ...rows] = lines.map((line) => parseCells(line, styles));
+export function tableLines(table: Tokens.Table, columns: number, styles: MarkdownStyles): readonly string[] {
+  const renderRow = (cells: readonly Tokens.TableCell[]): TableRow =>
+    cells.map(({ tokens }) => renderInline(tokens, styles));
+  const header = renderRow(table.header);
+  const rows = table.rows.map(renderRow);
   const widths = fitColumnWidths([header, ...rows], columns);
   if (widths === null) return joinWithBlankLines(rows.map((row) => stackedRowLines(row, header, columns, styles)));
   const body = rows.map((row) => rowLines(row, widths));
