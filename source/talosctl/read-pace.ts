@@ -1,4 +1,5 @@
 import { availableParallelism } from 'node:os';
+import { getBackOffMs } from '../domain/base/back-off.ts';
 import { minuteMs } from '../domain/base/duration.ts';
 import type { CallResult, RunnerCall } from './runner.ts';
 
@@ -124,7 +125,7 @@ export function createReadPace(minTimeoutMs: number, cores = availableParallelis
 
   function getRetryTimeoutMs(call: PacedCall): number {
     const doublings = call.command[0] === 'get' ? (misses.get(getKey(call)) ?? 0) % (maxDoublings + 1) : 0;
-    return Math.min(maxPatienceMs, minTimeoutMs * 2 ** doublings);
+    return getBackOffMs({ firstMs: minTimeoutMs, longestMs: maxPatienceMs }, doublings);
   }
 
   function recordTimeout(call: PacedCall, durationMs: number): void {

@@ -1,5 +1,16 @@
 const byteUnits = ['B', 'kB', 'MB', 'GB', 'TB'];
 
+const sizePattern = /^(?<amount>\d+(?:\.\d+)?(?:e-?\d+)?) ?(?:(?<prefix>[kmgtpe])(?<binary>i)?)?b?$/i;
+
+/** Parses a size such as "59 MB", "10GiB", "2Gi" or "129e6" into bytes. Returns null for any other text. */
+export function parseSize(text: string): number | null {
+  const { amount, prefix, binary } = sizePattern.exec(text)?.groups ?? {};
+  if (amount === undefined) return null;
+  if (prefix === undefined) return Number(amount);
+  const power = 'kmgtpe'.indexOf(prefix.toLowerCase()) + 1;
+  return Math.round(Number(amount) * (binary ? 1024 : 1000) ** power);
+}
+
 /** Formats a size as talosctl does, with one decimal below ten: "59 MB", "2.1 GB". */
 export function formatBytes(bytes: number): string {
   const power = bytes < 1000 ? 0 : Math.min(byteUnits.length - 1, Math.floor(Math.log10(bytes) / 3));

@@ -4,14 +4,16 @@ export const minuteMs = 60 * secondMs;
 export const hourMs = 60 * minuteMs;
 export const dayMs = 24 * hourMs;
 
-const msByGoUnit = { h: hourMs, m: minuteMs, s: secondMs, ms: 1, µs: 0.001, us: 0.001, ns: 0.000_001 };
+const nsByGoUnit: Readonly<Record<string, number>> = { h: 3600e9, m: 60e9, s: 1e9, ms: 1e6, µs: 1e3, us: 1e3, ns: 1 };
 
 /** Parses a duration such as "51h59m46s" or "1.5s" into ms. Returns null for any other text. */
 export function parseGoDuration(text: string): number | null {
   if (text === '0') return 0;
   if (!/^(\d+(\.\d+)?(h|m|s|ms|µs|us|ns))+$/.test(text)) return null;
   const parts = [...text.matchAll(/([\d.]+)(ms|µs|us|ns|[hms])/g)];
-  return parts.reduce((sum, [, count, unit]) => sum + Number(count) * msByGoUnit[unit as keyof typeof msByGoUnit], 0);
+  // Whole nanoseconds make "1.1s" equal to "1100ms".
+  const partsNs = parts.map(([, count, unit = '']) => Math.round(Number(count) * (nsByGoUnit[unit] ?? 0)));
+  return partsNs.reduce((sum, ns) => sum + ns, 0) / 1e6;
 }
 
 /** Returns e.g. "41 s", "2 min 41 s", "5 min" or "1 h 2 min". */

@@ -1,3 +1,4 @@
+import { parseSize } from '../base/bytes.ts';
 import { isPlainObject, type PlainObject } from '../base/plain-object.ts';
 import type { OldFormReader } from './old-form.ts';
 import {
@@ -31,11 +32,10 @@ const conditionsByDiskType: Readonly<Record<string, string>> = {
 /** Converts a size such as ">= 1TB" to a CEL condition. */
 function convertSizeCondition(old: OldFormReader, size: unknown): string {
   if (size === undefined || size === null) return '';
-  const [, operator = '==', amount, unit = '', binary] =
-    /^([<>]=?|==)?\s*(\d+(?:\.\d+)?)\s*(?:([kmgt])(i)?)?b?$/i.exec(String(size).trim()) ?? [];
-  if (amount === undefined) old.refuse(`${installPath}.diskSelector.size is not a size such as ">= 100GB"`);
-  const bytes = Number(amount) * (binary ? 1024 : 1000) ** ' kmgt'.indexOf(unit.toLowerCase());
-  return `disk.size ${operator} ${Math.floor(bytes)}u`;
+  const [, operator = '==', amount = ''] = /^([<>]=?|==)?(.*)$/.exec(String(size).replaceAll(/\s/g, '')) ?? [];
+  const bytes = parseSize(amount);
+  if (bytes === null) old.refuse(`${installPath}.diskSelector.size is not a size such as ">= 100GB"`);
+  return `disk.size ${operator} ${Math.floor(bytes ?? 0)}u`;
 }
 
 /** Builds a CEL expression that includes the conditions that Talos adds to the old selector. */

@@ -1,31 +1,15 @@
+import { parseSize } from '../base/bytes.ts';
+import { parseGoDuration } from '../base/duration.ts';
 import { isPlainObject, type PlainObject } from '../base/plain-object.ts';
 import type { ConfigDocument, KeyPathSegment } from './difference.ts';
 
 /** Returns an identity that survives reissuing, e.g. a public key hash, or null if `pem` is no certificate. */
 export type PublicKeyGetter = (pem: string) => string | null;
 
-const nsByUnit: Readonly<Record<string, number>> = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9, m: 60e9, h: 3600e9 };
-const durationPartPattern = /(\d+(?:\.\d+)?)(ns|us|µs|ms|s|m|h)/g;
+/** A lone unit letter is too ambiguous, and a long string of digits may be a key. */
+const certainSizePattern = /^\d{1,15}$|^[\d.]+ ?[a-z]*[bi]$/i;
 
-/** Returns null if the text is not a Go duration such as "168h0m0s". */
-function parseGoDurationNs(text: string): number | null {
-  if (!/^(?:\d+(?:\.\d+)?(?:ns|us|µs|ms|s|m|h))+$/.test(text)) return null;
-  return [...text.matchAll(durationPartPattern)].reduce(
-    (sum, [, count, unit = '']) => sum + Number(count) * (nsByUnit[unit] ?? Number.NaN),
-    0,
-  );
-}
-
-const sizePattern = /^(\d+(?:\.\d+)?) ?(?:([kmgtpe])(i?)b|([kmgtpe])(i)|b)$/i;
-
-/** Parses "10 GiB", "10GiB" or "10Gi", and returns null otherwise. A lone unit letter is too ambiguous. */
-function parseByteSize(text: string): number | null {
-  const match = sizePattern.exec(text);
-  if (!match) return /^\d{1,15}$/.test(text) ? Number(text) : null;
-  const [, count, letter = match[4] ?? '', binary = match[5] ?? ''] = match;
-  const power = letter === '' ? 0 : 'kmgtpe'.indexOf(letter.toLowerCase()) + 1;
-  return Number(count) * (binary === '' ? 1000 : 1024) ** power;
-}
+const parseCertainSize = (text: string): number | null => (certainSizePattern.test(text) ? parseSize(text) : null);
 
 /** Parses "0x1f" or "31". It returns null for other text and for long digit strings, which may be keys. */
 function parseInteger(text: string): number | null {
@@ -44,7 +28,7 @@ function decodeBase64Pem(text: string): string {
 
 const normalizeText = (text: string): string => text.replace(/\r\n?/g, '\n').trim();
 
-const numberParsers: readonly ((text: string) => number | null)[] = [parseInteger, parseGoDurationNs, parseByteSize];
+const numberParsers: readonly ((text: string) => number | null)[] = [parseInteger, parseGoDuration, parseCertainSize];
 
 /**
  * Returns true if Talos treats both values alike. This covers quoted numbers, other spellings of a duration or size, a

@@ -1,3 +1,4 @@
+import { getBackOffMs } from '../base/back-off.ts';
 import { minuteMs, secondMs } from '../base/duration.ts';
 import { type DeliveryLog, minFaultMs } from './incidents.ts';
 import { applyLogChanges, findSilentChange, type LogChange, listNews, type News, type NewsSources } from './news.ts';
@@ -46,7 +47,7 @@ const maxOwnWorkMs = 10 * minuteMs;
 const overdueMs = minuteMs;
 
 export const getResendDelayMs = (failureCount: number): number =>
-  Math.min(10 * secondMs * 2 ** (failureCount - 1), 10 * minuteMs);
+  getBackOffMs({ firstMs: 10 * secondMs, longestMs: 10 * minuteMs }, failureCount - 1);
 
 interface Wait {
   readonly since: number;

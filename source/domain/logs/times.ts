@@ -1,4 +1,4 @@
-import { dayMs, formatWholeUnit, hourMs, minuteMs, secondMs } from '../base/duration.ts';
+import { dayMs, formatWholeUnit, hourMs, minuteMs, parseGoDuration, secondMs } from '../base/duration.ts';
 import { toUtcTime } from './format-time.ts';
 
 export type LogTimeMode = 'local' | 'utc' | 'relative';
@@ -54,7 +54,8 @@ function formatRelativeTime(ago: number): string {
   return ago < 0 ? `in ${formatWholeUnit(length)}` : formatWholeUnit(length);
 }
 
-const relativeTimePattern = /^-?(?:(\d{1,5})d)?(?:(\d{1,6})h)?(?:(\d{1,7})m)?(?:(\d{1,8})s)?$/;
+/** Go has no unit for days. The limits keep the time within the range of a Date. */
+const relativeTimePattern = /^-?(?=\d)(?:(\d{1,5})d)?((?:\d{1,6}h)?(?:\d{1,7}m)?(?:\d{1,8}s)?)$/;
 const timeOfDayPattern = /^(\d{1,2}):(\d\d)(?::(\d\d)(\.\d{1,9})?)?(?: ?(Z|UTC))?$/i;
 const dateTimePattern =
   /^(\d{4})-(\d\d)-(\d\d)(?:[T ](\d{1,2}):(\d\d)(?::(\d\d)(\.\d{1,9})?)?)?(?: ?(Z|UTC|[+-]\d\d:?\d\d))?$/i;
@@ -75,10 +76,10 @@ export function parseTimeInput(text: string, now: number): number | { readonly p
 }
 
 function parseRelativeTime(text: string, now: number): number | null {
-  const parts = relativeTimePattern.exec(text)?.slice(1);
-  if (parts === undefined || parts.every((part) => part === undefined)) return null;
-  const [days, hours, minutes, seconds] = parts.map((part) => Number(part ?? 0));
-  return now - (days ?? 0) * dayMs - (hours ?? 0) * hourMs - (minutes ?? 0) * minuteMs - (seconds ?? 0) * secondMs;
+  const match = relativeTimePattern.exec(text);
+  if (!match) return null;
+  const [, days = '0', rest = ''] = match;
+  return now - Number(days) * dayMs - (parseGoDuration(rest) ?? 0);
 }
 
 /** The parts are year, month (from 1), day, hours, minutes and seconds. */

@@ -1,4 +1,5 @@
 import { toCanonicalHost } from '../../domain/base/address.ts';
+import { getBackOffMs } from '../../domain/base/back-off.ts';
 import { hourMs } from '../../domain/base/duration.ts';
 
 /**
@@ -35,8 +36,7 @@ export interface EndpointSelector {
 /** After an ambiguous timeout or error, an endpoint is assumed to be up if it responded within this time. */
 export const endpointTrustWindowMs = 30_000;
 /** A failed endpoint is avoided for this long. The time doubles with each failure. */
-const initialBackoffMs = 300_000;
-const maxBackoffMs = hourMs;
+const endpointBackOff = { firstMs: 300_000, longestMs: hourMs };
 /** Responses within this time of the very first one count as part of start-up. */
 const startupWindowMs = 1500;
 
@@ -49,7 +49,7 @@ function getFirstEndpoint(endpoints: readonly string[]): string {
 export function createEndpointSelector(configured: readonly string[]): EndpointSelector {
   let all = configured;
   let preferred = getFirstEndpoint(all);
-  const distrusted = new Map<string, { readonly since: number; readonly ms: number }>();
+  const distrusted = new Map<string, { readonly until: number; readonly failures: number }>();
   const lastResponseAt = new Map<string, number>();
   const working = new Set<string>();
   let current: string | null = null;
@@ -65,13 +65,12 @@ export function createEndpointSelector(configured: readonly string[]): EndpointS
     all.find((endpoint) => toCanonicalHost(endpoint) === toCanonicalHost(node));
 
   function isTrusted(endpoint: string): boolean {
-    const { since, ms } = distrusted.get(endpoint) ?? { since: 0, ms: 0 };
-    return Date.now() >= since + ms;
+    return Date.now() >= (distrusted.get(endpoint)?.until ?? 0);
   }
 
   function avoid(endpoint: string): void {
-    const before = distrusted.get(endpoint)?.ms ?? initialBackoffMs / 2;
-    distrusted.set(endpoint, { since: Date.now(), ms: Math.min(maxBackoffMs, 2 * before) });
+    const failures = distrusted.get(endpoint)?.failures ?? 0;
+    distrusted.set(endpoint, { until: Date.now() + getBackOffMs(endpointBackOff, failures), failures: failures + 1 });
   }
 
   return {

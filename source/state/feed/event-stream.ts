@@ -1,3 +1,4 @@
+import { getBackOffMs } from '../../domain/base/back-off.ts';
 import { getBootMarker } from '../../domain/cluster/nodes/node.ts';
 import { createLineSplitter } from '../../talosctl/line-splitter.ts';
 import { createEventLineParser, type NodeEvent } from '../../talosctl/parse/events.ts';
@@ -59,8 +60,7 @@ const restartDebounceMs = 1500;
 const maxRestartDebounceMs = 30_000;
 /** The delay returns to its minimum after this long without a change. */
 const debounceResetDelayMs = 60_000;
-const minRetryDelayMs = 1000;
-const maxRetryDelayMs = 60_000;
+const retryBackOff = { firstMs: 1000, longestMs: 60_000 };
 /** This delay applies if the role may not read events or this Talos version has none. */
 const refusedRetryDelayMs = 600_000;
 /** A new stream replays the events since the previous stream ended, plus this many seconds before that. */
@@ -86,11 +86,11 @@ interface ActiveStream {
 export function getStreamRetryDelayMs(
   end: Pick<StreamResult, 'stderr'>,
   wasConnected: boolean,
-  previous: number,
+  earlierTries: number,
 ): number {
-  if (wasConnected) return minRetryDelayMs;
+  if (wasConnected) return retryBackOff.firstMs;
   if (refusedErrorPattern.test(end.stderr)) return refusedRetryDelayMs;
-  return Math.min(maxRetryDelayMs, Math.max(minRetryDelayMs, previous * 2));
+  return getBackOffMs(retryBackOff, earlierTries);
 }
 
 function isStreamConnected({ hasLines, startedAt }: ActiveStream): boolean {
@@ -118,9 +118,10 @@ function hasPossibleGap({ isStale, endpoint, refreshed }: ActiveStream, state: C
 export function createEventFeed({ store, channel, onEvents, onGap }: EventFeedOptions): EventFeed {
   let open: ActiveStream | null = null;
   let timer: NodeJS.Timeout | null = null;
-  let pauseMs = 0;
+  /** The streams that have ended since the last one that was connected, including that one. */
+  let tries = 0;
   let pausedUntil = 0;
-  let waitMs = restartDebounceMs;
+  let recentRestarts = 0;
   let changedAt = Number.NEGATIVE_INFINITY;
   let stopped = false;
   /** The time up to which events have been received, in ms on the monotonic clock. */
@@ -138,7 +139,8 @@ export function createEventFeed({ store, channel, onEvents, onGap }: EventFeedOp
     if (open) dropUncoveredNodes(open, store.getState());
     if (stopped || timer || !isOutdated()) return;
     const sinceChange = performance.now() - changedAt;
-    if (sinceChange > debounceResetDelayMs) waitMs = restartDebounceMs;
+    if (sinceChange > debounceResetDelayMs) recentRestarts = 0;
+    const waitMs = getBackOffMs({ firstMs: restartDebounceMs, longestMs: maxRestartDebounceMs }, recentRestarts);
     const wait = Math.max(restartDebounceMs, waitMs - sinceChange, pausedUntil - performance.now());
     timer = setTimeout(() => {
       timer = null;
@@ -150,7 +152,7 @@ export function createEventFeed({ store, channel, onEvents, onGap }: EventFeedOp
     if (!open) return;
     const mayHaveMissed = hasPossibleGap(open, store.getState());
     if (!mayHaveMissed && isStreamConnected(open)) coveredUntil = performance.now();
-    waitMs = Math.min(maxRestartDebounceMs, waitMs * 2);
+    recentRestarts += 1;
     changedAt = performance.now();
     open.abort.abort();
     if (mayHaveMissed) onGap();
@@ -187,8 +189,8 @@ export function createEventFeed({ store, channel, onEvents, onGap }: EventFeedOp
     open = null;
     const wasConnected = isStreamConnected(stream);
     if (wasConnected) coveredUntil = performance.now();
-    pauseMs = getStreamRetryDelayMs(end, wasConnected, pauseMs);
-    pausedUntil = performance.now() + pauseMs;
+    pausedUntil = performance.now() + getStreamRetryDelayMs(end, wasConnected, tries);
+    tries = wasConnected ? 1 : tries + 1;
     onGap();
     checkStream();
   }

@@ -1,3 +1,4 @@
+import { getBackOffMs } from '../../domain/base/back-off.ts';
 /** A poll task is a read that is repeated until the program exits. */
 export interface PollTask {
   readonly name: string;
@@ -35,7 +36,8 @@ interface PollTaskState {
   dueAt: number;
   reading: boolean;
   again: boolean;
-  slowdown: number;
+  /** The number of reads that have failed in a row. */
+  failures: number;
 }
 
 /** `random` returns a number from 0 to below 1. It adds jitter so that failing reads do not synchronise. */
@@ -45,7 +47,7 @@ export function createPollScheduler(tasks: readonly PollTask[], random: () => nu
     dueAt: Number.POSITIVE_INFINITY,
     reading: false,
     again: false,
-    slowdown: 1,
+    failures: 0,
   }));
   let timer: NodeJS.Timeout | null = null;
   let lastStart = Number.NEGATIVE_INFINITY;
@@ -58,10 +60,10 @@ export function createPollScheduler(tasks: readonly PollTask[], random: () => nu
     return Math.min(maxStartSpacingMs, 0.95 / rate);
   }
 
-  function getIntervalMs({ task, slowdown }: PollTaskState): number {
+  function getIntervalMs({ task, failures }: PollTaskState): number {
     const interval = task.intervalMs();
-    if (slowdown === 1) return interval;
-    const longer = Math.min(interval * slowdown, Math.max(interval, maxBackoffIntervalMs));
+    if (failures === 0) return interval;
+    const longer = getBackOffMs({ firstMs: interval, longestMs: Math.max(interval, maxBackoffIntervalMs) }, failures);
     return longer * (0.9 + 0.2 * random());
   }
 
@@ -75,8 +77,8 @@ export function createPollScheduler(tasks: readonly PollTask[], random: () => nu
     entry.dueAt = lastStart + getIntervalMs(entry);
     const isOk = await entry.task.read(signal).catch(() => false);
     entry.reading = false;
-    const wasOk = entry.slowdown === 1;
-    entry.slowdown = isOk ? 1 : Math.min(64, entry.slowdown * 2);
+    const wasOk = entry.failures === 0;
+    entry.failures = isOk ? 0 : entry.failures + 1;
     if (!isOk || !wasOk) entry.dueAt = performance.now() + getIntervalMs(entry);
     if (isStopped) return;
     if (entry.again) {

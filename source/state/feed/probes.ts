@@ -1,3 +1,4 @@
+import { getBackOffMs } from '../../domain/base/back-off.ts';
 import { minuteMs } from '../../domain/base/duration.ts';
 import type { Failure } from '../../domain/base/failure.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
@@ -169,7 +170,7 @@ export function getRetryDelayMs(
     : [maxFrequentRetries.usual, 15_000];
   const limitMs = failures > tries ? 60_000 : frequentDelayMs;
   const maxDelayMs = limitMs * Math.max(1, silentNodes / maxFrequentlyRetriedNodes);
-  const base = Math.min(maxDelayMs, 1000 * 2 ** Math.min(20, Math.max(0, failures - 1)));
+  const base = getBackOffMs({ firstMs: 1000, longestMs: maxDelayMs }, Math.max(0, failures - 1));
   return Math.round(base * (0.8 + 0.4 * random()));
 }
 

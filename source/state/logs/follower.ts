@@ -1,3 +1,4 @@
+import { getBackOffMs } from '../../domain/base/back-off.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
 import { defaultCallTimeoutMs } from '../call-limits.ts';
@@ -28,7 +29,7 @@ export interface FollowerOptions {
 }
 
 /** The delay before a restart doubles each time, and resets after a run that outlasts the longest delay. */
-const retryDelaysMs = { first: 1000, longest: 30_000 };
+const restartBackOff = { firstMs: 1000, longestMs: 30_000 };
 /** A healthy log prints a line of its backlog within this time. */
 const firstLineTimeoutMs = 1000;
 /** A stream that may be dead is restarted if it prints no line within this time. */
@@ -37,19 +38,18 @@ const livenessTimeoutMs = 1000;
  * A process that printed nothing gets this much extra time on the next attempt, doubling each time. On a busy machine
  * or through a jump host, starting can take longer than a whole request.
  */
-const startupGracePeriodsMs = { first: 5000, longest: defaultCallTimeoutMs };
+const startupGrace = { firstMs: 5000, longestMs: defaultCallTimeoutMs };
 const maxConcurrentRecoveries = 4;
 
 function createBackoff() {
-  let delay = retryDelaysMs.first;
+  let tries = 0;
   return {
     next(isSlow: boolean): number {
-      const now = isSlow ? retryDelaysMs.longest : delay;
-      delay = Math.min(retryDelaysMs.longest, now * 2);
-      return now;
+      if (isSlow) tries = Number.POSITIVE_INFINITY;
+      return getBackOffMs(restartBackOff, tries++);
     },
     reset(): void {
-      delay = retryDelaysMs.first;
+      tries = 0;
     },
   };
 }
@@ -135,7 +135,7 @@ async function awaitRestartTurn(
   { failure }: StreamResult,
   signal: AbortSignal,
 ): Promise<void> {
-  if (tracks.every(({ source }) => isRebooting(source.address))) await abortableDelay(retryDelaysMs.longest, signal);
+  if (tracks.every(({ source }) => isRebooting(source.address))) await abortableDelay(restartBackOff.longestMs, signal);
   if (!tracks.some(({ hasLines }) => hasLines) && failure?.kind !== 'jump-host') await awaitTurn?.('health', signal);
 }
 
@@ -167,8 +167,8 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
   /** If true, `fetchMissedLines` runs before the next process, because the log made talosctl hang or is about to. */
   let shouldRecover = false;
 
-  /** The extra start-up time for the next process. See `startupGracePeriodsMs`. */
-  let grace = 0;
+  /** The number of processes that stalled before they printed anything. See `startupGrace`. */
+  let silentStarts = 0;
 
   let currentProcess: AbortController | null = null;
 
@@ -195,13 +195,12 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
       gate,
       isAnswering,
       lastChunkAt,
-      graceMs: grace,
+      graceMs: silentStarts === 0 ? 0 : getBackOffMs(startupGrace, silentStarts - 1),
       isLinkFull: link.isLinkFull,
       signal: processSignal,
     });
     if (!stalled || processSignal.aborted) return;
-    if (lastChunkAt() === outputAtStart)
-      grace = Math.min(startupGracePeriodsMs.longest, Math.max(startupGracePeriodsMs.first, 2 * grace));
+    if (lastChunkAt() === outputAtStart) silentStarts += 1;
     shouldRecover = true;
     renew();
   }
@@ -253,7 +252,7 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
     await catchUp(attemptSignal);
     const startedAt = performance.now();
     const end = await runOnce(attemptSignal);
-    if (performance.now() - startedAt > retryDelaysMs.longest) backoff.reset();
+    if (performance.now() - startedAt > restartBackOff.longestMs) backoff.reset();
     link = getNextLinkLoad(link, tracks, end);
     if (!end) {
       for (const track of tracks) track.interrupt(null);

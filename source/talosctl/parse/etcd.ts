@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { parseSize } from '../../domain/base/bytes.ts';
 import type { EtcdMember } from '../../domain/cluster/etcd/etcd.ts';
 import type { EtcdStatus } from '../../domain/cluster/nodes/node.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
@@ -29,15 +30,10 @@ export function parseErrorsCell(cell: string): Pick<EtcdStatus, 'alarms' | 'erro
   return { alarms, errors: rest === '' ? [] : [rest] };
 }
 
-/** These are powers of 1000, named as in go-humanize. */
-const sizeUnits = ['B', 'kB', 'MB', 'GB', 'TB', 'PB', 'EB'];
+/** talosctl prints sizes like "5.9 kB". Any other cell was cut or belongs to another column. */
+const sizeCellPattern = /^[\d.]+ [kMGTPE]?B$/;
 
-/** Parses a size such as "59 MB" or "5.9 kB" into bytes. Returns null for anything else. */
-export function parseHumanSize(cell: string): number | null {
-  const [, amount, unit] = /^(\d+(?:\.\d+)?) ([kMGTPE]?B)$/.exec(cell) ?? [];
-  if (amount === undefined || unit === undefined) return null;
-  return Math.round(Number(amount) * 1000 ** sizeUnits.indexOf(unit));
-}
+export const parseHumanSize = (cell: string): number | null => (sizeCellPattern.test(cell) ? parseSize(cell) : null);
 
 /**
  * Parses "59 MB" and "21 MB (36.16%)". The bytes in use are computed from the percentage, because it has two more

@@ -223,13 +223,13 @@ describe('the event stream', () => {
 describe('the pause before the next stream', () => {
   const end = (stderr: string): Pick<StreamResult, 'stderr'> => ({ stderr });
   it.each([
-    ['after a good one is short', '', true, 32_000, 1000],
-    ['doubles after one that heard nothing', '', false, 4000, 8000],
-    ['is a minute at most', '', false, 50_000, 60_000],
+    ['after a good one is short', '', true, 6, 1000],
+    ['doubles after one that heard nothing', '', false, 3, 8000],
+    ['is a minute at most', '', false, 6, 60_000],
     ['is long where the role may not', 'rpc error: code = PermissionDenied desc = no', false, 0, 600_000],
     ['is long where there are no events', 'rpc error: code = Unimplemented desc = no', false, 0, 600_000],
     ['is short where one node of many has none', '* a: rpc error: code = Unimplemented', true, 0, 1000],
-  ])('%s', (_, stderr, wasConnected, previous, pause) => {
-    expect(getStreamRetryDelayMs(end(stderr), wasConnected, previous)).toBe(pause);
+  ])('%s', (_, stderr, wasConnected, earlierTries, pause) => {
+    expect(getStreamRetryDelayMs(end(stderr), wasConnected, earlierTries)).toBe(pause);
   });
 });

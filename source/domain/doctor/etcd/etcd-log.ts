@@ -1,5 +1,5 @@
 import { toCanonicalHost } from '../../base/address.ts';
-import { minuteMs } from '../../base/duration.ts';
+import { minuteMs, parseGoDuration } from '../../base/duration.ts';
 import { getLastValue } from '../../base/loaded.ts';
 import { asOfReading, type DiagnosedNode, getReadTime, seesLeader } from '../diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type Findings, toLocalClock } from '../finding.ts';
@@ -105,13 +105,8 @@ const slowThresholds = { tookMs: 500, pauses: 5, withinMs: 10 * minuteMs };
 /** A write that takes this long makes requests time out, so it only has to happen twice. */
 const stallThresholds = { tookMs: 5000, pauses: 2 };
 
-const msByDurationUnit: Readonly<Record<string, number>> = { µs: 0.001, ms: 1, s: 1000, m: 60_000 };
-
-/** Parses a Go duration such as "181.2ms" or "1.5s". Returns 0 for anything else. */
-function parseDurationMs(text: string): number {
-  const [, size = '', unit = ''] = /^([\d.]+)(µs|ms|s|m)/.exec(text) ?? [];
-  return Number(size) * (msByDurationUnit[unit] ?? 0) || 0;
-}
+/** Most lines have no duration. */
+const parseDurationMs = (text: string): number => parseGoDuration(text) ?? 0;
 
 const isSlowWrite = ({ message }: EtcdLogEntry): boolean => message.includes('slow fdatasync');
 
