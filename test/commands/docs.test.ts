@@ -12,11 +12,9 @@ it('accepts a page by name or by its docs/ path', () => {
   expect(() => read('keys', 'logs')).toThrow('it takes one page');
 });
 
-it('takes the page names of earlier versions', () => {
-  const released = `install practice keys configuration doctor health commands node logs upgrade upgrade-checks storage
-    upgrade-kubernetes apply configuration-as-code convert deploy backup json jump-host omni notifications terminals`;
-  expect(released.split(/\s+/).filter((name) => findManualPage(name) === null)).toEqual([]);
+it('finds the page of a topic that has none of its own', () => {
   expect(read('doctor')).toBe('troubleshooting');
+  expect(read('upgrade-kubernetes')).toBe('kubernetes');
 });
 
 it('every page that a message refers to exists', () => {

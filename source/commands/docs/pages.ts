@@ -13,25 +13,15 @@ export const manualPages = Object.values(manualSections).flat();
 
 export type ManualPage = (typeof manualPages)[number];
 
-/** These topics had their own pages in earlier versions. */
-const pageByFormerTopic: Readonly<Record<string, ManualPage>> = {
-  omni: 'install',
-  health: 'screen',
-  node: 'screen',
-  notifications: 'screen',
-  terminals: 'screen',
-  storage: 'upgrade',
-  'upgrade-kubernetes': 'kubernetes',
-  apply: 'machine-config',
-  'configuration-as-code': 'machine-config',
-  convert: 'machine-config',
+/** Released command lines ask for these topics, which have no page of their own. */
+const pageByTopic: Readonly<Record<string, ManualPage>> = {
   doctor: 'troubleshooting',
-  'upgrade-checks': 'problems',
+  'upgrade-kubernetes': 'kubernetes',
 };
 
-/** Finds a page by its name, file name or former topic. Returns null if there is none. */
+/** Finds a page by its name or file name. Returns null if there is none. */
 export function findManualPage(typed: string): ManualPage | null {
   const name = typed.replace(/^docs\/|\.md$/g, '');
-  if (Object.hasOwn(pageByFormerTopic, name)) return pageByFormerTopic[name] ?? null;
+  if (Object.hasOwn(pageByTopic, name)) return pageByTopic[name] ?? null;
   return manualPages.find((page) => page === name) ?? null;
 }
