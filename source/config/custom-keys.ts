@@ -8,9 +8,8 @@ const defaultBindings = keyTable
   .trim()
   .split('\n')
   .map((line) => line.split(' | '))
-  .map(([name = '-', keys, focus, yields]) => ({
+  .map(([name = '-', keys, focus]) => ({
     ...(name !== '-' && { name }),
-    ...(yields === 'yields' && { yields: true as const }),
     keys: parseSpaceSeparated(keys),
     focus: parseSpaceSeparated(focus),
   }));

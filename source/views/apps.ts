@@ -177,7 +177,6 @@ export const appsView: ViewDefinition<AppRow, AppListState> & CommandReport<AppL
   title: 'Apps',
   key: 'p',
   keyName: 'apps',
-  yields: true,
   description: 'list the applications',
   searchNames: [
     'apps',

@@ -133,7 +133,6 @@ export const extensionsView: ViewDefinition<ExtensionRow, ExtensionsDraft> & Com
   title: 'Extensions',
   key: 'I',
   keyName: 'extensions',
-  yields: true,
   description: 'manage extensions; also shows and changes kernel arguments',
   searchNames: ['extensions', 'extension', 'schematic', 'kernel arguments', 'drivers', 'iscsi', 'nvidia'],
   refresh: 'refresh now',

@@ -69,11 +69,6 @@ export interface ViewDefinition<Row, Own = null> {
   readonly key: string;
   /** Users rebind the key by this name in config.json. */
   readonly keyName: string;
-  /**
-   * If the user has bound this key to something else, their binding wins, as this key is newer. See
-   * `KeyBinding.yields`.
-   */
-  readonly yields?: true;
   readonly description: string;
   readonly searchNames?: PaletteEntryNames;
   /** Returns true if users probably need the view now, which puts its key first in the node list's footer. */

@@ -41,26 +41,34 @@ describe('custom keys', () => {
   });
 
   it('are rejected if invalid, naming the file and the entry', async () => {
-    const places = await placesWith({ upgarde: 'U', sort: 'F5', reverse: 'u', reboot: 'Esc', edit: 'enter' });
+    const places = await placesWith({
+      upgarde: 'U',
+      sort: 'F5',
+      reverse: 'u',
+      filter: 'u',
+      reboot: 'Esc',
+      edit: 'enter',
+    });
     expect(await errorOf(places.root, () => loadConfig(places, undefined))).toMatchInlineSnapshot(`
       "The configuration file /home/.config/talos-tui/config.json has mistakes:
       keys.sort: found "F5", must be a key, e.g. "U", "ctrl+u" or "pageup"
       keys.upgarde: unknown action, did you mean \`upgrade\`?
-      keys.reverse: found "u", which is also bound to upgrade; give one of them another key
+      keys.reverse: found "u", which is also bound to filter; give one of them another key
+      keys.filter: found "u", which is also bound to reverse; give one of them another key
       keys.reboot: found "escape", which always quits or goes back; choose another key
       keys.edit: found "enter", which is reserved on one of the screens with this action; choose another key
       → Fix it. \`talos-tui docs configuration\` lists every key and its values."
     `);
   });
 
-  it('take priority over the default keys of newer actions', () => {
-    const own = { 'log-pane': 'o', sort: 'O' };
+  it('take priority over the default keys of other actions', () => {
+    const own = { 'log-pane': 'o', sort: 'u' };
     expect(listCustomKeyErrors(own)).toEqual([]);
     const keysOf = (name: string) =>
       withCustomKeys(defaultBindings, own).flatMap((row) =>
         row.name === name && row.focus.includes('table') ? row.keys : [],
       );
-    expect([keysOf('cordon'), keysOf('drain'), keysOf('log-pane')]).toEqual([[], [], ['o']]);
+    expect([keysOf('cordon'), keysOf('upgrade'), keysOf('log-pane')]).toEqual([[], [], ['o']]);
   });
 
   it('may repeat the defaults', () => {
@@ -86,9 +94,11 @@ describe('custom keys', () => {
       keys: { help: 'H' },
       warnings: [],
     });
-    const { keys, warnings } = await loadPracticeKeyBindings(await placesWith({ help: 'q' }), undefined);
+    const { keys, warnings } = await loadPracticeKeyBindings(await placesWith({ help: 'enter' }), undefined);
     expect(keys).toEqual({});
-    expect(warnings[0]).toMatch(/^Your custom keys are ignored\. .*config\.json has a mistake: keys\.help: found "q"/);
+    expect(warnings[0]).toMatch(
+      /^Your custom keys are ignored\. .*config\.json has a mistake: keys\.help: found "enter"/,
+    );
   });
 });
 

@@ -6,8 +6,6 @@ interface RemappableBinding {
   readonly name?: string;
   readonly keys: readonly string[];
   readonly focus: readonly string[];
-  /** If set, the action loses a default key when the user has assigned that key to another action. */
-  readonly yields?: true;
 }
 
 /** Enter, Space, Tab, Escape, the arrows and similar keys cannot be remapped. */
@@ -19,38 +17,46 @@ function findMainKeyIndex({ name, keys }: RemappableBinding): number {
 }
 
 /**
- * Each custom key replaces the first letter or Ctrl key of its action. The action's other letters stay, unless they now
- * belong to another action in the same focus area.
+ * Each custom key replaces the first letter or Ctrl key of its action. Any default key that is not fixed gives way to a
+ * custom key in the same focus area.
  */
 export function withCustomKeys<Row extends RemappableBinding>(
   table: readonly Row[],
   custom: CustomKeysByAction,
 ): readonly Row[] {
   if (Object.keys(custom).length === 0) return table;
-  const chosen = table.map((row) => {
-    const at = findMainKeyIndex(row);
-    return { row, at, main: custom[row.name ?? ''] ?? row.keys[at] };
-  });
-  const listSlots = ({ row, main }: (typeof chosen)[number]): readonly string[] =>
-    row.focus.map((scope) => `${scope} ${main}`);
-  const taken = new Set(chosen.flatMap(listSlots));
-  const given = new Set(chosen.filter(({ row }) => custom[row.name ?? ''] !== undefined).flatMap(listSlots));
-  return chosen.map(({ row, at: main, main: key }) => ({
-    ...row,
-    keys: row.keys.flatMap((one, at) => {
-      const isYielding = row.yields && custom[row.name ?? ''] === undefined;
-      if (isYielding && row.focus.some((scope) => given.has(`${scope} ${one}`))) return [];
-      if (at === main) return key ?? one;
-      return isFixedKey(one) || !row.focus.some((scope) => taken.has(`${scope} ${one}`)) ? one : [];
+  const listSlots = ({ focus }: Row, key: string): readonly string[] => focus.map((area) => `${area} ${key}`);
+  const customSlots = new Set(
+    table.flatMap((row) => {
+      const customKey = custom[row.name ?? ''];
+      return customKey === undefined ? [] : listSlots(row, customKey);
     }),
-  }));
+  );
+  return table.map((row) => {
+    const customKey = custom[row.name ?? ''];
+    const mainIndex = findMainKeyIndex(row);
+    const keys = row.keys.flatMap((key, index) => {
+      if (index === mainIndex && customKey !== undefined) return customKey;
+      const isTaken = !isFixedKey(key) && listSlots(row, key).some((slot) => customSlots.has(slot));
+      return isTaken ? [] : key;
+    });
+    return { ...row, keys };
+  });
 }
 
-/** Adds the second key of each action that has lost its first, so that texts name one that works. */
+/**
+ * Adds a key for each action that has lost its main one, so that texts name one that works. An action that has no key
+ * left gets the palette's, which still finds it.
+ */
 export function withFallbackKeys(table: readonly RemappableBinding[], custom: CustomKeysByAction): CustomKeysByAction {
-  const fallbacks = withCustomKeys(table, custom).flatMap(({ name, yields, keys: [key] }, at) =>
-    name && yields && key && key !== table[at]?.keys[0] ? [[name, key]] : [],
-  );
+  const bindings = withCustomKeys(table, custom);
+  const findKeys = (action: string) => bindings.flatMap(({ name, keys }) => (name === action ? keys : []));
+  const fallbacks = table.flatMap((row, index) => {
+    const mainKey = row.keys[findMainKeyIndex(row)];
+    const keys = bindings[index]?.keys ?? [];
+    if (row.name === undefined || mainKey === undefined || keys.includes(mainKey)) return [];
+    return [[row.name, keys[0] ?? findKeys(row.name)[0] ?? findKeys('palette')[0]]];
+  });
   return { ...Object.fromEntries(fallbacks), ...custom };
 }
 

@@ -61,7 +61,6 @@ const bindings: readonly KeyBinding[] = [
   {
     name: 'crash-log',
     keys: ['P', 'p'],
-    yields: true,
     footer: 'crash log',
     description: 'open the log of the container that crashed last',
     ...defineRowAction((row, screen) => {
@@ -85,7 +84,6 @@ const bindings: readonly KeyBinding[] = [
   {
     name: 'mute-app',
     keys: ['m'],
-    yields: true,
     footer: 'mute',
     description: 'mute or unmute this application',
     ...defineRowAction(({ app }, screen) => {

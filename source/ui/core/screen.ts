@@ -168,8 +168,6 @@ export interface KeyBinding {
   readonly urgent?: (screen: Screen) => boolean;
   /** Returns the reason why the key is unavailable now, or null. The help shows the key with this reason. */
   readonly unavailable?: (screen: Screen) => string | null;
-  /** If the user has assigned this key to another action, that wins. Set this on keys added in later releases. */
-  readonly yields?: true;
   /** The key only opens another page, so the list of all actions can run it from anywhere. */
   readonly isPage?: true;
   /**

@@ -181,7 +181,6 @@ const doctorBindings: readonly KeyBinding[] = [
   {
     name: 'restore',
     keys: ['V'],
-    yields: true,
     focus: ['doctor'],
     footer: 'restore',
     description: 'restore etcd from a backup, if its quorum is lost for good',
@@ -222,7 +221,6 @@ const doctorBindings: readonly KeyBinding[] = [
   {
     name: 'mute',
     keys: ['m'],
-    yields: true,
     focus: ['doctor'],
     footer: 'mute',
     description: 'mute this finding on one node',
@@ -231,7 +229,6 @@ const doctorBindings: readonly KeyBinding[] = [
   {
     name: 'unmute',
     keys: ['M'],
-    yields: true,
     focus: ['doctor'],
     footer: 'unmute',
     description: 'choose what to unmute, or to mute always',
@@ -241,7 +238,6 @@ const doctorBindings: readonly KeyBinding[] = [
   {
     name: 'upgrade',
     keys: ['u'],
-    yields: true,
     focus: ['doctor', 'node-security'],
     footer: 'upgrade',
     footerNow: (screen) => (isQuorumLost(screen) ? null : 'upgrade'),

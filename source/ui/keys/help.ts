@@ -9,7 +9,6 @@ export const helpBindings: readonly KeyBinding[] = [
     footer: 'all keys',
     footerNow: ({ view }) => (view.getState().helpShowsAll ? 'this page only' : 'all keys'),
     description: 'in the help, switch between the keys of this page and all keys',
-    yields: true,
     run: ({ view }) =>
       view.setState(({ helpShowsAll }) => ({ helpShowsAll: !helpShowsAll, helpSearch: '', dialogTop: 0 })),
   },

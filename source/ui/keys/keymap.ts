@@ -222,7 +222,6 @@ const coreBindings: readonly KeyBinding[] = [
     name: 'node-logs',
     keys: ['L'],
     focus: tabPages.filter((page) => !isBound('L', page, [...nodeScreenBindings, ...viewBindings])),
-    yields: true,
     footer: null,
     description: 'choose logs: services, kernel, events or containers',
     run: openLogPicker,
@@ -333,7 +332,6 @@ const coreBindings: readonly KeyBinding[] = [
     // This binding is separate and unnamed so that it lacks `:`, which the files tab uses to go to a path.
     keys: ['ctrl+p'],
     focus: ['node-files'],
-    yields: true,
     footer: null,
     description: 'find any action or page',
     run: openPalette,
@@ -403,7 +401,6 @@ export const defaultBindings: readonly KeyBinding[] = [
     focus: [...tabPages, ...viewNames].filter((page) => !isBound('enter', page, explicitBindings)),
     footer: null,
     description: 'toggle the selected row’s details',
-    yields: true,
     run: toggleFullDetails,
   },
 ];

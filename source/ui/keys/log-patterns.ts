@@ -22,7 +22,6 @@ export const logPatternBindings: readonly KeyBinding[] = [
     focus: ['patterns'],
     footer: 'sort',
     description: 'sort by newest, most frequent or rarest',
-    yields: true,
     run: cyclePatternOrder,
   },
   {
@@ -31,7 +30,6 @@ export const logPatternBindings: readonly KeyBinding[] = [
     focus: ['patterns'],
     footer: 'new since',
     description: 'mark what is new: since the upgrade, the boot or a time',
-    yields: true,
     run: (screen) => openPageField(screen, 'patterns', 'since'),
   },
   {
@@ -40,7 +38,6 @@ export const logPatternBindings: readonly KeyBinding[] = [
     focus: ['patterns'],
     footer: 'hide',
     description: 'hide the pattern',
-    yields: true,
     isRowAction: true,
     unavailable: findNoPatternBlocker,
     run: hidePattern,
@@ -51,7 +48,6 @@ export const logPatternBindings: readonly KeyBinding[] = [
     focus: ['patterns'],
     footer: 'unhide',
     description: 'show hidden patterns again',
-    yields: true,
     unavailable: (screen) => (getLogView(screen).hiddenPatterns.length === 0 ? 'nothing is hidden' : null),
     run: (screen) => updateLogView(screen, { hiddenPatterns: [] }),
   },
@@ -61,7 +57,6 @@ export const logPatternBindings: readonly KeyBinding[] = [
     focus: ['patterns'],
     footer: 'level',
     description: 'set the minimum level',
-    yields: true,
     run: cycleLogLevel,
   },
   {
@@ -70,7 +65,6 @@ export const logPatternBindings: readonly KeyBinding[] = [
     focus: ['patterns'],
     footer: 'filter',
     description: 'filter the patterns',
-    yields: true,
     run: (screen) => openFilterField(screen, 'patterns'),
   },
 ];

@@ -133,7 +133,6 @@ const viewingBindings: readonly KeyBinding[] = [
     footer: 'patterns',
     footerNow: footerWhileLogShown('patterns'),
     description: 'count lines by pattern: what is new, rare or on one node',
-    yields: true,
     run: openPatterns,
   },
   {

@@ -38,7 +38,6 @@ const taskBindings: readonly KeyBinding[] = [
   {
     keys: ['b'],
     focus: ['table', 'etcd'],
-    yields: true,
     description: 'back up etcd: save a verified copy, encrypt it and delete old ones',
     searchNames: ['backup', 'back up', 'etcd snapshot'],
     ...buildTaskBinding('backup', (screen) => () => openRecoveryPlan(screen, 'backup')),
@@ -47,7 +46,6 @@ const taskBindings: readonly KeyBinding[] = [
   {
     keys: ['V'],
     focus: ['table', 'etcd'],
-    yields: true,
     description: 'restore etcd from a backup; for a permanent loss of quorum',
     searchNames: ['restore', 'recover', 'etcd restore'],
     ...buildTaskBinding('restore', (screen) => () => openRecoveryPlan(screen, 'restore')),
@@ -62,7 +60,6 @@ const taskBindings: readonly KeyBinding[] = [
   {
     keys: ['P'],
     focus: ['etcd'],
-    yields: true,
     description: 'replace this member’s dead machine; asks first',
     ...buildTaskBinding('replace', (screen) => planReplacement(screen, getMemberNodeOrError(screen))),
     // This has its own name because the user's custom key for `replace` may mean something else on this page.

@@ -53,12 +53,11 @@ function isOutOfSight(screen: Screen, choice: RunUserChoice): boolean {
 
 /** A choice that takes effect at once must be confirmed by typing, after an explanation. Others need only the key. */
 function createChoiceBinding(own: RunUserChoice): KeyBinding {
-  const { keys, yields, footer, help, prompt } = runChoices[own];
+  const { keys, footer, help, prompt } = runChoices[own];
   const unavailable = (screen: Screen): string | null => findRunChoiceBlocker(screen, own);
   return {
     name: getChoiceBindingName(own),
     keys,
-    ...(yields && { yields }),
     focus: ['run'],
     footer,
     footerNow: (screen) => (isOutOfSight(screen, own) ? null : getChoiceFooter(own)),
@@ -121,7 +120,6 @@ const runDetailBindings: readonly KeyBinding[] = [
   {
     name: 'run-crash-log',
     keys: ['P'],
-    yields: true,
     focus: ['run'],
     footer: null,
     description: 'open the log of the crash that stopped the run',
@@ -134,7 +132,6 @@ const runDetailBindings: readonly KeyBinding[] = [
   {
     name: 'run-support',
     keys: ['B', 'S'],
-    yields: true,
     focus: ['run'],
     footer: null,
     description: 'collect a support bundle of the node; changes nothing',
@@ -150,7 +147,6 @@ const reportPageBindings: readonly KeyBinding[] = [
     footer: 'report',
     footerNow: (screen) => (getPageViewState(screen, 'report').isWhole ? 'summary' : 'report'),
     description: 'switch between the summary and the full report',
-    yields: true,
     unavailable: findReportBlocker,
     run: toggleFullDetails,
   },
@@ -160,7 +156,6 @@ const reportPageBindings: readonly KeyBinding[] = [
     focus: ['report'],
     footer: 'drift',
     description: 'show drift: your files may still name the old versions',
-    yields: true,
     unavailable: (screen) => (isFolderOutdated(screen) ? null : 'no folder to update'),
     run: (screen) => openView(screen, 'drift'),
   },
@@ -204,7 +199,6 @@ const reportPageBindings: readonly KeyBinding[] = [
   {
     name: 'go-back',
     keys: ['D'],
-    yields: true,
     focus: ['report'],
     footer: null,
     description: 'close the run and plan a downgrade to the previous version',

@@ -28,7 +28,6 @@ const getOpenNodeAddress = (screen: Screen): string => screen.view.getState().no
 function createServiceBinding(key: string, verb: ServiceVerb): KeyBinding {
   return {
     name: `${verb}-service`,
-    yields: true,
     keys: [key],
     focus: ['node-services'],
     footer: verb,

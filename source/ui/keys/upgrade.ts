@@ -102,7 +102,6 @@ const pageBindings: readonly KeyBinding[] = [
     footer: null,
     description: 'upgrade Kubernetes: go to its versions',
     searchNames: ['upgrade-k8s', 'kubernetes', 'k8s'],
-    yields: true,
     isPage: true,
     run: goToKubernetesTargets,
   },
@@ -192,7 +191,6 @@ const pageBindings: readonly KeyBinding[] = [
   {
     name: 'override-blocker',
     keys: ['o', '!'],
-    yields: true,
     focus: ['preflight'],
     footer: 'override',
     description: 'override a blocker by typing the node’s name',
@@ -201,7 +199,6 @@ const pageBindings: readonly KeyBinding[] = [
   {
     name: 'undo-blocker',
     keys: ['O', 'x'],
-    yields: true,
     focus: ['preflight'],
     footer: 'undo',
     description: 'undo the override of this check',

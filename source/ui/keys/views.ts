@@ -16,7 +16,7 @@ import {
 } from '../views/commands.ts';
 
 function createOpenBinding(name: ViewName): KeyBinding {
-  const { title, key, keyName, description, searchNames, isOfAll, isWanted, yields } = getViewDefinition(name);
+  const { title, key, keyName, description, searchNames, isOfAll, isWanted } = getViewDefinition(name);
   const { isOffered } = pageDefinitionsByName[name];
   const isUrgent = (screen: Screen): boolean => isWanted?.(screen.cluster()) ?? false;
   return {
@@ -25,7 +25,6 @@ function createOpenBinding(name: ViewName): KeyBinding {
     focus: isOfAll ? panesInTabOrder : ['table'],
     footer: null,
     footerNow: (screen) => (isOffered?.(screen) || isUrgent(screen) ? title.toLowerCase() : null),
-    ...(yields && { yields }),
     urgent: isUrgent,
     description,
     ...(searchNames && { searchNames }),

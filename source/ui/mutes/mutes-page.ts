@@ -107,7 +107,6 @@ export const mutesPage: PageDefinition = {
     {
       name: 'mute-problem',
       keys: ['m'],
-      yields: true,
       // On the etcd tab, `m` disarms an alarm.
       focus: pagesWithProblem.filter((page) => page !== 'node-etcd'),
       footer: null,
@@ -119,7 +118,6 @@ export const mutesPage: PageDefinition = {
     {
       name: 'mutes',
       keys: ['M'],
-      yields: true,
       focus: [...pagesWithProblem, 'apps'],
       footer: null,
       description: 'list the muted problems, to unmute one or mute it always',
@@ -130,7 +128,6 @@ export const mutesPage: PageDefinition = {
     {
       name: 'unmute-one',
       keys: ['u'],
-      yields: true,
       focus: ['mutes'],
       footer: 'unmute',
       description: 'unmute the selected problem',
@@ -142,7 +139,6 @@ export const mutesPage: PageDefinition = {
     {
       name: 'mute-always',
       keys: ['a'],
-      yields: true,
       focus: ['mutes'],
       footer: 'mute always',
       description: 'mute the selected problem each time it occurs',
@@ -151,7 +147,6 @@ export const mutesPage: PageDefinition = {
     {
       name: 'unmute-all',
       keys: ['U'],
-      yields: true,
       focus: ['mutes'],
       footer: 'unmute all',
       description: 'unmute all but the names in config.json',

@@ -22,7 +22,6 @@ export function findTextToCopy({
 export const fixProblemBinding: KeyBinding = {
   name: 'fix-problem',
   keys: ['f'],
-  yields: true,
   focus: ['table'],
   footer: null,
   description: 'repair the problem; shows the checks and asks first',

@@ -30,7 +30,7 @@ function undoLastChange(screen: Screen, draft: ReportDraft): void {
   screen.showNote(earlier.edit === draft.edit ? 'restored the line' : 'undid your edit; read the report again');
 }
 
-const onReport = { focus: ['share'], yields: true } as const;
+const onReport = { focus: ['share'] } as const;
 
 /** These keys change the report. */
 export const draftBindings: readonly KeyBinding[] = [

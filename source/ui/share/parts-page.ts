@@ -44,7 +44,6 @@ export const sharePartsPage: PageDefinition = {
   bindings: [
     {
       keys: ['enter', ' '],
-      yields: true,
       focus: ['share-parts'],
       footer: 'add',
       footerNow: (screen) => (isAdded(screen, getSelectedPart(screen)) ? 'remove' : 'add'),

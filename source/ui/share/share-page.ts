@@ -104,7 +104,6 @@ const shareBindings: readonly KeyBinding[] = [
   {
     name: 'share',
     keys: ['H'],
-    yields: true,
     focus: ['table', 'doctor', 'run'],
     footer: null,
     description: 'write an issue report; sends nothing',

@@ -32,7 +32,6 @@ const timelineBindings: readonly KeyBinding[] = [
   {
     name: 'logs',
     keys: ['L'],
-    yields: true,
     focus: ['timeline'],
     footer: 'all logs',
     description: 'open what all nodes logged around that moment',

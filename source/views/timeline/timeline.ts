@@ -83,7 +83,6 @@ export const timelineView: ViewDefinition<TimelineEntry, Timeline> = {
   title: 'Timeline',
   key: 't',
   keyName: 'timeline',
-  yields: true,
   description: 'show the timeline: outages, reboots and their reasons, upgrades, memory kills',
   searchNames: ['timeline', 'history', 'outages'],
   refresh: 'ask the nodes for new events',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withCustomKeys } from '../../../source/domain/base/custom-keys.ts';
+import { withCustomKeys, withFallbackKeys } from '../../../source/domain/base/custom-keys.ts';
 
 const table = [
   { name: 'down', keys: ['j', 'down'], focus: ['nodes', 'log'] },
@@ -20,4 +20,14 @@ it('an alternative key is dropped when another action on the same screen takes i
   expect(keysWith({ pager: 'ctrl+p' })[1]).toBe(':');
   expect(keysWith({ palette: 'ctrl+p' })[1]).toBe('ctrl+p');
   expect(keysWith({ pager: 'n' })[4]).toBe('escape n');
+});
+
+it('a main key gives way too, but a fixed key does not', () => {
+  expect(keysWith({ pager: 'j' })[0]).toBe('down');
+  expect(keysWith({ pager: 'down' })[0]).toBe('j down');
+});
+
+it('texts name the second key of an action that has lost its first, or else the palette', () => {
+  expect(withFallbackKeys(table, { pager: 'j' })).toEqual({ pager: 'j', down: 'down' });
+  expect(withFallbackKeys(table, { down: 'p' })).toEqual({ down: 'p', pager: ':' });
 });

@@ -42,8 +42,6 @@ export interface ChoicePrompt {
 export interface RunChoice {
   /** The first is the one that other pages use for the same act. */
   readonly keys: readonly string[];
-  /** The key is newer than some users' own keys, and gives way to them. */
-  readonly yields?: true;
   readonly footer: string;
   readonly help: string;
   readonly offered: Partial<Readonly<Record<RunSituation, true | FromStep<boolean>>>>;
@@ -120,7 +118,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   'all workers': {
     keys: ['Y'],
-    yields: true,
     footer: 'all workers',
     help: 'confirm the remaining workers',
     offered: { waiting: canConfirmRow },
@@ -195,7 +192,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   reboot: {
     keys: ['R', 'b'],
-    yields: true,
     footer: 'reboot',
     help: 'reboot the node to finish; checks and asks first',
     offered: { stopped: isWorthRebooting },
@@ -214,7 +210,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   rollback: {
     keys: ['Z'],
-    yields: true,
     footer: 'roll back',
     help: 'boot the previous installation; checks and asks before each node',
     offered: { waiting: canRollBack, stopped: canRollBack, 'stopped before a rollback': true },
@@ -260,7 +255,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   'skip jobs': {
     keys: ['J'],
-    yields: true,
     footer: 'skip Jobs',
     help: 'stop waiting for the Jobs',
     offered: { working: ({ isAwaitingJobs, step }) => isAwaitingJobs === true && !step?.isStarted },
@@ -269,7 +263,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   'go back': {
     keys: ['D'],
-    yields: true,
     footer: 'go back',
     help: 'end the run, and plan a downgrade to the previous version',
     offered: { waiting: canGoBack, stopped: canGoBack, 'stopped before a rollback': canGoBack },

@@ -125,7 +125,6 @@ export const manifestsBindings: readonly KeyBinding[] = [
     focus: ['target', 'report'],
     footer: null,
     description: 'update the manifests of kube-proxy, CoreDNS and the network; shows the changes first',
-    yields: true,
     unavailable: findManifestsBlocker,
     run: openManifests,
   },
@@ -148,7 +147,6 @@ export const manifestsBindings: readonly KeyBinding[] = [
     focus: ['manifests'],
     footer: null,
     description: 'keep the objects, or leave the manifests as they are',
-    yields: true,
     ...defineKeyAction((screen) =>
       getProgress(screen).question ? () => answerQuestion(screen, false) : 'nothing to decline',
     ),
@@ -159,7 +157,6 @@ export const manifestsBindings: readonly KeyBinding[] = [
     focus: ['manifests'],
     footer: null,
     description: 'check the manifests again',
-    yields: true,
     ...defineKeyAction((screen) =>
       getProgress(screen).work || getProgress(screen).question
         ? 'the update has not ended'

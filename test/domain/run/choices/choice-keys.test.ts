@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { runUserChoices } from '../../../../source/domain/run/choices/choice-words.ts';
 import { getChoicePrompt, needsTypedConfirmation, runChoices } from '../../../../source/domain/run/choices/choices.ts';
 import { drive } from '../run-lab.ts';
 
@@ -33,9 +32,4 @@ it.each([
 
 it('a word that is no choice needs no confirmation', () => {
   expect(needsTypedConfirmation('pause')).toBe(false);
-});
-
-it('the newer keys give way to the user’s own', () => {
-  const yielding = runUserChoices.filter((choice) => runChoices[choice].yields);
-  expect(yielding).toEqual(['all workers', 'reboot', 'rollback', 'skip jobs', 'go back']);
 });
