@@ -75,11 +75,12 @@ function contextDetails(entry: ContextEntry, check: ContextCheck, now: number): 
   const { problem, endpoints, nodes } = entry;
   const healthText =
     check.kind === 'checked' ? check.summary : check.kind === 'unknown' ? `unknown: ${check.reason}` : 'checking';
+  const hasNoReason = check.kind === 'checking' || (check.kind === 'checked' && check.health === 'healthy');
   const versions = check.kind === 'checked' ? check.versions.join(', ') : '';
   return [
     ...(problem === null ? [] : [{ label: null, text: sanitizeLine(problem), tone: 'blocked' } as const]),
-    { label: 'health', text: sanitizeLine(healthText), tone: getCheckTone(check) },
-    { label: 'Talos', text: versions || 'unknown' },
+    { label: 'health', text: sanitizeLine(healthText), tone: getCheckTone(check), ...(hasNoReason && { cell: 1 }) },
+    { label: 'Talos', text: versions || 'unknown', ...(versions === '' && { cell: 2 }) },
     certificateDetail(entry, now),
     { label: 'endpoints', text: sanitizeLine(endpoints.join(', ')) || 'none' },
     {
@@ -104,6 +105,7 @@ function toContextRow(cluster: ClusterState, entry: ContextEntry, hasMarks: bool
       formatRemainingValidity(certificateNotAfter, cluster.clock),
       `${sanitizeLine(first)}${others.length === 0 ? '' : ` +${others.length}`}`,
     ],
+    titleCell: 0,
     text: [...nodes, ...endpoints].join(' '),
     tone: getCheckTone(check),
     details: () => contextDetails(entry, check, cluster.clock),

@@ -156,7 +156,9 @@ function pageRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLine
   const hasHint = isSilent && finding.evidence?.some(({ kind }) => kind === 'hint');
   const before = row.group.before.filter(({ kind }) => !hasHint || kind !== 'boot');
   return [
-    overflow === null ? { label: null, text: finding.text } : { label: isSilent ? 'error' : 'message', text: overflow },
+    overflow === null
+      ? { label: null, text: finding.text, cell: 0 }
+      : { label: isSilent ? 'error' : 'message', text: overflow },
     ...rowDetails({ ...row, finding, group: { ...row.group, before } }, input),
     ...(all === formatNameList(row.nodes) ? [] : [{ label: 'nodes', text: all }]),
   ];

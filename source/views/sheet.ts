@@ -34,6 +34,8 @@ export interface DetailLine {
   readonly kind?: 'value' | 'command';
   /** This line is only in the row's full details. */
   readonly isMinor?: boolean;
+  /** The index of the row's cell that says the same in another form. The pane leaves this line out if that cell fits. */
+  readonly cell?: number;
 }
 
 /** A value with more than `maxLines` lines is truncated, and ends with a line that gives the total. */
@@ -74,6 +76,8 @@ export interface SheetRow {
   readonly tone?: Tone;
   /** The heading of the row's details. */
   readonly title?: string;
+  /** The index of the cell that has the title in another form. The pane has no title if that cell fits. */
+  readonly titleCell?: number;
   /** The row is dimmed, because its values date from before its node stopped responding. */
   readonly isOld?: true;
   /** The nesting level, 0 by default. A filter retains the parents of a matching row. */

@@ -60,3 +60,13 @@ it('letters are typed into the log picker even if they are bound elsewhere', asy
   expect(app.screen.view.getState().picker.query.text).toBe('R');
   expect(app.asked).not.toContain('repaint');
 });
+
+it('the palette opens a page whose only key the user has given to another action', async () => {
+  const app = await renderApp(clusterOf(homelabNodes), { keys: { sort: 'e' } });
+  await app.press('e');
+  expect(app.screen.view.getState().sort.column).toBe('health');
+  await app.press(':');
+  await app.press('etcd');
+  await app.press('\r');
+  expect(getFocus(app.screen.view.getState())).toBe('etcd');
+});

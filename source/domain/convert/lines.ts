@@ -18,9 +18,8 @@ const indentLines = (text: string, by: string): readonly string[] =>
 
 /** Subsystems that stay in the old form for the same reason share one line. */
 function unconvertedLines({ stays }: ConvertedFile): readonly string[] {
-  const reasons = [...new Set(stays.map(({ reason }) => reason))];
-  return reasons.map((reason) => {
-    const names = stays.filter((one) => one.reason === reason).map(({ subsystem }) => subsystem);
+  return [...Map.groupBy(stays, ({ reason }) => reason)].map(([reason, group]) => {
+    const names = group.map(({ subsystem }) => subsystem);
     return `  stays  ${names.join(', ')}: ${reason}`;
   });
 }

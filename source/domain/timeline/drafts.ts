@@ -23,6 +23,8 @@ export interface EntryDraft extends TimelineEntry {
     readonly withinMs: number;
     /** Builds the text of the merged entry. Without it, the first draft's text is used. */
     readonly text?: (count: number, all: readonly TimelineEntry[]) => string;
+    /** True if this draft's text says no more than the merged one, so the details need not list it. */
+    readonly isCovered?: boolean;
     readonly advice?: string;
   };
 }
@@ -44,11 +46,11 @@ function mergeDrafts(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDra
   const withNodeName = (one: EntryDraft, line: string): string =>
     nodes.length > 1 && one.nodes[0] ? `${one.nodes[0].name}: ${line}` : line;
   const isCommon = (line: string): boolean => drafts.every(({ details }) => details.includes(line));
-  const own = drafts.flatMap((one) =>
-    [...(one.text === text ? [] : [one.text]), ...one.details.filter((line) => !isCommon(line))].map((line) =>
-      withNodeName(one, line),
-    ),
-  );
+  const own = drafts.flatMap((draft) => {
+    const hasOwnText = draft.series?.text !== undefined && !draft.series.isCovered;
+    const ownDetails = draft.details.filter((line) => !isCommon(line));
+    return (hasOwnText ? [draft.text, ...ownDetails] : ownDetails).map((line) => withNodeName(draft, line));
+  });
   const lines = [...new Set(own)];
   const end = drafts.reduce((latest, one) => Math.max(latest, one.endedAt ?? one.at), first.at);
   return {

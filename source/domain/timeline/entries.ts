@@ -86,11 +86,11 @@ function draftPeriodEntry(
   const { details, ...times } = getPeriodTimes(period, spans, now);
   const template = entryTemplateByKind[what];
   const name = 'text' in template ? template.text : namePeriod(what, period);
-  const lasting = what === 'quorum' && times.isOngoing ? 'etcd has no quorum' : name;
-  const text =
-    period.times > 1 && (what === 'service' || !times.isOngoing)
-      ? `${name} ${period.times} times`
-      : `${lasting}${formatDurationSuffix(period, now)}`;
+  const lacksQuorumNow = what === 'quorum' && times.isOngoing;
+  const isCounted = period.times > 1 && (what === 'service' || !times.isOngoing);
+  const suffix = isCounted ? ` ${period.times} times` : formatDurationSuffix(period, now);
+  const text = `${lacksQuorumNow ? 'etcd has no quorum' : name}${suffix}`;
+  const isCovered = suffix === '' && !lacksQuorumNow;
   return {
     ...times,
     key: `${what} ${getMachineKey(machine)} ${period.subject} ${period.at}`,
@@ -102,7 +102,7 @@ function draftPeriodEntry(
     details: [...(period.reason === '' || period.reason === name ? [] : [period.reason]), ...details],
     ...(machine && {
       log: { id: template.log ?? period.subject, at: period.at, isBeforeBoot: false },
-      series: { name: `${name} ${times.isOngoing}`, withinMs: minuteMs, text: () => name },
+      series: { name: `${name} ${times.isOngoing}`, withinMs: minuteMs, text: () => name, isCovered },
     }),
   };
 }

@@ -110,7 +110,11 @@ function defineNodesColumn({ table, marks, nodeNames }: PatternRowOptions): Patt
 }
 
 /** Lays out the table of patterns, for the page and for `logs --patterns`. */
-export function layoutPatternRows(options: PatternRowOptions): { head: string; toRow(pattern: LogPattern): Line } {
+export function layoutPatternRows(options: PatternRowOptions): {
+  head: string;
+  messageWidth: number;
+  toRow(pattern: LogPattern): Line;
+} {
   const { table, marks, order, columns, times, now } = options;
   const isWide = columns >= minWideColumns;
   const time = (at: number): Span => span(formatShortLogTime(at, times, now), 'dim');
@@ -129,6 +133,8 @@ export function layoutPatternRows(options: PatternRowOptions): { head: string; t
   const head = shown.map((column) => pad(column.title, column)).join('');
   return {
     head: `${head}MESSAGE`,
+    // The level's letter and a space come first.
+    messageWidth: columns - head.length - 2,
     toRow: (pattern) => [
       ...shown.map((column) => {
         const { text, tone } = column.cell(pattern);

@@ -3,11 +3,11 @@ import type { Answer } from '../../domain/base/frame.ts';
 import { createPatternMarks } from '../../domain/logs/pattern-marks.ts';
 import type { LogPattern, PatternTable } from '../../domain/logs/pattern-table.ts';
 import { formatShortLogTime } from '../../domain/logs/times.ts';
-import { truncate } from '../../text/width.ts';
+import { displayWidth, truncate } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import { combineFieldsByKind, defineFilterField, getPageViewState } from '../pages/commands.ts';
 import type { PageDefinition } from '../pages/page.ts';
-import { blankLine, type Line, labelledLines, lineToText, toLine } from '../text/lines.ts';
+import { blankLine, type Line, labelledLines, toLine } from '../text/lines.ts';
 import { getLogView } from './commands.ts';
 import { findPatternCursor, listShownPatterns, newSinceField } from './pattern-commands.ts';
 import { getPatternExample, getPatternMessage, isHarmlessPattern, layoutPatternRows } from './pattern-rows.ts';
@@ -69,7 +69,7 @@ function omissionLines(screen: Screen, table: PatternTable): readonly Line[] {
 /** The details have a fixed height, so that the list does not jump as the cursor moves. */
 const detailHeight = 3;
 
-function detailLines(screen: Screen, pattern: LogPattern, row: Line, columns: number): readonly Line[] {
+function detailLines(screen: Screen, pattern: LogPattern, messageWidth: number, columns: number): readonly Line[] {
   const logs = [...pattern.byRing]
     .sort(([, a], [, b]) => b.count - a.count)
     .map(([{ source }, { count }]) => `${screen.nodeName(source.address)} ${source.name} ${count}×`);
@@ -83,9 +83,11 @@ function detailLines(screen: Screen, pattern: LogPattern, row: Line, columns: nu
       ...lines('line', getPatternExample(pattern)),
     ];
   }
+  // Measuring all of a 64 KiB line would delay the frame.
+  const fitsInRow = displayWidth(message.slice(0, 4 * columns)) <= messageWidth;
   const short = [
     ...(screen.log().sources.length > 1 ? lines('logs', joinFirst(logs, 3)).slice(0, 1) : []),
-    ...(lineToText(row).includes(message) ? [] : lines('message', truncate(message, 2 * (columns - 20)))),
+    ...(fitsInRow ? [] : lines('message', truncate(message, 2 * (columns - 20)))),
   ];
   return Array.from({ length: detailHeight }, (_, at) => short[at] ?? blankLine);
 }
@@ -100,7 +102,7 @@ export const patternsPage: PageDefinition = {
     const patterns = listShownPatterns(screen);
     const marks = createPatternMarks(table, view.newSince, (address) => findUpgradeTime(screen, address));
     const style = { nodeNames: screen.nodeName, columns: columns - 4, times: view.times, now: screen.now() };
-    const { head, toRow } = layoutPatternRows({ table, marks, order: view.patternOrder, ...style });
+    const { head, messageWidth, toRow } = layoutPatternRows({ table, marks, order: view.patternOrder, ...style });
     const cursor = findPatternCursor(screen, patterns);
     const selected = patterns[cursor];
     const { page } = screen.layout();
@@ -116,7 +118,7 @@ export const patternsPage: PageDefinition = {
         !marks.hasEarlierLines && `new: unknown, no lines from before ${describeNewSince(screen)}`,
       ]),
       details: selected
-        ? detailLines(screen, selected, toRow(selected), columns)
+        ? detailLines(screen, selected, messageWidth, columns)
         : [toLine(' No patterns to show.', 'dim')],
     };
   },

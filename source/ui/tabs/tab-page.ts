@@ -210,15 +210,21 @@ function rowPaneLines(
   columns: number,
 ): readonly Line[] {
   if (!at?.row) return [...emptyReasonLines(screen, tab, at, columns), ...commandDetailLines(screen, tab, columns)];
-  const { row, section, line } = at;
+  const { row, section } = at;
   const all = row.details?.() ?? [];
   if (getPageViewState(screen, toTabPageName(tab)).isWhole)
     return allDetailLines([...listHiddenCells(all, row, section, []), ...all], columns);
   const { placed } = getSectionLines(section, getTableWidth(columns), sheet.sections);
-  const major = withoutShownDetails(all, row, section, line).filter(({ isMinor }) => !isMinor);
+  const major = withoutShownDetails(all, row, section, placed).filter(({ isMinor }) => !isMinor);
   const lines = allDetailLines([...major, ...listHiddenCells(all, row, section, placed)], columns);
   // The empty line keeps the rule that counts the rows.
   return lines.length > 0 ? lines : [blankLine];
+}
+
+function getPaneTitle(sheet: Sheet, at: TabPageRow | undefined, columns: number): string {
+  if (at?.row?.title === undefined) return '';
+  const { placed } = getSectionLines(at.section, getTableWidth(columns), sheet.sections);
+  return withoutShownTitle(at.row.title, at.row, placed);
 }
 
 function buildTabContent(screen: Screen, tab: TabName, columns: number): PageContent {
@@ -241,9 +247,7 @@ function buildTabContent(screen: Screen, tab: TabName, columns: number): PageCon
     ...(initial ? { initial: initial.key } : {}),
   };
   // Full-page details hide the tab bar, so the title must name the node.
-  const title = isWhole
-    ? [name, at?.row?.title].filter(Boolean).join(' · ')
-    : withoutShownTitle(at?.row?.title, at?.line);
+  const title = isWhole ? [name, at?.row?.title].filter(Boolean).join(' · ') : getPaneTitle(sheet, at, columns);
   return { ...list, title, details: rowPaneLines(screen, tab, sheet, at, columns) };
 }
 

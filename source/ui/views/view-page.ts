@@ -12,6 +12,7 @@ import { toKeyChoice } from '../pages/task-page.ts';
 import { getFilteredViewTable, getViewInput, getViewRowAtCursor } from '../pages/view-table.ts';
 import { withoutShownDetails, withoutShownTitle } from '../tabs/row-details.ts';
 import { cursorIndentSpan, getSectionLines, getTableWidth, sheetDetailLines } from '../tabs/sheet-lines.ts';
+import type { PlacedColumn } from '../text/columns.ts';
 import { keyChoiceLines, sectionLine } from '../text/frame-lines.ts';
 import { blankLine, type Line, wrapHanging } from '../text/lines.ts';
 import { previewViewAction } from './commands.ts';
@@ -74,12 +75,12 @@ const formatFilter = (filter: string): string => (filter === '' ? '' : `/ ${filt
 function listRowDetails(
   table: SheetSection,
   row: SheetRow,
-  lines: readonly Line[],
+  placed: readonly PlacedColumn[],
   isWhole: boolean,
 ): readonly DetailLine[] {
   const details = row.details?.() ?? [];
   if (isWhole) return details;
-  return withoutShownDetails(details, row, table, lines[table.rows.indexOf(row)]).filter(({ isMinor }) => !isMinor);
+  return withoutShownDetails(details, row, table, placed).filter(({ isMinor }) => !isMinor);
 }
 
 function rowDetailLines(details: readonly DetailLine[], columns: number, isWhole: boolean): readonly Line[] {
@@ -114,14 +115,14 @@ function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras,
     return { answer, head, gapAfter: head.length, rows: [], keys: [], title: filterText, details };
   }
   const table = getFilteredViewTable(screen, name);
-  const { titles, rows } = getSectionLines(table, getTableWidth(columns));
+  const { titles, rows, placed } = getSectionLines(table, getTableWidth(columns));
   const key = view.getKey(row);
   const selected = table.rows.find((one) => one.key === key);
-  const rowDetails = selected ? listRowDetails(table, selected, rows, isWhole) : [];
-  const line = isWhole ? [] : rows[table.rows.findIndex((one) => one.key === key)];
-  const title = withoutShownTitle(selected?.title ?? view.getTitle(row), line);
+  const rowDetails = selected ? listRowDetails(table, selected, placed, isWhole) : [];
+  const fullTitle = selected?.title ?? view.getTitle(row);
+  const title = selected && !isWhole ? withoutShownTitle(fullTitle, selected, placed) : fullTitle;
   // Both the row and the divider truncate a long title, so the details repeat it in full.
-  const isTruncated = displayWidth(title) > columns - 4 && rowDetails.every(({ text }) => !text.includes(title));
+  const isTruncated = displayWidth(title) > columns - 4;
   const above = [
     ...progress,
     ...(isTruncated ? wrapHanging(' ', title, columns) : []),

@@ -19,8 +19,10 @@ export function yamlRows(lines: readonly string[]): readonly SheetRow[] {
     key: `line:${at}`,
     cells: [line],
     title: paths[at] ?? '',
+    // At the top level, the path is only the line's own key.
+    ...(/^[^\s#-]/.test(line) && { titleCell: 0 }),
     depth: line.length - line.trimStart().length,
     ...(line.includes(hiddenSecretText) ? { tone: 'dim' } : {}),
-    details: () => [{ label: null, text: line.trim() || ' ' }],
+    details: () => [{ label: null, text: line.trim() || ' ', cell: 0 }],
   }));
 }

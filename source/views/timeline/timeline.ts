@@ -49,7 +49,7 @@ const toPageRow = (entry: TimelineEntry, now: number): SheetRow => ({
   text: [entry.kind, ...entry.nodes.flatMap(({ name, address }) => [name, address])].join(' '),
   title: 'details',
   details: () => [
-    { label: null, text: timelineEntryText(entry) },
+    { label: null, text: timelineEntryText(entry), cell: 2 },
     ...(entry.notBefore === undefined && entry.endedAt === null ? [] : [{ label: 'when', text: timeRangeText(entry) }]),
     ...explanationDetails(entry),
   ],

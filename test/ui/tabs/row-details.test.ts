@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { listHiddenCells } from '../../../source/ui/tabs/row-details.ts';
+import { listHiddenCells, withoutShownDetails } from '../../../source/ui/tabs/row-details.ts';
 import { layoutColumns } from '../../../source/ui/text/columns.ts';
 import type { DetailLine, SheetSection } from '../../../source/views/sheet.ts';
 
@@ -34,4 +34,13 @@ it('the pane lists a dropped cell and a cut one, but none without a value', () =
 
 it('the pane leaves a cell to a detail of the same name', () => {
   expect(listAtWidth(32, [{ label: 'kind', text: 'a network card' }])).toEqual([{ label: 'DROPS', text: '0' }]);
+});
+
+it.each([
+  [80, []],
+  [24, ['an Intel card']],
+])('at %i columns, a detail that stands for a cell is shown only if that cell is cut', (width, texts) => {
+  const placed = layoutColumns(section.columns, [row.cells], width);
+  const details = withoutShownDetails([{ label: null, text: 'an Intel card', cell: 4 }], row, section, placed);
+  expect(details.map(({ text }) => text)).toEqual(texts);
 });
