@@ -49,5 +49,5 @@ it.each([
   [35, 'no nodes', 'sort nodes (not now: no nodes)'],
   [6, 'no nodes', 'sort …'],
 ])('shortens a description to %i columns at a clause', (columns, reason, expected) => {
-  expect(shortenDescription('sort nodes: by name, CPU or memory; asks first', reason, columns)).toBe(expected);
+  expect(shortenDescription('sort nodes: by name, CPU or memory; asks first', reason, columns).text).toBe(expected);
 });

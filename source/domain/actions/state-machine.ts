@@ -90,7 +90,7 @@ function checkCurrentStep(state: ActionState): ActionTransition {
     return withoutEffects({ ...state, ticket: state.ticket + 1, isOver: true });
   }
   const ticket = state.ticket + 1;
-  const next = withProgress({ ...state, ticket }, { ...initialProgress, state: 'checking', refusal: undefined });
+  const next = withProgress({ ...state, ticket }, { ...initialProgress, state: 'checking', refusal: undefined, hasChanged: undefined });
   return { state: next, effects: [{ type: 'check', ticket, index: state.at }] };
 }
 
@@ -99,8 +99,10 @@ const moveToNextStep = (state: ActionState): ActionTransition => checkCurrentSte
 function handleChecked(state: ActionState, { step }: ActionEventOfType<'checked'>): ActionTransition {
   const planned = state.plan.steps[state.at];
   // Planning returned a different step than requested, so do not run it.
-  if (planned?.key !== step.key)
-    return withoutEffects(markStepFailed(state, ['the action has changed since you confirmed it']));
+  if (planned?.key !== step.key) {
+    const failed = markStepFailed(state, ['the action has changed since you confirmed it']);
+    return withoutEffects(withProgress(failed, { hasChanged: true }));
+  }
   const steps = state.plan.steps.map((one, index) => (index === state.at ? step : one));
   const next = { ...state, plan: { ...state.plan, steps } };
   const blocked = findStepBlockers(step);

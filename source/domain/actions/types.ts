@@ -115,6 +115,8 @@ export interface ActionStepProgress {
   readonly text: string | null;
   /** The kind of failure, if the step failed because Talos refused the command. */
   readonly refusal?: FailureKind | undefined;
+  /** True if the step failed because its check returned another step, and not because of its blockers. */
+  readonly hasChanged?: true | undefined;
   /** The time is in ms since the epoch, or null if the step has not started. */
   readonly startedAt: number | null;
   readonly endedAt: number | null;

@@ -66,10 +66,8 @@ function listStepFacts({ plan }: ActionState, at: StepWithProgress): readonly Fa
       return [...listQuestionFacts(step, plan.request.kind === 'drain'), now];
     case 'failed':
       return [toWholeFact('error', 'failure', news), risk];
-    case 'refused': {
-      const isRepeated = news.every((text) => step.blocked.includes(text) || text === step.blocked.join('; '));
-      return isRepeated ? [blocked] : [blocked, now];
-    }
+    case 'refused':
+      return progress.hasChanged ? [blocked, now] : [blocked];
     case 'done':
       return [toWholeFact('effect', 'plain', news)];
     case 'skipped':

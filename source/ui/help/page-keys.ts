@@ -72,7 +72,7 @@ function helpColumnLines(screen: Screen, cells: readonly HelpEntry[], columns: n
     const reason = cell.unavailable?.(screen) ?? null;
     return [
       span(`  ${fitToWidth(getFirstKeyLabel(cell), width)}  `, reason === null ? 'accent' : 'dim'),
-      span(shortenDescription(cell.description, reason, columns - width - 4), reason === null ? 'plain' : 'dim'),
+      span(shortenDescription(cell.description, reason, columns - width - 4).text, reason === null ? 'plain' : 'dim'),
     ];
   });
 }

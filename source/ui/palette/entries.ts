@@ -123,7 +123,7 @@ const maxHintColumns = 60;
 
 /** Returns e.g. "press f to defragment this member", preceded by any step that must come first. */
 function formatKeyHint(screen: Screen, binding: KeyBinding, target: KeyboardFocus): string {
-  const short = shortenDescription(binding.description, null, maxHintColumns);
+  const short = shortenDescription(binding.description, null, maxHintColumns).text;
   const isOnPage = binding.focus.includes(getFocusBelowPalette(screen));
   const first = findRoute(screen, target)?.first ?? 'open its page';
   return isOnPage

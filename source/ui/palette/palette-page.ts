@@ -5,7 +5,7 @@ import type { Screen } from '../core/screen.ts';
 import { closePage, openPage, openPageField, showFieldError, updatePageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { blankLine, indentedCommandLines, type Line, span, wrapHanging } from '../text/lines.ts';
-import { shortenDescription } from '../text/shorten-description.ts';
+import { type ShortDescription, shortenDescription } from '../text/shorten-description.ts';
 import { getSelectedEntry, listVisibleEntries } from './entries.ts';
 import type { PaletteEntry } from './search.ts';
 
@@ -28,7 +28,7 @@ function runSelectedEntry(screen: Screen, field: PageField): void {
 const columnWidths = { mark: 3, name: 26, keys: 10 };
 
 /** The reason why the entry is unavailable is left out if it does not fit, because the details then show it. */
-function fitDescription({ description, blocker }: PaletteEntry, columns: number): string {
+function fitDescription({ description, blocker }: PaletteEntry, columns: number): ShortDescription {
   const width = Math.max(1, columns - columnWidths.mark - columnWidths.name - columnWidths.keys - 4);
   return shortenDescription(description, blocker, width);
 }
@@ -48,7 +48,7 @@ function entryLine(entry: PaletteEntry, columns: number): Line {
     line === undefined
       ? span(`${fitToWidth(there?.key ?? keys, columnWidths.keys)} `, blocker === null ? 'accent' : 'dim')
       : span(`${fitToWidth('shell', columnWidths.keys)} `, 'dim'),
-    span(fitDescription(entry, columns), 'dim'),
+    span(fitDescription(entry, columns).text, 'dim'),
   ];
 }
 
@@ -56,9 +56,9 @@ function entryLine(entry: PaletteEntry, columns: number): Line {
 function entryDetailLines(entry: PaletteEntry, columns: number): readonly Line[] {
   const { description, there, blocker, line } = entry;
   const shown = fitDescription(entry, columns);
-  const summary = shown.startsWith(description) ? [] : wrapHanging(' ', `${capitalize(description)}.`, columns);
+  const summary = shown.isWhole ? [] : wrapHanging(' ', `${capitalize(description)}.`, columns);
   if (blocker !== null) {
-    return shown.includes(blocker)
+    return shown.hasReason
       ? summary
       : [...summary, ...wrapHanging(' ▲ ', `not now: ${blocker}`, columns, 'warning')];
   }
