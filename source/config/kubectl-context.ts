@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { decodeUnchecked } from '../text/decode.ts';
 import { parseYamlDocument } from '../text/yaml.ts';
 import { expandPath, getEnvVariable, type HostEnv } from './paths.ts';
 
@@ -37,7 +38,7 @@ function readAuthority(cluster: ClusterEntry | undefined, folder: string): strin
 
 /** Reading a named pipe would block until something writes to it. */
 const readRegularFile = (file: string): string =>
-  statSync(file, { throwIfNoEntry: false })?.isFile() ? readFileSync(file, 'utf8') : '';
+  statSync(file, { throwIfNoEntry: false })?.isFile() ? decodeUnchecked(readFileSync(file)) : '';
 
 /** Lists each context with the CA that it trusts. The list is empty if the text cannot be read, or is no kubeconfig. */
 function listContexts(readText: () => string, folder: string): readonly { name: string; authority: string }[] {

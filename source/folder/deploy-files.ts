@@ -21,6 +21,7 @@ import {
 } from '../domain/deploy/patches.ts';
 import { hasFeature } from '../domain/talos/talos-features.ts';
 import { stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
+import { decodeUnchecked } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
 import { clusterValuesFileName, formatClusterValues } from './cluster-values.ts';
 import type { ClusterValues } from './running-cluster.ts';
@@ -56,7 +57,7 @@ export function readNodePatches(folder: string): readonly MachinePatchFile[] {
   if (!existsSync(directory)) return [];
   return readdirSync(directory)
     .filter((file) => file.endsWith('.yaml'))
-    .map((file) => ({ name: path.parse(file).name, text: readFileSync(path.join(directory, file), 'utf8') }));
+    .map((file) => ({ name: path.parse(file).name, text: decodeUnchecked(readFileSync(path.join(directory, file))) }));
 }
 
 /** Reads the Talos version that the folder's configurations are generated for, if any. File system errors are thrown. */

@@ -12,6 +12,7 @@ import { getPersistedDocuments } from '../domain/drift/node-drift.ts';
 import type { TalosClient } from '../talosctl/client.ts';
 import { stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import type { RequestOptions } from '../talosctl/reading.ts';
+import { decodeUnchecked } from '../text/decode.ts';
 import { readFolderTalosVersion } from './deploy-files.ts';
 import { getGenConfigInputs } from './gen-config-inputs.ts';
 import { getConfiguredClusterId } from './joining-secrets.ts';
@@ -27,7 +28,7 @@ const requestTimeoutMs = 10_000;
 function isFolderOfOtherCluster(folder: string, documents: readonly ConfigDocument[]): boolean {
   const file = path.join(folder, 'secrets.yaml');
   if (!existsSync(file)) return false;
-  const secrets = parse(readFileSync(file, 'utf8')) as {
+  const secrets = parse(decodeUnchecked(readFileSync(file))) as {
     readonly cluster?: { readonly id?: unknown };
     readonly certs?: { readonly os?: { readonly crt?: unknown } };
   } | null;

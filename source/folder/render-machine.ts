@@ -5,6 +5,7 @@ import { toTalosctlProcess } from '../talosctl/commands.ts';
 import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../talosctl/private-file.ts';
 import { isUnknownKindError, type ValidationTools } from '../talosctl/validate-configuration.ts';
+import { decodeUnchecked } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
 import type { PatchFolder } from './cluster-values.ts';
 import { fillSecretsPlaceholders, withClusterSecrets } from './joining-secrets.ts';
@@ -144,7 +145,7 @@ export async function withRenderedConfig<T>(
   };
   const make = async (plain: PatchFolder): Promise<string> => {
     if (running === null) return generate(plain);
-    const accepted = fillSecretsPlaceholders(await readFile(plain.secrets.path, 'utf8'));
+    const accepted = fillSecretsPlaceholders(decodeUnchecked(await readFile(plain.secrets.path)));
     const generated = await (accepted === null
       ? generate(plain)
       : withPrivateFile('secrets.yaml', accepted, (path) =>

@@ -7,12 +7,12 @@ const getLineNumber = (text: string, offset: number): number => text.slice(0, of
 /** The decoder puts U+FFFD for bytes that it cannot read, and no text has a NUL. */
 const undecodedPattern = /[\0\ufffd]/;
 
-/**
- * Decodes a user's file as the WHATWG standard does: as UTF-8, or as its byte order mark says. Go reads YAML the same
- * way. A damaged text is refused, because it could be applied to a node or written back.
- */
+/** Decodes a user's file as the WHATWG standard does, and as Go reads YAML: as UTF-8, or as its byte order mark says. */
+export const decodeUnchecked = (bytes: Uint8Array): string => legacyHookDecode(bytes);
+
+/** Refuses a damaged text, because it could be applied to a node or written back. */
 export function decodeText(bytes: Uint8Array): { readonly text: string } | { readonly problem: string } {
-  const text = legacyHookDecode(bytes);
+  const text = decodeUnchecked(bytes);
   const damagedAt = text.search(undecodedPattern);
   if (damagedAt === -1) return { text };
   return { problem: `line ${getLineNumber(text, damagedAt)} is not valid UTF-8` };

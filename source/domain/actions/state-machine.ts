@@ -90,7 +90,10 @@ function checkCurrentStep(state: ActionState): ActionTransition {
     return withoutEffects({ ...state, ticket: state.ticket + 1, isOver: true });
   }
   const ticket = state.ticket + 1;
-  const next = withProgress({ ...state, ticket }, { ...initialProgress, state: 'checking', refusal: undefined, hasChanged: undefined });
+  const next = withProgress(
+    { ...state, ticket },
+    { ...initialProgress, state: 'checking', refusal: undefined, hasChanged: undefined },
+  );
   return { state: next, effects: [{ type: 'check', ticket, index: state.at }] };
 }
 

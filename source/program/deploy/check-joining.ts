@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { findJoinVersionBlocker } from '../../domain/upgrade-k8s/version-changes.ts';
 import type { DeployedMachineRecord } from '../../state/deploy/record.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
+import { decodeUnchecked } from '../../text/decode.ts';
 import { AppError } from '../../text/errors.ts';
 
 type JoiningMachine = Pick<DeployedMachineRecord, 'hostname' | 'role'>;
@@ -26,6 +27,6 @@ function checkKubernetesVersion({ hostname, role }: JoiningMachine, configuratio
 export const withVersionCheck =
   <T>(machine: JoiningMachine, cluster: { readonly kubernetes: string } | null, use: (file: string) => Promise<T>) =>
   async (file: string): Promise<T> => {
-    if (cluster) checkKubernetesVersion(machine, await readFile(file, 'utf8'), cluster.kubernetes);
+    if (cluster) checkKubernetesVersion(machine, decodeUnchecked(await readFile(file)), cluster.kubernetes);
     return use(file);
   };

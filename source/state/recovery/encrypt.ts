@@ -5,6 +5,7 @@ import { Readable } from 'node:stream';
 import type { ReadableStream } from 'node:stream/web';
 import { Decrypter, Encrypter } from 'age-encryption';
 import type { RunSnapshot } from '../../domain/run/types.ts';
+import { decodeUnchecked } from '../../text/decode.ts';
 import { explainError } from '../../text/file-text.ts';
 import { decodeArmoredFile, detectAgeFormat } from './age-format.ts';
 
@@ -71,7 +72,7 @@ export async function decryptFile(
 ): Promise<string | null> {
   const decrypter = new Decrypter();
   try {
-    const keys = (await readFile(keyFile, 'utf8')).match(/^AGE-SECRET-KEY-\S+/gm) ?? [];
+    const keys = decodeUnchecked(await readFile(keyFile)).match(/^AGE-SECRET-KEY-\S+/gm) ?? [];
     if (keys.length === 0) {
       return `${keyFile} has no line that starts with AGE-SECRET-KEY-. For an SSH key, a plugin or a passphrase, decrypt the snapshot with \`age --decrypt\` first`;
     }

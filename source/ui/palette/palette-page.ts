@@ -58,9 +58,7 @@ function entryDetailLines(entry: PaletteEntry, columns: number): readonly Line[]
   const shown = fitDescription(entry, columns);
   const summary = shown.isWhole ? [] : wrapHanging(' ', `${capitalize(description)}.`, columns);
   if (blocker !== null) {
-    return shown.hasReason
-      ? summary
-      : [...summary, ...wrapHanging(' ▲ ', `not now: ${blocker}`, columns, 'warning')];
+    return shown.hasReason ? summary : [...summary, ...wrapHanging(' ▲ ', `not now: ${blocker}`, columns, 'warning')];
   }
   if (line !== undefined) {
     return [

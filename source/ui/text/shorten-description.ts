@@ -18,7 +18,9 @@ export function shortenDescription(description: string, reason: string | null, c
   const texts = [description, ...clauses.map(({ index }) => description.slice(0, index)).reverse()];
   const forms = texts.map((text, index) => ({ text, isWhole: index === 0, hasReason: false }));
   const withReason =
-    reason === null ? [] : forms.map((form) => ({ ...form, text: `${form.text} (not now: ${reason})`, hasReason: true }));
+    reason === null
+      ? []
+      : forms.map((form) => ({ ...form, text: `${form.text} (not now: ${reason})`, hasReason: true }));
   const fitting = [...withReason, ...forms].find(({ text }) => displayWidth(text) <= columns);
   return fitting ?? { text: truncate(description, columns), isWhole: false, hasReason: false };
 }
