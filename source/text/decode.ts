@@ -25,6 +25,12 @@ const yamlErrorHints: readonly (readonly [RegExp, string])[] = [
   [/^ *\t/, 'indent it with spaces, not tabs'],
 ];
 
+/** Names a mistake from pasting on the line of this offset, if there is one. */
+export function findPasteHint(text: string, offset: number): string | undefined {
+  const lineText = text.split(lineBreakPattern, getLineNumber(text, offset)).at(-1) ?? '';
+  return yamlErrorHints.find(([pattern]) => pattern.test(lineText))?.[1];
+}
+
 /**
  * Describes the error with its line number. The library's own messages are not used because they quote the text, which
  * may contain a secret key.
@@ -35,7 +41,6 @@ export function describeYamlError(
 ): string {
   const line = getLineNumber(text, pos[0]);
   if (code === 'DUPLICATE_KEY') return `has a duplicate key at line ${line}`;
-  const lineText = text.split(lineBreakPattern, line).at(-1) ?? '';
-  const cause = yamlErrorHints.find(([pattern]) => pattern.test(lineText))?.[1];
+  const cause = findPasteHint(text, pos[0]);
   return `is not valid YAML at line ${line}${cause === undefined ? '' : `: ${cause}`}`;
 }

@@ -1,6 +1,7 @@
 import * as YAML from 'yaml';
 import { isPlainObject } from '../../domain/base/plain-object.ts';
 import type { ConfigDocument } from '../../domain/drift/difference.ts';
+import { findPasteHint } from '../../text/decode.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { parseYamlDocuments } from '../../text/yaml.ts';
 
@@ -43,8 +44,11 @@ const reasonsByErrorCode: Partial<Record<YAML.ErrorCode, string>> = {
   MISSING_CHAR: 'a quote or a bracket is not closed',
 };
 
-const describeYamlError = ({ code, message }: YAML.YAMLError): string =>
-  /^Implicit \w* ?keys? need/.test(message) ? 'a field has no colon' : (reasonsByErrorCode[code] ?? 'not valid YAML');
+function describeYamlError(text: string, { code, message, pos }: YAML.YAMLError): string {
+  const hint = findPasteHint(text, pos[0]);
+  if (/^Implicit \w* ?keys? need/.test(message)) return hint ?? 'a field has no colon';
+  return reasonsByErrorCode[code] ?? hint ?? 'not valid YAML';
+}
 
 const toNonEmptyString = (value: unknown): string | null =>
   typeof value === 'string' && value !== '' ? sanitizeLine(value) : null;
@@ -71,7 +75,7 @@ export function parseConfigDocuments(text: string): ParseDocumentsResult {
   const documents: ConfigDocument[] = [];
   for (const one of parseYamlDocuments(text, { ...configYamlOptions, merge: true, lineCounter: counter })) {
     const [error] = one.errors;
-    if (error) return { reason: describeYamlError(error), line: counter.linePos(error.pos[0]).line };
+    if (error) return { reason: describeYamlError(text, error), line: counter.linePos(error.pos[0]).line };
     const line = counter.linePos(one.range[0]).line;
     preserveStringValues(one);
     let value: unknown;

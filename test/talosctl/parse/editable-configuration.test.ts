@@ -159,6 +159,8 @@ describe('restoring the secrets', () => {
     ['a: <secretmachine.token>', 'a part of a <secret …> placeholder is missing', 1],
     ['a: <machine.token>', 'a part of a <secret …> placeholder is missing', 1],
     ['a: "<secret machine.token> <sec"', 'a part of a <secret …> placeholder is missing', 1],
+    ['```yaml\na: 1\n```', 'remove the ``` lines of Markdown', 1],
+    ['a:\u00a01\nb: 1', 'it has a no-break space: type the space again', 1],
     ['a:\n\tb: 1', 'a tab is used where YAML needs spaces', 2],
   ])('refuses %j', (edited, reason, line) => {
     expect(restoreSecrets(edited, secrets)).toEqual({ reason: expect.stringContaining(reason), line });
