@@ -70,3 +70,10 @@ it('the palette opens a page whose only key the user has given to another action
   await app.press('\r');
   expect(getFocus(app.screen.view.getState())).toBe('etcd');
 });
+
+it('the footer leaves out an action that has lost its key', async () => {
+  const app = await renderApp(clusterOf(homelabNodes), { columns: 200, rows: 50, keys: { sort: 'u' } });
+  const footer = app.lastFrame().split('\n').at(-1);
+  expect(footer).toContain('u sort');
+  expect(footer).not.toContain('upgrade');
+});

@@ -46,16 +46,16 @@ export function withCustomKeys<Row extends RemappableBinding>(
 
 /**
  * Adds a key for each action that has lost its main one, so that texts name one that works. An action that has no key
- * left gets the palette's, which still finds it.
+ * left on some page gets the palette's, which still finds it.
  */
 export function withFallbackKeys(table: readonly RemappableBinding[], custom: CustomKeysByAction): CustomKeysByAction {
   const bindings = withCustomKeys(table, custom);
-  const findKeys = (action: string) => bindings.flatMap(({ name, keys }) => (name === action ? keys : []));
+  const paletteKey = bindings.find(({ name }) => name === 'palette')?.keys[0];
   const fallbacks = table.flatMap((row, index) => {
     const mainKey = row.keys[findMainKeyIndex(row)];
     const keys = bindings[index]?.keys ?? [];
     if (row.name === undefined || mainKey === undefined || keys.includes(mainKey)) return [];
-    return [[row.name, keys[0] ?? findKeys(row.name)[0] ?? findKeys('palette')[0]]];
+    return [[row.name, keys[0] ?? paletteKey]];
   });
   return { ...Object.fromEntries(fallbacks), ...custom };
 }

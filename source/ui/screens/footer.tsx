@@ -64,12 +64,14 @@ function listFooterItems(
   const usedLabels = new Set<string | null>();
   const items = all.flatMap((binding) => {
     const { keys, footer, footerNow, focus: owners } = binding;
+    const [key] = keys;
+    // The user has given its key to another action.
+    if (key === undefined) return [];
     // Keys of other pages are skipped early, because checking their availability can be slow or impossible.
     if ((footer === null && !footerNow) || !owners.includes(focus) || usedLabels.has(footer)) return [];
     const { canAct, isUrgent, footer: currentLabel = footer } = getStatus(binding);
     if (!canAct || currentLabel === null || usedLabels.has(currentLabel)) return [];
     usedLabels.add(footer ?? currentLabel).add(currentLabel);
-    const [key = ''] = keys;
     return { label: formatKey(key), word: currentLabel, key, ...placeItem(binding, focus, isUrgent) };
   });
   return items.sort((a, b) => a.place - b.place);
