@@ -43,9 +43,9 @@ describe('a worker among the endpoints', () => {
   const textsOf = (...input: Parameters<typeof clusterOf>) =>
     noticesOf({ cluster: clusterOf(...input) }).map(({ text }) => text);
 
-  it('is a notice with the command', () => {
+  it('is a notice that names it', () => {
     expect(textsOf([...homelabNodes, worker], { endpoints: ['192.168.1.101', '192.168.1.104:50000'] })).toEqual([
-      expect.stringMatching(/remove w1 .*config endpoint/),
+      expect.stringMatching(/remove w1 from the endpoints/),
     ]);
     expect(textsOf([...homelabNodes, worker])).toEqual([]);
   });

@@ -58,7 +58,7 @@ describe('a cordon', () => {
       throw new AppError('other', 'the audit log cannot be written');
     };
     const lab = await startHandlerLab({ note });
-    expect(await setCordon(lab, true)).toMatch(/audit log cannot be written; by hand: kubectl cordon intel$/);
+    expect(await setCordon(lab, true)).toMatch(/audit log cannot be written$/);
     expect(lab.setCordon).not.toHaveBeenCalled();
   });
 
@@ -142,7 +142,7 @@ it('reports components on any node that are older than the manifests bundled wit
     return Promise.resolve(answer({ stdout: `${rows.join('\n')}\n` }));
   };
   expect(await passUntil(lab.handlers.manifestsLeft(never))).toEqual([
-    'this Talos has newer manifests (CoreDNS v1.12.4 → v1.14.6); to update them, run: talos-tui upgrade-k8s --to 1.34.1',
+    'this Talos has newer manifests (CoreDNS v1.12.4 → v1.14.6); to update them, run: talos-tui upgrade-k8s --to v1.34.1',
   ]);
 });
 
