@@ -60,3 +60,20 @@ it('letters are typed into the log picker even if they are bound elsewhere', asy
   expect(app.screen.view.getState().picker.query.text).toBe('R');
   expect(app.asked).not.toContain('repaint');
 });
+
+it('the palette opens a page whose only key the user has given to another action', async () => {
+  const app = await renderApp(clusterOf(homelabNodes), { keys: { sort: 'e' } });
+  await app.press('e');
+  expect(app.screen.view.getState().sort.column).toBe('health');
+  await app.press(':');
+  await app.press('etcd');
+  await app.press('\r');
+  expect(getFocus(app.screen.view.getState())).toBe('etcd');
+});
+
+it('the footer leaves out an action that has lost its key', async () => {
+  const app = await renderApp(clusterOf(homelabNodes), { columns: 200, rows: 50, keys: { sort: 'u' } });
+  const footer = app.lastFrame().split('\n').at(-1);
+  expect(footer).toContain('u sort');
+  expect(footer).not.toContain('upgrade');
+});

@@ -48,12 +48,11 @@ function isOutOfSight(screen: Screen, choice: RunUserChoice): boolean {
 
 /** A choice that takes effect at once must be confirmed by typing, after an explanation. Others need only the key. */
 function createChoiceBinding(own: RunUserChoice): KeyBinding {
-  const { keys, yields, name, help, prompt } = runChoices[own];
+  const { keys, name, help, prompt } = runChoices[own];
   const unavailable = (screen: Screen): string | null => findRunChoiceBlocker(screen, own);
   return {
     name: getChoiceBindingName(own),
     keys,
-    ...(yields && { yields }),
     focus: ['run'],
     footer: name,
     footerNow: (screen) => (isOutOfSight(screen, own) ? null : name),
@@ -111,7 +110,6 @@ const runDetailBindings: readonly KeyBinding[] = [
   {
     name: 'run-crash-log',
     keys: ['P'],
-    yields: true,
     focus: ['run'],
     footer: null,
     description: 'open the log of the crash that stopped the run',
@@ -124,7 +122,6 @@ const runDetailBindings: readonly KeyBinding[] = [
   {
     name: 'run-support',
     keys: ['B', 'S'],
-    yields: true,
     focus: ['run'],
     footer: null,
     description: 'collect a support bundle of the node; changes nothing',
@@ -140,7 +137,6 @@ const reportPageBindings: readonly KeyBinding[] = [
     footer: 'report',
     footerNow: (screen) => (getPageViewState(screen, 'report').isWhole ? 'summary' : 'report'),
     description: 'switch between the summary and the full report',
-    yields: true,
     unavailable: findReportBlocker,
     run: toggleFullDetails,
   },
@@ -150,7 +146,6 @@ const reportPageBindings: readonly KeyBinding[] = [
     focus: ['report'],
     footer: 'drift',
     description: 'show drift: your files may still name the old versions',
-    yields: true,
     unavailable: (screen) => (isFolderOutdated(screen) ? null : 'no folder to update'),
     run: (screen) => openView(screen, 'drift'),
   },
@@ -194,7 +189,6 @@ const reportPageBindings: readonly KeyBinding[] = [
   {
     name: 'go-back',
     keys: ['D'],
-    yields: true,
     focus: ['report'],
     footer: null,
     description: 'close the run and plan a downgrade to the previous version',

@@ -42,8 +42,6 @@ export interface ChoicePrompt {
 export interface RunChoice {
   /** The first is the one that other pages use for the same act. */
   readonly keys: readonly string[];
-  /** The key is newer than some users' own keys, and gives way to them. */
-  readonly yields?: true;
   /** The footer and the report show it, and the user of `--plain` types it. */
   readonly name: string;
   readonly help: string;
@@ -115,7 +113,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   'all workers': {
     keys: ['Y'],
-    yields: true,
     name: 'all workers',
     help: 'confirm the remaining workers',
     offered: { waiting: canConfirmRow },
@@ -187,7 +184,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   reboot: {
     keys: ['R', 'b'],
-    yields: true,
     name: 'reboot',
     help: 'reboot the node to finish; checks and asks first',
     offered: { stopped: isWorthRebooting },
@@ -205,7 +201,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   rollback: {
     keys: ['Z'],
-    yields: true,
     name: 'roll back',
     help: 'boot the previous installation; checks and asks before each node',
     offered: { waiting: canRollBack, stopped: canRollBack, 'stopped before a rollback': true },
@@ -249,7 +244,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   'skip jobs': {
     keys: ['J'],
-    yields: true,
     name: 'skip jobs',
     help: 'stop waiting for the Jobs',
     offered: { working: ({ isAwaitingJobs, step }) => isAwaitingJobs === true && !step?.isStarted },
@@ -257,7 +251,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   'go back': {
     keys: ['D'],
-    yields: true,
     name: 'downgrade',
     help: 'end the run, and plan a downgrade to the previous version',
     offered: { waiting: canGoBack, stopped: canGoBack, 'stopped before a rollback': canGoBack },
