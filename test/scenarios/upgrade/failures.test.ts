@@ -10,7 +10,7 @@ it('a version that failed to boot remains the boot default until a rollback', as
   const { lab, sees, key } = run;
   await run.begin();
   await run.confirm('intel');
-  await sees('Back on v1.13.1 for this boot only');
+  await sees('v1.13.3 did not boot, but is still the default');
   expect((await lab.run('doctor', '--json')).stdout).toContain('v1.13.3 did not boot');
   key('Z');
   await run.confirm('intel');
