@@ -176,7 +176,9 @@ export function computeRaftState(history: readonly FaultPeriod[], now: number): 
     }
     if (leader) entries += (((history[at + 1]?.at ?? now) - period.at) / 1000) * raftBaseline.rate;
   }
-  return { leader, term, index: raftBaseline.index + Math.floor(entries), leaderless };
+  // The actions of one moment are applied in turn, and nobody can see the states between them.
+  const lasting = leaderless.filter(({ from, to }) => from < to);
+  return { leader, term, index: raftBaseline.index + Math.floor(entries), leaderless: lasting };
 }
 
 /** A leader that forfeits its leadership is excluded, unless it is the only voter. */
