@@ -1,7 +1,7 @@
 import { toCanonicalHost } from '../base/address.ts';
 import type { EtcdMemberView } from '../cluster/etcd/etcd-members.ts';
 import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
-import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { failureThreshold, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 
 /*
  * An unresponsive Talos API does not prove that a machine is dead, as a firewall or a hung apid looks the same. The
@@ -45,6 +45,13 @@ export function findMachineNodeObjects<T extends NodeObjectIdentity>(
 
 export const stillReadyMessage = (name: string): string =>
   `${name} is still Ready in Kubernetes, so it may be running; if it has just failed, try again in a minute`;
+
+/** Only a machine that runs can refuse a connection, whatever has become of its Talos API and its kubelet. */
+export function findSilentMachineBlockers(name: string, { address, contact }: NodeRecord): readonly string[] {
+  if (contact.error?.kind === 'refused')
+    return [`${name} refuses connections, so a machine still runs at ${address}; wait for it, or power it off first`];
+  return contact.failures < failureThreshold ? [stillCheckingMessage(name)] : [];
+}
 
 export const stillCheckingMessage = (name: string): string =>
   `still checking whether ${name} responds; try again in a moment`;

@@ -3,12 +3,12 @@ import { minuteMs } from '../base/duration.ts';
 import { getLastValue } from '../base/loaded.ts';
 import { type EtcdMemberCondition, findEtcdMemberId } from '../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../cluster/etcd/quorum.ts';
-import { failureThreshold, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { describeLostReplicas } from '../preflight/replicas.ts';
 import type { FolderListing } from '../tabs/files.ts';
-import { findMachineNodeObjects, getMachineIds, stillCheckingMessage, stillReadyMessage } from './dead-machine.ts';
+import { findMachineNodeObjects, findSilentMachineBlockers, getMachineIds, stillReadyMessage } from './dead-machine.ts';
 import {
   buildNodeCommand,
   checkNodeEtcdMember,
@@ -125,10 +125,7 @@ function findLiveMemberBlockers(member: EtcdMemberCondition, node: NodeRecord | 
   const instead = `reset its node instead, which also removes the member`;
   if (member.healthy) return [`${name} is healthy; ${instead}`];
   if (node === null) return [];
-  const { state, failures } = node.contact;
-  if (state !== 'answering') {
-    return failures < failureThreshold ? [stillCheckingMessage(name)] : [];
-  }
+  if (node.contact.state !== 'answering') return findSilentMachineBlockers(name, node);
   // A different member ID means that another machine now has this address, so its response does not block.
   const own = findEtcdMemberId(node, null);
   if (own !== null && own !== member.id && node.facts.etcdStatus.status === 'ok') return [];

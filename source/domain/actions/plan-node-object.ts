@@ -2,7 +2,7 @@ import { type Advise, asPlanned, lookWithKubectl } from '../advice/steps.ts';
 import { toCanonicalHost } from '../base/address.ts';
 import { pluralize } from '../base/count-text.ts';
 import { getLastValue } from '../base/loaded.ts';
-import { failureThreshold, getHostname, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { getHostname, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { planImagePulls, pullFirstText } from '../drain/images.ts';
 import { hasPodsToReplace } from '../drain/moves.ts';
 import { formatRestoreCommand, listReleasedPods } from '../drain/temporary-changes.ts';
@@ -15,7 +15,7 @@ import { describeStoppedPod, listAllStoppablePods } from '../preflight/stop-pods
 import { checkStorageSystems, warnUncheckedStorage } from '../preflight/storage.ts';
 import type { KubernetesReport } from '../preflight/survey.ts';
 import { checkVirtualMachines, warnUnreadVirtualMachines } from '../preflight/virtual-machines.ts';
-import { stillCheckingMessage, stillReadyMessage } from './dead-machine.ts';
+import { findSilentMachineBlockers, stillReadyMessage } from './dead-machine.ts';
 import { createActionStep, createUnknownNodeStep, findNodeByAddress, findPermissionBlockers } from './plan-helpers.ts';
 import { findStopOffer, listConfirmedPods } from './stop-offer.ts';
 import type { ActionStep, StopAnswers } from './types.ts';
@@ -227,7 +227,7 @@ function findLiveMachineBlockers(name: string, machine: NodeRecord | null): read
   if (contact.state === 'answering') {
     return [`${name} still responds; reset it or shut it down first`];
   }
-  return contact.failures < failureThreshold ? [stillCheckingMessage(name)] : [];
+  return findSilentMachineBlockers(name, machine);
 }
 
 /** Discovery usually drops a machine when it is reset, and an unreachable machine after half an hour. */

@@ -33,6 +33,13 @@ it('keeps the member if its machine is back with its data at the paste, although
   expect(changes).toEqual([]);
 });
 
+it('keeps the member of a machine that refuses connections, although its kubelet is down too', async () => {
+  const { changes } = await play('an upgrade would not drain', {
+    troubles: [{ name: 'only its Talos API is silent', node: 'intel' }],
+  });
+  expect(changes).toEqual([]);
+});
+
 it('does not advise removing a member whose Node is Ready, to unblock a reboot', async () => {
   const { commands } = await play('only its Talos API is silent', {
     troubles: [{ name: 'trustd has failed', node: 'ryzen' }],

@@ -129,7 +129,7 @@ describe('remove a member', () => {
   it('removes a dead member through another control plane', async () => {
     const lab = await startActionsLab();
     const memberId = memberOn(lab, m1mac);
-    lab.runner.fault({ name: 'node-refused', node: m1mac });
+    lab.runner.fault({ name: 'node-down', node: m1mac });
     await vi.advanceTimersByTimeAsync(60_000);
     const state = await lab.complete({ kind: 'remove member', memberId });
     expect(wordsOf(state)).toEqual([['done', 'etcd has 2 members now']]);
@@ -140,7 +140,7 @@ describe('remove a member', () => {
   async function labWithSilentMember() {
     const lab = await startActionsLab();
     const request = { kind: 'remove member', memberId: memberOn(lab, m1mac) } as const;
-    lab.runner.fault({ name: 'node-refused', node: m1mac });
+    lab.runner.fault({ name: 'node-down', node: m1mac });
     await vi.advanceTimersByTimeAsync(60_000);
     return { lab, request };
   }
@@ -207,7 +207,7 @@ describe('remove a member', () => {
   it("is blocked while a run is rebooting the member's machine", async () => {
     const lab = await startActionsLab();
     const memberId = memberOn(lab, m1mac);
-    lab.runner.fault({ name: 'node-refused', node: m1mac });
+    lab.runner.fault({ name: 'node-down', node: m1mac });
     await vi.advanceTimersByTimeAsync(60_000);
     lab.getBusyReason = (address) => (address === m1mac ? 'the reboot of m1mac is under way: u shows it' : null);
     const words = 'the reboot of m1mac is under way: u shows it';
@@ -220,7 +220,7 @@ describe('remove a member', () => {
   it('is blocked if the member recovers during the confirmation', async () => {
     const lab = await startActionsLab();
     const memberId = memberOn(lab, m1mac);
-    lab.runner.fault({ name: 'node-refused', node: m1mac });
+    lab.runner.fault({ name: 'node-down', node: m1mac });
     await vi.advanceTimersByTimeAsync(60_000);
     expect(lab.actions.begin({ kind: 'remove member', memberId })).toBeNull();
     const { ticket } = await lab.until('confirming');
