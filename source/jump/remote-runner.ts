@@ -3,6 +3,7 @@ import {
   type CallResult,
   cancelledFailure,
   createStoppableRunner,
+  getMaxStdoutChars,
   maxOutputChars,
   maxStreamErrorChars,
   type RunnerCall,
@@ -109,7 +110,7 @@ export function createRemoteRunner(
 
   async function run(call: RunnerCall): Promise<CallResult> {
     const { onOutput } = call;
-    const stdout = createTextCollector(onOutput ? 0 : maxOutputChars.stdout);
+    const stdout = createTextCollector(onOutput ? 0 : getMaxStdoutChars(call));
     const stderr = createTextCollector(maxOutputChars.stderr);
     let length = 0;
     const end = await runOnWorker(call, 'call', call.timeoutMs, (worker, args, endEarly) =>
@@ -118,7 +119,7 @@ export function createRemoteRunner(
         (chunk) => {
           if (onOutput) return onOutput(stdout.add(chunk));
           length += chunk.length;
-          if (length > maxOutputChars.stdout) endEarly('output-limit');
+          if (length > getMaxStdoutChars(call)) endEarly('output-limit');
           else stdout.add(chunk);
         },
         (chunk) => void stderr.add(chunk),

@@ -187,7 +187,7 @@ export const runLocalProgram: ProgramRunner = async (program) => {
   const forget = killGroupOnExit(child.pid);
   const watchdog = startWatchdog(child, timeoutMs, signal);
   const overflow = (): void => watchdog.end('output-limit');
-  const stdout = collectText(child.stdout, maxOutputChars.stdout, overflow);
+  const stdout = collectText(child.stdout, maxOutputChars.ofOneNode, overflow);
   const stderr = collectText(child.stderr, maxOutputChars.stderr, overflow);
   const { exitCode, code, signal: killedBy } = await child.ended;
   watchdog.done();

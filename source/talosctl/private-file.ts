@@ -3,6 +3,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { configDescriptorPath } from '../domain/apply/change.ts';
+import type { Failure } from '../domain/base/failure.ts';
 import { getXdgStateFolder } from '../text/user-folders.ts';
 import { removeOnExit } from './cleanup-guard.ts';
 import { listMemoryFolders, tryOpenUnlinkedFile } from './unlinked-file.ts';
@@ -12,6 +13,12 @@ export const privateFileChildPath = configDescriptorPath;
 
 /** A kubeconfig takes only a few kB. */
 const maxFileBytes = 1024 * 1024;
+
+export const fileLimitFailure: Failure = {
+  kind: 'output-limit',
+  message: `talosctl wrote a file of more than ${maxFileBytes / 1024 / 1024} MiB`,
+  hint: null,
+};
 const sizeCheckIntervalMs = 200;
 
 /** A file that a child process can write to. It is unlinked, so no other process can open it. */

@@ -5,16 +5,16 @@ import { type ChildOptions, type ChildWatchdog, collectText, startChild, startWa
 import { getGuardedInput, killGroupOnExit } from './cleanup-guard.ts';
 import { buildTalosctlArguments, type TalosctlExecutable, type TalosctlIdentity } from './commands.ts';
 import { shortCallEnvironment, streamEnvironment } from './early-child.ts';
-import { openPrivateInput, openPrivateOutputFile } from './private-file.ts';
+import { fileLimitFailure, openPrivateInput, openPrivateOutputFile } from './private-file.ts';
 import {
   type CallResult,
   type CallTarget,
   type ChildExit,
   cancelledFailure,
   createStoppableRunner,
+  getMaxStdoutChars,
   maxOutputChars,
   maxStreamErrorChars,
-  outputLimitFailure,
   type RunnerCall,
   type RunningChild,
   type StreamCall,
@@ -107,7 +107,7 @@ export function createProcessRunner(program: TalosctlExecutable, identity: Talos
       const overflow = (): void => owned.end('output-limit');
       stderr = collectText(child.stderr, maxOutputChars.stderr, overflow);
       if (call.onOutput) child.stdout?.setEncoding('utf8').on('data', call.onOutput);
-      else stdout = collectText(child.stdout, maxOutputChars.stdout, overflow);
+      else stdout = collectText(child.stdout, getMaxStdoutChars(call), overflow);
     };
     const ended = await runChild(call, call.timeoutMs, listen, { environment: shortCallEnvironment, descriptors });
     await waitForTurn();
@@ -121,7 +121,7 @@ export function createProcessRunner(program: TalosctlExecutable, identity: Talos
       const signal = AbortSignal.any([file.overflow, ...(call.signal ? [call.signal] : [])]);
       const response = await collect({ ...call, signal }, [file.descriptor]);
       const text = file.read();
-      return text === null ? { ...response, failure: outputLimitFailure } : { ...response, file: text };
+      return text === null ? { ...response, failure: fileLimitFailure } : { ...response, file: text };
     } finally {
       file.close();
     }

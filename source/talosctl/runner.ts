@@ -97,8 +97,19 @@ export interface TalosctlRunner {
 
 export type TerminationReason = 'timeout' | 'starved' | 'cancelled' | 'output-limit';
 
-/** These limits protect our memory. A read of several nodes that needs more is split (response-sizes.ts). */
-export const maxOutputChars = { stdout: 8 * 1024 * 1024, stderr: 1024 * 1024 };
+const mebibyte = 1024 * 1024;
+
+/** Talos accepts no larger message, and so no larger configuration (GRPCMaxMessageSize in pkg/machinery/constants). */
+export const maxTalosMessageBytes = 32 * mebibyte;
+
+/**
+ * These limits protect our memory. A read of several nodes that needs more than `stdout` is split (response-sizes.ts).
+ * One node may print its active and its saved configuration, both quoted.
+ */
+export const maxOutputChars = { stdout: 8 * mebibyte, ofOneNode: 3 * maxTalosMessageBytes, stderr: mebibyte };
+
+export const getMaxStdoutChars = ({ nodes }: CallTarget): number =>
+  nodes.length > 1 ? maxOutputChars.stdout : maxOutputChars.ofOneNode;
 
 /** The tail of a stream's stderr is enough to explain why it ended. */
 export const maxStreamErrorChars = 65_536;
@@ -107,7 +118,7 @@ export const cancelledFailure: Failure = { kind: 'cancelled', message: 'canceled
 
 export const outputLimitFailure: Failure = {
   kind: 'output-limit',
-  message: 'talosctl printed too much output',
+  message: `talosctl printed more than ${maxOutputChars.ofOneNode / mebibyte} MiB, or ${maxOutputChars.stderr / mebibyte} MiB of errors`,
   hint: null,
 };
 

@@ -128,14 +128,15 @@ describe('a child process', () => {
     await expect.poll(() => isAlive(pid), { timeout: 60_000 }).toBe(false);
   });
 
-  it('fails with output-limit after 8 MiB of output', async () => {
+  it('fails with output-limit after 96 MiB of output from one node', async () => {
     const runner = runnerOf(`
       const line = 'x'.repeat(1 << 20);
       const flood = () => process.stdout.write(line, flood);
       flood();`);
     const answer = await runner.run(call);
     expect(answer.failure?.kind).toBe('output-limit');
-    expect(answer.stdout.length).toBeLessThanOrEqual(8 * 1024 * 1024);
+    expect(answer.stdout.length).toBe(96 * 1024 * 1024);
+    expect(answer.failure?.message).toContain('more than 96 MiB');
   });
 
   it('reports the signal that killed it', async () => {

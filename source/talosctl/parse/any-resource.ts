@@ -84,9 +84,6 @@ export const readResourceTypes: ResourceReader<readonly ResourceType[]> = (resou
     ];
   });
 
-/** Text with more characters than this is truncated. The limit far exceeds any machine configuration. */
-const maxResourceTextLength = 4_000_000;
-
 function toRecord(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {};
 }
@@ -97,7 +94,7 @@ const unparsedResourceFields = { type: null, isRedacted: false, specText: null, 
 
 /** Parses `get TYPE ID -o yaml`. A machine configuration's spec is one quoted line, so it is extracted. */
 export function parseResourceText(printed: string): ResourceYaml {
-  const text = sanitizeText(printed.slice(0, maxResourceTextLength)).trimEnd();
+  const text = sanitizeText(printed).trimEnd();
   let type: string | null;
   let isRedacted: boolean;
   let parsed: unknown;

@@ -4,9 +4,7 @@ import type { ConfigDocument } from '../../domain/drift/difference.ts';
 import { findPasteHint } from '../../text/decode.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { parseYamlDocuments } from '../../text/yaml.ts';
-
-/** This limit is in characters. Even configurations with long manifests are only a few hundred kB. */
-const maxConfigLength = 2_000_000;
+import { maxTalosMessageBytes } from '../runner.ts';
 
 /** The reason never quotes the text, because a configuration contains secrets. */
 export interface ConfigParseError {
@@ -69,8 +67,8 @@ function preserveStringValues(document: YAML.Document.Parsed): void {
 
 /** Returns the documents of a YAML text, or its first error. Empty documents are left out. */
 export function parseConfigDocuments(text: string): ParseDocumentsResult {
-  if (text.length > maxConfigLength)
-    return { reason: `longer than ${maxConfigLength / 1_000_000} million characters`, line: null };
+  if (text.length > maxTalosMessageBytes)
+    return { reason: `larger than ${maxTalosMessageBytes / 1024 / 1024} MiB, which Talos refuses`, line: null };
   const counter = new YAML.LineCounter();
   const documents: ConfigDocument[] = [];
   for (const one of parseYamlDocuments(text, { ...configYamlOptions, merge: true, lineCounter: counter })) {

@@ -21,9 +21,6 @@ export function unquoteConfigSpec(spec: unknown): unknown {
   return text;
 }
 
-/** Text longer than this is not parsed. Even configurations with long manifests are only a few hundred kB. */
-const maxConfigLength = 2_000_000;
-
 /** Errors and warnings are never printed, because they quote the text, which contains secrets. */
 const yamlParseOptions = {
   logLevel: 'silent',
@@ -59,7 +56,6 @@ export function withoutConfigurationSecrets(text: string): string | null {
  * mapping itself. @throws Error that does not quote the configuration
  */
 export function parseConfigurationText(stdout: string): FullAndRedactedConfig {
-  if (stdout.length > maxConfigLength) return { whole: toSanitizedLines(stdout), hidden: null };
   const [first] = YAML.parseAllDocuments(stdout, yamlParseOptions);
   if (!first || first.errors.length > 0) throw new Error('no YAML');
   const resource: unknown = first.toJS({ maxAliasCount: 100 });

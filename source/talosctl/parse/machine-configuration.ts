@@ -10,9 +10,6 @@ import { computeConfigDigest } from './configuration-digest.ts';
 import { summarizeFields } from './configuration-fields.ts';
 import { unquoteConfigSpec } from './configuration-text.ts';
 
-/** Text longer than this is not parsed. Even configurations with long manifests are only a few hundred kB. */
-const maxConfigLength = 1_000_000;
-
 /** Errors and warnings are never printed, because they quote the text, which contains secrets. */
 const yamlParseOptions = { logLevel: 'error', prettyErrors: false, uniqueKeys: false } as const;
 
@@ -223,7 +220,6 @@ function parseSpec(spec: unknown): ParsedSpec {
 function parseConfigResource(text: string, parsed: Map<unknown, ParsedSpec>): PrintedConfiguration {
   const node = /^node: *["']?([^\s"']+)["']? *$/m.exec(text)?.[1] ?? null;
   const isOnDisk = /^ {4}id: *["']?persistent\b/m.test(text);
-  if (text.length > maxConfigLength) return { node, isOnDisk, value: null };
   try {
     const { metadata, spec } = configResourceSchema.parse(YAML.parse(text, yamlParseOptions));
     const { value, digest } = parsed.get(spec) ?? parseSpec(spec);

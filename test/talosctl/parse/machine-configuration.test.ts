@@ -235,6 +235,11 @@ name: not-an-address
     expect(one(quoted(text))?.extraKernelArguments).toEqual(['siderolink.api=https://o?jointoken=[hidden]']);
   });
 
+  it('is read although an inline manifest makes it large', () => {
+    const text = `machine: {install: {image: big}}\ncluster: {inlineManifests: [{contents: ${'x'.repeat(5_000_000)}}]}`;
+    expect(one(quoted(text))?.installImage).toBe('big');
+  });
+
   it('is free of control characters', () => {
     const text = 'machine: {install: {image: "a\\x1b[31mb", extraKernelArgs: ["x\\ny"]}}';
     const value = one(quoted(text));
@@ -243,7 +248,6 @@ name: not-an-address
   });
 
   it.each([
-    ['that is too long', quoted(`a: ${'x'.repeat(1_100_000)}`)],
     ['of aliases that grow', quoted(`${'a: &a [x, x]\n'}b: &b [${'*a, '.repeat(200)}]\nc: [${'*b, '.repeat(200)}]`)],
     ['that is none', 'hello'],
     ['that is empty', quoted('')],
