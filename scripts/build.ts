@@ -121,7 +121,11 @@ await joinStages(
     ['source/commands/view/sources.ts'],
     ['source/commands/view/screen.ts'],
   ],
-  (source) => /^source\/commands\/(?!view\/)/.test(source),
+  [['tabs'], ['logs'], ['views', 'actions', 'nodes', 'health', 'kubeconfig', 'timeline']].map((names) => [
+    'source/cli.ts',
+    'source/commands/main.ts',
+    ...names.map((name) => `source/commands/${name}/run.ts`),
+  ]),
 );
 // Programs of their own share no files with it.
 const { metafile: others } = await build({
