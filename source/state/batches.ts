@@ -51,14 +51,11 @@ function groupByTalosMinor(nodes: readonly NodeRecord[]): readonly (readonly str
 const callsPerPart = 3;
 const nodesPerGetLimits = { min: 25, max: 250 };
 
-/** YAML output is read as a single text, so each call can cover only one node. */
-const hasYamlOutput = (command: readonly string[]): boolean => command.join(' ').endsWith('-o yaml');
-
 function getBatchSize(part: PartRequest, nodes: number): number {
   const command = getPartCommand(part);
   const { nodesPerCall } = getReadingTerms(part.part);
   if (nodesPerCall) return nodesPerCall;
-  if (isSingleNodeCommand(command) || hasYamlOutput(command)) return 1;
+  if (isSingleNodeCommand(command)) return 1;
   if (command[0] !== 'get') return maxNodesPerCall;
   return Math.min(nodesPerGetLimits.max, Math.max(nodesPerGetLimits.min, Math.ceil(nodes / callsPerPart)));
 }

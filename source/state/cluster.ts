@@ -32,6 +32,7 @@ import type { PodReport } from '../domain/tabs/pods.ts';
 import type { ReleaseTable } from '../domain/talos/releases.ts';
 import type { Upgrader } from '../domain/upgraders/controller.ts';
 import type { OutsideUpgrade } from '../domain/upgraders/outside-upgrade.ts';
+import type { Needs } from './needs.ts';
 
 export interface JumpHostConnection {
   /** The destination as it is configured, such as "user@host". */
@@ -123,6 +124,8 @@ export interface ClusterState {
   readonly meters?: ClusterMeters;
   /** The known releases. Commands that show no release notice leave this undefined. */
   readonly releases?: ReleaseTable;
+  /** A command may need less than `everything`. */
+  readonly needs?: Needs;
   /** A command prints this state once. Mutes then hide no problem, and what could not be read is one. */
   readonly isReport?: boolean;
   /** The entries of `doctor.muted`. */

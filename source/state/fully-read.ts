@@ -2,23 +2,27 @@ import { getLastValue } from '../domain/base/loaded.ts';
 import { factNames, failureThreshold, getNodeRole, type NodeRecord } from '../domain/cluster/nodes/node.ts';
 import { usualPatienceMs } from '../domain/cluster/nodes/node-facts.ts';
 import type { ClusterState } from './cluster.ts';
+import { everything, isFactNeeded, isNodeAwaited, type Needs } from './needs.ts';
 import { runWithTimeout, waitForState } from './pause.ts';
 import type { ClusterStore } from './store.ts';
 
-function isNodeFullyRead(node: NodeRecord): boolean {
+function isNodeFullyRead(node: NodeRecord, needs: Needs): boolean {
   if (node.contact.failures >= failureThreshold) return true;
   if (node.contact.state !== 'answering') return false;
   const isControlPlane = getNodeRole(node) === 'controlplane';
   return factNames.every((fact) => {
+    if (!isFactNeeded(needs, fact)) return true;
     if (fact === 'etcdStatus' && !isControlPlane) return node.facts.machineType.status !== 'loading';
     return node.facts[fact].status !== 'loading';
   });
 }
 
-/** Returns true once everything readable has been read, so that a snapshot is complete. */
+/** Returns true once all that is needed and readable has been read. */
 export function isClusterFullyRead(state: ClusterState): boolean {
   const nodes = state.nodes.ids.flatMap((id) => state.nodes.byId[id] ?? []);
-  if (!nodes.every(isNodeFullyRead)) return false;
+  const { needs = everything } = state;
+  const awaited = nodes.filter((node) => isNodeAwaited(needs, node));
+  if (!awaited.every((node) => isNodeFullyRead(node, needs))) return false;
   const hasRespondingNode = nodes.some((node) => node.contact.state === 'answering');
   if (!hasRespondingNode) return true;
   const hasControlPlane = nodes.some(
@@ -26,8 +30,8 @@ export function isClusterFullyRead(state: ClusterState): boolean {
   );
   return (
     state.members.status !== 'loading' &&
-    state.clusterName.status !== 'loading' &&
-    (state.etcdMembers.status !== 'loading' || !hasControlPlane)
+    (state.clusterName.status !== 'loading' || !needs.lists.includes('clusterName')) &&
+    (state.etcdMembers.status !== 'loading' || !needs.lists.includes('etcdMembers') || !hasControlPlane)
   );
 }
 

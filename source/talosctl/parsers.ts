@@ -289,6 +289,23 @@ export function createTextParser<T>(read: (text: string) => T): OutputParser<T> 
   };
 }
 
+/** For `get TYPE ID -o yaml`, which prints one document for each node. Their content is indented or quoted. */
+export function createYamlParser<T>(read: (text: string) => T): OutputParser<T> {
+  const parseOne = createTextParser(read);
+  return (stdout, requested, hasResponded, now) => {
+    const documents = stdout.split(/^---\n/m).filter((text) => text.trim() !== '');
+    const named = documents.map((text) => ({ node: /^node: *["']?([^\s"']+)/m.exec(text)?.[1], value: text }));
+    const { byNode, unnamed, garbage } = groupByNode(named, requested);
+    const parsed = [...byNode].map(([node, [text = '']]) => parseOne(text, [node], hasResponded, now));
+    return {
+      values: new Map(parsed.flatMap(({ values }) => [...values])),
+      unreadable: new Map(parsed.flatMap(({ unreadable }) => [...unreadable])),
+      unnamed,
+      garbage,
+    };
+  };
+}
+
 /** Parses `version --json`, one object per node. In 1.14 they name no node, so they are used only if all are equal. */
 export const parseVersion: OutputParser<VersionInfo> = (stdout, requested, hasResponded) => {
   const stream = parseJsonStream(stdout);

@@ -4,6 +4,7 @@ import process from 'node:process';
 import { closeAllTerminals } from '../helpers/pty.ts';
 import { apps } from './benches/apps.ts';
 import { beside, besideDurationMs } from './benches/beside.ts';
+import { commands } from './benches/commands.ts';
 import { events } from './benches/events.ts';
 import { fleet } from './benches/fleet.ts';
 import { forecast } from './benches/forecast.ts';
@@ -20,6 +21,7 @@ import { type Bench, type Figure, table } from './report.ts';
 const benches: Readonly<Record<string, Bench>> = {
   start,
   beside,
+  commands,
   events,
   keys,
   link,

@@ -5,6 +5,7 @@ import { getImageFactory } from '../../program/extensions/extensions.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { emptyExtensionsDraft } from '../../state/extensions/draft.ts';
 import { fetchOfficialExtensions, findNewestTalosVersion } from '../../state/extensions/factory.ts';
+import { needFacts } from '../../state/needs.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { formatPlainTable } from '../../text/width.ts';
@@ -38,7 +39,11 @@ export function printExtensions(
   shutdown: Shutdown,
 ): Promise<void> {
   return runWithCluster(program, shutdown, async (setup) => {
-    const { engine, nodes } = await readNamedNodes(setup, request.nodes, shutdown);
+    const { engine, nodes } = await readNamedNodes(
+      { ...setup, needs: needFacts('version', 'extensions') },
+      request.nodes,
+      shutdown,
+    );
     if (request.search) return searchFactoryExtensions(setup, nodes, request.search, program.json);
     const addresses = nodes.map(({ address }) => address);
     const input = {

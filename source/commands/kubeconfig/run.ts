@@ -15,6 +15,7 @@ import { type Engine, startEngine } from '../../program/engine.ts';
 import { findUserKubeconfig, openKubeconfigExporter } from '../../program/kubeconfig/kubeconfig.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { KubeconfigExporter, KubeconfigRequest } from '../../state/kubeconfig/kubeconfig.ts';
+import { type Needs, needControlPlanes } from '../../state/needs.ts';
 import { selectMemberLists, selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -109,6 +110,9 @@ function warnAboutServer(engine: Engine, { server }: AdminKubeconfigInfo): void 
   if (warning !== null) printWarning(warning);
 }
 
+/** etcd's members tell a virtual IP from a node's own address. */
+const needs: Needs = { ...needControlPlanes, lists: ['etcdMembers'] };
+
 async function exportKubeconfig(
   program: ProgramOptions,
   flags: KubeconfigFlags,
@@ -121,7 +125,7 @@ async function exportKubeconfig(
     printWarning(reason);
     return emptyOutput(exitCodes.nothingRead);
   }
-  const engine = startEngine({ ...setup, keepUpdated: false });
+  const engine = startEngine({ ...setup, needs, keepUpdated: false });
   shutdown.stopOnExit(engine);
   const files = openKubeconfigExporter(engine, setup.stateFolder);
   await files.open();

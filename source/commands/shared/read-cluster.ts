@@ -10,6 +10,7 @@ import { resolveNodeAddress } from '../../program/upgrade/choices.ts';
 import { clusterReadTimeoutMs, withAllNodes } from '../../program/whole-cluster.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { waitUntilFullyRead } from '../../state/fully-read.ts';
+import type { Needs } from '../../state/needs.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError } from '../../text/errors.ts';
@@ -48,9 +49,15 @@ export { clusterReadTimeoutMs, withAllNodes };
 
 type ClusterStatePredicate = (state: ClusterState) => boolean;
 
-/** Starts an engine and waits until everything has been read once, or until `isEnough` returns true. */
+type ReadSetup = ClusterSetup & {
+  readonly needs?: Needs;
+  readonly showsHealth?: boolean;
+  readonly readsStorage?: boolean;
+};
+
+/** Starts an engine and waits until what it needs has been read once, or until `isEnough` returns true. */
 export async function readClusterOnce(
-  setup: ClusterSetup & { readonly showsHealth?: boolean; readonly readsStorage?: boolean },
+  setup: ReadSetup,
   shutdown: Shutdown,
   isEnough?: ClusterStatePredicate,
 ): Promise<Engine> {
@@ -92,7 +99,7 @@ async function resolveKnownAddresses(
  * @throws AppError `configuration` for an unknown node name
  */
 export async function readNamedNodes(
-  setup: ClusterSetup,
+  setup: ReadSetup,
   names: readonly string[],
   shutdown: Shutdown,
   shouldReadAll = false,

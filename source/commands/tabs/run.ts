@@ -2,12 +2,13 @@ import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { openPodReports } from '../../program/tabs/pod-reports.ts';
+import { everything, type Needs, needFacts } from '../../state/needs.ts';
 import { abortableDelay } from '../../state/pause.ts';
 import { readTabs } from '../../state/tabs/read-tabs.ts';
 import { minRateSampleGapMs } from '../../state/tabs/tab-reader.ts';
 import { getPartKey, type TabsState } from '../../state/tabs/tab-store.ts';
+import { hasCounters, type PartRequest } from '../../talosctl/readings/table.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
-import type { PartRequest } from '../../views/tabs/part-requests.ts';
 import { tabsByName } from '../../views/tabs/tabs.ts';
 import { runWithCluster } from '../shared/print.ts';
 import { readNamedNodes } from '../shared/read-cluster.ts';
@@ -32,15 +33,30 @@ async function readTabOnNodes(
 ): Promise<readonly NodeTabReadings[]> {
   const options = { client: engine.client, readFromNodes: engine.feed.readFromNodes, signal, now: () => Date.now() };
   const parts = listRequiredParts(nodes, command, engine);
-  let readings: ReadonlyMap<string, TabsState> = await readTabs(nodes, parts, options);
-  if (tabsByName[command.tab].hasRates) {
+  const counters = parts.filter(hasCounters);
+  const others = parts.filter((part) => !hasCounters(part));
+
+  async function readCountersTwice(): Promise<ReadonlyMap<string, TabsState>> {
+    const first = await readTabs(nodes, counters, options);
+    if (counters.length === 0) return first;
     await abortableDelay(minRateSampleGapMs, signal);
-    readings = await readTabs(nodes, parts, options, readings);
+    return readTabs(nodes, counters, options, first);
   }
-  return nodes.map((node) => ({
-    node,
-    state: readings.get(node.address) ?? { address: node.address, readings: {} },
-  }));
+
+  const [counted, read] = await Promise.all([readCountersTwice(), readTabs(nodes, others, options)]);
+  return nodes.map((node) => {
+    const { address } = node;
+    const all = { ...read.get(address)?.readings, ...counted.get(address)?.readings };
+    // The order of the responses must not show in the output.
+    const ordered = parts.map(getPartKey).flatMap((key) => (all[key] ? [[key, all[key]] as const] : []));
+    return { node, state: { address, readings: Object.fromEntries(ordered) } };
+  });
+}
+
+/** A single section shows only its own parts. */
+function getNeeds({ tab, section }: TabRequest): Needs {
+  const facts = section === null ? tabsByName[tab].facts : [];
+  return facts ? needFacts(...facts) : everything;
 }
 
 /**
@@ -51,7 +67,12 @@ export async function runTabCommand(program: ProgramOptions, command: TabRequest
   await runWithCluster(program, shutdown, async (setup) => {
     // Diagnostics need all nodes, because a node's etcd member is assessed against the other members.
     const isWhole = command.tab === 'diagnostics';
-    const { engine, nodes } = await readNamedNodes(setup, command.nodes, shutdown, isWhole);
+    const { engine, nodes } = await readNamedNodes(
+      { ...setup, needs: getNeeds(command) },
+      command.nodes,
+      shutdown,
+      isWhole,
+    );
     const abortController = new AbortController();
     shutdown.onCleanUp('screen', () => abortController.abort());
     const only = nodes.length === 1 ? (nodes[0]?.address ?? null) : null;

@@ -1,6 +1,7 @@
 import { quoteForShell } from '../../domain/base/shell-quote.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { recreateTalosconfig, type TalosconfigRequest } from '../../program/recovery/lost-talosconfig.ts';
+import { needFacts } from '../../state/needs.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
@@ -27,7 +28,7 @@ export async function runTalosconfig(
   });
   const flags = { ...program.flags, talosconfig: renewed.path, context: renewed.context };
   await runWithCluster({ ...program, flags }, shutdown, async (setup) => {
-    const { store } = await readClusterOnce(setup, shutdown);
+    const { store } = await readClusterOnce({ ...setup, needs: needFacts() }, shutdown);
     const { accessFailure, nodes: all } = store.getState();
     const nodes = selectNodes(all);
     const responding = nodes.filter(({ contact }) => contact.state === 'answering').length;

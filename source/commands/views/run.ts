@@ -16,6 +16,7 @@ import { withFreshReadings } from '../../state/doctor/round-result.ts';
 import type { DoctorState } from '../../state/doctor/select-diagnosis.ts';
 import { doctorTimeoutsMs, getDoctorDeadline } from '../../state/doctor/single-round.ts';
 import { outwaitHealthTimeouts } from '../../state/health/outwait-timeouts.ts';
+import { everything, type Needs, needEtcd, needFacts } from '../../state/needs.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { formatPlainTable, wrapWords } from '../../text/width.ts';
@@ -152,13 +153,20 @@ async function printSharedReport(
 interface ReportDefinition<Own> {
   readonly report: CommandReport<Own>;
   readonly isWhole: boolean;
+  readonly needs: Needs;
   read(engine: Engine, setup: ClusterSetup, request: ReportRequest): Promise<Own>;
 }
 
+const driftNeeds: Needs = {
+  ...needFacts('version', 'kubernetesVersion', 'extensions'),
+  lists: ['clusterName', 'kubernetesNodes'],
+};
+
 const reportsByName = {
-  doctor: { report: doctorReport, isWhole: true, read: readDoctorState },
+  doctor: { report: doctorReport, isWhole: true, needs: everything, read: readDoctorState },
   apps: {
     report: appsView,
+    needs: { ...needFacts('kubernetes', 'version'), workers: 'responding' },
     isWhole: true,
     read: async (engine: Engine, setup: ClusterSetup, { apps }: ReportRequest) => ({
       ...initialAppList,
@@ -166,9 +174,9 @@ const reportsByName = {
       usages: await readAppUsages(engine).finally(() => readUpgrades(engine, setup)),
     }),
   },
-  etcd: { report: etcdView, isWhole: true, read: async () => null },
-  services: { report: servicesReport, isWhole: false, read: async () => null },
-  drift: { report: driftView, isWhole: true, read: readDriftState },
+  etcd: { report: etcdView, isWhole: true, needs: needEtcd, read: async () => null },
+  services: { report: servicesReport, isWhole: false, needs: needFacts('services'), read: async () => null },
+  drift: { report: driftView, isWhole: true, needs: driftNeeds, read: readDriftState },
 } as const;
 
 async function printReport(
@@ -221,7 +229,14 @@ export async function runReportCommand(
     }
     const definition = reportsByName[name] as ReportDefinition<unknown>;
     const isEnough = request.snapshot && canTakeBackup;
-    const { engine, nodes } = await readNamedNodes(setup, request.nodes ?? [], shutdown, definition.isWhole, isEnough);
+    const { isWhole, needs } = definition;
+    const { engine, nodes } = await readNamedNodes(
+      { ...setup, needs },
+      request.nodes ?? [],
+      shutdown,
+      isWhole,
+      isEnough,
+    );
     if (request.snapshot) return runEtcdSnapshot(engine, setup, request.snapshot, program.json);
     return printReport(
       definition,

@@ -1,14 +1,18 @@
 import type { AppPod } from '../../domain/apps/types.ts';
 import { withoutDialPrefix } from '../../domain/base/failure.ts';
+import { getLastList } from '../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
+import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import { createContainerLogSource, type LogSource, parseContainerId } from '../../domain/logs/source.ts';
 import { type AppListState, createAppListStore, createUsageReader } from '../../state/apps/app-list.ts';
-import { stretchInterval } from '../../state/fully-read.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import { stretchInterval, waitUntilFullyRead } from '../../state/fully-read.ts';
 import { abortableDelay, runWithTimeout, waitForState } from '../../state/pause.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { minRateSampleGapMs } from '../../state/tabs/tab-reader.ts';
 import type { AppsSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
+import { clusterReadTimeoutMs } from '../whole-cluster.ts';
 import type { WarningReader } from './warning-reader.ts';
 
 const usageIntervalsMs = { min: 10_000, perNode: 200 };
@@ -17,10 +21,22 @@ const warningIntervalMs = 30_000;
 const openUsageReader = ({ store, client, feed }: Engine, signal: AbortSignal) =>
   createUsageReader(store, { client, readFromNodes: feed.readFromNodes, signal, now: Date.now });
 
+/** A silent node explains why its applications are down, but only if Kubernetes has lost it too. */
+function areUnreadyNodesJudged({ nodes, kubernetesNodes }: ClusterState): boolean {
+  const unready = getLastList(kubernetesNodes).flatMap(({ name, ready }) => (ready ? [] : name));
+  return selectNodes(nodes)
+    .filter((node) => unready.includes(getKubernetesName(node) ?? ''))
+    .every((node) => node.contact.state === 'answering' || isUnresponsive(node));
+}
+
 /** Reads the record and the usage once, for the command. */
 export async function readAppUsages(engine: Engine): Promise<AppListState['usages']> {
   const read = openUsageReader(engine, new AbortController().signal);
-  const [problem] = await Promise.all([engine.apps.read(), read().then(() => abortableDelay(minRateSampleGapMs))]);
+  const readApps = async () => {
+    await waitUntilFullyRead(engine.store, clusterReadTimeoutMs, areUnreadyNodesJudged);
+    return engine.apps.read();
+  };
+  const [problem] = await Promise.all([readApps(), read().then(() => abortableDelay(minRateSampleGapMs))]);
   return problem ? new Map() : read();
 }
 

@@ -1,4 +1,3 @@
-import { getLastValue } from '../../domain/base/loaded.ts';
 import type { DiscoveryMember } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import {
   type FactName,
@@ -9,24 +8,27 @@ import {
 } from '../../domain/cluster/nodes/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { ReadPriority } from '../../talosctl/runner.ts';
+import { everything, isFactNeeded, isNodeNeeded } from '../needs.ts';
 import { abortableDelay, delayExcludingStalls } from '../pause.ts';
 import { isExpectedBack } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import type { ClusterListName } from '../updates.ts';
+import { saveAnnouncedFacts } from './announced-facts.ts';
 import type { FailoverChannel } from './channel.ts';
 import { maxNodesInFirstRead, planFirstReads } from './endpoints.ts';
 import type { ClusterListReader } from './lists.ts';
 
 /** Records what was read during the first contact with the nodes. */
 export interface StartupReadResult {
-  /** The nodes whose services are known. */
-  readonly services: ReadonlySet<string>;
+  /** The fact that was read first, and the nodes that have reported it. */
+  readonly fact?: FactName;
+  readonly nodes: ReadonlySet<string>;
   readonly members: boolean;
 }
 
 /**
- * Reads names and services at start-up, before it is known which nodes respond, because the screen shows them first
- * (along with the machine status). Failed reads are repeated later with the other facts.
+ * Reads names and the most important fact at start-up, before it is known which nodes respond, because the screen shows
+ * them first (along with the machine status). Failed reads are repeated later with the other facts.
  */
 export interface StartupReader {
   begin(nodes: readonly string[]): void;
@@ -47,24 +49,29 @@ export interface FactReader {
 }
 
 export interface StartupReaderOptions {
+  readonly store: ClusterStore;
   readonly client: TalosClient;
   readonly channel: FailoverChannel;
   readonly note: FactReader['note'];
   readonly noteMembers: (members: readonly DiscoveryMember[]) => void;
 }
 
-const emptyStartupResult: StartupReadResult = { services: new Set(), members: false };
+const emptyStartupResult: StartupReadResult = { nodes: new Set(), members: false };
 /** The other reads wait at most this long for the start-up reads. */
 const startupReadTimeoutMs = 500;
 
-export function createStartupReader({ client, channel, note, noteMembers }: StartupReaderOptions): StartupReader {
+export function createStartupReader(options: StartupReaderOptions): StartupReader {
+  const { store, client, channel, note, noteMembers } = options;
   let result = emptyStartupResult;
   let reading: Promise<unknown> = Promise.resolve();
 
-  async function readServices(addresses: readonly string[]): Promise<void> {
-    const { values } = await channel.readFact('services', addresses);
-    note('services', values);
-    result = { ...result, services: new Set(values.keys()) };
+  async function readFirstFact(addresses: readonly string[]): Promise<void> {
+    const { needs = everything } = store.getState();
+    const fact = priorityFacts.find((name) => isFactNeeded(needs, name));
+    if (fact === undefined) return;
+    const { values } = await channel.readFact(fact, addresses);
+    note(fact, values);
+    result = { ...result, fact, nodes: new Set(values.keys()) };
   }
 
   async function readMembers(address: string): Promise<void> {
@@ -78,7 +85,7 @@ export function createStartupReader({ client, channel, note, noteMembers }: Star
     begin(nodes) {
       if (nodes.length === 0) return;
       const { services, members } = planFirstReads(nodes);
-      reading = Promise.all([readServices(services), readMembers(members)]);
+      reading = Promise.all([readFirstFact(services), readMembers(members)]);
     },
     async take() {
       await Promise.race([reading, delayExcludingStalls(startupReadTimeoutMs)]);
@@ -176,31 +183,6 @@ const startWindowMs = 20_000;
 /** Above this many nodes, each `get` takes a second or more, because it reads them one after another. */
 const largeClusterThreshold = 100;
 
-/**
- * A snapshot of a large cluster takes the workers' facts from the member list instead of reading each worker. This is
- * safe because no change is ever based on a snapshot.
- */
-function saveAnnouncedWorkerFacts(
-  { store, facts }: Pick<ArrivalReaderOptions, 'store' | 'facts'>,
-  all: readonly string[],
-): void {
-  const workers = all.flatMap((address) => {
-    const { role, nodeId } = store.getState().nodes.byId[address]?.announced ?? {};
-    return role === 'worker' && nodeId ? [[address, nodeId] as const] : [];
-  });
-  facts.note('machineType', new Map(workers.map(([address]) => [address, 'worker'])));
-  facts.note('etcdMemberId', new Map(workers.map(([address]) => [address, null])));
-  facts.note('identity', new Map(workers));
-  // Names with a dot are skipped: they may include a domain, and only the node knows where its hostname ends.
-  const members = (getLastValue(store.getState().members) ?? []).filter(({ hostname }) => !hostname.includes('.'));
-  const names = new Map(members.map(({ nodeId, hostname }) => [nodeId, hostname]));
-  const named = workers.flatMap(([address, nodeId]) => {
-    const name = names.get(nodeId);
-    return name ? [[address, name] as const] : [];
-  });
-  facts.note('hostname', new Map(named));
-}
-
 interface ArrivalReaderOptions {
   readonly store: ClusterStore;
   readonly arrivals: Pick<ArrivalBatcher, 'whenSettled'>;
@@ -222,7 +204,14 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
   /** The deferred facts of these nodes have not been read yet. */
   const waiting = new Set<string>();
 
-  const { read } = facts;
+  const { needs = everything } = store.getState();
+
+  async function read(fact: FactName, addresses: readonly string[], priority?: ReadPriority): Promise<void> {
+    const { byId } = store.getState().nodes;
+    const needed = addresses.filter((address) => byId[address] && isNodeNeeded(needs, byId[address]));
+    if (isFactNeeded(needs, fact)) await facts.read(fact, needed, priority);
+  }
+
   /** Returns the addresses of the nodes for which `of` returns null. */
   const filterMissing = (addresses: readonly string[], of: (node: NodeRecord) => unknown): readonly string[] =>
     addresses.filter((address) => {
@@ -236,6 +225,7 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
 
   /** Reads the list once for all batches that arrive at the same time, or during the start. */
   async function readList(name: ClusterListName, isStart: boolean): Promise<void> {
+    if (name !== 'members' && !needs.lists.includes(name)) return;
     if (firstReads.has(name)) await firstReads.get(name);
     const { status } = store.getState()[name];
     const isKnown = status === 'ok' && (isStart || name === 'clusterName');
@@ -251,7 +241,7 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
     const opened = await opening.take();
     const roles = read('machineType', filterMissing(addresses, getNodeRole));
     const priorityReads = priorityFacts.map((fact) =>
-      read(fact, fact === 'services' ? addresses.filter((one) => !opened.services.has(one)) : addresses),
+      read(fact, fact === opened.fact ? addresses.filter((address) => !opened.nodes.has(address)) : addresses),
     );
     const names = read('hostname', filterMissing(addresses, getHostname));
     const members = opened.members ? null : readList('members', isStart);
@@ -262,21 +252,23 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
     // This is not awaited, because without quorum each member takes seconds to reject the request.
     if (!isListKept) void readList('etcdMembers', isStart).then(afterLists);
     // The etcd status is read early, as the cluster's health needs it. The wait is limited in case a member hangs.
-    const etcd = Promise.race([facts.read('etcdStatus', addresses), abortableDelay(etcdStatusWaitMs)]);
+    const etcd = Promise.race([read('etcdStatus', addresses), abortableDelay(etcdStatusWaitMs)]);
     await Promise.all([...priorityReads, names, etcd]);
   }
 
   return async (addresses: readonly string[]): Promise<void> => {
     groups += 1;
     await readFirst(addresses);
-    await arrivals.whenSettled();
+    // Waiting saves calls, unless a worker that is not awaited is the one that is late.
+    if (needs.workers === 'all') await arrivals.whenSettled();
     groups -= 1;
     for (const address of addresses) waiting.add(address);
     if (groups > 0) return;
     const all = [...waiting];
     waiting.clear();
-    const isBrief = options.isSnapshot && all.length > largeClusterThreshold;
-    if (isBrief) saveAnnouncedWorkerFacts(options, all);
+    const isBrief = needs.trustsDiscovery || (options.isSnapshot && all.length > largeClusterThreshold);
+    const isTrusted = (node: NodeRecord): boolean => needs.trustsDiscovery || getNodeRole(node) === 'worker';
+    if (isBrief) saveAnnouncedFacts(store.getState(), facts.note, all, isTrusted);
     const unread = (fact: FactName): readonly string[] =>
       filterMissing(all, ({ facts: known }) => (known[fact].status === 'loading' ? null : known[fact]));
     const priority = all.length > maxNodesInFirstRead ? 'background' : 'health';

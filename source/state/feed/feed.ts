@@ -2,11 +2,12 @@ import { adviseNewTalosconfig } from '../../domain/advice/actions.ts';
 import type { Failure } from '../../domain/base/failure.ts';
 import { explainEndpointFailure } from '../../domain/cluster/inventory/endpoint-failure.ts';
 import type { DiscoveryMember, KubernetesMachine } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
-import { getBootMarker, isUpAndRunning } from '../../domain/cluster/nodes/node.ts';
+import { getBootMarker, isUpAndRunning, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { usualPatienceMs } from '../../domain/cluster/nodes/node-facts.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { ClusterState } from '../cluster.ts';
 import { isLinkDown } from '../link-loss.ts';
+import { everything, isNodeNeeded } from '../needs.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { applyClusterList } from '../updates.ts';
@@ -34,7 +35,7 @@ import { createPollScheduler } from './poll-scheduler.ts';
 import { createPollTasks, getBudgetScale, type PollIntervals, startCoarseClock } from './polls.ts';
 import { createNodeProber, pollTransitioningNodes } from './probes.ts';
 import { createPreflightRefresher } from './read-now.ts';
-import { createRollCall } from './roll-call.ts';
+import { createRollCall, type RollCall } from './roll-call.ts';
 import { createRunNodeReads } from './run-node.ts';
 
 export type { FailoverChannel };
@@ -68,9 +69,9 @@ export interface ClusterFeed {
   readonly setRunActive: CallBudget['setRunActive'];
   /**
    * Freshly reads everything that a preflight needs from all nodes. Resolves when the data is in the store or the
-   * signal aborts. An unresponsive node is given up on after two failures.
+   * signal aborts. An unresponsive node is given up on after two failures, or at once if it is not awaited.
    */
-  readNow(signal: AbortSignal): Promise<void>;
+  readNow(signal: AbortSignal, isAwaited?: (node: NodeRecord) => boolean): Promise<void>;
   /** Stores values that were just read elsewhere, as if the feed had read them. */
   readonly note: FactReader['note'];
   /** Counts a request that got no response elsewhere as a failed attempt of the feed. */
@@ -96,6 +97,7 @@ interface FeedComponents {
   readonly facts: FactReader;
   readonly lists: ClusterListReader;
   readonly opening: StartupReader;
+  readonly rollCall: RollCall;
   readonly events: EventFeed;
   readonly reactions: EventReactions;
   readonly budget: CallBudget;
@@ -173,7 +175,7 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
   const afterRun = createRunNodeReads(store, facts);
   const lists = createClusterListReader(common);
   const noteMembers = (value: readonly DiscoveryMember[]): void => saveMemberList(options, value, askNew);
-  const opening = createStartupReader({ client, channel, note: facts.note, noteMembers });
+  const opening = createStartupReader({ store, client, channel, note: facts.note, noteMembers });
   const endpointChecker = createEndpointChecker(common);
   const reactions: EventReactions = createEventReactions(store, facts, budget, afterRun.read);
   const events = createEventFeed({ ...common, onEvents: reactions.add, onGap: () => readAfterGap({ budget, facts }) });
@@ -206,6 +208,7 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     facts,
     lists,
     opening,
+    rollCall,
     events,
     reactions,
     budget,
@@ -232,8 +235,10 @@ function saveMemberList(
   if (!ids.some((id) => byId[id])) askNew();
 }
 
-function listUnprobedNodes({ nodes }: ClusterState): readonly string[] {
-  return nodes.ids.filter((id) => nodes.byId[id]?.contact.state === 'unasked');
+function listUnprobedNodes({ nodes, needs = everything }: ClusterState): readonly string[] {
+  return selectNodes(nodes)
+    .filter((node) => node.contact.state === 'unasked' && isNodeNeeded(needs, node))
+    .map(({ address }) => address);
 }
 
 function listCutOffNodes({ nodes }: ClusterState): readonly string[] {

@@ -15,13 +15,16 @@ import { type ClusterStore, updateStore } from '../store.ts';
 import { applyClusterList, applyReading } from '../updates.ts';
 import type { FactReader } from './arrivals.ts';
 import type { ContactTracker } from './contacts.ts';
+import { maxNodesInFirstRead } from './endpoints.ts';
 import type { ClusterListReader } from './lists.ts';
+import type { RollCall } from './roll-call.ts';
 
 export interface ReadNowOptions {
   readonly store: ClusterStore;
   readonly contacts: ContactTracker;
   readonly facts: FactReader;
   readonly lists: ClusterListReader;
+  readonly rollCall: RollCall;
   readonly probeNewNodes: () => void;
 }
 
@@ -30,6 +33,8 @@ const preflightFacts: readonly FactName[] = ['machineStatus', 'kubernetes', 'kub
 
 /** An unresponsive node is tried again after this delay, because one failure may be just a lost packet. */
 const retryDelayMs = 1000;
+
+type NodePredicate = (node: NodeRecord) => boolean;
 
 const isResponding = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
 
@@ -51,8 +56,8 @@ const canEtcdReadBlock = (node: NodeRecord): boolean =>
  * The returned function freshly reads and stores everything that a preflight needs from all nodes. A node that fails
  * twice is marked as unresponsive and not read further.
  */
-export function createPreflightRefresher(options: ReadNowOptions): (signal: AbortSignal) => Promise<void> {
-  const { store, contacts, facts, lists, probeNewNodes } = options;
+export function createPreflightRefresher(options: ReadNowOptions) {
+  const { store, contacts, facts, lists, rollCall, probeNewNodes } = options;
 
   const nodeAt = (address: string): NodeRecord | undefined => store.getState().nodes.byId[address];
 
@@ -123,11 +128,23 @@ export function createPreflightRefresher(options: ReadNowOptions): (signal: Abor
     });
   }
 
-  async function readRounds(signal: AbortSignal): Promise<void> {
+  /** A process for each node would flood a large cluster that is still being called for the first time. */
+  async function probeOthers(nodes: readonly NodeRecord[]): Promise<void> {
+    const unasked = nodes.filter(({ contact }) => contact.state === 'unasked').map(({ address }) => address);
+    const together = unasked.length > maxNodesInFirstRead ? unasked : [];
+    const alone = nodes.filter(({ address }) => !together.includes(address));
+    await Promise.all([
+      together.length > 0 && rollCall.call(together),
+      ...alone.map(({ address }) => contacts.probe(address)),
+    ]);
+  }
+
+  async function readRounds(signal: AbortSignal, isAwaited: NodePredicate): Promise<void> {
     const read = new Set<string>();
     for (let round = 0; !signal.aborted; round += 1) {
       const remaining = selectNodes(store.getState().nodes).filter(
-        (node) => !read.has(node.address) && (round === 0 || !isUnresponsive(node)),
+        (node) =>
+          !read.has(node.address) && (isResponding(node) || isAwaited(node)) && (round === 0 || !isUnresponsive(node)),
       );
       if (remaining.length === 0) return;
       const answering = remaining.filter(isResponding);
@@ -138,13 +155,13 @@ export function createPreflightRefresher(options: ReadNowOptions): (signal: Abor
         reading,
         // Nodes that the lists reveal are read in the next round.
         round === 0 ? readLists(reading) : null,
-        ...others.map(({ address }) => contacts.probe(address)),
+        probeOthers(others),
       ]);
       for (const address of done) read.add(address);
     }
   }
 
-  return async (signal) => {
-    await raceWithAbort(readRounds(signal), signal);
+  return async (signal: AbortSignal, isAwaited: NodePredicate = () => true): Promise<void> => {
+    await raceWithAbort(readRounds(signal, isAwaited), signal);
   };
 }

@@ -1,5 +1,5 @@
 import { joinFirst } from '../../domain/base/count-text.ts';
-import { nodeName } from '../../domain/cluster/nodes/node.ts';
+import { type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { ClusterFeed } from '../feed/feed.ts';
 import { stretchDeadline } from '../fully-read.ts';
 import { runWithTimeout } from '../pause.ts';
@@ -19,11 +19,12 @@ export function describeReadTimeout(subject: string, timeoutMs: number, pending:
 export async function refreshLiveData(
   { feed, cluster }: { readonly feed: Pick<ClusterFeed, 'readNow'>; readonly cluster?: ClusterStore },
   signal: AbortSignal,
+  isAwaited?: (node: NodeRecord) => boolean,
 ): Promise<string | null> {
   const startedAt = Date.now();
   const getTimeoutMs = stretchDeadline(cluster, liveReadTimeoutMs);
   const isRead = await runWithTimeout(getTimeoutMs, signal, async (until) => {
-    await feed.readNow(until);
+    await feed.readNow(until, isAwaited);
     return completedSentinel;
   });
   if (isRead !== null) return null;

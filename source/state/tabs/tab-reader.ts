@@ -5,7 +5,7 @@ import { getLastValue } from '../../domain/base/loaded.ts';
 import { classifyFailure } from '../../talosctl/failures.ts';
 import type { NodeFailure } from '../../talosctl/reading.ts';
 import type { PerItemPart, StreamPart } from '../../talosctl/readings/definition.ts';
-import { getPart, getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
+import { getPart, getReadingTerms, hasCounters, type PartRequest } from '../../talosctl/readings/table.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { stretchInterval } from '../fully-read.ts';
@@ -113,8 +113,6 @@ export interface TabReadRequest {
   readonly parts: readonly PartRequest[];
   /** The delay between reads, or null to read again only on request. */
   readonly everyMs: number | null;
-  /** If the tab shows rates, its second reading is taken early. */
-  readonly hasRates?: boolean;
   /** If true, the data is discarded when the tab closes, because it contains secrets. */
   readonly shouldDiscard: boolean;
 }
@@ -133,8 +131,9 @@ interface TabReaderOptions extends Pick<ReadTabsOptions, 'client' | 'now'> {
   readonly channel: Pick<FailoverChannel, 'readFromNodes' | 'follow'>;
 }
 
-const getEarlyReadDelayMs = ({ hasRates }: TabReadRequest, isFirst: boolean): number | null =>
-  hasRates && isFirst ? minRateSampleGapMs : null;
+/** The second reading is taken early if the tab shows rates. */
+const getEarlyReadDelayMs = ({ parts }: TabReadRequest, isFirst: boolean): number | null =>
+  isFirst && parts.some(hasCounters) ? minRateSampleGapMs : null;
 
 /** Returns the node's response, or null if the read was cancelled. */
 async function request(

@@ -18,6 +18,8 @@ interface ReadingTerms<T> extends TalosVersionRange, Validity {
   /** It is read right before a node goes down, and an upgrade does not start without it. The text names it. */
   readonly blocksIfUnread?: string;
   readonly timeoutMs?: number;
+  /** It has counters, whose rates need two readings. */
+  readonly hasCounters?: true;
   /** Keeps long responses in small batches, because parsing them delays key presses. */
   readonly nodesPerCall?: number;
   /** Names a log that is read from where it stopped, in batches of its own (log-memory.ts). */

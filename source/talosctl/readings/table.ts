@@ -49,6 +49,8 @@ export function getReadingTerms(name: ReadingName): Partial<PolledReading<unknow
   return definition.kind === 'read' ? definition : {};
 }
 
+export const hasCounters = ({ part }: PartRequest): boolean => getReadingTerms(part).hasCounters === true;
+
 export const getPollPriority = (name: ReadingName): 'health' | 'background' =>
   getReadingTerms(name).priority ? 'health' : 'background';
 

@@ -32,7 +32,7 @@ import { readDiagnostics } from '../parse/resources.ts';
 import * as security from '../parse/security.ts';
 import { parseServiceEventLines } from '../parse/services.ts';
 import {
-  createTextParser,
+  createYamlParser,
   type OutputParser,
   parseConnections,
   parseContainerRows,
@@ -186,13 +186,13 @@ export const tabReadings = {
     maxAgeMs: maxDiskAgeMs,
   }),
 
-  processes: defineReading(proxiedReader(['processes'], parseProcesses)),
+  processes: defineReading(proxiedReader(['processes'], parseProcesses), { hasCounters: true }),
   processParents: processParentsPart,
 
   talosContainers: defineReading(proxiedReader(['containers'], parseContainerRows)),
-  talosStats: defineReading(proxiedReader(['stats'], parseContainerStats)),
+  talosStats: defineReading(proxiedReader(['stats'], parseContainerStats), { hasCounters: true }),
   pods: defineReading(proxiedReader(['containers', '-k'], parseContainerRows), sharedOnRequest),
-  podStats: defineReading(proxiedReader(['stats', '-k'], parseContainerStats)),
+  podStats: defineReading(proxiedReader(['stats', '-k'], parseContainerStats), { hasCounters: true }),
   staticPods: defineResources('staticpodstatus', readStaticPods, sharedOnRequest),
 
   addresses: defineResources('addresses', readAddresses),
@@ -207,11 +207,16 @@ export const tabReadings = {
   /** This lists all sockets, including listening ones. The argument `--programs` adds their processes. */
   connections: defineReading((args) => proxiedReader(['netstat', '--all', ...args], parseConnections)),
   /** Reading a file needs os:admin, but talosctl has no other source of traffic counters. */
-  deviceCounters: defineReading(fileReader('/proc/net/dev', parseDeviceCounters)),
+  deviceCounters: defineReading(fileReader('/proc/net/dev', parseDeviceCounters), { hasCounters: true }),
 
   /** The ID is needed because a second resource holds the config for the next boot. This needs os:admin. */
   machineConfiguration: defineReading(
-    proxiedReader(['get', 'machineconfig', 'v1alpha1', '-o', 'yaml'], createTextParser(parseConfigurationText)),
+    {
+      command: ['get', 'machineconfig', 'v1alpha1', '-o', 'yaml'],
+      fanOut: 'sequential',
+      parse: createYamlParser(parseConfigurationText),
+    },
+    { nodesPerCall: 50 },
   ),
 
   list: defineReading(([path = '/']) => proxiedReader(['list', '-l', path], parseFolderListing)),
@@ -241,7 +246,7 @@ export const tabReadings = {
   resource: defineReading((args) => ({
     command: ['get', ...args, '-o', 'yaml'],
     fanOut: 'sequential',
-    parse: createTextParser(parseResourceText),
+    parse: createYamlParser(parseResourceText),
   })),
   /** The argument is a resource type. */
   resourceWatch: resourceWatchPart,

@@ -98,13 +98,12 @@ export function buildTabReadRequest(screen: Screen): TabReadRequest | null {
   const { pages, dialog, node } = screen.view.getState();
   const tab = getTabForPage(pages.at(-1));
   if (tab === null || dialog !== 'none' || node.address === null) return null;
-  const { parts, everyMs, shouldDiscard, hasRates = false } = tabsByName[tab];
+  const { parts, everyMs, shouldDiscard } = tabsByName[tab];
   const record = screen.cluster().nodes.byId[node.address] ?? null;
   return {
     address: node.address,
     parts: parts(node.choices, record),
     everyMs,
-    hasRates,
     shouldDiscard: typeof shouldDiscard === 'function' ? shouldDiscard(node.choices) : (shouldDiscard ?? false),
   };
 }

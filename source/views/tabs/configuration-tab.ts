@@ -135,6 +135,7 @@ export const configurationTab: TabDefinition = {
   title: 'config',
   everyMs: 120_000,
   shouldDiscard: true,
+  facts: [],
   parts: () => [partRequest('machineConfiguration')],
   sheet(input) {
     const { choices, read, node, comparison } = input;

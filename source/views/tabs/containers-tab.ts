@@ -192,7 +192,7 @@ function summaryText(pods: readonly NodePod[] | null, own: readonly Container[] 
 
 export const containersTab: TabDefinition = {
   everyMs: 10_000,
-  hasRates: true,
+  facts: ['kubernetes'],
   parts: () => [
     partRequest('pods'),
     partRequest('podStats'),

@@ -203,6 +203,7 @@ function buildSections(
 /** This tab shows disks with their contents, mounted file systems with their usage, and Talos volumes. */
 export const disksTab: TabDefinition = {
   everyMs: 30_000,
+  facts: ['version'],
   parts: (_, node) => [partRequest('mounts'), ...selectDiskParts(node)],
   sheet(input) {
     const storage = getStorageData(input);

@@ -251,6 +251,7 @@ function getCachedSheet(input: TabInput): Sheet {
 export const filesTab: TabDefinition = {
   // The tab does not poll, because navigating reads again anyway and calculating disk usage is expensive.
   everyMs: null,
+  facts: [],
   parts: listRequiredParts,
   sheet: getCachedSheet,
   json: filesToJson,

@@ -71,6 +71,7 @@ function summaryText(images: readonly ContainerImage[] | null, { namespace, sort
 /** This tab shows the images pulled for Kubernetes or for Talos itself, and the containers that use them. */
 export const imagesTab: TabDefinition = {
   everyMs: 30_000,
+  facts: [],
   parts: ({ images: { namespace } }) => [
     partRequest('images', namespace),
     partRequest(infoByImageNamespace[namespace].containers),

@@ -281,7 +281,7 @@ function summaryText(input: TabInput, { links }: VisibleLinks): string {
 /** This tab shows links with their traffic, addresses, routes, DNS and time servers, and connections. */
 export const networkTab: TabDefinition = {
   everyMs: 10_000,
-  hasRates: true,
+  facts: ['version'],
   parts: ({ network }, node) => [
     partRequest('links'),
     partRequest('deviceCounters'),

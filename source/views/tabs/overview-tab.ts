@@ -283,7 +283,6 @@ const stateSection = ({ node, cluster }: TabInput): SheetSection => ({
 
 export const overviewTab: TabDefinition = {
   everyMs: 15_000,
-  hasRates: true,
   parts: () => [
     partRequest('systemInformation'),
     partRequest('processors'),

@@ -116,7 +116,7 @@ function getCpuShares(reading: PartReading<readonly Process[]>): ReadonlyMap<num
 
 export const processesTab: TabDefinition = {
   everyMs: 5000,
-  hasRates: true,
+  facts: ['memory'],
   parts: ({ processes }) => [partRequest('processes'), ...(processes.isTree ? [partRequest('processParents')] : [])],
   sheet(input) {
     const { read, choices, node } = input;

@@ -281,6 +281,7 @@ export const resourcesTab: TabDefinition = {
   // Data is discarded if it may be secret: a single resource, a watch, or the table of a sensitive type.
   shouldDiscard: ({ resources: { type, id, isWatched } }) =>
     type !== null && (id !== null || isWatched || isSensitiveTypeName(type)),
+  facts: ['version'],
   parts: listRequiredParts,
   sheet: buildSheet,
   json: buildJson,

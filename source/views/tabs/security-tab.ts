@@ -77,6 +77,7 @@ function releasesSections({ cluster, node }: TabInput): readonly SheetSection[] 
 export const securityTab: TabDefinition = {
   everyMs: 60_000,
   live: () => [['config', 'info']],
+  facts: ['version', 'kubernetesVersion'],
   parts(_, node) {
     const { kernel, volumes } = selectPartsForVersion(node);
     return [partRequest('securityState'), kernel, volumes];

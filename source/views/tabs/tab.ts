@@ -1,5 +1,5 @@
 import type { ReadingName, ReadingValues } from '../../domain/base/freshness.ts';
-import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import type { FactName, NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
 import type { ImageSortKey } from '../../domain/tabs/containers.ts';
 import type { FileSortKey } from '../../domain/tabs/files.ts';
@@ -87,8 +87,8 @@ export interface TabDefinition {
   readonly everyMs: number | null;
   /** If this is or returns true, the tab's data contains secrets and is discarded when the tab is hidden. */
   readonly shouldDiscard?: true | ((choices: TabChoices) => boolean);
-  /** Set if the tab shows rates, which need two readings. */
-  readonly hasRates?: true;
+  /** The facts of the live view that the tab shows or depends on. The default is all of them. */
+  readonly facts?: readonly FactName[];
   /** Returns the parts to read in addition to the live view. `node` is null while the node is unknown. */
   parts(choices: TabChoices, node: NodeRecord | null): readonly PartRequest[];
   /** Lists the live view's commands whose data the tab shows, e.g. `['service']`. The tab does not run them. */

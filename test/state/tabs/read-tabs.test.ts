@@ -40,12 +40,12 @@ async function callsFor(
   return calls;
 }
 
-it('reads a table from all nodes in one call, and a text with one call per node', async () => {
+it('reads resources from all nodes in one call, and a file with one call per node', async () => {
   const all = homelabNodes.map(({ address }) => address);
   const each = all.map((address) => [address]);
   expect(await callsFor({ part: 'resourceTable', args: ['members'] })).toEqual([all]);
-  expect(await callsFor({ part: 'resource', args: ['members', 'ryzen'] })).toEqual(each);
-  expect(await callsFor({ part: 'machineConfiguration', args: [] })).toEqual(each);
+  expect(await callsFor({ part: 'resource', args: ['members', 'ryzen'] })).toEqual([all]);
+  expect(await callsFor({ part: 'machineConfiguration', args: [] })).toEqual([all]);
   expect(await callsFor({ part: 'loadAverage', args: [] })).toEqual(each);
 });
 

@@ -66,13 +66,13 @@ function lab(answer: (part: PartRequest, call: number) => Told | Promise<Told>) 
     },
     now: () => Date.now(),
   });
-  const value = () => getLastValue(getPartReading(reader.store.getState(), 'processes').loaded);
+  const value = () => getLastValue(getPartReading(reader.store.getState(), 'links').loaded);
   return { reader, calls, follows, streams, value };
 }
 
-const processes = (address: string = ryzen, everyMs: number | null = 5000): TabReadRequest => ({
+const links = (address: string = ryzen, everyMs: number | null = 5000): TabReadRequest => ({
   address,
-  parts: [{ part: 'processes', args: [] }],
+  parts: [{ part: 'links', args: [] }],
   everyMs,
   shouldDiscard: false,
 });
@@ -82,9 +82,9 @@ const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 describe("a tab's data", () => {
   it("is read immediately, and then at the tab's interval", async () => {
     const { reader, calls } = lab(() => ({ value: [] }));
-    reader.want(processes());
+    reader.want(links());
     await pass(0);
-    expect(calls).toEqual([`${ryzen} processes`]);
+    expect(calls).toEqual([`${ryzen} links`]);
     await pass(14_999);
     expect(calls).toHaveLength(3);
     reader.stop();
@@ -92,7 +92,7 @@ describe("a tab's data", () => {
 
   it('is read a second time within seconds if it has rates, which need two readings', async () => {
     const { reader, calls } = lab(() => ({ value: [] }));
-    reader.want({ ...processes(ryzen, 15_000), hasRates: true });
+    reader.want({ ...links(ryzen, 15_000), parts: [{ part: 'processes', args: [] }] });
     await pass(2000);
     expect(calls).toHaveLength(2);
     await pass(14_999);
@@ -102,9 +102,9 @@ describe("a tab's data", () => {
 
   it('is not read while the tab is hidden, or reread for a duplicate request', async () => {
     const { reader, calls, value } = lab(() => ({ value: ['one'] }));
-    reader.want(processes());
+    reader.want(links());
     await pass(0);
-    reader.want(processes());
+    reader.want(links());
     await pass(0);
     expect(calls).toHaveLength(1);
     reader.want(null);
@@ -112,7 +112,7 @@ describe("a tab's data", () => {
     expect(calls).toHaveLength(1);
     // What was read stays, for whoever comes back.
     expect(value()).toEqual(['one']);
-    reader.want(processes());
+    reader.want(links());
     await pass(0);
     expect(calls).toHaveLength(2);
     reader.stop();
@@ -122,7 +122,7 @@ describe("a tab's data", () => {
 
   it('is read only on demand if the tab has no interval', async () => {
     const { reader, calls } = lab(() => ({ value: [] }));
-    reader.want(processes(ryzen, null));
+    reader.want(links(ryzen, null));
     await pass(600_000);
     expect(calls).toHaveLength(1);
     reader.again();
@@ -134,9 +134,9 @@ describe("a tab's data", () => {
   it('is cleared when the node changes, and late responses are ignored', async () => {
     const { promise, resolve } = Promise.withResolvers<Told>();
     const { reader, value } = lab((_, call) => (call === 1 ? promise : { value: ['of intel'] }));
-    reader.want(processes());
+    reader.want(links());
     await pass(0);
-    reader.want(processes(intel));
+    reader.want(links(intel));
     resolve({ value: ['of ryzen'] });
     await pass(0);
     expect(reader.store.getState().address).toBe(intel);
@@ -146,9 +146,9 @@ describe("a tab's data", () => {
 
   it('is kept as stale after an error, and an unresponsive node is polled less often', async () => {
     const { reader, calls, value } = lab((_, call) => (call === 1 ? { value: ['one'] } : { error: silent }));
-    reader.want(processes());
+    reader.want(links());
     await pass(5000);
-    const { loaded, at } = getPartReading(reader.store.getState(), 'processes');
+    const { loaded, at } = getPartReading(reader.store.getState(), 'links');
     expect(loaded).toMatchObject({ status: 'stale', error: { kind: 'timeout' } });
     expect([value(), at]).toEqual([['one'], Date.now() - 5000]);
     await pass(29_999);
@@ -160,11 +160,11 @@ describe("a tab's data", () => {
 
   it('keeps the previous response, to calculate rates', async () => {
     const { reader } = lab((_, call) => ({ value: [`answer ${call}`] }));
-    reader.want(processes());
+    reader.want(links());
     await pass(0);
-    expect(getPartReading(reader.store.getState(), 'processes').previous).toBeNull();
+    expect(getPartReading(reader.store.getState(), 'links').previous).toBeNull();
     await pass(5000);
-    const { loaded, previous, at } = getPartReading(reader.store.getState(), 'processes');
+    const { loaded, previous, at } = getPartReading(reader.store.getState(), 'links');
     expect(getLastValue(loaded)).toEqual(['answer 2']);
     expect(previous).toEqual({ value: ['answer 1'], at: (at ?? 0) - 5000 });
     reader.stop();
@@ -172,7 +172,7 @@ describe("a tab's data", () => {
 
   it('is not reread while still fresh, except manually or after an error', async () => {
     const parts: readonly PartRequest[] = [
-      { part: 'processes', args: [] },
+      { part: 'links', args: [] },
       { part: 'timeStatus', args: [] },
     ];
     let isBroken = false;
@@ -180,12 +180,12 @@ describe("a tab's data", () => {
       isBroken && part === 'timeStatus' ? { error: { ...silent, isFromNode: true } } : { value: [part] },
     );
     const asked = () => calls.filter((call) => call.endsWith('timeStatus')).length;
-    reader.want({ ...processes(), parts });
+    reader.want({ ...links(), parts });
     await pass(59_999);
     expect([calls.length, asked()]).toEqual([13, 1]);
     // Whoever comes back to the tab meanwhile has it still.
     reader.want(null);
-    reader.want({ ...processes(), parts });
+    reader.want({ ...links(), parts });
     await pass(0);
     expect(asked()).toBe(1);
     isBroken = true;
@@ -199,7 +199,7 @@ describe("a tab's data", () => {
 
   it('is discarded when the tab closes if it contains secrets', async () => {
     const { reader, value } = lab(() => ({ value: ['secret'] }));
-    reader.want({ ...processes(), shouldDiscard: true });
+    reader.want({ ...links(), shouldDiscard: true });
     await pass(0);
     expect(value()).toEqual(['secret']);
     reader.want(null);
@@ -212,11 +212,11 @@ describe("a tab's data", () => {
       const parts = Array.from(
         { length: 100 },
         (_, index): PartRequest => ({
-          part: 'processes',
+          part: 'links',
           args: [String(at + index)],
         }),
       );
-      reader.want({ ...processes(), parts });
+      reader.want({ ...links(), parts });
       await pass(0);
       await pass(0);
     }

@@ -4,6 +4,7 @@ import {
   parseConfigurationText,
   withoutConfigurationSecrets,
 } from '../../../source/talosctl/parse/configuration-text.ts';
+import { createYamlParser } from '../../../source/talosctl/parsers.ts';
 import { createRandom } from '../../helpers/property-seed.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 
@@ -241,8 +242,21 @@ describe('redaction', () => {
   });
 });
 
-it('a configuration that is too long to parse is available only unredacted', () => {
-  const { whole, hidden } = parseConfigurationText(printed(`a: ${'b'.repeat(2_000_001)}`));
-  expect(hidden).toBeNull();
-  expect(whole.length).toBeGreaterThan(1);
+it('hides the secrets of a large configuration too', () => {
+  const text = `machine: {token: abcdef.0123456789abcdef}
+note: ${'b '.repeat(1_500_000)}`;
+  const { hidden } = parseConfigurationText(printed(JSON.stringify(text)));
+  expect(hidden?.join()).toContain('token');
+  expect(hidden?.join()).not.toContain('0123456789abcdef');
+});
+
+it('gives each node of one response its own configuration, and none to a node whose text is broken', () => {
+  const resource = (node: string, spec: string) => `node: ${node}\nmetadata:\n    id: v1alpha1\nspec: ${spec}\n`;
+  const stdout = [resource('a', '"x: 1\\n---\\ny: 2\\n"'), resource('b', '"x: 3\\n"'), resource('c', '"x: ')].join(
+    '---\n',
+  );
+  const { values, unreadable } = createYamlParser(parseConfigurationText)(stdout, ['a', 'b', 'c'], () => true, 0);
+  expect(values.get('a')?.whole).toEqual(['x: 1', '---', 'y: 2']);
+  expect(values.get('b')?.whole).toEqual(['x: 3']);
+  expect([...unreadable.keys()]).toEqual(['c']);
 });

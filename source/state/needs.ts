@@ -1,0 +1,55 @@
+import { type FactName, factNames, getNodeRole, type NodeRecord } from '../domain/cluster/nodes/node.ts';
+import { hasNameOrAddress } from '../domain/cluster/nodes/node-facts.ts';
+
+/** What the feed reads of a node that has just responded, and what a command then waits for. */
+export interface Needs {
+  /** A node's status, role, name and ID are always read, and so are the members of discovery. */
+  readonly facts: readonly FactName[];
+  readonly lists: readonly ('clusterName' | 'etcdMembers' | 'kubernetesNodes')[];
+  /** Whether the workers are read. A silent one is awaited only with `all`. */
+  readonly workers: 'all' | 'responding' | 'none';
+  /** These nodes count as if they were control planes. */
+  readonly named?: readonly string[];
+  /** Takes roles, names and IDs from discovery. That is too old to base a change on. */
+  readonly trustsDiscovery: boolean;
+}
+
+export const everything: Needs = {
+  facts: factNames,
+  lists: ['clusterName', 'etcdMembers', 'kubernetesNodes'],
+  workers: 'all',
+  trustsDiscovery: false,
+};
+
+/** For a table of all nodes. Kubernetes still lists a machine that discovery has forgotten. */
+export const needFacts = (...facts: readonly FactName[]): Needs => ({
+  facts,
+  lists: ['kubernetesNodes'],
+  workers: 'all',
+  trustsDiscovery: true,
+});
+
+export const needControlPlanes: Needs = { facts: [], lists: [], workers: 'none', trustsDiscovery: true };
+
+export const needEtcd: Needs = {
+  facts: ['services', 'version', 'etcdStatus', 'etcdMemberId'],
+  lists: ['clusterName', 'etcdMembers'],
+  workers: 'none',
+  trustsDiscovery: true,
+};
+
+const alwaysNeeded: readonly FactName[] = ['machineStatus', 'machineType', 'hostname', 'identity'];
+
+export const isFactNeeded = ({ facts }: Needs, fact: FactName): boolean =>
+  alwaysNeeded.includes(fact) || facts.includes(fact);
+
+const isOtherWorker = ({ named = [] }: Needs, node: NodeRecord): boolean =>
+  getNodeRole(node) === 'worker' && !named.some((name) => hasNameOrAddress(node, name));
+
+export const isNodeNeeded = (needs: Needs, node: NodeRecord): boolean =>
+  needs.workers !== 'none' || !isOtherWorker(needs, node);
+
+export function isNodeAwaited(needs: Needs, node: NodeRecord): boolean {
+  if (needs.workers === 'all' || !isOtherWorker(needs, node)) return true;
+  return needs.workers === 'responding' && ['unasked', 'answering'].includes(node.contact.state);
+}

@@ -1,0 +1,83 @@
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import process from 'node:process';
+import { type CommandRow, commandRows } from '../command-rows.ts';
+import { type Home, makeHome, programFile } from '../lab.ts';
+import { type Figure, figure, percentile } from '../report.ts';
+
+interface ListedNode {
+  readonly address: string;
+  readonly hostname: string;
+  readonly role: string;
+}
+
+const runsPerCommand = 3;
+
+function createRunner(talosconfig: string, home: Home) {
+  const env = {
+    ...process.env,
+    ...home.environment,
+    TALOSCONFIG: talosconfig,
+    KUBECONFIG: join(home.folder, 'kubeconfig'),
+  };
+  return (file: string, ...args: string[]) => spawnSync(file, args, { env, encoding: 'utf8', maxBuffer: 2 ** 30 });
+}
+
+function measureMs(work: () => { readonly status: number | null; readonly stderr: string }, maxStatus: number): number {
+  const times = Array.from({ length: runsPerCommand }, () => {
+    const startedAt = performance.now();
+    const { status, stderr } = work();
+    if (status === null || status > maxStatus) throw new Error(`exit code ${status}: ${stderr}`);
+    return performance.now() - startedAt;
+  });
+  return percentile(times, 0.5);
+}
+
+/** Times every command, as text and as JSON, beside the same job by hand. */
+export async function commands(): Promise<readonly Figure[]> {
+  const talosconfig = process.env.TALOS_TUI_BENCH_TALOSCONFIG;
+  if (!talosconfig) return [{ name: 'not run', value: '', unit: '', note: 'set TALOS_TUI_BENCH_TALOSCONFIG' }];
+  const home = makeHome();
+  try {
+    const run = createRunner(talosconfig, home);
+    const nodes: readonly ListedNode[] = JSON.parse(run(process.execPath, programFile, '--json').stdout).nodes;
+    const controlPlanes = nodes.filter(({ role }) => role === 'controlplane');
+    const groups: Record<string, readonly ListedNode[]> = {
+      ALL: nodes,
+      CP: controlPlanes,
+      ONE: controlPlanes.slice(0, 1),
+      LAST: nodes.slice(-1),
+    };
+
+    function runByHand(line: string) {
+      const [first = '', ...words] = line.split(' ');
+      const addresses = groups[first]?.map(({ address }) => address);
+      return addresses ? run('talosctl', '-n', addresses.join(), ...words) : run(first, ...words);
+    }
+
+    function compare(row: CommandRow) {
+      const args = row.command.replace('LAST', nodes.at(-1)?.hostname ?? '').split(' ');
+      const measureOurs = (...flags: string[]) =>
+        measureMs(() => run(process.execPath, programFile, ...args, ...flags), 1);
+      const byHandMs = Math.sumPrecise(row.byHand.map((line) => measureMs(() => runByHand(line), 0)));
+      const textMs = measureOurs();
+      const hasJson = !args.includes('--print');
+      const json = hasJson ? `, JSON ${Math.round(measureOurs('--json'))} ms` : '';
+      return {
+        row,
+        ratio: textMs / byHandMs,
+        note: `${Math.round(textMs)} ms${json}, by hand ${Math.round(byHandMs)} ms`,
+      };
+    }
+
+    runByHand('ONE kubeconfig');
+    const results = commandRows.map(compare);
+    const ratios = results.filter(({ row }) => !row.doesMore).map(({ ratio }) => ratio);
+    return [
+      ...results.map(({ row, ratio, note }) => figure(row.command, ratio, 'times', note)),
+      figure(`the median command on ${nodes.length} nodes`, percentile(ratios, 0.5), 'times', 'goal: 4'),
+    ];
+  } finally {
+    home.remove();
+  }
+}

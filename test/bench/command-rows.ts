@@ -1,0 +1,65 @@
+/**
+ * Each command beside the same job by hand. In `byHand`, `ALL`, `CP`, `ONE` and `LAST` choose the nodes of a talosctl
+ * command, and `kubectl` begins one of kubectl. `LAST` in a command is the last node's name.
+ */
+export interface CommandRow {
+  readonly command: string;
+  /** How often it may start talosctl on three healthy practice nodes. */
+  readonly starts: number;
+  readonly byHand: readonly string[];
+  /** It checks or shows more than its commands by hand, so it does not count for the median. */
+  readonly doesMore?: true;
+}
+
+const row = (command: string, starts: number, ...byHand: string[]): CommandRow => ({ command, starts, byHand });
+const more = (...args: Parameters<typeof row>): CommandRow => ({ ...row(...args), doesMore: true });
+
+const podsAndBudgets = 'kubectl get pods,poddisruptionbudgets -A';
+
+export const commandRows: readonly CommandRow[] = [
+  more('nodes', 52, 'ALL get machinestatus', 'ALL version', 'kubectl get nodes'),
+  more('health', 53, 'ONE health'),
+  more('doctor', 52, 'ONE health', 'ALL service', 'ALL dmesg', 'ALL mounts', 'CP etcd status', 'kubectl get pods -A'),
+  more('timeline', 24, 'ALL dmesg'),
+  row('services', 5, 'ALL service'),
+  row('services LAST', 4, 'LAST service'),
+  row('apps', 8, 'kubectl get pods,deployments,daemonsets,statefulsets -A'),
+  row('etcd', 8, 'ONE etcd members', 'CP etcd status', 'CP etcd alarm list'),
+  row('etcd members', 8, 'ONE etcd members'),
+  row('logs -s kubelet --tail 20', 6, 'ALL logs kubelet --tail 20'),
+  row('logs --dmesg', 6, 'ALL dmesg'),
+  more('upgrade --dry-run --to 1.13', 63, 'ONE health', 'ALL version', 'ALL get extensions', podsAndBudgets),
+  more('upgrade-k8s --dry-run --to 1.34', 64, 'ONE health', 'ALL get mc v1alpha1 -o yaml', 'kubectl get nodes'),
+  row('extensions', 6, 'ALL get extensions', 'ALL get cmdline'),
+  row('kubeconfig --print', 5, 'ONE kubeconfig -'),
+  more('reboot LAST --dry-run', 65, 'ONE health', podsAndBudgets),
+  row('restart LAST kubelet --dry-run', 30, 'LAST service kubelet'),
+  row('cordon LAST --dry-run', 27, 'kubectl get nodes'),
+  row('uncordon LAST --dry-run', 16, 'kubectl get nodes'),
+  more('drain LAST --dry-run', 29, podsAndBudgets),
+  more('fix disarm LAST --dry-run', 29, 'CP etcd status'),
+  more('replace LAST --dry-run', 18, 'ONE etcd members', 'kubectl get nodes'),
+  more('overview', 35, 'ALL get systeminformation', 'ALL get cpus', 'ALL memory', 'ALL get addresses'),
+  row('disks', 10, 'ALL get disks', 'ALL get discoveredvolumes', 'ALL get volumestatus', 'ALL mounts'),
+  row('processes', 7, 'ALL processes'),
+  row('containers', 12, 'ALL containers -k', 'ALL stats -k', 'ALL get staticpodstatus'),
+  row('network', 18, 'ALL get links', 'ALL get addresses', 'ALL get routes', 'ALL get resolvers', 'ALL netstat -a'),
+  row('links', 11, 'ALL get links'),
+  row('addresses', 5, 'ALL get addresses'),
+  row('routes', 5, 'ALL get routes'),
+  row('resolvers', 6, 'ALL get resolvers', 'ALL get timeservers'),
+  row('connections', 6, 'ALL netstat -a'),
+  row('config', 5, 'ALL get mc v1alpha1 -o yaml'),
+  row('images', 6, 'ALL image list'),
+  row('diagnostics', 27, 'ALL get diagnostics'),
+  row('security', 9, 'ALL get securitystate', 'ALL get volumestatus', 'ALL get kernelcmdline'),
+  row('files', 5, 'ALL list -l /var'),
+  row('usage', 7, 'ALL usage -d 1 /var'),
+  row('get hostname', 6, 'ALL get hostname'),
+];
+
+/** These ask no cluster, or need files that the bench does not have, or write some. */
+export const commandsWithoutRow = [
+  ...['trust', 'completion', 'docs'],
+  ...['drift', 'apply', 'convert', 'deploy', 'talosconfig', 'support'],
+];
