@@ -59,7 +59,7 @@ export async function commands(): Promise<readonly Figure[]> {
       const args = row.command.replace('LAST', nodes.at(-1)?.hostname ?? '').split(' ');
       const measureOurs = (...flags: string[]) =>
         measureMs(() => run(process.execPath, programFile, ...args, ...flags), 1);
-      const byHandMs = Math.sumPrecise(row.byHand.map((line) => measureMs(() => runByHand(line), 0)));
+      const byHandMs = row.byHand.reduce((sum, line) => sum + measureMs(() => runByHand(line), 0), 0);
       const textMs = measureOurs();
       const hasJson = !args.includes('--print');
       const json = hasJson ? `, JSON ${Math.round(measureOurs('--json'))} ms` : '';
