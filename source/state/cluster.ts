@@ -18,7 +18,7 @@ import {
   type NodeSource,
 } from '../domain/cluster/nodes/node.ts';
 import type { LastRun } from '../domain/doctor/causes/last-run.ts';
-import type { DiagnosedCluster } from '../domain/doctor/diagnose.ts';
+import type { DiagnosedCluster } from '../domain/doctor/checks.ts';
 import type { DiagnosedNode } from '../domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import type { NodeChecks } from '../domain/doctor/node-checks.ts';

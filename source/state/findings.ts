@@ -6,17 +6,19 @@ import { mapChangesToNodes } from '../domain/cluster/history/history.ts';
 import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
 import { getImpliedHealth } from '../domain/cluster/status/finding-kinds.ts';
 import type { CauseWithEffects } from '../domain/doctor/causes/causes.ts';
+import { includesProblem } from '../domain/doctor/causes/causes.ts';
 import { withLeads } from '../domain/doctor/causes/finding-groups.ts';
 import { isGivenUp } from '../domain/doctor/causes/last-run.ts';
-import { getFindingId, listChainFindings, mergeConfirmedFindings } from '../domain/doctor/confirmation.ts';
-import { type DiagnosedCluster, type Diagnosis, diagnoseCluster, findProblems } from '../domain/doctor/diagnose.ts';
+import type { DiagnosedCluster } from '../domain/doctor/checks.ts';
+import { listChainFindings, mergeConfirmedFindings } from '../domain/doctor/confirmation.ts';
+import { type Diagnosis, diagnoseCluster } from '../domain/doctor/diagnose.ts';
 import type { DiagnosedNode } from '../domain/doctor/diagnosed-node.ts';
+import { type Evaluation, evaluateCluster } from '../domain/doctor/evaluate.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
+import { getFindingId } from '../domain/doctor/finding.ts';
 import type { LeftPod } from '../domain/doctor/kubernetes/drain-leftovers.ts';
 import { listLeftPods } from '../domain/doctor/kubernetes/drain-leftovers.ts';
 import { isCorePod } from '../domain/doctor/pods/system-pods.ts';
-import { listUnavailableData } from '../domain/health/storage-checks.ts';
-import type { DataDamage } from '../domain/storage/types.ts';
 import { isMemoryFull } from '../domain/tabs/diagnostics.ts';
 import type { PodWarning } from '../domain/tabs/pods.ts';
 import { isTakenDownByOther } from '../domain/upgraders/outside-upgrade.ts';
@@ -73,6 +75,7 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
     etcdMembers: getLastList(cluster.etcdMembers),
     machines: cluster.kubernetesNodes,
     isKubernetesLost: cluster.isKubernetesLost,
+    isCheckingApi: cluster.isCheckingApi,
     isReport: cluster.isReport,
     warnings: loadingState,
     corePodWarnings: listCorePodWarnings(cluster),
@@ -108,19 +111,18 @@ const toProblemCacheKey = memoize(({ facts: { cpu, memory, ...facts }, ...node }
   return [{ ...node, cpuPercent: null, shown: null }, facts, cpu.status, isFine || memory];
 });
 
-type LiveDiagnosis = ReturnType<typeof findProblems>;
+let cached: { readonly from: readonly unknown[]; readonly evaluation: Evaluation } | null = null;
 
-let cached: { readonly from: readonly unknown[]; readonly diagnosis: LiveDiagnosis } | null = null;
-
-/** Runs the rules on what the nodes and Kubernetes report, without the doctor's readings. */
-export const selectReportedDiagnosis = memoize((state: ClusterState): LiveDiagnosis => {
+/** Evaluates only what the nodes and Kubernetes report. What that shows needs no confirmation. */
+export const selectFeedEvaluation = memoize((state: ClusterState): Evaluation => {
   // The result is cached: the rules are slow with many nodes, and most state changes are only load and timing data.
   const { etcdMembers, kubernetesNodes, storage, accessFailure, certificateNotAfter, clock, mutedKinds } = state;
   const nodes = selectNodes(state.nodes).map(toProblemCacheKey);
   const from = [
     nodes,
     etcdMembers,
-    selectEtcd(state).needsBootstrap,
+    selectEtcd(state),
+    state.isCheckingApi,
     kubernetesNodes,
     state.isKubernetesLost,
     storage,
@@ -134,16 +136,20 @@ export const selectReportedDiagnosis = memoize((state: ClusterState): LiveDiagno
     listCorePodWarnings(state),
     selectLeftPods(state),
   ];
-  const diagnosis =
+  const evaluation =
     cached && isDeepStrictEqual(cached.from, from)
-      ? cached.diagnosis
-      : findProblems(toDoctorInput(state), mutedKinds ?? []);
-  cached = { from, diagnosis };
-  return diagnosis;
+      ? cached.evaluation
+      : evaluateCluster(toDoctorInput(state), mutedKinds ?? []);
+  cached = { from, evaluation };
+  return evaluation;
 });
 
+const listProblemChains = memoize(({ open }: Evaluation) => open.filter(includesProblem));
+
+const selectReportedChains = (state: ClusterState) => listProblemChains(selectFeedEvaluation(state));
+
 export const selectReportedIds = (state: ClusterState): ReadonlySet<string> =>
-  new Set(selectReportedDiagnosis(state).problems.flatMap(listChainFindings).map(getFindingId));
+  new Set(selectReportedChains(state).flatMap(listChainFindings).map(getFindingId));
 
 const selectAllTroubledApps = memoizeStable(listAllTroubledApps);
 
@@ -151,7 +157,7 @@ let cachedFull: { readonly from: readonly unknown[]; readonly diagnosis: Diagnos
 
 /** Runs the rules on all readings, but not again if only the load has changed. */
 export function selectFullDiagnosis(state: ClusterState, readings: DoctorReadings): Diagnosis {
-  const from = [readings, selectReportedDiagnosis(state), selectAllTroubledApps(state)];
+  const from = [readings, selectFeedEvaluation(state), selectAllTroubledApps(state)];
   if (!cachedFull?.from.every((input, index) => input === from[index]))
     cachedFull = { from, diagnosis: diagnoseCluster(toFullDoctorInput(state, readings), state.mutedKinds ?? []) };
   return cachedFull.diagnosis;
@@ -159,7 +165,7 @@ export function selectFullDiagnosis(state: ClusterState, readings: DoctorReading
 
 /** Returns every problem that is reported or confirmed, each with its effects. */
 export const selectLiveProblems = memoize((state: ClusterState): readonly CauseWithEffects[] => {
-  const { problems } = selectReportedDiagnosis(state);
+  const problems = selectReportedChains(state);
   const { round } = state;
   if (!round || round.confirmed.size === 0) return problems;
   const { chains, groups } = selectFullDiagnosis(state, round.readings);
@@ -180,9 +186,3 @@ export const selectFindings = memoize((state: ClusterState): readonly DoctorFind
     .flatMap(listChainFindings)
     .filter((finding) => getImpliedHealth(finding) !== 'healthy'),
 );
-
-/** Returns the user data that storage reported as unavailable at the last read, unless config.json mutes that. */
-export const selectUnavailableData = (state: ClusterState): readonly DataDamage[] =>
-  selectFindings(state).some(({ name }) => name === 'data-unavailable')
-    ? listUnavailableData(state.storage ?? loadingState)
-    : [];

@@ -4,10 +4,10 @@ import { toCanonicalHost } from '../domain/base/address.ts';
 import { getLastList, getLoadError, loadingState } from '../domain/base/loaded.ts';
 import type { Mute } from '../domain/base/mutes.ts';
 import { type Sentence, withDetails } from '../domain/base/sentence.ts';
-import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
 import { isUnresponsive } from '../domain/cluster/nodes/node.ts';
-import { assessNodeInDetail, type HealthVerdict } from '../domain/cluster/status/health.ts';
+import type { HealthVerdict } from '../domain/cluster/status/health.ts';
 import { getBootTime } from '../domain/cluster/status/transitions.ts';
+import { includesProblem } from '../domain/doctor/causes/causes.ts';
 import { toAppFacts } from '../domain/doctor/pods/app-facts.ts';
 import { describeUnknownStorage } from '../domain/health/storage-checks.ts';
 import { applyIncidentRecord, listMutesInForce } from '../domain/incidents/muting.ts';
@@ -15,11 +15,11 @@ import type { OutageDates } from '../domain/incidents/problem-parts.ts';
 import { listProblems, type ProblemSources } from '../domain/problems/list-problems.ts';
 import {
   type ClusterProblem,
-  collectSymptoms,
+  collectReasons,
   formatWithSubject,
   isAboutCluster,
   type NodeVerdict,
-  type Symptom,
+  type ProblemReason,
   toClusterVerdict,
   toNodeVerdict,
   toReportVerdict,
@@ -27,17 +27,15 @@ import {
 import { toRunProblem } from '../domain/problems/unfinished-run.ts';
 import { listUnreadStorage } from '../domain/storage/blockers.ts';
 import type { ClusterState } from './cluster.ts';
-import { selectLiveProblems, selectReportedDiagnosis, selectUnavailableData } from './findings.ts';
+import { selectFeedEvaluation, selectLiveProblems } from './findings.ts';
 import { describeLinkLoss, selectLinkLoss } from './link-loss.ts';
 import { selectPendingBoots } from './pending-boots.ts';
 import { selectPlannedAddresses } from './planned-nodes.ts';
-import { memoize, memoizeStable, selectEtcd, selectNodes } from './selectors.ts';
+import { memoize, memoizeStable, selectNodes } from './selectors.ts';
 import { describeUnreadParts } from './unread-parts.ts';
 
-const withOwnReport = memoize((node: NodeRecord) => ({ node, own: assessNodeInDetail(node) }));
-
-const selectOwnReports = memoize(
-  (nodes: ClusterState['nodes']) => new Map(selectNodes(nodes).map((node) => [node.address, withOwnReport(node)])),
+const selectNodesByAddress = memoize(
+  (nodes: ClusterState['nodes']) => new Map(selectNodes(nodes).map((node) => [node.address, node])),
 );
 
 /** A live view raises no alarm for a Kubernetes API that it never reaches, because many users have only the Talos API. */
@@ -66,16 +64,14 @@ function selectRunProblem(state: ClusterState): ClusterProblem | null {
 }
 
 export function toProblemSources(state: ClusterState): ProblemSources {
-  const { starting, mutedChains } = selectReportedDiagnosis(state);
+  const { statuses, starting, hiddenChains } = selectFeedEvaluation(state);
   const loss = selectLinkLoss(state);
   return {
-    nodes: selectOwnReports(state.nodes),
-    etcd: selectEtcd(state),
-    isCheckingApi: state.isCheckingApi === true,
-    unavailableData: selectUnavailableData(state),
+    nodes: selectNodesByAddress(state.nodes),
+    statuses,
     unread: selectUnreadReasons(state),
     chains: selectLiveProblems(state),
-    mutedChains,
+    mutedChains: hiddenChains,
     planned: selectPlannedAddresses(state),
     starting: new Set(starting.map(({ address }) => address)),
     apps: selectFailingApps(state),
@@ -111,14 +107,16 @@ export const selectProblems = memoizeStable((state: ClusterState) => {
 export const selectMutesInForce = (state: ClusterState): readonly Mute[] =>
   state.incidents?.mutes.length ? listMutesInForce(state.incidents.mutes, selectProblems(state)) : [];
 
-const getSymptoms = memoize(collectSymptoms);
+const getReasons = memoize(collectReasons);
 
-export const selectSymptoms = (state: ClusterState, ...origins: readonly Symptom['origin'][]): readonly Symptom[] =>
-  getSymptoms(selectProblems(state)).filter(({ origin }) => origins.includes(origin));
+export const selectReasons = (
+  state: ClusterState,
+  ...origins: readonly ProblemReason['origin'][]
+): readonly ProblemReason[] => getReasons(selectProblems(state)).filter(({ origin }) => origins.includes(origin));
 
-/** Returns one sentence for each symptom that the machines and etcd do not report themselves. */
+/** Returns one sentence for each reason that the machines and etcd do not report themselves. */
 export const selectOtherHealthReasons = (state: ClusterState): readonly string[] =>
-  selectSymptoms(state, 'data', 'rule', 'unread').map(formatWithSubject);
+  selectReasons(state, 'data', 'rule', 'unread').map(formatWithSubject);
 
 export type VerdictLookup = (address: string) => NodeVerdict;
 
@@ -126,7 +124,7 @@ const healthyVerdict = toNodeVerdict([]);
 const unlistedVerdict: NodeVerdict = { ...healthyVerdict, health: 'unknown' };
 
 const createVerdictLookup = memoize((problems: readonly ClusterProblem[]): VerdictLookup => {
-  const ofNodes = getSymptoms(problems).filter(({ subject }) => subject.kind === 'node');
+  const ofNodes = getReasons(problems).filter(({ subject }) => subject.kind === 'node');
   const byAddress = Map.groupBy(ofNodes, ({ address }) => address);
   const verdicts = new Map([...byAddress].map(([address, own]) => [address, toNodeVerdict(own)]));
   return (address) => verdicts.get(address) ?? healthyVerdict;
@@ -153,9 +151,9 @@ export const selectExcuse = memoize((state: ClusterState): { kind: 'starting' | 
     problems.every(({ severity }) => severity === 'unknown')
   )
     return null;
-  const { starting, mutedChains } = selectReportedDiagnosis(state);
+  const { starting, hiddenChains } = selectFeedEvaluation(state);
   const count = starting.filter(({ address }) => selectNodeVerdict(state, address).health !== 'healthy').length;
   if (count > 0) return { kind: 'starting', count };
-  const mutedCount = mutedChains.length + problems.filter(({ mutedBy }) => mutedBy).length;
+  const mutedCount = hiddenChains.filter(includesProblem).length + problems.filter(({ mutedBy }) => mutedBy).length;
   return problems.some(({ excuse }) => excuse === 'muted') ? { kind: 'muted', count: mutedCount } : null;
 });

@@ -4,7 +4,7 @@ import { nodeName } from '../domain/cluster/nodes/node.ts';
 import type { ContextCheck, ContextEntry } from '../domain/contexts/types.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ContextListState } from '../state/contexts/context-list.ts';
-import { selectClusterVerdict, selectNodeVerdict, selectSymptoms } from '../state/problems.ts';
+import { selectClusterVerdict, selectNodeVerdict, selectReasons } from '../state/problems.ts';
 import { selectNodes, selectTalosVersions } from '../state/selectors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { unknownText } from './format.ts';
@@ -21,7 +21,7 @@ function listClusterProblems(cluster: ClusterState): readonly string[] {
     const [first] = selectNodeVerdict(cluster, node.address).details;
     return first ? `${nodeName(node)}: ${first.short}` : [];
   });
-  const others = selectSymptoms(cluster, 'etcd', 'data', 'rule', 'unread').filter(
+  const others = selectReasons(cluster, 'etcd', 'data', 'rule', 'unread').filter(
     ({ subject }) => subject.kind !== 'node',
   );
   const known = [...others.map(({ text }) => text), ...nodeProblems];

@@ -8,7 +8,6 @@ import { hasTrait, isApplicationFinding } from '../domain/cluster/status/finding
 import { formatUndo, type RecentChange } from '../domain/doctor/causes/changes-before.ts';
 import type { FindingGroup } from '../domain/doctor/causes/finding-groups.ts';
 import { listUnchecked } from '../domain/doctor/causes/ruled-out.ts';
-import { isAwaitingResponse } from '../domain/doctor/causes/unexplained.ts';
 import type { Diagnosis } from '../domain/doctor/diagnose.ts';
 import {
   type DoctorCheck,
@@ -23,6 +22,7 @@ import {
 import { jobTestsCheckName } from '../domain/doctor/jobs/job-tests.ts';
 import { podNetworkCheckName } from '../domain/doctor/jobs/pod-network.ts';
 import { isSettingQuote } from '../domain/doctor/leads/error-settings.ts';
+import { isAwaitingResponse } from '../domain/doctor/own-status.ts';
 import { selectAdvise, selectShownAdvice } from '../state/advice.ts';
 import { type DoctorState, selectDiagnosis } from '../state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../state/problems.ts';

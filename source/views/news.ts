@@ -14,7 +14,7 @@ const maxPastLength = 40;
 /** The end of one problem makes its subject healthy only if it has no other. */
 export function getNewsLabel({ kind, problem }: News, problems: readonly ClusterProblem[]) {
   if (kind !== 'end') return problem.severity;
-  const parts = problems.flatMap((one) => [one, ...one.effects, ...one.symptoms]);
+  const parts = problems.flatMap((one) => [one, ...one.effects, ...one.reasons]);
   const hasOthers = parts.some((one) => problem.subject.kind === 'cluster' || hasSameSubject(one, problem));
   return hasOthers ? 'resolved' : 'healthy';
 }

@@ -13,7 +13,7 @@ export const problemOn = (node: string, name: FindingName, more: Partial<Cluster
   evidence: [],
   remedy: null,
   effects: [],
-  symptoms: [],
+  reasons: [],
   takesDown: { apps: [], data: [] },
   excuse: null,
   ...more,

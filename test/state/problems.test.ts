@@ -28,6 +28,8 @@ const crashed = withIntel(homelabNode('intel', { services: [failed('kubelet')] }
 const full = withIntel(homelabNode('intel', { memory: { usedBytes: 99e8, totalBytes: 1e10 } }));
 const learning = withIntel(homelabNode('intel', { etcdStatus: { ...etcdStatusOf('intel'), learner: true } }));
 
+const crashChains = toProblemSources(crashed).chains;
+
 const list = (state = healthy, more: Partial<ProblemSources> = {}) =>
   listProblems({ ...toProblemSources({ ...state }), ...more });
 const finding = (name: FindingDraft['name'], more: Partial<FindingDraft> = {}) =>
@@ -62,7 +64,7 @@ describe('one fault is one problem', () => {
         excuse: null,
         remedy: { next: expect.any(String) },
         effects: [{ severity: 'unhealthy', text: 'down: no pod' }, { severity: 'degraded' }],
-        symptoms: [{ origin: 'etcd' }, { origin: 'node' }],
+        reasons: [{ origin: 'etcd' }, { origin: 'node' }],
         takesDown: { apps: ['apps/db'], data: [] },
       },
     ]);
@@ -134,23 +136,25 @@ describe('one fault is one problem', () => {
 
   it('keeps two failed services apart', () => {
     const state = withIntel(homelabNode('intel', { services: [failed('ext-a'), failed('ext-b')] }));
-    expect(list(state).map(({ symptoms }) => symptoms.map(({ short }) => short))).toEqual([
+    expect(list(state).map(({ reasons }) => reasons.map(({ short }) => short))).toEqual([
       ['ext-a failed'],
       ['ext-b failed'],
     ]);
   });
 
   it('gives each volume its own data, with the link first and then the worst', () => {
-    const unavailableData = ['a', 'b'].map((key) => ({ key, message: `${key} is faulted` }));
-    const chains = [
-      chainOf('storage'),
-      ...unavailableData.map(({ key }) => chainOf('data-unavailable', { key })),
-      chainOf('cordon'),
-    ];
+    const faulted = (key: string) => {
+      const text = `${key} is faulted`;
+      const reason = { origin: 'data', address: null, severity: 'unhealthy', key, short: text, text } as const;
+      return chainOf('data-unavailable', { key, reasons: [reason] });
+    };
+    const chains = [chainOf('storage'), faulted('a'), faulted('b'), chainOf('cordon')];
     expect(
-      list(healthy, { chains, unavailableData, unread: [{ short: '?', text: '?' }], linkLoss: 'link lost' }).map(
-        (one) => [one.key, one.excuse, ...one.takesDown.data],
-      ),
+      list(healthy, { chains, unread: [{ short: '?', text: '?' }], linkLoss: 'link lost' }).map((one) => [
+        one.key,
+        one.excuse,
+        ...one.takesDown.data,
+      ]),
     ).toEqual([
       ['link', null],
       ['a', null, 'a is faulted'],
@@ -171,7 +175,7 @@ describe('one fault is one problem', () => {
 
 describe('excuses', () => {
   const planned = new Set([intel]);
-  const hidden = { chains: [], mutedChains: [chainOf('service', { node: intel, key: 'service:kubelet' })] };
+  const hidden = { chains: [], mutedChains: crashChains };
   const otherHidden = { chains: [], mutedChains: [chainOf('service', { node: intel, key: 'service:trustd' })] };
   const loading = clusterOf([
     homelabNode('ryzen', { services: loadingState }),
@@ -190,7 +194,7 @@ describe('excuses', () => {
       'planned',
     ],
     ['an outside upgrade', silent, { chains: [], planned }, 'planned'],
-    ['a symptom without a finding', crashed, { chains: [] }, 'unconfirmed'],
+    ['a status that is no problem', crashed, { chains: [] }, 'unconfirmed'],
     ['a mute', crashed, hidden, 'muted'],
     ['a start beside the mute of another service', crashed, { ...otherHidden, starting: planned }, 'starting'],
     [
@@ -225,7 +229,7 @@ describe('an etcd member', () => {
 
   it('marks its row if its database is nearly full', () => {
     const [problem] = list(healthy, { chains: [chainOf('etcd-space', { concerns: [intel] })] });
-    expect(problem?.symptoms).toMatchObject([{ origin: 'rule' }, { address: intel, short: 'etcd nearly full' }]);
+    expect(problem?.reasons).toMatchObject([{ origin: 'rule' }, { address: intel, short: 'etcd nearly full' }]);
   });
 
   it('is not shown as one after its removal', () => {
@@ -235,35 +239,27 @@ describe('an etcd member', () => {
   });
 });
 
-describe('what a symptom belongs to', () => {
+describe('what a status belongs to', () => {
   const on = (name: FindingDraft['name']) => chainOf(name, { node: intel });
   const noApi = clusterOf(homelabNodes.map((one) => ({ ...one, apiServer: { kind: 'stopped', exitCode: 1 } })));
-  const muteOn = (node: string) => [chainOf('service', { node, key: 'service:kubelet' })];
-  const unavailableData = [{ key: 'a', message: 'a' }];
   it.each([
-    [
-      'data',
-      'data-unavailable',
-      healthy,
-      { chains: [chainOf('storage'), chainOf('data-unavailable')], unavailableData },
-    ],
-    ['api', 'api-down', noApi, { chains: [chainOf('etcd-slow'), chainOf('api-down')] }],
+    ['api', 'static-pods', noApi, {}],
     ['etcd', 'etcd-quorum', learning, { chains: [chainOf('storage'), chainOf('etcd-quorum')] }],
     ['etcd', 'etcd-data', learning, { chains: [on('clock'), on('etcd-data')] }],
     ['etcd', undefined, learning, { chains: [chainOf('etcd-space')] }],
+    ['node', 'service', crashed, { chains: [on('clock'), ...crashChains] }],
+    ['node', 'unknown', crashed, { chains: [on('memory'), on('unknown')] }],
     [
       'node',
-      'service',
+      'stage',
       crashed,
-      { chains: [on('clock'), chainOf('service', { node: intel, key: 'service:kubelet' })] },
+      { chains: [on('stage')], mutedChains: [chainOf('service', { node: ryzen, key: 'service:kubelet' })] },
     ],
-    ['node', 'unknown', crashed, { chains: [on('memory'), on('unknown')] }],
-    ['node', 'stage', crashed, { chains: [on('stage')], mutedChains: muteOn(ryzen) }],
-    ['node', undefined, crashed, { chains: [on('stage')], mutedChains: muteOn(intel) }],
+    ['node', undefined, crashed, { chains: [on('stage')], mutedChains: crashChains }],
     ['node', undefined, crashed, { chains: [chainOf('etcd-slow')] }],
     ['unread', undefined, healthy, { chains: [chainOf('etcd-slow')], unread: [{ short: '?', text: '?' }] }],
   ])('%s: %s', (origin, name, state, more) => {
-    const owners = list(state, more).filter(({ symptoms }) => symptoms.some((one) => one.origin === origin));
+    const owners = list(state, more).filter(({ reasons }) => reasons.some((one) => one.origin === origin));
     expect(owners.map((one) => one.finding?.name)).toEqual([name]);
   });
 

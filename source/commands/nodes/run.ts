@@ -12,7 +12,7 @@ import { selectAdvise } from '../../state/advice.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { buildJsonSnapshot, hasNoNodeData } from '../../state/json-snapshot.ts';
 import { selectPendingBoots } from '../../state/pending-boots.ts';
-import { selectProblems, selectSymptoms, selectVerdictLookup } from '../../state/problems.ts';
+import { selectProblems, selectReasons, selectVerdictLookup } from '../../state/problems.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import { selectEtcd, selectNodes, selectStaleNodeAges, selectUncertainListReason } from '../../state/selectors.ts';
 import { applyContactStatuses } from '../../state/updates.ts';
@@ -70,12 +70,12 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
       .map((column) => fitToWidth(cell(column), column.width, column.align))
       .join(columnSeparatorText)
       .trimEnd();
-  const reasons = selectSymptoms(state, 'etcd', 'api', 'node').map(formatWithSubject);
+  const reasons = selectReasons(state, 'etcd', 'api', 'node').map(formatWithSubject);
   const incomplete = selectUncertainListReason(state);
   const data = [
     ...(state.outsideUpgrade?.text ? [`${plannedOutageGlyph} ${state.outsideUpgrade.text}`] : []),
-    ...selectSymptoms(state, 'data').map(({ text }) => `✖ ${text}`),
-    ...selectSymptoms(state, 'rule').map((one) => `▲ ${formatWithSubject(one)}`),
+    ...selectReasons(state, 'data').map(({ text }) => `✖ ${text}`),
+    ...selectReasons(state, 'rule').map((one) => `▲ ${formatWithSubject(one)}`),
     ...selectPendingBoots(state).map((one) => `! ${describePendingBoot(one)}`),
     ...limitLines(
       listTroubledApps(state).map(
@@ -84,7 +84,7 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
       10,
     ),
     ...listOtherProblems(state).map((one) => `▲ ${formatWithSubject(one)}`),
-    ...selectSymptoms(state, 'unread').map(({ text }) => `○ ${text}`),
+    ...selectReasons(state, 'unread').map(({ text }) => `○ ${text}`),
   ];
   const due = duePatchLines(selectReleaseNotices(state), selectAdvise(state));
   const exitCode = getExitCode(state, now);

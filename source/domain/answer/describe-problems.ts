@@ -1,6 +1,6 @@
 import { pluralize } from '../base/count-text.ts';
+import { findingRulesByName } from '../cluster/status/finding-kinds.ts';
 import { createAppNamer } from '../kubernetes/workload.ts';
-import { causeLabels } from '../problems/cause-labels.ts';
 import type { ClusterProblem, ProblemPart } from '../problems/problems.ts';
 
 // One sentence for a list of problems. Row 2, the window's title and notifications all use it.
@@ -95,7 +95,7 @@ export function describeFailingApps(worst: ProblemPart, apps: readonly ProblemPa
 function findBetterLabel(group: Group<ClusterProblem>, isBrief: boolean): string | null {
   const [{ short, finding }] = group;
   if (isBrief && finding?.name === 'extension') return 'an extension is not running';
-  const label = (finding && causeLabels[finding.name]) ?? null;
+  const label = (finding && findingRulesByName[finding.name].label) ?? null;
   const isAlike = groupBy(group, (problem) => problem.short).length === 1;
   if (!isAlike || (group.length > 1 && finding?.beginsWithVerb)) return label;
   return isBrief && label && label.length < short.length ? label : null;

@@ -1,14 +1,8 @@
 import type { Fact } from '../base/frame.ts';
 import type { FindingName } from '../cluster/status/finding-kinds.ts';
 import { type FindingEvidenceItem, getDetails } from '../doctor/finding.ts';
-import {
-  type ClusterProblem,
-  formatHealthReason,
-  formatWithSubject,
-  type ProblemPart,
-  type Symptom,
-} from '../problems/problems.ts';
-import { isSelfReported } from '../problems/symptoms.ts';
+import { type ClusterProblem, formatHealthReason, formatWithSubject, isSelfReported } from '../problems/problems.ts';
+import { getReasonId } from '../problems/reasons.ts';
 
 // The rows of "what happened" that describe the problem itself.
 
@@ -50,21 +44,19 @@ function listCause(problem: ClusterProblem, { isOnly, isStated }: Mention): read
   return [{ label: 'cause', text: isOnly ? text : formatWithSubject({ subject, text }) }];
 }
 
-const isSameFault = ({ address, findingKey, findingName }: Symptom, { finding }: ProblemPart): boolean =>
-  address === finding?.node && (findingKey === finding.key || findingName === finding.name);
-
 /** Until the doctor has evidence, the reports of the machine and of etcd stand in for it. */
 function listReports(problem: ClusterProblem): readonly FindingEvidenceItem[] {
-  const { symptoms, finding, subject, effects } = problem;
+  const { reasons, finding, subject, effects } = problem;
   // The reports of the nodes are its effects.
   if (finding && subject.kind !== 'node') return [];
-  const reports = symptoms.filter(isSelfReported);
+  const said = new Set([problem, ...effects].flatMap((part) => part.finding?.reasons ?? []).map(getReasonId));
+  const reports = reasons.filter(isSelfReported);
   const ofNode = reports.filter(({ origin }) => origin === 'node');
   // Without a finding, the first report is the problem itself.
   return (ofNode.length > 0 ? ofNode : reports)
     .slice(finding ? 0 : 1)
-    .filter((symptom) => ![problem, ...effects].some((part) => isSameFault(symptom, part)))
-    .map((symptom) => ({ label: 'status', text: formatHealthReason(symptom) }));
+    .filter((reason) => !said.has(getReasonId(reason)))
+    .map((reason) => ({ label: 'status', text: formatHealthReason(reason) }));
 }
 
 function listDetails({ finding, subject, short, text }: ClusterProblem): readonly FindingEvidenceItem[] {

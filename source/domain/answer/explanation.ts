@@ -105,7 +105,7 @@ function listEffects({ effects, finding: cause }: ClusterProblem, apps: readonly
 function listRisks(problems: readonly ClusterProblem[], quorum: Quorum | null): readonly string[] {
   const data = problems.flatMap(({ subject, takesDown }) => (subject.kind === 'storage' ? [] : takesDown.data));
   const isMemberHit = problems
-    .flatMap(({ symptoms }) => symptoms)
+    .flatMap(({ reasons }) => reasons)
     .some(({ origin, severity }) => origin === 'etcd' && severity !== 'unknown');
   // Row 2 reports a lost quorum.
   return isMemberHit && quorum?.held && quorum.tolerates === 0 ? [...data, 'etcd stops if one more node fails'] : data;

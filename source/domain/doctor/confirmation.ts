@@ -2,12 +2,10 @@ import { secondMs } from '../base/duration.ts';
 import { isApplicationFinding, isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import { type CauseWithEffects, groupByRootCause, includesProblem } from './causes/causes.ts';
 import { isMachineFault, listDecidingParts } from './deciding-parts.ts';
-import { compareBySeverity, type DoctorFinding } from './finding.ts';
+import { compareBySeverity, type DoctorFinding, getFindingId } from './finding.ts';
 
 // A round's readings are minutes apart, and one may have caught a passing state. So what they show counts only once
 // a fresh read has confirmed it. What the nodes and Kubernetes report themselves needs no confirmation.
-
-export const getFindingId = ({ key, node }: DoctorFinding): string => `${key} ${node}`;
 
 export const listChainFindings = ({ cause, follows }: CauseWithEffects): readonly DoctorFinding[] => [
   cause,

@@ -2,8 +2,8 @@ import { dayMs, minuteMs, secondMs } from '../base/duration.ts';
 import type { ReadingName } from '../base/freshness.ts';
 import { type Fault, isWorseFault, type Mute } from '../base/mutes.ts';
 import { type FindingName, hasTrait } from '../cluster/status/finding-kinds.ts';
-import { getFindingId } from '../doctor/confirmation.ts';
 import { listDecidingParts } from '../doctor/deciding-parts.ts';
+import { getFindingId } from '../doctor/finding.ts';
 import type { ClusterProblem, ProblemPart, ProblemSubject } from '../problems/problems.ts';
 import {
   datingToleranceMs,

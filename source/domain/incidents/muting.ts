@@ -85,7 +85,7 @@ const asMuted = (problem: ClusterProblem, mutes: readonly Mute[]): ClusterProble
   ...problem,
   excuse: 'muted',
   mutedBy: mutes.map(({ key }) => key),
-  symptoms: problem.symptoms.filter(({ origin }) => origin !== 'rule' && origin !== 'data'),
+  reasons: problem.reasons.filter(({ origin }) => origin !== 'rule' && origin !== 'data'),
 });
 
 const endangersQuorumOrData = (problem: ClusterProblem): boolean =>

@@ -37,11 +37,11 @@ export function toListedFault(part: ProblemPart): ListedFault {
 }
 
 /** The loss of a member has a key of its own, because it shows in many findings, or in none. */
-function listLostMembers({ symptoms }: ClusterProblem): readonly ListedFault[] {
-  return symptoms.flatMap((symptom) => {
-    const { origin, address, severity } = symptom;
+function listLostMembers({ reasons }: ClusterProblem): readonly ListedFault[] {
+  return reasons.flatMap((reason) => {
+    const { origin, address, severity } = reason;
     if (origin !== 'etcd' || address === null || severity === 'unknown') return [];
-    const part = { ...symptom, subject: { kind: 'node', address, name: address } } as const;
+    const part = { ...reason, subject: { kind: 'node', address, name: address } } as const;
     return { key: `${address} member`, level: 'bad', part, isEtcdLoss: true } as const;
   });
 }

@@ -5,7 +5,7 @@ import { isContainerNode } from '../cluster/nodes/node.ts';
 import { findingRulesByName, hasTrait, isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import { formatLastEvent, formatServiceState, isServiceDown } from '../cluster/status/health.ts';
 import { getBootTime } from '../cluster/status/transitions.ts';
-import { runAllNodeChecks } from '../doctor/diagnose.ts';
+import { runAllNodeChecks } from '../doctor/checks.ts';
 import type { DiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { type DoctorFinding, getFindingLink, isFindingMuted, toLocalClock } from '../doctor/finding.ts';
 import { parseKernelMessages } from '../doctor/kernel/kernel-log.ts';

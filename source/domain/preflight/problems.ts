@@ -4,7 +4,7 @@ import { getNodeRole, isUnresponsive, type NodeRecord, nodeName } from '../clust
 import { findingRulesByName, isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import { isConditionFlapping, listConditionSubjects } from '../cluster/status/flaps.ts';
 import { apiServerFindingKey } from '../cluster/status/health.ts';
-import { runBasicNodeChecks } from '../doctor/diagnose.ts';
+import { runBasicNodeChecks } from '../doctor/checks.ts';
 import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { collectFindings, type DoctorFinding } from '../doctor/finding.ts';
 import { withUsedPlaces } from '../doctor/remedies/used-places.ts';

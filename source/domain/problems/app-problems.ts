@@ -16,11 +16,11 @@ import { findPressureFinding, isFindingAbout, isKilledForMemory } from '../docto
 import { fullVolumeCause } from '../doctor/pods/full-volumes.ts';
 import { getAppName } from '../kubernetes/workload.ts';
 import { type ClusterProblem, noProblemDetails, type ProblemPart } from './problems.ts';
-import type { SymptomSources } from './symptoms.ts';
+import type { ReasonSources } from './reasons.ts';
 
 // A failing application is an effect of one problem of the cluster, or else a problem of its own.
 
-export interface AppProblemSources extends Pick<SymptomSources, 'nodes'> {
+export interface AppProblemSources extends Pick<ReasonSources, 'nodes'> {
   /** The applications that are down or in trouble. */
   readonly apps: readonly Application[];
   readonly appFacts: AppFacts;
@@ -35,7 +35,7 @@ export interface AppProblemSources extends Pick<SymptomSources, 'nodes'> {
 const kindsThatStopPods: readonly FindingName[] = ['not-responding', 'maintenance', 'kubernetes', 'cni', 'network-pod'];
 
 function isHostOf(app: Application, address: string | null, { nodes }: AppProblemSources): boolean {
-  const node = nodes.get(address ?? '')?.node;
+  const node = nodes.get(address ?? '');
   return node !== undefined && getKubernetesName(node) === app.node;
 }
 
@@ -64,7 +64,7 @@ const listDownApps = (apps: readonly Application[]): readonly string[] =>
 function findAppFinding(app: Application, { chains, appFacts, upgrades, nodes }: AppProblemSources): DoctorFinding {
   const confirmed = chains.flatMap(listChainFindings).find(({ key }) => key === getAppFindingKey(app));
   if (confirmed) return confirmed;
-  const records = [...nodes.values()].map(({ node }) => node);
+  const records = [...nodes.values()];
   return withUpgradeBlame(toAppFinding(app, appFacts), [app], { ...upgrades, nodes: records });
 }
 
@@ -85,7 +85,7 @@ function toAppProblem(app: Application, sources: AppProblemSources): ClusterProb
 /** A full volume is a problem of its application, even while that still runs, and never one of its node. */
 function toVolumeProblem(finding: DoctorFinding, { nodes }: AppProblemSources): ClusterProblem {
   const { podVolume, evidence = [], next, steps, text } = finding;
-  const host = nodes.get(finding.node ?? '')?.node;
+  const host = nodes.get(finding.node ?? '');
   const name = podVolume?.owner ? getAppName(podVolume.owner) : `a pod on ${host ? nodeName(host) : finding.node}`;
   return {
     ...noProblemDetails,
@@ -103,9 +103,9 @@ function toVolumeProblem(finding: DoctorFinding, { nodes }: AppProblemSources): 
 }
 
 /** A machine that boots or goes down has no working kubelet, long before Kubernetes calls it NotReady. */
-function stopsPodsOf({ symptoms }: ClusterProblem, app: Application, sources: AppProblemSources): boolean {
-  const address = symptoms.find((one) => one.origin === 'node' && isHostOf(app, one.address, sources))?.address;
-  const node = sources.nodes.get(address ?? '')?.node;
+function stopsPodsOf({ reasons }: ClusterProblem, app: Application, sources: AppProblemSources): boolean {
+  const address = reasons.find((one) => one.origin === 'node' && isHostOf(app, one.address, sources))?.address;
+  const node = sources.nodes.get(address ?? '');
   if (!node) return false;
   return (
     isGoingDown(node) || !getLastList(node.facts.services).some(({ id, health }) => id === 'kubelet' && health === 'OK')

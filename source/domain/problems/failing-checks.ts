@@ -97,7 +97,7 @@ export function toFailingChecksProblem(
     ],
     remedy: { next: `${adviseOn(first.error)} Until the read works, a fault may go unseen.`, steps },
     effects: [],
-    symptoms: [],
+    reasons: [],
     takesDown: { apps: [], data: [] },
     excuse: null,
   };

@@ -1,29 +1,33 @@
+import type { Sentence } from '../base/sentence.ts';
 import { nodeName } from '../cluster/nodes/node.ts';
-import { getImpliedHealth, hasTrait } from '../cluster/status/finding-kinds.ts';
+import { findingRulesByName, getImpliedHealth, hasTrait } from '../cluster/status/finding-kinds.ts';
 import { createHealthReason, getHealthSeverity } from '../cluster/status/health.ts';
 import type { CauseWithEffects } from '../doctor/causes/causes.ts';
+import { createStatusCauseLookup } from '../doctor/causes/causes.ts';
 import { removedMemberKey } from '../doctor/etcd/etcd-member.ts';
-import { type DoctorFinding, isAlone, isPermanentFailure, listEvidence } from '../doctor/finding.ts';
+import { type DoctorFinding, isPermanentFailure, listEvidence } from '../doctor/finding.ts';
 import { type AppProblemSources, assignApps } from './app-problems.ts';
-import { causeLabels } from './cause-labels.ts';
 import { type FailedCheck, toFailingChecksProblem } from './failing-checks.ts';
 import {
   type ClusterProblem,
+  compareReasons,
   noProblemDetails,
   type ProblemExcuse,
   type ProblemPart,
+  type ProblemReason,
   type ProblemSeverity,
-  type Symptom,
 } from './problems.ts';
-import { isEtcdFinding, isSelfReported, listClusterSymptoms, type SymptomSources, toProblemPart } from './symptoms.ts';
+import { createReasonReader, getReasonId, type ReasonSources, toProblemPart } from './reasons.ts';
 
-export interface ProblemSources extends SymptomSources, AppProblemSources {
+export interface ProblemSources extends ReasonSources, AppProblemSources {
   /** Like `chains`, for the kinds that config.json mutes. */
   readonly mutedChains: readonly CauseWithEffects[];
   /** The addresses of the nodes that are starting. */
   readonly starting: ReadonlySet<string | null>;
   /** The run that nobody drives, if there is one. */
   readonly run: ClusterProblem | null;
+  /** What could not be read, and so may hide a problem. */
+  readonly unread: readonly Sentence[];
   readonly failedChecks: readonly FailedCheck[];
   /** Describes the lost link, if it is lost. */
   readonly linkLoss: string | null;
@@ -40,32 +44,6 @@ const compareWorstFirst = (a: ProblemPart, b: ProblemPart): number =>
 const getWorst = (parts: readonly ProblemPart[]): ProblemSeverity =>
   parts.toSorted(compareWorstFirst)[0]?.severity ?? 'unknown';
 
-/** By address, and null for the cluster. */
-type FindingsByNode = ReadonlyMap<string | null, readonly DoctorFinding[]>;
-
-/** Returns the finding about the same thing on the same subject. */
-function findTwin(symptom: Symptom, byNode: FindingsByNode): DoctorFinding | undefined {
-  const { finding, address, findingKey, findingName } = symptom;
-  const near = byNode.get(address) ?? [];
-  return finding ?? near.find(({ key }) => key === findingKey) ?? near.find(({ name }) => name === findingName);
-}
-
-/** The rules report some states under another kind, such as the etcd member of a silent node. */
-function findStandIn({ origin, address }: Symptom, byNode: FindingsByNode): DoctorFinding | undefined {
-  const isEtcdCause = (finding: DoctorFinding): boolean => isEtcdFinding(finding) && !isAlone(finding);
-  const near = address === null ? [] : (byNode.get(address) ?? []);
-  const ofStatus = near.find(({ name }) => name === 'unknown' || hasTrait(name, 'self-reported'));
-  if (origin === 'node') return ofStatus;
-  if (origin !== 'etcd' && origin !== 'member') return undefined;
-  return near.find(isEtcdCause) ?? ofStatus ?? byNode.get(null)?.find(isEtcdCause);
-}
-
-/** Returns the finding that a symptom belongs to, which may be a muted one. A start excuses it before a mute does. */
-function findOwner(symptom: Symptom, open: FindingsByNode, muted: FindingsByNode, { starting }: ProblemSources) {
-  const owner = findTwin(symptom, open) ?? findTwin(symptom, muted) ?? findStandIn(symptom, open);
-  return owner ?? (starting.has(symptom.address) ? undefined : findStandIn(symptom, muted));
-}
-
 /** Planned work explains that a machine is away or not ready, but neither a crash nor a full disk. */
 const isPlanned = (cause: DoctorFinding, { planned }: ProblemSources): boolean =>
   planned.has(cause.node) &&
@@ -74,60 +52,74 @@ const isPlanned = (cause: DoctorFinding, { planned }: ProblemSources): boolean =
 
 function toProblem(
   { cause, follows }: CauseWithEffects,
-  symptoms: readonly Symptom[],
+  reasons: readonly ProblemReason[],
   isBlind: boolean,
   sources: ProblemSources,
 ): ClusterProblem {
   const head = toProblemPart(cause, sources);
   const effects = follows.filter(affectsHealth).map((one) => toProblemPart(one, sources));
   const { next, steps, isCauseUnknown, appCause, since = null } = cause;
-  const causeLabel = cause.key === removedMemberKey ? 'not in etcd' : causeLabels[cause.name];
+  const causeLabel = cause.key === removedMemberKey ? 'not in etcd' : findingRulesByName[cause.name].label;
   return {
     ...head,
-    // Only the symptoms tell whether a node is just unreachable from here, or a member just slow.
-    severity: getWorst(isBlind ? symptoms : [head, ...effects, ...symptoms]),
+    // Only the reasons tell whether a node is just unreachable from here, or a member just slow.
+    severity: getWorst(isBlind ? reasons : [head, ...effects, ...reasons]),
     since,
     evidence: listEvidence(cause),
     remedy: { next, ...(steps && { steps }), ...(isCauseUnknown && { isCauseUnknown }) },
     ...(appCause && { appCause }),
     effects,
-    symptoms: symptoms.map((symptom) =>
-      causeLabel && symptom.address === cause.node ? { ...symptom, causeLabel } : symptom,
+    reasons: reasons.map((reason) =>
+      causeLabel && reason.address === cause.node ? { ...reason, causeLabel } : reason,
     ),
-    takesDown: { apps: [], data: symptoms.flatMap((one) => (one.origin === 'data' ? one.text : [])) },
+    takesDown: { apps: [], data: reasons.flatMap(({ origin, text }) => (origin === 'data' ? text : [])) },
     excuse: isPlanned(cause, sources) ? 'planned' : null,
   };
 }
 
-const unreadStorageRemedy = {
-  next: 'Check that the Kubernetes API responds, and that it lets you list the objects of the storage system.',
-};
-
-/** Symptoms without a finding, or with a muted one, make one problem for each node or other subject. */
-function listUnclaimed(symptoms: readonly Symptom[], isMuted: boolean, sources: ProblemSources): ClusterProblem[] {
-  function getExcuse({ origin, address }: Symptom): ProblemExcuse | null {
-    if (origin === 'unread') return null;
+/** Statuses that are no problem yet, or a muted one, make one entry for each node or other subject. */
+function listExcused(reasons: readonly ProblemReason[], isMuted: boolean, sources: ProblemSources): ClusterProblem[] {
+  function getExcuse({ address }: ProblemReason): ProblemExcuse {
     if (isMuted) return 'muted';
     if (sources.planned.has(address)) return 'planned';
     return sources.starting.has(address) ? 'starting' : 'unconfirmed';
   }
-  return [...Map.groupBy(symptoms, ({ address, origin }) => address ?? origin)].flatMap(([id, own]) => {
+  const bySubject = Map.groupBy(reasons.toSorted(compareReasons), ({ address, origin }) => address ?? origin);
+  return [...bySubject].flatMap(([id, own]) => {
     const head = own.find(({ origin }) => origin === 'node') ?? own[0];
     if (!head) return [];
     const { subject, short, text } = head;
-    const severity = getWorst(own);
     return {
       ...noProblemDetails,
       key: `${id} ${isMuted ? 'muted status' : 'status'}`,
       subject,
       short,
       text,
-      severity,
-      symptoms: own,
-      remedy: head.origin === 'unread' ? unreadStorageRemedy : null,
+      severity: getWorst(own),
+      reasons: own,
       excuse: getExcuse(head),
     };
   });
+}
+
+const unreadStorageRemedy = {
+  next: 'Check that the Kubernetes API responds, and that it lets you list the objects of the storage system.',
+};
+
+function listUnread({ unread }: ProblemSources): readonly ClusterProblem[] {
+  const parts = unread.map(
+    ({ short, text }): ProblemPart => ({
+      key: 'unread',
+      subject: { kind: 'storage' },
+      severity: 'unknown',
+      short,
+      text,
+    }),
+  );
+  const [first] = parts;
+  if (!first) return [];
+  const reasons = parts.map((part): ProblemReason => ({ ...part, origin: 'unread', address: null }));
+  return [{ ...noProblemDetails, ...first, key: 'unread status', reasons, remedy: unreadStorageRemedy }];
 }
 
 const toLinkProblem = (text: string): ClusterProblem => ({
@@ -138,14 +130,30 @@ const toLinkProblem = (text: string): ClusterProblem => ({
 });
 
 /** The doctor also calls unknown what the health leaves out on purpose (docs/dev/health.md, row 16). */
-const isShown = ({ finding, symptoms }: ClusterProblem): boolean => finding?.name !== 'unknown' || symptoms.length > 0;
+const isShown = ({ finding, reasons }: ClusterProblem): boolean => finding?.name !== 'unknown' || reasons.length > 0;
 
 function listFailingChecks({ failedChecks, nodes }: ProblemSources): readonly ClusterProblem[] {
   const problem = toFailingChecksProblem(failedChecks, (address) => {
-    const node = nodes.get(address)?.node;
+    const node = nodes.get(address);
     return node ? nodeName(node) : address;
   });
   return problem ? [problem] : [];
+}
+
+/** Groups the statuses that no listed finding carries by their cause. A start excuses one before a mute does. */
+function groupLooseStatuses(
+  open: readonly DoctorFinding[],
+  muted: readonly DoctorFinding[],
+  { statuses, starting }: ProblemSources,
+): ReadonlyMap<DoctorFinding | undefined, readonly DoctorFinding[]> {
+  const carried = new Set([...open, ...muted].flatMap(({ reasons = [] }) => reasons.map(getReasonId)));
+  const loose = statuses.filter(({ reasons = [] }) => !reasons.some((reason) => carried.has(getReasonId(reason))));
+  const findOpenCause = createStatusCauseLookup(open);
+  const findMutedCause = createStatusCauseLookup(muted);
+  return Map.groupBy(
+    loose,
+    (status) => findOpenCause(status) ?? (starting.has(status.node) ? undefined : findMutedCause(status)),
+  );
 }
 
 /**
@@ -154,20 +162,22 @@ function listFailingChecks({ failedChecks, nodes }: ProblemSources): readonly Cl
  */
 export function listProblems(sources: ProblemSources): readonly ClusterProblem[] {
   const chains = sources.chains.filter((chain) => listFindings(chain).length > 0);
-  const findings = chains.flatMap(listFindings);
-  const mutedFindings = sources.mutedChains.flatMap(listFindings);
-  const open = Map.groupBy(findings, ({ node }) => node);
-  const muted = Map.groupBy(mutedFindings, ({ node }) => node);
-  const all = listClusterSymptoms(findings, sources);
-  const own = all.filter(isSelfReported);
-  const isBlind = own.length > 0 && getWorst(own) === 'unknown';
-  const byOwner = Map.groupBy(all, (symptom) => findOwner(symptom, open, muted, sources));
-  const collect = (owners: readonly (DoctorFinding | undefined)[]) =>
-    owners.flatMap((owner) => byOwner.get(owner) ?? []);
+  const muted = sources.mutedChains.flatMap(listFindings);
+  const statusesByCause = groupLooseStatuses(chains.flatMap(listFindings), muted, sources);
+  const { listStated, listAll, isBlind } = createReasonReader(sources);
+  const listCaused = (cause: DoctorFinding | undefined) => (statusesByCause.get(cause) ?? []).flatMap(listStated);
+  const ofChains = chains.map((chain) => {
+    const reasons = listFindings(chain).flatMap((finding) => [...listAll(finding), ...listCaused(finding)]);
+    return toProblem(chain, reasons.toSorted(compareReasons), isBlind, sources);
+  });
+  const mutedReasons = muted
+    .flatMap((finding) => [...listStated(finding), ...listCaused(finding)])
+    .filter(({ origin }) => origin !== 'data');
   const problems = [
-    ...chains.map((chain) => toProblem(chain, collect(listFindings(chain)), isBlind, sources)).filter(isShown),
-    ...listUnclaimed(collect([undefined]), false, sources),
-    ...listUnclaimed(collect(mutedFindings), true, sources),
+    ...ofChains.filter(isShown),
+    ...listExcused(listCaused(undefined), false, sources),
+    ...listUnread(sources),
+    ...listExcused(mutedReasons, true, sources),
   ];
   const { ofCluster, ofApps } = assignApps(problems, sources);
   return [

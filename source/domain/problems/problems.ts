@@ -1,7 +1,6 @@
 import type { Fault } from '../base/mutes.ts';
-import type { FindingName } from '../cluster/status/finding-kinds.ts';
 import { getWorstHealth, type Health, type HealthReason, type HealthVerdict } from '../cluster/status/health.ts';
-import type { DoctorFinding, Remedy } from '../doctor/finding.ts';
+import type { DoctorFinding, Remedy, StatusReason } from '../doctor/finding.ts';
 
 export type ProblemSubject =
   | { readonly kind: 'node'; readonly address: string; readonly name: string }
@@ -25,22 +24,16 @@ export interface ProblemPart extends HealthReason {
   readonly isRecurring?: true;
 }
 
-/** One way in which a problem shows: a reason in a row, a card or a snapshot. */
-export interface Symptom extends ProblemPart {
-  /**
-   * A `node`, `etcd` and the `api` servers report about themselves, and a `member` repeats a problem of etcd in its
-   * node's row. `data` is unavailable, a `rule` is one of the doctor's, and what is `unread` may hide a problem.
-   */
-  readonly origin: 'etcd' | 'api' | 'node' | 'member' | 'data' | 'rule' | 'unread';
-  /** The address of the node that it is about, also for an etcd member. */
-  readonly address: string | null;
-  /** The kind of the doctor's finding about the same thing, if `findingKey` does not name that. */
-  readonly findingName?: FindingName;
-  /** Its place among the reasons of the cluster. */
-  readonly rank: number;
-  /** Names its cause in a few words, if that is on the same node. */
-  readonly causeLabel?: string;
+/** One way in which a problem shows in a row, a card or a snapshot. */
+export interface ProblemReason extends ProblemPart, Pick<StatusReason, 'address' | 'causeLabel'> {
+  /** Besides those of a status: a `rule` gives the text of a finding, and what is `unread` may hide a problem. */
+  readonly origin: StatusReason['origin'] | 'rule' | 'unread';
+  /** Its place among the reasons of its origin. Those without one come last. */
+  readonly rank?: number | undefined;
 }
+
+export const isSelfReported = ({ origin }: ProblemReason): boolean =>
+  origin === 'node' || origin === 'etcd' || origin === 'api';
 
 /** Why a problem is no alarm. An `unconfirmed` one is still loading, or too fresh for the doctor's rules. */
 export type ProblemExcuse = 'planned' | 'starting' | 'muted' | 'unconfirmed';
@@ -55,7 +48,7 @@ export interface ClusterProblem extends ProblemPart {
   readonly appCause?: string;
   /** Each has the key that it would have as a problem of its own. */
   readonly effects: readonly ProblemPart[];
-  readonly symptoms: readonly Symptom[];
+  readonly reasons: readonly ProblemReason[];
   /** Applications as NAMESPACE/NAME, and a sentence for each piece of unavailable data. */
   readonly takesDown: { readonly apps: readonly string[]; readonly data: readonly string[] };
   readonly excuse: ProblemExcuse | null;
@@ -72,7 +65,7 @@ export const noProblemDetails = {
   evidence: [],
   remedy: null,
   effects: [],
-  symptoms: [],
+  reasons: [],
   takesDown: { apps: [], data: [] },
   excuse: null,
 } as const;
@@ -83,8 +76,15 @@ export const formatWithSubject = ({ subject, text }: Pick<ProblemPart, 'subject'
 
 export const formatHealthReason = ({ compact, text }: HealthReason): string => compact ?? text;
 
-export const collectSymptoms = (problems: readonly ClusterProblem[]): readonly Symptom[] =>
-  problems.flatMap(({ symptoms }) => symptoms).sort((a, b) => a.rank - b.rank);
+const originOrder: readonly ProblemReason['origin'][] = ['etcd', 'api', 'node', 'data', 'rule', 'member', 'unread'];
+
+const getRank = ({ rank = Number.MAX_SAFE_INTEGER }: ProblemReason): number => rank;
+
+export const compareReasons = (a: ProblemReason, b: ProblemReason): number =>
+  originOrder.indexOf(a.origin) - originOrder.indexOf(b.origin) || getRank(a) - getRank(b);
+
+export const collectReasons = (problems: readonly ClusterProblem[]): readonly ProblemReason[] =>
+  problems.flatMap(({ reasons }) => reasons).sort(compareReasons);
 
 const getWorstSeverity = (parts: readonly ProblemPart[]): Health =>
   getWorstHealth(['healthy', ...parts.map(({ severity }) => severity)]);
@@ -96,18 +96,18 @@ export interface NodeVerdict extends HealthVerdict {
   readonly causeLabel?: string;
 }
 
-/** A node that was not read has a symptom that says so. A muted problem stays in its node's row. */
-export const toNodeVerdict = (symptoms: readonly Symptom[]): NodeVerdict => ({
-  health: getWorstSeverity(symptoms),
-  reasons: symptoms.map(({ text }) => text),
-  details: symptoms.map(({ key, short, clause, compact, text }) => ({
+/** A node that was not read has a reason that says so. A muted problem stays in its node's row. */
+export const toNodeVerdict = (reasons: readonly ProblemReason[]): NodeVerdict => ({
+  health: getWorstSeverity(reasons),
+  reasons: reasons.map(({ text }) => text),
+  details: reasons.map(({ key, short, clause, compact, text }) => ({
     key,
     short,
     text,
     ...(clause && { clause }),
     ...(compact && { compact }),
   })),
-  ...(symptoms[0]?.causeLabel && { causeLabel: symptoms[0].causeLabel }),
+  ...(reasons[0]?.causeLabel && { causeLabel: reasons[0].causeLabel }),
 });
 
 /** Applications are judged apart, and only this computer knows of an unfinished run. */
@@ -116,8 +116,8 @@ export const isAboutCluster = ({ subject }: ProblemPart): boolean => subject.kin
 /** Planned work and a starting machine count, so that scripts can wait for them. */
 export function toClusterVerdict(problems: readonly ClusterProblem[]): HealthVerdict {
   const counted = problems.filter((problem) => isAboutCluster(problem) && problem.excuse !== 'muted');
-  const symptoms = collectSymptoms(counted).filter(({ origin }) => origin !== 'member');
-  const reasons = symptoms.length > 0 ? symptoms : counted;
+  const stated = collectReasons(counted).filter(({ origin }) => origin !== 'member');
+  const reasons = stated.length > 0 ? stated : counted;
   return { health: getWorstSeverity(counted), reasons: reasons.map(formatWithSubject) };
 }
 

@@ -41,7 +41,7 @@ interface RootCause {
 interface ListedProblem {
   readonly finding?: RootCause;
   readonly effects: readonly { readonly finding?: RootCause }[];
-  readonly symptoms: readonly { readonly origin: string; readonly address: string | null }[];
+  readonly reasons: readonly { readonly origin: string; readonly address: string | null }[];
 }
 
 type PeriodNote = NoteOfKind<'spell'>;
@@ -212,8 +212,8 @@ export function trackProblemPeriods(
     .filter((node) => observation.problem === null && !isResponding(node) && !isUnresponsive(node))
     .flatMap(({ address }) => [`contact ${address}`, `services ${address}`])
     .filter((topic) => before?.known.has(topic));
-  const symptoms = observation.problems.flatMap((one) => one.symptoms);
-  const troubled = new Set(symptoms.flatMap(({ origin, address }) => (origin === 'node' ? address : [])));
+  const reasons = observation.problems.flatMap((one) => one.reasons);
+  const troubled = new Set(reasons.flatMap(({ origin, address }) => (origin === 'node' ? address : [])));
   const healthy = observation.nodes
     .filter((node) => before?.known.has(getHealthyTopic(node)) || !troubled.has(node.address))
     .map(getHealthyTopic);

@@ -1,7 +1,7 @@
 import type { Settings } from '../../config/settings.ts';
 import { getImpliedHealth } from '../../domain/cluster/status/finding-kinds.ts';
-import { getFindingId } from '../../domain/doctor/confirmation.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
+import { getFindingId } from '../../domain/doctor/finding.ts';
 import type { AppWatch } from '../../state/apps/app-watch.ts';
 import { createDoctor, type DoctorController } from '../../state/doctor/doctor.ts';
 import { selectDiagnosis } from '../../state/doctor/select-diagnosis.ts';

@@ -1,6 +1,5 @@
 import { minuteMs } from '../../domain/base/duration.ts';
 import {
-  getFindingId,
   isClusterProblem,
   isDecidedByReread,
   type TrackedFinding,
@@ -8,6 +7,7 @@ import {
   trackFindings,
 } from '../../domain/doctor/confirmation.ts';
 import { listDecidingParts, listFirstParts } from '../../domain/doctor/deciding-parts.ts';
+import { getFindingId } from '../../domain/doctor/finding.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectFullDiagnosis, selectReportedIds } from '../findings.ts';
 import { selectTroubledApps } from '../selectors.ts';

@@ -1,9 +1,10 @@
 import { minuteMs } from '../../domain/base/duration.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
-import { getFindingId, isClusterProblem } from '../../domain/doctor/confirmation.ts';
+import { isClusterProblem } from '../../domain/doctor/confirmation.ts';
 import { isMachineFault, listEvidenceParts } from '../../domain/doctor/deciding-parts.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
+import { getFindingId } from '../../domain/doctor/finding.ts';
 import { isGoingDown } from '../../domain/doctor/machine/machine.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectReportedIds } from '../findings.ts';

@@ -2,13 +2,9 @@ import { isDeepStrictEqual } from 'node:util';
 import type { FullCheck } from '../../domain/answer/healthy-answer.ts';
 import { isUnresponsive, isUpAndRunning, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { assessNodeInDetail } from '../../domain/cluster/status/health.ts';
-import {
-  getFindingId,
-  isClusterProblem,
-  listChainFindings,
-  type TrackedFindings,
-} from '../../domain/doctor/confirmation.ts';
+import { isClusterProblem, listChainFindings, type TrackedFindings } from '../../domain/doctor/confirmation.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
+import { getFindingId } from '../../domain/doctor/finding.ts';
 import { findCurrentCheck, findFullCheckTime } from '../../domain/doctor/node-checks.ts';
 import { toDiskMeter } from '../../domain/meters/gauges.ts';
 import { emptyMeters, getNodeMeters } from '../../domain/meters/meters.ts';

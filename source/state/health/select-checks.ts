@@ -6,7 +6,7 @@ import { createHealthCheck, type HealthCheck, type HealthFinding, healthFinding 
 import { formatWithSubject, isAboutCluster, type ProblemPart } from '../../domain/problems/problems.ts';
 import { selectAdvise } from '../advice.ts';
 import type { ClusterState } from '../cluster.ts';
-import { selectClusterVerdict, selectProblems, selectSymptoms } from '../problems.ts';
+import { selectClusterVerdict, selectProblems, selectReasons } from '../problems.ts';
 import { memoizeStable, selectEtcd, selectEtcdDoubt, selectNodes, selectStorage } from '../selectors.ts';
 
 /** Evaluates the health checks that Talos would report, using the current data. */
@@ -39,7 +39,7 @@ function asWarning(check: HealthCheck): HealthCheck {
 }
 
 function checkEverythingRead(state: ClusterState): readonly HealthCheck[] {
-  const findings = selectSymptoms(state, 'unread').map((part) => toFailure(part, selectAdvise(state)));
+  const findings = selectReasons(state, 'unread').map((part) => toFailure(part, selectAdvise(state)));
   if (findings.length === 0) return [];
   return [createHealthCheck({ id: 'unread', title: 'everything could be read', passed: '', findings, reading: null })];
 }
@@ -54,7 +54,7 @@ export function selectHealthChecks(state: ClusterState): readonly HealthCheck[] 
   const { health, reasons } = selectClusterVerdict(state);
   if (health === 'healthy') return checks.map(asWarning);
   const apart = selectProblems(state).filter((problem) => !isAboutCluster(problem));
-  const others = [...selectSymptoms(state, 'rule'), ...apart].map((part) => toFailure(part, selectAdvise(state)));
+  const others = [...selectReasons(state, 'rule'), ...apart].map((part) => toFailure(part, selectAdvise(state)));
   const isShown = others.length > 0 || checks.some((check) => check.state === 'failed');
   const findings = isShown ? others : reasons.map((reason) => healthFinding('failed', reason));
   if (findings.length === 0) return checks;

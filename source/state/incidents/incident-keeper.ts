@@ -140,7 +140,7 @@ export class IncidentKeeper {
     const track: RecordChange = (record) => this.#track(getState(), record, at);
     if (!isDeepStrictEqual(track(this.record), this.record) && !this.change(track)) return;
     const seen = this.#observe(getState(), this.record, at);
-    const links = seen.problems.filter(isLink).map((problem) => ({ ...problem, effects: [], symptoms: [] }));
+    const links = seen.problems.filter(isLink).map((problem) => ({ ...problem, effects: [], reasons: [] }));
     this.#linkRecord = trackIncidents(this.#linkRecord, { ...seen, problems: links });
     const { listedAt } = this.#view;
     const recorded = mapRecordedFaults(this.record);

@@ -7,7 +7,7 @@ import type { Quorum } from '../../domain/cluster/etcd/quorum.ts';
 import type { Health } from '../../domain/cluster/status/health.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectLinkLoss } from '../../state/link-loss.ts';
-import { selectClusterVerdict, selectExcuse, selectNodeVerdict, selectSymptoms } from '../../state/problems.ts';
+import { selectClusterVerdict, selectExcuse, selectNodeVerdict, selectReasons } from '../../state/problems.ts';
 import { selectEtcd, selectEtcdDoubt, selectNodes } from '../../state/selectors.ts';
 import { healthGlyphs } from './cells.ts';
 
@@ -45,9 +45,9 @@ function etcdCountTexts(
 function describeUnknownPart(state: ClusterState): string | null {
   const etcd = selectEtcd(state);
   if (etcd.isPending) return 'waiting for etcd';
-  if (state.isReport && selectSymptoms(state, 'unread').length > 0) return 'unknown';
+  if (state.isReport && selectReasons(state, 'unread').length > 0) return 'unknown';
   if (state.isCheckingApi || state.isKubernetesSlow) return 'waiting for Kubernetes';
-  if (selectSymptoms(state, 'etcd', 'api', 'node').length === 0) return 'storage unknown';
+  if (selectReasons(state, 'etcd', 'api', 'node').length === 0) return 'storage unknown';
   return etcd.quorum || etcd.error || state.nodes.ids.length === 0 ? null : 'etcd unknown';
 }
 

@@ -40,7 +40,7 @@ function toRequest(target: MuteTarget, problems: readonly ClusterProblem[], isAl
     if (!effect) continue;
     const text = formatWithSubject({ subject: effect.subject, text: effect.short });
     const faults = [{ key, level: toListedFault(effect).level }];
-    return findMuteBlocker({ ...cause, effects: [effect], symptoms: [] }, isAlways) ?? { key, text, isAlways, faults };
+    return findMuteBlocker({ ...cause, effects: [effect], reasons: [] }, isAlways) ?? { key, text, isAlways, faults };
   }
   return muteFaultAlways({ key, level: target.level }, target.text);
 }

@@ -2,7 +2,7 @@ import { getLastList } from '../../domain/base/loaded.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { getHealthSeverity } from '../../domain/cluster/status/health.ts';
 import { createServiceLogSource, type LogSource } from '../../domain/logs/source.ts';
-import { collectSymptoms, toNodeVerdict } from '../../domain/problems/problems.ts';
+import { collectReasons, toNodeVerdict } from '../../domain/problems/problems.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectProblems } from '../../state/problems.ts';
 import type { Screen } from '../core/screen.ts';
@@ -16,8 +16,8 @@ const minIdleMs = { automatic: 3000, chosen: 15_000 };
 /** Returns the selected node unless another one is worse, or null if no node has a new problem. */
 function findWorstNode(state: ClusterState, shown: readonly NodeRecord[], selected: string | null): NodeRecord | null {
   const recent = selectProblems(state).filter(({ isOld, excuse }) => !isOld && excuse !== 'muted');
-  const symptoms = collectSymptoms(recent).filter(({ subject }) => subject.kind === 'node');
-  const byAddress = Map.groupBy(symptoms, ({ address }) => address);
+  const reasons = collectReasons(recent).filter(({ subject }) => subject.kind === 'node');
+  const byAddress = Map.groupBy(reasons, ({ address }) => address);
   const getProblemSeverity = ({ address }: NodeRecord): number =>
     Math.max(0, getHealthSeverity(toNodeVerdict(byAddress.get(address) ?? []).health) - getHealthSeverity('unknown'));
   const current = shown[getCursorIndex(selectNodeAddresses(shown), selected)];

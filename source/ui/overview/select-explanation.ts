@@ -36,7 +36,7 @@ function selectUnguardedExplanation(
   if (failure) return planned.length > 0 && !selectLinkLoss(state) ? null : getAccessExplanation([first, failure]);
   const isPlanned = describeOnlyPlannedOutages(state, planned) !== null;
   const problems = isPlanned
-    ? all.filter((problem) => !isAboutCluster(problem) || problem.symptoms.some(({ origin }) => origin === 'data'))
+    ? all.filter((problem) => !isAboutCluster(problem) || problem.reasons.some(({ origin }) => origin === 'data'))
     : all;
   const etcd = selectEtcd(state);
   const { quorum } = etcd;

@@ -1,7 +1,7 @@
 import { formatExactTimeSince } from '../../domain/base/age.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
-import { runBasicNodeChecks } from '../../domain/doctor/diagnose.ts';
+import { runBasicNodeChecks } from '../../domain/doctor/checks.ts';
 import { toBasicDiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import {
   buildCheckIfFound,

@@ -1,14 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import {
   type FindingObservation,
-  getFindingId,
   isClusterProblem,
   mergeConfirmedFindings,
   type TrackedFindings,
   trackFindings,
 } from '../../../source/domain/doctor/confirmation.ts';
 import { isMachineFault } from '../../../source/domain/doctor/deciding-parts.ts';
-import { completeFinding, type DoctorFinding } from '../../../source/domain/doctor/finding.ts';
+import { completeFinding, type DoctorFinding, getFindingId } from '../../../source/domain/doctor/finding.ts';
 
 const findingOf = (name: DoctorFinding['name'], more: Partial<DoctorFinding> = {}) =>
   completeFinding({ name, text: name, next: '', ...more }, 'intel');

@@ -4,7 +4,7 @@ import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
 import { findingNames } from '../../../source/domain/cluster/status/finding-kinds.ts';
 import type { DoctorFinding } from '../../../source/domain/doctor/finding.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
-import { selectReportedDiagnosis } from '../../../source/state/findings.ts';
+import { selectFeedEvaluation } from '../../../source/state/findings.ts';
 import { selectEtcd } from '../../../source/state/selectors.ts';
 import { actionsOf } from '../../helpers/advice.ts';
 import { recordRefused } from '../../helpers/apps.ts';
@@ -454,7 +454,7 @@ describe('no harmful advice', () => {
     ] as const);
     const cluster = clusterOf([node], { members });
     const isReported = (state: typeof cluster) =>
-      selectReportedDiagnosis(state).problems.some(({ cause }) => cause.name === 'bootstrap');
+      selectFeedEvaluation(state).open.some(({ cause }) => cause.name === 'bootstrap');
     expect([isReported(clusterOf([node])), isReported(cluster)], 'before and after discovery').toEqual([
       true,
       isNeeded,

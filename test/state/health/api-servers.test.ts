@@ -3,7 +3,7 @@ import type { ReadyzResult } from '../../../source/domain/upgrade-k8s/serving.ts
 import { selectFindings } from '../../../source/state/findings.ts';
 import { waitUntilFullyRead } from '../../../source/state/fully-read.ts';
 import { watchApiServers } from '../../../source/state/health/api-servers.ts';
-import { selectClusterVerdict, selectSymptoms } from '../../../source/state/problems.ts';
+import { selectClusterVerdict, selectReasons } from '../../../source/state/problems.ts';
 import { createTalosClient, type TalosClient } from '../../../source/talosctl/client.ts';
 import { startLab } from '../../helpers/feed-lab.ts';
 
@@ -73,7 +73,7 @@ describe('the API servers', () => {
     lab.feed.saveKubernetesNodes(refused);
     await vi.advanceTimersByTimeAsync(10_000);
     expect(probeApiServers).toHaveBeenCalledOnce();
-    expect(selectSymptoms(lab.store.getState(), 'etcd', 'api', 'node')).toEqual([]);
+    expect(selectReasons(lab.store.getState(), 'etcd', 'api', 'node')).toEqual([]);
     expect(selectFindings(lab.store.getState())).toMatchObject([{ name: 'api-down', node: null, severity: 'warning' }]);
   });
 

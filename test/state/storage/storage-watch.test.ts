@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { StorageReading } from '../../../source/domain/storage/types.ts';
 import type { ApiAccess } from '../../../source/kubernetes/client/requests.ts';
-import { selectUnavailableData } from '../../../source/state/findings.ts';
 import { lendKubeconfig } from '../../../source/state/preflight/call-kubernetes.ts';
+import { selectReasons } from '../../../source/state/problems.ts';
 import { watchStorage } from '../../../source/state/storage/storage-watch.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { AppError } from '../../../source/text/errors.ts';
@@ -21,7 +21,7 @@ async function start(first: readonly StorageReading[]) {
   const watch = watchStorage(store, lendKubeconfig(accessTo('kubeconfig')), read);
   void watch.read(1000);
   await watch.whenRead();
-  return { read, watch, unavailable: () => selectUnavailableData(store.getState()), store };
+  return { read, watch, unavailable: () => selectReasons(store.getState(), 'data'), store };
 }
 
 it('does not ask again if no storage system is installed', async () => {

@@ -19,15 +19,15 @@ const maxNamesPerLine = 30;
 /** Gives what the subject itself shows, then what shows elsewhere, then the applications that are down. */
 function describeProblem(problem: ClusterProblem, isShort: boolean): string {
   if (isShort) return problem.short;
-  const { subject, symptoms, takesDown } = problem;
-  const own = symptoms.filter((one) => hasSameSubject(one, problem));
+  const { subject, reasons, takesDown } = problem;
+  const own = reasons.filter((one) => hasSameSubject(one, problem));
   const repeatsEtcd = own.some(({ origin }) => origin === 'member');
-  const reasons = [
+  const texts = [
     ...(own.length > 0 ? own : [problem]).map(({ text }) => text),
-    ...symptoms.filter((one) => !own.includes(one) && !(repeatsEtcd && one.origin === 'etcd')).map(formatWithSubject),
+    ...reasons.filter((one) => !own.includes(one) && !(repeatsEtcd && one.origin === 'etcd')).map(formatWithSubject),
   ];
   const down = subject.kind === 'app' ? '' : joinFirst(takesDown.apps, maxReasonsPerLine);
-  return `${joinFirst([...new Set(reasons)], maxReasonsPerLine)}${down && `; down: ${down}`}`;
+  return `${joinFirst([...new Set(texts)], maxReasonsPerLine)}${down && `; down: ${down}`}`;
 }
 
 function mergeIdenticalMessages(lines: readonly SubjectMessage[]): readonly string[] {

@@ -21,6 +21,10 @@ export interface FindingKindRules<Name extends string = string> {
   /** The mildest transition in which the finding is normal. Booting includes joining etcd and restarting the kubelet. */
   readonly normalWhile?: 'reconfigured' | 'joining' | 'booting';
   readonly traits?: readonly FindingTrait[];
+  /** Names it in a node's row, and fits the narrowest HEALTH cell. A kind without one keeps the words of its node. */
+  readonly label?: string;
+  /** Names it in a clause that quotes no error, for the headline of a stopped run. */
+  readonly brief?: string;
   /** The node's tab that shows more about it. The default is the overview. */
   readonly tab?: FindingTab;
 }
@@ -54,7 +58,7 @@ const defineKind = <const Name extends string = never>(
   beforeDown: FindingKindRules['beforeDown'],
   afterStep: FindingKindRules['afterStep'],
   duringRun: FindingKindRules['duringRun'],
-  more: Pick<FindingKindRules<Name>, 'causes' | 'normalWhile' | 'traits' | 'tab'> = {},
+  more: Pick<FindingKindRules<Name>, 'causes' | 'normalWhile' | 'traits' | 'label' | 'brief' | 'tab'> = {},
 ): FindingKindRules<Name> => ({ health, beforeDown, afterStep, duringRun, ...more });
 
 const noticeKind = defineKind('notice', 'ignore', 'ignore', 'ignore');
@@ -85,82 +89,165 @@ const below = (rung: keyof typeof ladder) => Object.values(ladder).slice(0, Obje
 
 /** Causes are listed before their effects. The names are those used by `doctor.muted` in config.json. */
 const rulesByName = {
-  talosconfig: defineKind('unknown', 'guard', 'ignore', 'ignore', { traits: ['self-reported', 'lasting'] }),
-  access: defineKind('unknown', 'guard', 'wait', 'ignore', { traits: ['self-reported'] }),
+  talosconfig: defineKind('unknown', 'guard', 'ignore', 'ignore', {
+    brief: 'the talosconfig does not work',
+    traits: ['self-reported', 'lasting'],
+  }),
+  access: defineKind('unknown', 'guard', 'wait', 'ignore', {
+    brief: 'the Talos API cannot be reached',
+    traits: ['self-reported'],
+  }),
   'other-secrets': defineKind('unhealthy', 'guard', 'wait', 'pause', {
+    brief: 'the talosconfig is refused',
     causes: accessCauses,
     traits: ['self-reported'],
   }),
-  maintenance: defineKind('degraded', 'guard', 'wait', 'pause', { causes: accessCauses, traits: ['self-reported'] }),
-  stuck: defineKind('degraded', 'guard', 'wait', 'pause', { traits: ['self-reported', 'dated'], tab: 'events' }),
-  'etcd-leftover': defineKind('degraded', 'guard', 'ignore', 'ignore', { traits: ['self-reported'], tab: 'etcd' }),
+  maintenance: defineKind('degraded', 'guard', 'wait', 'pause', {
+    brief: 'Talos is in maintenance mode',
+    causes: accessCauses,
+    traits: ['self-reported'],
+  }),
+  stuck: defineKind('degraded', 'guard', 'wait', 'pause', {
+    brief: 'Talos hangs',
+    traits: ['self-reported', 'dated'],
+    tab: 'events',
+  }),
+  'etcd-leftover': defineKind('degraded', 'guard', 'ignore', 'ignore', {
+    brief: 'etcd has a leftover member',
+    traits: ['self-reported'],
+    tab: 'etcd',
+  }),
   'not-responding': defineKind('unhealthy', 'guard', 'wait', 'pause', {
+    brief: 'Talos is not responding',
     traits: ['self-reported', 'dated'],
     causes: [...accessCauses, 'stuck', 'etcd-leftover'],
   }),
-  reboots: defineKind('degraded', 'warn', 'ignore', 'pause', { traits: ['lasting'] }),
-  hardware: defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['one-off', 'logged once'] }),
-  disk: defineKind('unhealthy', 'warn', 'stop', 'ignore', { tab: 'disks' }),
-  'file-system': defineKind('unhealthy', 'warn', 'stop', 'ignore', { causes: ['disk'] }),
-  'image-damaged': defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: diskCauses, tab: 'containers' }),
-  'network-card': defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['one-off'], tab: 'network' }),
-  'address-overlap': defineKind('degraded', 'warn', 'ignore', 'ignore'),
+  reboots: defineKind('degraded', 'warn', 'ignore', 'pause', {
+    label: 'keeps rebooting',
+    brief: 'Talos keeps rebooting',
+    traits: ['lasting'],
+  }),
+  hardware: defineKind('degraded', 'warn', 'stop', 'ignore', {
+    label: 'hardware errors',
+    brief: 'the hardware reports errors',
+    traits: ['one-off', 'logged once'],
+  }),
+  disk: defineKind('unhealthy', 'warn', 'stop', 'ignore', {
+    label: 'disk errors',
+    brief: 'a disk is failing',
+    tab: 'disks',
+  }),
+  'file-system': defineKind('unhealthy', 'warn', 'stop', 'ignore', {
+    label: 'filesystem error',
+    brief: 'a file system is damaged',
+    causes: ['disk'],
+  }),
+  'image-damaged': defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    label: 'damaged image',
+    brief: 'an image is damaged',
+    causes: diskCauses,
+    tab: 'containers',
+  }),
+  'network-card': defineKind('degraded', 'warn', 'stop', 'ignore', {
+    label: 'NIC errors',
+    brief: 'a network card fails',
+    traits: ['one-off'],
+    tab: 'network',
+  }),
+  'address-overlap': defineKind('degraded', 'warn', 'ignore', 'ignore', { brief: 'network addresses overlap' }),
   route: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    label: 'routing problem',
+    brief: 'routing fails',
     causes: ladder.link,
     normalWhile: 'booting',
     tab: 'network',
   }),
   clock: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    label: 'clock problem',
+    brief: 'the clock is not in sync',
     causes: below('time'),
     traits: ['self-reported'],
     tab: 'network',
   }),
-  'disk-full': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['lasting'], tab: 'disks' }),
+  'disk-full': defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    label: 'low disk space',
+    brief: 'the disk is full',
+    traits: ['lasting'],
+    tab: 'disks',
+  }),
   volume: defineKind('degraded', 'warn', 'stop', 'ignore', {
+    label: 'volume problem',
+    brief: 'a volume is not ready',
     causes: ['stuck', ...diskCauses, 'disk-full'],
     tab: 'disks',
   }),
   link: defineKind('degraded', 'warn', 'stop', 'ignore', {
+    label: 'link problem',
+    brief: 'a network link fails',
     causes: ['network-card'],
     traits: ['lasting'],
     tab: 'network',
   }),
   bond: defineKind('degraded', 'warn', 'stop', 'ignore', {
+    label: 'bond problem',
     causes: ['network-card'],
     traits: ['lasting'],
     tab: 'network',
   }),
   dns: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    label: 'DNS problem',
+    brief: 'DNS fails',
     causes: below('names'),
     normalWhile: 'booting',
     traits: ['lasting'],
     tab: 'network',
   }),
-  'out-of-memory': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['one-off'], tab: 'processes' }),
-  memory: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['out-of-memory'], tab: 'processes' }),
+  'out-of-memory': defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    label: 'out of memory',
+    brief: 'memory has run out',
+    traits: ['one-off'],
+    tab: 'processes',
+  }),
+  memory: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    label: 'low memory',
+    brief: 'memory is low',
+    causes: ['out-of-memory'],
+    tab: 'processes',
+  }),
   kernel: defineKind('degraded', 'warn', 'stop', 'ignore', {
+    label: 'kernel errors',
+    brief: 'the kernel reports errors',
     traits: ['one-off', 'logged once'],
     causes: [...hardwareCauses, 'out-of-memory'],
   }),
-  task: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: [...diskCauses, 'disk-full'] }),
-  setting: defineKind('degraded', 'warn', 'ignore', 'ignore'),
-  'etcd-split': defineKind('unhealthy', 'warn', 'ignore', 'ignore', { tab: 'etcd' }),
+  task: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    brief: 'a boot task has failed',
+    causes: [...diskCauses, 'disk-full'],
+  }),
+  setting: defineKind('degraded', 'warn', 'ignore', 'ignore', { brief: 'a setting does not work' }),
+  'etcd-split': defineKind('unhealthy', 'warn', 'ignore', 'ignore', { brief: 'etcd has split', tab: 'etcd' }),
   'etcd-data': defineKind('unhealthy', 'guard', 'ignore', 'ignore', {
+    brief: 'etcd’s data is damaged',
     causes: [...diskCauses, 'disk-full'],
     tab: 'etcd',
   }),
   'etcd-peers': defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    brief: 'etcd cannot reach its peers',
     causes: ['etcd-split', 'etcd-data', ...below('disks'), 'kubespan'],
     tab: 'etcd',
   }),
   'image-pull': defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    label: 'image pull fails',
+    brief: 'an image cannot be pulled',
     causes: [...below('disks'), 'image-damaged', ...hardwareCauses, 'disk-full'],
   }),
   controller: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    brief: 'a Talos controller fails',
     causes: [...below('disks'), ...diskCauses, 'disk-full', 'volume', 'task', 'image-pull'],
     traits: ['lasting'],
   }),
   extension: defineKind('degraded', 'warn', 'wait', 'ignore', {
+    brief: 'an extension is not healthy',
     causes: ['stuck', ...below('etcd')],
     normalWhile: 'booting',
     traits: ['self-reported'],
@@ -168,86 +255,117 @@ const rulesByName = {
   'boot-default': defineKind('degraded', 'guard', 'ignore', 'ignore'),
   'old-version': defineKind('degraded', 'ignore', 'wait', 'ignore', { tab: 'events' }),
   service: defineKind('degraded', 'warn', 'wait', 'ignore', {
+    brief: 'a Talos service is not healthy',
     causes: ['stuck', ...below('etcd'), 'bootstrap', ...etcdFaultCauses, 'etcd-quorum', 'etcd-slow'],
     normalWhile: 'reconfigured',
     traits: ['self-reported'],
   }),
   bootstrap: defineKind('unhealthy', 'guard', 'wait', 'ignore', {
+    brief: 'etcd is not bootstrapped',
     causes: ['clock', 'image-pull'],
     traits: ['self-reported'],
     tab: 'etcd',
   }),
   'etcd-slow': defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    label: 'etcd is slow',
+    brief: 'etcd is slow',
     causes: [...hardwareCauses, 'disk-full', 'memory'],
   }),
   'etcd-space': defineKind('degraded', 'ignore', 'ignore', 'ignore', {
+    label: 'etcd nearly full',
     traits: ['alone', 'lasting', 'marks rows'],
     tab: 'etcd',
   }),
-  'etcd-alarm': defineKind('degraded', 'guard', 'ignore', 'ignore', { tab: 'etcd' }),
+  'etcd-alarm': defineKind('degraded', 'guard', 'ignore', 'ignore', {
+    label: 'etcd alarm',
+    brief: 'etcd has an alarm',
+    tab: 'etcd',
+  }),
   'etcd-join': defineKind('degraded', 'guard', 'wait', 'ignore', {
+    brief: 'etcd has not joined',
     causes: [...below('kubelet'), ...etcdFaultCauses, 'bootstrap', 'etcd-quorum', 'etcd-join'],
     normalWhile: 'joining',
     traits: ['self-reported'],
   }),
   'etcd-member': defineKind('degraded', 'guard', 'wait', 'pause', {
+    brief: 'etcd is not healthy',
     causes: [...below('kubelet'), ...etcdFaultCauses, 'service', 'etcd-quorum', ...nodeDownCauses, 'etcd-slow'],
     normalWhile: 'joining',
     traits: ['self-reported'],
   }),
   'etcd-quorum': defineKind('unhealthy', 'guard', 'wait', 'pause', {
+    brief: 'etcd has no quorum',
     causes: [...nodeDownCauses, ...below('control plane')],
     traits: ['self-reported'],
     tab: 'etcd',
   }),
   'virtual-ip': defineKind('unhealthy', 'warn', 'ignore', 'ignore', {
+    brief: 'the virtual IP does not work',
     traits: ['indirect'],
     causes: ['bootstrap', 'etcd-quorum', 'link'],
     tab: 'network',
   }),
   kubespan: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    label: 'KubeSpan problem',
+    brief: 'KubeSpan fails',
     traits: ['indirect'],
     causes: [...nodeDownCauses, ...below('disks')],
     normalWhile: 'booting',
     tab: 'network',
   }),
-  mtu: defineKind('notice', 'ignore', 'ignore', 'ignore', { traits: ['alone'], tab: 'network' }),
+  mtu: defineKind('notice', 'ignore', 'ignore', 'ignore', {
+    brief: 'the MTU does not fit',
+    traits: ['alone'],
+    tab: 'network',
+  }),
   // No check produces these two any more. They stay because config.json may still name them.
   dhcp: noticeKind,
   flannel: noticeKind,
   'static-pods': defineKind('degraded', 'warn', 'wait', 'ignore', {
+    label: 'static pod down',
+    brief: 'a static pod is not ready',
     causes: ['stuck', ...below('control plane'), 'etcd-slow'],
     normalWhile: 'reconfigured',
     traits: ['self-reported'],
     tab: 'containers',
   }),
   'api-down': defineKind('unhealthy', 'guard', 'ignore', 'ignore', {
+    brief: 'the Kubernetes API is down',
     traits: ['self-reported', 'indirect', 'echo'],
     causes: [...ladder.etcd, 'static-pods', 'virtual-ip', 'service', ...nodeDownCauses, 'unknown'],
     tab: 'containers',
   }),
   'no-component': defineKind('unhealthy', 'warn', 'ignore', 'ignore', { traits: ['indirect'], tab: 'containers' }),
   'api-access': defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    label: 'no API access',
+    brief: 'the Kubernetes API cannot be reached',
     traits: ['echo'],
     causes: ['setting', ...below('control plane'), 'virtual-ip', ...ladder['control plane'], 'kubelet-certificate'],
     normalWhile: 'booting',
   }),
   'kubelet-certificate': defineKind('degraded', 'ignore', 'ignore', 'ignore', {
+    brief: 'the kubelet has no valid certificate',
     causes: ['clock', 'etcd-quorum'],
     normalWhile: 'booting',
     traits: ['lasting'],
   }),
   'network-pod': defineKind('degraded', 'warn', 'wait', 'ignore', {
+    label: 'network pod down',
+    brief: 'the pod network is down',
     traits: ['pod network'],
     causes: [...below('conditions'), 'network-pod', 'mtu'],
     normalWhile: 'booting',
   }),
   cni: defineKind('degraded', 'guard', 'wait', 'ignore', {
+    label: 'no pod network',
+    brief: 'the pod network is down',
     traits: ['self-reported', 'pod network'],
     causes: [...below('conditions'), 'network-pod'],
     normalWhile: 'joining',
   }),
   kubernetes: defineKind('degraded', 'guard', 'wait', 'ignore', {
+    label: 'NotReady',
+    brief: 'Kubernetes is not ready',
     causes: [
       ...nodeDownCauses,
       'setting',
@@ -261,47 +379,59 @@ const rulesByName = {
     traits: ['self-reported'],
   }),
   'pods-unreachable': defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    label: 'pods unreachable',
     causes: [...below('names'), 'kubespan', 'network-pod', 'cni'],
   }),
   'system-pod': defineKind('degraded', 'warn', 'wait', 'ignore', {
+    label: 'system pod fails',
     traits: ['pod network'],
     causes: [...below('pods'), 'pod-security', 'mtu'],
     normalWhile: 'booting',
   }),
   'node-condition': defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    brief: 'Kubernetes reports a bad node condition',
     causes: below('pods'),
     normalWhile: 'booting',
   }),
   condition: defineKind('degraded', 'block', 'wait', 'ignore', {
+    brief: 'Talos is not ready',
     traits: ['self-reported', 'echo', 'pod network'],
     causes: ['stuck', 'setting', ...below('pods'), 'stage'],
     normalWhile: 'reconfigured',
   }),
   stage: defineKind('degraded', 'block', 'wait', 'ignore', {
+    brief: 'Talos is not fully running',
     causes: below('pods'),
     normalWhile: 'reconfigured',
     traits: ['self-reported'],
     tab: 'events',
   }),
-  diagnostic: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['clock', 'dns'] }),
-  driver: defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['logged once'] }),
+  diagnostic: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    brief: 'Talos warns about its setup',
+    causes: ['clock', 'dns'],
+  }),
+  driver: defineKind('degraded', 'warn', 'stop', 'ignore', { label: 'driver failed', traits: ['logged once'] }),
   'log-errors': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['alone', 'lasting'] }),
   cpu: defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['alone', 'lasting'] }),
-  storage: defineKind('degraded', 'guard', 'ignore', 'ignore'),
+  storage: defineKind('degraded', 'guard', 'ignore', 'ignore', { brief: 'the storage is not healthy' }),
   'load-balancer': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['alone'], tab: 'network' }),
   events: defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['alone'] }),
   pods: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     causes: [...nodeDownCauses, ...below('pods')],
     tab: 'containers',
   }),
-  'two-nodes': defineKind('degraded', 'guard', 'ignore', 'ignore', { traits: ['lasting'] }),
+  'two-nodes': defineKind('degraded', 'guard', 'ignore', 'ignore', { label: 'duplicate Node', traits: ['lasting'] }),
   taint: defineKind('degraded', 'ignore', 'ignore', 'ignore', { causes: ['two-nodes', 'network-pod', 'cni'] }),
   device: defineKind('degraded', 'ignore', 'ignore', 'ignore', { causes: ['driver'] }),
-  'lost-node': defineKind('degraded', 'guard', 'ignore', 'ignore', { traits: ['self-reported'] }),
+  'lost-node': defineKind('degraded', 'guard', 'ignore', 'ignore', {
+    brief: 'a node is missing',
+    traits: ['self-reported'],
+  }),
   'pod-security': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['lasting'] }),
   // This kind has no causes, so that neither a muted cause nor a restart hides it.
-  'data-unavailable': defineKind('unhealthy', 'guard', 'ignore', 'ignore'),
+  'data-unavailable': defineKind('unhealthy', 'guard', 'ignore', 'ignore', { brief: 'data is unavailable' }),
   'data-degraded': defineKind('degraded', 'guard', 'ignore', 'ignore', {
+    brief: 'data is degraded',
     traits: ['indirect'],
     causes: nodeDownCauses,
   }),
@@ -310,6 +440,7 @@ const rulesByName = {
     causes: [...nodeDownCauses, ...below('control plane')],
     normalWhile: 'booting',
   }),
+  // What a node or etcd says about itself, until a check has more to say. Its causes are `statusCauses`.
   unexplained: defineKind('degraded', 'guard', 'wait', 'ignore', { traits: ['self-reported'] }),
   application: defineKind('apart', 'ignore', 'ignore', 'ignore', {
     causes: [...nodeDownCauses, ...below('pods'), 'pods-unreachable'],
@@ -318,7 +449,7 @@ const rulesByName = {
   }),
   'upgrade-stuck': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['alone'] }),
   'released-pod': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['alone'] }),
-  cordon: defineKind('notice', 'ignore', 'ignore', 'pause'),
+  cordon: defineKind('notice', 'ignore', 'ignore', 'pause', { brief: 'scheduling is disabled' }),
   'drain-leftover': defineKind('notice', 'ignore', 'ignore', 'ignore', { traits: ['alone'] }),
   withdrawn: noticeKind,
   unsupported: noticeKind,
@@ -334,6 +465,14 @@ export const hasTrait = (name: FindingName, trait: FindingTrait): boolean =>
   findingRulesByName[name].traits?.includes(trait) === true;
 
 export const findingNames = Object.keys(rulesByName) as [FindingName, ...FindingName[]];
+
+const statusKinds = findingNames.filter((name) => name === 'unknown' || hasTrait(name, 'self-reported'));
+
+/** What can explain a status that no finding carries, the best first. The etcd of a silent node is silent too. */
+export const statusCauses: Readonly<Record<'node' | 'etcd', readonly FindingName[]>> = {
+  node: statusKinds,
+  etcd: [...ladder.etcd, 'etcd-leftover', 'etcd-slow', ...statusKinds],
+};
 
 interface ClassifiedFinding {
   readonly name: FindingName;

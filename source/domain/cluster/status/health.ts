@@ -19,7 +19,7 @@ export interface HealthVerdict {
 export interface HealthReason extends Sentence {
   /** The key, e.g. "service kubelet Failed", stays the same while only the details change. */
   readonly key: string;
-  /** The key of the doctor's finding about the same thing, on the same node. */
+  /** The key of the finding that it becomes. What could not be read has none. */
   readonly findingKey?: string;
   /** The text's first clause, if Talos continues `short` without a break, e.g. "etcd waiting for time sync". */
   readonly clause?: string;
@@ -246,15 +246,14 @@ export function assessNodeInDetail(node: NodeRecord): HealthAssessment {
   }
   const problem = getApiServerProblem(node);
   // All problems share one key, because a server in a crash loop alternates between them.
-  const apiReasons = problem
-    ? [{ ...createHealthReason('api server', ...describeApiServerProblem(problem)), findingKey: apiServerFindingKey }]
-    : [];
+  const apiReasons = problem ? [createHealthReason('api server', ...describeApiServerProblem(problem))] : [];
   const isUnread = problem?.kind === 'unread';
   const own = listSymptoms(node).map((symptom) => ({
     ...toSymptomReason(symptom),
     findingKey: getFindingKey(symptom),
   }));
-  const degraded = [...own, ...(isUnread ? [] : apiReasons)];
+  const ofServer = isUnread ? [] : apiReasons.map((reason) => ({ ...reason, findingKey: apiServerFindingKey }));
+  const degraded = [...own, ...ofServer];
   const unread = [...listReadErrorReasons(node), ...(isUnread ? apiReasons : [])];
   const health = degraded.length > 0 ? 'degraded' : unread.length > 0 ? 'unknown' : 'healthy';
   return { health, reasons: [...degraded, ...unread] };

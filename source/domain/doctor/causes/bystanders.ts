@@ -72,8 +72,8 @@ function findSpareSubnets(finding: DoctorFinding, diagnosed: DiagnosedNode): rea
   return subnets.filter((subnet) => !isInSubnet(node.address, subnet));
 }
 
-export const markBystanders: FindingPass = (findings, nodes) => {
-  const byAddress = new Map<string | null, DiagnosedNode>(nodes.map((one) => [one.node.address, one]));
+export const markBystanders: FindingPass = (findings, { diagnosedNodes }) => {
+  const byAddress = new Map<string | null, DiagnosedNode>(diagnosedNodes.map((own) => [own.node.address, own]));
   return findings.map((finding): DoctorFinding => {
     const diagnosed = byAddress.get(finding.node);
     const spareSubnets = diagnosed && finding.link !== undefined && findSpareSubnets(finding, diagnosed);

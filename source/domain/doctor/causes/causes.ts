@@ -6,10 +6,19 @@ import {
   hasTrait,
   isApplicationFinding,
   isProblemFinding,
+  statusCauses,
 } from '../../cluster/status/finding-kinds.ts';
 import { parseTimeAndLevel } from '../../logs/line.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
-import { compareBySeverity, type DoctorFinding, type FindingPass, isAlone, isPermanentFailure } from '../finding.ts';
+import {
+  compareBySeverity,
+  type DoctorFinding,
+  type FindingPass,
+  isAboutEtcd,
+  isAlone,
+  isEtcdStatus,
+  isPermanentFailure,
+} from '../finding.ts';
 import { beganBefore, dependsOn, fitsInTime, maxReportDelayMs } from './dependence.ts';
 
 /** Logs lose their oldest lines, and start anew with each boot. */
@@ -25,7 +34,7 @@ const isDatedByLastAttempt = (finding: DoctorFinding): boolean =>
   isPermanentFailure(finding) || ['network-pod', 'system-pod', 'diagnostic', 'address-overlap'].includes(finding.name);
 
 /** Marks the findings whose real start may be out of sight, unless their check knows. */
-export const markUnseenStarts: FindingPass = (findings, nodes) => {
+export const markUnseenStarts: FindingPass = (findings, { diagnosedNodes: nodes }) => {
   const byAddress = new Map<string | null, DiagnosedNode>(nodes.map((one) => [one.node.address, one]));
   return findings.map((finding) => {
     const { name, since, node } = finding;
@@ -60,6 +69,19 @@ function listPossibleCauses(effect: DoctorFinding, index: FindingIndex): readonl
   return (findingRulesByName[getCausalName(effect)].causes ?? [])
     .flatMap((name) => nodes.flatMap((node) => index.get(toIndexKey(name, node)) ?? []))
     .filter((one) => one !== effect && dependsOn(effect, one));
+}
+
+/** Returns a function that gives the cause of a status among these findings. Only etcd's can lie outside its node. */
+export function createStatusCauseLookup(findings: readonly DoctorFinding[]) {
+  const index: FindingIndex = Map.groupBy(findings, ({ name, node }) => toIndexKey(name, node));
+  const listOn = (node: string | null, names: readonly FindingName[]) =>
+    names.flatMap((name) => index.get(toIndexKey(name, node)) ?? []);
+  return (status: DoctorFinding): DoctorFinding | undefined => {
+    const names = isEtcdStatus(status) ? statusCauses.etcd : statusCauses.node;
+    const onNode = status.node === null ? [] : listOn(status.node, names);
+    const inCluster = isEtcdStatus(status) ? listOn(null, names).filter(isAboutEtcd) : [];
+    return onNode[0] ?? inCluster[0];
+  };
 }
 
 export interface CauseWithEffects {

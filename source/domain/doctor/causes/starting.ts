@@ -19,7 +19,7 @@ import {
 import { getBootTime, hasFinishedStarting, maxBootDurationMs } from '../../cluster/status/transitions.ts';
 import { asOfReading, type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
 import { isWithinJoinTimeout } from '../etcd/etcd-member.ts';
-import { type DoctorFinding, type FindingPass, isPermanentFailure, toLocalClock } from '../finding.ts';
+import { type DoctorFinding, forEachNodeFinding, isPermanentFailure, toLocalClock } from '../finding.ts';
 import { getTalosLogTime } from '../logs/talos-log.ts';
 import { isGoingDown } from '../machine/machine.ts';
 import { findHealthFlapping } from '../machine/service-loop.ts';
@@ -223,14 +223,16 @@ interface TransientFindings {
   /** Those of them that are not ready yet, or have a problem that only their start excuses. */
   readonly unsettled: readonly NodeRecord[];
   /** The findings that those starts do not explain. */
-  readonly left: readonly DoctorFinding[];
+  readonly findings: readonly DoctorFinding[];
 }
 
 /** A finding about a lost quorum is always kept. */
 export function withoutTransientFindings(
   findings: readonly DoctorFinding[],
-  diagnosedNodes: readonly DiagnosedNode[],
-  changes: readonly PastChange[],
+  {
+    diagnosedNodes,
+    changes,
+  }: { readonly diagnosedNodes: readonly DiagnosedNode[]; readonly changes: readonly PastChange[] },
 ): TransientFindings {
   const byNode = Map.groupBy(findings.filter(isProblemFinding), ({ node }) => node);
   const transitioning = new Map(
@@ -271,7 +273,11 @@ export function withoutTransientFindings(
     .filter(({ address }) => !failed.has(address));
   const isExcused = ({ address }: NodeRecord): boolean =>
     (byNode.get(address) ?? []).some((one) => !left.includes(one));
-  return { starting, unsettled: starting.filter((node) => !hasFinishedStarting(node) || isExcused(node)), left };
+  return {
+    starting,
+    unsettled: starting.filter((node) => !hasFinishedStarting(node) || isExcused(node)),
+    findings: left,
+  };
 }
 
 /** On overloaded machines, checks passed again within 20 s. */
@@ -297,16 +303,9 @@ function isFreshTimeout({ key, severity }: DoctorFinding, diagnosed: DiagnosedNo
 }
 
 /** The doctor's own reads can make the health checks of a weak machine time out. */
-export const withFreshTimeoutsAsNotices: FindingPass = (findings, diagnosedNodes) => {
-  const byAddress = new Map(diagnosedNodes.map((one) => [one.node.address, one]));
-  return findings.map((finding) => {
-    const diagnosed = byAddress.get(finding.node ?? '');
-    if (!diagnosed || !isFreshTimeout(finding, diagnosed)) return finding;
-    const { steps: _steps, ...rest } = finding;
-    return {
-      ...rest,
-      severity: 'notice',
-      next: 'The problem began seconds ago, and the machine may only be busy. Check again in a minute.',
-    };
-  });
-};
+export const withFreshTimeoutsAsNotices = forEachNodeFinding((finding, diagnosed) => {
+  if (!isFreshTimeout(finding, diagnosed)) return finding;
+  const { steps: _steps, ...rest } = finding;
+  const next = 'The problem began seconds ago, and the machine may only be busy. Check again in a minute.';
+  return { ...rest, severity: 'notice', next };
+});

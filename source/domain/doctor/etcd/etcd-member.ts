@@ -11,7 +11,6 @@ import { etcdNotAllowedMessage, isCorruptEverywhere } from '../../cluster/etcd/e
 import { getHostname, getNodeRole, isUnresponsive, type NodeRecord, toStepNode } from '../../cluster/nodes/node.ts';
 import { hasServiceFailed } from '../../cluster/status/health.ts';
 import { isEtcdStartBlocker } from '../causes/dependence.ts';
-import { tryAgainRemedy } from '../causes/unexplained.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { Remedy } from '../finding.ts';
 import {
@@ -23,7 +22,16 @@ import {
   type Findings,
 } from '../finding.ts';
 import { getWaitingServiceRemedy } from '../machine/service-waits.ts';
-import { buildAlarmProblem, buildUnhealthyProblem, type EtcdMemberProblem, learnerProblem } from './etcd.ts';
+import { tryAgainRemedy } from '../remedies/error-cures.ts';
+import {
+  buildAlarmProblem,
+  buildUnhealthyProblem,
+  type EtcdMemberProblem,
+  getAlarmKey,
+  learnerKey,
+  learnerProblem,
+  memberKey,
+} from './etcd.ts';
 import { findForeignEtcdData, getWipeInstructions } from './etcd-data.ts';
 import { describeDatabaseUse, findEtcdQuota, getNoSpaceRemedy } from './etcd-space.ts';
 
@@ -122,8 +130,6 @@ function getJoinRemedy(diagnosed: DiagnosedNode): Remedy & Partial<FindingDraft>
   };
 }
 
-export const learnerKey = 'etcd:learner';
-
 function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): FindingDraft {
   const { node, now } = diagnosed;
   // A member is a learner from the moment its etcd starts.
@@ -131,7 +137,7 @@ function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): Findi
   const isLate = startedAt !== null && now - startedAt > joinTimeoutMs;
   return {
     name: 'etcd-join',
-    key: since === null ? learnerKey : 'etcd:member',
+    key: since === null ? learnerKey : memberKey,
     severity: isLate && since !== null ? 'bad' : 'warning',
     text: since === null ? `its etcd member ${learnerProblem.wording}, without a vote` : 'its etcd is not a member yet',
     next: isLate
@@ -184,7 +190,7 @@ function findMemberProblems(
   const own = alarms.filter((alarm) => alarm !== 'CORRUPT' || !isCorruptEverywhere(etcd));
   const raised = own.map((alarm) => {
     const problem = buildAlarmProblem(alarm);
-    const key = `etcd:alarm:${alarm}`;
+    const key = getAlarmKey(alarm);
     if (alarm === 'CORRUPT') return toFinding({ ...problem, steps: getWipeInstructions(diagnosed).steps }, { key });
     if (alarm !== 'NOSPACE') return toFinding(problem, { key });
     const remedy = getNoSpaceRemedy(diagnosed);
@@ -203,7 +209,7 @@ function findMemberProblems(
   // After 30 minutes Talos gives up joining.
   if (isEtcdWaitingToJoin(node)) return [raised, { ...buildJoinFinding(diagnosed, 0), since: null }];
   const problem = buildUnhealthyProblem(reason, getFreshEtcdStatus(node) !== null);
-  const unhealthy = toFinding(problem, { key: 'etcd:member', opens: { log: 'etcd' } });
+  const unhealthy = toFinding(problem, { key: memberKey, opens: { log: 'etcd' } });
   // Talos still reports etcd as healthy, so only our own request was too slow.
   if (getLoadError(node.facts.etcdStatus)?.kind === 'timeout' && getEtcdService(node)?.health === 'OK') {
     const text = 'the request for its etcd status timed out';

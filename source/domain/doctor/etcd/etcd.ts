@@ -86,11 +86,24 @@ export function buildUnhealthyProblem(reason: string | null, hasStatus: boolean,
 }
 
 /** A problem with its member and a full sentence, e.g. "etcd member intel is a learner". */
-interface NamedMemberProblem extends EtcdMemberProblem {
+export interface NamedMemberProblem extends EtcdMemberProblem {
   readonly member: Pick<EtcdMemberCondition, 'id' | 'name' | 'address'>;
   readonly sentence: string;
   /** This has the same sentence without the leading "etcd". */
   readonly reason: HealthReason;
+  /** The key of the finding about it. */
+  readonly findingKey: string;
+}
+
+export const memberKey = 'etcd:member';
+export const learnerKey = 'etcd:learner';
+export const getAlarmKey = (alarm: string): string => `etcd:alarm:${alarm}`;
+
+function getMemberFindingKey(member: NamedMemberProblem['member'], problem: EtcdMemberProblem, kind: string): string {
+  const isAlarm = problem.name === 'etcd-alarm';
+  if (member.address === null) return isAlarm ? `etcd:${problem.wording}:${member.id}` : 'etcd:unexplained';
+  if (isAlarm) return getAlarmKey(kind);
+  return problem.name === 'etcd-join' ? learnerKey : memberKey;
 }
 
 function toNamedMemberProblem(
@@ -104,6 +117,7 @@ function toNamedMemberProblem(
     member,
     sentence: `etcd ${text}`,
     reason: createHealthReason(`${member.id} ${kind}`, text),
+    findingKey: getMemberFindingKey(member, problem, kind),
   };
 }
 
@@ -193,9 +207,9 @@ export function checkClusterAlarms(etcd: EtcdSummary): readonly DoctorCheck[] {
   const findings = listEtcdMemberProblems(etcd)
     .filter(({ name, member }) => name === 'etcd-alarm' && member.address === null)
     .map(
-      ({ name, next, sentence, member, wording }): FindingDraft => ({
+      ({ name, next, sentence, findingKey }): FindingDraft => ({
         name,
-        key: `etcd:${wording}:${member.id}`,
+        key: findingKey,
         severity: 'bad',
         text: sentence,
         next,

@@ -1,6 +1,7 @@
 import { toCanonicalHost } from '../../base/address.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
+import type { Loaded } from '../../base/loaded.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { getNodeRole, nodeName } from '../../cluster/nodes/node.ts';
@@ -8,6 +9,7 @@ import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { getReadTime } from '../diagnosed-node.ts';
 import {
   completeFinding,
   type DoctorFinding,
@@ -70,7 +72,7 @@ function explainEndpoint(finding: DoctorFinding, endpoint: string, nodes: readon
 }
 
 /** Names why the cluster endpoint fails. If the nodes cannot use it, the same failure on this computer is an effect. */
-const withEndpointCause: FindingPass = (findings, nodes) => {
+export const withEndpointCause: FindingPass = (findings, { diagnosedNodes: nodes }) => {
   const logged = findings.find(({ endpoint }) => endpoint !== undefined);
   const [configured] = nodes.flatMap(({ getDetail }) => getLastValue(getDetail('clusterEndpoint')) ?? []);
   return findings.map((one) => {
@@ -220,11 +222,16 @@ function withCause(findings: readonly DoctorFinding[], cause: DoctorFinding, eff
 /** Adds one problem for each job that the cluster fails to do, even if every pod is Ready. */
 export function withFailingJobs(
   known: readonly DoctorFinding[],
-  nodes: readonly DiagnosedNode[],
-  warnings: readonly PodWarning[],
-  warningsReadAt: number,
+  cluster: {
+    readonly diagnosedNodes: readonly DiagnosedNode[];
+    readonly warnings: Loaded<readonly PodWarning[]>;
+    readonly now: number;
+  },
 ): readonly DoctorFinding[] {
-  let findings = withEndpointCause(known, nodes);
+  const nodes = cluster.diagnosedNodes;
+  const warnings = getLastList(cluster.warnings);
+  const warningsReadAt = getReadTime(cluster.warnings, cluster.now);
+  let findings = known;
   // During an outage, and while a control plane reboots, every component logs errors.
   if (known.some(({ severity }) => severity === 'bad')) return findings;
   const settledAt = getControlPlaneSettledAt(nodes) + 2 * minuteMs;

@@ -207,7 +207,7 @@ const settingsByComponent: Readonly<Record<string, RegExp>> = {
 };
 
 /** An error that goes on, on one node only, beside a setting that only this node has, is a problem. */
-export const withTellingNotices: FindingPass = (findings, nodes) => {
+export const withTellingNotices: FindingPass = (findings, { diagnosedNodes: nodes }) => {
   const suspects = findSuspects(
     findings.filter(({ name }) => name === 'log-errors'),
     findings,

@@ -1,7 +1,7 @@
 import { formatWholeUnit, minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { getReadTime, type NodeContext } from '../diagnosed-node.ts';
-import { type DoctorCheck, type DoctorFinding, type EvidenceLog, mapFindings } from '../finding.ts';
+import { type DoctorFinding, type EvidenceLog, forEachNodeFinding } from '../finding.ts';
 import { findKeyErrorLines } from './log-errors.ts';
 
 const logPartByKind = { service: 'serviceLog', container: 'containerLog' } as const;
@@ -61,18 +61,9 @@ function withLogQuotes(finding: DoctorFinding, diagnosed: NodeContext): DoctorFi
 }
 
 /** Adds the key error lines of a log as the first evidence of each finding. */
-export function withLogEvidence(
-  checks: readonly DoctorCheck[],
-  diagnosedNodes: readonly NodeContext[],
-): readonly DoctorCheck[] {
-  const byAddress = new Map<string | null, NodeContext>(diagnosedNodes.map((one) => [one.node.address, one]));
-  return checks.map((check) =>
-    mapFindings(check, (finding) => {
-      const diagnosed = byAddress.get(finding.node);
-      return diagnosed ? withAge(withLogQuotes(finding, diagnosed), diagnosed.now) : finding;
-    }),
-  );
-}
+export const withLogEvidence = forEachNodeFinding((finding, diagnosed) =>
+  withAge(withLogQuotes(finding, diagnosed), diagnosed.now),
+);
 
 /** A log that is read from all of these nodes in one call. */
 export interface LogToRead {

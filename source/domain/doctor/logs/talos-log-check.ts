@@ -7,7 +7,14 @@ import { decodeEscapes } from '../../logs/format-fields.ts';
 import { getMessageSignature } from '../../logs/pattern-key.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
 import { type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
-import { buildNodeCheck, completeFindings, type DoctorCheck, type DoctorFinding, type Findings } from '../finding.ts';
+import {
+  buildNodeCheck,
+  completeFindings,
+  type DoctorCheck,
+  type DoctorFinding,
+  type Findings,
+  forEachNodeFinding,
+} from '../finding.ts';
 import { findJobCause, registryCauses } from '../jobs/job-causes.ts';
 import { quoteKernelErrorsBefore } from '../kernel/kernel.ts';
 import { memoizeByLog } from '../kernel/kernel-log.ts';
@@ -260,8 +267,8 @@ function getEvidenceMatcher({ name, key, since }: DoctorFinding, now: number) {
 }
 
 /** Adds Talos log lines to findings about a clock, a volume, an etcd join or a stalled boot. */
-export function withTalosLogEvidence(finding: DoctorFinding, diagnosed: DiagnosedNode): DoctorFinding {
+export const withTalosLogEvidence = forEachNodeFinding((finding, diagnosed) => {
   const explains = getEvidenceMatcher(finding, getTalosLogTime(diagnosed));
   const quotes = explains ? messageToEvidence(listTalosMessages(diagnosed).findLast(explains)) : [];
   return quotes.length === 0 ? finding : { ...finding, evidence: [...quotes, ...(finding.evidence ?? [])] };
-}
+});

@@ -111,10 +111,12 @@ const getArchitectureRemedy = (own: DiagnosedNode): Remedy => ({
 });
 
 /** Adds one finding for each node with damaged images, and marks the failures that follow from it. */
-export const withDamagedImages: FindingPass = (findings, nodes) => {
+export const withDamagedImages: FindingPass = (findings, { diagnosedNodes: nodes }) => {
   const byNode = Map.groupBy(findings, ({ node, podHost }) => node ?? podHost);
   const changed = new Map<DoctorFinding, DoctorFinding>();
-  const causes = nodes.flatMap((own) => {
+  // The cure may be a wipe, and only the volumes show whether that is the right one.
+  const examined = nodes.filter(({ getDetail }) => getDetail('volumes').status !== 'loading');
+  const causes = examined.flatMap((own) => {
     const { address } = own.node;
     const local = [address, getKubernetesName(own.node) ?? ''].flatMap((name) => byNode.get(name) ?? []);
     const proof = local.filter((one) => showsDamage(one, own, { nodes, findings }));

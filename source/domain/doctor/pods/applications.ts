@@ -80,8 +80,7 @@ const unknownPodQuietMs = 2 * minuteMs;
 /** Names the pods that the kernel has killed in. Once they are gone, the finding is over. */
 export function withKilledPods(
   findings: readonly DoctorFinding[],
-  apps: AppRecord | null,
-  now: number,
+  { apps, now }: { readonly apps?: AppRecord | null; readonly now: number },
 ): readonly DoctorFinding[] {
   return findings.map((one): DoctorFinding => {
     const { killed } = one;

@@ -11,7 +11,10 @@ const admit = (text: string, advice: string): Remedy => ({ next: `${text} ${advi
  */
 export const admitNoCure = (advice = ''): Remedy => admit('No fix is known for this error.', advice);
 
-/** The same for a symptom that may have no error. */
+export const tryAgainRemedy =
+  'Try again. If the error persists, check whether this computer, the endpoint or the node is too busy.';
+
+/** Like `admitNoCure`, for a symptom that may have no error. */
 export const admitNoCause = (advice = ''): Remedy => admit('No root cause was found.', advice);
 
 export const admitNoPullCure = (): Remedy =>

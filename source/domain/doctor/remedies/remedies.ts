@@ -11,7 +11,6 @@ import {
   toClause,
   withRemedy,
 } from '../finding.ts';
-import { withDamagedImages } from '../machine/damaged-images.ts';
 import { findErrorCure } from './error-cures.ts';
 import { getWipeRemedy } from './wipe-remedy.ts';
 
@@ -75,16 +74,10 @@ function findKnownRemedy(finding: DoctorFinding, { node }: DiagnosedNode): Remed
     : known?.remedy;
 }
 
-/** A crashed service's event quotes its error, so its cure needs none of the doctor's readings. */
-export function withServiceCure(finding: DoctorFinding): DoctorFinding {
-  const cure = finding.name === 'service' && finding.quotesError ? findErrorCure(finding) : null;
-  return cure ? withRemedy(finding, cure) : finding;
-}
-
 /** Replaces general advice if the quoted errors, the release or the node's other findings allow better. */
-export const withSpecificRemedies: FindingPass = (findings, nodes) => {
+export const withSpecificRemedies: FindingPass = (findings, { diagnosedNodes: nodes }) => {
   const byAddress = new Map<string | null, DiagnosedNode>(nodes.map((one) => [one.node.address, one]));
-  return withDamagedImages(findings, nodes).map((finding): DoctorFinding => {
+  return findings.map((finding): DoctorFinding => {
     const diagnosed = byAddress.get(finding.node);
     if (!diagnosed) return finding;
     const known = findKnownRemedy(finding, diagnosed);
@@ -114,7 +107,7 @@ const advisedSettings: Readonly<Record<NonNullable<DoctorFinding['advises']>, re
 };
 
 /** If a node already has the advised setting, the question is why it takes no effect. */
-export const withFittingRemedies: FindingPass = (findings, nodes) =>
+export const withFittingRemedies: FindingPass = (findings, { diagnosedNodes: nodes }) =>
   findings.map((finding) => {
     const own = finding.advises && nodes.find(({ node }) => node.address === getMainNode(finding));
     if (!own || !finding.advises) return finding;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/base/loaded.ts';
 import { findEtcdMemberId, summarizeEtcd } from '../../../../source/domain/cluster/etcd/etcd.ts';
 import type { EtcdStatus } from '../../../../source/domain/cluster/nodes/node.ts';
-import { assessEtcdInDetail } from '../../../../source/domain/health/cluster.ts';
+import { assessEtcdInDetail } from '../../../../source/domain/doctor/etcd/etcd-health.ts';
 import {
   denied,
   etcdStatusOf,

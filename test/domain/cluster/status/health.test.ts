@@ -10,7 +10,7 @@ import {
   formatLastEvent,
   getWorstHealth,
 } from '../../../../source/domain/cluster/status/health.ts';
-import { assessEtcdInDetail } from '../../../../source/domain/health/cluster.ts';
+import { assessEtcdInDetail } from '../../../../source/domain/doctor/etcd/etcd-health.ts';
 import { selectClusterVerdict } from '../../../../source/state/problems.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
 import {

@@ -116,15 +116,16 @@ it.each([
   [{ sysctls: { 'vm.swappiness': '1' } }, 'notice'],
 ])('an error of one kubelet beside its own %j is a %s', (machine, severity) => {
   const notice = { ...finding, name: 'log-errors', key: 'log-errors:kubelet', severity: 'notice' } as const;
-  expect(withTellingNotices([notice], [diagnose('ryzen'), diagnose('intel', { machine })])).toMatchObject([
-    { severity },
-  ]);
+  expect(
+    withTellingNotices([notice], { diagnosedNodes: [diagnose('ryzen'), diagnose('intel', { machine })] }),
+  ).toMatchObject([{ severity }]);
 });
 
 it('does not advise a CA that is there, but blames the controller that fails to apply it', () => {
   const pull = { ...finding, advises: 'registry CA', next: 'Add its CA.' } as const;
   const controller = { ...finding, name: 'controller', key: 'controller:files.CRIRegistryConfigController' } as const;
-  const advise = (machine: object) => withFittingRemedies([pull, controller], [diagnose('intel', { machine })])[0];
+  const advise = (machine: object) =>
+    withFittingRemedies([pull, controller], { diagnosedNodes: [diagnose('intel', { machine })] })[0];
   expect(advise({})).toBe(pull);
   expect(advise({ registries: { config: { hub: { tls: { ca: 'YQ==' } } } } })).toMatchObject({
     causeKey: controller.key,
@@ -136,6 +137,6 @@ it('admits that the cause is unknown if the advised setting is there, and its co
   const pull = { ...finding, advises: 'registry CA', next: 'Add its CA.' } as const;
   const controller = { ...finding, name: 'controller', key: 'controller:files.CRIRegistryConfigController' } as const;
   const nodes = [diagnose('intel', { machine: { registries: { config: { hub: { tls: { ca: 'YQ==' } } } } } })];
-  expect(withFittingRemedies([pull], nodes)[0]?.isCauseUnknown).toBe(true);
-  expect(withFittingRemedies([pull, controller], nodes)[0]?.isCauseUnknown).toBeUndefined();
+  expect(withFittingRemedies([pull], { diagnosedNodes: nodes })[0]?.isCauseUnknown).toBe(true);
+  expect(withFittingRemedies([pull, controller], { diagnosedNodes: nodes })[0]?.isCauseUnknown).toBeUndefined();
 });

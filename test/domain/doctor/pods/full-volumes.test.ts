@@ -3,7 +3,7 @@ import type { AppPod } from '../../../../source/domain/apps/types.ts';
 import { completeFinding } from '../../../../source/domain/doctor/finding.ts';
 import { describePodVolume, withVolumeOwners } from '../../../../source/domain/doctor/pods/full-volumes.ts';
 import { listProblems } from '../../../../source/domain/problems/list-problems.ts';
-import { collectSymptoms, toClusterVerdict } from '../../../../source/domain/problems/problems.ts';
+import { collectReasons, toClusterVerdict } from '../../../../source/domain/problems/problems.ts';
 import { toProblemSources } from '../../../../source/state/problems.ts';
 import { appKey, appPod, crashLoop, openRecorder } from '../../../helpers/apps.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
@@ -30,7 +30,7 @@ it.each([
   expect(problems).toMatchObject([
     { subject: { kind: 'app', name: 'apps/db' }, short, appCause: 'its volume is full' },
   ]);
-  expect(collectSymptoms(problems)).toEqual([]);
+  expect(collectReasons(problems)).toEqual([]);
   expect(toClusterVerdict(problems).health).toBe('healthy');
 });
 

@@ -1,0 +1,252 @@
+import { listPressures } from '../apps/pressure.ts';
+import type { Application, AppRecord } from '../apps/types.ts';
+import { withoutAppWarnings } from '../apps/warnings.ts';
+import { getLastList, getLastValue, type Loaded, mapLoaded } from '../base/loaded.ts';
+import type { EtcdMember, EtcdSummary } from '../cluster/etcd/etcd.ts';
+import type { PastChange } from '../cluster/history/history.ts';
+import type { KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts';
+import { isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
+import type { StorageReading } from '../storage/types.ts';
+import type { PodWarning } from '../tabs/pods.ts';
+import type { KnownBoot } from '../timeline/known-boots.ts';
+import { checkBootDefault, checkRemovedNode, checkUpgradeApplied, explainChosenStop } from './causes/history.ts';
+import type { LastRun } from './causes/last-run.ts';
+import type { UpgradeSources } from './causes/upgrades.ts';
+import { checkOutsideUpgrade } from './causes/upgrades.ts';
+import { type DiagnosedNode, getReadTime } from './diagnosed-node.ts';
+import { runEtcdClusterChecks } from './etcd/etcd-cluster.ts';
+import { checkEtcdSpeed } from './etcd/etcd-log.ts';
+import { checkBootstrap, checkEtcdMember } from './etcd/etcd-member.ts';
+import { collectFindings, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { listJobLogs } from './jobs/job-table.ts';
+import { checkJobTests, type JobTests, withoutTestedWarnings } from './jobs/job-tests.ts';
+import { checkPodNetwork, type PodNetworkTest } from './jobs/pod-network.ts';
+import { keepChecks } from './kept-checks.ts';
+import { checkKernelLog } from './kernel/kernel.ts';
+import type { LeftPod } from './kubernetes/drain-leftovers.ts';
+import { checkDrainLeftovers } from './kubernetes/drain-leftovers.ts';
+import {
+  checkKubernetesNode,
+  checkNodeObjects,
+  checkPodStartFailures,
+  checkTalosDiagnostics,
+  type KubernetesRollback,
+} from './kubernetes/kubernetes.ts';
+import { checkMissingComponents } from './kubernetes/missing-components.ts';
+import { findLostNodes, findNodeConditionProblems, findSilentKubelets } from './kubernetes/node-objects.ts';
+import { checkStaticPods } from './kubernetes/static-pods.ts';
+import type { SettingSources } from './leads/error-settings.ts';
+import type { EventSources } from './leads/just-before.ts';
+import { findLogStorms } from './logs/log-storm.ts';
+import { checkTalosLog } from './logs/talos-log-check.ts';
+import {
+  type ClusterAccessState,
+  checkClientCertificate,
+  checkClusterAccess,
+  findIssuerAddress,
+} from './machine/access.ts';
+import { checkBusyProcesses } from './machine/busy-processes.ts';
+import { checkSettingsAcrossNodes } from './machine/compare-nodes.ts';
+import {
+  checkClock,
+  checkMachineStage,
+  checkMemoryUsage,
+  checkOutOfMemory,
+  checkTalosApiContact,
+} from './machine/machine.ts';
+import { checkKubeSpan, checkLinks, checkNameServers, checkRoutes, checkVirtualIp } from './machine/network.ts';
+import { checkServices } from './machine/services.ts';
+import type { SilentMachineSources } from './machine/silent-machines.ts';
+import { checkDiskHealth, checkFileSystems, checkStorageData, checkVolumes } from './machine/storage.ts';
+import { checkUnexpectedStops, findRebootsInEvents } from './machine/unexpected-stops.ts';
+import type { AppFacts } from './pods/app-facts.ts';
+import { findFailedJobs, findRepeatedWarnings, findStuckPodProblems } from './pods/stuck-pods.ts';
+import { checkSystemPods } from './pods/system-pods.ts';
+
+/** Runs the checks of the diagnostics tab, in the order in which it shows them. */
+export const runBasicNodeChecks = (diagnosed: DiagnosedNode): readonly DoctorCheck[] => [
+  checkTalosApiContact(diagnosed),
+  checkMachineStage(diagnosed),
+  checkServices(diagnosed),
+  checkKubernetesNode(diagnosed),
+  ...checkEtcdMember(diagnosed),
+  checkMemoryUsage(diagnosed),
+  checkTalosDiagnostics(diagnosed),
+  checkFileSystems(diagnosed),
+  checkVolumes(diagnosed),
+  checkLinks(diagnosed),
+  ...checkClock(diagnosed),
+];
+
+export interface DiagnosedCluster
+  extends ClusterAccessState,
+    SilentMachineSources,
+    SettingSources,
+    EventSources,
+    UpgradeSources,
+    Partial<Pick<AppFacts, 'claims' | 'crashErrors' | 'histories'>> {
+  readonly etcd: EtcdSummary;
+  /** Unset unless a live view follows the Kubernetes API. */
+  readonly isKubernetesLost?: boolean | undefined;
+  readonly isCheckingApi?: boolean | undefined;
+  /** In a report, a mute hides only notices. */
+  readonly isReport?: boolean | undefined;
+  readonly apps?: AppRecord | null;
+  readonly podNetwork?: PodNetworkTest | undefined;
+  readonly jobTests?: JobTests | undefined;
+  readonly lastRun?: LastRun | undefined;
+  /** The live view has no `warnings`, but knows which pods of the pod network and of DNS fail. */
+  readonly corePodWarnings?: readonly PodWarning[];
+  readonly leftPods?: readonly LeftPod[];
+  readonly troubledApps?: readonly Application[];
+  readonly appsWithSurplus?: readonly Application[];
+  readonly etcdMembers: readonly EtcdMember[];
+  readonly machines: Loaded<readonly KubernetesMachine[]>;
+  readonly warnings: Loaded<readonly PodWarning[]>;
+  readonly storage: Loaded<readonly StorageReading[]>;
+  /** The changes are oldest first, and matched to current addresses by `mapChangesToNodes`. */
+  readonly changes: readonly PastChange[];
+  /** Null if there is no Kubernetes upgrade that can be undone. */
+  readonly kubernetesRollback: KubernetesRollback | null;
+  /** This maps each address to the boots that followed an unexpected stop. */
+  readonly stops?: ReadonlyMap<string, readonly KnownBoot[]>;
+}
+
+/** Runs the checks of the diagnostics tab, and those that only the doctor runs. */
+export const runAllNodeChecks = (
+  diagnosed: DiagnosedNode,
+  nodes: readonly NodeRecord[],
+  ownChanges: readonly PastChange[],
+): readonly DoctorCheck[] =>
+  [
+    ...runBasicNodeChecks({ ...diagnosed, changes: ownChanges }),
+    ...checkStaticPods(diagnosed),
+    ...checkRoutes(diagnosed),
+    checkNameServers(diagnosed),
+    checkKubeSpan(diagnosed, nodes),
+    checkKernelLog(diagnosed),
+    checkTalosLog(diagnosed),
+    checkDiskHealth(diagnosed),
+    checkOutOfMemory(diagnosed),
+    // A boot loader problem replaces the version check, whose advice to upgrade again would delete the working
+    // installation.
+    checkBootDefault(diagnosed, ownChanges) ?? checkUpgradeApplied(diagnosed, ownChanges),
+    diagnosed.member && checkEtcdSpeed(diagnosed),
+  ].filter((check) => check != null);
+
+/** Returns what Kubernetes and etcd know about an unresponsive machine. A Ready status may be stale. */
+function getIndirectEvidence({ object, member, etcd }: DiagnosedNode): NonNullable<DoctorFinding['evidence']> {
+  const isMember = etcd.list === 'read' && member !== undefined && member.id !== null;
+  return [
+    ...(object?.ready === false ? [{ label: 'Kubernetes', text: `${object.name} is not Ready` }] : []),
+    ...(isMember ? [{ label: 'etcd', text: `${member.name} is still a member: ${member.id}` }] : []),
+  ];
+}
+
+export const listNotReadyNodes = ({ machines }: DiagnosedCluster): ReadonlySet<string> =>
+  new Set(getLastList(machines).flatMap(({ name, ready }) => (ready ? [] : name)));
+
+function runKubernetesChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] {
+  const { diagnosedNodes, machines, changes, now, stops } = cluster;
+  const warnings = mapLoaded(cluster.warnings, (all) =>
+    withoutAppWarnings(withoutTestedWarnings(all, cluster), cluster.apps ?? null),
+  );
+  const objects = getLastList(machines);
+  const events = getLastList(warnings);
+  const notReady = listNotReadyNodes(cluster);
+  const cordoned = diagnosedNodes.flatMap(({ node }) => {
+    const own = getLastValue(node.facts.kubernetes);
+    return own?.cordoned ? own.name : [];
+  });
+  // A machine's own log says more about its reboots than Kubernetes does.
+  const stopping = diagnosedNodes.flatMap((diagnosed) =>
+    checkUnexpectedStops(diagnosed, stops?.get(diagnosed.node.address)),
+  );
+  const isStopping = new Set(collectFindings(stopping).map(({ node }) => node));
+  const nodeEvents = events.filter(({ object }) => object.startsWith('Node/'));
+  return [
+    checkNodeObjects(
+      machines,
+      diagnosedNodes.map(({ node }) => node),
+      [
+        diagnosedNodes.map(findNodeConditionProblems),
+        findSilentKubelets(machines, diagnosedNodes),
+        findLostNodes(objects, diagnosedNodes, now),
+      ],
+    ),
+    checkPodStartFailures(warnings, [
+      findStuckPodProblems(events, notReady, getReadTime(warnings, now), objects.flatMap(listPressures)),
+      findRepeatedWarnings(events, getReadTime(warnings, now)),
+      findFailedJobs(events),
+      diagnosedNodes.map((one) => !isStopping.has(one.node.address) && findRebootsInEvents(one, nodeEvents, changes)),
+    ]),
+    ...stopping,
+    ...checkJobTests(cluster, events),
+    ...checkDrainLeftovers(cluster.leftPods ?? [], objects, cordoned, now),
+  ];
+}
+
+function checkRespondingNode(
+  diagnosed: DiagnosedNode,
+  nodes: readonly NodeRecord[],
+  ownChanges: readonly PastChange[],
+): readonly DoctorCheck[] {
+  // Only KubeSpan's check looks at other nodes.
+  const hasPeers = getLastList(diagnosed.getDetail('kubeSpanPeers')).length > 0;
+  return keepChecks(diagnosed, [hasPeers && nodes, ...ownChanges], () =>
+    runAllNodeChecks(diagnosed, nodes, ownChanges),
+  );
+}
+
+/**
+ * Returns one task for each node, which checks it and parses its logs. The results are kept, so a diagnosis that follows
+ * has little left to do.
+ */
+export function listNodeTasks({ diagnosedNodes, changes }: DiagnosedCluster): readonly (() => void)[] {
+  const nodes = diagnosedNodes.map(({ node }) => node);
+  const changesByNode = Map.groupBy(changes, ({ node }) => node);
+  return diagnosedNodes
+    .filter(({ node }) => !isUnresponsive(node))
+    .map((diagnosed) => () => {
+      checkRespondingNode(diagnosed, nodes, changesByNode.get(diagnosed.node.address) ?? []);
+      listJobLogs([diagnosed]);
+      findLogStorms([diagnosed], []);
+    });
+}
+
+export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] {
+  const { diagnosedNodes, etcd, warnings, changes } = cluster;
+  const nodes = diagnosedNodes.map(({ node }) => node);
+  const changesByNode = Map.groupBy(changes, ({ node }) => node);
+  return [
+    checkClusterAccess(cluster, diagnosedNodes),
+    checkClientCertificate(cluster, findIssuerAddress(nodes)),
+    ...diagnosedNodes.flatMap((diagnosed) =>
+      // An unresponsive node gets only a contact check, because the data that was read from it earlier may be outdated.
+      isUnresponsive(diagnosed.node)
+        ? [
+            checkRemovedNode(diagnosed, changes) ??
+              checkTalosApiContact(diagnosed, {
+                ...explainChosenStop(diagnosed, changes),
+                evidence: getIndirectEvidence(diagnosed),
+              }),
+          ]
+        : checkRespondingNode(diagnosed, nodes, changesByNode.get(diagnosed.node.address) ?? []),
+    ),
+    checkBootstrap(diagnosedNodes),
+    ...runEtcdClusterChecks(diagnosedNodes, etcd, cluster.etcdMembers),
+    ...checkSettingsAcrossNodes(diagnosedNodes),
+    checkVirtualIp(diagnosedNodes),
+    ...checkMissingComponents(diagnosedNodes),
+    ...runKubernetesChecks(cluster),
+    ...checkOutsideUpgrade(cluster),
+    ...checkPodNetwork(cluster),
+    ...checkBusyProcesses(diagnosedNodes),
+    ...checkSystemPods(
+      getLastValue(warnings) ?? cluster.corePodWarnings ?? [],
+      diagnosedNodes,
+      getReadTime(warnings, cluster.now),
+    ),
+    ...checkStorageData(cluster.storage, diagnosedNodes, changes),
+  ];
+}
