@@ -4,6 +4,7 @@ import type { Failure } from '../../domain/base/failure.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { describePendingBoot } from '../../domain/cluster/history/pending-boots.ts';
 import { getCpuPercentSinceBoot } from '../../domain/cluster/nodes/cpu.ts';
+import { hasTopic } from '../../domain/doctor/finding.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { formatWithSubject } from '../../domain/problems/problems.ts';
 import { clusterStateFromSettings } from '../../program/engine.ts';
@@ -45,7 +46,7 @@ export function buildNodesJsonOutput(state: ClusterState, now: number): CommandO
 
 /** An unfinished run and the full volume of a running application are in no other list. */
 const listOtherProblems = (state: ClusterState) =>
-  selectProblems(state).filter(({ subject, finding }) => subject.kind === 'run' || finding?.podVolume);
+  selectProblems(state).filter(({ subject, finding }) => subject.kind === 'run' || hasTopic(finding, 'pod volume'));
 
 /** Builds the table for `--once`, with full reasons below it. It may be piped, so the terminal width is ignored. */
 export function buildNodesTableOutput(state: ClusterState, now: number): CommandOutput {

@@ -6,6 +6,7 @@ import { formatAlarmTarget, unnamedCorruptionRemedy } from '../cluster/etcd/etcd
 import { type EtcdAlarm, type EtcdStatus, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { findLeaderAddress, findNodeMemberId } from '../cluster/nodes/node-facts.ts';
 import { findNoSpaceStep } from '../doctor/etcd/etcd-space.ts';
+import { getTopic, hasTopic } from '../doctor/finding.ts';
 import { namePlaceOnNode } from '../preflight/advised-place.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import {
@@ -121,7 +122,8 @@ function findNoSpaceWarning(input: PlanInput, { memberId }: EtcdAlarm): string |
   const name = getMemberName(input.etcd, memberId);
   const node = input.nodes.find((one) => findNodeMemberId(one, input.etcd) === memberId);
   const status = node ? getLastValue(node.facts.etcdStatus) : null;
-  const quotaBytes = input.problems?.find((one) => one.node === node?.address && one.quotaBytes)?.quotaBytes ?? null;
+  const alarm = input.problems?.find((problem) => problem.node === node?.address && hasTopic(problem, 'etcd space'));
+  const quotaBytes = getTopic(alarm, 'etcd space')?.quotaBytes ?? null;
   const step = findNoSpaceStep(status, quotaBytes);
   if (step === 'disarm') return null;
   const usage = getDatabaseUsage(status);

@@ -3,7 +3,7 @@ import { includesFault, isFaultMuted, listMutesOf, type Mute } from '../base/mut
 import { isApplicationFinding, isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import { type CauseWithEffects, groupByRootCause, includesProblem } from './causes/causes.ts';
 import type { DiagnosedCluster } from './checks.ts';
-import { type DoctorFinding, isFindingMuted, toFindingFault } from './finding.ts';
+import { canBeMuted, type DoctorFinding, isFindingMuted, toFindingFault } from './finding.ts';
 import { isFindingAbout } from './pods/applications.ts';
 
 /** A finding about applications is muted with the last of them. */
@@ -36,7 +36,7 @@ export function splitMutedFindings(
     isFindingMuted(one, names, mutes) || areItsAppsMuted(one, cluster, mutes);
   const isHidden = (one: DoctorFinding): boolean => !isProblemFinding(one) && isMuted(one);
   function isKept(effect: DoctorFinding, cause: DoctorFinding): boolean {
-    if (effect.cannotBeMuted) return true;
+    if (!canBeMuted(effect)) return true;
     if (names.includes(cause.name) || effect.severity !== 'bad' || isMuted(effect)) return false;
     return !listMutesOf(toFindingFault(cause), mutes).some(({ faults }) =>
       includesFault(faults, toFindingFault(effect)),

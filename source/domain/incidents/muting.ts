@@ -1,5 +1,6 @@
 import { dayMs, minuteMs } from '../base/duration.ts';
 import { type Fault, getWorstLevel, includesFault, listMutesOf, type Mute } from '../base/mutes.ts';
+import { canBeMuted } from '../doctor/finding.ts';
 import { type ClusterProblem, formatWithSubject } from '../problems/problems.ts';
 import { type IncidentRecord, mapRecordedFaults, type RecordedFault, withEachFault } from './incidents.ts';
 import {
@@ -40,7 +41,7 @@ function findMutes(problem: ClusterProblem, mutes: readonly Mute[], clock: Clock
 
 export function findMuteBlocker(problem: ClusterProblem, isAlways: boolean): string | null {
   const faults = listProblemFaults(problem);
-  if (faults.some(({ part }) => part.finding?.cannotBeMuted)) return 'a kernel oops cannot be muted';
+  if (faults.some(({ part }) => part.finding && !canBeMuted(part.finding))) return 'a kernel oops cannot be muted';
   if (problem.subject.kind === 'link') return 'a lost connection cannot be muted';
   if (problem.excuse !== null && !problem.mutedBy) return `this problem is ${problem.excuse}, so it raises no alarm`;
   return isAlways && faults.some(({ isEtcdLoss }) => isEtcdLoss)

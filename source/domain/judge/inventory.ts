@@ -7,7 +7,7 @@ import { formatLastEvent, formatServiceState, isServiceDown } from '../cluster/s
 import { getBootTime } from '../cluster/status/transitions.ts';
 import { runAllNodeChecks } from '../doctor/checks.ts';
 import type { DiagnosedNode } from '../doctor/diagnosed-node.ts';
-import { type DoctorFinding, getFindingLink, isFindingMuted, toLocalClock } from '../doctor/finding.ts';
+import { type DoctorFinding, getFindingLink, hasTopic, isFindingMuted, toLocalClock } from '../doctor/finding.ts';
 import { parseKernelMessages } from '../doctor/kernel/kernel-log.ts';
 import { levelNames } from '../logs/level.ts';
 import { getPatternKey } from '../logs/pattern-key.ts';
@@ -95,12 +95,12 @@ export const getKernelDigest = (text: string): string => hashText(getPatternKey(
 const maxKernelPatterns = 300;
 
 function toFindingItem(finding: DoctorFinding, bootEnd: number | null | undefined): NodeItem {
-  const { name, text, since, evidence = [], cannotBeMuted } = finding;
+  const { name, text, since, evidence = [] } = finding;
   const isFinal = 'log' in getFindingLink(finding);
   const [quote] = isFinal ? evidence : [];
   const problem = !quote || text.includes(quote.text) ? text : `${text}: ${quote.text}`;
   const isInBoot = since != null && bootEnd != null && since <= bootEnd;
-  const isBootError = hasTrait(name, 'logged once') && !cannotBeMuted && isInBoot;
+  const isBootError = hasTrait(name, 'logged once') && !hasTopic(finding, 'oops') && isInBoot;
   return { kind: 'finding', id: getFindingId(finding), name: text, problem, isFinal, isBootError };
 }
 
@@ -112,7 +112,7 @@ function readKernelAndFindings({ diagnosed, muted, mutes }: InventorySources) {
   const checks = runChecks(diagnosed);
   const findings = checks.flatMap(({ command, findings: all }) =>
     all
-      .filter((one) => stopsRun(one) && (isProblemFinding(one) || one.isUnconfirmed))
+      .filter((one) => stopsRun(one) && (isProblemFinding(one) || hasTopic(one, 'unconfirmed log')))
       .map((one) => ({ ...toFindingItem(one, bootEnd), source: command, isMuted: isFindingMuted(one, muted, mutes) })),
   );
   const warnings = messages.filter(({ level }) => level >= levelNames.indexOf('warning'));

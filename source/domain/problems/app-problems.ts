@@ -8,7 +8,7 @@ import { createHealthReason, getHealthSeverity } from '../cluster/status/health.
 import type { CauseWithEffects } from '../doctor/causes/causes.ts';
 import { type UpgradeSources, withUpgradeBlame } from '../doctor/causes/upgrades.ts';
 import { listChainFindings } from '../doctor/confirmation.ts';
-import { type DoctorFinding, toFindingFault } from '../doctor/finding.ts';
+import { type DoctorFinding, getPodVolume, getTopic, toFindingFault } from '../doctor/finding.ts';
 import { isGoingDown } from '../doctor/machine/machine.ts';
 import type { AppFacts } from '../doctor/pods/app-facts.ts';
 import { getAppFindingKey, toAppFinding } from '../doctor/pods/app-findings.ts';
@@ -84,7 +84,8 @@ function toAppProblem(app: Application, sources: AppProblemSources): ClusterProb
 
 /** A full volume is a problem of its application, even while that still runs, and never one of its node. */
 function toVolumeProblem(finding: DoctorFinding, { nodes }: AppProblemSources): ClusterProblem {
-  const { podVolume, evidence = [], next, steps, text } = finding;
+  const { evidence = [], next, steps, text } = finding;
+  const podVolume = getPodVolume(finding);
   const host = nodes.get(finding.node ?? '');
   const name = podVolume?.owner ? getAppName(podVolume.owner) : `a pod on ${host ? nodeName(host) : finding.node}`;
   return {
@@ -151,15 +152,15 @@ const compareAppProblems = (a: ClusterProblem, b: ClusterProblem): number =>
 export function assignApps(problems: readonly ClusterProblem[], sources: AppProblemSources) {
   const byCause = Map.groupBy(sources.apps, (app) => findCause(app, problems, sources));
   const alone = (byCause.get(undefined) ?? []).filter(({ isTroubled }) => isTroubled);
-  const volumes = sources.chains.flatMap(listChainFindings).filter(({ podVolume }) => podVolume);
-  const appFacts = { ...sources.appFacts, fullVolumes: volumes.flatMap(({ podVolume }) => podVolume ?? []) };
+  const volumes = sources.chains.flatMap(listChainFindings).filter(getPodVolume);
+  const appFacts = { ...sources.appFacts, fullVolumes: volumes.flatMap((finding) => getPodVolume(finding) ?? []) };
   const otherVolumes = volumes.filter(
-    (finding) => !finding.podVolume?.isOutdated && !alone.some((app) => isFindingAbout(finding, app)),
+    (finding) => !getPodVolume(finding)?.isOutdated && !alone.some((app) => isFindingAbout(finding, app)),
   );
   const own = new Map(alone.map((app) => [app, toAppProblem(app, { ...sources, appFacts })]));
   const ofCluster: ClusterProblem[] = [];
   for (const problem of problems) {
-    const server = alone.find(({ key }) => key === problem.finding?.servedBy);
+    const server = alone.find(({ key }) => key === getTopic(problem.finding, 'served data')?.appKey);
     const explained = server && own.get(server);
     if (server && explained?.appCause) {
       ofCluster.push(withAppEffects(withExplanation(problem, explained), [server]));

@@ -5,7 +5,7 @@ import { createHealthReason, getHealthSeverity } from '../cluster/status/health.
 import type { CauseWithEffects } from '../doctor/causes/causes.ts';
 import { createStatusCauseLookup } from '../doctor/causes/causes.ts';
 import { removedMemberKey } from '../doctor/etcd/etcd-member.ts';
-import { type DoctorFinding, isPermanentFailure, listEvidence } from '../doctor/finding.ts';
+import { type DoctorFinding, hasTopic, isPermanentFailure, listEvidence } from '../doctor/finding.ts';
 import { type AppProblemSources, assignApps } from './app-problems.ts';
 import { type FailedCheck, toFailingChecksProblem } from './failing-checks.ts';
 import {
@@ -34,7 +34,7 @@ export interface ProblemSources extends ReasonSources, AppProblemSources {
 }
 
 const affectsHealth = (finding: DoctorFinding): boolean =>
-  getImpliedHealth(finding) !== 'healthy' && !finding.podVolume;
+  getImpliedHealth(finding) !== 'healthy' && !hasTopic(finding, 'pod volume');
 
 const listFindings = ({ cause, follows }: CauseWithEffects) => [cause, ...follows].filter(affectsHealth);
 

@@ -2,7 +2,7 @@ import { getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
 import type { AppPod, VolumeClaim } from '../../domain/apps/types.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
-import { collectFindings } from '../../domain/doctor/finding.ts';
+import { collectFindings, getPodVolume } from '../../domain/doctor/finding.ts';
 import { findKeyErrorLines } from '../../domain/doctor/logs/log-errors.ts';
 import { findFailingPod, splitPodId } from '../../domain/doctor/pods/app-facts.ts';
 import { findVolumeUser } from '../../domain/doctor/pods/full-volumes.ts';
@@ -44,9 +44,10 @@ const listCrashedJobPods = ({ crashedJobPods = [] }: ClusterState): readonly App
 
 async function loadClaims({ cluster, store, readClaims, signal }: AppEvidenceSources): Promise<void> {
   const state = cluster.getState();
-  const withFullVolume = collectFindings(selectDiagnosis(state, store.getState()).checks).flatMap(
-    ({ podVolume }) => (podVolume && findVolumeUser(podVolume, getCurrentApps(state))?.pod) ?? [],
-  );
+  const withFullVolume = collectFindings(selectDiagnosis(state, store.getState()).checks).flatMap((finding) => {
+    const volume = getPodVolume(finding);
+    return (volume && findVolumeUser(volume, getCurrentApps(state))?.pod) ?? [];
+  });
   const pods = [...withFullVolume.slice(0, maxExplainedApps), ...listPodsToExplain(state)].filter(
     ({ claims }) => claims,
   );

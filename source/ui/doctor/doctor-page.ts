@@ -2,7 +2,7 @@ import { getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { isApplicationFinding } from '../../domain/cluster/status/finding-kinds.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
-import { type DoctorFinding, getFindingLink, toFindingFault } from '../../domain/doctor/finding.ts';
+import { canBeMuted, type DoctorFinding, getFindingLink, toFindingFault } from '../../domain/doctor/finding.ts';
 import { memoizeByLog } from '../../domain/doctor/kernel/kernel-log.ts';
 import { cleanLogLine, formatLogQuote, parseEvidenceLine } from '../../domain/doctor/logs/evidence-line.ts';
 import { isFindingAbout } from '../../domain/doctor/pods/applications.ts';
@@ -160,7 +160,7 @@ const muteFindingAction = defineKeyAction((screen) => {
   if (!row.isCause) return 'only a cause can be muted';
   const address = getViewNodeAtCursor(screen, 'doctor');
   const finding = row.group.each.find(({ node }) => node === address) ?? row.finding;
-  if (finding.cannotBeMuted) return 'a kernel oops cannot be muted';
+  if (!canBeMuted(finding)) return 'a kernel oops cannot be muted';
   const apps = isApplicationFinding(finding) ? listTroubledApps(screen.cluster()) : [];
   const targets = apps.filter((app) => isFindingAbout(finding, app)).map(toAppMuteTarget);
   if (targets.length > 0) return planMute(screen, targets);

@@ -175,7 +175,9 @@ describe('disarm', () => {
     ['far below the default quota', null, 0],
     ['at a quota that the doctor has read', 60e6, 1],
   ])('judges a defragmented database that is %s', (_, quotaBytes, warningCount) => {
-    const problems = [completeFinding({ name: 'etcd-alarm', text: '', next: '', quotaBytes }, intel)];
+    const problems = [
+      completeFinding({ name: 'etcd-alarm', text: '', next: '', topic: { kind: 'etcd space', quotaBytes } }, intel),
+    ];
     const input = { ...alarmed('NOSPACE', { inUseBytes: 58e6 }), problems };
     expect(stepOf(disarm, input).warnings).toHaveLength(warningCount);
   });

@@ -4,6 +4,7 @@ import { isInSubnet } from '../../base/subnet.ts';
 import type { NetworkLink, NetworkRoute } from '../../tabs/network.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { DoctorFinding, FindingPass } from '../finding.ts';
+import { getTopic } from '../finding.ts';
 import { getMedianGapMs } from '../logs/recurring.ts';
 import { findMainLink } from '../machine/compare-nodes.ts';
 
@@ -46,10 +47,14 @@ const getDestination = ({ destination, family }: NetworkRoute): string =>
   destination ?? (family === 'inet6' ? '::/0' : '0.0.0.0/0');
 
 /** Returns null if the node relies on the finding's link, or if that is unknown. */
-function findSpareSubnets(finding: DoctorFinding, diagnosed: DiagnosedNode): readonly string[] | null {
+function findSpareSubnets(
+  finding: DoctorFinding,
+  linkName: string,
+  diagnosed: DiagnosedNode,
+): readonly string[] | null {
   const { node, getDetail } = diagnosed;
   const links = getLastList(getDetail('links'));
-  const link = links.find((one) => one.name === finding.link);
+  const link = links.find((one) => one.name === linkName);
   const routes = listActiveRoutes(getLastList(getDetail('routes')));
   const ownFamily = node.address.includes(':') ? 'inet6' : 'inet4';
   const defaults = routes.filter(({ destination, family }) => destination === null && family === ownFamily);
@@ -76,8 +81,9 @@ export const markBystanders: FindingPass = (findings, { diagnosedNodes }) => {
   const byAddress = new Map<string | null, DiagnosedNode>(diagnosedNodes.map((own) => [own.node.address, own]));
   return findings.map((finding): DoctorFinding => {
     const diagnosed = byAddress.get(finding.node);
-    const spareSubnets = diagnosed && finding.link !== undefined && findSpareSubnets(finding, diagnosed);
-    const marked = spareSubnets ? { ...finding, spareSubnets } : finding;
+    const link = getTopic(finding, 'link');
+    const spareSubnets = diagnosed && link && findSpareSubnets(finding, link.name, diagnosed);
+    const marked = spareSubnets ? { ...finding, topic: { ...link, spareSubnets } } : finding;
     if (finding.isOver) return { ...marked, severity: 'notice', isAlone: true };
     return spareSubnets && finding.severity === 'bad' ? { ...marked, severity: 'warning' } : marked;
   });

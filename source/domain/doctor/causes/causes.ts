@@ -14,6 +14,7 @@ import {
   compareBySeverity,
   type DoctorFinding,
   type FindingPass,
+  hasTopic,
   isAboutEtcd,
   isAlone,
   isEtcdStatus,
@@ -58,7 +59,7 @@ type FindingIndex = ReadonlyMap<string, readonly DoctorFinding[]>;
 const toIndexKey = (name: FindingName, node: string | null): string => `${name} ${node ?? ''}`;
 
 /** A shutdown has the same effects before it counts as stuck, and no cause. */
-const getCausalName = ({ name, isShutdown }: DoctorFinding): FindingName => (isShutdown ? 'stuck' : name);
+const getCausalName = (finding: DoctorFinding): FindingName => (hasTopic(finding, 'shutdown') ? 'stuck' : finding.name);
 
 /**
  * The one rule: a lower rung is a cause only if it still holds (see `markBystanders`), and the effect depends on it.

@@ -13,7 +13,7 @@ import type { FindingName } from '../../cluster/status/finding-kinds.ts';
 import { getBootTime } from '../../cluster/status/transitions.ts';
 import { tupprImageUpdateMs } from '../../upgraders/controller.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
-import { type DoctorFinding, toLocalClock } from '../finding.ts';
+import { type DoctorFinding, hasTopic, toLocalClock } from '../finding.ts';
 import { hasRegistryResponded } from './dependence.ts';
 import { describeSetupChange } from './setup-changes.ts';
 import type { UpgradeSources } from './upgrades.ts';
@@ -214,7 +214,7 @@ function canExplain({ kind, node }: RecentChange, problem: DoctorFinding): boole
   const { name, concerns = [] } = problem;
   // The judge has compared an application with how it was before.
   if (kind === 'upgraded elsewhere' && (name === 'application' || problem.pods)) return false;
-  if (problem.isFromLoad || kindsBeyondChanges.includes(name)) return false;
+  if (hasTopic(problem, 'load') || kindsBeyondChanges.includes(name)) return false;
   if (problem.node === null && name === 'image-pull' && hasRegistryResponded(problem)) return false;
   // An application that fails on another node, or on several, has a problem of its own.
   if (problem.node === null && name === 'application' && !concerns.includes(node ?? '')) return false;

@@ -1,7 +1,7 @@
 import { hourMs, minuteMs } from '../../base/duration.ts';
 import { isInSubnet } from '../../base/subnet.ts';
 import { type FindingName, hasTrait } from '../../cluster/status/finding-kinds.ts';
-import { type DoctorFinding, isPermanentFailure, joinQuotes } from '../finding.ts';
+import { type DoctorFinding, getTopic, hasTopic, isPermanentFailure, joinQuotes } from '../finding.ts';
 
 // Whether one finding depends on another that lies lower on the ladder. What only waits may wait for anything that it
 // needs. What fails by itself has a cause of its own, unless its error shows the lower one, or both began together.
@@ -106,7 +106,7 @@ function isNeededOnNode(effect: DoctorFinding, cause: DoctorFinding): boolean {
   const service = getServiceId(effect);
   if (cause.name === 'controller') return needsController(effect, cause);
   // A node that goes down stops its services. It does not crash them.
-  if (cause.name === 'stuck' || cause.isShutdown) return service === null || !isPermanentFailure(effect);
+  if (cause.name === 'stuck' || hasTopic(cause, 'shutdown')) return service === null || !isPermanentFailure(effect);
   // A cluster-wide pull failure concerns the images of applications.
   if (cause.name === 'image-pull' && cause.node === null)
     return service === null && !isEtcdFinding(effect) && !effect.name.endsWith('-pod');
@@ -131,8 +131,10 @@ const isKubeProxyFinding = ({ key }: DoctorFinding): boolean => key.endsWith(':k
 const ipAddressPattern = /\b\d{1,3}(?:\.\d{1,3}){3}\b|(?:[\da-f]{0,4}:){2,7}[\da-f]{1,4}\b/gi;
 
 /** A spare link matters only to what is set up on it, and to what fails to reach an address behind it. */
-function needsLink(effect: DoctorFinding, { link, spareSubnets }: DoctorFinding): boolean {
-  if (link === undefined || effect.link === link) return true;
+function needsLink(effect: DoctorFinding, cause: DoctorFinding): boolean {
+  const link = getTopic(cause, 'link');
+  if (!link || getTopic(effect, 'link')?.name === link.name) return true;
+  const { spareSubnets } = link;
   if (effect.name === 'link' || effect.name === 'bond') return false;
   if (!spareSubnets) return true;
   const quoted = joinQuotes(effect).match(ipAddressPattern) ?? [];

@@ -177,7 +177,7 @@ function findMemberProblems(
   const others = etcd.quorum?.held === false ? (etcd.members ?? []).filter(({ healthy }) => !healthy) : [];
   const toFinding = (
     { wording, brief = wording, ...problem }: EtcdMemberProblem,
-    rest: Pick<DoctorFinding, 'key' | 'opens' | 'quotaBytes' | 'evidence'>,
+    rest: Pick<DoctorFinding, 'key' | 'opens' | 'topic' | 'evidence'>,
   ): FindingDraft => {
     const subject = problem.name === 'etcd-alarm' ? 'etcd' : 'its etcd member';
     return {
@@ -196,7 +196,7 @@ function findMemberProblems(
     const remedy = getNoSpaceRemedy(diagnosed);
     return toFinding(
       { ...problem, ...remedy },
-      { key, evidence: describeDatabaseUse(node), quotaBytes: findEtcdQuota(diagnosed) },
+      { key, evidence: describeDatabaseUse(node), topic: { kind: 'etcd space', quotaBytes: findEtcdQuota(diagnosed) } },
     );
   });
   const isListed = etcd.members?.some((one) => one.id === id) ?? true;

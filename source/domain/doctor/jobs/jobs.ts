@@ -17,6 +17,8 @@ import {
   type FindingPass,
   getEarliestTime,
   getShortText,
+  getTopic,
+  hasTopic,
 } from '../finding.ts';
 import { memoizeByLogAnd } from '../kernel/kernel-log.ts';
 import { shortenQuote } from '../logs/evidence-line.ts';
@@ -73,10 +75,11 @@ function explainEndpoint(finding: DoctorFinding, endpoint: string, nodes: readon
 
 /** Names why the cluster endpoint fails. If the nodes cannot use it, the same failure on this computer is an effect. */
 export const withEndpointCause: FindingPass = (findings, { diagnosedNodes: nodes }) => {
-  const logged = findings.find(({ endpoint }) => endpoint !== undefined);
+  const logged = findings.find((finding) => hasTopic(finding, 'endpoint'));
   const [configured] = nodes.flatMap(({ getDetail }) => getLastValue(getDetail('clusterEndpoint')) ?? []);
   return findings.map((one) => {
-    if (one.endpoint !== undefined) return explainEndpoint(one, one.endpoint, nodes);
+    const endpoint = getTopic(one, 'endpoint');
+    if (endpoint) return explainEndpoint(one, endpoint.host, nodes);
     if (one.name !== 'api-down' || one.severity !== 'warning') return one;
     if (logged) return { ...one, causeKey: logged.key };
     return configured?.endsWith(':443') ? { ...one, next: explainEndpoint(one, configured, []).next } : one;

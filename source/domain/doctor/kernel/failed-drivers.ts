@@ -34,7 +34,7 @@ function isLeftWithoutDriver(failures: readonly KernelMessage[], { getDetail }: 
   return cards.some(({ driver }) => driver) && cards.some((one) => addresses.includes(one.address) && !one.driver);
 }
 
-const unconfirmedFields = { severity: 'notice', mutedAs: 'warning', isUnconfirmed: true } as const;
+const unconfirmedFields = { severity: 'notice', mutedAs: 'warning', topic: { kind: 'unconfirmed log' } } as const;
 
 /** A device whose driver gave up stays unusable until the next boot, while everything else looks healthy. */
 export const findFailedDrivers = (messages: readonly KernelMessage[], diagnosed: DiagnosedNode): Findings =>

@@ -12,7 +12,7 @@ import { isUnresponsive } from '../../cluster/nodes/node.ts';
 import type { FindingName } from '../../cluster/status/finding-kinds.ts';
 import { findUnnoticedSilence } from '../../cluster/status/silent-kubelet.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
-import type { Findings } from '../finding.ts';
+import type { DoctorFinding, Findings } from '../finding.ts';
 import { explainFullMemory } from '../machine/largest-users.ts';
 import { admitNoCure } from '../remedies/error-cures.ts';
 
@@ -29,6 +29,11 @@ const causesByCondition: Readonly<Record<string, readonly FindingName[]>> = {
   NetworkUnavailable: ['link', 'route', 'network-pod', 'cni'],
 };
 
+function describePressure(object: KubernetesMachine | undefined, type: string): Pick<DoctorFinding, 'topic'> {
+  const pressure = object && listPressures(object).find((candidate) => candidate.type === type);
+  return pressure ? { topic: { kind: 'pressure', pressure } } : {};
+}
+
 /** A node can be Ready and still evict or refuse pods. */
 export const findNodeConditionProblems = ({ node, object, getDetail }: DiagnosedNode): Findings =>
   (isUnresponsive(node) ? [] : (object?.problems ?? [])).map(({ type, message, since }) => ({
@@ -40,7 +45,7 @@ export const findNodeConditionProblems = ({ node, object, getDetail }: Diagnosed
     opens: { tab: type === 'DiskPressure' ? 'disks' : 'overview' },
     evidenceLogs: [{ kind: 'service', name: 'kubelet' }],
     since,
-    pressure: object && listPressures(object).find((pressure) => pressure.type === type),
+    ...describePressure(object, type),
     causedBy: causesByCondition[type] ?? [],
     evidence: message === '' ? [] : [{ label: type, text: message }],
     ...(type === 'MemoryPressure' && explainFullMemory(getLastList(getDetail('processes')))),

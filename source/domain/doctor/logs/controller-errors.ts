@@ -282,7 +282,7 @@ function findApiAccessProblems(messages: readonly TalosMessage[], diagnosed: Dia
         }
       : {
           text: withDetails(`cannot reach the Kubernetes API at ${host}`, reason),
-          endpoint: host,
+          topic: { kind: 'endpoint', host },
           next: `Check ${nameSetting('endpoint')} in the machine config, and the DNS name, load balancer or firewall in front of the API servers.`,
         }),
     opens: controllerLogLink,

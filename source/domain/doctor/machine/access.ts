@@ -138,7 +138,7 @@ export function checkClusterAccess(
     key: 'access',
     severity: 'bad',
     text: { short: summarizeFailure(failure), text: failure.message },
-    ...(silenceKinds.includes(failure.kind) && !isComputerBusy(failure) && { isSilence: true }),
+    ...(silenceKinds.includes(failure.kind) && !isComputerBusy(failure) && { topic: { kind: 'silence' } }),
     next: failure.hint ?? getGeneralAdvice(failure),
   });
   const isFound = trouble !== null && !isAlreadyReported && !isExplainedByNodes(trouble, diagnosedNodes);

@@ -6,6 +6,7 @@ import { isVirtualLink } from '../../tabs/network.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { DoctorFinding } from '../finding.ts';
+import { hasTopic } from '../finding.ts';
 import { findUnreachableGateway, type PlannedMachine } from './planned-machines.ts';
 
 // Explains machines that refuse the talosconfig or do not respond, from what they show without one and from the folder.
@@ -120,7 +121,7 @@ export function withSilentMachinesExplained(
   { diagnosedNodes, bareMachines = {}, plannedMachines = [] }: SilentMachineSources,
 ): readonly DoctorFinding[] {
   return findings.map((finding) => {
-    if (finding.isSilence) return explainSilence({ ...finding, evidence: [consoleHint] }, plannedMachines);
+    if (hasTopic(finding, 'silence')) return explainSilence({ ...finding, evidence: [consoleHint] }, plannedMachines);
     if (finding.name !== 'maintenance' && finding.name !== 'not-responding') return finding;
     const diagnosed = diagnosedNodes.find(({ node }) => node.address === finding.node);
     const planned = diagnosed && findPlannedMachine(diagnosed, plannedMachines);

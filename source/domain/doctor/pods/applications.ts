@@ -7,7 +7,7 @@ import { isApplicationFinding, isProblemFinding } from '../../cluster/status/fin
 import { getAppName } from '../../kubernetes/workload.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { DoctorFinding, FindingEvidenceItem } from '../finding.ts';
-import { completeFindings, withRemedy } from '../finding.ts';
+import { completeFindings, getTopic, withRemedy } from '../finding.ts';
 import { getPressureCure } from '../remedies/error-cures.ts';
 import { type AppFacts, listFailingPods } from './app-facts.ts';
 import { findAppProblems } from './app-findings.ts';
@@ -33,11 +33,13 @@ export function isFindingAbout({ apps, pods, key, namespace }: DoctorFinding, ap
   return app.pods.some(({ id }) => id.startsWith(`${namespace}/`) && key === `pod:${getWorkloadName(id)}`);
 }
 
+const getPressure = (finding: DoctorFinding | undefined) => getTopic(finding, 'pressure')?.pressure;
+
 /** Returns the finding about the pressure that has evicted the application or keeps it waiting. */
 export function findPressureFinding(app: Application, findings: readonly DoctorFinding[]): DoctorFinding | undefined {
-  const pressures = findings.flatMap(({ pressure }) => pressure ?? []);
+  const pressures = findings.flatMap((finding) => getPressure(finding) ?? []);
   const pressure = findPressureOn(app, pressures);
-  return pressure && findings.find((finding) => finding.pressure === pressure);
+  return pressure && findings.find((finding) => getPressure(finding) === pressure);
 }
 
 /** The finding may be dated by the latest kill, while a pod that was killed earlier still waits for its restart. */
@@ -70,8 +72,9 @@ function withPressureAsCause(
   const [cause, ...others] = apps
     .filter((app) => isFindingAbout(finding, app))
     .map((app) => findPressureFinding(app, findings));
-  if (!cause?.pressure || cause.node === null || others.includes(undefined)) return finding;
-  return { ...withRemedy(finding, getPressureCure(cause.pressure)), causedBy: [cause.name], concerns: [cause.node] };
+  const pressure = getPressure(cause);
+  if (!cause || !pressure || cause.node === null || others.includes(undefined)) return finding;
+  return { ...withRemedy(finding, getPressureCure(pressure)), causedBy: [cause.name], concerns: [cause.node] };
 }
 
 /** The record has no pods of Jobs, so an unknown pod counts as gone only once the kills have paused for this long. */
@@ -83,7 +86,7 @@ export function withKilledPods(
   { apps, now }: { readonly apps?: AppRecord | null; readonly now: number },
 ): readonly DoctorFinding[] {
   return findings.map((one): DoctorFinding => {
-    const { killed } = one;
+    const killed = getTopic(one, 'kills');
     if (!apps || !killed?.podUids.length) return one;
     const pods = [...apps.values()]
       .flatMap((app) => app.pods)

@@ -3,7 +3,7 @@ import type { Application, AppPod, AppRecord, VolumeClaim } from '../../apps/typ
 import { withDetails } from '../../base/sentence.ts';
 import { parseWorkloadKey } from '../../kubernetes/workload.ts';
 import type { DoctorFinding, FindingDraft, FindingEvidenceItem, PodVolume } from '../finding.ts';
-import { withRemedy } from '../finding.ts';
+import { getPodVolume, withRemedy } from '../finding.ts';
 import { adviseLargerClaim } from '../remedies/pod-cures.ts';
 import {
   type AppCause,
@@ -25,7 +25,7 @@ export function describePodVolume(
   mountPoints: readonly string[],
   usage: string,
   readAt?: number,
-): Pick<FindingDraft, 'text' | 'next' | 'steps' | 'podVolume'> {
+): Pick<FindingDraft, 'text' | 'next' | 'steps' | 'topic'> {
   const [, podUid, plugin, name] = mountPoints.map((path) => volumePathPattern.exec(path)).find(Boolean) ?? [];
   const text = withDetails('a pod’s volume is full', usage);
   const next = 'Enlarge the volume’s claim, or delete data that is not needed.';
@@ -35,7 +35,7 @@ export function describePodVolume(
     text,
     next,
     ...(!isEmptyDir && { steps: [lookWithKubectl('get', 'pv', name)] }),
-    podVolume: { podUid, name, isEmptyDir, usage, ...(readAt && { readAt }) },
+    topic: { kind: 'pod volume', volume: { podUid, name, isEmptyDir, usage, ...(readAt && { readAt }) } },
   };
 }
 
@@ -87,7 +87,10 @@ function withOwner(finding: DoctorFinding, volume: PodVolume, podCase: PodCase):
   return {
     ...withRemedy(finding, remedy),
     ...withDetails(`the volume of ${parseWorkloadKey(app.key).name} is full`, volume.usage),
-    podVolume: { ...volume, owner: app.key, ...(hasRecoveredSince(app, volume) && { isOutdated: true }) },
+    topic: {
+      kind: 'pod volume',
+      volume: { ...volume, owner: app.key, ...(hasRecoveredSince(app, volume) && { isOutdated: true }) },
+    },
     pods: [pod.id],
     apps: findFailingPod(app) === pod && mayFailForSpace(pod) ? [app.key] : [],
     evidence,
@@ -101,6 +104,7 @@ export const withVolumeOwners = (
   facts: AppFacts,
 ): readonly DoctorFinding[] =>
   findings.map((finding) => {
-    const user = finding.podVolume && findVolumeUser(finding.podVolume, apps);
-    return finding.podVolume && user ? withOwner(finding, finding.podVolume, { ...user, facts }) : finding;
+    const volume = getPodVolume(finding);
+    const user = volume && findVolumeUser(volume, apps);
+    return volume && user ? withOwner(finding, volume, { ...user, facts }) : finding;
   });

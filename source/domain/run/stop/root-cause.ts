@@ -8,6 +8,7 @@ import type { FindingGroup } from '../../doctor/causes/finding-groups.ts';
 import { learnerKey } from '../../doctor/etcd/etcd.ts';
 import { removedMemberKey } from '../../doctor/etcd/etcd-member.ts';
 import type { DoctorFinding } from '../../doctor/finding.ts';
+import { hasTopic } from '../../doctor/finding.ts';
 import type { Difference } from '../../judge/findings.ts';
 import { toSubject } from '../../judge/signals.ts';
 import { hideSecrets } from '../../secrets/secrets.ts';
@@ -80,7 +81,7 @@ function toStopCause(
   if (shown.blocker !== null) cure.push(`${capitalize(describeHeldStep(shown.blocker))}.`);
   else if (steps.some(needsLease)) cure.push('End this run before you change a node.');
   // A silent machine has no error to quote, only hints.
-  const isSilent = cause.isSilence || name === 'not-responding';
+  const isSilent = hasTopic(cause, 'silence') || name === 'not-responding';
   // The most telling evidence comes first. Unlike the group's, a finding's own has no guesses among it.
   const quote = isSilent ? undefined : each[0]?.evidence?.find((one) => !text.includes(one.text));
   const isElsewhere = name === 'api-down' ? isApiLost(state, cause.concerns ?? []) : hasUnchangedNode(state, addresses);
@@ -96,7 +97,7 @@ function toStopCause(
     ...(cause.kindDetails && { kindDetails: hideSecrets(cause.kindDetails) }),
     cure: cure.join(' '),
     commands: [...shown.commands],
-    isUnrelated: isElsewhere || unrelatedKinds.includes(name) || outlastsRollback || cause.isShutdown === true,
+    isUnrelated: isElsewhere || unrelatedKinds.includes(name) || outlastsRollback || hasTopic(cause, 'shutdown'),
   };
 }
 
@@ -146,7 +147,8 @@ export function findRootCause(
     );
   });
   if (!found) return null;
-  const isAboutEndpoint = found.cause.name === 'access' && found.cause.isSilence && controlPlanes.length === 1;
+  const isAboutEndpoint =
+    found.cause.name === 'access' && hasTopic(found.cause, 'silence') && controlPlanes.length === 1;
   return toStopCause(isAboutEndpoint ? { ...found, nodes: controlPlanes } : found, state, showSteps);
 }
 

@@ -72,7 +72,7 @@ it('summarizes a new machine config', () => {
 it('offers no rollback for health checks that time out', () => {
   const { cluster, viewState } = doctorInput({});
   const upgrade = pastChange(ago(5), addresses.ryzen, 'upgrade --image a/installer:v1.13.4', succeeded);
-  const problem = { cause: { ...cause, isFromLoad: true }, addresses: [] };
+  const problem = { cause: { ...cause, topic: { kind: 'load' } as const }, addresses: [] };
   const changes = listChangesBeforeProblem(problem, [upgrade], selectDiagnosedNodes(cluster, viewState), readAt);
   expect(JSON.stringify(changes)).not.toContain('rollback');
 });

@@ -157,7 +157,7 @@ describe('in time', () => {
 });
 
 it('what is over becomes a notice and explains nothing, while the rest stays as it is', () => {
-  const lasting = finding('link', { ...bad, link: 'eno1' });
+  const lasting = finding('link', { ...bad, topic: { kind: 'link', name: 'eno1' } });
   expect(markBystanders([finding('hardware', { ...bad, isOver: true }), lasting], { diagnosedNodes: [] })).toEqual([
     finding('hardware', { severity: 'notice', isOver: true, isAlone: true }),
     lasting,

@@ -221,7 +221,9 @@ describe('a hanging network card', () => {
 });
 
 describe('a spare card', () => {
-  const spare = finding('network-card', { link: 'eno2', spareSubnets: ['10.6.0.22/24', 'fd00:6::/64'] });
+  const spare = finding('network-card', {
+    topic: { kind: 'link', name: 'eno2', spareSubnets: ['10.6.0.22/24', 'fd00:6::/64'] },
+  });
 
   it.each(['clock', 'image-pull', 'etcd-peers', 'service'] as const)(
     'explains %s only by an address behind it',
@@ -235,7 +237,9 @@ describe('a spare card', () => {
   );
 
   it.each(['virtual-ip', 'bond'] as const)('explains %s only if that is set up on it', (name) => {
-    expect(['eno2', 'eno3'].map((link) => dependsOn(finding(name, { link }), spare))).toEqual([true, false]);
+    expect(
+      ['eno2', 'eno3'].map((link) => dependsOn(finding(name, { topic: { kind: 'link', name: link } }), spare)),
+    ).toEqual([true, false]);
   });
 });
 

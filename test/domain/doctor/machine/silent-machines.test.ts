@@ -137,7 +137,7 @@ describe('a machine in maintenance mode', () => {
 it('looks in the folder if a machine is silent, but only in its own file', () => {
   const broken = planLink({ addresses: ['198.51.100.71'] });
   const findings = [
-    completeFinding({ name: 'access', text: '', next: '', isSilence: true }),
+    completeFinding({ name: 'access', text: '', next: '', topic: { kind: 'silence' } }),
     completeFinding({ name: 'access', text: '', next: '' }),
     completeFinding({ name: 'not-responding', text: '', next: '' }, addresses.intel),
   ];
@@ -150,7 +150,7 @@ it('looks in the folder if a machine is silent, but only in its own file', () =>
 });
 
 it('points to the console if nothing responds, and leaves other findings of the machine alone', () => {
-  const silence = completeFinding({ name: 'access', text: '', next: '', isSilence: true });
+  const silence = completeFinding({ name: 'access', text: '', next: '', topic: { kind: 'silence' } });
   const other = completeFinding({ name: 'disk-full', text: '', next: '' }, addresses.intel);
   const elsewhere = completeFinding({ name: 'not-responding', text: '', next: '' }, addresses.ryzen);
   const plannedMachines = [planLink({ addresses: ['198.51.100.71'] })];

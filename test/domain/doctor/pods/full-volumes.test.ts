@@ -42,7 +42,13 @@ it('a full volume does not explain a pod that cannot pull its image', () => {
 
 it('an unavailable database has the remedy of its own pods, and not that of another application', () => {
   const listFor = (servedBy: string) =>
-    listWithFullVolume(crashing, { name: 'data-unavailable', severity: 'bad', text: 'down', next: 'Look.', servedBy });
+    listWithFullVolume(crashing, {
+      name: 'data-unavailable',
+      severity: 'bad',
+      text: 'down',
+      next: 'Look.',
+      topic: { kind: 'served data', appKey: servedBy },
+    });
   expect(listFor(appKey('db'))).toMatchObject([{ remedy: { next: expect.stringMatching(/^Enlarge the claim/) } }]);
   expect(listFor(appKey('other'))).toMatchObject([{ remedy: { next: 'Look.' } }, { appCause: 'its volume is full' }]);
 });
