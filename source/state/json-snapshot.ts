@@ -37,12 +37,16 @@ export interface JsonSnapshot {
   readonly errors: readonly (Failure & { readonly node: string | null })[];
 }
 
+interface DamageSnapshot extends Pick<DataDamage, 'key' | 'subject' | 'message' | 'remedy'> {
+  readonly gravity: DataDamage['severity'];
+}
+
 interface StorageSnapshot {
   readonly id: string;
   readonly title: string;
   /** The reason the system cannot be read, in which case `damages` is null. */
   readonly problem: string | null;
-  readonly damages: readonly Pick<DataDamage, 'key' | 'subject' | 'gravity' | 'message' | 'remedy'>[] | null;
+  readonly damages: readonly DamageSnapshot[] | null;
 }
 
 export interface ClusterSnapshot {
@@ -197,10 +201,10 @@ function buildStorageSnapshot({ storage }: ClusterState): ClusterSnapshot['stora
       title: system.title,
       problem,
       damages:
-        damages?.map(({ key, subject, gravity, message, remedy }) => ({
+        damages?.map(({ key, subject, severity, message, remedy }) => ({
           key,
           subject,
-          gravity,
+          gravity: severity,
           message,
           remedy,
         })) ?? null,

@@ -6,8 +6,8 @@ import type { DetailLine } from './sheet.ts';
 
 function describeData(system: StorageReading): string {
   const damages = 'state' in system ? system.state.damages.filter(({ problem }) => problem === undefined) : [];
-  if (damages.some(({ gravity }) => gravity === 'unavailable')) return 'data is unavailable';
-  if (damages.some(({ gravity }) => gravity === 'degraded')) return 'replicas are missing';
+  if (damages.some(({ severity }) => severity === 'unavailable')) return 'data is unavailable';
+  if (damages.some(({ severity }) => severity === 'degraded')) return 'replicas are missing';
   return getStorageReadProblem(system) === null ? 'no data is missing' : 'unknown';
 }
 

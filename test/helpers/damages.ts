@@ -2,13 +2,13 @@ import type { DataDamage, StorageReading } from '../../source/domain/storage/typ
 
 export const damageOf = (
   subject: string,
-  gravity: DataDamage['gravity'],
+  severity: DataDamage['severity'],
   more: Partial<DataDamage> = {},
 ): DataDamage => ({
-  key: `longhorn/${gravity}/${subject}`,
+  key: `longhorn/${severity}/${subject}`,
   subject,
-  gravity,
-  message: `${subject} is ${gravity}`,
+  severity,
+  message: `${subject} is ${severity}`,
   remedy: null,
   ...more,
 });

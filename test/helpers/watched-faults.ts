@@ -135,7 +135,7 @@ function expectSameTimeline(state: ClusterState, ongoing: readonly TimelineEntry
   const alarms = listAlarms(state);
   if (alarms.length === 0)
     expect(
-      ongoing.filter(({ gravity }) => gravity !== 'calm'),
+      ongoing.filter(({ severity }) => severity !== 'calm'),
       'timeline',
     ).toEqual([]);
   for (const { subject } of alarms.filter(({ severity, subject }) =>

@@ -7,7 +7,7 @@ const ago = (minutes: number) => now - minutes * 60_000;
 const entry = (from: number, change: Partial<TimelineEntry>): TimelineEntry => ({
   key: String(from),
   kind: 'outage',
-  gravity: 'bad',
+  severity: 'bad',
   at: ago(from),
   endedAt: null,
   isOngoing: false,
@@ -19,10 +19,10 @@ const entry = (from: number, change: Partial<TimelineEntry>): TimelineEntry => (
 
 it('draws a node’s events, and leaves unwatched periods blank', () => {
   const entries = [
-    entry(48, { kind: 'boot', gravity: 'calm', nodes: [] }),
-    entry(38, { kind: 'unwatched', gravity: 'calm', nodes: [], endedAt: ago(22) }),
+    entry(48, { kind: 'boot', severity: 'calm', nodes: [] }),
+    entry(38, { kind: 'unwatched', severity: 'calm', nodes: [], endedAt: ago(22) }),
     entry(28, {}),
-    entry(8, { gravity: 'warning', isOngoing: true }),
+    entry(8, { severity: 'warning', isOngoing: true }),
   ];
   const letters = (address: string) =>
     getStripMarks(entries, address, now, 12)

@@ -6,7 +6,7 @@ import type { DataDamage, StorageReading } from '../../source/domain/storage/typ
 import { describeStorage, listStorageDetails } from '../../source/views/storage.ts';
 
 function system(title: string, ...damages: readonly Partial<DataDamage>[]): StorageReading {
-  const damage: DataDamage = { key: 'key', subject: 'media/photos', message: '', remedy: null, gravity: 'degraded' };
+  const damage: DataDamage = { key: 'key', subject: 'media/photos', message: '', remedy: null, severity: 'degraded' };
   return { id: title, title, state: { ...emptyStorageState, damages: damages.map((one) => ({ ...damage, ...one })) } };
 }
 
@@ -14,9 +14,9 @@ const loaded = (...value: readonly StorageReading[]) => ({ status: 'ok', value, 
 const listTexts = (storage: Parameters<typeof describeStorage>[0]) => describeStorage(storage).map(({ text }) => text);
 
 it.each<[string, StorageReading]>([
-  ['no data is missing', system('Ceph', { gravity: 'notice' })],
+  ['no data is missing', system('Ceph', { severity: 'notice' })],
   ['replicas are missing', system('Ceph', {})],
-  ['data is unavailable', system('Ceph', {}, { gravity: 'unavailable' })],
+  ['data is unavailable', system('Ceph', {}, { severity: 'unavailable' })],
   ['unknown', system('Ceph', { problem: 'its status is old' })],
   ['unknown', { id: 'ceph', title: 'Ceph', problem: 'forbidden' }],
 ])('says "%s" of a system in that state', (text, reading) => {

@@ -10,7 +10,7 @@ const listDamages = (storage: LoadedStorage): readonly DataDamage[] =>
   getLastList(storage).flatMap((system) => ('state' in system ? system.state.damages : []));
 
 export const listUnavailableData = (storage: LoadedStorage): readonly DataDamage[] =>
-  listDamages(storage).filter(({ gravity }) => gravity === 'unavailable');
+  listDamages(storage).filter(({ severity }) => severity === 'unavailable');
 
 /** Returns a sentence for each system whose state is unknown, or a single one if the last reading failed. */
 export function describeUnknownStorage(storage: LoadedStorage): readonly string[] {
@@ -25,7 +25,7 @@ export function describeUnknownStorage(storage: LoadedStorage): readonly string[
 /** Only unavailable data fails the check, because missing replicas are normal after every reboot. */
 export function checkStorageHealth(storage: LoadedStorage): readonly HealthCheck[] {
   const titles = getLastList(storage).map(({ title }) => title);
-  const degraded = listDamages(storage).filter((one) => one.gravity === 'degraded' && one.problem === undefined);
+  const degraded = listDamages(storage).filter((one) => one.severity === 'degraded' && one.problem === undefined);
   const findings = [
     ...listUnavailableData(storage).map(({ message, remedy }) => healthFinding('failed', message, null, remedy)),
     ...describeUnknownStorage(storage).map((reason) => healthFinding('warning', reason)),

@@ -31,12 +31,12 @@ export const formatStoragePassed = (input: PlanInput): string =>
 const maxUngroupedConcerns = 3;
 
 type StorageConcern = Pick<DataDamage, 'key' | 'subject' | 'message' | 'remedy'> &
-  Partial<Pick<DataDamage, 'gravity' | 'extent'>>;
+  Partial<Pick<DataDamage, 'severity' | 'extent'>>;
 
 type ConcernGroup = StorageConcern & { readonly topics: readonly Topic[] };
 
-const toTopic = ({ key, gravity, extent }: StorageConcern): Topic => ({
-  id: gravity ? `${key} ${gravity}` : key,
+const toTopic = ({ key, severity, extent }: StorageConcern): Topic => ({
+  id: severity ? `${key} ${severity}` : key,
   extent,
 });
 
@@ -76,7 +76,7 @@ function checkStorageState(state: StorageState, outages: readonly NodeOutage[], 
   const isBlocking = ({ status }: NodeHazard): boolean => mayBlock && status === 'blocked';
   const byNode = Map.groupBy(state.hazards, ({ node }) => node);
   return [
-    ...concernsToFindings(state.damages, ({ gravity }) => mayBlock && gravity !== 'notice', first.address, {}).map(
+    ...concernsToFindings(state.damages, ({ severity }) => mayBlock && severity !== 'notice', first.address, {}).map(
       markClusterWide,
     ),
     ...outages.flatMap(({ address, kubernetes, isDrained }) => {

@@ -24,8 +24,8 @@ export const isBlockerAccepted = (
   { key, extent }: AcceptedStorageBlocker,
 ): boolean => accepted.some((one) => one.key === key && one.extent >= extent);
 
-export function damageToBlocker({ key, gravity, extent = 0, message, remedy }: DataDamage): StorageBlocker {
-  return { key: `${key} ${gravity}`, extent, message, remedy };
+export function damageToBlocker({ key, severity, extent = 0, message, remedy }: DataDamage): StorageBlocker {
+  return { key: `${key} ${severity}`, extent, message, remedy };
 }
 
 export const toHazardBlockerKey = (key: string, node: string): string => `${key} on ${node}`;
@@ -77,7 +77,7 @@ export function listStorageBlockers(
       remedy: null,
     });
     return [
-      ...damages.filter(({ gravity }) => scope.damages && gravity !== 'notice').map(damageToBlocker),
+      ...damages.filter(({ severity }) => scope.damages && severity !== 'notice').map(damageToBlocker),
       ...(scope.absentNodes ? absentNodes.map(absent) : []),
       ...hazards.filter((one) => one.status === 'blocked' && scope.hazards(one)).map(hazardToBlocker),
     ];

@@ -25,7 +25,7 @@ export interface DataDamage extends StorageIssue {
    * `degraded` means that copies are missing, and `unavailable` that the data cannot be read. A `notice` is shown but
    * never waited for.
    */
-  readonly gravity: 'notice' | 'degraded' | 'unavailable';
+  readonly severity: 'notice' | 'degraded' | 'unavailable';
   /**
    * Explains why the state of the data is unknown, e.g. a stale status. The data then counts as degraded, and the rest
    * of the system is still evaluated.

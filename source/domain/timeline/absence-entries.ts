@@ -15,7 +15,7 @@ import {
 export const captureKernelLogHint =
   'To see the cause next time, send the kernel log to another machine (KmsgLogConfig) or attach a serial console.';
 
-type EntryDescription = Pick<EntryDraft, 'kind' | 'gravity' | 'text' | 'details' | 'series'>;
+type EntryDescription = Pick<EntryDraft, 'kind' | 'severity' | 'text' | 'details' | 'series'>;
 
 const operationByStage: Readonly<Record<string, string>> = {
   'shutting down': 'shutdown',
@@ -57,7 +57,7 @@ const describeRoutineEvent = (
   details: readonly string[] = [],
 ): EntryDescription => ({
   kind,
-  gravity: 'calm',
+  severity: 'calm',
   text,
   details,
   series: { name: text, withinMs: 30 * minuteMs },
@@ -76,7 +76,7 @@ function getIntendedVersions({ ours, from }: MachineAbsence, boot: KnownBoot) {
 function describePlannedBoot(absence: MachineAbsence, boot: KnownBoot, down: readonly string[]): EntryDescription {
   if (boot.cause === 'failed') {
     const text = `Talos rebooted itself: ${boot.detail}`;
-    return { kind: 'outage', gravity: 'bad', text, details: [...down, failedBootHint] };
+    return { kind: 'outage', severity: 'bad', text, details: [...down, failedBootHint] };
   }
   const operation = getAbsenceOperation(absence);
   const by = describeInitiator(absence);
@@ -84,7 +84,7 @@ function describePlannedBoot(absence: MachineAbsence, boot: KnownBoot, down: rea
   if (target !== null && boot.version !== null && boot.version !== target && boot.version === from) {
     return {
       kind: 'upgrade',
-      gravity: 'warning',
+      severity: 'warning',
       text: `came back with ${from} after its ${kind} to ${target}`,
       details: down,
     };
@@ -113,7 +113,7 @@ const simultaneousStopSeries: NonNullable<EntryDescription['series']> = {
   // The text says "unexpectedly" only if that is known of every stop, as a reboot without a reason may have been
   // planned.
   text: (count, all) =>
-    `${count} machines ${all.every(({ gravity }) => gravity === 'bad') ? 'stopped unexpectedly' : 'rebooted'} within a minute`,
+    `${count} machines ${all.every(({ severity }) => severity === 'bad') ? 'stopped unexpectedly' : 'rebooted'} within a minute`,
   advice: 'Check what they share: the power supply, the UPS, or the host of virtual machines.',
 };
 
@@ -122,7 +122,7 @@ function describeUnexpectedStop({ hardware, detail }: KnownBoot, down: string | 
   const unknown = 'The cause is unknown: a power loss, a freeze, a panic and a watchdog all look like this.';
   return {
     kind: 'outage',
-    gravity: 'bad',
+    severity: 'bad',
     text: `${down ?? 'stopped unexpectedly'}: ${['no clean shutdown', ...reasons].join(', ')}`,
     details: reasons.length === 0 ? [unknown, captureKernelLogHint] : [],
     series: simultaneousStopSeries,
@@ -150,7 +150,7 @@ function describeUnplannedBoot(
   const logStatus = boot.isLogged ? 'has no lines from before this boot' : 'from before this boot has not been read';
   return {
     kind: 'outage',
-    gravity: 'warning',
+    severity: 'warning',
     text: `rebooted${down === null ? '' : `, ${down}`}: reason unknown`,
     details: [`Its kernel log ${logStatus}.`, ...hardwareResetLines(boot), captureKernelLogHint],
     series: simultaneousStopSeries,
@@ -220,7 +220,7 @@ function draftAbsenceWithoutBoot(absence: MachineAbsence, period: MergedPeriod, 
   const what = silence ? 'not responding' : 'not back';
   const description: EntryDescription = {
     kind: 'outage',
-    gravity: 'bad',
+    severity: 'bad',
     text: `${what}${formatDurationSuffix(period, now)}${after}${again}`,
     details: [
       ...(silence?.reason ? [silence.reason] : []),

@@ -20,7 +20,7 @@ const draftChangeEntry = (kind: EntryDraft['kind'], at: number, text: string) =>
   ({
     ...createInstantEntry(at),
     kind,
-    gravity: 'calm',
+    severity: 'calm',
     text,
     series: { name: text, withinMs: 30 * minuteMs },
   }) as const;
@@ -50,7 +50,7 @@ function draftMemoryKillEntries({ machine, notes }: MachineNotes): readonly Entr
           ...createInstantEntry(at),
           key: `${getNoteKey(kill)} ${podUid ?? process}`,
           kind: 'memory',
-          gravity: 'warning',
+          severity: 'warning',
           nodes: toEntryNodes(machine),
           text,
           details: [
@@ -117,7 +117,7 @@ export function draftMemberEntries(
         ...difference(before.members, members).map(
           ({ id, name }): EntryDraft => ({
             ...entry(id, `etcd member ${name} removed${by}`),
-            gravity: by === '' ? 'warning' : 'calm',
+            severity: by === '' ? 'warning' : 'calm',
           }),
         ),
         ...difference(members, before.members).map(({ id, name }) => entry(id, `etcd member ${name} joined`)),
@@ -177,7 +177,7 @@ export function draftCommandEntries(
         ...entry,
         ...(kind !== 'snapshot' && { series }),
         key: `command ${node} ${at} ${one.kind}`,
-        gravity: one.end === 'failed' ? 'warning' : 'calm',
+        severity: one.end === 'failed' ? 'warning' : 'calm',
         nodes: node === null || kind === 'snapshot' ? [] : [{ name: names.get(node) ?? node, address: node }],
         details: one.kind === 'configure' && one.summary !== undefined ? [one.summary] : [],
       },

@@ -32,7 +32,7 @@ export const toEntryNodes = (machine: MachineSnapshot | null): TimelineEntry['no
 
 export const createInstantEntry = (at: number) => ({ at, endedAt: null, isOngoing: false, details: [] }) as const;
 
-const severityOrder: readonly TimelineEntry['gravity'][] = ['bad', 'warning', 'calm'];
+const severityOrder: readonly TimelineEntry['severity'][] = ['bad', 'warning', 'calm'];
 const maxDetailLines = 20;
 
 function mergeDrafts(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDraft {
@@ -57,7 +57,7 @@ function mergeDrafts(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDra
     nodes,
     text,
     isOngoing,
-    gravity: severityOrder.find((gravity) => drafts.some((one) => one.gravity === gravity)) ?? first.gravity,
+    severity: severityOrder.find((severity) => drafts.some((one) => one.severity === severity)) ?? first.severity,
     endedAt: isOngoing || end === first.at ? null : end,
     details: [
       ...(series?.advice ? [series.advice] : []),
@@ -67,8 +67,8 @@ function mergeDrafts(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDra
   };
 }
 
-const isPlannedChange = ({ kind, gravity }: EntryDraft): boolean =>
-  gravity === 'calm' && (kind === 'upgrade' || kind === 'boot');
+const isPlannedChange = ({ kind, severity }: EntryDraft): boolean =>
+  severity === 'calm' && (kind === 'upgrade' || kind === 'boot');
 
 /** Merges each series into one entry, and returns the entries oldest first. */
 export function mergeDraftSeries(drafts: readonly EntryDraft[]): readonly EntryDraft[] {

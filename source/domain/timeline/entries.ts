@@ -57,12 +57,12 @@ export interface TimelineInput {
 const minProblemDurationMs = 15_000;
 
 const entryTemplateByKind = {
-  service: { kind: 'service', gravity: 'warning', log: null },
-  problem: { kind: 'problem', gravity: 'warning', log: 'kubelet' },
-  app: { kind: 'problem', gravity: 'bad', log: 'kubelet' },
-  member: { kind: 'etcd', gravity: 'warning', log: 'etcd', text: 'etcd member unhealthy' },
-  quorum: { kind: 'etcd', gravity: 'bad', log: null, text: 'etcd had no quorum' },
-  unreachable: { kind: 'outage', gravity: 'warning', log: null, text: 'cluster unreachable from here' },
+  service: { kind: 'service', severity: 'warning', log: null },
+  problem: { kind: 'problem', severity: 'warning', log: 'kubelet' },
+  app: { kind: 'problem', severity: 'bad', log: 'kubelet' },
+  member: { kind: 'etcd', severity: 'warning', log: 'etcd', text: 'etcd member unhealthy' },
+  quorum: { kind: 'etcd', severity: 'bad', log: null, text: 'etcd had no quorum' },
+  unreachable: { kind: 'outage', severity: 'warning', log: null, text: 'cluster unreachable from here' },
 } as const;
 
 type ProblemPeriodKind = keyof typeof entryTemplateByKind;
@@ -96,7 +96,7 @@ function draftPeriodEntry(
     key: `${what} ${getMachineKey(machine)} ${period.subject} ${period.at}`,
     kind: template.kind,
     needsControlPlane: what === 'quorum' || (what === 'problem' && notReadyFindingKeys.includes(period.subject)),
-    gravity: template.gravity,
+    severity: template.severity,
     nodes: toEntryNodes(machine),
     text,
     details: [...(period.reason === '' || period.reason === name ? [] : [period.reason]), ...details],
@@ -147,7 +147,7 @@ function draftUnwatchedEntries({ spans, now }: TimelineContext): readonly EntryD
       {
         key: `unwatched ${until}`,
         kind: 'unwatched',
-        gravity: 'calm',
+        severity: 'calm',
         at: until,
         endedAt: next,
         isOngoing: next === null,
@@ -167,7 +167,7 @@ const draftLeaderEntries = (notes: readonly TimelineNote[], { spans }: TimelineC
     ...findEarliestPossibleStart(spans, note.at),
     key: getNoteKey(note),
     kind: 'etcd',
-    gravity: 'calm',
+    severity: 'calm',
     nodes: toEntryNodes(note.machine),
     text: 'became the etcd leader',
     log: { id: 'etcd', at: note.at, isBeforeBoot: false },

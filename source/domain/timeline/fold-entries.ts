@@ -34,7 +34,7 @@ export const isNearStartOrEnd = (part: TimelineEntry, parent: TimelineEntry, now
 
 /** Whether the parent explains why the cluster was unreachable, e.g. because its only endpoint rebooted. */
 export function isOutageExplainedBy(part: TimelineEntry, parent: TimelineEntry, now: number): boolean {
-  if (parent.gravity === 'calm' && isDuringEntry(part, parent, now)) return true;
+  if (parent.severity === 'calm' && isDuringEntry(part, parent, now)) return true;
   const bootAt = parent.log?.isBeforeBoot ? parent.log.at : null;
   return bootAt !== null && !part.isOngoing && bootAt >= part.at && bootAt <= getEntryEnd(part, now);
 }
@@ -70,7 +70,7 @@ export function foldIntoSoleControlPlaneAbsences(
     parts,
     (part, parent) =>
       part.needsControlPlane === true &&
-      parent.gravity === 'calm' &&
+      parent.severity === 'calm' &&
       parent.nodes.some(({ address }) => address === sole) &&
       !isOnEntryNode(part, parent) &&
       isDuringEntry(part, parent, now),

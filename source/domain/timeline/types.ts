@@ -46,7 +46,7 @@ export interface TimelineEntry {
   readonly key: string;
   readonly kind: TimelineEntryKind;
   /** `calm` means that the event was planned or harmless. */
-  readonly gravity: 'bad' | 'warning' | 'calm';
+  readonly severity: 'bad' | 'warning' | 'calm';
   readonly at: number;
   /** Null if the entry has no duration or is still ongoing. */
   readonly endedAt: number | null;

@@ -122,7 +122,7 @@ export function draftUpgradeResults(
         ...entry,
         key: `result ${at}`,
         kind: 'upgrade',
-        gravity: broken.length > 0 ? 'warning' : 'calm',
+        severity: broken.length > 0 ? 'warning' : 'calm',
         nodes: [],
         text,
       },

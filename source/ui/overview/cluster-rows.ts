@@ -55,8 +55,8 @@ function describeStorage(state: ClusterState): Answer {
   const [unknown] = describeUnknownStorage(storage);
   if (unknown) return { mood: 'unknown', text: unknown };
   const damages = systems.flatMap((system) => ('state' in system ? system.state.damages : []));
-  const damage = damages.find(({ gravity }) => gravity !== 'notice') ?? damages[0];
-  if (damage) return { mood: damage.gravity === 'notice' ? 'plain' : 'warning', text: damage.message };
+  const damage = damages.find(({ severity }) => severity !== 'notice') ?? damages[0];
+  if (damage) return { mood: damage.severity === 'notice' ? 'plain' : 'warning', text: damage.message };
   return { mood: 'healthy', text: `no data is missing in ${formatNameList(systems.map(({ title }) => title))}` };
 }
 

@@ -44,7 +44,7 @@ function formatEntryLines(
     const isGap = entry.kind === 'unwatched';
     const head = [
       span(`${formatTime(entry).padStart(timeWidth)} `, 'dim'),
-      span(`${timelineEntryGlyph(entry)} `, isGap ? 'dim' : toneBySeverity[entry.gravity]),
+      span(`${timelineEntryGlyph(entry)} `, isGap ? 'dim' : toneBySeverity[entry.severity]),
       span(subject, 'bold'),
     ];
     const indent = [span(' '.repeat(columns - textWidth))];
@@ -56,8 +56,8 @@ function formatEntryLines(
 
 /** Shows as many entries as fit, newest first, and wrapped if there is room. Ongoing, then severe ones have priority. */
 function fitEntryLines(entries: readonly TimelineEntry[], now: number, columns: number, rows: number): Line[] {
-  const rank = ({ kind, gravity, isOngoing }: TimelineEntry): number =>
-    kind === 'unwatched' ? 3 : rankBySeverity[gravity] - (isOngoing ? 3 : 0);
+  const rank = ({ kind, severity, isOngoing }: TimelineEntry): number =>
+    kind === 'unwatched' ? 3 : rankBySeverity[severity] - (isOngoing ? 3 : 0);
   const ranked = entries
     .map((one) => ({ ...one, at: one.lastAt ?? one.at }))
     .sort((a, b) => rank(a) - rank(b) || b.at - a.at);

@@ -37,9 +37,9 @@ export function getStripMarks(
   const toColumn = (at: number): number => Math.min(width - 1, Math.floor(width - ((now - at) / durationMs) * width));
   const first = toColumn(Math.min(now, ...entries.map(({ at }) => at)));
   const strip = Array.from({ length: width }, (_, column): StripMark => (column < first ? 'unwatched' : 'quiet'));
-  for (const { kind, gravity, at, endedAt, isOngoing, nodes } of entries) {
+  for (const { kind, severity, at, endedAt, isOngoing, nodes } of entries) {
     if (nodes.length > 0 && !nodes.some((node) => node.address === address)) continue;
-    const mark = kind === 'unwatched' ? kind : gravity;
+    const mark = kind === 'unwatched' ? kind : severity;
     const last = toColumn(isOngoing ? now : (endedAt ?? at));
     for (let column = Math.max(0, toColumn(at)); column <= last; column++) {
       if (marksByPriority.indexOf(mark) < marksByPriority.indexOf(strip[column] ?? 'quiet')) strip[column] = mark;

@@ -11,7 +11,7 @@ const getSelectedEntry = (screen: Screen) => getViewRowAtCursor(screen, 'timelin
 /** A narrow footer shows the key only if something went wrong since the user last opened the timeline. */
 function shouldShowTimelineKey(screen: Screen): boolean {
   const { entries, lastLookedAt } = screen.sources.timeline.getState();
-  const isNewProblem = (entry: TimelineEntry) => entry.gravity !== 'calm' && isActiveSince(entry, lastLookedAt ?? 0);
+  const isNewProblem = (entry: TimelineEntry) => entry.severity !== 'calm' && isActiveSince(entry, lastLookedAt ?? 0);
   return screen.layout().side > 0 || entries.some(isNewProblem);
 }
 

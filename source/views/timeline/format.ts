@@ -13,8 +13,8 @@ export function formatDayOrTime(at: number, now: number): string {
 export const formatEntryTime = ({ at, notBefore = at }: TimelineEntry, format: (at: number) => string): string =>
   `${at - notBefore > 10 * minuteMs ? 'before ' : ''}${format(at)}`;
 
-export const timelineEntryGlyph = ({ kind, gravity }: TimelineEntry): string =>
-  kind === 'unwatched' ? '·' : { bad: '✖', warning: '▲', calm: '●' }[gravity];
+export const timelineEntryGlyph = ({ kind, severity }: TimelineEntry): string =>
+  kind === 'unwatched' ? '·' : { bad: '✖', warning: '▲', calm: '●' }[severity];
 
 /** Names the entry's nodes. The text is empty if the entry is about the whole cluster. */
 export const entrySubjectText = ({ nodes }: TimelineEntry): string =>

@@ -45,7 +45,7 @@ const toPageRow = (entry: TimelineEntry, now: number): SheetRow => ({
     entrySubjectText(entry),
     `${timelineEntryGlyph(entry)} ${timelineEntryText(entry)}`,
   ],
-  tone: entry.kind === 'unwatched' ? 'dim' : toneBySeverity[entry.gravity],
+  tone: entry.kind === 'unwatched' ? 'dim' : toneBySeverity[entry.severity],
   text: [entry.kind, ...entry.nodes.flatMap(({ name, address }) => [name, address])].join(' '),
   title: 'details',
   details: () => [
@@ -104,7 +104,7 @@ export const timelineView: ViewDefinition<TimelineEntry, Timeline> = {
 /** `logs --previous` shows only the boot before the current one, so only a node's latest reboot gets this hint. */
 function previousLogHint(entry: TimelineEntry, { cluster, viewState }: TimelineInput): readonly DetailLine[] {
   const [node] = entry.nodes;
-  if (!node || !entry.log?.isBeforeBoot || entry.gravity === 'calm') return [];
+  if (!node || !entry.log?.isBeforeBoot || entry.severity === 'calm') return [];
   const lastBoot = viewState.entries.findLast(
     ({ log, nodes }) => log?.isBeforeBoot && nodes.some(({ address }) => address === node.address),
   );
@@ -141,7 +141,7 @@ export const timelineReport: CommandReport<Timeline> = {
     entries: listRequestedEntries(input).map((entry) => ({
       id: entry.key,
       kind: entry.kind,
-      gravity: entry.gravity,
+      gravity: entry.severity,
       at: toIsoString(entry.at),
       notBefore: toIsoString(entry.notBefore),
       endedAt: toIsoString(entry.endedAt),

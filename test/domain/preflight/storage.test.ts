@@ -38,9 +38,9 @@ const about = (kind: string, subject: string) => ({
   message: `${subject}: ${kind}`,
   remedy: 'the cure',
 });
-const damage = (subject: string, gravity: DataDamage['gravity'] = 'degraded'): DataDamage => ({
+const damage = (subject: string, severity: DataDamage['severity'] = 'degraded'): DataDamage => ({
   ...about('degraded', subject),
-  gravity,
+  severity,
 });
 const hazard = (subject: string, rest: Partial<NodeHazard> = {}): NodeHazard => ({
   ...about('last', subject),

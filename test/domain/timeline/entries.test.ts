@@ -60,7 +60,7 @@ const input = (notes: readonly TimelineNote[], changes: readonly PastChange[] = 
 });
 const entries = (...given: Parameters<typeof input>) => buildTimelineEntries(input(...given));
 const lines = (...given: Parameters<typeof input>) =>
-  entries(...given).map(({ gravity, nodes, text }) => `${gravity} [${nodes.map(({ name }) => name).join()}] ${text}`);
+  entries(...given).map(({ severity, nodes, text }) => `${severity} [${nodes.map(({ name }) => name).join()}] ${text}`);
 
 const kubelet = { subject: 'kubelet', reason: 'exit code 1' };
 
@@ -75,7 +75,7 @@ it('raises no alarm for an etcd member that is down during an upgrade and its ro
     pastChange(ago(300.2), addresses.intel, 'upgrade --image installer:v1.13.3', succeeded),
     pastChange(ago(294.2), addresses.intel, 'rollback', succeeded),
   ];
-  expect(entries(notes, changes).map(({ gravity }) => gravity)).toEqual(['calm', 'calm']);
+  expect(entries(notes, changes).map(({ severity }) => severity)).toEqual(['calm', 'calm']);
 });
 
 describe('a planned power cycle whose silence is noticed after the kernel has started', () => {
@@ -90,7 +90,7 @@ describe('a planned power cycle whose silence is noticed after the kernel has st
   const changes = [pastChange(ago(300.1), addresses.intel, 'reboot --mode powercycle', succeeded)];
 
   it('is one calm entry with the whole downtime', () => {
-    expect(entries(notes, changes)).toMatchObject([{ gravity: 'calm', details: ['It was down for 3 min.'] }]);
+    expect(entries(notes, changes)).toMatchObject([{ severity: 'calm', details: ['It was down for 3 min.'] }]);
   });
 
   it('hides no outage of another node, and none after its return', () => {
@@ -121,7 +121,7 @@ describe('a node outage', () => {
       {
         key: expect.any(String),
         kind: 'outage',
-        gravity: 'bad',
+        severity: 'bad',
         at: ago(300),
         endedAt: ago(296),
         isOngoing: false,
@@ -241,14 +241,14 @@ describe('a planned change', () => {
   it('does not hide a later unexpected stop, and neither does a failed command', () => {
     const refused = pastChange(ago(101), addresses.intel, 'reboot', failed);
     const notes = [...back, log('intel', logged(104, 105, 'requested'), logged(98.5, 102, 'unexpected'))];
-    expect(entries(notes, [ours('reboot', 106), refused]).map(({ gravity }) => gravity)).toEqual(['calm', 'bad']);
+    expect(entries(notes, [ours('reboot', 106), refused]).map(({ severity }) => severity)).toEqual(['calm', 'bad']);
   });
 
   it('does not hide a stop just after the boot', () => {
     const booted = [watch(600), old('intel'), boot('intel', 100)];
-    const gravities = (...notes: TimelineNote[]) =>
-      entries([...booted, ...notes], [ours('reboot')]).map(({ gravity }) => gravity);
-    expect(gravities(spell('intel', 'silent', 99, 0))).toEqual(['calm', 'bad']);
+    const severities = (...notes: TimelineNote[]) =>
+      entries([...booted, ...notes], [ours('reboot')]).map(({ severity }) => severity);
+    expect(severities(spell('intel', 'silent', 99, 0))).toEqual(['calm', 'bad']);
     expect(lines([...booted, spell('intel', 'silent', 99, 97), boot('intel', 97.5)], [ours('reboot')])).toEqual([
       'calm [intel] rebooted, by you',
       'warning [intel] rebooted, down for 2 min: reason unknown',
@@ -277,7 +277,7 @@ describe('a planned change', () => {
         ...[spell(null, 'quorum', 97, 96), spell('intel', 'problem', 96, notReadyUntil, notReady)],
       ];
       return buildTimelineEntries({ notes, changes, nodes, now: readAt }).map(
-        ({ gravity, kind }) => `${gravity} ${kind}`,
+        ({ severity, kind }) => `${severity} ${kind}`,
       );
     };
 
@@ -352,7 +352,7 @@ it('raises no alarm while the only endpoint reboots as planned', () => {
     spell('intel', 'leaving', from + 0.2, from, { subject: 'rebooting', sawEnd: false }),
     spell(null, 'unreachable', from, 0),
   ];
-  expect(entries(away(2)).map(({ gravity }) => gravity)).toEqual(['calm']);
+  expect(entries(away(2)).map(({ severity }) => severity)).toEqual(['calm']);
   expect(lines(away(20))[1]).toBe('warning [] cluster unreachable from here');
 });
 
@@ -394,9 +394,9 @@ it('shows etcd quorum loss and removed members', () => {
   ];
   const notes = [watch(700, 600), watch(1), members(700, 'a', 'b'), members(0.95, 'a'), ...lost];
   expect(entries(notes)).toMatchObject([
-    { text: 'etcd had no quorum for 3 min', gravity: 'bad' },
+    { text: 'etcd had no quorum for 3 min', severity: 'bad' },
     { kind: 'unwatched' },
-    { text: 'etcd member b removed', gravity: 'warning', notBefore: ago(600) },
+    { text: 'etcd member b removed', severity: 'warning', notBefore: ago(600) },
   ]);
 });
 

@@ -164,7 +164,7 @@ it('gives each of two upgrades its own result, as a warning only if something br
   const change = (at: number, to: string) => ({ from: oldTalos, to, at: minute(at), by: null });
   const changes = [change(100, 'v1.13.10'), change(0, newTalos)];
   const listResults = (...notes: readonly TimelineNote[]) =>
-    draftUpgradeResults(notes, changes).map(({ at, gravity }) => [at, gravity]);
+    draftUpgradeResults(notes, changes).map(({ at, severity }) => [at, severity]);
   expect(listResults(apps(-60), apps(1), { ...apps(200), failing })).toEqual([
     [minute(2), 'calm'],
     [minute(200), 'warning'],

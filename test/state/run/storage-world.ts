@@ -18,7 +18,7 @@ export const degraded = (subject: string, extent = 1, progress = ''): DataDamage
   subject,
   message: `Vault is rebuilding ${subject}${progress}`,
   remedy: null,
-  gravity: 'degraded',
+  severity: 'degraded',
   extent,
 });
 

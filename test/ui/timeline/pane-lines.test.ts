@@ -10,7 +10,7 @@ const now = new Date(2026, 10, 24, 8).getTime();
 const entry = (hoursAgo: number, text: string, more: Partial<TimelineEntry> = {}): TimelineEntry => ({
   key: text,
   kind: 'boot',
-  gravity: 'calm',
+  severity: 'calm',
   at: now - hoursAgo * hour,
   endedAt: null,
   isOngoing: false,
@@ -29,7 +29,7 @@ const shown = (timeline: Partial<Timeline>, rows = 10): readonly string[] =>
   ).map(lineToText);
 
 it('separates new events from earlier ones, and marks approximate times', () => {
-  const entries = [entry(30, 'upgraded'), entry(5, 'stopped', { gravity: 'bad', notBefore: now - 9 * hour })];
+  const entries = [entry(30, 'upgraded'), entry(5, 'stopped', { severity: 'bad', notBefore: now - 9 * hour })];
   expect(shown({ entries })).toEqual([
     'since you last looked, Mon 22:00',
     'before 03:00 ✖ intel  stopped',
@@ -58,7 +58,7 @@ it('lists the newest event first, wraps if there is room, and does not repeat th
 });
 
 it('keeps the most severe events when short of room, and counts the rest', () => {
-  const entries = [entry(7, 'stopped', { gravity: 'bad' }), ...[3, 2, 1].map((ago) => entry(ago, `boot ${ago}`))];
+  const entries = [entry(7, 'stopped', { severity: 'bad' }), ...[3, 2, 1].map((ago) => entry(ago, `boot ${ago}`))];
   expect(shown({ entries }, 4).slice(1)).toEqual([
     '07:00 ● intel  boot 1',
     '01:00 ✖ intel  stopped',
@@ -73,8 +73,8 @@ it('does not report “no events” while loading, or without naming missing dat
 
 it('dates and sorts a series by its latest event', () => {
   const reboot = (hoursAgo: number) =>
-    ({ ...entry(hoursAgo, 'rebooted'), gravity: 'bad', series: { name: 'x', withinMs: 5 * hour } }) as const;
-  const others = [3, 2].map((hoursAgo) => entry(hoursAgo, 'stopped', { gravity: 'bad' }));
+    ({ ...entry(hoursAgo, 'rebooted'), severity: 'bad', series: { name: 'x', withinMs: 5 * hour } }) as const;
+  const others = [3, 2].map((hoursAgo) => entry(hoursAgo, 'stopped', { severity: 'bad' }));
   expect(shown({ entries: mergeDraftSeries([reboot(5), reboot(1), ...others]) }, 3).slice(1)).toEqual([
     '07:00 ✖ intel  rebooted',
     'and 2 more events',

@@ -178,9 +178,9 @@ const emptyBlockerScope: BlockerScope = { hazards: () => false, damages: false, 
 
 /** Returns the damage that the drain does not explain. A drain degrades data and stops data without another copy. */
 function getDamageBeyondDrain(damage: DataDamage, node: string, onlyCopies: readonly string[]): readonly DataDamage[] {
-  const { gravity, subject, problem, extent = 0, lostCopyNodes = [] } = damage;
-  if (gravity === 'notice' || onlyCopies.includes(subject)) return [];
-  if (gravity === 'unavailable' || problem !== undefined) return [damage];
+  const { severity, subject, problem, extent = 0, lostCopyNodes = [] } = damage;
+  if (severity === 'notice' || onlyCopies.includes(subject)) return [];
+  if (severity === 'unavailable' || problem !== undefined) return [damage];
   // Longhorn still lists a failed replica after replacing it, so the losses on other nodes are capped by `extent`.
   const own = lostCopyNodes.filter((one) => one === node).length;
   const elsewhere = Math.min(lostCopyNodes.length - own, extent === 0 ? 1 : extent - own);
@@ -193,7 +193,7 @@ export function findBlockersAfterDrain(run: RunState, result: StorageReadResult)
   const unread = findBlockersInScope(run, result, emptyBlockerScope);
   if ('problem' in result) return unread;
   const damages = listDamages(result)
-    .filter(({ gravity }) => gravity === 'unavailable' || !isDegradedOnPurpose(run))
+    .filter(({ severity }) => severity === 'unavailable' || !isDegradedOnPurpose(run))
     .flatMap((damage) => getDamageBeyondDrain(damage, result.node, getConfirmedSoleCopies(run)));
   return [...unread, ...filterUnaccepted(run, damages.map(damageToBlocker))];
 }
@@ -203,7 +203,7 @@ export function findFinalStorageBlockers(run: RunState, result: StorageReadResul
   const unavailable = filterUnaccepted(
     run,
     listDamages(result)
-      .filter(({ gravity }) => gravity === 'unavailable')
+      .filter(({ severity }) => severity === 'unavailable')
       .map(damageToBlocker),
   );
   if (isDownAfterTask(getTaskAt(run.plan, run.at))) {
@@ -219,7 +219,7 @@ export function findFinalStorageBlockers(run: RunState, result: StorageReadResul
 
 const listDormantKeys = (damages: readonly DataDamage[]): readonly string[] =>
   damages.flatMap((one) =>
-    one.dormantKey === undefined ? [] : damageToBlocker({ ...one, key: one.dormantKey, gravity: 'degraded' }).key,
+    one.dormantKey === undefined ? [] : damageToBlocker({ ...one, key: one.dormantKey, severity: 'degraded' }).key,
   );
 
 /** Lists the accepted blockers that have gone or shrunk. Those of an unreadable system are left as they are. */
@@ -283,9 +283,10 @@ function downgradeToWarnings(state: StorageState, run: RunState): StorageState {
     ...state,
     damages: damages
       .filter(
-        (one) => one.gravity === 'notice' || isDegradedOnPurpose(run) || isBlockerAccepted(known, damageToBlocker(one)),
+        (one) =>
+          one.severity === 'notice' || isDegradedOnPurpose(run) || isBlockerAccepted(known, damageToBlocker(one)),
       )
-      .map((one) => ({ ...one, gravity: 'notice' })),
+      .map((one) => ({ ...one, severity: 'notice' })),
     hazards: hazards
       .filter((one) => one.status === 'warning' || isBlockerAccepted(known, hazardToBlocker(one)))
       .map((one) => ({ ...one, status: 'warning' })),

@@ -35,7 +35,7 @@ const lackOfSpaceCodePattern = /^(OSD_(NEAR|BACKFILL)?FULL|POOL_(NEAR_?|BACKFILL
 
 const healthDetailRemedy = 'run `ceph health detail` in the Rook toolbox';
 
-function getCheckSeverity({ code, severity }: CephHealthCheck, { isExternal }: CephCluster): DataDamage['gravity'] {
+function getCheckSeverity({ code, severity }: CephHealthCheck, { isExternal }: CephCluster): DataDamage['severity'] {
   if (unavailableCodePattern.test(code)) return 'unavailable';
   // Degraded data in an external Ceph cluster is only a notice, because none of its copies are on these nodes.
   if (isExternal) return 'notice';
@@ -59,7 +59,7 @@ function buildDegradedDamage(
   return {
     key: `ceph/${kind}/${cluster.id}`,
     subject: title,
-    gravity: 'degraded',
+    severity: 'degraded',
     message: text,
     short,
     details,
@@ -74,14 +74,14 @@ function listReportedDamages(context: CephClusterContext): readonly DataDamage[]
     return [buildDegradedDamage(context, health, withDetails(`${title} reports ${health}`))];
   return checks.map((check) => {
     const extent = parseCheckExtent(check);
-    const gravity = getCheckSeverity(check, cluster);
+    const severity = getCheckSeverity(check, cluster);
     const lacksSpace = lackOfSpaceCodePattern.test(check.code);
     const isUrgent =
-      lacksSpace || urgentCodePattern.test(check.code) || (gravity === 'notice' && check.severity === 'HEALTH_ERR');
+      lacksSpace || urgentCodePattern.test(check.code) || (severity === 'notice' && check.severity === 'HEALTH_ERR');
     return {
       ...buildDegradedDamage(context, check.code, withDetails(`${title} reports ${check.code}`, check.message)),
-      gravity,
-      ...(gravity === 'notice' && !isUrgent && { remedy: null }),
+      severity,
+      ...(severity === 'notice' && !isUrgent && { remedy: null }),
       ...(extent > 0 && { extent }),
       ...(isUrgent && { isUrgent }),
       ...(lacksSpace && { needsUser: true, remedy: `free or add space; to see where, ${healthDetailRemedy}` }),
@@ -122,7 +122,7 @@ function makeUnknownStateDamage({ cluster, title, isOnlyCluster }: CephClusterCo
     short,
     details,
     remedy: 'check that the Rook operator is running, or run `ceph status` in the Rook toolbox',
-    ...(cluster.isExternal ? { gravity: 'notice' } : { gravity: 'degraded', problem }),
+    ...(cluster.isExternal ? { severity: 'notice' } : { severity: 'degraded', problem }),
   };
 }
 
@@ -160,7 +160,7 @@ function listStoppedOsdDamages(context: CephClusterContext, isStatusKnown: boole
       {
         key: `ceph/osd/${cluster.id}/${id}`,
         subject: `OSD ${id}`,
-        gravity: excluded.includes(id) ? 'notice' : 'degraded',
+        severity: excluded.includes(id) ? 'notice' : 'degraded',
         message: `${title} OSD ${id}${node ? ` on ${node}` : ''} is not ready`,
         remedy: `check the pod ${cluster.namespace}/${pods[0]?.name}`,
         ...(node !== undefined && { lostCopyNodes: [node] }),

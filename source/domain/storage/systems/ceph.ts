@@ -80,7 +80,7 @@ function assessCeph(objects: ParsedObjects<typeof cephResourceParsers>, core: Co
       copies: listDataCopies(
         pools,
         osds,
-        damages.every(({ gravity }) => gravity === 'notice'),
+        damages.every(({ severity }) => severity === 'notice'),
       ),
       budgets: budgets.map(({ namespace, name }) => `${namespace}/${name}`),
     };

@@ -42,16 +42,16 @@ function assessDetachedVolume({ name, subject, wanted, goodReplicaNodes, replica
   if (intact.length > 0 && intact.every((replica) => replica.missing === 'disk')) {
     const message = `the Longhorn volume ${subject} has no replica on a disk that is ready`;
     const remedy = 'bring back the disks of its replicas, or restore a backup';
-    return { ...about('no-disk'), gravity: 'unavailable', message, remedy };
+    return { ...about('no-disk'), severity: 'unavailable', message, remedy };
   }
   // Longhorn rebuilds only attached volumes, so waiting for a detached one would never end.
   const message = `the detached Longhorn volume ${subject} has ${goodReplicaNodes.length} of ${wanted} good replicas`;
   if (intact.some((replica) => replica.missing === 'disk')) {
     const remedy = 'check the disks of its replicas in Longhorn, then attach the volume to rebuild them';
-    return { ...about('detached'), gravity: 'notice', isUrgent: true, message, remedy };
+    return { ...about('detached'), severity: 'notice', isUrgent: true, message, remedy };
   }
   const remedy = 'attach the volume, or turn on offline replica rebuilding in Longhorn';
-  return { ...about('detached'), gravity: 'notice', message, remedy };
+  return { ...about('detached'), severity: 'notice', message, remedy };
 }
 
 function findLostReplicaNodes({ replicas }: LonghornVolume): Pick<DataDamage, 'lostCopyNodes'> {
@@ -65,7 +65,7 @@ function findVolumeDamage(volume: LonghornVolume): DataDamage | null {
   if (robustness === 'faulted') {
     const message = `the Longhorn volume ${subject} is faulted`;
     const remedy = 'bring back the nodes and disks of its replicas, salvage it in Longhorn, or restore a backup';
-    return { ...about('faulted'), gravity: 'unavailable', message, remedy };
+    return { ...about('faulted'), severity: 'unavailable', message, remedy };
   }
   const isNew = robustness === 'unknown' && !replicas.some(({ isUsed }) => isUsed);
   const missing = isSharded || isNew ? 0 : wanted - goodReplicaNodes.length;
@@ -75,7 +75,7 @@ function findVolumeDamage(volume: LonghornVolume): DataDamage | null {
     const extent = Math.max(missing, 1);
     return {
       ...about('degraded'),
-      gravity: 'degraded',
+      severity: 'degraded',
       extent,
       ...findLostReplicaNodes(volume),
       ...describeDegradedVolume(volume),
@@ -83,7 +83,7 @@ function findVolumeDamage(volume: LonghornVolume): DataDamage | null {
   }
   if (state !== 'attached' || robustness === 'healthy') return null;
   const message = `Longhorn does not know the state of ${subject}`;
-  return { ...about('unknown'), gravity: 'degraded', message, remedy: null };
+  return { ...about('unknown'), severity: 'degraded', message, remedy: null };
 }
 
 /** Replicas on a node that is down are included, because that is the node that users replace. */

@@ -19,7 +19,7 @@ export const liftFenceRemedy = 'remove its annotation cnpg.io/fencedInstances: a
 function buildDamage(
   { id, namespace, name }: PostgresDatabase,
   kind: string,
-  gravity: DataDamage['gravity'],
+  severity: DataDamage['severity'],
   problem: string,
   details?: string,
 ): DataDamage {
@@ -27,8 +27,8 @@ function buildDamage(
   return {
     key: `postgres/${kind}/${id}`,
     subject: id,
-    gravity,
-    ...(gravity === 'unavailable' && { servedBy: `Cluster ${id}` }),
+    severity,
+    ...(severity === 'unavailable' && { servedBy: `Cluster ${id}` }),
     message: text,
     short,
     details,

@@ -146,9 +146,13 @@ describe('kernel log findings', () => {
     ['INFO: task umount:71 blocked for more than 122 seconds.', 3],
     ['watchdog: BUG: soft lockup - CPU#1 stuck for 26s!', 3],
   ])('"%s" is a notice until it has happened %i times, or the node has a problem', (text, times) => {
-    const gravityOf = (count: number, node?: typeof kubeletDown) =>
+    const severityOf = (count: number, node?: typeof kubeletDown) =>
       findingsIn(repeated(count, 'err', text), {}, node)[0]?.cause.severity;
-    expect([gravityOf(times - 1), gravityOf(times), gravityOf(1, kubeletDown)]).toEqual(['notice', 'warning', 'bad']);
+    expect([severityOf(times - 1), severityOf(times), severityOf(1, kubeletDown)]).toEqual([
+      'notice',
+      'warning',
+      'bad',
+    ]);
   });
 
   it.each([

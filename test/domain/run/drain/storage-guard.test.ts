@@ -41,7 +41,7 @@ const waiting = (more: Partial<StorageWaitState>): RunState => ({
 const secondShutdown = runOf(powerPlan(shutdown), [{ starts: 1 }, {}]);
 const confirmedA = [{ before: { ...before, onlyCopies: ['a'] } }];
 const last = lastCopy('a', 'here');
-const lost: DataDamage = { ...degraded('b'), gravity: 'unavailable' };
+const lost: DataDamage = { ...degraded('b'), severity: 'unavailable' };
 const troubled = { damages: [degraded('a')], absentNodes: ['other'], hazards: [last] };
 const damageKey = 'vault/degraded/a degraded';
 const absentKey = 'vault absent other';
@@ -62,7 +62,7 @@ describe('before a node goes down', () => {
 
   it('notices, warnings and the hazards of other nodes block nothing, but an unreachable API does', () => {
     const harmless = read({
-      damages: [{ ...lost, gravity: 'notice' }],
+      damages: [{ ...lost, severity: 'notice' }],
       hazards: [{ ...last, status: 'warning' }, lastCopy('a', 'other')],
     });
     expect(findNodeBlockers(upgrade, harmless)).toEqual([]);
@@ -132,8 +132,8 @@ describe('after the drain', () => {
     [{ lostCopyNodes: ['here', 'other'] }, []],
     [{ lostCopyNodes: ['here', 'other'], extent: 3 }, [1]],
     [{ lostCopyNodes: ['other'], extent: 0 }, [0]],
-    [{ lostCopyNodes: ['other'], gravity: 'notice' }, []],
-    [{ gravity: 'unavailable' }, [1]],
+    [{ lostCopyNodes: ['other'], severity: 'notice' }, []],
+    [{ severity: 'unavailable' }, [1]],
     [{ problem: 'old status' }, [1]],
   ])('the damage %j blocks with the extents %j', (more, extents) => {
     const result = read({ ...troubled, damages: [{ ...degraded('a'), ...more }] });
@@ -165,7 +165,7 @@ it.each([
   ['is gone', read(), [null]],
   ['has shrunk', read({ damages: [degraded('a')] }), [1]],
   ['is the same', read({ damages: [degraded('a', 2)] }), []],
-  ['is dormant', read({ damages: [{ ...lost, gravity: 'notice', dormantKey: 'vault/degraded/a' }] }), []],
+  ['is dormant', read({ damages: [{ ...lost, severity: 'notice', dormantKey: 'vault/degraded/a' }] }), []],
   ['is partly unknown', read({ damages: [{ ...lost, problem: 'old status' }] }), []],
   ['is not listed', { readings: [], node: 'here' }, []],
   ['cannot be read', refused, []],
@@ -235,7 +235,7 @@ describe('the check before a node', () => {
     makeInput({ cluster: { kubernetes: ok({ ...quietKubernetes([]), storage: [reading] }) } });
 
   it('warns of what is accepted or harmless, and leaves the rest to the wait', () => {
-    const notice = { ...degraded('c'), gravity: 'notice' } as const;
+    const notice = { ...degraded('c'), severity: 'notice' } as const;
     const warning = { ...lastCopy('c', 'here'), status: 'warning' } as const;
     const now = vault({
       ...troubled,
@@ -243,7 +243,7 @@ describe('the check before a node', () => {
       hazards: [last, { ...lastCopy('b', 'here'), budget: 'db/b' }, warning],
     });
     const shown = vault({
-      damages: [{ ...degraded('a'), gravity: 'notice' }, notice],
+      damages: [{ ...degraded('a'), severity: 'notice' }, notice],
       hazards: [{ ...last, status: 'warning' }, warning],
       liftedBudgets: ['db/b'],
     });

@@ -20,7 +20,7 @@ import { planFrom } from '../recheck/recheck-lab.ts';
 import { drive, exit, foundAt, nodesOfLab, runNode, runPlan, upgraded, working } from '../run-lab.ts';
 
 const plan = runPlan({ nodes: nodesOfLab.slice(0, 1), baseline: [] });
-const faulted: DataDamage = { ...degraded('photos'), gravity: 'unavailable' };
+const faulted: DataDamage = { ...degraded('photos'), severity: 'unavailable' };
 
 function afterLastNode() {
   const run = working(({ end, see }) => {
@@ -200,7 +200,7 @@ describe('an override', () => {
     const countHealed = (...damages: DataDamage[]) =>
       listHealedBlockers(state, { readings: [vault({ damages })], node: 'm1mac' }).length;
     expect([
-      countHealed({ ...damage, key: 'detached', gravity: 'notice', dormantKey: damage.key }),
+      countHealed({ ...damage, key: 'detached', severity: 'notice', dormantKey: damage.key }),
       countHealed(),
     ]).toEqual([0, 1]);
   });

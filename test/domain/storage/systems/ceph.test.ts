@@ -41,9 +41,9 @@ it.each<[string, string, string, number | undefined]>([
   ['PG_NOT_DEEP_SCRUBBED', '3 pgs not deep-scrubbed in time', 'notice', 3],
   ['SLOW_OPS', '607 slow ops', 'notice', 607],
   ['OSDMAP_FLAGS', 'noout flag(s) set', 'notice', undefined],
-])('classifies the Ceph health check %s', (code, summary, gravity, extent) => {
+])('classifies the Ceph health check %s', (code, summary, severity, extent) => {
   const { damages } = stateOf(cephCluster({ checks: { [code]: summary } }));
-  expect(damages).toMatchObject([{ gravity, message: `Ceph reports ${code}: ${summary}` }]);
+  expect(damages).toMatchObject([{ severity, message: `Ceph reports ${code}: ${summary}` }]);
   expect(damages[0]?.extent).toBe(extent);
   expect(damages[0]?.isUrgent === true).toBe(code === 'SLOW_OPS');
 });
@@ -73,7 +73,7 @@ it.each<[string, CephParts]>([
   ['Rook cannot get the status of rook-ceph/rook-ceph: timed out', { checks: { error: 'timed out' } }],
 ])('Ceph is unknown: %s', (words, parts) => {
   expect(storageOf(cephCluster(parts)).map(getStorageReadProblem)).toEqual([expect.stringContaining(words)]);
-  expect(stateOf(cephCluster(parts)).damages).toMatchObject([{ key: 'ceph/unknown', gravity: 'degraded' }]);
+  expect(stateOf(cephCluster(parts)).damages).toMatchObject([{ key: 'ceph/unknown', severity: 'degraded' }]);
 });
 
 it('a pool whose copies can all be on one node is a warning', () => {
@@ -138,7 +138,7 @@ describe('the freshness of a Ceph status', () => {
 describe('an OSD pod that is not ready', () => {
   it('counts as degraded even if Ceph reports no problem', () => {
     expect(stateOf(cephCluster(), stoppedOsd).damages).toMatchObject([
-      { gravity: 'degraded', message: 'Ceph OSD 1 on intel is not ready' },
+      { severity: 'degraded', message: 'Ceph OSD 1 on intel is not ready' },
     ]);
   });
 
@@ -161,7 +161,7 @@ it.each(['AUTH_INSECURE_SERVICE_KEY_TYPE', 'MGR_MODULE_ERROR', 'DAEMON_OLD_VERSI
   (code) => {
     const details = { [code]: { severity: 'HEALTH_ERR', message: 'bad' } };
     const { damages } = stateOf(cephCluster({ ceph: { health: 'HEALTH_ERR', details } }));
-    expect(damages).toMatchObject([{ gravity: 'notice', isUrgent: true }]);
+    expect(damages).toMatchObject([{ severity: 'notice', isUrgent: true }]);
   },
 );
 

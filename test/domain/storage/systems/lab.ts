@@ -16,4 +16,4 @@ export const hazardsIn = ({ hazards }: StorageState): readonly string[] =>
 
 /** E.g. "faulted unavailable". */
 export const damagesIn = ({ damages }: StorageState): readonly string[] =>
-  damages.map(({ key, gravity }) => `${kindOf(key)} ${gravity}`);
+  damages.map(({ key, severity }) => `${kindOf(key)} ${severity}`);

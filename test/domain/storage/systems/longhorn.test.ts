@@ -213,7 +213,7 @@ describe('the replica of a detached volume', () => {
 
   it('needs attention if its disk is gone', () => {
     const { damages } = stateOf(installed, detached, longhornNode('intel', { diskReady: false }));
-    expect(damages).toMatchObject([{ gravity: 'notice', isUrgent: true }]);
+    expect(damages).toMatchObject([{ severity: 'notice', isUrgent: true }]);
   });
 
   it('is unhealthy if its node was removed from Longhorn', () => {

@@ -176,8 +176,8 @@ describe("the drain of the primary's node", () => {
       [14.7, 'apps/shop'],
       [38, ''],
     ]);
-    const gravities = moments.flatMap(({ objects }) => stateIn(read(objects)).damages.map(({ gravity }) => gravity));
-    expect(new Set(gravities)).toEqual(new Set(['degraded']));
+    const severities = moments.flatMap(({ objects }) => stateIn(read(objects)).damages.map(({ severity }) => severity));
+    expect(new Set(severities)).toEqual(new Set(['degraded']));
   });
 
   it('waits for a database that cannot be read, but not for one that was deleted', () => {
