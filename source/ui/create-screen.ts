@@ -272,14 +272,20 @@ const listMatchingLogChoices = (
   { picker, marked }: Pick<ViewState, 'picker' | 'marked'>,
 ) => searchLogChoices(listLogChoices(selectNodes(nodes), selected, picker.containers, marked), picker.query.text);
 
+/** The doctor lists a failed connection as a problem, with its error and remedy. */
+const isFailureOnDoctorPage = (focus: KeyboardFocus, state: ClusterState): boolean =>
+  focus === 'doctor' && state.accessFailure !== null && !selectLinkLoss(state);
+
 /** The reader returns the most important notice to show below the nodes. */
 function createNoticeReader(
   { warnings, upgrade, sources }: ScreenOptions,
   view: Screen['view'],
   isFailureExplained: () => boolean,
 ): LayoutReaderOptions['notice'] {
-  const explainsFailure = (focus: KeyboardFocus, { accessFailure }: ClusterState): boolean =>
-    focus === 'certificate' ? accessFailure?.kind === 'certificate-expired' : focus === 'table' && isFailureExplained();
+  function explainsFailure(focus: KeyboardFocus, state: ClusterState): boolean {
+    if (focus === 'certificate') return state.accessFailure?.kind === 'certificate-expired';
+    return focus === 'table' ? isFailureExplained() : isFailureOnDoctorPage(focus, state);
+  }
   return (state) => {
     const focus = getFocus(view.getState());
     if (hasOwnAnswer(focus) || explainsFailure(focus, state)) return null;
@@ -315,6 +321,7 @@ function createHealthReaders(
     if (focus === 'logs') return explanation() !== null && !explanation()?.accessFailure;
     if (deploy || hasOwnAnswer(focus)) return false;
     const state = cluster.getState();
+    if (isFailureOnDoctorPage(focus, state)) return false;
     if (state.accessFailure || selectLinkLoss(state) || isTabPage(focus)) return true;
     return !isListWithAnswer(focus) && explanation() !== null;
   }

@@ -4,7 +4,7 @@ import { capitalize, formatNameList, pluralize } from '../domain/base/count-text
 import { keyLabel } from '../domain/base/custom-keys.ts';
 import type { Answer } from '../domain/base/frame.ts';
 import { loadingState } from '../domain/base/loaded.ts';
-import { hasTrait, isApplicationFinding } from '../domain/cluster/status/finding-kinds.ts';
+import { findingRulesByName, hasTrait, isApplicationFinding } from '../domain/cluster/status/finding-kinds.ts';
 import { formatUndo, type RecentChange } from '../domain/doctor/causes/changes-before.ts';
 import type { FindingGroup } from '../domain/doctor/causes/finding-groups.ts';
 import { listUnchecked } from '../domain/doctor/causes/ruled-out.ts';
@@ -12,20 +12,21 @@ import type { Diagnosis } from '../domain/doctor/diagnose.ts';
 import {
   type DoctorCheck,
   type DoctorFinding,
+  type FindingEvidenceItem,
   type FindingLink,
-  getDetails,
   getFindingLink,
-  getShortText,
   isPermanentFailure,
   listEvidence,
 } from '../domain/doctor/finding.ts';
+import { divideFinding, listFurtherEvidence, type ToldFinding } from '../domain/doctor/finding-facts.ts';
 import { jobTestsCheckName } from '../domain/doctor/jobs/job-tests.ts';
 import { podNetworkCheckName } from '../domain/doctor/jobs/pod-network.ts';
-import { isSettingQuote } from '../domain/doctor/leads/error-settings.ts';
 import { isAwaitingResponse } from '../domain/doctor/own-status.ts';
+import { parseWorkloadKey } from '../domain/kubernetes/workload.ts';
 import { selectAdvise, selectShownAdvice } from '../state/advice.ts';
 import { type DoctorState, selectDiagnosis } from '../state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../state/problems.ts';
+import { listUnreadyApps } from '../state/ready-counts.ts';
 import { selectReleaseNotices } from '../state/release-notices.ts';
 import { selectEtcd, selectNodeNameLookup, selectNodes } from '../state/selectors.ts';
 import { hasKubernetesFailed } from '../state/unread-parts.ts';
@@ -81,9 +82,12 @@ const listPageRows = (input: DoctorInput): readonly DoctorRow[] => [
   ...listDoctorRows(input, 'notices'),
 ];
 
+const withNodeNames = (nodes: readonly string[], text: string): string =>
+  nodes.length === 0 ? text : `${formatNameList(nodes)}: ${text}`;
+
 /** Returns e.g. "lab-2: its clock is 2 h behind". */
 const findingSentence = ({ finding, nodes }: Pick<DoctorRow, 'finding' | 'nodes'>): string =>
-  nodes.length === 0 ? finding.text : `${formatNameList(nodes)}: ${finding.text}`;
+  withNodeNames(nodes, finding.text);
 
 const findingAgeText = ({ since }: DoctorFinding, now: number): string =>
   since == null ? '' : formatExactTimeSince(since, now);
@@ -107,13 +111,6 @@ const changeToJson = (change: RecentChange, advise: Advise) => ({
   ...(change.kind === 'remove member' && { removed: change.hosts }),
 });
 
-/** A finding counts as quoting a piece of evidence if its text contains this many of the evidence's last characters. */
-const quoteMatchLength = 30;
-
-/** A finding about a service usually quotes its last event, which need not be repeated as evidence. */
-export const listUnquotedEvidence = ({ evidence = [], text }: DoctorFinding) =>
-  evidence.filter((one) => isSettingQuote(one) || !text.includes(one.text.slice(-quoteMatchLength)));
-
 function ruledOutDetails({ ruledOut, before }: FindingGroup): readonly DetailLine[] {
   if (!ruledOut) return [];
   const lines = [
@@ -124,42 +121,83 @@ function ruledOutDetails({ ruledOut, before }: FindingGroup): readonly DetailLin
   return lines.filter(({ text }) => text !== '');
 }
 
-function rowDetails({ finding, group, isCause }: DoctorRow, input: DoctorInput): readonly DetailLine[] {
+/** @param facts - what the row's sentence leaves out */
+function rowDetails(row: DoctorRow, facts: readonly FindingEvidenceItem[], input: DoctorInput): readonly DetailLine[] {
+  const { finding, group, isCause } = row;
   const undo = group.before
     .map((change) => formatUndo(change, selectAdvise(input.cluster)))
     .find((text) => text !== undefined);
+  const own = doctorFindingDetails({ ...finding, evidence: facts }, input);
+  if (!isCause)
+    return [{ label: 'caused by', text: findingSentence({ finding: group.cause, nodes: group.nodes }) }, ...own];
   return [
-    ...(isCause ? [] : [{ label: 'caused by', text: findingSentence({ finding: group.cause, nodes: group.nodes }) }]),
-    ...doctorFindingDetails({ ...finding, evidence: listUnquotedEvidence(finding) }, input),
-    ...(isCause ? ruledOutDetails(group) : []),
-    ...(isCause ? group.before.map((change) => ({ label: 'before', text: changeText(change, input) })) : []),
-    ...(isCause && undo !== undefined ? [{ label: 'undo', text: undo }] : []),
+    ...own,
+    ...ruledOutDetails(group),
+    ...group.before.map((change) => ({ label: 'before', text: changeText(change, input) })),
+    ...(undo === undefined ? [] : [{ label: 'undo', text: undo }]),
   ];
+}
+
+/** A row's sentence, and the lines that say the rest. */
+interface ToldRow {
+  readonly sentence: string;
+  details(): readonly DetailLine[];
+}
+
+function getRowPrefix({ finding, isCause }: DoctorRow): string {
+  if (!isCause) return '';
+  if (finding.severity === 'notice') return 'notice: ';
+  return isApplicationFinding(finding) ? 'application: ' : '';
 }
 
 /** A row has room for this much at 80 columns. */
 const maxRowLength = 66;
+/** More names would leave too little of a row for its finding. */
+const maxNamesLength = 30;
 
-/** Returns the end of a finding that is too long for its row, which then keeps the short form. */
-const findOverflow = (row: DoctorRow): string | null =>
-  findingSentence(row).length > maxRowLength ? getDetails(row.finding) : null;
+const formatRowNodes = (nodes: readonly string[]): string =>
+  nodes.length > 1 && nodes.join(', ').length > maxNamesLength ? `each of ${nodes.length} nodes` : nodes.join(', ');
 
-/** Adds to a row's details the key that asks for help, and the full node list if the row shortens it. */
-function pageRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLine[] {
-  const all = row.nodes.join(', ');
-  const share = row.finding.isCauseUnknown ? ` To ask for help, press ${keyLabel('share', 'H')} for a report.` : '';
+/** If even the short text does not fit, the row names the kind, and the first line gives the cause. */
+function fitToRow(finding: DoctorFinding, room: number): ToldFinding {
+  const hasLongerDetails = finding.evidence?.some(({ isLonger }) => isLonger);
+  const told = divideFinding(finding, hasLongerDetails ? 0 : room);
+  const { brief } = findingRulesByName[finding.name];
+  if (told.sentence.length <= room || brief === undefined) return told;
+  return { sentence: brief, facts: [{ key: 'cause', label: 'cause', text: told.sentence }, ...told.facts] };
+}
+
+function pageRowDetails(row: DoctorRow, facts: readonly FindingEvidenceItem[], input: DoctorInput) {
+  const { finding, group, nodes } = row;
+  const share = finding.isCauseUnknown ? ` To ask for help, press ${keyLabel('share', 'H')} for a report.` : '';
   // The table has a column for the age.
-  const finding = { ...row.finding, next: row.finding.next + share, since: null };
-  const overflow = findOverflow(row);
-  const isSilent = finding.name === 'not-responding';
+  const shown = { ...finding, next: finding.next + share, since: null };
   // The hints of a silent node name its boot.
-  const hasHint = isSilent && finding.evidence?.some(({ kind }) => kind === 'hint');
-  const before = row.group.before.filter(({ kind }) => !hasHint || kind !== 'boot');
+  const hasHint = finding.name === 'not-responding' && facts.some(({ kind }) => kind === 'hint');
+  const before = group.before.filter(({ kind }) => !hasHint || kind !== 'boot');
+  // What only differs from the other nodes is a lead while nothing else explains the problem.
+  const isAside = ({ kind, hasSettings }: FindingEvidenceItem) =>
+    kind === 'hint' && hasSettings && !finding.isCauseUnknown;
+  const first = facts.filter(({ key }) => key !== undefined);
+  const rest = facts.filter((fact) => fact.key === undefined && !isAside(fact));
   return [
-    overflow === null ? { label: null, text: finding.text } : { label: isSilent ? 'error' : 'message', text: overflow },
-    ...rowDetails({ ...row, finding, group: { ...row.group, before } }, input),
-    ...(all === formatNameList(row.nodes) ? [] : [{ label: 'nodes', text: all }]),
+    ...first.map(({ label, text }) => ({ label, text })),
+    ...rowDetails({ ...row, finding: shown, group: { ...group, before } }, rest, input),
+    ...facts.filter(isAside).map(({ label, text }) => ({ label, text, isMinor: true })),
+    ...(formatRowNodes(nodes) === nodes.join(', ') ? [] : [{ label: 'nodes', text: nodes.join(', ') }]),
   ];
+}
+
+function tellOnPage(row: DoctorRow, input: DoctorInput): ToldRow {
+  const { finding, nodes, isCause } = row;
+  const names = formatRowNodes(nodes);
+  const room = maxRowLength - getRowPrefix(row).length - (names === '' ? 0 : names.length + 2) - (isCause ? 0 : 2);
+  const { sentence, facts } = fitToRow(finding, room);
+  const isClause = finding.beginsWithVerb && nodes.length === 1 && !facts.some(({ key }) => key === 'cause');
+  return {
+    sentence: names === '' ? sentence : `${names}${isClause ? ' ' : ': '}${sentence}`,
+    details: () => pageRowDetails(row, facts, input),
+  };
 }
 
 const buildColumns = (rows: readonly DoctorRow[]): readonly SheetColumn[] => [
@@ -167,39 +205,31 @@ const buildColumns = (rows: readonly DoctorRow[]): readonly SheetColumn[] => [
   { title: 'SINCE', align: 'right', dropOrder: 1 },
 ];
 
-function toSheetRow(row: DoctorRow, input: DoctorInput, details: typeof rowDetails): SheetRow {
+type RowTeller = (row: DoctorRow, input: DoctorInput) => ToldRow;
+
+function toSheetRow(row: DoctorRow, input: DoctorInput, tell: RowTeller): SheetRow {
   const { key, finding, isCause } = row;
   const { glyph, tone } = isCause ? getFindingStyle(finding) : ({ glyph: '  ↳', tone: 'dim' } as const);
-  const text = details === pageRowDetails && findOverflow(row) !== null ? getShortText(finding) : finding.text;
-  const kind = !isCause
-    ? ''
-    : finding.severity === 'notice'
-      ? 'notice: '
-      : isApplicationFinding(finding)
-        ? 'application: '
-        : '';
+  const { sentence, details } = tell(row, input);
   return {
     key,
-    cells: [
-      `${glyph} ${kind}${findingSentence({ ...row, finding: { ...finding, text } })}`,
-      findingAgeText(finding, input.now),
-    ],
+    cells: [`${glyph} ${getRowPrefix(row)}${sentence}`, findingAgeText(finding, input.now)],
     tone,
     title: 'details',
     ...(isCause ? {} : { depth: 1 }),
     opens: getFindingLink(finding),
-    details: () => details(row, input),
+    details,
   };
 }
 
-function buildTable(input: DoctorInput, rows: readonly DoctorRow[], details: typeof rowDetails): SheetSection {
+function buildTable(input: DoctorInput, rows: readonly DoctorRow[], tell: RowTeller): SheetSection {
   const isDated = rows.some(({ finding }) => finding.since != null);
   return {
     key: 'troubles',
     title: null,
     columns: buildColumns(rows).slice(0, isDated ? 2 : 1),
     rows: rows.map((row) => {
-      const shown = toSheetRow(row, input, details);
+      const shown = toSheetRow(row, input, tell);
       return isDated ? shown : { ...shown, cells: shown.cells.slice(0, 1) };
     }),
     from: [],
@@ -229,15 +259,25 @@ function summarizeChecks({ checks }: Diagnosis) {
 const etcdCheckNames = ['etcd', 'etcd quorum', 'speed of etcd'];
 const kubernetesCheckNames = ['Node objects', 'pods that cannot start', 'storage', jobTestsCheckName];
 
-/** Returns a line per read error, e.g. "links, volumes: timed out". An error that a listed problem explains is omitted. */
-function unreadCheckDetails(unread: ReturnType<typeof summarizeChecks>, input: DoctorInput): readonly DetailLine[] {
+type CheckSummary = ReturnType<typeof summarizeChecks>[number];
+
+/** Returns the error of a check that could not be read, unless a listed problem explains that. */
+function findUnexplainedError({ name, error }: CheckSummary, findings: readonly DoctorFinding[]): string | null {
+  const hasKey = (...keys: readonly string[]): boolean => findings.some(({ key }) => keys.includes(key));
+  if (hasKey('access')) return null;
+  if (etcdCheckNames.includes(name) && hasKey('etcd:quorum', 'etcd:unknown', 'bootstrap')) return null;
+  return kubernetesCheckNames.includes(name) && hasKey('api-down', 'etcd:quorum') ? null : error;
+}
+
+/** Returns a line per read error, e.g. "links, volumes: timed out". Above a problem, only an error is worth a line. */
+function unreadCheckDetails(input: DoctorInput, isAboveProblem: boolean): readonly DetailLine[] {
   const findings = listDoctorRows(input).map(({ finding }) => finding);
-  const explained = [
-    ...(findings.some(({ key }) => ['etcd:quorum', 'etcd:unknown', 'bootstrap'].includes(key)) ? etcdCheckNames : []),
-    ...(findings.some(({ name }) => name === 'api-down') ? kubernetesCheckNames : []),
-  ];
-  const byReason = Map.groupBy(unread, ({ name, error }) => (explained.includes(name) ? null : error));
-  return [...byReason].map(([error, all]) => {
+  const unread = summarizeChecks(toDiagnosis(input)).filter(
+    ({ name, notRead }) => notRead > 0 && name !== podNetworkCheckName,
+  );
+  const byError = Map.groupBy(unread, (check) => findUnexplainedError(check, findings));
+  if (isAboveProblem) byError.delete(null);
+  return [...byError].map(([error, all]) => {
     const names = all.map(({ name }) => name).join(', ');
     return { label: 'not checked', text: error === null ? names : `${names}: ${withoutRpcWrapping(error)}` };
   });
@@ -269,19 +309,15 @@ function pendingCheckDetails(input: DoctorInput): readonly DetailLine[] {
 }
 
 /** Lists the checks that could not be read, the nodes still starting or recovering, and muted findings. */
-function caveatDetails(input: DoctorInput, listsStarting = true): readonly DetailLine[] {
+function caveatDetails(input: DoctorInput, isAboveProblem = false): readonly DetailLine[] {
   const diagnosis = toDiagnosis(input);
-  const summaries = summarizeChecks(diagnosis);
   const muted = Object.entries(countMutedFindings(input)).map(([name, count]) => `${name} (${count})`);
   return [
-    ...unreadCheckDetails(
-      summaries.filter(({ name, notRead }) => notRead > 0 && name !== podNetworkCheckName),
-      input,
-    ),
+    ...unreadCheckDetails(input, isAboveProblem),
     ...(diagnosis.groups.length === 0
       ? [{ label: 'not checked', text: listUnchecked(diagnosis.checks).join('; ') }]
       : []),
-    ...(diagnosis.starting.length === 0 || !listsStarting
+    ...(diagnosis.starting.length === 0 || isAboveProblem
       ? []
       : [{ label: 'starting', text: `${formatNameList(diagnosis.starting)}: waiting a few minutes is normal` }]),
     ...diagnosis.recovering.map((text) => ({ label: 'recovering', text })),
@@ -311,6 +347,12 @@ function outageSuffixText(findings: readonly DoctorFinding[]): string {
   return isDown ? '; the Kubernetes API is down' : '';
 }
 
+function countProblems(ofCluster: number, ofApps: number): string {
+  if (ofApps === 0) return pluralize(ofCluster, 'problem');
+  const cluster = ofCluster === 0 ? 'no problem' : pluralize(ofCluster, 'problem');
+  return `${cluster} with the cluster; ${pluralize(ofApps, 'application problem')}`;
+}
+
 function getDoctorVerdict(input: DoctorInput): Answer {
   const groups = listFindingGroups(input);
   if (groups.length === 0) {
@@ -331,13 +373,14 @@ function getDoctorVerdict(input: DoctorInput): Answer {
   const findings = listDoctorRows(input).map(({ finding }) => finding);
   const isSevere = getMostSevereStyle(findings).tone === 'blocked';
   const applicationCount = groups.filter(({ cause }) => isApplicationFinding(cause)).length;
-  const counts = [
-    groups.length > applicationCount
-      ? pluralize(groups.length - applicationCount, 'problem')
-      : 'no problem with the cluster',
-    ...(applicationCount > 0 ? [pluralize(applicationCount, 'application problem')] : []),
-  ];
-  return { text: `${counts.join('; ')}${outageSuffixText(findings)}`, mood: isSevere ? 'failure' : 'warning' };
+  const counts = countProblems(groups.length - applicationCount, applicationCount);
+  return { text: `${counts}${outageSuffixText(findings)}`, mood: isSevere ? 'failure' : 'warning' };
+}
+
+function describeUnreadyApps({ cluster }: DoctorInput): string | null {
+  const [app, ...others] = listUnreadyApps(cluster);
+  if (!app) return null;
+  return others.length === 0 ? `${parseWorkloadKey(app.key).name} is not up` : `${others.length + 1} apps are not up`;
 }
 
 function getPageAnswer(input: DoctorInput): Answer {
@@ -347,7 +390,14 @@ function getPageAnswer(input: DoctorInput): Answer {
     const aside = pendingCheckDetails(input).length > 0 ? 'still looking …' : '';
     return { mood, text: `The doctor found ${text}.`, aside };
   }
-  return { mood, text: isReadingComplete(input) ? `${capitalize(text)}.` : 'The doctor is looking …' };
+  if (!isReadingComplete(input)) return { mood, text: 'The doctor is looking …' };
+  // The header counts an application as soon as it is down, which is before it is a problem.
+  const apps = describeUnreadyApps(input);
+  const { starting, unread } = toDiagnosis(input);
+  if (apps && mood === 'done') return { mood, text: `No problem was found, but ${apps}.` };
+  if (apps && starting.length > 0 && unread.failed.length === 0)
+    return { mood, text: `Too early to assess ${pluralize(starting.length, 'node')}; ${apps}.` };
+  return { mood, text: `${capitalize(text)}.` };
 }
 
 /** What can wait does not stand above a problem. */
@@ -356,7 +406,7 @@ function listPageRemarks(input: DoctorInput): readonly DetailLine[] {
   const hasProblem = listFindingGroups(input).length > 0;
   return [
     ...listStorageDetails(input.cluster.storage ?? loadingState),
-    ...caveatDetails(input, !hasProblem),
+    ...caveatDetails(input, hasProblem),
     ...(hasProblem ? [] : dueReleaseDetails(input)),
   ];
 }
@@ -377,7 +427,7 @@ export const doctorView: ViewDefinition<DoctorRow, DoctorState> = {
   getKey: ({ key }) => key,
   getNodes: ({ group }) => group.addresses,
   getTitle: ({ finding }) => finding.text,
-  table: (input) => buildTable(input, listPageRows(input), pageRowDetails),
+  table: (input) => buildTable(input, listPageRows(input), tellOnPage),
   verdict: getPageAnswer,
   remarks: listPageRemarks,
   none: 'nothing is wrong',
@@ -412,19 +462,21 @@ function getSeeMoreStep(opens: FindingLink, [address]: readonly string[]): Advic
   return ['events', 'overview'].includes(opens.tab) ? null : lookWithTalosTui(opens.tab, address);
 }
 
-/** A cause gets full details. A consequence gets at most its first piece of evidence, which may be the decisive clue. */
-function reportRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLine[] {
-  if (!row.isCause) {
-    const isInformative =
-      isPermanentFailure(row.finding) || !(row.group.cause.evidence?.length || hasTrait(row.finding.name, 'echo'));
-    const quoted = row.group.cause.evidence?.map(({ text }) => text) ?? [];
-    const [first] = isInformative ? listUnquotedEvidence(row.finding) : [];
-    return first === undefined || quoted.includes(first.text) ? [] : [{ label: first.label, text: first.text }];
-  }
+/** An effect gets at most its first piece of evidence, which may be the decisive clue. */
+function reportEffectDetails({ finding, group }: DoctorRow): readonly DetailLine[] {
+  const { evidence: causeEvidence = [] } = group.cause;
+  const isInformative = isPermanentFailure(finding) || !(causeEvidence.length > 0 || hasTrait(finding.name, 'echo'));
+  const [first] = isInformative ? listFurtherEvidence(finding) : [];
+  // A cause may rest on a line that its effect has logged.
+  if (first === undefined || causeEvidence.some(({ text }) => text === first.text)) return [];
+  return [{ label: first.label, text: first.text }];
+}
+
+function reportCauseDetails(row: DoctorRow, facts: readonly FindingEvidenceItem[], input: DoctorInput) {
   const advise = selectAdvise(input.cluster);
   const more = getSeeMoreStep(getFindingLink(row.finding), row.addresses);
   return [
-    ...rowDetails(row, input),
+    ...rowDetails(row, facts, input),
     ...(more === null ? [] : [{ label: 'see more', text: advise(more), kind: 'value' } as const]),
     ...(row.finding.isCauseUnknown
       ? [{ label: 'ask for help', text: advise(lookWithTalosTui('doctor', '--share')), kind: 'value' } as const]
@@ -432,11 +484,14 @@ function reportRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLi
   ];
 }
 
-/** Appends the logged message if the notice's text does not already contain it. */
+function tellInReport(row: DoctorRow, input: DoctorInput): ToldRow {
+  if (!row.isCause) return { sentence: findingSentence(row), details: () => reportEffectDetails(row) };
+  const { sentence, facts } = divideFinding(row.finding);
+  return { sentence: withNodeNames(row.nodes, sentence), details: () => reportCauseDetails(row, facts, input) };
+}
+
 function noticeLine(row: DoctorRow): string {
-  const quote = listUnquotedEvidence(row.finding).find(
-    ({ text }) => !row.finding.text.includes(text.slice(0, quoteMatchLength)),
-  );
+  const quote = row.finding.evidence?.find(({ key, text }) => key === undefined && text !== '');
   return truncate(`notice: ${findingSentence(row)}${quote ? ` (${quote.text})` : ''}`, 240);
 }
 
@@ -448,7 +503,7 @@ export const doctorReport: CommandReport<DoctorState> = {
   warnings: (input) => (isReadingComplete(input) ? [] : ['not everything could be read in time, so more may be wrong']),
   sections(input) {
     // The text for an empty list is blank, because the heading already says that there are no problems.
-    return [{ ...buildTable(input, listDoctorRows(input), reportRowDetails), isList: true, none: '' }];
+    return [{ ...buildTable(input, listDoctorRows(input), tellInReport), isList: true, none: '' }];
   },
   foot(input) {
     const { nodes, names } = getCheckCoverage(input);

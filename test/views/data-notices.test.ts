@@ -147,7 +147,12 @@ describe('the live view and snapshots', () => {
   it('tell "none" from "unknown" in JSON', () => {
     const storageIn = (state: typeof cluster) => JSON.parse(buildNodesJsonOutput(state, readAt).text).cluster.storage;
     expect(storageIn(cluster)).toEqual([
-      { id: 'longhorn', title: 'Longhorn', problem: null, damages: [degraded, faulted] },
+      {
+        id: 'longhorn',
+        title: 'Longhorn',
+        problem: null,
+        damages: [degraded, faulted].map(({ severity, ...damage }) => ({ ...damage, gravity: severity })),
+      },
     ]);
     expect(storageIn(withStorage(unreadable))).toEqual([{ ...unreadable, damages: null }]);
     expect(storageIn({ ...cluster, storage: ok([]) })).toEqual([]);

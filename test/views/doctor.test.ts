@@ -87,9 +87,9 @@ describe('the doctor command', () => {
   });
 
   it('shows a consequence’s evidence if the cause has none', () => {
-    const input = inputOf({ cluster: dead, read: { ryzen: { kubeSpanPeers: [peer] } } });
+    const input = inputOf({ cluster: dead, read: { ryzen: { kubeSpanPeers: [{ ...peer, state: 'unknown' }] } } });
     const cluster = { ...dead, etcdMembers: { status: 'loading' } } as const;
-    expect(buildReportText(doctorReport, { ...input, cluster }).text).toMatch(/↳ ryzen: KubeSpan.*\n +state +down/);
+    expect(buildReportText(doctorReport, { ...input, cluster }).text).toMatch(/↳ ryzen: KubeSpan.*\n +state +unknown/);
   });
 
   it('outputs problems with their node addresses and names as JSON', () => {

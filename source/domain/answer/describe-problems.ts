@@ -1,5 +1,6 @@
 import { pluralize } from '../base/count-text.ts';
 import { findingRulesByName } from '../cluster/status/finding-kinds.ts';
+import { hasTopic } from '../doctor/finding.ts';
 import { createAppNamer } from '../kubernetes/workload.ts';
 import type { ClusterProblem, ProblemPart } from '../problems/problems.ts';
 
@@ -108,6 +109,8 @@ function describeKnownKind(group: Group<ClusterProblem>, isBrief: boolean): stri
   if (finding?.key === 'etcd:alarm:NOSPACE')
     return `etcd is full on ${who}${isBrief ? '' : ', so Kubernetes cannot write'}`;
   if (finding?.name === 'not-responding') return `${describeNames(group, 'is', 'are')} not responding`;
+  const stage = hasTopic(finding, 'shutdown') && finding?.reasons?.[0]?.compact;
+  if (stage && group.length === 1) return `${who} is ${stage}`;
   if (finding?.name === 'maintenance') return `${describeNames(group, 'is', 'are')} in maintenance mode`;
   return finding?.name === 'cni' ? `${describeNames(group, 'has', 'have')} no pod network` : null;
 }

@@ -1,23 +1,19 @@
 import type { Fact } from '../base/frame.ts';
-import type { FindingName } from '../cluster/status/finding-kinds.ts';
-import { type FindingEvidenceItem, getDetails } from '../doctor/finding.ts';
+import type { FindingEvidenceItem } from '../doctor/finding.ts';
+import { listFactsAfterShort } from '../doctor/finding-facts.ts';
 import { type ClusterProblem, formatHealthReason, formatWithSubject, isSelfReported } from '../problems/problems.ts';
 import { getReasonId } from '../problems/reasons.ts';
 
 // The rows of "what happened" that describe the problem itself.
 
-const detailLabelsByKind: Partial<Record<FindingName, string>> = {
-  'not-responding': 'error',
-  'disk-full': 'size',
-  'etcd-space': 'size',
-  memory: 'size',
-};
-
 /** The screen has its own row for what is down, and leaves mere coincidences to the doctor. */
 const omittedKinds: readonly FindingEvidenceItem['kind'][] = ['scope', 'hint'];
 
 /** What only this node has is more than a coincidence if the node has just changed, or if nothing else explains it. */
-function withOwnDifferences({ evidence, remedy }: ClusterProblem): readonly FindingEvidenceItem[] {
+function withOwnDifferences(
+  evidence: readonly FindingEvidenceItem[],
+  { remedy }: ClusterProblem,
+): readonly FindingEvidenceItem[] {
   const hasChanged = evidence.some(({ kind }) => kind === 'change');
   if (!hasChanged && !remedy?.isCauseUnknown) return evidence;
   const label = hasChanged ? 'changed' : 'differs';
@@ -59,11 +55,20 @@ function listReports(problem: ClusterProblem): readonly FindingEvidenceItem[] {
     .map((reason) => ({ label: 'status', text: formatHealthReason(reason) }));
 }
 
-function listDetails({ finding, subject, short, text }: ClusterProblem): readonly FindingEvidenceItem[] {
-  if (!finding)
-    return subject.kind === 'app' || subject.kind === 'run' || text === short ? [] : [{ label: 'status', text }];
-  const details = finding.kindDetails ?? getDetails(finding) ?? (text === short ? null : text);
-  return details ? [{ label: detailLabelsByKind[finding.name] ?? 'details', text: details }] : [];
+/** Lists what the headline's words for the problem leave out. */
+function listUnsaid({
+  finding,
+  subject,
+  short,
+  text,
+  evidence,
+  isSinceUpgrade,
+}: ClusterProblem): readonly FindingEvidenceItem[] {
+  if (subject.kind === 'app' && !finding)
+    return evidence.map((item) => (isSinceUpgrade ? { ...item, text: item.afterBlame ?? item.text } : item));
+  if (!finding) return subject.kind === 'run' || text === short ? evidence : [{ label: 'status', text }, ...evidence];
+  const facts = listFactsAfterShort({ ...finding, evidence }).filter(({ label }) => label !== finding.cleanLog);
+  return finding.kindDetails === '' ? facts.filter(({ key }) => key !== 'details') : facts;
 }
 
 const toFacts = (evidence: readonly FindingEvidenceItem[]): readonly Fact<string>[] =>
@@ -74,26 +79,14 @@ const toFacts = (evidence: readonly FindingEvidenceItem[]): readonly Fact<string
     keepsEnd: true,
   }));
 
-/** Silent nodes share their rows: each one's error, and the evidence that is true of all. */
-export function listSilenceFacts(silent: readonly ClusterProblem[]): readonly Fact<string>[] {
-  const isShared = ({ kind, text }: FindingEvidenceItem): boolean =>
-    !omittedKinds.includes(kind) && silent.every(({ evidence }) => evidence.some((one) => one.text === text));
-  const errors = silent.flatMap(listDetails);
-  return toFacts([...errors, ...(silent[0]?.evidence.filter(isShared) ?? [])]);
-}
+/** Silent nodes share one row, with each one's error. The rest of their evidence is only about one of them. */
+export const listSilenceFacts = (silent: readonly ClusterProblem[]): readonly Fact<string>[] =>
+  toFacts(silent.flatMap(listUnsaid).filter(({ key }) => key === 'details'));
 
 /** Lists the cause and its evidence, each under its own label. */
 export function listEvidenceFacts(problem: ClusterProblem, mention: Mention): readonly Fact<string>[] {
-  const evidence = withOwnDifferences(problem).filter(
-    ({ kind, label }) => label !== problem.finding?.cleanLog && !omittedKinds.includes(kind),
-  );
-  // Details are often the main part of an error that the evidence quotes whole.
-  const details = listDetails(problem).filter(({ text }) => !evidence.some((quote) => quote.text.includes(text)));
-  const reports = evidence.length + details.length === 0 || !problem.finding ? listReports(problem) : [];
-  return toFacts([
-    ...listCause(problem, mention),
-    ...details,
-    ...evidence.filter(({ isRepeat }) => !isRepeat),
-    ...reports,
-  ]);
+  const facts = withOwnDifferences(listUnsaid(problem), problem).filter(({ kind }) => !omittedKinds.includes(kind));
+  const hasEvidence = facts.length > 0 || problem.evidence.some(({ key }) => key === 'cause');
+  const reports = hasEvidence && problem.finding ? [] : listReports(problem);
+  return toFacts([...listCause(problem, mention), ...facts, ...reports]);
 }

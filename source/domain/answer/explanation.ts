@@ -1,12 +1,12 @@
 import type { Application, AppPod } from '../apps/types.ts';
-import { andMore } from '../base/count-text.ts';
+import { andMore, formatNameList } from '../base/count-text.ts';
 import type { Failure } from '../base/failure.ts';
 import type { Fact } from '../base/frame.ts';
 import { toSentence } from '../base/sentence.ts';
 import type { Quorum } from '../cluster/etcd/quorum.ts';
 import { hasTrait } from '../cluster/status/finding-kinds.ts';
 import { getMainNode } from '../doctor/finding.ts';
-import { getNetworkAdvice } from '../doctor/machine/access.ts';
+import { expiredCertificateRemedy, getNetworkAdvice } from '../doctor/machine/access.ts';
 import { findFailingPod } from '../doctor/pods/app-facts.ts';
 import { isFindingAbout } from '../doctor/pods/applications.ts';
 import { isNetworkWorkload } from '../doctor/pods/system-pods.ts';
@@ -49,8 +49,8 @@ export interface LeadApp {
 export interface Explanation {
   readonly problem: ClusterProblem;
   readonly facts: readonly Fact<string>[];
-  /** Names its node, if there are problems elsewhere too. */
-  readonly nodeName?: string | undefined;
+  /** Names its subject, if there are problems elsewhere too. */
+  readonly subjectName?: string | undefined;
   readonly lead: LeadApp | null;
   readonly log: ExplanationLog | null;
   /** Set if nothing can be read from here. */
@@ -93,12 +93,18 @@ const isSilence = ({ finding }: ClusterProblem): boolean => finding?.name === 'n
 
 const isLostQuorum = ({ finding }: Pick<ClusterProblem, 'finding'>): boolean => finding?.name === 'etcd-quorum';
 
+/** Nodes with the same effect share a row. */
 function listEffects({ effects, finding: cause }: ClusterProblem, apps: readonly Application[]): readonly string[] {
-  return effects.flatMap((effect) => {
-    const { finding, subject, short } = effect;
-    if (!finding || ['etcd-quorum', 'stage'].includes(finding.name) || hasTrait(finding.name, 'echo')) return [];
-    if (apps.some((app) => isFindingAbout(finding, app))) return [];
-    return finding.node === cause?.node ? short : formatWithSubject({ subject, text: short });
+  const told = effects.filter(({ finding }) => {
+    if (!finding || ['etcd-quorum', 'stage'].includes(finding.name) || hasTrait(finding.name, 'echo')) return false;
+    return !apps.some((app) => isFindingAbout(finding, app));
+  });
+  const alike = Map.groupBy(told, ({ finding, short }) => `${finding?.node === cause?.node} ${finding?.key} ${short}`);
+  return [...alike.values()].flatMap(([first, ...others]) => {
+    if (!first) return [];
+    const names = [first, ...others].flatMap(({ subject }) => ('name' in subject ? subject.name : []));
+    const isOwn = first.finding?.node === cause?.node;
+    return isOwn || names.length === 0 ? first.short : `${formatNameList(names)}: ${first.short}`;
   });
 }
 
@@ -172,10 +178,12 @@ function describeProblem(
 const isOtherNode = ({ subject: own }: ClusterProblem, { subject }: ClusterProblem): boolean =>
   subject.kind === 'node' && (own.kind !== 'node' || own.address !== subject.address);
 
-function findDistinctNode(problem: ClusterProblem, all: readonly ClusterProblem[]): string | undefined {
+function findDistinctSubject(problem: ClusterProblem, all: readonly ClusterProblem[]): string | undefined {
   const { subject } = problem;
   const isElsewhere = (other: ClusterProblem): boolean => other.subject.kind === 'app' || isOtherNode(problem, other);
-  return subject.kind === 'node' && all.some(isElsewhere) ? subject.name : undefined;
+  if (!all.some(isElsewhere)) return undefined;
+  if (subject.kind === 'etcd' || subject.kind === 'storage') return subject.kind;
+  return subject.kind === 'node' ? subject.name : undefined;
 }
 
 function locateProblem(
@@ -194,7 +202,9 @@ export function buildAccessExplanation(problem: ClusterProblem, accessFailure: A
   const { message, hint, kind } = accessFailure;
   // Row 2 says that the talosconfig’s certificate has expired, and since when.
   const isSaid = kind === 'certificate-expired' && problem.finding?.key === 'talosconfig';
-  const advice = hint ? toSentence(hint) : getNetworkAdvice(kind);
+  const general = hint ? toSentence(hint) : getNetworkAdvice(kind);
+  // A choice shows the command that the hint names.
+  const advice = kind === 'certificate-expired' ? expiredCertificateRemedy : general;
   return {
     problem: { ...problem, remedy: { next: advice } },
     facts: isSaid ? [] : [{ label: 'error', mood: 'plain', items: [message], keepsEnd: true }],
@@ -241,7 +251,7 @@ export function buildExplanation(sources: ExplanationSources): Explanation | nul
   return {
     problem,
     facts: facts.filter(({ items }) => items.length > 0),
-    nodeName: alsoSilent.length > 0 ? undefined : findDistinctNode(problem, problems),
+    subjectName: alsoSilent.length > 0 ? undefined : findDistinctSubject(problem, problems),
     lead,
     ...locateProblem(problem, culprit, sources),
     isQuorumLost: problems.flatMap((cause) => [cause, ...cause.effects]).some(isLostQuorum),

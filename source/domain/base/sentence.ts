@@ -6,14 +6,14 @@ export interface Sentence {
   readonly short: string;
   readonly text: string;
   /** The rest of the text. */
-  readonly details?: string;
+  readonly details?: string | undefined;
 }
 
 /** The details, which often quote another program, follow after a colon. */
 export const withDetails = (short: string, details?: string | null): Sentence => ({
   short,
   text: details ? `${short}: ${details}` : short,
-  ...(details && { details }),
+  details: details || undefined,
 });
 
 /** A failure's hint and a storage system's remedy are worded to follow a message. */

@@ -1,3 +1,4 @@
+import { type Sentence, withDetails } from '../base/sentence.ts';
 import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
 import { isKubernetesApiDown, noApiServer } from '../cluster/nodes/api-server.ts';
 import { isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
@@ -31,9 +32,17 @@ function toStatusReason(
   return { ...words, origin, address, severity };
 }
 
-function describeNodeReasons(reasons: readonly HealthReason[]): Pick<DoctorFinding, 'short' | 'text'> {
-  const inFull = ({ key, short, text }: HealthReason): string => (key === 'contact' ? `${short}: ${text}` : text);
-  return { short: reasons.map(({ short }) => short).join('; '), text: reasons.map(inFull).join('; ') };
+/** The text of a failed contact is only its error. */
+const toFullSentence = (reason: HealthReason): Sentence =>
+  reason.key === 'contact' ? withDetails(reason.short, reason.text) : reason;
+
+function joinReasons(reasons: readonly HealthReason[]): Sentence {
+  const sentences = reasons.map(toFullSentence);
+  return {
+    short: sentences.map(({ short }) => short).join('; '),
+    text: sentences.map(({ text }) => text).join('; '),
+    details: sentences.flatMap(({ details }) => details ?? []).join('; ') || undefined,
+  };
 }
 
 function listNodeStatus(node: NodeRecord): readonly DoctorFinding[] {
@@ -47,7 +56,7 @@ function listNodeStatus(node: NodeRecord): readonly DoctorFinding[] {
     node: node.address,
     severity: isUnknown && isAwaitingResponse(node) ? 'notice' : 'warning',
     command: 'get machinestatus',
-    ...describeNodeReasons(same),
+    ...joinReasons(same),
     ...(isUnknown ? { next: tryAgainRemedy } : admitNoCause('Check the events of the node.')),
     opens: isUnknown ? { log: 'machined' } : { tab: 'events' },
     reasons: same.map((reason) => toStatusReason(reason, 'node', node.address, health)),

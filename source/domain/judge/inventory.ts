@@ -8,6 +8,7 @@ import { getBootTime } from '../cluster/status/transitions.ts';
 import { runAllNodeChecks } from '../doctor/checks.ts';
 import type { DiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { type DoctorFinding, getFindingLink, hasTopic, isFindingMuted, toLocalClock } from '../doctor/finding.ts';
+import { formatWithQuote } from '../doctor/finding-facts.ts';
 import { parseKernelMessages } from '../doctor/kernel/kernel-log.ts';
 import { levelNames } from '../logs/level.ts';
 import { getPatternKey } from '../logs/pattern-key.ts';
@@ -95,10 +96,9 @@ export const getKernelDigest = (text: string): string => hashText(getPatternKey(
 const maxKernelPatterns = 300;
 
 function toFindingItem(finding: DoctorFinding, bootEnd: number | null | undefined): NodeItem {
-  const { name, text, since, evidence = [] } = finding;
+  const { name, text, since } = finding;
   const isFinal = 'log' in getFindingLink(finding);
-  const [quote] = isFinal ? evidence : [];
-  const problem = !quote || text.includes(quote.text) ? text : `${text}: ${quote.text}`;
+  const problem = isFinal ? formatWithQuote(finding) : text;
   const isInBoot = since != null && bootEnd != null && since <= bootEnd;
   const isBootError = hasTrait(name, 'logged once') && !hasTopic(finding, 'oops') && isInBoot;
   return { kind: 'finding', id: getFindingId(finding), name: text, problem, isFinal, isBootError };

@@ -7,6 +7,7 @@ import { memoizeByLog } from '../../domain/doctor/kernel/kernel-log.ts';
 import { cleanLogLine, formatLogQuote, parseEvidenceLine } from '../../domain/doctor/logs/evidence-line.ts';
 import { isFindingAbout } from '../../domain/doctor/pods/applications.ts';
 import { levelLetters } from '../../domain/logs/level.ts';
+import { getPatternKey } from '../../domain/logs/pattern-key.ts';
 import { createKernelLogSource, createServiceLogSource } from '../../domain/logs/source.ts';
 import { formatLogTime } from '../../domain/logs/times.ts';
 import { shouldShowNotice } from '../../domain/releases/notices.ts';
@@ -50,7 +51,8 @@ function listEvidenceLogs(
     const own = name === 'kernel' ? 'kernelLog' : name === 'etcd' ? 'etcdLog' : null;
     const read = getDetail(kind === 'service' ? 'serviceLog' : 'containerLog', name);
     const lines = getLastValue(read) ?? (own && getLastValue(getDetail(own)));
-    return lines?.length ? [{ name, lines }] : [];
+    // A container's ID is NAMESPACE/POD:NAME:HASH.
+    return lines?.length ? [{ name: name.split(':')[1] ?? name, lines }] : [];
   });
 }
 
@@ -62,6 +64,19 @@ const cleanLines = memoizeByLog((lines: readonly string[]) =>
 /** Returns the index of the last line that the finding quotes, or -1 if it quotes none. */
 function findQuotedLine({ evidence = [] }: DoctorFinding, lines: readonly string[]): number {
   return cleanLines(lines).findLastIndex((text) => text !== '' && evidence.some((one) => one.text.includes(text)));
+}
+
+/** An excerpt reaches back no further, however many of its lines are repeats. */
+const maxExcerptSpan = 200;
+
+/** Returns the indexes of the lines before `end`. The quoted line stands for its repeats. */
+function listExcerptLines(lines: readonly string[], end: number, quoted: number): readonly number[] {
+  const start = Math.max(0, end - maxExcerptSpan);
+  const indexes = Array.from({ length: end - start }, (_, offset) => start + offset);
+  if (quoted < 0) return indexes;
+  const cleaned = cleanLines(lines);
+  const quotedKey = getPatternKey(cleaned[quoted] ?? '');
+  return indexes.filter((index) => index === quoted || getPatternKey(cleaned[index] ?? '') !== quotedKey);
 }
 
 /** Shows the selected finding's log around the quoted line, in at most `rows` lines. Without a quote, it shows the end. */
@@ -83,15 +98,16 @@ function evidenceLogLines(screen: Screen, columns: number, rows: number): readon
   const { name, lines, quoted } = log;
   // What led to the error matters more than what followed it.
   const end = quoted < 0 ? lines.length : Math.max(count, quoted + 1 + Math.floor(count / 4));
-  const start = Math.max(0, Math.min(end, lines.length) - count);
+  const shown = listExcerptLines(lines, Math.min(end, lines.length), quoted).slice(-count);
+  if (shown.length === 1 && quoted >= 0) return [];
   const { clock } = screen.cluster();
   const heading = `${screen.nodeName(address)} · ${name} log, ${quoted < 0 ? 'last lines' : 'around the quoted line'}`;
   return [
     blankLine,
     toLine(truncate(` ${heading}`, columns), 'bold'),
-    ...lines.slice(start, end).map((text, at) => {
-      const line = parseEvidenceLine(text, clock);
-      const isQuoted = start + at === quoted;
+    ...shown.map((index) => {
+      const line = parseEvidenceLine(lines[index] ?? '', clock);
+      const isQuoted = index === quoted;
       const head = ` ${isQuoted ? '→' : ' '} ${formatLogTime(line.time, 'local', clock)} `;
       const tone = line.level >= 4 ? 'blocked' : line.level === 3 ? 'warning' : isQuoted ? 'bold' : 'dim';
       const body = truncate(`${levelLetters[line.level]} ${formatLogQuote(line)}`, columns - head.length - 1);

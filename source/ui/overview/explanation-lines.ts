@@ -56,7 +56,7 @@ export function explanationLines(
   const offered = firstChoices(1 + choices.findLastIndex((_, index) => firstChoices(index + 1).length <= left));
   const gap = left - offered.length >= 2 ? [blankLine] : [];
   const top = happened.length === 0 ? [] : [sectionLine('what happened', '', columns), ...happened, ...gap];
-  const title = explanation.nodeName ? `what now for ${explanation.nodeName}` : 'what now';
+  const title = explanation.subjectName ? `what now for ${explanation.subjectName}` : 'what now';
   return [...top, sectionLine(title, '', columns), ...remedy, ...command, ...offered, ...gap];
 }
 

@@ -63,9 +63,10 @@ function describeHealth({ health: text, verdict: { health, details, causeLabel }
   const key = details[0]?.key ?? '';
   const isNotReady = key === 'kubernetes' || key === 'condition nodeReady';
   const label = causeLabel ?? (isNotReady ? 'NotReady' : null);
-  const isVague = isNotReady || key.startsWith('condition ') || key.startsWith('service ');
+  const isVague = isNotReady || key === 'contact' || key.startsWith('condition ') || key.startsWith('service ');
   if (!label && key.startsWith('service ') && displayWidth(text) > width)
     return `${healthGlyphs[health]} ${details[0]?.short}`;
+  if (!label && health === 'unknown' && displayWidth(text) > width) return `${healthGlyphs.unknown} unknown`;
   return label && (isVague || displayWidth(text) > width) ? `${healthGlyphs[health]} ${label}` : text;
 }
 

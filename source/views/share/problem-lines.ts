@@ -7,6 +7,7 @@ import { isApplicationFinding } from '../../domain/cluster/status/finding-kinds.
 import type { RecentChange } from '../../domain/doctor/causes/changes-before.ts';
 import type { FindingGroup } from '../../domain/doctor/causes/finding-groups.ts';
 import { type DoctorFinding, listEvidence } from '../../domain/doctor/finding.ts';
+import { listFurtherEvidence } from '../../domain/doctor/finding-facts.ts';
 import { quotesSettingValue } from '../../domain/doctor/leads/error-settings.ts';
 import { isFindingAbout } from '../../domain/doctor/pods/applications.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
@@ -15,7 +16,6 @@ import type { ClusterState } from '../../state/cluster.ts';
 import { selectDiagnosis } from '../../state/doctor/select-diagnosis.ts';
 import { type CollectedReport, listGroupFindings } from '../../state/doctor/share-reads.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
-import { listUnquotedEvidence } from '../doctor.ts';
 import { entrySubjectText, timelineEntryText } from '../timeline/format.ts';
 
 export interface SharedReportInput extends CollectedReport {
@@ -47,7 +47,7 @@ const formatSince = ({ since }: DoctorFinding): string => (since == null ? '' : 
 const indent = (line: string): string => `  ${line}`;
 
 function describeFinding(finding: DoctorFinding, nodes: readonly string[], limits: ProblemLimits): readonly string[] {
-  const quotes = listEvidence({ ...finding, evidence: listUnquotedEvidence(finding) })
+  const quotes = listEvidence({ ...finding, evidence: listFurtherEvidence(finding) })
     .filter((one) => limits.hasSettings || !quotesSettingValue(one))
     .map(({ label, text }) => `${label}: ${text}`);
   return [

@@ -93,7 +93,7 @@ export function doctorFindingDetails(
     ...commands.map((text, index): DetailLine => ({ label: index === 0 ? 'command' : '', text, kind: 'value' })),
     ...(since == null ? [] : [{ label: 'since', text: `${formatExactTimeSince(since, now)} ago` }]),
     ...listEvidence(finding).map(({ label, text }) => ({ label, text })),
-    ...(readCommand === null ? [] : [{ label: 'read from', text: readCommand, kind: 'value' } as const]),
+    ...(readCommand === null ? [] : [{ label: 'read from', text: readCommand, kind: 'value', isMinor: true } as const]),
   ];
 }
 

@@ -98,6 +98,7 @@ const rulesByName = {
     traits: ['self-reported'],
   }),
   'other-secrets': defineKind('unhealthy', 'guard', 'wait', 'pause', {
+    label: 'other cluster',
     brief: 'the talosconfig is refused',
     causes: accessCauses,
     traits: ['self-reported'],
@@ -154,7 +155,10 @@ const rulesByName = {
     traits: ['one-off'],
     tab: 'network',
   }),
-  'address-overlap': defineKind('degraded', 'warn', 'ignore', 'ignore', { brief: 'network addresses overlap' }),
+  'address-overlap': defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    label: 'address overlap',
+    brief: 'network addresses overlap',
+  }),
   route: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     label: 'routing problem',
     brief: 'routing fails',
@@ -344,6 +348,7 @@ const rulesByName = {
     normalWhile: 'booting',
   }),
   'kubelet-certificate': defineKind('degraded', 'ignore', 'ignore', 'ignore', {
+    label: 'no kubelet cert',
     brief: 'the kubelet has no valid certificate',
     causes: ['clock', 'etcd-quorum'],
     normalWhile: 'booting',
@@ -407,6 +412,7 @@ const rulesByName = {
     tab: 'events',
   }),
   diagnostic: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    label: 'Talos warning',
     brief: 'Talos warns about its setup',
     causes: ['clock', 'dns'],
   }),

@@ -35,8 +35,7 @@ export interface HealthAssessment<R extends HealthReason = HealthReason> {
 
 export const createHealthReason = (key: string, short: string, details: string | null = null): HealthReason => ({
   key,
-  short,
-  text: withDetails(short, details).text,
+  ...withDetails(short, details),
 });
 
 /** Talos joins the links of an error with colons. */

@@ -3,6 +3,7 @@ import { nodeName } from '../../cluster/nodes/node.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { type DoctorFinding, getEarliestTime, getShortText, withRemedy } from '../finding.ts';
+import { formatWithQuote } from '../finding-facts.ts';
 import {
   followErrorToSettings,
   quotesSettingValue,
@@ -52,9 +53,10 @@ function mergeEvidence(same: MatchingFindings, getNodeName: NodeNameLookup): Non
     maskNodeName(text, node, getNodeName).replace(nameHashPattern, ''),
   );
   return [...alike.values()].slice(0, maxEvidenceItems).flatMap((all) =>
-    all.slice(0, 1).map(({ node, label, text }) => {
+    all.slice(0, 1).map(({ node, label, text, key, isLonger = false }) => {
       const isOnAllNodes = all.filter((one) => one.text === text).length >= same.length;
-      return { label, text: isOnAllNodes || node === null ? text : `${getNodeName(node)}: ${text}` };
+      if (!isOnAllNodes && node !== null) return { label, text: `${getNodeName(node)}: ${text}` };
+      return { label, text, ...(key && { key, isLonger }) };
     }),
   );
 }
@@ -70,6 +72,7 @@ export function mergeFindings(same: MatchingFindings, getNodeName: NodeNameLooku
     ...first,
     text: mask(first.text),
     short: mask(getShortText(first)),
+    details: first.details && mask(first.details),
     since: getEarliestTime(same.map(({ since }) => since)),
     ...(steps.size > 0 && { steps: [...steps.values()] }),
     evidence: mergeEvidence(same, getNodeName),
@@ -134,13 +137,7 @@ export function buildFindingGroups(
     const { nodes, addresses } = about(same);
     const follows = same.flatMap((one) => effectsByCause.get(one) ?? []);
     const cause = withoutRefutedStart(mergeFindings(same, nameOf), follows);
-    const quotes = notices
-      .filter((notice) => same.some((one) => mayExplain(notice, one)))
-      .map((one) =>
-        [one.text, one.evidence?.[0]?.text]
-          .filter((part, at) => part && (at === 0 || !one.text.includes(part)))
-          .join(': '),
-      );
+    const quotes = notices.filter((notice) => same.some((one) => mayExplain(notice, one))).map(formatWithQuote);
     const quoted = [
       ...(same.some(isProblemFinding) || follows.length > 0 ? followErrorToSettings(same[0], cluster) : []),
       ...[...new Set(quotes)].slice(0, maxNoticesQuoted).map((text) => ({ label: 'notice', text })),

@@ -4,6 +4,7 @@ import { describeUpgradeBlame } from '../../apps/summary.ts';
 import type { Application } from '../../apps/types.ts';
 import type { NodeRecord } from '../../cluster/nodes/node.ts';
 import type { VersionChange } from '../../cluster/nodes/version-change.ts';
+import { describeVersionChange } from '../../cluster/nodes/version-change.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
 import {
@@ -66,7 +67,11 @@ function blameUpgrade(
   sources: UpgradeSources,
 ): { readonly evidence: FindingEvidenceItem; readonly remedy: Remedy } | null {
   if (!blame) return null;
-  const evidence = { label: 'upgrade', text: `${getAppName(key)} ${describeUpgradeBlame(blame, sources.now)}` };
+  const evidence = {
+    label: 'upgrade',
+    text: `${getAppName(key)} ${describeUpgradeBlame(blame, sources.now)}`,
+    afterBlame: describeVersionChange(blame.node, blame.change, sources.now),
+  };
   const { next, first = [], step } = adviseGoingBack(blame.change, sources);
   if (!known.isCauseUnknown)
     return {

@@ -7,6 +7,7 @@ import { shortenText } from '../../logs/shorten-text.ts';
 import { hasStopped, minQuietMs } from '../causes/bystanders.ts';
 import { asOfReading, type DiagnosedNode } from '../diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type DoctorFinding, type FindingDraft, type Findings } from '../finding.ts';
+import { asLongerDetails } from '../finding-facts.ts';
 import { isHarmlessMessage } from '../logs/harmless-messages.ts';
 import { isGoingDown } from '../machine/machine.ts';
 import { isDiskMessage } from './disk-events.ts';
@@ -262,6 +263,7 @@ function findMessageStorms(patterns: Iterable<readonly KernelMessage[]>, diagnos
   // Quote the first message, because it stays the same from one reading to the next.
   const [first] = worst ?? [];
   if (!worst || !first) return [];
+  const logged = kernelEvidence(storms.flat(), diagnosed, [first]);
   return {
     name: 'kernel',
     key: 'kernel:storm',
@@ -277,7 +279,8 @@ function findMessageStorms(patterns: Iterable<readonly KernelMessage[]>, diagnos
       shortenText(first.text, maxHeadlineLength),
     ),
     next: 'If something does not work, check the device or driver that the message names.',
-    ...kernelEvidence(storms.flat(), diagnosed),
+    ...logged,
+    evidence: logged.evidence.map((quote, index) => (index === 0 ? asLongerDetails(quote) : quote)),
   };
 }
 

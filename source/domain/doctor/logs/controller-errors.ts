@@ -9,6 +9,7 @@ import { nameSetting } from '../../talos/setting-advice.ts';
 import { type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
 import type { FindingDraft, Findings, Remedy } from '../finding.ts';
 import { completeFinding } from '../finding.ts';
+import { asLongerDetails } from '../finding-facts.ts';
 import { findJobCause, type JobCauses } from '../jobs/job-causes.ts';
 import { quoteKernelErrorsBefore } from '../kernel/kernel.ts';
 import { memoizeByLog } from '../kernel/kernel-log.ts';
@@ -141,12 +142,14 @@ const maxHeadlineErrorLength = 100;
 
 /** Talos gets only an error number if a module does not load. The driver gives its reason in the kernel log. */
 function explainControllerError(last: TalosMessage, diagnosed: DiagnosedNode): Pick<FindingDraft, 'evidence'> & Remedy {
+  const quote = formatTalosMessage(last);
+  const isInText = quote.length <= maxHeadlineErrorLength;
   const reasons =
     last.controller === 'runtime.KernelModuleSpecController'
       ? quoteKernelErrorsBefore(last.at + secondMs, diagnosed)
       : [];
   return {
-    evidence: [{ label: 'Talos log', text: formatTalosMessage(last) }, ...reasons],
+    evidence: [{ key: isInText ? 'details' : undefined, label: 'Talos log', text: quote }, ...reasons],
     ...(reasons.length > 0
       ? {
           next: "Check the kernel's reason. If the driver does not support the device, use an image with one that does, or remove the module from the machine config.",
@@ -288,7 +291,7 @@ function findApiAccessProblems(messages: readonly TalosMessage[], diagnosed: Dia
     opens: controllerLogLink,
     evidenceLogs: [],
     since,
-    evidence: [{ label: 'Talos log', text: `${quote} (${last.controller})` }],
+    evidence: [asLongerDetails({ label: 'Talos log', text: `${quote} (${last.controller})` })],
   };
 }
 

@@ -1,6 +1,6 @@
 import { toCanonicalHost } from '../../base/address.ts';
 import { describeCertificateExpiry } from '../../base/age.ts';
-import { formatNameList } from '../../base/count-text.ts';
+import { capitalize, formatNameList } from '../../base/count-text.ts';
 import { dayMs } from '../../base/duration.ts';
 import { busyComputerFailure, type Failure, isClientSideFailure, isComputerBusy } from '../../base/failure.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
@@ -16,6 +16,8 @@ export interface ClusterAccessState {
   /** The expiry time of the talosconfig's certificate in ms since the epoch, or null if unknown. */
   readonly certificateNotAfter: number | null;
 }
+
+export const expiredCertificateRemedy = 'Create a new talosconfig from the cluster’s secrets.';
 
 /** An expiry within this time is a warning. A later one is only a notice. */
 const expiryWarningMs = 7 * dayMs;
@@ -37,7 +39,7 @@ export function checkClientCertificate(
     text: `the talosconfig’s ${expiryText}`,
     ...(isExpired
       ? {
-          next: 'Create a new talosconfig from the cluster’s secrets.',
+          next: expiredCertificateRemedy,
           steps: [{ action: 'create talosconfig' }],
         }
       : {
@@ -60,7 +62,7 @@ const totalSilence: Failure = {
 const summariesByKind: Readonly<Partial<Record<Failure['kind'], string>>> = {
   'talosctl-missing': 'talosctl cannot be started',
   'jump-host': 'the jump host cannot be used',
-  'certificate-expired': 'a certificate has expired',
+  'certificate-expired': 'the TLS certificate has expired',
   certificate: 'the TLS handshake fails',
 };
 
@@ -137,9 +139,9 @@ export function checkClusterAccess(
     name: failure.kind === 'certificate-expired' ? 'talosconfig' : 'access',
     key: 'access',
     severity: 'bad',
-    text: { short: summarizeFailure(failure), text: failure.message },
+    text: { short: summarizeFailure(failure), text: failure.message, details: failure.message },
     ...(silenceKinds.includes(failure.kind) && !isComputerBusy(failure) && { topic: { kind: 'silence' } }),
-    next: failure.hint ?? getGeneralAdvice(failure),
+    next: capitalize(failure.hint ?? getGeneralAdvice(failure)),
   });
   const isFound = trouble !== null && !isAlreadyReported && !isExplainedByNodes(trouble, diagnosedNodes);
   const found = trouble ? isFound && finding(trouble) : findWorkerEndpoints(access.endpoints ?? [], diagnosedNodes);

@@ -82,6 +82,7 @@ function explainFailedRun(app: Application, ofPod: AppCause | null, { crashError
   const { failedJob, failedPod } = app;
   const ofJob: FindingEvidenceItem = {
     kind: 'object',
+    key: 'details',
     label: 'Job',
     text: failedJob ? `${failedJob.name}: ${failedJob.reason}` : app.reason,
   };

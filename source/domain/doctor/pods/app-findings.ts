@@ -1,7 +1,9 @@
 import type { Application } from '../../apps/types.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { getAppName, isOfKind, parseWorkloadKey } from '../../kubernetes/workload.ts';
+import type { FindingEvidenceItem } from '../finding.ts';
 import { completeFinding, type DoctorFinding, type FindingDraft, getEarliestTime } from '../finding.ts';
+import { asLongerDetails } from '../finding-facts.ts';
 import { explainApp } from './app-cause.ts';
 import { type AppCause, type AppFacts, findFailingPod, listFailingPods, type SharedFault } from './app-facts.ts';
 import { withoutPreemption } from './start-causes.ts';
@@ -20,6 +22,10 @@ const getStart = ({ state, pods, since }: Application): number | null =>
 
 export const getAppFindingKey = ({ key }: Application): string => `application:${key}`;
 
+/** An application's reason quotes the start of its error. */
+const markStatedError = (item: FindingEvidenceItem): FindingEvidenceItem =>
+  item.kind === 'error' ? asLongerDetails(item) : item;
+
 const toOwnFinding = ({ app, cause: { brief, evidence, remedy, shared } }: ExplainedApp): FindingDraft => ({
   name: 'application',
   key: getAppFindingKey(app),
@@ -28,7 +34,7 @@ const toOwnFinding = ({ app, cause: { brief, evidence, remedy, shared } }: Expla
     withoutPreemption(app.reason),
   ),
   ...remedy,
-  evidence,
+  evidence: evidence.map(markStatedError),
   ...(brief && { appCause: brief }),
   ...(shared && { quotesError: true }),
   since: getStart(app),

@@ -10,7 +10,7 @@ import type { DoctorFinding, FindingEvidenceItem } from '../finding.ts';
 import { completeFindings, getTopic, withRemedy } from '../finding.ts';
 import { getPressureCure } from '../remedies/error-cures.ts';
 import { type AppFacts, listFailingPods } from './app-facts.ts';
-import { findAppProblems } from './app-findings.ts';
+import { findAppProblems, getAppFindingKey } from './app-findings.ts';
 import { sigkillExitCode } from './pod-failure.ts';
 import { getWorkloadName } from './system-pods.ts';
 
@@ -119,8 +119,9 @@ export function withApplications(
     if (!one.pods && one.podHost === undefined) return one;
     const own = apps.filter((app) => one.pods && isFindingAbout(one, app));
     const down = own.filter(({ state }) => state === 'down').map(({ key }) => getAppName(key));
+    const isOwn = own.some((app) => getAppFindingKey(app) === one.key);
     const more: readonly FindingEvidenceItem[] = [
-      { kind: 'scope', label: 'down', text: joinFirst(down, 5) },
+      { kind: 'scope', key: isOwn ? 'cause' : undefined, label: 'down', text: joinFirst(down, 5) },
       { kind: 'scope', label: 'they share', text: describeShared(own).join('; ') },
     ];
     // Each condition of a node comes with a taint.

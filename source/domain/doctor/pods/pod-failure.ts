@@ -7,7 +7,7 @@ import { isSafeLogName, parseContainerId } from '../../logs/source.ts';
 import { type Container, isContainerRunning } from '../../tabs/containers.ts';
 import type { PodFailure } from '../../tabs/pods.ts';
 import { getReadTime, type NodeContext } from '../diagnosed-node.ts';
-import type { DoctorFinding, EvidenceLog, Remedy } from '../finding.ts';
+import type { DoctorFinding, EvidenceLog, FindingEvidenceItem, Remedy } from '../finding.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
 import { admitNoCause, admitNoCure } from '../remedies/error-cures.ts';
 import { findPodCure, outOfMemoryCure } from '../remedies/pod-cures.ts';
@@ -138,10 +138,10 @@ export function buildPodFindingFields(
   hasCrashed: boolean,
 ): Remedy & Required<Pick<DoctorFinding, 'opens' | 'evidenceLogs' | 'evidence'>> {
   const startError = hasCrashed ? pod.lastExit?.startError : undefined;
-  const evidence = [
+  const evidence: readonly FindingEvidenceItem[] = [
     { label: 'cannot start', text: cleanMessage(startError ?? '') },
     { label: 'waiting', text: cleanMessage(pod.waiting ?? '') },
-    { label: 'last exit', text: describeLastExit(pod) },
+    { kind: 'exit', label: 'last exit', text: describeLastExit(pod) },
   ];
   // An exit long ago says nothing about a container that has been running since.
   const [logSource, listed] = hasCrashed

@@ -3,6 +3,7 @@ import { isWaitingBecauseOf, type NodePressure } from '../../apps/pressure.ts';
 import { withDetails } from '../../base/sentence.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import { type Findings, getEarliestTime, type Remedy } from '../finding.ts';
+import { asLongerDetails } from '../finding-facts.ts';
 import { getControlPlaneComponent } from '../kubernetes/static-pods.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
 import { isHarmlessMessage } from '../logs/harmless-messages.ts';
@@ -157,6 +158,7 @@ function buildPodGroupFindings(group: readonly StuckPod[], key: string): Finding
   const { state, reason, node, id } = first;
   const nodeText = node !== '' && pods.every((one) => one.node === node) ? ` on ${node}` : '';
   const subject = pods.length === 1 ? `pod ${id}${nodeText} is` : `${pods.length} pods${nodeText} are`;
+  const quotes = pods.slice(0, 3).map(({ id, message }) => ({ label: 'pod', text: `${id}: ${message}` }));
   return {
     name,
     key: `${name}:${key}`,
@@ -169,7 +171,8 @@ function buildPodGroupFindings(group: readonly StuckPod[], key: string): Finding
     ...(!hasStarted(state) && { quotesError: true }),
     isAlone: true,
     since: getEarliestTime(pods.map(({ since }) => since)),
-    evidence: pods.slice(0, 3).map((one) => ({ label: 'pod', text: `${one.id}: ${one.message}` })),
+    // The status of a pod that crashes has its reason.
+    evidence: state === 'crashing' ? quotes.map(asLongerDetails) : quotes,
   };
 }
 

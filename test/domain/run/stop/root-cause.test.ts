@@ -56,7 +56,7 @@ describe('findRootCause', () => {
     expect(JSON.stringify(find([group('cni', changed, { evidence, text: 'token=hunter2hunter2' })]))).not.toContain(
       'hunter2',
     );
-    expect(find([group('access', null, { evidence, isSilence: true })])).not.toHaveProperty('error');
+    expect(find([group('access', null, { evidence, topic: { kind: 'silence' } })])).not.toHaveProperty('error');
     expect(find([group('not-responding', changed, { evidence })])).not.toHaveProperty('error');
   });
 
@@ -91,7 +91,7 @@ describe('findRootCause', () => {
     ['is an etcd learner', group('etcd-join', changed, { key: 'etcd:learner' }), true],
     ['is an etcd that has not joined', group('etcd-join', changed, { key: 'etcd:member' }), false],
     ['is a wrong clock', group('clock', changed, {}, 'kubernetes'), true],
-    ['is a shutdown', group('stage', changed, { isShutdown: true }), true],
+    ['is a shutdown', group('stage', changed, { topic: { kind: 'shutdown' } }), true],
     [
       'needs a wipe',
       group('cni', changed, { steps: [{ action: 'wipe', node: changed, partition: 'ETCD', isGraceful: false }] }),
@@ -118,7 +118,7 @@ describe('findRootCause', () => {
   });
 
   it('names the only control plane if no machine responds', () => {
-    const silence = group('access', null, { isSilence: true });
+    const silence = group('access', null, { topic: { kind: 'silence' } });
     expect([1, 3].map((count) => find([silence], failedIn('not well'), count)?.nodes)).toEqual([['m1mac'], []]);
     expect(find([group('access', null)], failedIn('not well'), 1)?.nodes).toEqual([]);
   });
