@@ -127,7 +127,7 @@ function rowDetails(row: DoctorRow, facts: readonly FindingEvidenceItem[], input
   const undo = group.before
     .map((change) => formatUndo(change, selectAdvise(input.cluster)))
     .find((text) => text !== undefined);
-  const own = doctorFindingDetails({ ...finding, evidence: facts }, input);
+  const own = doctorFindingDetails({ ...finding, evidence: facts }, input, { isReadMinor: true });
   if (!isCause)
     return [{ label: 'caused by', text: findingSentence({ finding: group.cause, nodes: group.nodes }) }, ...own];
   return [

@@ -83,6 +83,7 @@ export const formatReadCommand = (
 export function doctorFindingDetails(
   finding: DoctorFinding,
   { cluster, now }: Pick<TabInput, 'cluster' | 'now'>,
+  { isReadMinor = false } = {},
 ): readonly DetailLine[] {
   const { next, steps, since } = finding;
   const { commands, blocker } = selectShownAdvice(cluster, steps);
@@ -93,7 +94,9 @@ export function doctorFindingDetails(
     ...commands.map((text, index): DetailLine => ({ label: index === 0 ? 'command' : '', text, kind: 'value' })),
     ...(since == null ? [] : [{ label: 'since', text: `${formatExactTimeSince(since, now)} ago` }]),
     ...listEvidence(finding).map(({ label, text }) => ({ label, text })),
-    ...(readCommand === null ? [] : [{ label: 'read from', text: readCommand, kind: 'value', isMinor: true } as const]),
+    ...(readCommand === null
+      ? []
+      : [{ label: 'read from', text: readCommand, kind: 'value', isMinor: isReadMinor } as const]),
   ];
 }
 
