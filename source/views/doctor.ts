@@ -196,7 +196,7 @@ function tellOnPage(row: DoctorRow, input: DoctorInput): ToldRow {
   const isClause = finding.beginsWithVerb && nodes.length === 1 && !facts.some(({ key }) => key === 'cause');
   return {
     sentence: names === '' ? sentence : `${names}${isClause ? ' ' : ': '}${sentence}`,
-    details: () => pageRowDetails(row, facts, input),
+    details: () => [{ label: null, text: sentence, cell: 0 }, ...pageRowDetails(row, facts, input)],
   };
 }
 

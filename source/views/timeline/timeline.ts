@@ -49,7 +49,7 @@ const toPageRow = (entry: TimelineEntry, now: number): SheetRow => ({
   text: [entry.kind, ...entry.nodes.flatMap(({ name, address }) => [name, address])].join(' '),
   title: 'details',
   details: () => [
-    { label: null, text: timelineEntryText(entry) },
+    { label: null, text: timelineEntryText(entry), cell: 2 },
     ...(entry.notBefore === undefined && entry.endedAt === null ? [] : [{ label: 'when', text: timeRangeText(entry) }]),
     ...explanationDetails(entry),
   ],
@@ -83,7 +83,6 @@ export const timelineView: ViewDefinition<TimelineEntry, Timeline> = {
   title: 'Timeline',
   key: 't',
   keyName: 'timeline',
-  yields: true,
   description: 'show the timeline: outages, reboots and their reasons, upgrades, memory kills',
   searchNames: ['timeline', 'history', 'outages'],
   refresh: 'ask the nodes for new events',

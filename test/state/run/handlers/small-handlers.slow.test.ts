@@ -3,7 +3,7 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RunNodeState, RunState } from '../../../../source/domain/run/types.ts';
 import { sharingWarningText } from '../../../../source/domain/support/bundle-texts.ts';
-import { createZipArchive } from '../../../../source/simulator/output/checksums.ts';
+import { createZipArchive } from '../../../../source/simulator/output/zip.ts';
 import type { HandlerOptions } from '../../../../source/state/run/effect-handlers.ts';
 import { updateStore } from '../../../../source/state/store.ts';
 import { AppError } from '../../../../source/text/errors.ts';
@@ -58,7 +58,7 @@ describe('a cordon', () => {
       throw new AppError('other', 'the audit log cannot be written');
     };
     const lab = await startHandlerLab({ note });
-    expect(await setCordon(lab, true)).toMatch(/audit log cannot be written; by hand: kubectl cordon intel$/);
+    expect(await setCordon(lab, true)).toMatch(/audit log cannot be written$/);
     expect(lab.setCordon).not.toHaveBeenCalled();
   });
 
@@ -142,7 +142,7 @@ it('reports components on any node that are older than the manifests bundled wit
     return Promise.resolve(answer({ stdout: `${rows.join('\n')}\n` }));
   };
   expect(await passUntil(lab.handlers.manifestsLeft(never))).toEqual([
-    'this Talos has newer manifests (CoreDNS v1.12.4 → v1.14.6); to update them, run: talos-tui upgrade-k8s --to 1.34.1',
+    'this Talos has newer manifests (CoreDNS v1.12.4 → v1.14.6); to update them, run: talos-tui upgrade-k8s --to v1.34.1',
   ]);
 });
 
@@ -225,7 +225,7 @@ describe('the gate', () => {
   });
 });
 
-const archive = createZipArchive([{ name: 'dmesg.log', text: 'up' }]);
+const archive = await createZipArchive([{ name: 'dmesg.log', text: 'up' }]);
 
 describe('a support bundle', () => {
   const collect = (lab: HandlerLab) =>
