@@ -150,8 +150,6 @@ function listMissing(finding: DoctorFinding, documents: SettingDocuments, errors
 export const quotesSettingValue = ({ label, hasSettings }: Evidence[number]): boolean =>
   hasSettings ?? [labels.node, labels.folder].includes(label);
 
-export const isSettingQuote = ({ label }: Evidence[number]): boolean => Object.values(labels).includes(label);
-
 /** Quotes the settings that hold what a finding's errors name, and names those that should and do not. */
 export function followErrorToSettings(
   finding: DoctorFinding,
