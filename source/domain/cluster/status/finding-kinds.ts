@@ -98,7 +98,7 @@ const rulesByName = {
     traits: ['self-reported'],
   }),
   'other-secrets': defineKind('unhealthy', 'guard', 'wait', 'pause', {
-    label: 'other cluster',
+    label: 'foreign secrets',
     brief: 'the talosconfig is refused',
     causes: accessCauses,
     traits: ['self-reported'],
