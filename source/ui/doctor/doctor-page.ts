@@ -16,7 +16,7 @@ import { createDetailsLookup } from '../../state/doctor/select-diagnosis.ts';
 import { selectFindings } from '../../state/findings.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import { truncate } from '../../text/width.ts';
-import type { DoctorRow } from '../../views/doctor.ts';
+import type { DoctorRow } from '../../views/doctor-rows.ts';
 import { showCrashLog } from '../apps/apps-page.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { planMute, toAppMuteTarget } from '../mutes/commands.ts';

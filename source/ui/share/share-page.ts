@@ -4,7 +4,7 @@ import { createReportDraft, type ReportDraft } from '../../domain/share/draft.ts
 import type { ShareSubject } from '../../state/doctor/share-reads.ts';
 import { getRunOverview } from '../../state/run/run-summary.ts';
 import { explainError } from '../../text/file-text.ts';
-import type { DoctorRow } from '../../views/doctor.ts';
+import type { DoctorRow } from '../../views/doctor-rows.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import { buildTimestampedFileName } from '../format/file-name.ts';
 import { getPageViewState, getTopPage, openPage, openPageField } from '../pages/commands.ts';

@@ -446,7 +446,6 @@ const rulesByName = {
     causes: [...nodeDownCauses, ...below('control plane')],
     normalWhile: 'booting',
   }),
-  // What a node or etcd says about itself, until a check has more to say. Its causes are `statusCauses`.
   unexplained: defineKind('degraded', 'guard', 'wait', 'ignore', { traits: ['self-reported'] }),
   application: defineKind('apart', 'ignore', 'ignore', 'ignore', {
     causes: [...nodeDownCauses, ...below('pods'), 'pods-unreachable'],
@@ -473,7 +472,6 @@ export const hasTrait = (name: FindingName, trait: FindingTrait): boolean =>
 export const findingNames = Object.keys(rulesByName) as [FindingName, ...FindingName[]];
 
 const statusKinds = findingNames.filter((name) => name === 'unknown' || hasTrait(name, 'self-reported'));
-
 /** What can explain a status that no finding carries, the best first. The etcd of a silent node is silent too. */
 export const statusCauses: Readonly<Record<'node' | 'etcd', readonly FindingName[]>> = {
   node: statusKinds,
