@@ -4,6 +4,7 @@ import type { Failure } from '../../domain/base/failure.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { describePendingBoot } from '../../domain/cluster/history/pending-boots.ts';
 import { getCpuPercentSinceBoot } from '../../domain/cluster/nodes/cpu.ts';
+import { hasTopic } from '../../domain/doctor/finding.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { formatWithSubject } from '../../domain/problems/problems.ts';
 import { clusterStateFromSettings } from '../../program/engine.ts';
@@ -12,7 +13,7 @@ import { selectAdvise } from '../../state/advice.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { buildJsonSnapshot, hasNoNodeData } from '../../state/json-snapshot.ts';
 import { selectPendingBoots } from '../../state/pending-boots.ts';
-import { selectProblems, selectSymptoms, selectVerdictLookup } from '../../state/problems.ts';
+import { selectProblems, selectReasons, selectVerdictLookup } from '../../state/problems.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import { selectEtcd, selectNodes, selectStaleNodeAges, selectUncertainListReason } from '../../state/selectors.ts';
 import { applyContactStatuses } from '../../state/updates.ts';
@@ -45,7 +46,7 @@ export function buildNodesJsonOutput(state: ClusterState, now: number): CommandO
 
 /** An unfinished run and the full volume of a running application are in no other list. */
 const listOtherProblems = (state: ClusterState) =>
-  selectProblems(state).filter(({ subject, finding }) => subject.kind === 'run' || finding?.podVolume);
+  selectProblems(state).filter(({ subject, finding }) => subject.kind === 'run' || hasTopic(finding, 'pod volume'));
 
 /** Builds the table for `--once`, with full reasons below it. It may be piped, so the terminal width is ignored. */
 export function buildNodesTableOutput(state: ClusterState, now: number): CommandOutput {
@@ -70,12 +71,12 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
       .map((column) => fitToWidth(cell(column), column.width, column.align))
       .join(columnSeparatorText)
       .trimEnd();
-  const reasons = selectSymptoms(state, 'etcd', 'api', 'node').map(formatWithSubject);
+  const reasons = selectReasons(state, 'etcd', 'api', 'node').map(formatWithSubject);
   const incomplete = selectUncertainListReason(state);
   const data = [
     ...(state.outsideUpgrade?.text ? [`${plannedOutageGlyph} ${state.outsideUpgrade.text}`] : []),
-    ...selectSymptoms(state, 'data').map(({ text }) => `✖ ${text}`),
-    ...selectSymptoms(state, 'rule').map((one) => `▲ ${formatWithSubject(one)}`),
+    ...selectReasons(state, 'data').map(({ text }) => `✖ ${text}`),
+    ...selectReasons(state, 'rule').map((one) => `▲ ${formatWithSubject(one)}`),
     ...selectPendingBoots(state).map((one) => `! ${describePendingBoot(one)}`),
     ...limitLines(
       listTroubledApps(state).map(
@@ -84,7 +85,7 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
       10,
     ),
     ...listOtherProblems(state).map((one) => `▲ ${formatWithSubject(one)}`),
-    ...selectSymptoms(state, 'unread').map(({ text }) => `○ ${text}`),
+    ...selectReasons(state, 'unread').map(({ text }) => `○ ${text}`),
   ];
   const due = duePatchLines(selectReleaseNotices(state), selectAdvise(state));
   const exitCode = getExitCode(state, now);

@@ -8,7 +8,7 @@ import { createHealthReason, getHealthSeverity } from '../cluster/status/health.
 import type { CauseWithEffects } from '../doctor/causes/causes.ts';
 import { type UpgradeSources, withUpgradeBlame } from '../doctor/causes/upgrades.ts';
 import { listChainFindings } from '../doctor/confirmation.ts';
-import { type DoctorFinding, toFindingFault } from '../doctor/finding.ts';
+import { type DoctorFinding, getPodVolume, getTopic, toFindingFault } from '../doctor/finding.ts';
 import { isGoingDown } from '../doctor/machine/machine.ts';
 import type { AppFacts } from '../doctor/pods/app-facts.ts';
 import { getAppFindingKey, toAppFinding } from '../doctor/pods/app-findings.ts';
@@ -16,11 +16,11 @@ import { findPressureFinding, isFindingAbout, isKilledForMemory } from '../docto
 import { fullVolumeCause } from '../doctor/pods/full-volumes.ts';
 import { getAppName } from '../kubernetes/workload.ts';
 import { type ClusterProblem, noProblemDetails, type ProblemPart } from './problems.ts';
-import type { SymptomSources } from './symptoms.ts';
+import type { ReasonSources } from './reasons.ts';
 
 // A failing application is an effect of one problem of the cluster, or else a problem of its own.
 
-export interface AppProblemSources extends Pick<SymptomSources, 'nodes'> {
+export interface AppProblemSources extends Pick<ReasonSources, 'nodes'> {
   /** The applications that are down or in trouble. */
   readonly apps: readonly Application[];
   readonly appFacts: AppFacts;
@@ -35,7 +35,7 @@ export interface AppProblemSources extends Pick<SymptomSources, 'nodes'> {
 const kindsThatStopPods: readonly FindingName[] = ['not-responding', 'maintenance', 'kubernetes', 'cni', 'network-pod'];
 
 function isHostOf(app: Application, address: string | null, { nodes }: AppProblemSources): boolean {
-  const node = nodes.get(address ?? '')?.node;
+  const node = nodes.get(address ?? '');
   return node !== undefined && getKubernetesName(node) === app.node;
 }
 
@@ -64,7 +64,7 @@ const listDownApps = (apps: readonly Application[]): readonly string[] =>
 function findAppFinding(app: Application, { chains, appFacts, upgrades, nodes }: AppProblemSources): DoctorFinding {
   const confirmed = chains.flatMap(listChainFindings).find(({ key }) => key === getAppFindingKey(app));
   if (confirmed) return confirmed;
-  const records = [...nodes.values()].map(({ node }) => node);
+  const records = [...nodes.values()];
   return withUpgradeBlame(toAppFinding(app, appFacts), [app], { ...upgrades, nodes: records });
 }
 
@@ -84,8 +84,9 @@ function toAppProblem(app: Application, sources: AppProblemSources): ClusterProb
 
 /** A full volume is a problem of its application, even while that still runs, and never one of its node. */
 function toVolumeProblem(finding: DoctorFinding, { nodes }: AppProblemSources): ClusterProblem {
-  const { podVolume, evidence = [], next, steps, text } = finding;
-  const host = nodes.get(finding.node ?? '')?.node;
+  const { evidence = [], next, steps, text } = finding;
+  const podVolume = getPodVolume(finding);
+  const host = nodes.get(finding.node ?? '');
   const name = podVolume?.owner ? getAppName(podVolume.owner) : `a pod on ${host ? nodeName(host) : finding.node}`;
   return {
     ...noProblemDetails,
@@ -103,9 +104,9 @@ function toVolumeProblem(finding: DoctorFinding, { nodes }: AppProblemSources): 
 }
 
 /** A machine that boots or goes down has no working kubelet, long before Kubernetes calls it NotReady. */
-function stopsPodsOf({ symptoms }: ClusterProblem, app: Application, sources: AppProblemSources): boolean {
-  const address = symptoms.find((one) => one.origin === 'node' && isHostOf(app, one.address, sources))?.address;
-  const node = sources.nodes.get(address ?? '')?.node;
+function stopsPodsOf({ reasons }: ClusterProblem, app: Application, sources: AppProblemSources): boolean {
+  const address = reasons.find((one) => one.origin === 'node' && isHostOf(app, one.address, sources))?.address;
+  const node = sources.nodes.get(address ?? '');
   if (!node) return false;
   return (
     isGoingDown(node) || !getLastList(node.facts.services).some(({ id, health }) => id === 'kubelet' && health === 'OK')
@@ -151,15 +152,15 @@ const compareAppProblems = (a: ClusterProblem, b: ClusterProblem): number =>
 export function assignApps(problems: readonly ClusterProblem[], sources: AppProblemSources) {
   const byCause = Map.groupBy(sources.apps, (app) => findCause(app, problems, sources));
   const alone = (byCause.get(undefined) ?? []).filter(({ isTroubled }) => isTroubled);
-  const volumes = sources.chains.flatMap(listChainFindings).filter(({ podVolume }) => podVolume);
-  const appFacts = { ...sources.appFacts, fullVolumes: volumes.flatMap(({ podVolume }) => podVolume ?? []) };
+  const volumes = sources.chains.flatMap(listChainFindings).filter(getPodVolume);
+  const appFacts = { ...sources.appFacts, fullVolumes: volumes.flatMap((finding) => getPodVolume(finding) ?? []) };
   const otherVolumes = volumes.filter(
-    (finding) => !finding.podVolume?.isOutdated && !alone.some((app) => isFindingAbout(finding, app)),
+    (finding) => !getPodVolume(finding)?.isOutdated && !alone.some((app) => isFindingAbout(finding, app)),
   );
   const own = new Map(alone.map((app) => [app, toAppProblem(app, { ...sources, appFacts })]));
   const ofCluster: ClusterProblem[] = [];
   for (const problem of problems) {
-    const server = alone.find(({ key }) => key === problem.finding?.servedBy);
+    const server = alone.find(({ key }) => key === getTopic(problem.finding, 'served data')?.appKey);
     const explained = server && own.get(server);
     if (server && explained?.appCause) {
       ofCluster.push(withAppEffects(withExplanation(problem, explained), [server]));

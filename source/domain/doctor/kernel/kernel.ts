@@ -7,6 +7,7 @@ import { shortenText } from '../../logs/shorten-text.ts';
 import { hasStopped, minQuietMs } from '../causes/bystanders.ts';
 import { asOfReading, type DiagnosedNode } from '../diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type DoctorFinding, type FindingDraft, type Findings } from '../finding.ts';
+import { asLongerDetails } from '../finding-facts.ts';
 import { isHarmlessMessage } from '../logs/harmless-messages.ts';
 import { isGoingDown } from '../machine/machine.ts';
 import { isDiskMessage } from './disk-events.ts';
@@ -110,7 +111,7 @@ function findKernelOomKills(messages: readonly KernelMessage[], diagnosed: Diagn
       ...classification,
       ...(!isCurrent && { severity: 'notice', isAlone: true }),
       ...markIfOver(kills, diagnosed),
-      ...(!isEssential && { killed: describeKilledPods(kills, diagnosed) }),
+      ...(!isEssential && { topic: { kind: 'kills', ...describeKilledPods(kills, diagnosed) } }),
       key: `out-of-memory:${key}`,
       text: describe(formatProcessNames(kills)),
       next,
@@ -202,7 +203,7 @@ function describeLostDevice(
     key: `kernel:${key}`,
     severity: getSeverity(!isAlone && hasSymptoms(diagnosed), true),
     ...(isAlone && { isAlone }),
-    ...(name === 'network-card' && { link: loss.subject }),
+    ...(name === 'network-card' && { topic: { kind: 'link', name: loss.subject } }),
     text: text(loss.subject),
     next,
     ...kernelEvidence(all.slice(all.indexOf(loss)), diagnosed),
@@ -229,10 +230,10 @@ function evaluateKnownError(key: string, all: readonly MatchedKernelMessage[], d
     name,
     key: `kernel:${key}`,
     severity: getSeverity(explains && isUnhealthy, isBroken || isRecurring),
-    ...(first.rule.key === 'oops' && { cannotBeMuted: true }),
+    ...(first.rule.key === 'oops' && { topic: { kind: 'oops' } }),
     ...(!explains && { isAlone: true }),
     ...(!lingers && !isRecurring && overMark),
-    ...(name === 'network-card' && { link: first.subject }),
+    ...(name === 'network-card' && { topic: { kind: 'link', name: first.subject } }),
     text: withDetails(text(first.subject), first.rule.details),
     next,
     ...kernelEvidence(getLatestEpisode(all), diagnosed),
@@ -262,6 +263,7 @@ function findMessageStorms(patterns: Iterable<readonly KernelMessage[]>, diagnos
   // Quote the first message, because it stays the same from one reading to the next.
   const [first] = worst ?? [];
   if (!worst || !first) return [];
+  const logged = kernelEvidence(storms.flat(), diagnosed, [first]);
   return {
     name: 'kernel',
     key: 'kernel:storm',
@@ -277,7 +279,8 @@ function findMessageStorms(patterns: Iterable<readonly KernelMessage[]>, diagnos
       shortenText(first.text, maxHeadlineLength),
     ),
     next: 'If something does not work, check the device or driver that the message names.',
-    ...kernelEvidence(storms.flat(), diagnosed),
+    ...logged,
+    evidence: logged.evidence.map((quote, index) => (index === 0 ? asLongerDetails(quote) : quote)),
   };
 }
 
