@@ -36,6 +36,12 @@ const differences: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     ofOtherMachines.map((command) => [`v1.14.0-rc.1/${command}`, 'the recorded machines were others']),
   ),
+  ...Object.fromEntries(
+    ['v1.6.4', 'v1.9.5', 'v1.13.3', 'v1.14.0-rc.1'].map((version) => [
+      `${version}/degraded/etcd status -n 192.168.1.101,`,
+      'a real member reports the alarms of all (real-etcd-nospace), but each of these only its own',
+    ]),
+  ),
   'v1.13.3/bootstrap/services':
     'in the recording a kubelet runs that the machine status of the same moment calls not running',
 };

@@ -86,10 +86,10 @@ function formatDatabaseSizes(world: World, state: NodeState): readonly [size: st
 
 /** Member IDs are decimal in the ERRORS column, but hexadecimal elsewhere. Each alarm's text ends with a space. */
 function listStatusErrors({ nodes }: World, state: NodeState, leader: string | null): readonly string[] {
-  // With `life` on, a member reports all members' alarms, as real ones do. Recorded machines reported only their own.
   // A build of etcd 3.7 has one or two spaces between the fields (protobuf-go, internal/detrand).
   const gap = hasNewerEtcd(state) ? '  ' : ' ';
-  const raised = (state.hasVaryingLoad ? nodes : [state])
+  // Each member reports the alarms of all (recorded: real-etcd-nospace).
+  const raised = nodes
     .filter(({ alarm, node }) => alarm && node.etcdMemberId !== null)
     .map(({ node }) => `memberID:${BigInt(`0x${node.etcdMemberId}`)}${gap}alarm:NOSPACE `);
   return leader ? raised : [...raised, 'etcdserver: no leader'];

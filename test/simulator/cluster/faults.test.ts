@@ -64,10 +64,10 @@ describe('node faults', () => {
     expect(etcd.stderr).toContain('failed to create etcd client');
   });
 
-  it("etcd-alarm: appears in the member's ERRORS column and in every node's alarm list", async () => {
+  it("etcd-alarm: appears in every member's ERRORS column and in every node's alarm list", async () => {
     const lab = during(on('etcd-alarm', 'intel'));
     const status = await simulate(`etcd status -n ${all}`, lab);
-    expect(status.stdout.match(/memberID:17686653208903515120 alarm:NOSPACE \n/g)).toHaveLength(1);
+    expect(status.stdout.match(/memberID:17686653208903515120 alarm:NOSPACE \n/g)).toHaveLength(3);
     const alarms = await simulate('etcd alarm list -n 192.168.1.101,192.168.1.103', lab);
     expect(alarms.stdout.match(/f5739d62b6377bf0 +NOSPACE/g)).toHaveLength(2);
   });
