@@ -1,6 +1,7 @@
 import { pluralize } from '../base/count-text.ts';
+import { findingRulesByName } from '../cluster/status/finding-kinds.ts';
+import { hasTopic } from '../doctor/finding.ts';
 import { createAppNamer } from '../kubernetes/workload.ts';
-import { causeLabels } from '../problems/cause-labels.ts';
 import type { ClusterProblem, ProblemPart } from '../problems/problems.ts';
 
 // One sentence for a list of problems. Row 2, the window's title and notifications all use it.
@@ -95,7 +96,7 @@ export function describeFailingApps(worst: ProblemPart, apps: readonly ProblemPa
 function findBetterLabel(group: Group<ClusterProblem>, isBrief: boolean): string | null {
   const [{ short, finding }] = group;
   if (isBrief && finding?.name === 'extension') return 'an extension is not running';
-  const label = (finding && causeLabels[finding.name]) ?? null;
+  const label = (finding && findingRulesByName[finding.name].label) ?? null;
   const isAlike = groupBy(group, (problem) => problem.short).length === 1;
   if (!isAlike || (group.length > 1 && finding?.beginsWithVerb)) return label;
   return isBrief && label && label.length < short.length ? label : null;
@@ -108,6 +109,8 @@ function describeKnownKind(group: Group<ClusterProblem>, isBrief: boolean): stri
   if (finding?.key === 'etcd:alarm:NOSPACE')
     return `etcd is full on ${who}${isBrief ? '' : ', so Kubernetes cannot write'}`;
   if (finding?.name === 'not-responding') return `${describeNames(group, 'is', 'are')} not responding`;
+  const stage = hasTopic(finding, 'shutdown') && finding?.reasons?.[0]?.compact;
+  if (stage && group.length === 1) return `${who} is ${stage}`;
   if (finding?.name === 'maintenance') return `${describeNames(group, 'is', 'are')} in maintenance mode`;
   return finding?.name === 'cni' ? `${describeNames(group, 'has', 'have')} no pod network` : null;
 }

@@ -1,7 +1,7 @@
 import { formatExactTimeSince } from '../../domain/base/age.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
-import { runBasicNodeChecks } from '../../domain/doctor/diagnose.ts';
+import { runBasicNodeChecks } from '../../domain/doctor/checks.ts';
 import { toBasicDiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import {
   buildCheckIfFound,
@@ -83,6 +83,7 @@ export const formatReadCommand = (
 export function doctorFindingDetails(
   finding: DoctorFinding,
   { cluster, now }: Pick<TabInput, 'cluster' | 'now'>,
+  { isReadMinor = false } = {},
 ): readonly DetailLine[] {
   const { next, steps, since } = finding;
   const { commands, blocker } = selectShownAdvice(cluster, steps);
@@ -93,7 +94,9 @@ export function doctorFindingDetails(
     ...commands.map((text, index): DetailLine => ({ label: index === 0 ? 'command' : '', text, kind: 'value' })),
     ...(since == null ? [] : [{ label: 'since', text: `${formatExactTimeSince(since, now)} ago` }]),
     ...listEvidence(finding).map(({ label, text }) => ({ label, text })),
-    ...(readCommand === null ? [] : [{ label: 'read from', text: readCommand, kind: 'value' } as const]),
+    ...(readCommand === null
+      ? []
+      : [{ label: 'read from', text: readCommand, kind: 'value', isMinor: isReadMinor } as const]),
   ];
 }
 

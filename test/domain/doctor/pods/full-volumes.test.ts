@@ -3,7 +3,7 @@ import type { AppPod } from '../../../../source/domain/apps/types.ts';
 import { completeFinding } from '../../../../source/domain/doctor/finding.ts';
 import { describePodVolume, withVolumeOwners } from '../../../../source/domain/doctor/pods/full-volumes.ts';
 import { listProblems } from '../../../../source/domain/problems/list-problems.ts';
-import { collectSymptoms, toClusterVerdict } from '../../../../source/domain/problems/problems.ts';
+import { collectReasons, toClusterVerdict } from '../../../../source/domain/problems/problems.ts';
 import { toProblemSources } from '../../../../source/state/problems.ts';
 import { appKey, appPod, crashLoop, openRecorder } from '../../../helpers/apps.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
@@ -30,7 +30,7 @@ it.each([
   expect(problems).toMatchObject([
     { subject: { kind: 'app', name: 'apps/db' }, short, appCause: 'its volume is full' },
   ]);
-  expect(collectSymptoms(problems)).toEqual([]);
+  expect(collectReasons(problems)).toEqual([]);
   expect(toClusterVerdict(problems).health).toBe('healthy');
 });
 
@@ -42,7 +42,13 @@ it('a full volume does not explain a pod that cannot pull its image', () => {
 
 it('an unavailable database has the remedy of its own pods, and not that of another application', () => {
   const listFor = (servedBy: string) =>
-    listWithFullVolume(crashing, { name: 'data-unavailable', severity: 'bad', text: 'down', next: 'Look.', servedBy });
+    listWithFullVolume(crashing, {
+      name: 'data-unavailable',
+      severity: 'bad',
+      text: 'down',
+      next: 'Look.',
+      topic: { kind: 'served data', appKey: servedBy },
+    });
   expect(listFor(appKey('db'))).toMatchObject([{ remedy: { next: expect.stringMatching(/^Enlarge the claim/) } }]);
   expect(listFor(appKey('other'))).toMatchObject([{ remedy: { next: 'Look.' } }, { appCause: 'its volume is full' }]);
 });
