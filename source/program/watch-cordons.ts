@@ -1,5 +1,5 @@
 import { getLastValue } from '../domain/base/loaded.ts';
-import { uncordonInReport } from '../domain/run/recheck/cordons.ts';
+import { uncordonInReport } from '../domain/run/preflight/cordons.ts';
 import { listOwnCordons, saveOwnCordons } from '../state/run/own-cordons.ts';
 import type { RunDriver } from '../state/run/run-driver.ts';
 import { updateStore } from '../state/store.ts';

@@ -1,5 +1,3 @@
-import { answerForApps, answerForCluster } from '../domain/answer/answer.ts';
-import type { FullCheck, HealthyAnswerSources } from '../domain/answer/healthy-answer.ts';
 import { hasJustRestarted, hasRestarted } from '../domain/apps/restart-loops.ts';
 import { getCurrentApps, isAppMuted, listTroubledApps } from '../domain/apps/summary.ts';
 import type { AppRecord } from '../domain/apps/types.ts';
@@ -10,6 +8,8 @@ import { getLoadError } from '../domain/base/loaded.ts';
 import { findFullCheckTime } from '../domain/doctor/node-checks.ts';
 import { getAppName, parseWorkloadKey } from '../domain/kubernetes/workload.ts';
 import { toAppPart } from '../domain/problems/app-problems.ts';
+import { answerForApps, answerForCluster } from '../domain/problems/explain/answer.ts';
+import type { FullCheck, HealthyAnswerSources } from '../domain/problems/explain/healthy-answer.ts';
 import type { ClusterProblem } from '../domain/problems/problems.ts';
 import { describeStoppedRun } from '../domain/problems/unfinished-run.ts';
 import type { ClusterState } from './cluster.ts';

@@ -1,6 +1,5 @@
 import { formatUnboundStep } from '../domain/advice/actions.ts';
 import type { FormatStep } from '../domain/advice/steps.ts';
-import type { FullCheck } from '../domain/answer/healthy-answer.ts';
 import type { AppCheck } from '../domain/apps/app-checks.ts';
 import type { AppPod, AppRecord } from '../domain/apps/types.ts';
 import { fullAllowance, type ReadAllowance } from '../domain/base/allowance.ts';
@@ -25,6 +24,7 @@ import type { NodeChecks } from '../domain/doctor/node-checks.ts';
 import type { WantedVersions } from '../domain/drift/drift-state.ts';
 import type { IncidentRecord } from '../domain/incidents/incidents.ts';
 import type { ClusterMeters } from '../domain/meters/meters.ts';
+import type { FullCheck } from '../domain/problems/explain/healthy-answer.ts';
 import type { FailedCheck } from '../domain/problems/failing-checks.ts';
 import type { UnfinishedRun } from '../domain/problems/unfinished-run.ts';
 import type { StorageReading } from '../domain/storage/types.ts';

@@ -6,7 +6,7 @@ import { hasContactTimedOut } from '../domain/cluster/nodes/node-facts.ts';
 import { listLastingFindings } from '../domain/preflight/dated-findings.ts';
 import type { PlanInput, UpgradeChoices } from '../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../domain/preflight/survey.ts';
-import { withoutOwnCordons } from '../domain/run/recheck/cordons.ts';
+import { withoutOwnCordons } from '../domain/run/preflight/cordons.ts';
 import type { ReleaseTable } from '../domain/talos/releases.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectFindings } from './findings.ts';

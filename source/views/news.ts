@@ -1,8 +1,8 @@
-import { describeNames, describeProblems } from '../domain/answer/describe-problems.ts';
 import { formatClockTime, formatDayAndTime } from '../domain/base/clock-time.ts';
 import { formatNameList } from '../domain/base/count-text.ts';
 import type { News } from '../domain/incidents/news.ts';
 import { getSubjectId, getSubjectName, hasSameSubject } from '../domain/incidents/problem-parts.ts';
+import { describeNames, describeProblems } from '../domain/problems/explain/describe-problems.ts';
 import type { ClusterProblem, ProblemSubject } from '../domain/problems/problems.ts';
 import type { Message } from '../state/incidents/send-news.ts';
 

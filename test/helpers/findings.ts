@@ -1,5 +1,5 @@
-import { decide } from '../../source/domain/judge/clock.ts';
-import type { Assessment, Comparison, RunFinding } from '../../source/domain/judge/findings.ts';
+import { decide } from '../../source/domain/comparison/clock.ts';
+import type { Assessment, Comparison, RunFinding } from '../../source/domain/comparison/findings.ts';
 
 /** What a wait makes of an assessment at its first look. */
 export const toComparison = (assessment: Assessment, date = 0): Comparison =>

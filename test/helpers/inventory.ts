@@ -1,6 +1,6 @@
+import { compareNode } from '../../source/domain/comparison/compare-node.ts';
+import { buildInventory, buildNodeBaseline, type InventorySources } from '../../source/domain/comparison/inventory.ts';
 import type { DiagnosedNode } from '../../source/domain/doctor/diagnosed-node.ts';
-import { compareNode } from '../../source/domain/judge/compare-node.ts';
-import { buildInventory, buildNodeBaseline, type InventorySources } from '../../source/domain/judge/inventory.ts';
 import { toDifferences } from './findings.ts';
 import { ok } from './nodes.ts';
 import { workloadReading } from './workloads.ts';

@@ -1,7 +1,7 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import { getConfirmationWord } from '../../source/domain/run/machine/confirmation.ts';
 import { advanceRun, initRunState } from '../../source/domain/run/machine/state-machine.ts';
-import { describeRunLeftovers } from '../../source/domain/run/recheck/leftovers.ts';
+import { describeRunLeftovers } from '../../source/domain/run/preflight/leftovers.ts';
 import type { PendingConfirmation, RunEvent, RunState } from '../../source/domain/run/types.ts';
 import type { RunProgress, RunView } from '../../source/state/run/run-view.ts';
 import type { RunSource } from '../../source/ui/core/screen.ts';

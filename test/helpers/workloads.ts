@@ -1,5 +1,5 @@
+import type { Workload, WorkloadPod, WorkloadReading } from '../../source/domain/comparison/types.ts';
 import type { Placement } from '../../source/domain/forecast/placement.ts';
-import type { Workload, WorkloadPod, WorkloadReading } from '../../source/domain/judge/types.ts';
 import { parseWorkloadKey } from '../../source/domain/kubernetes/workload.ts';
 
 export const podOn = (

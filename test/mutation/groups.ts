@@ -17,13 +17,13 @@ const handlers = (files: string, tests: string) =>
 export const mutationGroups = [
   group(
     'quorum',
-    ['domain/cluster/etcd/quorum', 'domain/preflight/{etcd,check-etcd}', 'domain/run/recheck/etcd'],
+    ['domain/cluster/etcd/quorum', 'domain/preflight/{etcd,check-etcd}', 'domain/run/preflight/etcd'],
     [
       'domain/cluster/etcd/quorum',
       'domain/preflight/etcd',
-      'domain/upgrade/checks/{quorum,etcd}',
+      'domain/upgrade/preflight/{quorum,etcd}',
       'domain/power/{make-power-plan,outside-etcd}',
-      'domain/run/recheck/etcd',
+      'domain/run/preflight/etcd',
     ],
   ),
   group(
@@ -31,14 +31,14 @@ export const mutationGroups = [
     ['domain/apply/boot-failures', 'domain/apply/locked-volumes'],
     ['domain/apply/boot-failures', 'domain/apply/locked-volumes'],
   ),
-  group('since the question', ['domain/run/recheck/since-check'], ['domain/run/recheck/since-check']),
+  group('since the question', ['domain/run/preflight/since-check'], ['domain/run/preflight/since-check']),
   group('restore', ['domain/actions/plan-restore'], ['domain/actions/plan-restore'], 85),
   group('steps after a reset', ['domain/run/report/follow-ups'], ['domain/run/report/follow-ups'], 85),
   glue('other upgraders', ['domain/upgraders/controller'], ['domain/upgraders/*']),
   group(
     'rounds',
-    ['domain/doctor/confirmation', 'domain/answer/healthy-answer'],
-    ['domain/doctor/confirmation', 'domain/answer/healthy-answer'],
+    ['domain/doctor/confirmation', 'domain/problems/explain/healthy-answer'],
+    ['domain/doctor/confirmation', 'domain/problems/explain/healthy-answer'],
     85,
   ),
   group(
@@ -94,7 +94,7 @@ export const mutationGroups = [
       'domain/run/undo/{go-back,undo-state,downgrade}',
       'domain/run/machine/direction',
       'domain/upgrade/going-back',
-      'domain/upgrade/checks/going-back',
+      'domain/upgrade/preflight/going-back',
     ],
     [
       'domain/run/{undo/go-back,machine/direction,choices/choices,stop/offers,verify/upgraded-before}',
@@ -136,14 +136,14 @@ export const mutationGroups = [
   ),
   group(
     'judge',
-    ['domain/judge/*', 'domain/run/verify/{comparison,changed-nodes}'],
-    ['domain/judge/!(corpus)', 'domain/run/verify/{comparison,changed-nodes}'],
+    ['domain/comparison/*', 'domain/run/verify/{comparison,changed-nodes}'],
+    ['domain/comparison/!(corpus)', 'domain/run/verify/{comparison,changed-nodes}'],
     85,
   ),
   group(
     'pod network',
     ['domain/pod-network/*'],
-    ['domain/pod-network/*', 'domain/judge/path-record', 'state/doctor/test-pod-network'],
+    ['domain/pod-network/*', 'domain/comparison/path-record', 'state/doctor/test-pod-network'],
   ),
   glue(
     'changes of a node',
@@ -184,7 +184,7 @@ export const mutationGroups = [
   ),
   group('secrets in a refusal', ['talosctl/parse/upgrade-installer'], ['talosctl/parse/upgrade-installer'], 85),
   group('filter of lists', ['text/row-filter'], ['text/row-filter']),
-  glue('other upgraders', ['domain/judge/blame-upgrade'], ['domain/judge/blame-upgrade']),
+  glue('other upgraders', ['domain/comparison/blame-upgrade'], ['domain/comparison/blame-upgrade']),
   glue('other upgraders', ['domain/apps/app-checks'], ['domain/{apps/app-checks,judge/blame-upgrade}']),
   glue('other upgraders', ['domain/upgraders/{holds,outside-upgrade}'], ['domain/upgraders/*']),
   glue('other upgraders', ['domain/upgraders/excused-apps'], ['state/upgraders/judge-apps']),
@@ -231,7 +231,7 @@ export const mutationGroups = [
   handlers('*', 'stubbed/*'),
   glue(
     'recheck',
-    ['domain/run/recheck/recheck*'],
+    ['domain/run/preflight/recheck*'],
     ['domain/run/{recheck/recheck*,verify/final-check,plan-run,drain/storage-wait}', 'domain/preflight/storage'],
   ),
   glue('final check', ['domain/run/verify/final-check'], ['domain/run/verify/final-check']),

@@ -2,7 +2,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { getCurrentApps } from '../../source/domain/apps/summary.ts';
-import { SignalRecord } from '../../source/domain/judge/record.ts';
+import { SignalRecord } from '../../source/domain/comparison/record.ts';
 import { createAppSource } from '../../source/kubernetes/apps/app-source.ts';
 import { AppWatch } from '../../source/state/apps/app-watch.ts';
 import { createKubeconfigLender } from '../../source/state/preflight/kept-kubeconfig.ts';

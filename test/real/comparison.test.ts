@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { AppRecorder } from '../../source/domain/apps/recorder.ts';
-import { judge, listBaselineChanges } from '../../source/domain/judge/judge.ts';
-import type { WorkloadBaseline } from '../../source/domain/judge/types.ts';
+import { judge, listBaselineChanges } from '../../source/domain/comparison/judge.ts';
+import type { WorkloadBaseline } from '../../source/domain/comparison/types.ts';
 import { createAppSource } from '../../source/kubernetes/apps/app-source.ts';
 import { readWorkloads } from '../../source/kubernetes/apps/workloads.ts';
 import { toAccess } from '../helpers/api-access.ts';

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { describeRunLeftovers } from '../../source/domain/run/recheck/leftovers.ts';
+import { describeRunLeftovers } from '../../source/domain/run/preflight/leftovers.ts';
 import { type AttendOptions, attendRun } from '../helpers/attended-run.ts';
 import { passUntil } from '../helpers/handler-lab.ts';
 import { createMovingCluster } from '../helpers/moving-cluster.ts';

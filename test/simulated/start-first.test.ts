@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { describeRunLeftovers } from '../../source/domain/run/recheck/leftovers.ts';
+import { describeRunLeftovers } from '../../source/domain/run/preflight/leftovers.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
 import { AppError } from '../../source/text/errors.ts';
 import { attendRun } from '../helpers/attended-run.ts';

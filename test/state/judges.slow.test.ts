@@ -16,7 +16,7 @@ import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
 import { buildPowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { Finding } from '../../source/domain/preflight/survey.ts';
 import { assessUpgrade } from '../../source/domain/run/kinds/upgrade.ts';
-import { listDisturbances, observeCluster } from '../../source/domain/run/recheck/disturbances.ts';
+import { listDisturbances, observeCluster } from '../../source/domain/run/preflight/disturbances.ts';
 import { buildObservation, listHealthProblems } from '../../source/domain/run/verify/health.ts';
 import { trackProblemPeriods } from '../../source/domain/timeline/observe.ts';
 import { buildUpgradePlan } from '../../source/domain/upgrade/make-plan.ts';

@@ -1,4 +1,4 @@
-import { listDecisiveDifferences } from '../../domain/judge/findings.ts';
+import { listDecisiveDifferences } from '../../domain/comparison/findings.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { listCalls } from '../../domain/preflight/split-upgrade.ts';
 import {

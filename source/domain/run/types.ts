@@ -1,9 +1,9 @@
 import type * as z from 'zod';
 import type { Advise } from '../advice/steps.ts';
 import type { LeaseHolder } from '../cluster/history/lease-holder.ts';
+import type { AcceptedDifference, Comparison } from '../comparison/findings.ts';
+import type { RecordedItem, WorkloadBaseline, WorkloadOwners } from '../comparison/types.ts';
 import type { TemporaryChanges } from '../drain/temporary-changes.ts';
-import type { AcceptedDifference, Comparison } from '../judge/findings.ts';
-import type { RecordedItem, WorkloadBaseline, WorkloadOwners } from '../judge/types.ts';
 import type { NetworkBaseline } from '../pod-network/types.ts';
 import type { PlannedCommand } from '../preflight/plan.ts';
 import type { WarningKey } from '../preflight/warning-keys.ts';
@@ -106,7 +106,7 @@ export interface StepVerdict {
   readonly condition: NodeCondition;
   /** Each sentence says what is missing or wrong. The list is empty for `upgraded`. */
   readonly reasons: readonly string[];
-  /** Those of the reasons that are not the judge's. It is missing if none is. */
+  /** Those of the reasons that are not the comparison's. It is missing if none is. */
   readonly ownReasons?: readonly string[];
   /** Set if the previous configuration is back but the node has not recovered. */
   readonly needsReboot?: true;

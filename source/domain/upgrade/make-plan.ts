@@ -20,10 +20,10 @@ import { runChecks } from '../preflight/run-checks.ts';
 import { getNodeSurvey } from '../preflight/survey.ts';
 import { isFullVersion } from '../talos/minor-versions.ts';
 import { compareVersions } from '../talos/versions.ts';
-import { upgradeCheckRules } from './checks/rules.ts';
 import { canBootPreviousImage, findPreviousSchematic, listBrokenNodes, listFailingSinceUpgrade } from './going-back.ts';
 import { chooseImage, isAtTarget } from './image.ts';
 import { isDowngrade } from './path.ts';
+import { upgradeCheckRules } from './preflight/rules.ts';
 import { computePlanPath, findNextTalosStep, getCurrentTalosStep, getTargetVersion } from './targets.ts';
 
 interface StepTarget {

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { dayMs } from '../../domain/base/duration.ts';
-import type { CronJobState, WorkloadReading } from '../../domain/judge/types.ts';
+import type { CronJobState, WorkloadReading } from '../../domain/comparison/types.ts';
 import { toWorkloadKey } from '../../domain/kubernetes/workload.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import type { KubernetesClient } from '../client/api.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { CustomOwner } from '../../domain/apps/types.ts';
-import type { Workload } from '../../domain/judge/types.ts';
+import type { Workload } from '../../domain/comparison/types.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import type { KubernetesClient } from '../client/api.ts';
 import { unreadableResponseError } from '../client/failures.ts';

@@ -3,7 +3,7 @@ import type { Application, AppRecord } from '../../domain/apps/types.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
-import { blameUpgrades } from '../../domain/judge/blame-upgrade.ts';
+import { blameUpgrades } from '../../domain/comparison/blame-upgrade.ts';
 import { isRecovering, listExcusedApps, type WorkedNames } from '../../domain/upgraders/excused-apps.ts';
 import { isTakenDownByOther } from '../../domain/upgraders/outside-upgrade.ts';
 import type { ClusterState } from '../cluster.ts';

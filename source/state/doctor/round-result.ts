@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { FullCheck } from '../../domain/answer/healthy-answer.ts';
 import { isUnresponsive, isUpAndRunning, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { assessNodeInDetail } from '../../domain/cluster/status/health.ts';
 import { isClusterProblem, listChainFindings, type TrackedFindings } from '../../domain/doctor/confirmation.ts';
@@ -9,6 +8,7 @@ import { findCurrentCheck, findFullCheckTime } from '../../domain/doctor/node-ch
 import { toDiskMeter } from '../../domain/meters/gauges.ts';
 import { emptyMeters, getNodeMeters } from '../../domain/meters/meters.ts';
 import { withGauges } from '../../domain/meters/record.ts';
+import type { FullCheck } from '../../domain/problems/explain/healthy-answer.ts';
 import { countFailedChecks, type FailedCheck, withoutWorkingChecks } from '../../domain/problems/failing-checks.ts';
 import type { ClusterState, DoctorReadings } from '../cluster.ts';
 import { selectFullDiagnosis } from '../findings.ts';

@@ -1,10 +1,10 @@
+import type { Comparison } from '../../domain/comparison/findings.ts';
 import type { PodToRelease } from '../../domain/drain/moves.ts';
 import { listPodsToSteer } from '../../domain/drain/moves.ts';
 import type { DrainPurpose, DrainStage, PodGroup, PodSelector } from '../../domain/drain/stages.ts';
 import { isInGroup, planDrainStages, selectEachPodOnce } from '../../domain/drain/stages.ts';
 import { findTemporaryChanges, withoutChanges } from '../../domain/drain/temporary-changes.ts';
 import type { Placement } from '../../domain/forecast/placement.ts';
-import type { Comparison } from '../../domain/judge/findings.ts';
 import { isClearOf } from '../../domain/run/drain/moved-pods.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import { explainError } from '../../text/file-text.ts';
@@ -124,7 +124,7 @@ class Drain {
     return awaitMoved(isAll, onWait);
   }
 
-  /** Old pods leave while the judge waits for the slower new ones. On a changed node, it must have seen a successor first. */
+  /** Old pods leave while the comparison waits for the slower new ones. On a changed node, it must have seen a successor first. */
   async #retireWhileJudging(): Promise<string | null> {
     const { now } = this.#options;
     const changed = this.#job.nodes?.changed ?? [];

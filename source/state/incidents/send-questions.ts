@@ -1,5 +1,5 @@
 import { getResendDelayMs } from '../../domain/incidents/decide-message.ts';
-import { getPendingQuestion } from '../../domain/run/recheck/while-away.ts';
+import { getPendingQuestion } from '../../domain/run/preflight/while-away.ts';
 import type { RunView } from '../run/run-view.ts';
 
 interface QuestionReminderOptions {

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Clock, decide } from '../../domain/judge/clock.ts';
+import { type Clock, decide } from '../../domain/comparison/clock.ts';
 import {
   type Assessment,
   type Comparison,
@@ -7,7 +7,7 @@ import {
   getOverallVerdict,
   type RunFinding,
   stopAfterPatience,
-} from '../../domain/judge/findings.ts';
+} from '../../domain/comparison/findings.ts';
 import { findFinalStorageBlockers } from '../../domain/run/drain/storage-wait.ts';
 import { formatCause } from '../../domain/run/stop/diagnosis.ts';
 import type { RunState } from '../../domain/run/types.ts';

@@ -1,6 +1,6 @@
 import { hasTemporaryChanges, noTemporaryChanges } from '../../domain/drain/temporary-changes.ts';
 import { listChangesToUndo } from '../../domain/run/drain/moved-pods.ts';
-import { isRunDrainingNode } from '../../domain/run/recheck/leftovers.ts';
+import { isRunDrainingNode } from '../../domain/run/preflight/leftovers.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ChangeRecord } from '../drain/change-keeper.ts';
 import type { EffectContext } from './effect-context.ts';

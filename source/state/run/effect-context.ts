@@ -1,4 +1,4 @@
-import type { RunCheck } from '../../domain/run/recheck/recheck-repair.ts';
+import type { RunCheck } from '../../domain/run/preflight/recheck-repair.ts';
 import type { NodeObservation, RunEffect, RunEvent, RunPlanNode, RunState } from '../../domain/run/types.ts';
 import type { StatusReporter } from './effect-handlers.ts';
 import type { RunDependencies } from './run-tools.ts';

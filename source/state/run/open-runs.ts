@@ -4,7 +4,7 @@ import type { UnfinishedRun } from '../../domain/problems/unfinished-run.ts';
 import { holdsOwnCordon } from '../../domain/run/drain/own-cordon.ts';
 import { describeRunTask } from '../../domain/run/kinds.ts';
 import { isBeforeReboot } from '../../domain/run/machine/installation.ts';
-import { getLeftoverCordons } from '../../domain/run/recheck/leftovers.ts';
+import { getLeftoverCordons } from '../../domain/run/preflight/leftovers.ts';
 import type { InstallStatus, RunState } from '../../domain/run/types.ts';
 import { listEmptied } from '../../domain/run/undo/undo-state.ts';
 import { isSuccessfulExit } from '../../domain/run/verify/health.ts';

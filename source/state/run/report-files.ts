@@ -6,7 +6,7 @@ import {
   describeOtherCordons,
   getLeftoverCordons,
   isRunDrainingNode,
-} from '../../domain/run/recheck/leftovers.ts';
+} from '../../domain/run/preflight/leftovers.ts';
 import {
   buildRunReport,
   describeDowngradeOption,

@@ -4,8 +4,8 @@ import { initRunState, replayRunEvent } from '../../domain/run/machine/state-mac
 import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import { getTrialDeadline } from '../../domain/run/machine/trial.ts';
 import { addTurnTime, type TurnTimes } from '../../domain/run/overview/estimate.ts';
-import type { RunCheck } from '../../domain/run/recheck/recheck-repair.ts';
-import { describeChangesWhileAway } from '../../domain/run/recheck/while-away.ts';
+import type { RunCheck } from '../../domain/run/preflight/recheck-repair.ts';
+import { describeChangesWhileAway } from '../../domain/run/preflight/while-away.ts';
 import type { RunReport } from '../../domain/run/report/report.ts';
 import type { TimedEvent } from '../../domain/run/report/report-history.ts';
 import type { NodeObservation, RunNodeState, RunPlan, RunState } from '../../domain/run/types.ts';

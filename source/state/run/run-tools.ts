@@ -1,7 +1,7 @@
 import type { Advise } from '../../domain/advice/steps.ts';
 import { minuteMs, secondMs } from '../../domain/base/duration.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
-import { maxNodeSilenceMs } from '../../domain/run/recheck/missing-node.ts';
+import { maxNodeSilenceMs } from '../../domain/run/preflight/missing-node.ts';
 import { terminateStep } from '../../run-step/end-step.ts';
 import { followStep } from '../../run-step/follow-step.ts';
 import { startStep } from '../../run-step/start-step.ts';

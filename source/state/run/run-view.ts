@@ -1,7 +1,7 @@
 import type { NodeMilestoneTimes } from '../../domain/run/machine/node-steps.ts';
 import type { ReportedProgress } from '../../domain/run/machine/progress.ts';
 import type { RunTimes } from '../../domain/run/overview/estimate.ts';
-import type { RunCheck } from '../../domain/run/recheck/recheck-repair.ts';
+import type { RunCheck } from '../../domain/run/preflight/recheck-repair.ts';
 import type { RunReport } from '../../domain/run/report/report.ts';
 import type { Breakage } from '../../domain/run/verify/breakage.ts';
 import type { RunEvidence } from '../../domain/run/verify/evidence.ts';

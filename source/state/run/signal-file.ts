@@ -1,14 +1,14 @@
 import { rmSync } from 'node:fs';
 import * as z from 'zod';
 import { minuteMs } from '../../domain/base/duration.ts';
-import type { SavedSignals } from '../../domain/judge/record.ts';
+import type { SavedSignals } from '../../domain/comparison/record.ts';
 import {
   listOccurrences,
   type Signal,
   type SignalSeries,
   signalKinds,
   signalSources,
-} from '../../domain/judge/signals.ts';
+} from '../../domain/comparison/signals.ts';
 import { tryReadJson, writeTextAtomically } from '../../run-step/durable-files.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 

@@ -1,6 +1,6 @@
 import { getCallTraits } from '../../domain/run/machine/progress.ts';
 import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
-import { getNextQuorumRound, getStopOpportunity, type QuorumRound } from '../../domain/run/recheck/etcd.ts';
+import { getNextQuorumRound, getStopOpportunity, type QuorumRound } from '../../domain/run/preflight/etcd.ts';
 import { abortableDelay } from '../pause.ts';
 import type { EffectContext } from './effect-context.ts';
 import type { QuorumCheckResult } from './effect-handlers.ts';

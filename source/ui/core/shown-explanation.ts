@@ -1,4 +1,4 @@
-import type { Explanation } from '../../domain/answer/explanation.ts';
+import type { Explanation } from '../../domain/problems/explain/explanation.ts';
 import type { ShownAdvice } from '../../state/advice.ts';
 
 /** An explanation, with the steps of its remedy that their guards allow now. */

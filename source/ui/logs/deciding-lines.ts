@@ -1,10 +1,10 @@
-import { type ExplanationLog, isQuoteOf } from '../../domain/answer/explanation-log.ts';
 import { cleanLogLine, type EvidenceEntry, parseEvidenceEntries } from '../../domain/doctor/logs/evidence-line.ts';
 import { findKeyErrorLines } from '../../domain/doctor/logs/log-errors.ts';
 import { levelLetters, warningLevel } from '../../domain/logs/level.ts';
 import { getPatternKey } from '../../domain/logs/pattern-key.ts';
 import type { LogRing } from '../../domain/logs/ring.ts';
 import { formatShortLogTime } from '../../domain/logs/times.ts';
+import { type ExplanationLog, isQuoteOf } from '../../domain/problems/explain/explanation-log.ts';
 import { truncate, truncateMiddle } from '../../text/width.ts';
 import { type Line, span, type Tone, wrapText, wrapToRows } from '../text/lines.ts';
 import { formatRepeats } from './folded-lines.ts';

@@ -1,11 +1,11 @@
 import { Box, Text } from 'ink';
 import { memo, type ReactElement, useLayoutEffect, useMemo } from 'react';
-import type { ExplanationLog } from '../../domain/answer/explanation-log.ts';
 import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import { warningLevel } from '../../domain/logs/level.ts';
 import type { LinePosition } from '../../domain/logs/order.ts';
 import type { PatternTable } from '../../domain/logs/pattern-table.ts';
 import { getLogSourceKey } from '../../domain/logs/source.ts';
+import type { ExplanationLog } from '../../domain/problems/explain/explanation-log.ts';
 import { selectLinkAnswer } from '../../state/cluster-answer.ts';
 import { selectConnectionFailure, selectLinkLoss } from '../../state/link-loss.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';

@@ -1,8 +1,8 @@
-import { listHeadlineProblems } from '../../domain/answer/answer.ts';
 import { formatTimeSince } from '../../domain/base/age.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import type { Mute } from '../../domain/base/mutes.ts';
 import { toListedFault } from '../../domain/incidents/problem-parts.ts';
+import { listHeadlineProblems } from '../../domain/problems/explain/answer.ts';
 import type { ClusterProblem } from '../../domain/problems/problems.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectProblems } from '../../state/problems.ts';

@@ -1,9 +1,9 @@
 import { getAction } from '../../domain/advice/actions.ts';
-import type { Explanation, LeadApp } from '../../domain/answer/explanation.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { KeyChoice } from '../../domain/base/frame.ts';
 import { findMuteBlocker } from '../../domain/incidents/muting.ts';
 import { parseWorkloadKey } from '../../domain/kubernetes/workload.ts';
+import type { Explanation, LeadApp } from '../../domain/problems/explain/explanation.ts';
 import type { ShownExplanation } from '../core/shown-explanation.ts';
 import { describeFix } from '../doctor/describe-fix.ts';
 import { canRunStep, listStepsToRun } from '../doctor/fix.ts';

@@ -1,4 +1,4 @@
-import { isQuoteOf } from '../../domain/answer/explanation-log.ts';
+import { isQuoteOf } from '../../domain/problems/explain/explanation-log.ts';
 import type { ShownExplanation } from '../core/shown-explanation.ts';
 import type { ScreenLayout } from '../format/layout.ts';
 import { countDecidingRows } from '../logs/deciding-lines.ts';

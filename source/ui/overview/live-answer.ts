@@ -1,6 +1,6 @@
-import { describeLoss } from '../../domain/answer/describe-problems.ts';
 import type { Answer } from '../../domain/base/frame.ts';
-import { getPendingQuestion } from '../../domain/run/recheck/while-away.ts';
+import { describeLoss } from '../../domain/problems/explain/describe-problems.ts';
+import { getPendingQuestion } from '../../domain/run/preflight/while-away.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectAppsAnswer, selectClusterAnswer, selectShownProblems } from '../../state/cluster-answer.ts';
 import type { RunView } from '../../state/run/run-view.ts';

@@ -1,6 +1,6 @@
 import { Box, Text } from 'ink';
 import { Component, type ReactElement, type ReactNode } from 'react';
-import type { ExplanationLog } from '../../domain/answer/explanation-log.ts';
+import type { ExplanationLog } from '../../domain/problems/explain/explanation-log.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { PageSources } from '../core/data-sources.ts';
 import { useView } from '../core/stores.tsx';

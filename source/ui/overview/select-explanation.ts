@@ -1,7 +1,11 @@
-import { getHeadline } from '../../domain/answer/answer.ts';
-import { buildAccessExplanation, buildExplanation, type Explanation } from '../../domain/answer/explanation.ts';
 import { describeLostQuorum } from '../../domain/cluster/etcd/etcd-text.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
+import { getHeadline } from '../../domain/problems/explain/answer.ts';
+import {
+  buildAccessExplanation,
+  buildExplanation,
+  type Explanation,
+} from '../../domain/problems/explain/explanation.ts';
 import { isAboutCluster } from '../../domain/problems/problems.ts';
 import { type ShownAdvice, selectShownAdvice } from '../../state/advice.ts';
 import type { ClusterState } from '../../state/cluster.ts';

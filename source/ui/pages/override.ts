@@ -4,7 +4,7 @@ import type { PowerOverride } from '../../domain/power/types.ts';
 import { listOverrideOffers } from '../../domain/preflight/finding.ts';
 import type { UpgradeOverride } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
-import type { RunCheck } from '../../domain/run/recheck/recheck-repair.ts';
+import type { RunCheck } from '../../domain/run/preflight/recheck-repair.ts';
 import type { RunOverride } from '../../domain/run/types.ts';
 import { getClusterDisplayName, type Screen } from '../core/screen.ts';
 import { ownSummaryLines } from '../text/check-lines.ts';

@@ -1,7 +1,7 @@
 import { getCurrentApps } from '../../domain/apps/summary.ts';
 import type { AppPod } from '../../domain/apps/types.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
-import { listDecisiveDifferences } from '../../domain/judge/findings.ts';
+import { listDecisiveDifferences } from '../../domain/comparison/findings.ts';
 import { findCrashedPod } from '../../domain/run/stop/root-cause.ts';
 import { listBlamedNodes, listStoppingDifferences } from '../../domain/run/undo/move-back.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';

@@ -1,6 +1,6 @@
 import { formatClockTime } from '../../domain/base/clock-time.ts';
+import { formatDifferences } from '../../domain/comparison/findings.ts';
 import { describeTemporaryChanges, noTemporaryChanges } from '../../domain/drain/temporary-changes.ts';
-import { formatDifferences } from '../../domain/judge/findings.ts';
 import { listCalls } from '../../domain/preflight/split-upgrade.ts';
 import { listPendingInterruptions } from '../../domain/run/drain/pending-forecast.ts';
 import { formatRunHeading } from '../../domain/run/kinds.ts';

@@ -1,6 +1,6 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { withNodeToggled } from '../../domain/preflight/plan.ts';
-import { getUpgradeTargets } from '../../domain/upgrade/checks/check.ts';
+import { getUpgradeTargets } from '../../domain/upgrade/preflight/check.ts';
 import type { Screen } from '../core/screen.ts';
 import { updatePageView } from '../pages/commands.ts';
 import { getUpgradeView, updateUpgradeChoices } from '../pages/upgrade-view.ts';

@@ -2,7 +2,7 @@ import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { Check, CheckStatus, NodePlan, PlannedCommand, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { ImagePullState, PlanSurvey } from '../../domain/preflight/survey.ts';
-import type { RunCheck } from '../../domain/run/recheck/recheck-repair.ts';
+import type { RunCheck } from '../../domain/run/preflight/recheck-repair.ts';
 import { statusGlyphs } from '../../views/check-text.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';

@@ -1,6 +1,6 @@
 import { AppRecorder } from '../../../source/domain/apps/recorder.ts';
-import { countSignals } from '../../../source/domain/judge/count-signals.ts';
-import { SignalRecord } from '../../../source/domain/judge/record.ts';
+import { countSignals } from '../../../source/domain/comparison/count-signals.ts';
+import { SignalRecord } from '../../../source/domain/comparison/record.ts';
 import { parseAppPod } from '../../../source/kubernetes/apps/app-objects.ts';
 import { parseWarningEvent } from '../../../source/kubernetes/apps/signal-objects.ts';
 import { podObject } from '../../helpers/scheduling.ts';

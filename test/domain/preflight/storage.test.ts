@@ -7,7 +7,7 @@ import type { Check, PlanInput } from '../../../source/domain/preflight/plan.ts'
 import type { Finding, KubernetesReport } from '../../../source/domain/preflight/survey.ts';
 import { initRunState } from '../../../source/domain/run/machine/state-machine.ts';
 import { buildPowerRunPlan } from '../../../source/domain/run/plan-run.ts';
-import { recheckStep } from '../../../source/domain/run/recheck/recheck.ts';
+import { recheckStep } from '../../../source/domain/run/preflight/recheck.ts';
 import type { DataDamage, NodeHazard, StorageState } from '../../../source/domain/storage/types.ts';
 import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { ok } from '../../helpers/nodes.ts';

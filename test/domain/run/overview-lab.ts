@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import type { FactLabel } from '../../../source/domain/base/frame.ts';
-import type { Difference } from '../../../source/domain/judge/findings.ts';
+import type { Difference } from '../../../source/domain/comparison/findings.ts';
 import type { CurrentStep } from '../../../source/domain/run/kinds/kind.ts';
 import type { ReportedProgress } from '../../../source/domain/run/machine/progress.ts';
 import { advanceRun } from '../../../source/domain/run/machine/state-machine.ts';

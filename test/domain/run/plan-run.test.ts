@@ -3,7 +3,7 @@ import { buildUpgradeRunPlan } from '../../../source/domain/run/plan-run.ts';
 import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { denied, homelabNode, ok } from '../../helpers/nodes.ts';
 import { controlPlanes, type InputOptions, makeInput, workers } from '../../helpers/plans.ts';
-import { options, planFrom, version } from './recheck/recheck-lab.ts';
+import { options, planFrom, version } from './preflight/recheck-lab.ts';
 
 describe('buildUpgradeRunPlan', () => {
   it('records the nodes to upgrade, in order', () => {

@@ -7,7 +7,7 @@ import {
   type UpgradeCommandInput,
 } from '../../../source/domain/preflight/planned-commands.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
-import { makeInput } from './checks/homelab.ts';
+import { makeInput } from './preflight/homelab.ts';
 
 const image = 'ghcr.io/siderolabs/installer:v1';
 

@@ -20,20 +20,20 @@ import { isRollbackDrained, withDrainFirst } from '../../../source/domain/run/dr
 import { initRunState } from '../../../source/domain/run/machine/state-machine.ts';
 import { getCurrentStep } from '../../../source/domain/run/machine/transitions.ts';
 import { buildPowerRunPlan, buildUpgradeRunPlan } from '../../../source/domain/run/plan-run.ts';
-import { narrowInputToNode } from '../../../source/domain/run/recheck/recheck-input.ts';
+import { narrowInputToNode } from '../../../source/domain/run/preflight/recheck-input.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';
-import {
-  checkEtcdDowngrade,
-  checkGoingBack,
-  tolerateDamage,
-} from '../../../source/domain/upgrade/checks/going-back.ts';
-import { quorumCheck } from '../../../source/domain/upgrade/checks/quorum.ts';
 import {
   findPreviousVersion,
   listBrokenNodes,
   listFailingSinceUpgrade,
 } from '../../../source/domain/upgrade/going-back.ts';
 import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import {
+  checkEtcdDowngrade,
+  checkGoingBack,
+  tolerateDamage,
+} from '../../../source/domain/upgrade/preflight/going-back.ts';
+import { quorumCheck } from '../../../source/domain/upgrade/preflight/quorum.ts';
 import { parseEndpointSlice } from '../../../source/kubernetes/apps/endpoint-slices.ts';
 import { fieldsOfKinds } from '../../helpers/config-fields.ts';
 import { denied, ok } from '../../helpers/nodes.ts';

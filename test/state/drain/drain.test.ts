@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
+import type { Comparison } from '../../../source/domain/comparison/findings.ts';
 import type { PortResponse } from '../../../source/domain/drain/serving.ts';
-import type { Comparison } from '../../../source/domain/judge/findings.ts';
 import { createMemoryRecord } from '../../../source/state/drain/change-keeper.ts';
 import { type DrainJob, drainNode } from '../../../source/state/drain/drain.ts';
 import type { DrainOptions } from '../../../source/state/drain/options.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { getOverallVerdict } from '../../../source/domain/judge/findings.ts';
-import type { WorkloadPod } from '../../../source/domain/judge/types.ts';
+import { getOverallVerdict } from '../../../source/domain/comparison/findings.ts';
+import type { WorkloadPod } from '../../../source/domain/comparison/types.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/machine/transitions.ts';
 import { describeAccepted } from '../../../source/domain/run/verify/comparison.ts';
 import { createReportReader } from '../../../source/program/preflight/read-reports.ts';

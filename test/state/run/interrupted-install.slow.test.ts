@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { listAvailableChoices } from '../../../source/domain/run/choices/choices.ts';
 import { buildNodeStepRows } from '../../../source/domain/run/machine/node-steps.ts';
-import { describeRunLeftovers } from '../../../source/domain/run/recheck/leftovers.ts';
+import { describeRunLeftovers } from '../../../source/domain/run/preflight/leftovers.ts';
 import { createHomelabScenario } from '../../../source/simulator/cluster/scenario.ts';
 import { openWholeLab, runToEnd, stateIn, talosRun } from '../../helpers/whole-lab.ts';
 

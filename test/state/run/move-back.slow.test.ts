@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { createPageReader } from '../../../source/commands/run/page-lines.ts';
 import { getRunQuestion, getRunStateKey } from '../../../source/commands/run/run-question.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/machine/transitions.ts';
-import { describeRunLeftovers } from '../../../source/domain/run/recheck/leftovers.ts';
+import { describeRunLeftovers } from '../../../source/domain/run/preflight/leftovers.ts';
 import { listOffers, listPageChoices } from '../../../source/domain/run/stop/offers.ts';
 import { createReportReader } from '../../../source/program/preflight/read-reports.ts';
 import { heldByOther, type LeaseApi, openGate, otherRun } from '../../helpers/gate.ts';

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getScreenPrompt } from '../../../source/domain/run/choices/prompts.ts';
 import { withDrainFirst } from '../../../source/domain/run/drain/drain-first.ts';
 import { describeRunPhase } from '../../../source/domain/run/overview/run-text.ts';
-import { describeRunLeftovers } from '../../../source/domain/run/recheck/leftovers.ts';
+import { describeRunLeftovers } from '../../../source/domain/run/preflight/leftovers.ts';
 import type { NodeObservation, RunPlan } from '../../../source/domain/run/types.ts';
 import { abortableDelay } from '../../../source/state/pause.ts';
 import { listOwnCordons } from '../../../source/state/run/own-cordons.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { loadSignals } from '../../../source/state/run/signal-file.ts';
-import { crash, inputAt } from '../../domain/judge/signal-lab.ts';
+import { crash, inputAt } from '../../domain/comparison/signal-lab.ts';
 
 it.each([
   [2, 1060, 'intel', 0],

@@ -1,8 +1,8 @@
 import { afterEach, expect, it } from 'vitest';
-import { noHeadline } from '../../../source/domain/answer/describe-problems.ts';
-import { buildExplanation } from '../../../source/domain/answer/explanation.ts';
 import { getLastList } from '../../../source/domain/base/loaded.ts';
 import { completeFinding } from '../../../source/domain/doctor/finding.ts';
+import { noHeadline } from '../../../source/domain/problems/explain/describe-problems.ts';
+import { buildExplanation } from '../../../source/domain/problems/explain/explanation.ts';
 import type { ClusterProblem } from '../../../source/domain/problems/problems.ts';
 import { selectProblems } from '../../../source/state/problems.ts';
 import type { ScreenLayout } from '../../../source/ui/format/layout.ts';

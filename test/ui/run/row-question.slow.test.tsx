@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { toQuestionWarnings } from '../../../source/domain/run/recheck/question-warnings.ts';
+import { toQuestionWarnings } from '../../../source/domain/run/preflight/question-warnings.ts';
 import type { PendingConfirmation } from '../../../source/domain/run/types.ts';
 import type { RunProgress } from '../../../source/state/run/run-view.ts';
 import { afterFirstNode, askWith, workersPlan } from '../../domain/run/overview-lab.ts';

@@ -7,8 +7,8 @@ import {
   type UpgradePlan,
   withNodeToggled,
 } from '../../../domain/preflight/plan.ts';
-import { getUpgradeTargets } from '../../../domain/upgrade/checks/check.ts';
 import { findPreviousVersion } from '../../../domain/upgrade/going-back.ts';
+import { getUpgradeTargets } from '../../../domain/upgrade/preflight/check.ts';
 import { listBrokenSubjects } from '../../../domain/upgrade/regressions.ts';
 import { parseTypedTarget, suggestTargets } from '../../../domain/upgrade/targets.ts';
 import type { ClusterState } from '../../../state/cluster.ts';

@@ -212,7 +212,7 @@ const kindsBeyondSettings: readonly FindingName[] = [
 
 function canExplain({ kind, node }: RecentChange, problem: DoctorFinding): boolean {
   const { name, concerns = [] } = problem;
-  // The judge has compared an application with how it was before.
+  // The comparison has compared an application with how it was before.
   if (kind === 'upgraded elsewhere' && (name === 'application' || problem.pods)) return false;
   if (hasTopic(problem, 'load') || kindsBeyondChanges.includes(name)) return false;
   if (problem.node === null && name === 'image-pull' && hasRegistryResponded(problem)) return false;

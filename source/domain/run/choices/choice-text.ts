@@ -8,7 +8,7 @@ import { isBeforeReboot } from '../machine/installation.ts';
 import type { PendingEviction, ProgressStepName, ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import { getNodeConditionLabel } from '../overview/condition-text.ts';
-import { describeAbortLeftovers, describeStepLeftovers, isRunDrainingNode } from '../recheck/leftovers.ts';
+import { describeAbortLeftovers, describeStepLeftovers, isRunDrainingNode } from '../preflight/leftovers.ts';
 import type { RunState } from '../types.ts';
 
 const hasStepStarted = (progress: ReportedProgress, name: ProgressStepName): boolean =>

@@ -1,6 +1,6 @@
 import { formatNameList, pluralize } from '../../base/count-text.ts';
 import { formatLeaseOwner } from '../../cluster/history/lease-holder.ts';
-import { listDecisiveDifferences } from '../../judge/findings.ts';
+import { listDecisiveDifferences } from '../../comparison/findings.ts';
 import { summarizeBlockers } from '../../storage/blockers.ts';
 import { isCordonedAsUnfit } from '../drain/fitness.ts';
 import type { CurrentStep } from '../kinds/kind.ts';

@@ -7,7 +7,7 @@ import { getRunUnit, infoByAction, isDownAfterTask } from '../kinds.ts';
 import { formatOldSystem } from '../machine/installation.ts';
 import { isInFinalCheck } from '../machine/transitions.ts';
 import { countDoneSteps } from '../overview/run-text.ts';
-import { describeRunLeftovers, findStepCordon } from '../recheck/leftovers.ts';
+import { describeRunLeftovers, findStepCordon } from '../preflight/leftovers.ts';
 import type { OfferedChoice, RunState } from '../types.ts';
 import { planGoBack } from '../undo/go-back.ts';
 import { listEmptied } from '../undo/undo-state.ts';

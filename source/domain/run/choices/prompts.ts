@@ -1,7 +1,7 @@
 import { isCordonedAsUnfit } from '../drain/fitness.ts';
 import type { ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep, isStopped } from '../machine/transitions.ts';
-import { describeRunLeftovers } from '../recheck/leftovers.ts';
+import { describeRunLeftovers } from '../preflight/leftovers.ts';
 import { isSilentSinceReboot } from '../stop/absence.ts';
 import type { OfferedChoice, RunState, RunUserChoice } from '../types.ts';
 import { hasRebooted } from '../verify/health.ts';

@@ -12,8 +12,8 @@ import { shouldDrainForStep } from '../../upgrade-k8s/images.ts';
 import { isDownAfterTask } from '../kinds.ts';
 import { getCommandTraits } from '../machine/progress.ts';
 import { getKubeUpgrade, getTaskAt } from '../machine/transitions.ts';
-import { getActiveOverrides } from '../recheck/overrides.ts';
-import { listKeyedWarnings, toQuestionWarnings } from '../recheck/question-warnings.ts';
+import { getActiveOverrides } from '../preflight/overrides.ts';
+import { listKeyedWarnings, toQuestionWarnings } from '../preflight/question-warnings.ts';
 import type { PendingConfirmation, RunAction, RunPlan, RunState, RunTask, StepAttempt } from '../types.ts';
 import { hasNodeToTry } from '../verify/comparison.ts';
 

@@ -2,10 +2,10 @@ import { getLastValue } from '../../base/loaded.ts';
 import { getKubernetesName } from '../../cluster/inventory/kubernetes-nodes.ts';
 import type { NodeRecord } from '../../cluster/nodes/node.ts';
 import { getTalosVersion } from '../../cluster/nodes/node-facts.ts';
+import { isPodWell } from '../../comparison/compare-workloads.ts';
+import { toWorkloadSubject } from '../../comparison/findings.ts';
+import type { WorkloadReading } from '../../comparison/types.ts';
 import { isNetworkWorkload } from '../../doctor/pods/system-pods.ts';
-import { isPodWell } from '../../judge/compare-workloads.ts';
-import { toWorkloadSubject } from '../../judge/findings.ts';
-import type { WorkloadReading } from '../../judge/types.ts';
 
 // A node that was rolled back may stay unfit until the others are downgraded too, so its run ends without lifting the
 // cordon. The downgrade has no step for that node, but takes its cordon over.

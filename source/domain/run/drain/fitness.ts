@@ -1,8 +1,8 @@
 import { secondMs } from '../../base/duration.ts';
+import { isPodWell } from '../../comparison/compare-workloads.ts';
+import type { RunFinding } from '../../comparison/findings.ts';
+import type { NodeBaseline, WorkloadPod, WorkloadReading } from '../../comparison/types.ts';
 import { isNetworkWorkload } from '../../doctor/pods/system-pods.ts';
-import { isPodWell } from '../../judge/compare-workloads.ts';
-import type { RunFinding } from '../../judge/findings.ts';
-import type { NodeBaseline, WorkloadPod, WorkloadReading } from '../../judge/types.ts';
 import { toWorkloadKey } from '../../kubernetes/workload.ts';
 import { stepDefinitionByKind } from '../kinds.ts';
 import { getCurrentStep } from '../machine/transitions.ts';

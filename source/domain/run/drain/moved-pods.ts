@@ -1,6 +1,6 @@
+import type { Comparison } from '../../comparison/findings.ts';
+import { getOverallVerdict, listDecisiveDifferences } from '../../comparison/findings.ts';
 import { noTemporaryChanges, type TemporaryChanges, withoutChanges } from '../../drain/temporary-changes.ts';
-import type { Comparison } from '../../judge/findings.ts';
-import { getOverallVerdict, listDecisiveDifferences } from '../../judge/findings.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
 import { infoByAction } from '../kinds.ts';
 import { getTaskAt } from '../machine/transitions.ts';

@@ -1,5 +1,5 @@
-import { type Subject, toWorkloadSubject } from '../../judge/findings.ts';
-import { itemKinds } from '../../judge/types.ts';
+import { type Subject, toWorkloadSubject } from '../../comparison/findings.ts';
+import { itemKinds } from '../../comparison/types.ts';
 
 const kindsByKey: Readonly<Record<string, Subject['kind']>> = {
   error: 'unread',

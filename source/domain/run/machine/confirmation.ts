@@ -1,8 +1,8 @@
 import { addSeenKeys } from '../../preflight/warning-keys.ts';
 import { shouldDrainForStep } from '../../upgrade-k8s/images.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
-import { getLeftoverCordons } from '../recheck/leftovers.ts';
-import { findUnseenWarning, listWarningKeys } from '../recheck/question-warnings.ts';
+import { getLeftoverCordons } from '../preflight/leftovers.ts';
+import { findUnseenWarning, listWarningKeys } from '../preflight/question-warnings.ts';
 import { toUnkeyedReasons } from '../stop/reasons.ts';
 import type {
   PendingConfirmation,

@@ -1,8 +1,8 @@
 import { limitLines } from '../../base/count-text.ts';
 import { type FactItem, toFactItems } from '../../base/frame.ts';
+import { formatDifference, listDecisiveDifferences } from '../../comparison/findings.ts';
 import { listInterruptions } from '../../forecast/interruptions.ts';
 import { describeInterruptions } from '../../forecast/text.ts';
-import { formatDifference, listDecisiveDifferences } from '../../judge/findings.ts';
 import type { PlannedCommand, UpgradePlan } from '../../preflight/plan.ts';
 import { getCall } from '../../preflight/split-upgrade.ts';
 import type { RunState, RunUserChoice } from '../types.ts';

@@ -2,7 +2,7 @@ import { formatCoarseDuration, minuteMs } from '../../base/duration.ts';
 import { describeLeaseHolder, isSameHolder, type LeaseHolder } from '../../cluster/history/lease-holder.ts';
 import { isTransitionalStage } from '../../cluster/status/transitions.ts';
 import { infoByAction } from '../kinds.ts';
-import type { ClusterObservation } from '../recheck/disturbances.ts';
+import type { ClusterObservation } from '../preflight/disturbances.ts';
 import { isTalosctlOnlyWaiting } from '../stop/absence.ts';
 import type { RunState } from '../types.ts';
 import { getCurrentStep } from './transitions.ts';

@@ -25,7 +25,7 @@ export function isNodeWaitOver(
   { totalMs, silentMs, unchangedMs, inStageMs, noOutputMs }: NodeWaitAges,
   limits: WaitLimits,
 ): boolean {
-  // The judge's own patience ends a wait for the cluster to settle.
+  // The comparison's own patience ends a wait for the cluster to settle.
   const isSettling =
     workloads?.comparison &&
     workloads.state === 'starting' &&

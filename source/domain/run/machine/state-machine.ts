@@ -3,8 +3,8 @@ import { listAvailableChoices } from '../choices/choices.ts';
 import { listStrandedCordons, withCordonLifted, withoutStrandedCordon } from '../drain/own-cordon.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { stepDefinitionByKind } from '../kinds.ts';
-import { describeRunLeftovers } from '../recheck/leftovers.ts';
-import { withHealedBlockers, withoutOverrides } from '../recheck/overrides.ts';
+import { describeRunLeftovers } from '../preflight/leftovers.ts';
+import { withHealedBlockers, withoutOverrides } from '../preflight/overrides.ts';
 import { withCurrentDiagnosis, withDiagnosed } from '../stop/diagnosis.ts';
 import { joinReasons, mergeReasons, type StopReason, toReasons, toUnkeyedReasons } from '../stop/reasons.ts';
 import type {
@@ -71,7 +71,7 @@ export function replayRunEvent(state: RunState, event: RunEvent): RunTransition 
     : advanceRun(state, withJudgeMark(state, event));
 }
 
-/** Before version 12, only its text showed that a refusal was the judge's. */
+/** Before version 12, only its text showed that a refusal was the comparison's. */
 function withJudgeMark({ comparison }: RunState, event: RunEvent): RunEvent {
   if (event.type !== 'checked' && event.type !== 'not started') return event;
   const text = event.type === 'checked' ? event.blocked.join('; ') : event.reason;

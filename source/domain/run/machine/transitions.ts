@@ -1,4 +1,4 @@
-import { listDecisiveDifferences } from '../../judge/findings.ts';
+import { listDecisiveDifferences } from '../../comparison/findings.ts';
 import { type KubernetesUpgrade, shouldDrainForStep } from '../../upgrade-k8s/images.ts';
 import { holdsOwnCordon } from '../drain/own-cordon.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
@@ -133,7 +133,7 @@ export function goToNextPhase(state: RunState, isWaitOver = false): RunTransitio
 export const listUnrequested = (reasons: readonly StopReason[]): readonly StopReason[] =>
   reasons.filter(({ origin }) => origin !== 'user');
 
-/** Why a command may not start: what the event says, unless the judge has refused it. */
+/** Why a command may not start: what the event says, unless the comparison has refused it. */
 export const toRefusals = (
   { comparison }: RunState,
   texts: readonly string[],

@@ -11,7 +11,7 @@ import {
 } from '../../forecast/types.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
 import { isWarningSeen } from '../../preflight/warning-keys.ts';
-import { findUnseenWarning, listKeyedWarnings, listWarningKeys } from '../recheck/question-warnings.ts';
+import { findUnseenWarning, listKeyedWarnings, listWarningKeys } from '../preflight/question-warnings.ts';
 import type { PendingConfirmation, RunEvent, RunPlanNode, RunState, RunTransition } from '../types.ts';
 import { getTaskAt } from './transitions.ts';
 

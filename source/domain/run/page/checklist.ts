@@ -1,6 +1,6 @@
 import { joinFirst } from '../../base/count-text.ts';
+import { type Difference, formatDifference } from '../../comparison/findings.ts';
 import { isNetworkWorkload } from '../../doctor/pods/system-pods.ts';
-import { type Difference, formatDifference } from '../../judge/findings.ts';
 import { createAppNamer } from '../../kubernetes/workload.ts';
 import { holdsOwnCordon } from '../drain/own-cordon.ts';
 import type { CurrentStep } from '../kinds/kind.ts';

@@ -1,5 +1,5 @@
 import { minuteMs } from '../../base/duration.ts';
-import { type Difference, listDecisiveDifferences } from '../../judge/findings.ts';
+import { type Difference, listDecisiveDifferences } from '../../comparison/findings.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
 import { hasReachedTarget, isRolledBackByUser } from '../choices/choice-rules.ts';
 import type { CurrentStep } from '../kinds/kind.ts';

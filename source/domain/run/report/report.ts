@@ -1,10 +1,10 @@
-import { toWorkloadSubject } from '../../judge/findings.ts';
+import { toWorkloadSubject } from '../../comparison/findings.ts';
 import { findUsedPlace } from '../../talos/setting-places.ts';
 import { listStageCommands } from '../../upgrade-k8s/path.ts';
 import type { KubernetesPart } from '../../upgrade-k8s/pods.ts';
 import { formatRunTitle } from '../kinds.ts';
 import { getKubeUpgrade, getTaskAt, isRunComplete } from '../machine/transitions.ts';
-import { describeRunLeftovers } from '../recheck/leftovers.ts';
+import { describeRunLeftovers } from '../preflight/leftovers.ts';
 import { listReasonTexts } from '../stop/reasons.ts';
 import type {
   Direction,

@@ -1,4 +1,4 @@
-import type { Difference, Subject } from '../../judge/findings.ts';
+import type { Difference, Subject } from '../../comparison/findings.ts';
 import { hasReachedTarget, isRolledBackByUser } from '../choices/choice-rules.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import type { ReportedProgress } from '../machine/progress.ts';
@@ -39,7 +39,7 @@ export type StopKind =
   | 'went back'
   | 'reverted'
   | 'talosctl ended'
-  /** The judge has found the cluster worse than before, could not read it, or has not seen the version tried. */
+  /** The comparison has found the cluster worse than before, could not read it, or has not seen the version tried. */
   | 'worse'
   /** The node's step has not begun. */
   | 'held'

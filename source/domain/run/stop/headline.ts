@@ -1,7 +1,7 @@
 import { formatClockTime } from '../../base/clock-time.ts';
 import { joinFirst } from '../../base/count-text.ts';
 import type { Answer, Mood } from '../../base/frame.ts';
-import type { Difference } from '../../judge/findings.ts';
+import type { Difference } from '../../comparison/findings.ts';
 import { createAppNamer } from '../../kubernetes/workload.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getActionNoun, getActionParticiple, infoByAction } from '../kinds.ts';
@@ -79,7 +79,7 @@ const listNodesOf = (differences: readonly Difference[]): readonly string[] => [
   ...new Set(differences.flatMap(({ failsOn, node }) => failsOn ?? node ?? [])),
 ];
 
-/** One fault has one sentence, however many applications it harms. Returns null if the judge has no words for it. */
+/** One fault has one sentence, however many applications it harms. Returns null if the comparison has no words for it. */
 function describeFault(stop: Stop, input: RunPageInput): StopHeadline | null {
   const recorded = listStoppingDifferences(input.state).filter((difference) => !isUnread(difference));
   const lasting = recorded.filter((difference) => !hasRecovered(difference, input));

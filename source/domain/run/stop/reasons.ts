@@ -1,4 +1,4 @@
-import { type Difference, formatDifferences, groupByCause } from '../../judge/findings.ts';
+import { type Difference, formatDifferences, groupByCause } from '../../comparison/findings.ts';
 
 /** One thing that holds a run up, or has ended it. Rules read its key, origin and node; only output reads its text. */
 export interface StopReason {

@@ -1,6 +1,6 @@
 import { secondMs } from '../../base/duration.ts';
-import type { Difference } from '../../judge/findings.ts';
-import { patternMemoryMs } from '../../judge/streaks.ts';
+import type { Difference } from '../../comparison/findings.ts';
+import { patternMemoryMs } from '../../comparison/streaks.ts';
 import { isOutdatedStatus } from '../../storage/blockers.ts';
 import { getCurrentStep, getKubeUpgrade, isStopped } from '../machine/transitions.ts';
 import type { StateTransition } from '../report/report-history.ts';
@@ -107,7 +107,7 @@ export function weighRemedies(
   const needsCalm = usable && (isGoingOn(usable.choice) || blocked.includes(usable.choice));
   const passingSince = needsCalm ? (last.passingSince ?? now) : null;
   // A short outage may pass unseen, as a call that is only slow, so a fault that has come back must stay away for two.
-  // After as many quiet minutes as the judge asks for, it has done so.
+  // After as many quiet minutes as the comparison asks for, it has done so.
   const mayRelapse = last.hasRelapsed && now - changedAt < patternMemoryMs;
   const isEarly = passingSince !== null && now - passingSince < (mayRelapse ? 2 : 1) * calmTimeMs;
   const unusable = remedy !== null && blockers.length === 0 ? 'failed' : 'blocked';
@@ -118,7 +118,7 @@ export function weighRemedies(
   };
 }
 
-/** How long after an unrelated cause the version is not blamed. The judge still counts signals that have ended with it. */
+/** How long after an unrelated cause the version is not blamed. The comparison still counts signals that have ended with it. */
 export function getBlameDelayMs(stopping: readonly Pick<Difference, 'subject'>[], patienceMs: number): number {
   const areSignals = stopping.length > 0 && stopping.every(({ subject }) => ['signal', 'log'].includes(subject.kind));
   return areSignals ? Math.max(patienceMs, patternMemoryMs + calmTimeMs) : patienceMs;

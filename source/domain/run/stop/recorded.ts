@@ -1,6 +1,6 @@
 import { formatClockTime } from '../../base/clock-time.ts';
 import { joinFirst } from '../../base/count-text.ts';
-import { type Difference, formatDifferences, groupByCause } from '../../judge/findings.ts';
+import { type Difference, formatDifferences, groupByCause } from '../../comparison/findings.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
 import type { RunPageInput } from '../page/types.ts';
 import { listStoppingDifferences } from '../undo/move-back.ts';

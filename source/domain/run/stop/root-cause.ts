@@ -4,13 +4,13 @@ import type { AppPod, AppRecord } from '../../apps/types.ts';
 import { capitalize } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { type FindingName, findingRulesByName, hasTrait } from '../../cluster/status/finding-kinds.ts';
+import type { Difference } from '../../comparison/findings.ts';
+import { toSubject } from '../../comparison/signals.ts';
 import type { FindingGroup } from '../../doctor/causes/finding-groups.ts';
 import { learnerKey } from '../../doctor/etcd/etcd.ts';
 import { removedMemberKey } from '../../doctor/etcd/etcd-member.ts';
 import type { DoctorFinding } from '../../doctor/finding.ts';
 import { hasTopic } from '../../doctor/finding.ts';
-import type { Difference } from '../../judge/findings.ts';
-import { toSubject } from '../../judge/signals.ts';
 import { hideSecrets } from '../../secrets/secrets.ts';
 import { isDownAfterTask } from '../kinds.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
@@ -55,7 +55,7 @@ function hasUnchangedNode(state: RunState, addresses: readonly string[]): boolea
 
 /**
  * Whether the Kubernetes API fails on a control plane that the run has not changed, so that the version cannot be why.
- * @param failing - the addresses of the failing API servers, if the doctor has found any. Otherwise all have failed if the judge could read none.
+ * @param failing - the addresses of the failing API servers, if the doctor has found any. Otherwise all have failed if the comparison could read none.
  */
 export function isApiLost(state: RunState, failing?: readonly string[]): boolean {
   const { plan, comparison } = state;

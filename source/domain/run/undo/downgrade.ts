@@ -1,4 +1,4 @@
-import type { Assessment, RunFinding } from '../../judge/findings.ts';
+import type { Assessment, RunFinding } from '../../comparison/findings.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
 import type { RunPlanNode, RunState } from '../types.ts';
 

@@ -1,6 +1,6 @@
 import { formatAllCount, formatNameList } from '../../base/count-text.ts';
 import { formatCoarseDuration } from '../../base/duration.ts';
-import type { Comparison } from '../../judge/findings.ts';
+import type { Comparison } from '../../comparison/findings.ts';
 import type { UpgradeChoices } from '../../preflight/plan.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
 import { formatNewSystem, formatOldSystem } from '../machine/installation.ts';

@@ -1,5 +1,5 @@
 import { minuteMs } from '../../base/duration.ts';
-import { type Assessment, type Difference, isHeldVolume, toWorkloadSubject } from '../../judge/findings.ts';
+import { type Assessment, type Difference, isHeldVolume, toWorkloadSubject } from '../../comparison/findings.ts';
 import { isWorthRollingBack } from '../choices/choice-rules.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { stepDefinitionByKind } from '../kinds.ts';

@@ -1,4 +1,4 @@
-import { listDecisiveDifferences } from '../../judge/findings.ts';
+import { listDecisiveDifferences } from '../../comparison/findings.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import type { RunState } from '../types.ts';
 import { hasRebooted } from '../verify/health.ts';

@@ -1,6 +1,6 @@
 import { makeKeyedWarning } from '../../preflight/warning-keys.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
-import { withWarnings } from '../recheck/question-warnings.ts';
+import { withWarnings } from '../preflight/question-warnings.ts';
 import type { PendingConfirmation, RunPlanNode, RunState } from '../types.ts';
 
 // The new version may have broken etcd, so a failed snapshot must not keep a node from going back.

@@ -1,10 +1,10 @@
 import { formatNameList } from '../../base/count-text.ts';
+import { type Difference, getOverallVerdict, listDecisiveDifferences } from '../../comparison/findings.ts';
 import { forecastDrain } from '../../forecast/forecast.ts';
 import type { Placement } from '../../forecast/placement.ts';
-import { type Difference, getOverallVerdict, listDecisiveDifferences } from '../../judge/findings.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getCurrentStep, haltForUser } from '../machine/transitions.ts';
-import { getLeftoverCordons } from '../recheck/leftovers.ts';
+import { getLeftoverCordons } from '../preflight/leftovers.ts';
 import { toUnkeyedReasons } from '../stop/reasons.ts';
 import type { MovedApps, RunNodeRef, RunPlanNode, RunState, RunTransition } from '../types.ts';
 import { listHealthProblems } from '../verify/health.ts';

@@ -1,5 +1,5 @@
 import { joinFirst, limitLines } from '../../base/count-text.ts';
-import { type Comparison, type Difference, formatDifferences, groupByCause } from '../../judge/findings.ts';
+import { type Comparison, type Difference, formatDifferences, groupByCause } from '../../comparison/findings.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
 import type { Downtime } from '../report/report-downtime.ts';
 import type { TimedEvent } from '../report/report-history.ts';
@@ -12,7 +12,7 @@ export interface Breakage {
   readonly text: string;
   /** When it was last recorded, in ms since the epoch. */
   readonly at: number | undefined;
-  /** These share one cause. Empty unless the text is the judge's. */
+  /** These share one cause. Empty unless the text is the comparison's. */
   readonly differences: readonly Difference[];
 }
 

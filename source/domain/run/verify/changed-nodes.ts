@@ -42,7 +42,7 @@ export function listChangedNodes(run: RunState): readonly RunPlanNode[] {
   });
 }
 
-/** The nodes that were skipped after they had booted the new version. The judge leaves them out. */
+/** The nodes that were skipped after they had booted the new version. The comparison leaves them out. */
 export function listSkippedUpgradedNodes({ plan, nodes }: RunState): readonly RunPlanNode[] {
   return plan.nodes.filter((node, index) => {
     const { state, observation } = nodes[index] ?? {};

@@ -1,5 +1,5 @@
 import { limitLines } from '../../base/count-text.ts';
-import { getItemKey } from '../../judge/compare-node.ts';
+import { getItemKey } from '../../comparison/compare-node.ts';
 import {
   type Comparison,
   type Difference,
@@ -8,8 +8,8 @@ import {
   getOverallVerdict,
   listDecisiveDifferences,
   summarizeComparison,
-} from '../../judge/findings.ts';
-import type { NodeBaseline } from '../../judge/types.ts';
+} from '../../comparison/findings.ts';
+import type { NodeBaseline } from '../../comparison/types.ts';
 import { holdsOwnCordon } from '../drain/own-cordon.ts';
 import { infoByAction, isDownAfterTask } from '../kinds.ts';
 import {

@@ -1,8 +1,8 @@
 import type { Application } from '../../apps/types.ts';
-import { toWorkloadSubject } from '../../judge/findings.ts';
-import { toSubject } from '../../judge/signals.ts';
-import type { SignalCount, SignalTally } from '../../judge/tally.ts';
-import type { NetworkCounts } from '../../judge/types.ts';
+import { toWorkloadSubject } from '../../comparison/findings.ts';
+import { toSubject } from '../../comparison/signals.ts';
+import type { SignalCount, SignalTally } from '../../comparison/tally.ts';
+import type { NetworkCounts } from '../../comparison/types.ts';
 import type { TalosUpgradeStep } from '../../preflight/plan.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
 import type { RunState } from '../types.ts';
@@ -47,7 +47,7 @@ export const findLatestNetworkTest = ({ comparison, nodes }: RunState): NetworkC
   null;
 
 export interface EvidenceRow {
-  /** `fact` is neither good nor bad: the judge weighs a count against the time before, and waits or stops if it must. */
+  /** `fact` is neither good nor bad: the comparison weighs a count against the time before, and waits or stops if it must. */
   readonly role: 'success' | 'fact' | 'warning';
   readonly label: string;
   readonly onNew: string;

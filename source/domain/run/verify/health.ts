@@ -6,7 +6,7 @@ import type {
   VersionInfo,
 } from '../../cluster/nodes/node.ts';
 import { isServiceDown } from '../../cluster/status/health.ts';
-import type { ItemKind } from '../../judge/types.ts';
+import type { ItemKind } from '../../comparison/types.ts';
 import type { NodeObservation, StateBeforeStep, StepVerdict, TalosctlExit } from '../types.ts';
 
 /** These values are read from a node in one pass. A value that it did not report is undefined. */

@@ -1,12 +1,12 @@
 import { formatNameList, pluralize } from '../../base/count-text.ts';
 import { formatCoarseDuration } from '../../base/duration.ts';
+import { isPodWell } from '../../comparison/compare-workloads.ts';
+import { type Assessment, type Comparison, type RunFinding, toWorkloadSubject } from '../../comparison/findings.ts';
+import type { WorkloadReading } from '../../comparison/types.ts';
 import { listPlacementLimits } from '../../forecast/fit.ts';
 import { getPlacementLookup } from '../../forecast/lookup.ts';
 import type { Placement, PlacementNode, PlacementPod } from '../../forecast/placement.ts';
 import { buildDrainScene } from '../../forecast/scene.ts';
-import { isPodWell } from '../../judge/compare-workloads.ts';
-import { type Assessment, type Comparison, type RunFinding, toWorkloadSubject } from '../../judge/findings.ts';
-import type { WorkloadReading } from '../../judge/types.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
 import { getCurrentStep } from '../machine/transitions.ts';

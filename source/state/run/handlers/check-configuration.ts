@@ -12,7 +12,7 @@ import { type ConfigDifference, formatConfigLocation } from '../../../domain/dri
 import { planCommandOnNode } from '../../../domain/preflight/planned-commands.ts';
 import type { KeyedWarning } from '../../../domain/preflight/warning-keys.ts';
 import { getKubeUpgrade, getTaskAt } from '../../../domain/run/machine/transitions.ts';
-import { withWarnings } from '../../../domain/run/recheck/question-warnings.ts';
+import { withWarnings } from '../../../domain/run/preflight/question-warnings.ts';
 import type {
   ConfigReplacement,
   NodeObservation,

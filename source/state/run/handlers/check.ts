@@ -10,11 +10,11 @@ import { getNodeSurvey, type PlanSurvey, surveyReadings } from '../../../domain/
 import { makeKeyedWarning } from '../../../domain/preflight/warning-keys.ts';
 import { infoByAction } from '../../../domain/run/kinds.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
-import { isImagePullNeeded } from '../../../domain/run/recheck/early-check.ts';
-import { isMemberListRequired } from '../../../domain/run/recheck/etcd.ts';
-import { withWarnings } from '../../../domain/run/recheck/question-warnings.ts';
-import { recheckStep } from '../../../domain/run/recheck/recheck.ts';
-import { getBootIdToKeep } from '../../../domain/run/recheck/since-check.ts';
+import { isImagePullNeeded } from '../../../domain/run/preflight/early-check.ts';
+import { isMemberListRequired } from '../../../domain/run/preflight/etcd.ts';
+import { withWarnings } from '../../../domain/run/preflight/question-warnings.ts';
+import { recheckStep } from '../../../domain/run/preflight/recheck.ts';
+import { getBootIdToKeep } from '../../../domain/run/preflight/since-check.ts';
 import type { RunAction, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { isRollbackOfDowngrade } from '../../../domain/run/undo/downgrade.ts';
 import type { SettlingInput } from '../../../domain/run/verify/settling.ts';

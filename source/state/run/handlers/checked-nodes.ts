@@ -1,5 +1,5 @@
 import { type NodeRecord, nodeName } from '../../../domain/cluster/nodes/node.ts';
-import { findFaultSinceCheck } from '../../../domain/run/recheck/since-check.ts';
+import { findFaultSinceCheck } from '../../../domain/run/preflight/since-check.ts';
 import type { RunPlanNode } from '../../../domain/run/types.ts';
 import { refreshLiveData } from '../../preflight/read-live.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';

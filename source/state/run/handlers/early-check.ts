@@ -5,7 +5,7 @@ import {
   isImagePullNeeded,
   isNodeSettling,
   maxEarlyHealthAgeMs,
-} from '../../../domain/run/recheck/early-check.ts';
+} from '../../../domain/run/preflight/early-check.ts';
 import type { NodeObservation, RunState } from '../../../domain/run/types.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 import type { RunImagePuller } from './app-images.ts';

@@ -1,6 +1,6 @@
 import { getCurrentStep } from '../../../domain/run/machine/transitions.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
-import { isNodeSettling } from '../../../domain/run/recheck/early-check.ts';
+import { isNodeSettling } from '../../../domain/run/preflight/early-check.ts';
 import type { RunState } from '../../../domain/run/types.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';

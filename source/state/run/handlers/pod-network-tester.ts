@@ -1,4 +1,4 @@
-import type { NetworkReport } from '../../../domain/judge/judge.ts';
+import type { NetworkReport } from '../../../domain/comparison/judge.ts';
 import {
   countTestedNodes,
   listDuePaths,
@@ -7,8 +7,8 @@ import {
   toNetworkFindings,
   untestedNetwork,
   updatePathRecord,
-} from '../../../domain/judge/path-record.ts';
-import type { WorkloadReading } from '../../../domain/judge/types.ts';
+} from '../../../domain/comparison/path-record.ts';
+import type { WorkloadReading } from '../../../domain/comparison/types.ts';
 import {
   chooseBaselineCalls,
   chooseCrossChecks,

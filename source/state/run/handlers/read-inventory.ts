@@ -1,10 +1,10 @@
 import type { ReadingName } from '../../../domain/base/freshness.ts';
 import { getLastList, getLastValue, getLoadError } from '../../../domain/base/loaded.ts';
 import type { NodeRecord } from '../../../domain/cluster/nodes/node.ts';
+import { toWorkloadSubject } from '../../../domain/comparison/findings.ts';
+import type { InventorySources } from '../../../domain/comparison/inventory.ts';
+import type { NodeBaseline, WorkloadPod, WorkloadReading } from '../../../domain/comparison/types.ts';
 import { hasKernelDiskErrors } from '../../../domain/doctor/kernel/disk-events.ts';
-import { toWorkloadSubject } from '../../../domain/judge/findings.ts';
-import type { InventorySources } from '../../../domain/judge/inventory.ts';
-import type { NodeBaseline, WorkloadPod, WorkloadReading } from '../../../domain/judge/types.ts';
 import { getNodeSurvey } from '../../../domain/preflight/survey.ts';
 import type { RunNodeRef } from '../../../domain/run/types.ts';
 import type { ApiServerState } from '../../../domain/upgrade-k8s/serving.ts';

@@ -1,6 +1,6 @@
 import type { PlanInput, UpgradeChoices } from '../../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../../domain/preflight/survey.ts';
-import { hasHealthPassed } from '../../../domain/run/recheck/early-check.ts';
+import { hasHealthPassed } from '../../../domain/run/preflight/early-check.ts';
 import { stretchDeadline } from '../../fully-read.ts';
 import { runWithTimeout, waitForState } from '../../pause.ts';
 import { buildPlanInput } from '../../preflight/plan-input.ts';

@@ -4,21 +4,21 @@ import { minuteMs } from '../../../domain/base/duration.ts';
 import { getLoadError, loadingState } from '../../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../../../domain/cluster/nodes/node.ts';
-import type { DiagnosedNode } from '../../../domain/doctor/diagnosed-node.ts';
-import { signalRepeatMs } from '../../../domain/judge/collector.ts';
-import { countSignals } from '../../../domain/judge/count-signals.ts';
-import { type RunFinding, toUnreadFinding } from '../../../domain/judge/findings.ts';
+import { signalRepeatMs } from '../../../domain/comparison/collector.ts';
+import { countSignals } from '../../../domain/comparison/count-signals.ts';
+import { type RunFinding, toUnreadFinding } from '../../../domain/comparison/findings.ts';
 import {
   hasBegunAskedReboot,
   listLogSignals,
   listNodeSignals,
   listServiceWarnings,
-} from '../../../domain/judge/machine-signals.ts';
-import type { RunContext } from '../../../domain/judge/occurrences.ts';
-import { SignalRecord } from '../../../domain/judge/record.ts';
-import { toSubject } from '../../../domain/judge/signals.ts';
-import { tallySignals } from '../../../domain/judge/tally.ts';
-import type { WorkloadReading } from '../../../domain/judge/types.ts';
+} from '../../../domain/comparison/machine-signals.ts';
+import type { RunContext } from '../../../domain/comparison/occurrences.ts';
+import { SignalRecord } from '../../../domain/comparison/record.ts';
+import { toSubject } from '../../../domain/comparison/signals.ts';
+import { tallySignals } from '../../../domain/comparison/tally.ts';
+import type { WorkloadReading } from '../../../domain/comparison/types.ts';
+import type { DiagnosedNode } from '../../../domain/doctor/diagnosed-node.ts';
 import { getAppName } from '../../../domain/kubernetes/workload.ts';
 import { prefer } from '../../../domain/pod-network/choose-calls.ts';
 import { getCurrentStep } from '../../../domain/run/machine/transitions.ts';

@@ -1,5 +1,5 @@
 import { getLastValue } from '../../../domain/base/loaded.ts';
-import { decide } from '../../../domain/judge/clock.ts';
+import { decide } from '../../../domain/comparison/clock.ts';
 import { listRefusedEvictions } from '../../../domain/preflight/evictions.ts';
 import { handleChecked } from '../../../domain/run/machine/confirmation.ts';
 import { getCurrentStep, getKubeUpgrade } from '../../../domain/run/machine/transitions.ts';

@@ -2,8 +2,12 @@ import { getBootTime } from '../../../domain/cluster/status/transitions.ts';
 import { isDownAfterTask } from '../../../domain/run/kinds.ts';
 import { isAwaitingLease } from '../../../domain/run/machine/lease.ts';
 import { getTaskAt } from '../../../domain/run/machine/transitions.ts';
-import { type ClusterObservation, listDisturbances, observeCluster } from '../../../domain/run/recheck/disturbances.ts';
-import { isQuorumLossAccepted } from '../../../domain/run/recheck/etcd.ts';
+import {
+  type ClusterObservation,
+  listDisturbances,
+  observeCluster,
+} from '../../../domain/run/preflight/disturbances.ts';
+import { isQuorumLossAccepted } from '../../../domain/run/preflight/etcd.ts';
 import type { KeyedReason } from '../../../domain/run/stop/reasons.ts';
 import type { RunState } from '../../../domain/run/types.ts';
 import { isEmptied } from '../../../domain/run/undo/undo-state.ts';

@@ -3,7 +3,7 @@ import { createDialogue, type Dialogue } from '../../../../source/commands/share
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import { advanceRun } from '../../../../source/domain/run/machine/state-machine.ts';
 import { getCurrentStep } from '../../../../source/domain/run/machine/transitions.ts';
-import { describeRunLeftovers } from '../../../../source/domain/run/recheck/leftovers.ts';
+import { describeRunLeftovers } from '../../../../source/domain/run/preflight/leftovers.ts';
 import type { RunEvent, RunState } from '../../../../source/domain/run/types.ts';
 import type { FollowedStep, RunProgress, RunView } from '../../../../source/state/run/run-view.ts';
 import type { RunSource } from '../../../../source/ui/core/screen.ts';

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { withError } from '../../../../source/domain/base/loaded.ts';
 import { summarizeEtcd } from '../../../../source/domain/cluster/etcd/etcd.ts';
 import type { NodeRecord } from '../../../../source/domain/cluster/nodes/node.ts';
-import { listDisturbances, observeCluster } from '../../../../source/domain/run/recheck/disturbances.ts';
+import { listDisturbances, observeCluster } from '../../../../source/domain/run/preflight/disturbances.ts';
 import { selectFindings } from '../../../../source/state/findings.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
 import { crashedService, timedOutService, timeoutFailure, unmetStatus } from '../../../helpers/flaps.ts';

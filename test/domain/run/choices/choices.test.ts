@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
-import { describeRunLeftovers } from '../../../../source/domain/run/recheck/leftovers.ts';
+import { describeRunLeftovers } from '../../../../source/domain/run/preflight/leftovers.ts';
 import type { NodeCondition, RunPlan, RunUserChoice } from '../../../../source/domain/run/types.ts';
 import { getGoBackVersion } from '../../../../source/domain/run/undo/go-back-text.ts';
 import { saying } from '../../../helpers/reasons.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import { endsTalosctlFirst, getScreenPrompt } from '../../../../source/domain/run/choices/prompts.ts';
-import { describeAbortLeftovers } from '../../../../source/domain/run/recheck/leftovers.ts';
+import { describeAbortLeftovers } from '../../../../source/domain/run/preflight/leftovers.ts';
 import type { NodeObservation } from '../../../../source/domain/run/types.ts';
 import { buildObservation } from '../../../../source/domain/run/verify/health.ts';
 import { afterFirstNode, failingOn, stopAtGate } from '../overview-lab.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { Difference } from '../../../../source/domain/comparison/findings.ts';
 import type { WorkloadForecast } from '../../../../source/domain/forecast/types.ts';
-import type { Difference } from '../../../../source/domain/judge/findings.ts';
 import {
   hasServingOldPods,
   listChangesToUndo,

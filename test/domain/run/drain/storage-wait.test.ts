@@ -8,7 +8,7 @@ import { controlPlanes, type InputOptions } from '../../../helpers/plans.ts';
 import { acceptedWith, degraded, lastCopy, vault } from '../../../state/run/storage-world.ts';
 import { apply, beforeApply, has } from '../apply-lab.ts';
 import { powerPlan, reboot, reset, rollback, shutdown } from '../power-lab.ts';
-import { recheckOf } from '../recheck/recheck-lab.ts';
+import { recheckOf } from '../preflight/recheck-lab.ts';
 import { type Drive, drive, exit, runPlan, upgraded } from '../run-lab.ts';
 
 const storage = acceptedWith(vault());

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { describeRunChoice, listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import { advanceRun } from '../../../../source/domain/run/machine/state-machine.ts';
 import { getTrialDeadline, withMissedTrial } from '../../../../source/domain/run/machine/trial.ts';
-import { describeRunLeftovers } from '../../../../source/domain/run/recheck/leftovers.ts';
+import { describeRunLeftovers } from '../../../../source/domain/run/preflight/leftovers.ts';
 import { saying } from '../../../helpers/reasons.ts';
 import { beforeApply, has } from '../apply-lab.ts';
 import type { Recorder } from '../recorder.ts';

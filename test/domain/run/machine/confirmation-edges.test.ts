@@ -7,7 +7,7 @@ import {
   listAutoConfirmedNodes,
 } from '../../../../source/domain/run/machine/confirmation.ts';
 import { withNodeState } from '../../../../source/domain/run/machine/transitions.ts';
-import { toQuestionWarnings } from '../../../../source/domain/run/recheck/question-warnings.ts';
+import { toQuestionWarnings } from '../../../../source/domain/run/preflight/question-warnings.ts';
 import type { RunPlanNode, RunState, RunTask, StateBeforeStep } from '../../../../source/domain/run/types.ts';
 import type { KubernetesUpgrade } from '../../../../source/domain/upgrade-k8s/images.ts';
 import { saying } from '../../../helpers/reasons.ts';

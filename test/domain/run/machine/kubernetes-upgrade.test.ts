@@ -6,7 +6,7 @@ import { makeKeyedWarning } from '../../../../source/domain/preflight/warning-ke
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import { getAutoConfirmation } from '../../../../source/domain/run/machine/confirmation.ts';
 import { getRunConfirmationText } from '../../../../source/domain/run/overview/run-text.ts';
-import { withWarnings } from '../../../../source/domain/run/recheck/question-warnings.ts';
+import { withWarnings } from '../../../../source/domain/run/preflight/question-warnings.ts';
 import { buildRunReport, describeNextUpgradeStep } from '../../../../source/domain/run/report/report.ts';
 import { formatReportMarkdown } from '../../../../source/domain/run/report/report-markdown.ts';
 import { listRemedies } from '../../../../source/domain/run/stop/remedies.ts';

@@ -11,7 +11,7 @@ import {
   describeVerification,
   getRunConfirmationText,
 } from '../../../../source/domain/run/overview/run-text.ts';
-import { describeOtherCordons } from '../../../../source/domain/run/recheck/leftovers.ts';
+import { describeOtherCordons } from '../../../../source/domain/run/preflight/leftovers.ts';
 import { buildRunReport } from '../../../../source/domain/run/report/report.ts';
 import { formatReportMarkdown } from '../../../../source/domain/run/report/report-markdown.ts';
 import type { RunEvent, RunState } from '../../../../source/domain/run/types.ts';

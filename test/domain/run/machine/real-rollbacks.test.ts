@@ -4,7 +4,7 @@ import { type AuditLine, listPastChanges } from '../../../../source/domain/clust
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import { describeStepCondition } from '../../../../source/domain/run/overview/condition-text.ts';
 import { describeRunPhase } from '../../../../source/domain/run/overview/run-text.ts';
-import { describeRunLeftovers } from '../../../../source/domain/run/recheck/leftovers.ts';
+import { describeRunLeftovers } from '../../../../source/domain/run/preflight/leftovers.ts';
 import type { RunEvent, RunPlan, RunPlanNode } from '../../../../source/domain/run/types.ts';
 import { vanillaSchematicId } from '../../../../source/domain/talos/image-reference.ts';
 import { buildTimelineEntries } from '../../../../source/domain/timeline/entries.ts';

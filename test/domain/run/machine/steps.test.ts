@@ -3,7 +3,7 @@ import { describeRunChoice, listAvailableChoices } from '../../../../source/doma
 import { describeGoal } from '../../../../source/domain/run/choices/goals.ts';
 import { getCurrentStep } from '../../../../source/domain/run/machine/transitions.ts';
 import { describeRunPhase } from '../../../../source/domain/run/overview/run-text.ts';
-import { describeRunLeftovers } from '../../../../source/domain/run/recheck/leftovers.ts';
+import { describeRunLeftovers } from '../../../../source/domain/run/preflight/leftovers.ts';
 import { buildRunReport } from '../../../../source/domain/run/report/report.ts';
 import { formatReportMarkdown } from '../../../../source/domain/run/report/report-markdown.ts';
 import type { NodeObservation } from '../../../../source/domain/run/types.ts';

@@ -10,7 +10,7 @@ import {
   mergeForecasts,
   withRowReviewed,
 } from '../../../../source/domain/run/machine/worker-row.ts';
-import { toQuestionWarnings, withWarnings } from '../../../../source/domain/run/recheck/question-warnings.ts';
+import { toQuestionWarnings, withWarnings } from '../../../../source/domain/run/preflight/question-warnings.ts';
 import type { PendingConfirmation, RunEvent, RunState } from '../../../../source/domain/run/types.ts';
 import { journalEntrySchema } from '../../../../source/state/run/journal-schema.ts';
 import { workloadWith } from '../../../helpers/interruptions.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Subject } from '../../../../source/domain/judge/findings.ts';
+import type { Subject } from '../../../../source/domain/comparison/findings.ts';
 import { buildRunPage } from '../../../../source/domain/run/page/page.ts';
 import type { RunPageData } from '../../../../source/domain/run/page/types.ts';
 import type { NodeObservation } from '../../../../source/domain/run/types.ts';

@@ -15,7 +15,7 @@ import {
   mergeFacts,
 } from '../../../../source/domain/run/page/page.ts';
 import type { LiveFacts, RunPageData, RunPageInput } from '../../../../source/domain/run/page/types.ts';
-import { toQuestionWarnings } from '../../../../source/domain/run/recheck/question-warnings.ts';
+import { toQuestionWarnings } from '../../../../source/domain/run/preflight/question-warnings.ts';
 import { buildRunReport } from '../../../../source/domain/run/report/report.ts';
 import type { RunState } from '../../../../source/domain/run/types.ts';
 import { buildObservation } from '../../../../source/domain/run/verify/health.ts';

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { formatUnboundStep } from '../../../../source/domain/advice/actions.ts';
 import { formatMemberRemoval } from '../../../../source/domain/power/after-reset.ts';
 import type { PowerTask } from '../../../../source/domain/power/types.ts';
-import { describeOtherCordons } from '../../../../source/domain/run/recheck/leftovers.ts';
+import { describeOtherCordons } from '../../../../source/domain/run/preflight/leftovers.ts';
 import { listFollowUpSteps } from '../../../../source/domain/run/report/follow-ups.ts';
 import type { RunNodeState, RunPlan } from '../../../../source/domain/run/types.ts';
 import { powerPlan, reset, shutdown } from '../power-lab.ts';

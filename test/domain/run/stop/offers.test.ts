@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { toWorkloadSubject } from '../../../../source/domain/comparison/findings.ts';
 import type { PodFate } from '../../../../source/domain/forecast/types.ts';
-import { toWorkloadSubject } from '../../../../source/domain/judge/findings.ts';
 import { describeRunChoice, listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import type { ReportedProgress } from '../../../../source/domain/run/machine/progress.ts';
 import { listOffers, listPageChoices } from '../../../../source/domain/run/stop/offers.ts';

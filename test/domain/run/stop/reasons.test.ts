@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Difference } from '../../../../source/domain/judge/findings.ts';
+import type { Difference } from '../../../../source/domain/comparison/findings.ts';
 import { eventSchema } from '../../../../source/domain/run/journal/event-schema.ts';
 import {
   listReasonTexts,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { patternMemoryMs } from '../../../../source/domain/judge/streaks.ts';
+import { patternMemoryMs } from '../../../../source/domain/comparison/streaks.ts';
 import { listTransitions } from '../../../../source/domain/run/report/report-history.ts';
 import { calmTimeMs } from '../../../../source/domain/run/stop/diagnosis.ts';
 import type { CheckedRemedy, RemedyMemory } from '../../../../source/domain/run/stop/recommendation.ts';

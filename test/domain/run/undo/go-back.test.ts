@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { formatUnboundStep } from '../../../../source/domain/advice/actions.ts';
-import type { Difference } from '../../../../source/domain/judge/findings.ts';
+import type { Difference } from '../../../../source/domain/comparison/findings.ts';
 import { listAvailableChoices, toChosenEvent } from '../../../../source/domain/run/choices/choices.ts';
 import type { CurrentStep } from '../../../../source/domain/run/kinds/kind.ts';
 import { getStepDirection } from '../../../../source/domain/run/machine/direction.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Comparison } from '../../../../source/domain/judge/findings.ts';
+import type { Comparison } from '../../../../source/domain/comparison/findings.ts';
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import { replayRunEvent } from '../../../../source/domain/run/machine/state-machine.ts';
 import { listOffers } from '../../../../source/domain/run/stop/offers.ts';

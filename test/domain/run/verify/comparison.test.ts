@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Difference } from '../../../../source/domain/judge/findings.ts';
-import type { NodeBaseline } from '../../../../source/domain/judge/types.ts';
+import type { Difference } from '../../../../source/domain/comparison/findings.ts';
+import type { NodeBaseline } from '../../../../source/domain/comparison/types.ts';
 import { describeChoiceEffects, describeStepQuestion } from '../../../../source/domain/run/machine/dialogue.ts';
 import type { RunNodeState, RunState } from '../../../../source/domain/run/types.ts';
 import {

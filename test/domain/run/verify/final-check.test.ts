@@ -4,8 +4,8 @@ import { listAvailableChoices } from '../../../../source/domain/run/choices/choi
 import { findBlockersAfterDrain, listHealedBlockers } from '../../../../source/domain/run/drain/storage-wait.ts';
 import { initRunState } from '../../../../source/domain/run/machine/state-machine.ts';
 import { hasRunSucceeded, isRunComplete } from '../../../../source/domain/run/machine/transitions.ts';
-import { getActiveOverrides } from '../../../../source/domain/run/recheck/overrides.ts';
-import { getOverrideObsoleteFlags } from '../../../../source/domain/run/recheck/recheck.ts';
+import { getActiveOverrides } from '../../../../source/domain/run/preflight/overrides.ts';
+import { getOverrideObsoleteFlags } from '../../../../source/domain/run/preflight/recheck.ts';
 import {
   buildProblemBaseline,
   listNewProblems,
@@ -16,7 +16,7 @@ import { failingContact, ok } from '../../../helpers/nodes.ts';
 import { controlPlanes, makeInput, membersOf, workers } from '../../../helpers/plans.ts';
 import { acceptedWith, degraded, vault } from '../../../state/run/storage-world.ts';
 import { powerPlan, reset } from '../power-lab.ts';
-import { planFrom } from '../recheck/recheck-lab.ts';
+import { planFrom } from '../preflight/recheck-lab.ts';
 import { drive, exit, foundAt, nodesOfLab, runNode, runPlan, upgraded, working } from '../run-lab.ts';
 
 const plan = runPlan({ nodes: nodesOfLab.slice(0, 1), baseline: [] });

@@ -10,7 +10,7 @@ import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts
 import { addExtension } from '../../../helpers/extensions.ts';
 import { type FactOverrides, homelabNode, schematic } from '../../../helpers/nodes.ts';
 import { makeChoices } from '../../../helpers/plans.ts';
-import { makeInput } from '../../upgrade/checks/homelab.ts';
+import { makeInput } from '../../upgrade/preflight/homelab.ts';
 import { buildPage } from '../overview-lab.ts';
 import { drive, runPlan } from '../run-lab.ts';
 

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getLastValue, loadingState } from '../../../../source/domain/base/loaded.ts';
 import type { RunState } from '../../../../source/domain/run/types.ts';
 import { updateStore } from '../../../../source/state/store.ts';
-import { beforeTry } from '../../../domain/run/recheck/recheck-lab.ts';
+import { beforeTry } from '../../../domain/run/preflight/recheck-lab.ts';
 import { createAddresses } from '../../../helpers/addresses.ts';
 import { answer } from '../../../helpers/fake-runner.ts';
 import { type HandlerLab, nodeNamed, passUntil, startHandlerLab } from '../../../helpers/handler-lab.ts';

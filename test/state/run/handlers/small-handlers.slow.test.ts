@@ -7,7 +7,7 @@ import { createZipArchive } from '../../../../source/simulator/output/zip.ts';
 import type { HandlerOptions } from '../../../../source/state/run/effect-handlers.ts';
 import { updateStore } from '../../../../source/state/store.ts';
 import { AppError } from '../../../../source/text/errors.ts';
-import { beforeTry } from '../../../domain/run/recheck/recheck-lab.ts';
+import { beforeTry } from '../../../domain/run/preflight/recheck-lab.ts';
 import { answer } from '../../../helpers/fake-runner.ts';
 import { type HandlerLab, nodeNamed, passUntil, startHandlerLab } from '../../../helpers/handler-lab.ts';
 

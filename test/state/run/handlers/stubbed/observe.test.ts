@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { MachineStatus } from '../../../../../source/domain/cluster/nodes/node.ts';
-import { memberTimeoutMs } from '../../../../../source/domain/run/recheck/etcd.ts';
+import { memberTimeoutMs } from '../../../../../source/domain/run/preflight/etcd.ts';
 import type { RunNodeState, RunState, RunTask, StepAttempt } from '../../../../../source/domain/run/types.ts';
 import { checkMemberRemoved } from '../../../../../source/state/run/handlers/etcd-members.ts';
 import { observeRunNode } from '../../../../../source/state/run/handlers/observe.ts';

@@ -3,7 +3,7 @@ import type { NetworkBaseline } from '../../../../../source/domain/pod-network/t
 import { listReturnedNodes } from '../../../../../source/domain/run/verify/comparison.ts';
 import type { HandlerOptions } from '../../../../../source/state/run/effect-handlers.ts';
 import { PodNetworkTester } from '../../../../../source/state/run/handlers/pod-network-tester.ts';
-import { comparedNode } from '../../../../domain/judge/compare-lab.ts';
+import { comparedNode } from '../../../../domain/comparison/compare-lab.ts';
 import { probe, reached } from '../../../../domain/pod-network/network-lab.ts';
 import { before } from '../../../../domain/run/run-lab.ts';
 import { podOn, workloadReading } from '../../../../helpers/workloads.ts';
