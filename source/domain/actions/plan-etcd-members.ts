@@ -142,13 +142,16 @@ function findReadyNodeBlockers({ nodeObjects = [], nodes }: PlanInput, name: str
 
 export const etcdDataPath = '/var/lib/etcd';
 
+export const hasMemberData = (listing: FolderListing | null | undefined): boolean =>
+  listing?.entries.some((entry) => entry.name === 'member') ?? false;
+
 /**
  * A stopped etcd may only wait for its image or the time, and then needs its member again. The folder itself is missing
  * while its volume is not mounted, so only an empty one proves a wipe.
  * @param listing - of `etcdDataPath` on the member's machine, which responds
  */
 export function findKeptDataBlockers(name: string, listing: FolderListing | undefined): readonly string[] {
-  if (listing?.entries.some((entry) => entry.name === 'member'))
+  if (hasMemberData(listing))
     return [`${name} responds and still has its etcd data; find out why etcd does not run there`];
   return listing?.isFolder && !listing.mayBeIncomplete
     ? []

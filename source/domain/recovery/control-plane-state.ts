@@ -84,12 +84,21 @@ export function getNodeEtcdState(observation: RestoreObservation, node: NodeReco
   if (isServiceCrashing(service)) return 'crashes';
   if (service.state === 'Failed') return classifyEtcdFailure(service);
   if (['Initialized', 'Starting', 'Waiting'].includes(service.state)) return 'starting';
-  if (service.state !== 'Preparing') return 'mute';
+  return service.state === 'Preparing' ? classifyPreparingEtcd(observation, node, service) : 'mute';
+}
+
+function classifyPreparingEtcd(
+  observation: RestoreObservation,
+  node: NodeRecord,
+  service: TalosService,
+): ControlPlaneEtcdState {
   const isNew = service.changedAt !== null && Math.abs(observation.now - service.changedAt) < preparingGraceMs;
   if (isNew && !isRestartingAfterWipe(observation, node)) return 'starting';
-  const { hasImage } = getControlPlaneDetails(observation, node);
+  const { hasImage, hasKeptData } = getControlPlaneDetails(observation, node);
   if (hasImage === null) return 'unread';
-  return hasImage ? 'empty' : 'pulling';
+  if (!hasImage) return 'pulling';
+  // It may yet bring the quorum back, and would refuse a restore.
+  return hasKeptData ? 'starting' : 'empty';
 }
 
 /** Returns null if it is unknown whether etcd has its own partition. */

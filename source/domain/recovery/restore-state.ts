@@ -16,6 +16,8 @@ export interface ControlPlaneDetails {
   readonly etcdImage: string | null;
   /** This says whether the etcd image has been pulled. It is read only while etcd is preparing. */
   readonly hasImage: boolean | null;
+  /** Its etcd is preparing, although its folder has a member's data. */
+  readonly hasKeptData?: boolean;
   /** This line of the etcd log explains the crash. It is read only while etcd is crashing. */
   readonly crashLine: string | null;
   /** This shows whether the node boots with another configuration. It is read only if a wipe may follow. */

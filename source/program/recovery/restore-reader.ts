@@ -1,6 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import * as z from 'zod';
+import { etcdDataPath, hasMemberData } from '../../domain/actions/plan-etcd-members.ts';
 import type { ReadingName, ReadingValues } from '../../domain/base/freshness.ts';
 import { loadingState } from '../../domain/base/loaded.ts';
 import { getEtcdService } from '../../domain/cluster/etcd/bootstrap.ts';
@@ -132,10 +133,11 @@ export function openRestoreReader(
       isLost && !isEtcdEmpty(node) ? readPendingConfiguration({ feed, client }, node, signal) : loadingState,
     ]);
     const hasImage = service?.state === 'Preparing' ? await readHasImage(node, fixed.etcdImage) : null;
+    const hasKeptData = hasImage === true && hasMemberData(await read(node, 'list', etcdDataPath));
     const log = service && isServiceCrashing(service) ? await read(node, 'etcdLog') : null;
     // The panic line is preferred to the last line, because a stack trace follows it.
     const crashLine = log?.findLast((line) => /^panic: |"level":"(fatal|panic)"/.test(line)) ?? log?.at(-1) ?? null;
-    return [node.address, { ...fixed, hasImage, crashLine, configuration }];
+    return [node.address, { ...fixed, hasImage, hasKeptData, crashLine, configuration }];
   }
 
   const { settings } = setup;

@@ -40,6 +40,11 @@ it('keeps the member of a machine that refuses connections, although its kubelet
   expect(changes).toEqual([]);
 });
 
+it('wipes nothing for a restore while a control plane that has its data is still starting', async () => {
+  const { changes } = await play('it was wiped', { troubles: [{ name: 'it boots', node: 'ryzen' }] });
+  expect(changes).toEqual([]);
+});
+
 it('does not advise removing a member whose Node is Ready, to unblock a reboot', async () => {
   const { commands } = await play('only its Talos API is silent', {
     troubles: [{ name: 'trustd has failed', node: 'ryzen' }],
