@@ -152,19 +152,30 @@ function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): Findi
 export const removedMemberKey = 'etcd:removed';
 
 /** etcd never takes a member back under its old ID. */
-function describeRemovedMember(diagnosed: DiagnosedNode, { wording }: EtcdMemberProblem): Partial<FindingDraft> {
-  const { node, now, etcd } = diagnosed;
-  const { what, steps } = getWipeInstructions(diagnosed);
+function getRemovedMemberRemedy(diagnosed: DiagnosedNode): Remedy {
+  const { node, etcd } = diagnosed;
+  // Talos stops etcd only when the member leaves, and then deletes its data (LeaveCluster in internal/pkg/etcd).
+  if (getEtcdService(node)?.state === 'Finished' && etcd.quorum?.held) {
+    return {
+      next: 'The node has left etcd, which deleted its copy. Reboot it to join again, or reset it to retire it.',
+      steps: [{ action: 'reboot', node: toStepNode(node) }],
+    };
+  }
   const cause = 'The node cannot join etcd again with its old data.';
+  if (!etcd.quorum?.held) return { next: `${cause} Keep that data until the other members have a quorum.` };
+  const { what, steps } = getWipeInstructions(diagnosed);
+  return { next: `${cause} Wipe ${what}, or switch it off and replace it.`, steps };
+}
+
+function describeRemovedMember(diagnosed: DiagnosedNode, { wording }: EtcdMemberProblem): Partial<FindingDraft> {
+  const { node, now } = diagnosed;
   return {
     key: removedMemberKey,
     // The list may be older than a member that has only just joined.
     ...(now - (getEtcdService(node)?.changedAt ?? now) > minuteMs && { hasFailed: true }),
     text: wording,
     beginsWithVerb: true,
-    ...(etcd.quorum?.held
-      ? { next: `${cause} Wipe ${what}, or switch it off and replace it.`, steps }
-      : { next: `${cause} Keep that data until the other members have a quorum.` }),
+    ...getRemovedMemberRemedy(diagnosed),
   };
 }
 

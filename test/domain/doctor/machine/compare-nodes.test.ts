@@ -178,6 +178,14 @@ describe('etcd data', () => {
     expect(runFor(leaderless('ryzen'), off('intel'), crashing('m1mac'))).toBeUndefined();
   });
 
+  it('needs only a reboot on a member that has left, which deletes its data', () => {
+    const finished = { id: 'etcd', state: 'Finished', health: '?', message: '', changedAt: null } as const;
+    const m1mac = crashing('m1mac');
+    const left = { ...m1mac, facts: { ...m1mac.facts, services: ok([finished]) } };
+    const cluster = clusterOf([ryzen, intel, left], { etcdMembers: ok(homelabMembers.slice(0, 2)) });
+    expect(causesOf({ cluster })).toMatchObject([{ key: 'etcd:removed', steps: printedAs('talos-tui reboot m1mac') }]);
+  });
+
   it('needs a wipe on a removed member', () => {
     const cluster = clusterOf([ryzen, intel, crashing('m1mac')], {
       etcdMembers: ok(homelabMembers.slice(0, 2)),
