@@ -11,7 +11,8 @@ import { checkVirtualMachines, warnUnreadVirtualMachines } from '../preflight/vi
 import { findChangedParts, shouldDrainForStep } from '../upgrade-k8s/images.ts';
 import { getChangeStatus, isRebootFree, stagedRebootTask } from './apply.ts';
 import { decideDrain, isSelfDraining, type NodeGoingDown } from './going-down.ts';
-import { isRejoiningAfterReset, type PowerTask } from './types.ts';
+import { describeLocalVolumes } from './preflight/local-volumes.ts';
+import { isEphemeralWiped, isRejoiningAfterReset, type PowerTask } from './types.ts';
 
 /** A plan considers all parts of the upgrade, but the check before a step considers only that step's part. */
 export function isDrainedForKubelet(input: PlanInput, task: PowerTask, { record }: NodeGoingDown): boolean {
@@ -98,7 +99,7 @@ export function checkAddOnConflicts(
   ];
 }
 
-/** Warns about replicas that a reset destroys. Copies on nodes that are reset earlier count as already lost. */
+/** Warns about local volumes and replicas that a reset destroys. Copies on nodes that are reset earlier count as already lost. */
 export function checkWipedReplicas(
   input: PlanInput,
   task: PowerTask,
@@ -108,9 +109,15 @@ export function checkWipedReplicas(
   if (task.kind !== 'reset') return [];
   const outages = listNodeOutages(input, task, targets);
   const names = outages.map((one) => one.kubernetes);
-  return outages.flatMap(({ address, kubernetes: name }, index) =>
-    describeLostReplicas(kubernetes, name, names.slice(0, index)).map((reason) =>
+  const placement = getLastValue(kubernetes)?.placement;
+  const wipesData = isEphemeralWiped(task) || task.userDisks.length > 0;
+  return outages.flatMap(({ address, kubernetes: name }, index) => {
+    const warnings = describeLostReplicas(kubernetes, name, names.slice(0, index)).map((reason) =>
       makeWarning(`lost-replicas/${reason}`, reason, null, { address }),
-    ),
-  );
+    );
+    const local = placement && wipesData ? describeLocalVolumes(placement, name) : null;
+    if (local === null) return warnings;
+    const remedy = 'back them up first, unless they are on a disk that stays';
+    return [makeWarning(`local-volumes/${address}`, local, remedy, { address }), ...warnings];
+  });
 }
