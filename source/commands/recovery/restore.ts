@@ -1,6 +1,9 @@
+import path from 'node:path';
+import { openPlan } from '../../domain/advice/steps.ts';
 import { groupControlPlanes } from '../../domain/cluster/etcd/etcd-members.ts';
 import { updateRestoreProgress } from '../../domain/recovery/next-restore.ts';
 import {
+  formatGuidedRestorePreview,
   formatRestorePreview,
   getRestoreStepLabel,
   listRestoreWarnings,
@@ -60,14 +63,13 @@ export async function runRestoreDryRun(
     if (process.stderr.isTTY) printWarning('checking what else a wipe would delete');
     preview = previewRestore(observation, await reader.measure(observation, memory, preview.step.controlPlanes));
   }
+  const advise = selectAdvise(engine.store.getState());
+  const keyFlag = ageIdentity === null ? [] : ['--age-identity', path.resolve(ageIdentity)];
+  const command = advise(openPlan('etcd', 'restore', path.resolve(opened.encrypted ?? opened.file), ...keyFlag));
+  const guided = isJson ? null : formatGuidedRestorePreview(observation, preview, command, advise);
   const lines = [
     ...(opened.why === null ? [] : [opened.why]),
-    ...formatRestorePreview(
-      observation,
-      preview,
-      toManualRestoreSnapshot(opened, ageIdentity),
-      selectAdvise(engine.store.getState()),
-    ),
+    ...(guided ?? formatRestorePreview(observation, preview, toManualRestoreSnapshot(opened, ageIdentity), advise)),
   ];
   const step = getRestoreStepLabel(observation, preview);
   const exitCode = exitCodeByRestoreStep[step];
@@ -81,7 +83,7 @@ export async function runRestoreDryRun(
     snapshot: { path: encrypted ?? file, isEncrypted: encrypted !== null, revision, isCopy, why: reason },
     silent: step === 'has quorum' ? [] : groupControlPlanes(observation.nodes).silent.map(({ address }) => address),
     commands: lines.flatMap((line) => (typeof line === 'string' ? [] : [line.command])),
-    warnings: listRestoreWarnings(observation, preview, selectAdvise(engine.store.getState())),
+    warnings: listRestoreWarnings(observation, preview, advise),
   };
   return { text: formatJson({ restore }), exitCode };
 }

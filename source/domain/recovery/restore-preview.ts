@@ -3,7 +3,7 @@ import { toCanonicalHost } from '../base/address.ts';
 import type { MessageLine } from '../base/lines.ts';
 import { buildEtcdRestoreArgs, buildEtcdWipeArgs, type SnapshotToRestore } from '../cluster/etcd/etcd.ts';
 import { hasSingleControlPlane } from '../cluster/etcd/etcd-members.ts';
-import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { joinNodeNames, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { hasOwnEtcdVolume } from './control-plane-state.ts';
 import { isEtcdUsable, nextRestoreStep } from './next-restore.ts';
 import { describeRestoreOutcome } from './restore-end.ts';
@@ -120,7 +120,35 @@ function formatStepInstructions(
   }
 }
 
-/** Tells the user what to do now, with the commands for this cluster. */
+/**
+ * Tells a person what the restore would do next. Plain talosctl checks nothing at its paste, so a wipe or a restore is
+ * left to `command`.
+ */
+export function formatGuidedRestorePreview(
+  observation: RestoreObservation,
+  preview: RestorePreview,
+  command: string,
+  advise: Advise,
+): readonly MessageLine[] | null {
+  const { step, questions, memory } = preview;
+  if (step.kind !== 'wipe' && step.kind !== 'recover') return null;
+  const plan =
+    step.kind === 'wipe'
+      ? [
+          ...explainWipe(observation, step),
+          ...describeWipeLosses(observation, memory, step.controlPlanes),
+          `The restore saves what it can of etcd, wipes it on ${joinNodeNames(step.controlPlanes)}, and restores the snapshot.`,
+        ]
+      : [`etcd has no data on any control plane that responds. The snapshot goes to ${nodeName(step.controlPlane)}.`];
+  return [
+    ...questions.flatMap((question) => explainRestoreQuestion(observation, question, advise)),
+    ...plan,
+    'To start, run this on a terminal. It checks and asks before each step:',
+    { command },
+  ];
+}
+
+/** Tells a script what to do now, with the commands for this cluster. */
 export function formatRestorePreview(
   observation: RestoreObservation,
   preview: RestorePreview,

@@ -28,6 +28,10 @@ it('restores an encrypted snapshot on Talos 1.14 exactly once, even if talos-tui
   lab.fault('cordoned:m1mac', 'quorum-lost');
   const args = ['etcd', 'restore', snapshot.path, '--age-identity', 'key.txt'];
 
+  const dryRun = await lab.run(...args, '--dry-run');
+  expect(dryRun.stdout).toMatch(/^ {2}talos-tui etcd restore \/\S+\.age --age-identity \/\S+\/key\.txt /m);
+  expect(dryRun.stdout).not.toMatch(/talosctl (reset|bootstrap)/);
+
   const first = lab.view({ args });
   await first.waitFor(/Saved what etcd has on ryzen, revision 1201/);
   await answerPlainly(first, /or "mine" to restore your snapshot/, 'mine', /Type ryzen to wipe/);
