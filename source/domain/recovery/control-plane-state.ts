@@ -42,9 +42,12 @@ export const getControlPlaneDetails = (
   { address }: NodeRecord,
 ): ControlPlaneDetails => details.get(address) ?? unreadControlPlaneDetails;
 
-/** Talos restarts etcd every 5 s, and reports `Waiting` in between (system/runner/restart/restart.go). */
+/**
+ * Talos restarts etcd every 5 s, and reports `Waiting` in between (system/runner/restart/restart.go). The etcd of a
+ * removed member exits with 0.
+ */
 export const isServiceCrashing = (service: TalosService): boolean =>
-  service.state === 'Waiting' && hasServiceFailed(service);
+  service.state === 'Waiting' && (hasServiceFailed(service) || service.message.includes('exited without error'));
 
 /** containerd may list the image under a longer name or by digest alone. An upgrade leaves the old image behind. */
 export function hasEtcdImage(images: readonly string[], expected: string | null): boolean {

@@ -68,6 +68,13 @@ it.each(['healthy', 'degraded', 'alarm', 'learner'] as const)(
 );
 
 describe('before the first wipe', () => {
+  it('does not wait for the etcd of a removed member, which keeps exiting', () => {
+    expect(dryRun([runs, { etcd: 'removed' }, off]).step).toMatchObject({
+      kind: 'wipe',
+      controlPlanes: ['cp1', 'cp2'],
+    });
+  });
+
   it('asks to give up on each unreachable control plane, and saves a snapshot', () => {
     expect(dryRun([runs, off, off])).toMatchObject({
       asked: ['give up', 'give up'],

@@ -8,6 +8,7 @@ import { etcdStatusOf, failingContact, makeNode, readAt } from '../../helpers/no
 const services = {
   runs: ['Running', 'Health check failed: context deadline exceeded'],
   hangs: ['Running', 'Health check failed: context deadline exceeded'],
+  removed: ['Waiting', 'Runner Containerd(etcd) exited without error, going to restart it'],
   crashes: ['Waiting', 'Error running Containerd(etcd), going to restart forever: task "etcd" failed: exit code 2'],
   starts: ['Waiting', 'Waiting for service "cri" to be "up"'],
   pulls: ['Preparing', 'Running pre state'],

@@ -62,22 +62,24 @@ function findFatalLogEntry(diagnosed: DiagnosedNode, pattern: RegExp): EtcdLogEn
 
 const hasQuorumWithoutMember = ({ etcd }: DiagnosedNode): boolean => etcd.list === 'read' && etcd.quorum?.held === true;
 
+/** Talos stops etcd only when its member leaves, and then deletes its data (LeaveCluster in internal/pkg/etcd). */
+export function getLeftEtcdRemedy({ node }: DiagnosedNode): Remedy | null {
+  if (getEtcdService(node)?.state !== 'Finished') return null;
+  return {
+    next: 'Reboot the node, so that it joins etcd again, or reset it to retire it. Leaving has deleted its copy.',
+    steps: [{ action: 'reboot', node: toStepNode(node) }],
+  };
+}
+
 function findRemovedMember(diagnosed: DiagnosedNode): Findings {
-  const { node, etcd, member } = diagnosed;
+  const { etcd, member } = diagnosed;
   const entry = findFatalLogEntry(diagnosed, /permanently removed from the cluster/);
   const isListed = etcd.list === 'read' && etcd.members?.some(({ id }) => id === member?.id);
   if (entry === undefined || isListed) return [];
   const { what, steps } = getWipeInstructions(diagnosed);
   const base = { ...buildLogEvidenceFields(diagnosed, entry), name: 'etcd-data', key: 'etcd:removed' } as const;
-  // `etcd leave` stops the service and deletes the data.
-  if (getEtcdService(node)?.state === 'Finished') {
-    return {
-      ...base,
-      text: 'it has left etcd',
-      next: 'Reboot the node, so that it joins etcd again.',
-      steps: [{ action: 'reboot', node: toStepNode(node) }],
-    };
-  }
+  const leftRemedy = getLeftEtcdRemedy(diagnosed);
+  if (leftRemedy) return { ...base, text: 'it has left etcd', ...leftRemedy };
   const text = 'it was removed from etcd, and cannot join again with its old data';
   if (!hasQuorumWithoutMember(diagnosed)) {
     return { ...base, text, next: 'Keep this member’s data for now, and get the other members healthy first.' };

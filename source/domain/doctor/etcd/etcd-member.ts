@@ -32,7 +32,7 @@ import {
   learnerProblem,
   memberKey,
 } from './etcd.ts';
-import { findForeignEtcdData, getWipeInstructions } from './etcd-data.ts';
+import { findForeignEtcdData, getLeftEtcdRemedy, getWipeInstructions } from './etcd-data.ts';
 import { describeDatabaseUse, findEtcdQuota, getNoSpaceRemedy } from './etcd-space.ts';
 
 /** A learner normally catches up within this time. If it takes longer, something prevents it from joining. */
@@ -153,14 +153,9 @@ export const removedMemberKey = 'etcd:removed';
 
 /** etcd never takes a member back under its old ID. */
 function getRemovedMemberRemedy(diagnosed: DiagnosedNode): Remedy {
-  const { node, etcd } = diagnosed;
-  // Talos stops etcd only when the member leaves, and then deletes its data (LeaveCluster in internal/pkg/etcd).
-  if (getEtcdService(node)?.state === 'Finished' && etcd.quorum?.held) {
-    return {
-      next: 'The node has left etcd, which deleted its copy. Reboot it to join again, or reset it to retire it.',
-      steps: [{ action: 'reboot', node: toStepNode(node) }],
-    };
-  }
+  const { etcd } = diagnosed;
+  const leftRemedy = getLeftEtcdRemedy(diagnosed);
+  if (leftRemedy) return leftRemedy;
   const cause = 'The node cannot join etcd again with its old data.';
   if (!etcd.quorum?.held) return { next: `${cause} Keep that data until the other members have a quorum.` };
   const { what, steps } = getWipeInstructions(diagnosed);
