@@ -46,7 +46,7 @@ it('starts no upgrade after a sleep in which a second talos-tui has reset a work
     rival: bob({ does: 'reset', nodes: ['worker-001'], output: 'screen' }),
     absence: { kind: 'sleeps', seconds: 60, on: 'Linux' },
   });
-  expect(transcript).toMatch(/alice answers intel.*Stopped: worker-001/s);
+  expect(transcript).toMatch(/alice answers intel.*Stopped: Talos is in maintenance mode on worker-001/s);
 });
 
 it('warns before it finishes an upgrade while a second talos-tui has a worker down', async () => {
@@ -108,7 +108,7 @@ it('releases the Lease if a reboot ends at a stop while its talosctl only waits'
     ...{ workers: 1, step: 'within 1.13', talosctl: '1.13.9', first: reboot('ryzen'), rival: { by: 'talosctl' } },
     ...{ time: [1, 'reboot', 3], absence: { kind: 'sleeps', seconds: 200, on: 'macOS' } },
   });
-  expect(transcript).toContain('talosctl still waits for ryzen');
+  expect(transcript).toContain('talosctl reboot of ryzen is running and continues on its own');
   expect(transcript).toContain('alice releases the Lease');
 });
 
