@@ -69,6 +69,7 @@ export const mutationGroups = [
     ['domain/run/machine/lease', 'state/gate-turn', 'state/run/lease-keeper'],
   ),
   group('problems', ['domain/problems/list-problems'], ['state/problems'], 85),
+  group('advice', ['domain/guards/check-steps'], ['state/advice'], 85),
   group('guards', ['state/run/{guards,stop-in-time,question-expiry}'], ['state/run/guards']),
   group(
     'last replicas',
@@ -84,7 +85,7 @@ export const mutationGroups = [
     'choice of repairs',
     ['domain/run/{choices/{choices,choice-rules},machine/{confirmation,installation},kinds/upgrade}'],
     [
-      'domain/run/{choices/{choices,choice-keys,*-edges},stop/offers,page/nodes,overview/run-text,drain/job-wait,machine/{worker-row,*-edges,installation,real-rollbacks,trial},recheck/*-edges,kinds/upgrade*}',
+      'domain/run/{choices/{choices,choice-keys,*-edges},stop/offers,page/nodes,overview/run-text,drain/job-wait,machine/{worker-row,*-edges,installation,real-rollbacks,trial},preflight/*-edges,kinds/upgrade*}',
       'domain/run/{machine/{state-machine,apply-machine,power-machine,kubernetes-upgrade,steps},verify/final-check,undo/move-back}',
     ],
   ),
@@ -109,9 +110,9 @@ export const mutationGroups = [
   group(
     'way back',
     ['domain/preflight/{preparation,drain-mode}', 'domain/run/undo/missing-snapshot'],
-    ['domain/run/{undo/missing-snapshot,drain/drain-first}', 'domain/upgrade/{going-back,checks/drain*}'],
+    ['domain/run/{undo/missing-snapshot,drain/drain-first}', 'domain/upgrade/{going-back,preflight/drain*}'],
   ),
-  group('regressions', ['domain/upgrade/{,checks/}regressions'], ['domain/upgrade/regressions']),
+  group('regressions', ['domain/upgrade/{,preflight/}regressions'], ['domain/upgrade/regressions']),
   group('stops', ['domain/run/stop/*'], ['domain/run/{stop/*,page/{nodes,page},undo/go-back}'], 85),
   group(
     'overview',
@@ -135,7 +136,7 @@ export const mutationGroups = [
     ['domain/drain/*', 'domain/{forecast/start-first,run/drain/moved-pods}', 'kubernetes/apps/pod-owner'],
   ),
   group(
-    'judge',
+    'comparison',
     ['domain/comparison/*', 'domain/run/verify/{comparison,changed-nodes}'],
     ['domain/comparison/!(corpus)', 'domain/run/verify/{comparison,changed-nodes}'],
     85,
@@ -185,7 +186,7 @@ export const mutationGroups = [
   group('secrets in a refusal', ['talosctl/parse/upgrade-installer'], ['talosctl/parse/upgrade-installer'], 85),
   group('filter of lists', ['text/row-filter'], ['text/row-filter']),
   glue('other upgraders', ['domain/comparison/blame-upgrade'], ['domain/comparison/blame-upgrade']),
-  glue('other upgraders', ['domain/apps/app-checks'], ['domain/{apps/app-checks,judge/blame-upgrade}']),
+  glue('other upgraders', ['domain/apps/app-checks'], ['domain/{apps/app-checks,comparison/blame-upgrade}']),
   glue('other upgraders', ['domain/upgraders/{holds,outside-upgrade}'], ['domain/upgraders/*']),
   glue('other upgraders', ['domain/upgraders/excused-apps'], ['state/upgraders/judge-apps']),
   glue('other upgraders', ['domain/timeline/upgrades'], ['domain/timeline/upgrades']),
@@ -232,7 +233,7 @@ export const mutationGroups = [
   glue(
     'recheck',
     ['domain/run/preflight/recheck*'],
-    ['domain/run/{recheck/recheck*,verify/final-check,plan-run,drain/storage-wait}', 'domain/preflight/storage'],
+    ['domain/run/{preflight/recheck*,verify/final-check,plan-run,drain/storage-wait}', 'domain/preflight/storage'],
   ),
   glue('final check', ['domain/run/verify/final-check'], ['domain/run/verify/final-check']),
   glue("Lease's client", ['kubernetes/cluster/lease'], ['kubernetes/cluster/lease']),

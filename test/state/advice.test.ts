@@ -7,7 +7,7 @@ import { toStepNode } from '../../source/domain/cluster/nodes/node.ts';
 import { selectAdvise, selectShownAdvice } from '../../source/state/advice.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
-import { etcdStatusOf, homelabNode, memberId, ok, readAt, silentMember } from '../helpers/nodes.ts';
+import { etcdStatusOf, homelabMembers, homelabNode, memberId, ok, readAt, silentMember } from '../helpers/nodes.ts';
 
 const [ryzen, intel, m1mac] = homelabNodes as readonly [NodeRecord, NodeRecord, NodeRecord];
 const healthy = clusterOf(homelabNodes);
@@ -161,4 +161,30 @@ describe('a change in Kubernetes', () => {
     const full = homelabNode('ryzen', { etcdStatus: ok({ ...etcdStatusOf('ryzen'), alarms }) });
     expect(selectAdvise(clusterOf([full, intel, m1mac]))(step)).toMatch(/^not yet, because etcd is full/);
   });
+});
+
+it('never advises wiping the only copy of etcd', () => {
+  const etcdMembers = ok(homelabMembers.filter(({ id }) => id === memberId('intel')));
+  const etcdStatus = { ...etcdStatusOf('intel'), leaderId: memberId('intel') };
+  const members = { status: 'failed', at: readAt, error: { kind: 'other', message: 'off', hint: null } } as const;
+  const alone = clusterOf([homelabNode('intel', { etcdStatus })], { etcdMembers, members });
+  const wipe: AdviceStep = { action: 'wipe', node, partition: 'EPHEMERAL', isGraceful: false };
+  expect(selectShownAdvice(alone, [wipe]).blocker).toContain('intel has the only copy of etcd');
+  expect(selectShownAdvice(alone, [{ action: 'reboot', node }]).blocker).toBeNull();
+});
+
+it('shows steps that only look, whatever the cluster’s state', () => {
+  expect(selectShownAdvice(withoutM1mac, [look])).toMatchObject({ steps: [look], blocker: null });
+});
+
+it('leaves a later step of another kind to its paste', () => {
+  const steps: AdviceStep[] = [
+    { action: 'restart', node, service: 'kubelet' },
+    { action: 'reboot', node },
+  ];
+  expect(selectShownAdvice(withoutM1mac, steps)).toMatchObject({ steps, blocker: null });
+});
+
+it('shows a change in Kubernetes while nothing is known of etcd', () => {
+  expect(selectShownAdvice(clusterOf([]), [{ action: 'uncordon', name: 'intel' }]).blocker).toBeNull();
 });

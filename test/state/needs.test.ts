@@ -49,3 +49,15 @@ describe('a command that spares silent workers', () => {
     expect(isNodeAwaited({ ...needs, named: [name] }, makeNode('worker', 'waiting'))).toBe(true);
   });
 });
+
+it('reads and awaits every worker for a table of all nodes, and lists the nodes of Kubernetes', () => {
+  const needs = needFacts();
+  expect(isNodeNeeded(needs, makeNode('worker', 'unasked'))).toBe(true);
+  expect(isNodeAwaited(needs, makeNode('worker', 'waiting'))).toBe(true);
+  expect(needs.lists).toContain('kubernetesNodes');
+});
+
+it('takes nothing from discovery for a change, which needs everything', () => {
+  expect(everything.trustsDiscovery).toBe(false);
+  expect(isNodeAwaited(everything, makeNode('worker', 'failing'))).toBe(true);
+});
