@@ -23,7 +23,7 @@ describe('a short change', () => {
 
   async function removeDeadMember(lab: ActionsLab): Promise<ActionRequest> {
     const id = lab.node(m1mac).facts.etcdMemberId;
-    lab.runner.fault({ name: 'node-refused', node: m1mac });
+    lab.runner.fault({ name: 'node-down', node: m1mac });
     await vi.advanceTimersByTimeAsync(60_000);
     return { kind: 'remove member', memberId: (id.status === 'ok' && id.value) || '' };
   }
