@@ -3,6 +3,7 @@ import { listAllTroubledApps } from '../domain/apps/summary.ts';
 import { getLastList, getLastValue } from '../domain/base/loaded.ts';
 import { failureThreshold } from '../domain/cluster/nodes/node.ts';
 import { hasContactTimedOut } from '../domain/cluster/nodes/node-facts.ts';
+import { getFindingId } from '../domain/doctor/finding.ts';
 import { listLastingFindings } from '../domain/preflight/dated-findings.ts';
 import type { PlanInput, UpgradeChoices } from '../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../domain/preflight/survey.ts';
@@ -59,7 +60,7 @@ export function collectPlanInput(
     problems: [
       ...new Map(
         [...listLastingFindings(survey.diagnosed ?? [], state.nodes.byId, now), ...selectFindings(state)].map((one) => [
-          `${one.key} ${one.node}`,
+          getFindingId(one),
           one,
         ]),
       ).values(),

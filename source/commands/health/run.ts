@@ -58,12 +58,11 @@ interface HealthCheckOptions {
 async function runHealthChecks(options: HealthCheckOptions): Promise<HealthOutcome> {
   const { engine, state, talosOnly, print: printLines } = options;
   const nameOf = selectNodeNameLookup(state);
+  const formatCheck = (check: HealthCheck): readonly string[] =>
+    formatHealthCheck(check, nameOf, selectAdvise(engine.store.getState()));
   const talos = selectHealthChecks(state);
   const cluster = getLastValue(state.clusterName) ?? state.context;
-  printLines?.([
-    `Talos checks of ${cluster}`,
-    ...talos.flatMap((one) => formatHealthCheck(one, nameOf, selectAdvise(engine.store.getState()))),
-  ]);
+  printLines?.([`Talos checks of ${cluster}`, ...talos.flatMap(formatCheck)]);
   const outcome = {
     cluster,
     context: state.context,
@@ -74,15 +73,9 @@ async function runHealthChecks(options: HealthCheckOptions): Promise<HealthOutco
   };
   if (talosOnly) return outcome;
   printLines?.(['', 'talosctl health (waits up to a minute if something is unhealthy)']);
-  const talosctl = await runTalosctlHealth(engine, (one) =>
-    printLines?.(formatHealthCheck(one, nameOf, selectAdvise(engine.store.getState()))),
-  );
+  const talosctl = await runTalosctlHealth(engine, (one) => printLines?.(formatCheck(one)));
   const { steps, error } = talosctl;
-  printLines?.(
-    steps
-      .filter((one) => one.state !== 'passed')
-      .flatMap((one) => formatHealthCheck(one, nameOf, selectAdvise(engine.store.getState()))),
-  );
+  printLines?.(steps.filter((one) => one.state !== 'passed').flatMap(formatCheck));
   if (error) printLines?.([`✖ did not run: ${error.message}`, ...(error.hint === null ? [] : [`  → ${error.hint}`])]);
   return { ...outcome, talosctl };
 }

@@ -1,4 +1,4 @@
-import type { Advise } from '../advice/steps.ts';
+import { type Advise, versionPlaceholder } from '../advice/steps.ts';
 import { formatNameList } from '../base/count-text.ts';
 import { getLastValue, getLoadError } from '../base/loaded.ts';
 import { formatConfigLocation } from '../drift/difference.ts';
@@ -143,7 +143,7 @@ export function checkUnprovenRollback(survey: PlanSurvey, node: NodeGoingBack, a
   const digest = getLastValue(getNodeSurvey(survey, address).configuration)?.digest;
   const isCompared = digest !== undefined && provenDigest !== undefined;
   if (getMinorVersion(to) === getMinorVersion(from) || (isCompared && digest === provenDigest)) return [];
-  const upgrade = advise({ action: 'upgrade', to: isAssumed ? 'VERSION' : to });
+  const upgrade = advise({ action: 'upgrade', to: isAssumed ? versionPlaceholder : to });
   const remedy = `go back with an installer, which checks it: ${upgrade}`;
   if (!isCompared)
     return warnAbout(address, 'config-unproven', `a rollback does not validate the configuration of ${name}`, remedy);

@@ -1,4 +1,4 @@
-import { type Advise, openPlan } from '../advice/steps.ts';
+import { type Advise, openPlan, versionPlaceholder } from '../advice/steps.ts';
 import { formatNameList } from '../base/count-text.ts';
 import type { NodeRole } from '../cluster/nodes/node.ts';
 import type { ConfigDocuments } from '../drift/difference.ts';
@@ -97,7 +97,7 @@ function findMinorChangeBlocker(
     return {
       problem: `this would change Kubernetes from ${from} to ${to} without the checks of an upgrade`,
       remedy: isUp
-        ? `run ${advise({ action: 'upgrade Kubernetes', to: to ?? 'VERSION' })} first`
+        ? `run ${advise({ action: 'upgrade Kubernetes', to: to ?? versionPlaceholder })} first`
         : `keep ${from}, because Kubernetes does not support downgrades`,
     };
   }

@@ -1,6 +1,7 @@
 import { getCurrentApps } from '../../../domain/apps/summary.ts';
 import { minuteMs, secondMs } from '../../../domain/base/duration.ts';
 import { getNodeRole, nodeName } from '../../../domain/cluster/nodes/node.ts';
+import { getFindingId } from '../../../domain/doctor/finding.ts';
 import { withCurrentAddresses } from '../../../domain/run/plan-run.ts';
 import { findRootCause } from '../../../domain/run/stop/root-cause.ts';
 import type { RunState } from '../../../domain/run/types.ts';
@@ -23,7 +24,7 @@ const maxUnreadWaitMs = 20 * secondMs;
 const lookIntervalMs = 4 * secondMs;
 
 const listProblemKeys = (cluster: ClusterState): readonly string[] => [
-  ...selectFindings(cluster).map(({ key, node }) => `${key} ${node}`),
+  ...selectFindings(cluster).map(getFindingId),
   ...(getCurrentApps(cluster) ? [] : ['apps']),
 ];
 
