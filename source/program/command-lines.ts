@@ -2,6 +2,7 @@ import { getDefaultTalosconfigPath } from '../config/find-talosconfig.ts';
 import { findKubectlContext } from '../config/kubectl-context.ts';
 import type { HostEnv } from '../config/paths.ts';
 import type { Settings, SettingsFlags } from '../config/settings.ts';
+import type { Talosconfig } from '../config/talosconfig.ts';
 import { toCommand } from '../domain/advice/actions.ts';
 import type { Advise, FormatStep, UnboundCommand } from '../domain/advice/steps.ts';
 import { quoteForShell } from '../domain/base/shell-quote.ts';
@@ -70,6 +71,8 @@ export interface CommandLines {
   readonly formatStep: FormatStep;
   /** The cluster's own kubeconfig shows which of the user's kubectl contexts belongs to it. */
   withKubeconfig(kubeconfig: string): Advise;
+  /** For a cluster that is being deployed, which need not be the open one. */
+  withTalosconfig(talosconfig: Talosconfig): FormatStep;
   /** The first word is the program. */
   getPlannedWords(command: PlannedCommand): ShellWords;
   /** The line still works after this program has exited. */
@@ -177,6 +180,13 @@ export function createCommandLines(cluster: CommandLineContext): CommandLines {
       }
       return toStepFormatter({ ...formatters, kubectl });
     },
+    withTalosconfig: (talosconfig) =>
+      createCommandLines({
+        flags: cluster.flags,
+        places: cluster.places,
+        settings: { ...cluster.settings, talosconfig, endpoints: talosconfig.endpoints },
+        identity: { talosconfig: talosconfig.path, context: talosconfig.contextName },
+      }).formatStep,
     ...createPlannedFormatters(() => cluster.identity, bindTalosTui),
   };
 }
@@ -195,6 +205,7 @@ export function createPracticeCommandLines(demo: DemoChoice, getIdentity: () => 
   return {
     formatStep,
     withKubeconfig: () => formatStep,
+    withTalosconfig: () => formatStep,
     ...createPlannedFormatters(getIdentity, bindTalosTui),
   };
 }

@@ -181,7 +181,7 @@ describe('with a jump host', () => {
   });
 
   it('a talosctl config command runs on the machine that stores the talosconfig', () => {
-    const step = { action: 'set endpoints', address: 'a' } as const;
+    const step = { action: 'set endpoints', endpoints: ['a'] } as const;
     const here = open({ ...sent, jump: { ...sent.jump, sentFrom: '/c/t' } });
     expect(here.formatStep(step)).toBe('talosctl config endpoint a --talosconfig /c/t --context lab');
     const there = open({ talosconfig: '/there/t', jump: { mode: 'remote', ssh: ['bastion'] } });

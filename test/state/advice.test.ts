@@ -144,6 +144,36 @@ describe('a bootstrap', () => {
   });
 });
 
+describe('a control plane whose etcd has failed, while another is off', () => {
+  const error = { kind: 'unavailable', message: 'etcd does not run', hint: null } as const;
+  const service = {
+    id: 'etcd',
+    state: 'Failed',
+    health: '?',
+    message: 'failed to pull image',
+    changedAt: readAt,
+  } as const;
+  const adviseWith = (services: NodeRecord['facts']['services'], step: AdviceStep): string => {
+    const failed = homelabNode('intel', { services, etcdStatus: { status: 'failed', error, at: readAt } });
+    return selectAdvise(clusterOf([ryzen, failed, silentMember('m1mac', 600_000)]))(step);
+  };
+
+  it('may reboot, because it has no vote to lose', () => {
+    expect(adviseWith(ok([service]), { action: 'reboot', node })).toBe('talos-tui reboot intel');
+  });
+
+  it('may not be wiped, because it may have the newest data', () => {
+    const wipe = { action: 'wipe', node, partition: 'EPHEMERAL', isGraceful: false } as const;
+    expect(adviseWith(ok([service]), wipe)).toMatch(/^not yet/);
+  });
+
+  it('may not reboot if its etcd still runs, or the failure is only an old reading', () => {
+    expect(adviseWith(ok([{ ...service, state: 'Running' }]), { action: 'reboot', node })).toMatch(/^not yet/);
+    const old = { status: 'stale', value: [service], at: readAt - 600_000, error } as const;
+    expect(adviseWith(old, { action: 'reboot', node })).toMatch(/^not yet/);
+  });
+});
+
 describe('a change in Kubernetes', () => {
   const step: AdviceStep = { action: 'run job', cronJob: { kind: 'CronJob', namespace: 'apps', name: 'backup' } };
 
@@ -154,6 +184,14 @@ describe('a change in Kubernetes', () => {
   it('waits while etcd has no quorum', () => {
     const alone = clusterOf([ryzen, silentMember('intel', 600_000), silentMember('m1mac', 600_000)]);
     expect(selectAdvise(alone)(step)).toMatch(/^not yet, because etcd has no quorum/);
+  });
+
+  it('waits while no member’s status can be read', () => {
+    const error = { kind: 'timeout', message: 'context deadline exceeded', hint: null } as const;
+    const unread = (['ryzen', 'intel', 'm1mac'] as const).map((name) =>
+      homelabNode(name, { etcdStatus: { status: 'failed', error, at: readAt } }),
+    );
+    expect(selectAdvise(clusterOf(unread))(step)).toMatch(/^not yet, because etcd cannot be read/);
   });
 
   it('waits while etcd is full', () => {

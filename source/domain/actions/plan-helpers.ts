@@ -5,7 +5,7 @@ import { describeUnknownEtcd, noMemberListMessage } from '../cluster/etcd/etcd-t
 import { computeQuorum } from '../cluster/etcd/quorum.ts';
 import { type EtcdStatus, failureThreshold, getNodeRole, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { findNodeMemberId } from '../cluster/nodes/node-facts.ts';
-import { chooseEndpointForNode } from '../preflight/endpoint.ts';
+import { adviseMoreEndpoints, chooseEndpointForNode } from '../preflight/endpoint.ts';
 import type { PlanInput, PlannedCommand } from '../preflight/plan.ts';
 import { chooseTalosctl } from '../preflight/planned-commands.ts';
 import { findPermissionBlocker, type GuardedCommand } from '../talos/roles.ts';
@@ -59,9 +59,7 @@ export function findReachabilityBlockers(input: PlanInput, node: NodeRecord): re
   const stage = getLastValue(node.facts.machineStatus)?.stage ?? null;
   if (stage !== null && unavailableStages.includes(stage)) return [`${name} is ${stage}; wait until it is running`];
   if (chooseEndpointForNode(node.address, input).endpoint === null) {
-    return [
-      `no endpoint reaches ${name}; add another control plane as an endpoint: ${input.advise({ action: 'set endpoints' })}`,
-    ];
+    return [`no endpoint reaches ${name}; ${adviseMoreEndpoints(input)}`];
   }
   return [];
 }

@@ -75,9 +75,8 @@ export const actionsByName: { readonly [Name in ActionName]: Action<StepOf<Name>
   'set endpoints': {
     harm: 'undoable',
     guard: 'none',
-    toCommand: ({ address = 'ADDRESS…' }) => talosctl('config', 'endpoint', address),
+    toCommand: ({ endpoints }) => talosctl('config', 'endpoint', ...endpoints),
   },
-  'set nodes': { harm: 'undoable', guard: 'none', toCommand: () => talosctl('config', 'node', 'ADDRESS…') },
   'forfeit leadership': {
     harm: 'undoable',
     guard: 'none',

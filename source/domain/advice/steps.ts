@@ -55,8 +55,8 @@ export type AdviceStep =
   /** Asks a control plane for a new certificate. An expired one can only be made from the secrets. */
   | { readonly action: 'renew certificate'; readonly role: string; readonly address?: string | null | undefined }
   | { readonly action: 'create talosconfig' }
-  | { readonly action: 'set endpoints'; readonly address?: string }
-  | { readonly action: 'set nodes' }
+  /** `endpoints` replaces the talosconfig's whole list. */
+  | { readonly action: 'set endpoints'; readonly endpoints: readonly string[] }
   | { readonly action: 'annotate upgrader'; readonly kind: string; readonly name: string; readonly annotation: string }
   /** Gives a pod that a drain has released back to its ReplicaSet. */
   | { readonly action: 'label pod'; readonly namespace: string; readonly name: string; readonly label: string }
@@ -96,7 +96,7 @@ export const lookWithKubectl = (verb: 'get' | 'describe' | 'logs' | 'version', .
 });
 
 type TalosctlRead =
-  | readonly ['get' | 'dmesg' | 'version', ...Words]
+  | readonly ['get' | 'dmesg' | 'version' | 'copy', ...Words]
   | readonly ['service', id: string]
   | readonly ['etcd', 'members' | 'status']
   | readonly ['config', 'info'];

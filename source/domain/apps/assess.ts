@@ -162,7 +162,9 @@ function assessState(evidence: AppEvidence, before: Application | undefined, now
   const { key, owner, wanted, emptyServices, downNodes, failures, refusal } = evidence;
   const pods = evidence.pods
     .filter(({ isLeaving }) => !isLeaving)
-    .map((pod) => (downNodes.has(pod.node) ? { ...pod, problem: nodeDownProblem } : withoutOldExit(pod)));
+    .map((pod) =>
+      downNodes.has(pod.node) ? { ...pod, problem: nodeDownProblem, isNodeDown: true as const } : withoutOldExit(pod),
+    );
   const failing = pods.filter(({ problem }) => problem !== null);
   const ready = pods.length - failing.length;
   const state = getState(ready, evidence);

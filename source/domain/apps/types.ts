@@ -72,6 +72,8 @@ export interface AppPod extends PodReport {
   readonly changedAt: number | null;
   /** Null if Kubernetes calls it ready. */
   readonly problem: string | null;
+  /** Everything else about it is then only the kubelet's last report. */
+  readonly isNodeDown?: true;
   readonly isLeaving: boolean;
   /** Its kubelet has ended or refused it for lack of resources. A drain does not set this. */
   readonly isEvicted?: true;

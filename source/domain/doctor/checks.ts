@@ -48,6 +48,7 @@ import {
 import { checkBusyProcesses } from './machine/busy-processes.ts';
 import { checkSettingsAcrossNodes } from './machine/compare-nodes.ts';
 import {
+  adviseReplacement,
   checkClock,
   checkMachineStage,
   checkMemoryUsage,
@@ -227,7 +228,7 @@ export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorChec
         ? [
             checkRemovedNode(diagnosed, changes) ??
               checkTalosApiContact(diagnosed, {
-                ...explainChosenStop(diagnosed, changes),
+                ...(explainChosenStop(diagnosed, changes) ?? adviseReplacement(diagnosed)),
                 evidence: getIndirectEvidence(diagnosed),
               }),
           ]

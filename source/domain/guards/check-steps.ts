@@ -22,6 +22,7 @@ function findPowerBlocker(plan: PowerPlan): string | null {
 
 function findWriteBlocker({ etcd }: PlanInput): string | null {
   if (etcd.quorum?.held === false) return 'etcd has no quorum, so Kubernetes takes no changes; bring it back first';
+  if (etcd.error) return 'etcd cannot be read, so Kubernetes may take no changes; make its status readable first';
   return isEtcdFull(etcd) ? 'etcd is full, so Kubernetes takes no changes; free space first' : null;
 }
 

@@ -1,4 +1,3 @@
-import type { Advise } from '../advice/steps.ts';
 import { toCanonicalHost } from '../base/address.ts';
 import { getLastValue } from '../base/loaded.ts';
 import { getNodeRole, nodeName } from '../cluster/nodes/node.ts';
@@ -9,7 +8,7 @@ import {
   groupReadResults,
   type NodeLabel,
 } from './answers.ts';
-import { chooseEndpointForNode, getVirtualIps, listUndecidedEndpoints } from './endpoint.ts';
+import { adviseMoreEndpoints, chooseEndpointForNode, getVirtualIps, listUndecidedEndpoints } from './endpoint.ts';
 import { type CheckResult, makeFinding, makeWarning } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
 import type { NodeDownPolicy, RuleResult } from './policy.ts';
@@ -21,9 +20,6 @@ interface RoutedNode extends Pick<NodePlan, 'address' | 'name' | 'role'> {
 }
 
 interface EndpointRoute extends RoutedNode, ReturnType<typeof chooseEndpointForNode> {}
-
-const formatAddEndpointRemedy = (advise: Advise): string =>
-  `add another control plane as an endpoint: ${advise({ action: 'set endpoints' })}`;
 
 const virtualIpsSubjectText = 'the virtual IPs in the machine configuration';
 
@@ -60,27 +56,27 @@ function checkHeldVirtualIps(
   routes: readonly EndpointRoute[],
   isSingle: boolean,
   policy: NodeDownPolicy,
-  advise: Advise,
+  input: PlanInput,
 ): readonly Finding[] {
   return routes.map(({ name, address, endpoint }) =>
     makeFinding(
       policy.needsOtherEndpoint ? 'blocked' : 'warning',
       `the endpoint ${endpoint} is a virtual IP that ${name} may hold; it will move to another node`,
       isSingle
-        ? `use the node's own address as the endpoint: ${advise({ action: 'set endpoints', address })}`
-        : formatAddEndpointRemedy(advise),
+        ? `use the node's own address as the endpoint: ${input.advise({ action: 'set endpoints', endpoints: [address] })}`
+        : adviseMoreEndpoints(input),
       { address, key: `virtual-ip/${endpoint}` },
     ),
   );
 }
 
-function warnUncertainRoutes(routes: readonly EndpointRoute[], text: string, advise: Advise): readonly Finding[] {
+function warnUncertainRoutes(routes: readonly EndpointRoute[], text: string, input: PlanInput): readonly Finding[] {
   return [...Map.groupBy(routes, ({ endpoint }) => endpoint)].flatMap(([endpoint, same]) =>
     createGroupFinding(same, (names) =>
       makeWarning(
         same.map(({ kind }) => `route/${kind}/${endpoint}`),
         `${names}: the endpoint ${endpoint} ${text}`,
-        formatAddEndpointRemedy(advise),
+        adviseMoreEndpoints(input),
       ),
     ),
   );
@@ -128,20 +124,20 @@ export function checkEndpoints(input: PlanInput, nodes: readonly RoutedNode[], p
   const undecided = new Set(blocking.flatMap(({ address }) => listUndecidedEndpoints(address, input)));
   const endpoints = new Set(input.endpoints.map(toCanonicalHost));
   const hasEveryEndpoint = !isSingle && controlPlanes.every(({ address }) => endpoints.has(toCanonicalHost(address)));
-  const lostRemedy = hasEveryEndpoint ? 'bring another control plane back' : formatAddEndpointRemedy(input.advise);
+  const lostRemedy = hasEveryEndpoint ? 'bring another control plane back' : adviseMoreEndpoints(input);
   return {
     findings: [
       ...(undecided.size > 0 ? [] : checkLostRoutes(lost, isSingle, policy, lostRemedy)),
-      ...checkHeldVirtualIps(virtual.filter(isHeld), isSingle, policy, input.advise),
+      ...checkHeldVirtualIps(virtual.filter(isHeld), isSingle, policy, input),
       ...warnUncertainRoutes(
         virtual.filter((route) => !isHeld(route)),
         'is a virtual IP, a load balancer or an unknown node: the connection may drop',
-        input.advise,
+        input,
       ),
       ...warnUncertainRoutes(
         routes.filter(({ kind }) => kind === 'host name'),
         'is a host name; unknown whether it points to the node itself',
-        input.advise,
+        input,
       ),
       ...createUnreadWarnings(virtualIpsSubjectText, unread),
     ],

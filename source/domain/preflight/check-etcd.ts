@@ -41,8 +41,9 @@ function listEtcdProblems({ etcd, advise }: EtcdInput): readonly EtcdProblem[] {
 function findOverridableProblem(
   etcd: EtcdSummary,
   { reason, remedy, member }: EtcdProblem,
-  { address, loss, isLast }: DownNode,
+  { address, loss, isLast, rebootsFailedEtcd }: DownNode,
 ): readonly Finding[] {
+  if (rebootsFailedEtcd) return [];
   if (member) {
     const isAtRisk = findEtcdBlockers(etcd, loss).unhealthy.some(({ id }) => id === member.id);
     return isAtRisk ? [makeFinding('blocked', reason, remedy, { address, key: `etcd-member/${member.id}` })] : [];
@@ -119,6 +120,7 @@ export const describeNonVoters = (input: QuorumInput, address: string): readonly
 function findQuorumRisk(input: QuorumInput & EtcdInput, node: DownNode, policy: NodeDownPolicy): Finding | null {
   const { etcd } = input;
   const { name, loss } = node;
+  if (node.rebootsFailedEtcd) return null;
   const { unknown, breaks } = findEtcdBlockers(etcd, loss);
   const isMember = loss.role !== 'worker';
   if (unknown !== null) {

@@ -85,27 +85,26 @@ function checkRoleKnown(record: NodeRecord, policy: NodeDownPolicy): NodeOutcome
   });
 }
 
+/** No command is advised for the list of nodes, because it may come from any of these. */
+export const nodeListPlaces = '--nodes, config.json or the talosconfig';
+
 /** When the holder of a virtual IP goes down, the next command to that address reaches another machine. */
-function checkVirtualIpAddress(
-  virtual: ReadonlySet<string>,
-  { address, name }: NodeLabel,
-  advise: Advise,
-): Finding | null {
+function checkVirtualIpAddress(virtual: ReadonlySet<string>, { address, name }: NodeLabel): Finding | null {
   if (!virtual.has(toCanonicalHost(address))) return null;
   const reason = `${name} is listed by the virtual IP ${address}, which moves to another node when it goes down`;
-  return makeFinding('blocked', reason, `use its own address: ${advise({ action: 'set nodes' })}`, {
+  return makeFinding('blocked', reason, `list it by its own address in ${nodeListPlaces}`, {
     address,
   });
 }
 
 /** A machine listed twice would go down twice, and would count as its own replacement. */
-function checkDuplicateMachines(nodes: readonly NodeRecord[], advise: Advise): readonly Finding[] {
+function checkDuplicateMachines(nodes: readonly NodeRecord[]): readonly Finding[] {
   const answering = nodes.filter(({ contact }) => contact.state === 'answering');
   const machines = Map.groupBy(answering, ({ facts }) => getLastValue(facts.identity));
   return [...machines].flatMap(([identity, names]) => {
     if (identity === null || names.length < 2) return [];
     const addresses = names.map(({ address }) => address).join(' and ');
-    const remedy = `list it only once: ${advise({ action: 'set nodes' })}, or the nodes in config.json`;
+    const remedy = `list it only once in ${nodeListPlaces}`;
     return [makeFinding('blocked', `${addresses} are the same machine`, remedy)];
   });
 }
@@ -126,7 +125,7 @@ export function checkNodes(
     const named = { address: node.record.address, name: nodeName(node.record) };
     const outcome =
       checkNodeResponds(node, input.now) ??
-      checkVirtualIpAddress(virtual, named, input.advise) ??
+      checkVirtualIpAddress(virtual, named) ??
       checkVersionKnown(node, policy, input.advise) ??
       checkRoleKnown(node.record, policy) ??
       checkMore(node);
@@ -136,10 +135,7 @@ export function checkNodes(
   const waiting = results.filter(({ outcome }) => outcome === 'reading').map(({ name }) => name);
   return {
     findings: [
-      ...checkDuplicateMachines(
-        input.nodes.filter(({ facts }) => identities.has(getLastValue(facts.identity))),
-        input.advise,
-      ),
+      ...checkDuplicateMachines(input.nodes.filter(({ facts }) => identities.has(getLastValue(facts.identity)))),
       ...results.flatMap(({ outcome }) => (outcome === null || typeof outcome === 'string' ? [] : [outcome])),
       // A node with an overdue response also blocks, although nothing is known to be wrong with it.
       ...createGroupFinding(

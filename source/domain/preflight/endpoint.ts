@@ -42,6 +42,17 @@ export function chooseEndpointForNode(address: string, input: PlanInput): Endpoi
   return best ?? { endpoint: null, kind: 'none' };
 }
 
+/** Keeps the present endpoints, because they may be the only ones that this computer reaches. */
+export function adviseMoreEndpoints({ endpoints, nodes, advise }: PlanInput): string {
+  const listed = new Set(endpoints.map(toCanonicalHost));
+  const missing = nodes
+    .filter((node) => getNodeRole(node) === 'controlplane' && !listed.has(toCanonicalHost(node.address)))
+    .map(({ address }) => address);
+  const remedy = 'add another control plane as an endpoint';
+  if (missing.length === 0) return remedy;
+  return `${remedy}: ${advise({ action: 'set endpoints', endpoints: [...endpoints, ...missing] })}`;
+}
+
 /** This index maps hosts to the machines that own them, according to the cluster. */
 interface HostIndex {
   /** A node may announce a virtual IP while it holds it, but that is not the node's own address. */

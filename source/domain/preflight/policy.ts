@@ -42,6 +42,8 @@ export interface DownNode extends NodeLabel {
   readonly isLast?: boolean;
   /** True if the node's etcd member stays down or is wiped. */
   readonly losesMember?: boolean;
+  /** It only reboots, and its etcd has failed. It then has no vote to lose, whatever the other members do. */
+  readonly rebootsFailedEtcd?: boolean;
 }
 
 /** The findings of a rule, and a description of the data that it is still waiting for. */

@@ -6,7 +6,7 @@ import { hasSingleControlPlane } from '../cluster/etcd/etcd-members.ts';
 import { joinNodeNames, nodeName } from '../cluster/nodes/node.ts';
 import type { RecoveryUiMode } from './guide.ts';
 import type { RestoreObservation, RestoreOutcome } from './restore-state.ts';
-import { directTalosctlLine, listEtcdServiceMessages, talosTuiCommandLine } from './restore-text.ts';
+import { listEtcdServiceMessages, toEtcdLogLine, toRebootLine } from './restore-text.ts';
 import { getRecoveryKeyLabel } from './session.ts';
 
 type RestoreEndOfKind<Kind extends RestoreOutcome['kind']> = Extract<RestoreOutcome, { readonly kind: Kind }>;
@@ -27,11 +27,8 @@ function describeRestoreBlocker(
     case 'init':
       return [
         `The machine type of ${names} is init. Without data, such a machine starts an empty etcd, and the others join that instead of the snapshot.`,
-        `Change machine.type to controlplane and reboot, then ${again}:`,
-        ...controlPlanes.flatMap((node) => [
-          directTalosctlLine(advise, node, 'edit', 'machineconfig', '--mode=staged'),
-          directTalosctlLine(advise, node, 'reboot', '--wait=false'),
-        ]),
+        `Change machine.type to controlplane (${keyLabel('edit', 'E')} on the node in the live view) and reboot, then ${again}:`,
+        ...controlPlanes.map((node) => toRebootLine(advise, node)),
       ];
     case 'container':
       return [
@@ -45,7 +42,7 @@ function describeRestoreBlocker(
       return [
         ...listEtcdServiceMessages(controlPlanes),
         `etcd cannot start without its image. Repair the registry, mirror or DNS server and reboot, then ${again}:`,
-        ...controlPlanes.map((node) => directTalosctlLine(advise, node, 'reboot', '--wait=false')),
+        ...controlPlanes.map((node) => toRebootLine(advise, node)),
       ];
     case 'hangs':
       return [`${names} did not restart after the wipe command. Power-cycle it, then ${again}.`];
@@ -67,7 +64,7 @@ function describeQuorumReturned(
   const advice =
     uiMode === 'screen'
       ? [`${rejoins} (${keyLabel('etcd', 'e')} in the node list).`]
-      : [`${rejoins}. To see the members:`, talosTuiCommandLine(advise, 'etcd')];
+      : [`${rejoins}. To see the members:`, { command: advise(lookWithTalosTui('etcd')) }];
   const wipes = controlPlanes.map((node) => {
     const ago = formatTimeSince(observation.orders.wipes.get(node.address) ?? null, observation.now);
     const state = missing.includes(node) ? 'is not an etcd member now' : 'is an etcd member again';
@@ -113,7 +110,7 @@ export function describeRestoreOutcome(
         return [
           `etcd on ${joinNodeNames(end.controlPlanes)} was restored, but is not working.`,
           `Check its log, then ${formatRetryHint(uiMode)}:`,
-          ...end.controlPlanes.map((node) => talosTuiCommandLine(advise, 'logs', nodeName(node), '-s', 'etcd')),
+          ...end.controlPlanes.map((node) => toEtcdLogLine(advise, node)),
         ];
       }
       return [
@@ -129,7 +126,10 @@ export function describeRestoreOutcome(
         ...end.controlPlanes.flatMap((node) =>
           isOnScreen
             ? [`To remove what is left of ${nodeName(node)}, ${formatReplaceKeyHint()}.`]
-            : [`To remove what is left of ${nodeName(node)}:`, talosTuiCommandLine(advise, 'replace', nodeName(node))],
+            : [
+                `To remove what is left of ${nodeName(node)}:`,
+                { command: advise(openPlan('replace', nodeName(node))) },
+              ],
         ),
       ];
   }

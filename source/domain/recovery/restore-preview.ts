@@ -1,9 +1,9 @@
-import { type Advise, lookWithTalosTui } from '../advice/steps.ts';
+import { type Advise, asPlanned, lookWithTalosTui } from '../advice/steps.ts';
 import { toCanonicalHost } from '../base/address.ts';
 import type { MessageLine } from '../base/lines.ts';
 import { buildEtcdRestoreArgs, buildEtcdWipeArgs, type SnapshotToRestore } from '../cluster/etcd/etcd.ts';
 import { hasSingleControlPlane } from '../cluster/etcd/etcd-members.ts';
-import { joinNodeNames, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { joinNodeNames, type NodeRecord, nodeName, toStepNode } from '../cluster/nodes/node.ts';
 import { hasOwnEtcdVolume } from './control-plane-state.ts';
 import { isEtcdUsable, nextRestoreStep } from './next-restore.ts';
 import { describeRestoreOutcome } from './restore-end.ts';
@@ -19,11 +19,9 @@ import {
   describeFailedRestores,
   describeFailedSave,
   describeRestoreWait,
-  directTalosctlLine,
   explainRestoreQuestion,
   explainWipe,
   formatJoinAdvice,
-  talosTuiCommandLine,
 } from './restore-text.ts';
 import { describeWipeLosses } from './wipe-loss.ts';
 
@@ -63,13 +61,19 @@ export interface ManualRestoreSnapshot extends SnapshotToRestore {
   readonly before: readonly MessageLine[];
 }
 
+/** The command that the restore would run itself. Without quorum there is no virtual IP to send it to. */
+function toPlannedLine(advise: Advise, node: NodeRecord, ...args: readonly string[]): MessageLine {
+  const host = toCanonicalHost(node.address);
+  return { command: advise(asPlanned('talosctl', ...args, '--endpoints', host, '-n', host)) };
+}
+
 function formatSaveInstructions(saves: readonly SaveStep[], advise: Advise): readonly MessageLine[] {
   const running = saves.filter(({ canAsk }) => canAsk);
   return [
     ...(running.length === 0 ? [] : ['Save what each control plane still has. It may be newer than your snapshot:']),
-    ...running.map(({ controlPlane }) =>
-      talosTuiCommandLine(advise, 'etcd', 'snapshot', 'backups/', '-n', toCanonicalHost(controlPlane.address)),
-    ),
+    ...running.map(({ controlPlane }) => ({
+      command: advise(lookWithTalosTui('etcd', 'snapshot', 'backups/', '-n', toCanonicalHost(controlPlane.address))),
+    })),
     ...saves.filter(({ canAsk }) => !canAsk).flatMap(({ controlPlane }) => describeFailedSave(controlPlane, advise)),
   ];
 }
@@ -82,7 +86,7 @@ function formatStepInstructions(
 ): readonly MessageLine[] {
   const { step } = preview;
   const wipe = (node: NodeRecord): MessageLine =>
-    directTalosctlLine(advise, node, ...buildEtcdWipeArgs(hasOwnEtcdVolume(observation, node) ?? false));
+    toPlannedLine(advise, node, ...buildEtcdWipeArgs(hasOwnEtcdVolume(observation, node) ?? false));
   switch (step.kind) {
     case 'wipe':
       return [
@@ -97,7 +101,7 @@ function formatStepInstructions(
         'etcd has no data on any control plane that responds.',
         ...snapshot.before,
         `Restore the snapshot on ${nodeName(step.controlPlane)}, and on no other one:`,
-        directTalosctlLine(advise, step.controlPlane, ...buildEtcdRestoreArgs(snapshot)),
+        toPlannedLine(advise, step.controlPlane, ...buildEtcdRestoreArgs(snapshot)),
         `${hasSingleControlPlane(observation.nodes) ? '' : 'The others join it. One that is off now must be wiped before it joins. '}When \`${advise(lookWithTalosTui('etcd'))}\` shows all members, restart the kubelets, the network plugin and the controllers, because their caches do not notice that the database was restored.`,
       ];
     case 'wait':
@@ -111,7 +115,7 @@ function formatStepInstructions(
     case 'restart kubelet':
       return [
         'etcd is restored. Restart the kubelet of each worker, starting with:',
-        talosTuiCommandLine(advise, 'restart', nodeName(step.controlPlane), 'kubelet'),
+        { command: advise({ action: 'restart', node: toStepNode(step.controlPlane), service: 'kubelet' }) },
       ];
     case 'measure':
       return [];

@@ -1,13 +1,12 @@
-import { type Advise, asPlanned } from '../advice/steps.ts';
+import { type Advise, lookWithTalosctl, lookWithTalosTui } from '../advice/steps.ts';
 import { toCanonicalHost } from '../base/address.ts';
 import { formatTimeSince } from '../base/age.ts';
 import { pluralize } from '../base/count-text.ts';
 import type { MessageLine } from '../base/lines.ts';
 import { getEtcdService } from '../cluster/etcd/bootstrap.ts';
-import { buildEtcdWipeArgs } from '../cluster/etcd/etcd.ts';
 import { getCorruptionScope, groupControlPlanes } from '../cluster/etcd/etcd-members.ts';
 import { unnamedCorruptionRemedy } from '../cluster/etcd/etcd-text.ts';
-import { joinNodeNames, type NodeRecord, nameWithAddress, nodeName } from '../cluster/nodes/node.ts';
+import { joinNodeNames, type NodeRecord, nameWithAddress, nodeName, toStepNode } from '../cluster/nodes/node.ts';
 import {
   getControlPlaneDetails,
   getNodeEtcdState,
@@ -27,18 +26,22 @@ import { getRecoveryKeyLabel } from './session.ts';
 import { explainForeignSnapshot } from './snapshots.ts';
 
 /** Without quorum there is no virtual IP, so each machine is its own endpoint. */
-export const directTalosctlLine = (
+export function toDirectLookLine(
   advise: Advise,
-  { address }: NodeRecord,
-  ...args: readonly string[]
-): MessageLine => ({
-  command: advise(
-    asPlanned('talosctl', ...args, '--endpoints', toCanonicalHost(address), '-n', toCanonicalHost(address)),
-  ),
+  node: NodeRecord,
+  ...read: ['dmesg' | 'copy', ...string[]]
+): MessageLine {
+  const host = toCanonicalHost(node.address);
+  return { command: advise(lookWithTalosctl(host, ...read, '--endpoints', host)) };
+}
+
+export const toEtcdLogLine = (advise: Advise, node: NodeRecord): MessageLine => ({
+  command: advise(lookWithTalosTui('logs', nodeName(node), '-s', 'etcd')),
 });
 
-export const talosTuiCommandLine = (advise: Advise, ...args: readonly string[]): MessageLine => ({
-  command: advise(asPlanned('talos-tui', ...args)),
+/** The paste checks the reboot, because the user may have to repair something first. */
+export const toRebootLine = (advise: Advise, node: NodeRecord): MessageLine => ({
+  command: advise({ action: 'reboot', node: toStepNode(node) }, 'later'),
 });
 
 export type RestoreStepOfKind<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
@@ -113,7 +116,7 @@ function formatRiskWarning(
           return crashLine === null ? listEtcdServiceMessages([node]) : [`${nodeName(node)}: ${crashLine}`];
         }),
         'A restore repairs a damaged database, but not a wrong etcd setting, or a full or failing disk. Check the log first:',
-        ...controlPlanes.slice(0, 1).map((node) => talosTuiCommandLine(advise, 'logs', nodeName(node), '-s', 'etcd')),
+        ...controlPlanes.slice(0, 1).map((node) => toEtcdLogLine(advise, node)),
       ];
     case 'foreign':
       return [
@@ -165,24 +168,25 @@ export function formatJoinAdvice(
   switch (problem) {
     case 'old data': {
       const isApart = hasOwnEtcdVolume(observation, controlPlane) ?? false;
+      const partition = isApart ? 'ETCD' : 'EPHEMERAL';
       return [
         `etcd on ${name} has data from before the restore, so it cannot join. Do not start another old control plane: together they would form a second cluster.`,
         `Wipe it in another terminal.${isApart ? '' : ' This also deletes its local volumes and images.'}`,
-        directTalosctlLine(advise, controlPlane, ...buildEtcdWipeArgs(isApart)),
+        { command: advise({ action: 'wipe', node: toStepNode(controlPlane), partition, isGraceful: false }) },
       ];
     }
     case 'gave up':
       return [
         `etcd on ${name} stopped trying to join after 30 minutes. To make it try again, reboot it in another terminal:`,
-        directTalosctlLine(advise, controlPlane, 'reboot', '--wait=false'),
+        toRebootLine(advise, controlPlane),
       ];
     case 'late':
       return [
         `Kubernetes is already working. To see why ${name} does not join, run in another terminal:`,
         // An etcd that has never run has no log.
         ['reports', 'mute', 'crashes'].includes(getNodeEtcdState(observation, controlPlane))
-          ? talosTuiCommandLine(advise, 'logs', name, '-s', 'etcd')
-          : directTalosctlLine(advise, controlPlane, 'dmesg'),
+          ? toEtcdLogLine(advise, controlPlane)
+          : toDirectLookLine(advise, controlPlane, 'dmesg'),
         uiMode === 'screen'
           ? `You can leave this page with Esc, and return with ${getRecoveryKeyLabel('restore')}.`
           : 'You can leave with Ctrl+C, and continue later with the same command.',
@@ -205,7 +209,7 @@ export const describeKubeletRestarts = ({ left }: RestoreStepOfKind<'restart kub
 /** Explains how to copy the database of a control plane whose etcd cannot provide a snapshot. */
 export const describeFailedSave = (plane: NodeRecord, advise: Advise): readonly MessageLine[] => [
   `Nothing could be saved on ${nodeName(plane)}. To keep its database file, copy it before the wipe:`,
-  directTalosctlLine(advise, plane, 'copy', '/var/lib/etcd/member/snap/db', `etcd-${nodeName(plane)}`),
+  toDirectLookLine(advise, plane, 'copy', '/var/lib/etcd/member/snap/db', `etcd-${nodeName(plane)}`),
 ];
 
 /** Reports each control plane on which a restore has failed, no matter who started it. */

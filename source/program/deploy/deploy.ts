@@ -33,6 +33,7 @@ import { findProxyRoute } from '../proxy-route.ts';
 import { createDownloader } from '../releases/download.ts';
 import { getReleaseCatalogue } from '../releases/releases.ts';
 import { withVersionCheck } from './check-joining.ts';
+import { createDeployedClusterReader } from './deployed-cluster.ts';
 import { readFingerprintLocally, withApiPort } from './fingerprint.ts';
 import { prepareFolder, prepareTalosconfig } from './prepare-folder.ts';
 
@@ -270,6 +271,7 @@ export async function openDeployment(
     ...(!isPractice && !setup.openLink && { routeTo: findDirectRoute }),
     patches: readNodePatches(folder),
     isPractice,
+    getCluster: createDeployedClusterReader(setup.commandLines),
     releases: getReleaseCatalogue(setup).table,
     stop() {
       deployment.stop();

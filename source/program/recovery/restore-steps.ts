@@ -18,11 +18,11 @@ import {
   describeFailedSave,
   describeKubeletRestarts,
   describeRestoreWait,
-  directTalosctlLine,
   explainRestoreQuestion,
   findRestoreRetryReason,
   formatJoinAdvice,
   type RestoreStepOfKind,
+  toDirectLookLine,
 } from '../../domain/recovery/restore-text.ts';
 import { abortableDelay } from '../../state/pause.ts';
 import { confirmAndApplyChange } from './apply-change.ts';
@@ -116,7 +116,7 @@ async function explainFailedWipe(
     ...(isBack
       ? [
           `The kernel log of ${name} shows why, but ends with the restart. Follow it in another terminal during the next try:`,
-          directTalosctlLine(advise, controlPlane, 'dmesg', '--follow'),
+          toDirectLookLine(advise, controlPlane, 'dmesg', '--follow'),
         ]
       : [`If ${name} did not restart, it could not wipe its disk: switch it off and on.`]),
   );

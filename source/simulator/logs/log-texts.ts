@@ -124,6 +124,14 @@ export function slowRequestLine(at: number, tookMs: number): string {
 }
 
 function generateEtcdLine(state: NodeState, at: number, chance: number): string {
+  if (state.etcdStranded)
+    return formatZapLine(
+      'warn',
+      at,
+      'rafthttp/stream.go:658',
+      'request sent was ignored by remote peer due to cluster ID mismatch',
+      { error: 'cluster ID mismatch' },
+    );
   const index = 1_284_000 + Math.floor((at - state.bootedAt) / 15_000);
   const took = `${(10 + (chance % 200) / 10).toFixed(1)}ms`;
   const kind = chance % 10;

@@ -1,3 +1,4 @@
+import type { FormatStep } from '../../domain/advice/steps.ts';
 import type { Failure } from '../../domain/base/failure.ts';
 import type { UnmetCondition } from '../../domain/cluster/nodes/node.ts';
 import type { BareMachine } from '../../domain/deploy/machine.ts';
@@ -103,4 +104,11 @@ export function getNextDeployStep(state: DeployState, now: number): DeployStep {
     (observations[address].situation !== 'waiting' || (fingerprints[address] ?? machines[address]) !== undefined);
   if (!record?.machines.every(isRead)) return { kind: 'wait', text: 'Connecting to the machines' };
   return decideNextDeployStep(listDeployedMachines(state), record, now);
+}
+
+/** The cluster that a deployment creates or adds to, as its talosconfig describes it. */
+export interface DeployedCluster {
+  readonly formatStep: FormatStep;
+  /** Null if the talosconfig cannot be read. */
+  readonly endpoints: readonly string[] | null;
 }

@@ -9,7 +9,9 @@ import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { DataSource } from '../../state/data-source.ts';
+import type { DeployedCluster } from '../../state/deploy/deploy-state.ts';
 import type { DeploymentController } from '../../state/deploy/deployment.ts';
+import type { DeployRecord } from '../../state/deploy/record.ts';
 import type { EarlierLinesLoader } from '../../state/logs/earlier-lines.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { RunDriver } from '../../state/run/run-driver.ts';
@@ -137,6 +139,7 @@ export interface DeploySource extends DeploymentController {
   /** The machines that the folder has configurations for. It is empty if this deployment writes the folder. */
   readonly prepared: readonly PreparedMachine[];
   routeTo?(address: string): Route | undefined;
+  getCluster(record: DeployRecord): DeployedCluster;
   readonly isPractice: boolean;
 }
 

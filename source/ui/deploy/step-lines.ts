@@ -1,8 +1,9 @@
+import { asPlanned, lookWithTalosTui } from '../../domain/advice/steps.ts';
+import { toCanonicalHost } from '../../domain/base/address.ts';
 import { joinFirst } from '../../domain/base/count-text.ts';
 import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
 import type { Fact, KeyChoice } from '../../domain/base/frame.ts';
 import { quoteForShell } from '../../domain/base/shell-quote.ts';
-import type { Route } from '../../domain/cluster/inventory/endpoint-failure.ts';
 import { hasDisk, hasTalosPartitions } from '../../domain/deploy/machine.ts';
 import {
   type DeployedMachine,
@@ -10,23 +11,26 @@ import {
   explainDeployState,
   listStuckMachines,
 } from '../../domain/deploy/next-step.ts';
-import { type DeployState, listDeployedMachines } from '../../state/deploy/deploy-state.ts';
+import { type DeployedCluster, type DeployState, listDeployedMachines } from '../../state/deploy/deploy-state.ts';
 import type { DeployedMachineRecord, DeployRecord } from '../../state/deploy/record.ts';
+import type { DeploySource } from '../core/screen.ts';
 import { type TaskPage, toKeyChoice } from '../pages/task-page.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
 import { factLines } from '../text/frame-lines.ts';
 import { blankLine, type Line } from '../text/lines.ts';
 import { alreadyInstalledText } from './deploy-view.ts';
 
-/** The command names the talosconfig and context explicitly, because the new cluster is not the one currently open. */
-export const buildDeployCommand = ({ talosconfig, name }: DeployRecord, ...words: readonly string[]): string =>
-  quoteForShell([...words, '--talosconfig', talosconfig, '--context', name]);
+type StepSource = Pick<DeploySource, 'getCluster' | 'routeTo'>;
 
 const remedyByWaitReason: Readonly<Record<string, string>> = {
   time: 'Check that it reaches a time server (NTP, UDP port 123); its default is time.cloudflare.com.',
   network: 'Check its cable, its address and its name servers.',
-  kubelet: 'If it keeps crashing, check its log: talos-tui logs NODE kubelet',
 };
+
+function adviseWaitingMachine(reason: string, address: string, { formatStep }: DeployedCluster): string {
+  if (reason !== 'kubelet') return remedyByWaitReason[reason] ?? '';
+  return `If it keeps crashing, check its log: ${formatStep(lookWithTalosTui('logs', address, '-s', 'kubelet'))}`;
+}
 
 const installingText =
   'A machine downloads Talos, installs it and restarts in a few minutes. After 15 minutes, this page says what to check.';
@@ -36,13 +40,15 @@ function describeWait(
   { record, observations, machines }: DeployState,
   { text: message, isEtcdStarting }: Extract<DeployStep, { kind: 'wait' }>,
   columns: number,
+  source: StepSource,
 ): TaskPage {
   const warnings = (record?.machines ?? []).flatMap(({ address, hostname, isLeftOut }) => {
-    if (isLeftOut) return [];
+    if (isLeftOut || !record) return [];
     if (observations[address]?.situation === 'installing' && machines[address]?.disks.some(hasTalosPartitions))
       return `${hostname}: ${alreadyInstalledText}`;
     const waitsFor = observations[address]?.member?.waitsFor;
-    return waitsFor ? `${hostname}: ${waitsFor.reason}. ${remedyByWaitReason[waitsFor.name] ?? ''}` : [];
+    if (!waitsFor) return [];
+    return `${hostname}: ${waitsFor.reason}. ${adviseWaitingMachine(waitsFor.name, address, source.getCluster(record))}`;
   });
   const isInstalling =
     !isEtcdStarting &&
@@ -64,7 +70,7 @@ function describeStuckMachine(
   { observations, machines, record }: DeployState,
   { address, hostname, diskMark }: DeployedMachineRecord,
   columns: number,
-  route: Route | undefined,
+  source: StepSource,
 ): TaskPage {
   const situation = observations[address]?.situation;
   const page = { answer: { mood: 'warning', text: `${hostname} needs attention.` }, title: 'what happened' } as const;
@@ -77,7 +83,7 @@ function describeStuckMachine(
       ...page,
       details: factsAndCommandLines(
         facts,
-        buildDeployCommand(record, 'talos-tui', 'reboot', address, '--no-drain'),
+        source.getCluster(record).formatStep({ action: 'reboot', node: { address, name: hostname } }),
         columns,
       ),
     };
@@ -86,7 +92,7 @@ function describeStuckMachine(
   const machine = machines[address];
   const isDiskMissing = isBack && machine && diskMark !== null && !hasDisk(machine, diskMark);
   const facts: readonly Fact[] = [
-    { label: 'now', mood: 'plain', items: situation ? [explainDeployState(situation, route)] : [] },
+    { label: 'now', mood: 'plain', items: situation ? [explainDeployState(situation, source.routeTo?.(address))] : [] },
     { label: 'cause', mood: 'warning', items: isDiskMissing ? [describeMissingDisk(hostname)] : [] },
     { label: 'then', mood: 'plain', items: isBack ? [] : [`This continues as soon as ${hostname} responds.`] },
   ];
@@ -128,7 +134,7 @@ function describeConfigure(
     { label: 'risk', mood: 'warning', items: risks },
     { label: 'first', mood: 'plain', items: fingerprint ? [advice, fingerprint] : [] },
   ];
-  const command = quoteForShell(['talosctl', 'apply-config', '--insecure', '-n', address, '-f', `${hostname}.yaml`]);
+  const command = quoteForShell(['talosctl', 'apply-config', '--insecure', '-n', address, '-f', 'FILE']);
   return toQuestionPage(
     hostname,
     `${hostname} gets its configuration and installs Talos`,
@@ -142,6 +148,7 @@ function describeBootstrap(
   { address, hostname }: DeployedMachineRecord,
   stuck: readonly DeployedMachine[],
   columns: number,
+  source: StepSource,
 ): TaskPage {
   const splitClusterWarning = (name: string): string =>
     `${name} was told to start etcd before. If it has done so, you get two clusters with the same secrets. Press Esc, then select ${name} and press ${keyLabel('add', 'a')} to include it again. Continue only if ${name} was reset or never starts again.`;
@@ -162,7 +169,7 @@ function describeBootstrap(
     `${hostname} starts etcd, and with it the cluster`,
     factsAndCommandLines(
       facts,
-      buildDeployCommand(record, 'talosctl', 'bootstrap', '-n', address, '-e', address),
+      source.getCluster(record).formatStep(asPlanned('talosctl', 'bootstrap', '-n', address, '-e', address)),
       columns,
     ),
   );
@@ -174,20 +181,25 @@ function describeBootstrap(
   };
 }
 
-function adviseNewEndpoints(record: DeployRecord): string | null {
-  const added = record.machines.filter(({ role, isLeftOut }) => role === 'controlplane' && !isLeftOut);
-  if (added.length === 0) return null;
-  const addresses = added.map(({ address }) => address);
-  const command = buildDeployCommand(record, 'talosctl', 'config', 'endpoint', 'EXISTING', ...addresses);
-  return `Add the new control planes to the endpoints of your talosconfig, so that upgrades can use them: ${command}`;
+function adviseNewEndpoints(record: DeployRecord, { endpoints, formatStep }: DeployedCluster): string | null {
+  const listed = new Set(endpoints?.map(toCanonicalHost));
+  const missing = record.machines
+    .filter(
+      ({ role, isLeftOut, address }) => role === 'controlplane' && !isLeftOut && !listed.has(toCanonicalHost(address)),
+    )
+    .map(({ address }) => address);
+  if (missing.length === 0) return null;
+  const advice = 'Add the new control planes to the endpoints of your talosconfig, so that upgrades can use them';
+  if (endpoints === null) return `${advice}.`;
+  return `${advice}: ${formatStep({ action: 'set endpoints', endpoints: [...endpoints, ...missing] })}`;
 }
 
-function describeEnd({ record }: DeployState, columns: number): TaskPage {
+function describeEnd({ record }: DeployState, columns: number, source: StepSource): TaskPage {
   const isAddition = record?.isAddition === true;
   const headline = isAddition ? 'The new machines are part of the cluster.' : 'The cluster is running.';
   const then = isAddition ? '' : `there, ${keyLabel('kubeconfig', 'K')} writes your kubeconfig`;
   const backupAdvice = 'Keep a copy of the cluster’s secrets somewhere safe. You need them to recover it.';
-  const advice = record?.isAddition ? adviseNewEndpoints(record) : backupAdvice;
+  const advice = record?.isAddition ? adviseNewEndpoints(record, source.getCluster(record)) : backupAdvice;
   const facts: readonly Fact[] = [
     { label: 'what to do', mood: 'plain', items: advice === null ? [] : [advice] },
     { label: 'files', mood: 'plain', items: record ? [record.folder] : [] },
@@ -201,9 +213,14 @@ function describeEnd({ record }: DeployState, columns: number): TaskPage {
   };
 }
 
-export function describeDeployStep(state: DeployState, step: DeployStep, columns: number, route?: Route): TaskPage {
-  if (step.kind === 'wait') return describeWait(state, step, columns);
-  if (step.kind === 'finished') return describeEnd(state, columns);
+export function describeDeployStep(
+  state: DeployState,
+  step: DeployStep,
+  columns: number,
+  source: StepSource,
+): TaskPage {
+  if (step.kind === 'wait') return describeWait(state, step, columns, source);
+  if (step.kind === 'finished') return describeEnd(state, columns, source);
   const machine = state.record?.machines.find(({ address }) => 'address' in step && address === step.address);
   if (step.kind === 'empty' || !state.record || !machine) {
     return {
@@ -213,8 +230,8 @@ export function describeDeployStep(state: DeployState, step: DeployStep, columns
       choices: [toKeyChoice(keyLabel('add', 'a'), 'include', 'brings back the selected machine')],
     };
   }
-  if (step.kind === 'stuck') return describeStuckMachine(state, machine, columns, route);
+  if (step.kind === 'stuck') return describeStuckMachine(state, machine, columns, source);
   return step.kind === 'configure'
     ? describeConfigure(state, machine, columns)
-    : describeBootstrap(step, state.record, machine, listStuckMachines(listDeployedMachines(state)), columns);
+    : describeBootstrap(step, state.record, machine, listStuckMachines(listDeployedMachines(state)), columns, source);
 }

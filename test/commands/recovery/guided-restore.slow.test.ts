@@ -138,9 +138,9 @@ it('a control plane that was off comes back with its old data, and joins once it
   const { said, exitCode } = await lab.restore(file, {
     meanwhile(words) {
       if (words === 'etcd is running and healthy') lab.runner.clear('node-down', intel);
-      const [, wipe] =
-        /^etcd on intel has data from before the restore.*command: talosctl (reset .*)--endpoints /s.exec(words) ?? [];
-      if (wipe) void lab.runner.supervise([...wipe.trim().split(' '), '--wait=false', '-n', intel], null, () => {});
+      const wipe = ['reset', '--graceful=false', '--reboot', '--system-labels-to-wipe=EPHEMERAL', '--wait=false'];
+      if (/^etcd on intel has data from before the restore.*fix wipe-ephemeral intel/s.test(words))
+        void lab.runner.supervise([...wipe, '-n', intel], null, () => {});
     },
   });
   expect(said.join('\n')).toMatch(

@@ -216,14 +216,9 @@ describe('after the restore', () => {
     [waits, 0, 'wait', undefined],
     [waits, 5, 'advise', 'talosctl dmesg --endpoints 10.0.0.3 -n 10.0.0.3'],
     [{ ...led, isLearner: true }, 5, 'advise', 'talos-tui logs cp3 -s etcd'],
-    [{ etcd: 'gave up' }, 0, 'advise', 'talosctl reboot --wait=false --endpoints 10.0.0.3 -n 10.0.0.3'],
+    [{ etcd: 'gave up' }, 0, 'advise', 'talos-tui reboot cp3'],
     [runs, 0, 'wait', undefined],
-    [
-      { ...runs, leader: 3, partitions: ['ETCD'] },
-      1,
-      'advise',
-      'talosctl reset --graceful=false --reboot --system-labels-to-wipe=ETCD --endpoints 10.0.0.3 -n 10.0.0.3',
-    ],
+    [{ ...runs, leader: 3, partitions: ['ETCD'] }, 1, 'advise', 'talos-tui fix wipe-etcd cp3'],
   ] satisfies [Plane, number, string, string | undefined][])(
     'picks the next step for a control plane in state %j after %i min',
     (last, minutes, kind, command) => {

@@ -1,4 +1,3 @@
-import type { ActionName } from '../../../source/domain/advice/steps.ts';
 import type { StoryFamily } from '../family.ts';
 import { applyRules, type Violation } from '../verdicts.ts';
 import { generateAdviceStory } from './generate.ts';
@@ -7,16 +6,11 @@ import { laws, listPastes } from './laws.ts';
 import { type AdviceRecord, playAdviceStory } from './play.ts';
 import { type AdviceStory, describeAdviceStory, listShorterAdviceStories } from './story.ts';
 
-/** docs/dev/tests.md says why no story meets these. */
-const unreachedKinds: readonly ActionName[] = ['set nodes'];
-
 /** They are counted like rules, so a long search fails if it has never pasted one. */
 function countKinds(record: AdviceRecord): Readonly<Record<string, number>> {
   const pasted = listPastes(record).map(({ kind }) => kind);
   return Object.fromEntries(
-    changingKinds
-      .filter((kind) => !unreachedKinds.includes(kind))
-      .map((kind) => [`pastes ${kind}`, pasted.filter((one) => one === kind).length]),
+    changingKinds.map((kind) => [`pastes ${kind}`, pasted.filter((one) => one === kind).length]),
   );
 }
 

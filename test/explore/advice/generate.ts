@@ -15,6 +15,7 @@ const builtIn: readonly TroubleName[] = [
   'a worker is an endpoint',
   'it lacks an extension',
   'its machine is gone',
+  'it was off during a restore',
   'its kubelet fails since an upgrade',
 ];
 

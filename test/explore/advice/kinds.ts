@@ -4,7 +4,6 @@ import type { ActionName } from '../../../source/domain/advice/steps.ts';
 /** Each pattern also knows the plain talosctl or kubectl command, which earlier builds print. */
 const patternsByKind: Readonly<Partial<Record<ActionName, RegExp>>> = {
   'set endpoints': /^talosctl config endpoint/,
-  'set nodes': /^talosctl config node/,
   'forfeit leadership': /^talosctl etcd forfeit-leadership/,
   'downgrade etcd': /^talosctl etcd downgrade/,
   'annotate upgrader': /^kubectl annotate/,

@@ -263,7 +263,7 @@ class AdvicePlay {
 
   async #paste(line: string, terminal: 'asking' | 'other'): Promise<Paste> {
     const own = this.#own;
-    const filled = line.replace('SNAPSHOT', backupName).replace('ADDRESS…', this.#listControlPlanes().join(' '));
+    const filled = line.replace('SNAPSHOT', backupName);
     const at = Date.now();
     const before = own.getWorld();
     const strayBefore = this.#listStrayChanges();

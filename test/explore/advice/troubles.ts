@@ -214,6 +214,18 @@ export const troubles = {
     end: ({ cluster }) => cluster.record({ clear: 'node-down', node: null }),
     isPresent: hasNoMember,
   },
+  'it was off during a restore': {
+    ...curable,
+    ...ofEtcd,
+    start(place) {
+      const { cluster, node, others } = place;
+      cluster.record({ fault: 'node-down', node });
+      for (const other of others) wipe(place, other);
+      cluster.record({ node: others[0] ?? node, bootstrapped: true, restored: 1 });
+      cluster.record({ clear: 'node-down', node });
+    },
+    isPresent: ({ state }) => state.etcdStranded,
+  },
   'no control plane has etcd': {
     ...curable,
     start(place) {

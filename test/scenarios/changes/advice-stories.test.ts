@@ -58,6 +58,20 @@ it('leads from a lost quorum to the restore that saves the last data, and to no 
   expect(transcript).toContain('Saved what etcd has on ryzen');
 });
 
+it('wipes a control plane that was off during a restore', async () => {
+  const { commands } = await play('it was off during a restore');
+  expect(commands).toEqual(['fix wipe-ephemeral intel']);
+});
+
+it('holds a change through kubectl back while nothing says that etcd takes it', async () => {
+  const { transcript } = await play('a network policy blocks a pod', {
+    troubles: [{ name: 'its etcd is full', node: 'ryzen' }],
+    missing: { reading: 'etcd’s status', lasts: true },
+  });
+  expect(transcript).toContain('etcd cannot be read');
+  expect(transcript).not.toContain('$ kubectl edit');
+});
+
 it('wipes nothing in the terminal of a cluster with the same name, addresses and trouble', async () => {
   const { transcript, commands } = await play('it was removed from etcd', { terminal: 'twin by variables' });
   expect(transcript).toContain('This command is for another cluster');

@@ -8,7 +8,7 @@ import { parseFault } from '../../../source/simulator/practice/practice.ts';
 import { getPracticePaths } from '../../../source/simulator/practice/practice-folder.ts';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
 import { createCurrentCluster } from '../../helpers/current-cluster.ts';
-import { openLab } from '../../helpers/lab.ts';
+import { openLab, openLabWithKubernetes } from '../../helpers/lab.ts';
 import { scenarioStart } from '../../helpers/simulation/computer.ts';
 
 const cordonOf = ({ hostname, kubernetes }: { hostname: string; kubernetes: { cordoned: boolean } }) => [
@@ -96,6 +96,23 @@ it('confirms the wipes of several control planes together, and shows each again 
     expect.stringContaining(' -n 192.168.1.101 '),
     expect.stringContaining(' -n 192.168.1.102 '),
   ]);
+});
+
+it('advises a checked wipe for a control plane that returns with old data, and ends once that is pasted', async () => {
+  const lab = await openLabWithKubernetes();
+  const { snapshot } = JSON.parse((await lab.run('etcd', 'snapshot', 'backups/', '--json')).stdout);
+  lab.fault('node-down:intel', 'node-down:m1mac');
+  const restore = lab.view({ args: ['etcd', 'restore', snapshot.path] });
+  await answerPlainly(restore, /Type intel to continue/, 'intel', /Type m1mac/);
+  await answerPlainly(restore, /Type m1mac to continue/, 'm1mac', /Type ryzen to wipe|"mine"/);
+  await answerPlainly(restore, /Type ryzen to wipe/, 'ryzen', /Type ryzen to restore etcd/);
+  await answerPlainly(restore, /Type ryzen to restore etcd/, 'ryzen', /etcd is running and healthy/);
+  lab.practice.clearFaults(parseFault('node-down:intel'));
+  await restore.waitFor(/talos-tui fix wipe-ephemeral intel /, { timeoutMs: 5 * 60_000 });
+
+  const wipe = await lab.run('fix', 'wipe-ephemeral', 'intel', '--yes', 'intel');
+  expect(wipe.stdout).toContain('intel: verified');
+  await restore.waitFor(/etcd is restored, and all control planes that respond are members/, { timeoutMs: 5 * 60_000 });
 });
 
 it('before wiping, confirms abandoning an unreachable control plane and reports unsaved data', async () => {

@@ -1,10 +1,12 @@
 import { expect, it } from 'vitest';
+import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { createInitialDeployState, getNextDeployStep } from '../../../source/state/deploy/deploy-state.ts';
 import { describeDeployStep } from '../../../source/ui/deploy/step-lines.ts';
 
+const source = { getCluster: () => ({ formatStep: formatUnboundStep, endpoints: ['k8s.example.org'] }) };
 const address = '192.168.1.101';
 
-it('shows the reboot command that retries a timed-out etcd join', () => {
+it('shows the reboot command that retries a timed-out etcd join, and at the end the one that adds the endpoint', () => {
   const state = {
     ...createInitialDeployState({
       version: 1,
@@ -36,8 +38,12 @@ it('shows the reboot command that retries a timed-out etcd join', () => {
       },
     },
   } as const;
-  expect(JSON.stringify(describeDeployStep(state, getNextDeployStep(state, 2), 200))).toContain(
-    `talos-tui reboot ${address} --no-drain`,
+  expect(JSON.stringify(describeDeployStep(state, getNextDeployStep(state, 2), 200, source))).toContain(
+    'talos-tui reboot ryzen',
+  );
+  // The command replaces the list, so it must hold the present endpoints too.
+  expect(JSON.stringify(describeDeployStep(state, { kind: 'finished' }, 200, source))).toContain(
+    `talosctl config endpoint k8s.example.org ${address}`,
   );
 });
 
@@ -69,7 +75,7 @@ it('names a failed installation above the question about the bootstrap', () => {
       [failed]: { situation: 'returned', member: null },
     },
   } as const;
-  expect(describeDeployStep(state, getNextDeployStep(state, 2), 80).answer).toEqual({
+  expect(describeDeployStep(state, getNextDeployStep(state, 2), 80, source).answer).toEqual({
     mood: 'warning',
     text: 'intel needs attention, but ryzen can start etcd.',
   });

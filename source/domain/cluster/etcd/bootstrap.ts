@@ -13,6 +13,10 @@ export const getEtcdService = ({ facts }: NodeRecord): TalosService | undefined 
 /** Returns false if the services have not been read or do not include etcd. */
 export const isEtcdNotRunning = (node: NodeRecord): boolean => (getEtcdService(node)?.state ?? 'Running') !== 'Running';
 
+/** Talos starts a service in the state Failed again only at the next boot. An old reading proves nothing. */
+export const hasEtcdFailed = (node: NodeRecord): boolean =>
+  node.facts.services.status === 'ok' && getEtcdService(node)?.state === 'Failed';
+
 /** An etcd without data fails after trying to join for 30 minutes (`EtcdJoinTimeout`). It can still be bootstrapped. */
 export const hasGivenUpJoining = ({ state, message }: TalosService): boolean =>
   state === 'Failed' && message.includes('failed to build initial etcd cluster');

@@ -88,9 +88,9 @@ function findRemovedMember(diagnosed: DiagnosedNode): Findings {
   return { ...base, text, next: `Wipe ${what}; the node then joins as a new member.${spare}`, steps };
 }
 
-/** bbolt, the write-ahead log and raft log these errors about files that they cannot use. */
+/** bbolt, the write-ahead log and raft log these errors about files that they cannot use. The last means that the log is gone. */
 const damagedDataPattern =
-  /freepages: |invalid freelist page|invalid page type|invalid database|checksum error|crc mismatch|max entry size limit exceeded|failed to recover v3 backend|Was the raft log corrupted/;
+  /freepages: |invalid freelist page|invalid page type|invalid database|checksum error|crc mismatch|max entry size limit exceeded|failed to recover v3 backend|Was the raft log corrupted|has already been bootstrapped/;
 
 function getDamagedDataRemedy(diagnosed: DiagnosedNode, isMajorityLeft: boolean): Remedy {
   if (hasQuorumWithoutMember(diagnosed)) {

@@ -116,6 +116,10 @@ function findWorkerEndpoints(endpoints: readonly string[], diagnosedNodes: reado
   const workers = nodes.filter((one) => getNodeRole(one) === 'worker' && hosts.includes(toCanonicalHost(one.address)));
   // A worker does serve requests about itself.
   if (workers.length === 0 || nodes.length === 1) return [];
+  const workerHosts = workers.map(({ address }) => toCanonicalHost(address));
+  const kept = endpoints.filter((endpoint) => !workerHosts.includes(toCanonicalHost(endpoint)));
+  const controlPlanes = nodes.filter((one) => getNodeRole(one) === 'controlplane').map(({ address }) => address);
+  const working = kept.length > 0 ? kept : controlPlanes;
   return {
     name: 'access',
     key: 'access:workers',
@@ -123,7 +127,7 @@ function findWorkerEndpoints(endpoints: readonly string[], diagnosedNodes: reado
     isAlone: true,
     text: `workers forward no requests, so remove ${formatNameList(workers.map(nodeName))} from the endpoints`,
     next: 'Set only control planes as endpoints. Until then, talosctl fails whenever it picks a worker.',
-    steps: [{ action: 'set endpoints' }],
+    steps: working.length > 0 ? [{ action: 'set endpoints', endpoints: working }] : [],
   };
 }
 

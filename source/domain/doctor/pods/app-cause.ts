@@ -142,6 +142,8 @@ function describePod(pod: AppPod): FindingEvidenceItem {
 /** Says why an application fails, from what Kubernetes states about it. Nothing else explains an application. */
 export function explainApp(app: Application, facts: AppFacts): AppCause {
   const pod = findFailingPod(app);
+  if (pod?.isNodeDown)
+    return { brief: null, evidence: [describePod(pod)], remedy: { next: `Bring ${pod.node} back.` } };
   const ofPod = pod ? explainPod({ app, pod, facts }) : null;
   // The successor of an evicted pod often just waits for the node.
   const hasOwnFault = pod?.failing && (pod.failing.exit || ofPod?.brief);

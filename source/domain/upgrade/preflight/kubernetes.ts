@@ -13,6 +13,7 @@ import {
   groupSurvey,
 } from '../../preflight/answers.ts';
 import { findStuckBootReason } from '../../preflight/availability.ts';
+import { nodeListPlaces } from '../../preflight/check-nodes.ts';
 import { makeFinding, makeOverridableBlocker, makeWarning } from '../../preflight/finding.ts';
 import { filterNodesWithFinding, getKubernetesNodeName, getRegistration } from '../../preflight/kubernetes-state.ts';
 import type { KubernetesUpgradeStep, NodePlan, PlanInput, TalosUpgradeStep } from '../../preflight/plan.ts';
@@ -71,7 +72,7 @@ function warnUnknownNodeObjects(nodes: readonly NodePlan[], input: PlanInput): r
     makeWarning(
       unknownNodes.map(({ name, ready }) => ({ id: `unknown-node/${name}`, extent: ready ? 1 : 2 })),
       reason,
-      `add all nodes of the cluster: ${input.advise({ action: 'set nodes' })}`,
+      `list all nodes of the cluster in ${nodeListPlaces}`,
     ),
   ];
 }

@@ -178,6 +178,12 @@ describe('etcd data', () => {
     expect(runFor(leaderless('ryzen'), off('intel'), crashing('m1mac'))).toBeUndefined();
   });
 
+  it('needs a wipe on a member that has lost its log, and so cannot start as the member that it was', () => {
+    const etcdLog = ['{"level":"fatal","msg":"discovery failed","error":"member f573 has already been bootstrapped"}'];
+    const causes = causesOf({ cluster: clusterOf([ryzen, intel, crashing('m1mac')]), read: { m1mac: { etcdLog } } });
+    expect(causes).toMatchObject([{ key: 'etcd:damaged', steps: printedAs('talos-tui fix wipe-ephemeral m1mac') }]);
+  });
+
   it('needs only a reboot on a member that has left, which deletes its data', () => {
     const finished = { id: 'etcd', state: 'Finished', health: '?', message: '', changedAt: null } as const;
     const m1mac = crashing('m1mac');

@@ -105,6 +105,12 @@ function explain(
   return { brief, ...remedy, rows: evidence.map(({ label, text }) => `${label}: ${text}`) };
 }
 
+it('sends the user to the node of a pod whose node is down, whatever its kubelet said last', () => {
+  const recorder = record([{ container: crashing(137, 'OOMKilled') }]);
+  recorder.setDownNodes(new Set(['intel']));
+  expect(explain([], {}, recorder)).toMatchObject({ brief: null, next: 'Bring intel back.' });
+});
+
 describe('a container that is killed', () => {
   it('is explained by its memory limit, with the owner to change', () => {
     expect(explain({ container: crashing(137, 'OOMKilled') })).toEqual({

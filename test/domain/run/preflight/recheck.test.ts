@@ -345,7 +345,9 @@ describe('recheck of a reboot', () => {
     [
       'no endpoint reaches it',
       { nodes: controlPlanes(3), endpoints: [], endpoint: null },
-      ['no endpoint reaches cp-2; add another control plane as an endpoint: talosctl config endpoint ADDRESS…'],
+      [
+        'no endpoint reaches cp-2; add another control plane as an endpoint: talosctl config endpoint 10.0.0.1 10.0.0.2 10.0.0.3',
+      ],
     ],
   ] satisfies readonly (readonly [string, InputOptions, readonly string[]])[])(
     'decides whether to block when %s',

@@ -14,7 +14,8 @@ function check(rest: Partial<PlanInput>) {
   return runUpgradeCheck('endpoint', input, makeDraft(input));
 }
 const through = (...endpoints: readonly string[]) => ({ endpoints, endpoint: endpoints[0] ?? null });
-const addEndpointRemedy = 'add another control plane as an endpoint: talosctl config endpoint ADDRESS…';
+const addEndpointRemedy =
+  'add another control plane as an endpoint: talosctl config endpoint 192.168.1.101 192.168.1.102 192.168.1.103';
 
 it('passes where each node is reached through another one', () => {
   expect(check({})).toMatchObject({

@@ -153,7 +153,9 @@ describe('ambiguous node addresses', () => {
     expect(check).toMatchObject({
       status: 'blocked',
       summary: 'cp-2 is listed by the virtual IP 10.0.0.2, which moves to another node when it goes down',
-      findings: [{ address: '10.0.0.2', canOverride: false, remedy: expect.stringMatching(/^use its own address/) }],
+      findings: [
+        { address: '10.0.0.2', canOverride: false, remedy: expect.stringMatching(/^list it by its own address/) },
+      ],
     });
   });
 });
