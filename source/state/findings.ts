@@ -50,6 +50,7 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
   // Without a quorum, nothing can update a Node, although an API server may still serve it.
   const isObjectStale =
     cluster.kubernetesNodes.status !== 'ok' || cluster.isKubernetesLost === true || etcd.quorum?.held === false;
+  const isAnyNodeReady = getLastList(cluster.kubernetesNodes).some(({ ready }) => ready);
   const diagnosedNodes = selectNodes(cluster.nodes).map((node): DiagnosedNode => {
     const object = objects.get(toCanonicalHost(node.address));
     const member = members.get(node.address);
@@ -59,6 +60,7 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
       getDetail: getUnreadDetail,
       member,
       etcd,
+      isAnyNodeReady,
       ...(object && { object }),
       ...(isObjectStale && { isObjectStale }),
       ...(isGivenUp(node, cluster.lastRun) && { isGivenUp: true }),

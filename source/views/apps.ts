@@ -20,6 +20,7 @@ import { getLastValue, getLoadError, loadingState } from '../domain/base/loaded.
 import { getAppName } from '../domain/kubernetes/workload.ts';
 import type { AppListState } from '../state/apps/app-list.ts';
 import type { ClusterState } from '../state/cluster.ts';
+import { selectProblems } from '../state/problems.ts';
 import { memoize } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
 import { listAppDetails } from './app-details.ts';
@@ -107,6 +108,9 @@ function describeStatus({ app, pod }: AppRow, { cluster, now }: Input): readonly
   return [`${appGlyphs[app.state]} ${lasted}${app.reason}`, app.state === 'down' ? 'blocked' : 'warning'];
 }
 
+const findOwnProblem = ({ key }: Application, cluster: ClusterState) =>
+  selectProblems(cluster).find(({ subject }) => subject.kind === 'app' && subject.name === getAppName(key));
+
 function toSheetRow(row: AppRow, input: Input): SheetRow {
   const { app, pod } = row;
   const pods = listRowPods(row);
@@ -128,7 +132,12 @@ function toSheetRow(row: AppRow, input: Input): SheetRow {
     tone,
     depth: pod ? 1 : 0,
     text: `${app.key} ${app.state} ${nodes.join(' ')}`,
-    details: () => listAppDetails(app, pod, input.viewState.warnings, input.now),
+    details: () =>
+      listAppDetails(app, pod, {
+        events: input.viewState.warnings,
+        problem: findOwnProblem(app, input.cluster),
+        now: input.now,
+      }),
   };
 }
 

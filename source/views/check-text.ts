@@ -22,7 +22,14 @@ export function findingTextWithRemedy(finding: FindingResult): string {
 export const hasOwnSummary = ({ summary, findings }: CheckResult): boolean =>
   findings.every(({ reason }) => reason !== summary);
 
-/** Returns the heading and the findings. A finding gets its node's name only if its reason lacks it. */
+/** Returns the name to put before a finding's reason, or null if the reason has it, or is about no node. */
+export const findMissingName = (
+  { concerns }: Finding,
+  reason: string,
+  name: string | null | undefined,
+): string | null => (name && concerns.length > 0 && !reason.includes(name) ? name : null);
+
+/** Returns the heading and the findings. */
 export function checkTextLines(
   heading: string,
   check: CheckResult,
@@ -31,7 +38,7 @@ export function checkTextLines(
 ): readonly string[] {
   const findings = check.findings.flatMap((one) => {
     const name = nodes.find(({ address }) => address === one.address)?.name ?? one.address;
-    return formatFinding(one, name === null || one.concerns.length === 0 || one.reason.includes(name) ? null : name);
+    return formatFinding(one, findMissingName(one, one.reason, name));
   });
   return [hasOwnSummary(check) ? `${heading}: ${check.summary}` : heading, ...findings];
 }

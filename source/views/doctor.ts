@@ -1,18 +1,26 @@
 import { type Advise, lookWithTalosTui } from '../domain/advice/steps.ts';
+import type { Application } from '../domain/apps/types.ts';
 import { formatExactTimeSince } from '../domain/base/age.ts';
 import { capitalize, formatNameList, pluralize } from '../domain/base/count-text.ts';
 import type { Answer } from '../domain/base/frame.ts';
 import { loadingState } from '../domain/base/loaded.ts';
+import { withDetails } from '../domain/base/sentence.ts';
 import { isApplicationFinding } from '../domain/cluster/status/finding-kinds.ts';
 import { formatUndo, type RecentChange } from '../domain/doctor/causes/changes-before.ts';
 import type { FindingGroup } from '../domain/doctor/causes/finding-groups.ts';
 import { listUnchecked } from '../domain/doctor/causes/ruled-out.ts';
 import type { Diagnosis } from '../domain/doctor/diagnose.ts';
-import { type DoctorCheck, type DoctorFinding, getFindingLink, listEvidence } from '../domain/doctor/finding.ts';
+import {
+  completeFinding,
+  type DoctorCheck,
+  type DoctorFinding,
+  getFindingLink,
+  listEvidence,
+} from '../domain/doctor/finding.ts';
 import { jobTestsCheckName } from '../domain/doctor/jobs/job-tests.ts';
 import { podNetworkCheckName } from '../domain/doctor/jobs/pod-network.ts';
 import { isAwaitingResponse } from '../domain/doctor/own-status.ts';
-import { parseWorkloadKey } from '../domain/kubernetes/workload.ts';
+import { getAppName, parseWorkloadKey } from '../domain/kubernetes/workload.ts';
 import { selectAdvise, selectShownAdvice } from '../state/advice.ts';
 import { type DoctorState, selectDiagnosis } from '../state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../state/problems.ts';
@@ -64,9 +72,25 @@ function listDoctorRows(input: DoctorInput, list: 'groups' | 'notices' = 'groups
   ]);
 }
 
+const maxAppRows = 2;
+
+/** Many applications that fail for one cause share a row. */
+function foldAppEffects(rows: readonly DoctorRow[]): readonly DoctorRow[] {
+  const effects = rows.filter(({ isCause, finding }) => !isCause && finding.name === 'application');
+  const effectsByGroup = Map.groupBy(effects, ({ group }) => group);
+  return rows.flatMap((row) => {
+    const same = effectsByGroup.get(row.group) ?? [];
+    if (same.length <= maxAppRows || !same.includes(row)) return row;
+    if (row !== same[0]) return [];
+    const names = same.flatMap(({ finding }) => finding.apps ?? []).map(getAppName);
+    const text = withDetails(`${same.length} applications are down or degraded`, names.join(', '));
+    return { ...row, finding: completeFinding({ name: 'application', text, next: 'Fix the cause first.' }) };
+  });
+}
+
 /** The page also has a row for each notice, so that it can be opened and muted. */
 const listPageRows = (input: DoctorInput): readonly DoctorRow[] => [
-  ...listDoctorRows(input),
+  ...foldAppEffects(listDoctorRows(input)),
   ...listDoctorRows(input, 'notices'),
 ];
 
@@ -233,11 +257,11 @@ function outageSuffixText(findings: readonly DoctorFinding[]): string {
 
 function countProblems(ofCluster: number, ofApps: number): string {
   if (ofApps === 0) return pluralize(ofCluster, 'problem');
-  const cluster = ofCluster === 0 ? 'no problem' : pluralize(ofCluster, 'problem');
-  return `${cluster} with the cluster; ${pluralize(ofApps, 'application problem')}`;
+  return `${pluralize(ofApps, 'application problem')}, and ${ofCluster === 0 ? 'none' : ofCluster} with the cluster`;
 }
 
-function getDoctorVerdict(input: DoctorInput): Answer {
+/** @param isAboveList - the first problem stands right below, and need not be named */
+function getDoctorVerdict(input: DoctorInput, isAboveList = false): Answer {
   const groups = listFindingGroups(input);
   if (groups.length === 0) {
     if (!isReadingComplete(input)) return { text: 'looking …', mood: 'unknown' };
@@ -258,25 +282,28 @@ function getDoctorVerdict(input: DoctorInput): Answer {
   const isSevere = getMostSevereStyle(findings).tone === 'blocked';
   const applicationCount = groups.filter(({ cause }) => isApplicationFinding(cause)).length;
   const counts = countProblems(groups.length - applicationCount, applicationCount);
-  return { text: `${counts}${outageSuffixText(findings)}`, mood: isSevere ? 'failure' : 'warning' };
+  return {
+    text: `${counts}${outageSuffixText(findings.slice(Number(isAboveList)))}`,
+    mood: isSevere ? 'failure' : 'warning',
+  };
 }
 
-function describeUnreadyApps({ cluster }: DoctorInput): string | null {
-  const [app, ...others] = listUnreadyApps(cluster);
+function describeUnreadyApps([app, ...others]: readonly Application[]): string | null {
   if (!app) return null;
   return others.length === 0 ? `${parseWorkloadKey(app.key).name} is not up` : `${others.length + 1} apps are not up`;
 }
 
 function getPageAnswer(input: DoctorInput): Answer {
-  const { text, mood } = getDoctorVerdict(input);
+  const { text, mood } = getDoctorVerdict(input, true);
   if (listFindingGroups(input).length > 0) {
     // Progress goes into the aside, because a line that appears and disappears would move the rows.
     const aside = pendingCheckDetails(input).length > 0 ? 'still looking …' : '';
-    return { mood, text: `The doctor found ${text}.`, aside };
+    const unexplained = describeUnreadyApps(listUnreadyApps(input.cluster).filter(({ isTroubled }) => !isTroubled));
+    return { mood, text: `The doctor found ${text}${unexplained ? `; ${unexplained} yet` : ''}.`, aside };
   }
   if (!isReadingComplete(input)) return { mood, text: 'The doctor is looking …' };
   // The header counts an application as soon as it is down, which is before it is a problem.
-  const apps = describeUnreadyApps(input);
+  const apps = describeUnreadyApps(listUnreadyApps(input.cluster));
   const { starting, unread } = toDiagnosis(input);
   if (apps && mood === 'done') return { mood, text: `No problem was found, but ${apps}.` };
   if (apps && starting.length > 0 && unread.failed.length === 0)
@@ -289,7 +316,7 @@ function listPageRemarks(input: DoctorInput): readonly DetailLine[] {
   if (listPageRows(input).length === 0) return [];
   const hasProblem = listFindingGroups(input).length > 0;
   return [
-    ...listStorageDetails(input.cluster.storage ?? loadingState),
+    ...(hasProblem ? [] : listStorageDetails(input.cluster.storage ?? loadingState)),
     ...caveatDetails(input, hasProblem),
     ...(hasProblem ? [] : dueReleaseDetails(input)),
   ];

@@ -128,14 +128,11 @@ function memberProblemDetails(
   clock: number,
   all: readonly EtcdMemberView[],
 ): readonly DetailLine[] {
-  const { health, reason, label, status, alarms, silentSince } = view;
-  const hasResponded = silentSince !== null && status !== null;
-  const since = hasResponded ? `; last seen ${formatTimeSince(silentSince, clock)} ago` : '';
-  const gap = isCatchingUp(view) ? ` by ${view.lag} entries` : '';
+  const { health, reason, status, alarms } = view;
   const getAdvice = (alarm: string): string =>
     alarm === 'CORRUPT' && all.every((one) => one.alarms.includes(alarm)) ? allCorruptRemedy : getAlarmRemedy(alarm);
   const others = status?.errors.filter((error) => error !== reason) ?? [];
-  const [glyph, tone] = styleByMemberStatus[health];
+  const [, tone] = styleByMemberStatus[health];
   const textDetail = (text: string, lineTone: Tone = 'plain'): DetailLine => ({
     label: null,
     text,
@@ -143,10 +140,13 @@ function memberProblemDetails(
   });
   return [
     ...(health === 'not allowed' ? [textDetail(`– ${etcdNotAllowedMessage}`)] : []),
-    ...(health === 'healthy' || health === 'not allowed'
-      ? []
-      : [textDetail(`${glyph} ${label ?? ''}${gap}${since}`, tone)]),
-    ...(isCatchingUp(view) ? [{ label: 'what to do', text: catchUpRemedy }] : []),
+    ...(health === 'healthy' || health === 'not allowed' ? [] : [textDetail(memberStateText(view, clock), tone)]),
+    ...(isCatchingUp(view)
+      ? [
+          { label: 'behind by', text: `${view.lag} entries` },
+          { label: 'what to do', text: catchUpRemedy },
+        ]
+      : []),
     ...others.map((error) => textDetail(`✖ ${error}`, 'blocked')),
     // The row names the alarms of a member that is otherwise healthy.
     ...(hasAlarm(view) ? [] : alarms.map((alarm) => textDetail(`▲ alarm ${alarm}`, 'warning'))),

@@ -1,6 +1,6 @@
 import { formatNameList } from '../domain/base/count-text.ts';
 import type { Finding } from '../domain/preflight/survey.ts';
-import { isOpenBlocker } from './check-text.ts';
+import { findMissingName, isOpenBlocker } from './check-text.ts';
 import type { PlanPageInput } from './plan-rows.ts';
 
 type AnyPlan = PlanPageInput['plan'];
@@ -14,9 +14,9 @@ const findNodeName = ({ nodes }: AnyPlan, { address }: Finding): string | undefi
   nodes.find((node) => node.address === address)?.name;
 
 export function describePlanFinding(plan: AnyPlan, finding: Finding): string {
-  const name = findNodeName(plan, finding);
   const reason = finding.brief ?? finding.reason;
-  return name === undefined || finding.concerns.length === 0 || reason.includes(name) ? reason : `${name}: ${reason}`;
+  const name = plan.nodes.length > 1 && findMissingName(finding, reason, findNodeName(plan, finding));
+  return name ? `${name}: ${reason}` : reason;
 }
 
 /** A node that fails the first check of an upgrade usually fails the others for the same reason. */
@@ -75,7 +75,8 @@ export function findPlanProblems({ kind, plan }: PlanPageInput) {
   const all = plan.checks.flatMap(({ id, findings }) =>
     findings.filter(isOpenBlocker).map((finding): Blocker => ({ ...finding, check: id })),
   );
-  const effects = new Set(all.filter((effect) => kind === 'talos' && all.some((cause) => isEffectOf(effect, cause))));
+  const candidates = kind === 'talos' ? all : all.filter(({ check }) => check === 'quorum');
+  const effects = new Set(candidates.filter((effect) => all.some((cause) => isEffectOf(effect, cause))));
   const causes = all.filter((blocker) => !effects.has(blocker));
   // The first blocker of each check comes first, so that a long list cannot hide another kind of problem.
   const leading = causes.filter(({ check }, index) => check !== causes[index - 1]?.check);

@@ -198,7 +198,7 @@ export const progressRules: Rules = {
         !record.moments.some(isWilful) &&
         !wasHidden &&
         // Only the command itself shows whether the node permits it now, and the stop says so.
-        !/not authorized.*Fix the cause, then choose/s.test(getStopText(last)) &&
+        !/not authorized.*Fix the cause/s.test(getStopText(last)) &&
         last.run?.nodes[last.run.at]?.condition !== 'reverted' &&
         // Only the user knows that they have switched the node on, so they must accept that boot.
         !(getStopText(last).includes('rebooted unasked') && hasBootedByItself(record, last)) &&

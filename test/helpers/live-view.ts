@@ -63,7 +63,10 @@ export function logPane(terminal: Terminal): PaneOnScreen | null {
   const rule = screen[row] ?? '';
   const lines = screen.slice(row + 1, -1).map((line) => line.trim());
   const length = lines.findLastIndex((line) => line !== '') + 1;
-  return { title: rule.replace(/^─+ | [─┴]+$| · warnings only \(.*\)/g, ''), lines: lines.slice(0, length) };
+  return {
+    title: rule.replace(/^─+ | [─┴]+$| · (?:warnings only|new warnings) \(.*\)/g, ''),
+    lines: lines.slice(0, length),
+  };
 }
 
 /** The newest line of the log that is shown; null while there is none. */

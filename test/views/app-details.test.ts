@@ -10,7 +10,7 @@ const crashing = appPod('web-2', 'ryzen', crashLoop);
 const other = appPod('api-1', 'ryzen');
 
 function listTexts(label: string, app: Application | undefined, events: AppListState['warnings'] = null, pod?: AppPod) {
-  return listAppDetails(app ?? expect.unreachable(), pod, events, 0).flatMap((line) =>
+  return listAppDetails(app ?? expect.unreachable(), pod, { events, problem: undefined, now: 0 }).flatMap((line) =>
     line.label === label ? line.text : [],
   );
 }

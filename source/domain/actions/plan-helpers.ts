@@ -1,7 +1,7 @@
 import { lookWithTalosctl } from '../advice/steps.ts';
 import { getLastValue } from '../base/loaded.ts';
 import type { EtcdMemberCondition } from '../cluster/etcd/etcd.ts';
-import { describeUnknownEtcd, noMemberListMessage } from '../cluster/etcd/etcd-text.ts';
+import { describeSpare, describeUnknownEtcd, noMemberListMessage } from '../cluster/etcd/etcd-text.ts';
 import { computeQuorum } from '../cluster/etcd/quorum.ts';
 import { type EtcdStatus, failureThreshold, getNodeRole, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { findNodeMemberId } from '../cluster/nodes/node-facts.ts';
@@ -109,7 +109,7 @@ export function describeMemberConditions(members: readonly EtcdMemberCondition[]
 /** Returns text such as "2 of 3 members, can lose 0". */
 export function describeQuorumMargin(healthy: number, voters: number): string {
   const { held, tolerates } = computeQuorum(voters, healthy);
-  return `${healthy} of ${voters} member${voters === 1 ? '' : 's'}, ${held ? `can lose ${tolerates}` : 'no quorum'}`;
+  return `${healthy} of ${voters} member${voters === 1 ? '' : 's'}, ${held ? describeSpare(tolerates) : 'no quorum'}`;
 }
 
 interface NodeEtcdMember {

@@ -7,7 +7,7 @@ export function describeStepPurpose({ request, title }: ActionPlan, { name }: Ac
       return `${request.verb} ${name}`;
     case 'cordon':
     case 'uncordon':
-      return `${request.kind} ${name}`;
+      return `${request.kind} it`;
     case 'drain':
       return 'evict its pods';
     case 'remove member':
@@ -21,6 +21,8 @@ export function describeStepPurpose({ request, title }: ActionPlan, { name }: Ac
 export function describeStepGoal(plan: ActionPlan, step: ActionStep): string {
   const { kind } = plan.request;
   switch (kind) {
+    case 'cordon':
+    case 'uncordon':
     case 'drain':
     case 'defragment':
     case 'disarm':

@@ -81,7 +81,7 @@ function compareItem(
   const { stage: progress = 'present', isPulling } = now;
   const text = `${getItemLabel(now)} is not ready: ${now.problem}`;
   const brief = `${about.subject.app ?? getItemLabel(now)} is not ready`;
-  return { ...about, ...getStop(now), text, brief, extent: 1, progress, isPulling };
+  return { ...about, ...getStop(now), text, brief, detail: now.problem, extent: 1, progress, isPulling };
 }
 
 const getStop = ({ isFinal }: NodeItem) => (isFinal ? ({ verdict: 'stop' } as const) : stopAfterPatience);

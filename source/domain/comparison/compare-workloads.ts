@@ -137,8 +137,14 @@ function judgeNewPod(shortfall: Shortfall, scope: Scope): RunFinding {
   const { key } = shortfall;
   const failing = scope.reading.workloads.get(key)?.pods.filter((pod) => !isPodWell(pod)) ?? [];
   const brief = `the new pod of ${getAppName(key)} is not ready`;
-  const text = `${brief}: ${explainShortfall(key, failing, scope)}`;
-  return { ...awaitPods({ ...shortfall, failing }, scope), text, brief, isOldPodServing: true };
+  const detail = explainShortfall(key, failing, scope);
+  return {
+    ...awaitPods({ ...shortfall, failing }, scope),
+    text: `${brief}: ${detail}`,
+    brief,
+    detail,
+    isOldPodServing: true,
+  };
 }
 
 /** The pod's new node has had no chance to run it, so it is not blamed. */
@@ -172,11 +178,12 @@ function judgeShortfall(shortfall: Shortfall, down: string | undefined, scope: S
   if (down && (isElsewhere || isRetry) && areAll(({ hasStarted }) => hasStarted))
     return pass(`${key} may need ${down}, which is down`);
   const { counts = true, why = '' } = isElsewhere ? judgeElsewhere(shortfall, scope) : {};
-  const text = `${key} has ${ready} of ${expected} ready: ${explainShortfall(key, failing, scope)}${why}`;
+  const detail = explainShortfall(key, failing, scope) + why;
+  const text = `${key} has ${ready} of ${expected} ready: ${detail}`;
   if (!counts) return pass(text);
   if (areAll(({ volumeHolder }) => volumeHolder !== undefined && !returned.has(volumeHolder)))
     return awaitVolume(shortfall);
-  return { ...awaitPods(shortfall, scope), isElsewhere, text, brief: `${getAppName(key)} is not ready` };
+  return { ...awaitPods(shortfall, scope), isElsewhere, text, detail, brief: `${getAppName(key)} is not ready` };
 }
 
 /** While a node is away, a budget is meant to allow no further eviction. */

@@ -44,6 +44,8 @@ interface Description {
   readonly text: string;
   /** The same without the node, for the first line of a stop, e.g. "apps/web keeps crashing". */
   readonly brief?: string | undefined;
+  /** What the text adds to the brief. */
+  readonly detail?: string | undefined;
   /** How much is missing. Accepting it does not cover more. */
   readonly extent: number;
   /** Where and how its pod fails. Workloads that share this are named together. */

@@ -78,6 +78,8 @@ export interface DiagnosedNode {
   readonly object?: KubernetesMachine;
   /** Kubernetes cannot be read or cannot write, so that object may be outdated. */
   readonly isObjectStale?: boolean;
+  /** That proves that the cluster has a CNI. */
+  readonly isAnyNodeReady?: boolean;
   /** The changes that talos-tui made to the node, oldest first, if they have been read. */
   readonly changes?: readonly PastChange[];
   /** A run has stopped on it, so it no longer counts as starting. */
@@ -91,7 +93,7 @@ export interface DiagnosedNode {
 /** The rules that only look at one machine need this much. */
 export type NodeContext = Pick<
   DiagnosedNode,
-  'ownLoadSince' | 'node' | 'now' | 'getDetail' | 'object' | 'isObjectStale' | 'changes'
+  'ownLoadSince' | 'node' | 'now' | 'getDetail' | 'object' | 'isObjectStale' | 'isAnyNodeReady' | 'changes'
 >;
 
 /** Returns when a detail was read, or `now` if it has no value. */

@@ -98,8 +98,8 @@ export const isAboutStoppedPod = ({ keys }: KeyedWarning, pod: string): boolean 
 export const makeStopPodBlocker = ({ pod, budget, key }: StoppablePod, { name, address }: NodeLabel): Finding => ({
   ...makeFinding(
     'blocked',
-    `disruption budget ${budget} never allows the eviction of ${pod} from ${name}; with an override in the plan, the drain stops that pod gracefully instead`,
-    permanentBudgetRemedy,
+    `disruption budget ${budget} never allows the eviction of ${pod} from ${name}`,
+    `${permanentBudgetRemedy}; an override stops the pod gracefully instead`,
     { address, key, topics: stopPodKeyPrefix + pod },
   ),
   cause: `disruption budget ${budget} never allows an eviction, so the drain cannot move its pods`,

@@ -96,8 +96,8 @@ export const listRevertSteps = (upgrader: UpgradeControllerObject): readonly Adv
 /** Flux and Argo CD restore the object from Git, and the controller then upgrades again. */
 export function adviseRevertInGit(upgrader: UpgradeControllerObject, version: string): string {
   const { program, kind, name, isSuspended, isBusy } = upgrader;
-  const resume = isSuspended || isBusy ? ` and you remove the annotation ${tupprSuspendAnnotation}` : '';
-  const revert = `revert it in Git: once ${kind} ${name} names ${version} again${resume}, ${program} installs that itself`;
+  const resume = isSuspended || isBusy ? `, remove the annotation ${tupprSuspendAnnotation}` : '';
+  const revert = `set ${version} in Git (${kind} "${name}")${resume}, and ${program} goes back to it`;
   return isBusy && !isSuspended
     ? `suspend ${program}, which refuses a revert while it works. Let its running Job finish, then ${revert}`
     : revert;

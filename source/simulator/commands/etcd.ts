@@ -79,6 +79,7 @@ async function simulateEtcdStatus(call: TalosctlCall): Promise<number> {
 
 function formatDatabaseSizes(world: World, state: NodeState): readonly [size: string, inUse: string] {
   if (state.defragmented) return ['21 MB', '21 MB (100.00%)'];
+  if (state.alarm) return ['2.1 GB', '21 MB (1.00%)'];
   if (state.has('etcd-nearly-full')) return ['1.9 GB', '21 MB (1.11%)'];
   // The percentage differs slightly from member to member.
   return ['59 MB', `21 MB (${(36.162 - 0.005 * world.nodes.indexOf(state)).toFixed(2)}%)`];

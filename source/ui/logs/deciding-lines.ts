@@ -15,6 +15,7 @@ export interface DecidingEntries {
   readonly entries: readonly EvidenceEntry[];
   readonly index: number;
   readonly title: string | undefined;
+  readonly hasExited: boolean;
   /** The log has other lines too, so a message may have more repeats. */
   readonly isPart: boolean;
 }
@@ -60,6 +61,7 @@ export function findDecidingEntries(
   const found = {
     entries,
     title,
+    hasExited,
     isPart:
       ring.next - ring.first > limits.parsedLines || (quoted !== null && ring.next - quoted > limits.contextLines),
   };
@@ -98,10 +100,22 @@ function foldRepeats({ entries, index }: DecidingEntries): readonly RepeatedEntr
 export const countDecidingRows = (quote: string, columns: number): number =>
   Math.min(maxRowsForDecidingLine, wrapText(quote, Math.max(1, columns - timeWidth - 11)).length);
 
+/** One failure writes its lines within this time. */
+const sameFailureMs = 2000;
+
+/** A program that runs on has routine lines around its error, which have nothing to do with it. */
+function isPartOfFailure({ level, time }: EvidenceEntry, deciding: EvidenceEntry | undefined): boolean {
+  const gapMs = Math.abs((time ?? 0) - (deciding?.time ?? time ?? 0));
+  return (level === 0 || level >= warningLevel) && (time === null || gapMs <= sameFailureMs);
+}
+
 /** Wraps the deciding line, and fills the other rows mostly with what led to it. Repeats share one row. */
 export function decidingLogLines(found: DecidingEntries, { rows, columns, view, clock }: LogLayout): readonly Line[] {
-  const folded = foldRepeats(found);
-  const index = folded.findIndex(({ entry }) => entry === found.entries[found.index]);
+  const decidingEntry = found.entries[found.index];
+  const folded = foldRepeats(found).filter(
+    ({ entry }) => found.hasExited || entry === decidingEntry || isPartOfFailure(entry, decidingEntry),
+  );
+  const index = folded.findIndex(({ entry }) => entry === decidingEntry);
   const nearby = folded.slice(Math.max(0, index - rows), index + rows);
   const formatCount = (count: number): string =>
     found.isPart && count > 1 ? `≥${formatRepeats(count)}` : formatRepeats(count);

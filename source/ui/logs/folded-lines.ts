@@ -12,11 +12,13 @@ const maxRowsPerMessage = 3;
 /**
  * Shows each recent message once, with its last time and count, and each log's last interruption. The latest comes
  * last. Messages wrap into the spare rows.
+ * @param newSince - leaves out the messages that were first written before then
  */
 export function foldedLogLines(
   { patterns, startByRing }: PatternTable,
   { rows, columns, view, clock }: LogLayout,
   nodeNames: (address: string) => string,
+  newSince = -Infinity,
 ): readonly Line[] {
   const interruptions = [...startByRing.keys()].flatMap((ring) => {
     const line = findLastMark(ring) ?? -1;
@@ -25,7 +27,9 @@ export function foldedLogLines(
     const notice = `── ${describeLogMark(mark, nodeNames(ring.source.address))} ──`;
     return { lastAt: ring.time(line), count: 1, notice };
   });
-  const messages = [...patterns.values()].filter(({ id }) => !view.hiddenPatterns.includes(id));
+  const messages = [...patterns.values()].filter(
+    ({ id, firstAt }) => firstAt >= newSince && !view.hiddenPatterns.includes(id),
+  );
   const shown = [...messages, ...interruptions].sort((a, b) => a.lastAt - b.lastAt).slice(-rows);
   const countWidth = Math.max(4, ...shown.map(({ count }) => formatRepeats(count).length));
 

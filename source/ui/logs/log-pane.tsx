@@ -1,10 +1,12 @@
 import { Box, Text } from 'ink';
 import { memo, type ReactElement, useLayoutEffect, useMemo } from 'react';
+import { minuteMs } from '../../domain/base/duration.ts';
 import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import { warningLevel } from '../../domain/logs/level.ts';
 import type { LinePosition } from '../../domain/logs/order.ts';
 import type { PatternTable } from '../../domain/logs/pattern-table.ts';
 import { getLogSourceKey } from '../../domain/logs/source.ts';
+import type { Explanation } from '../../domain/problems/explain/explanation.ts';
 import type { ExplanationLog } from '../../domain/problems/explain/explanation-log.ts';
 import { selectLinkAnswer } from '../../state/cluster-answer.ts';
 import { selectConnectionFailure, selectLinkLoss } from '../../state/link-loss.ts';
@@ -117,6 +119,7 @@ function explainEmptyPane(log: LogState, view: LogView, reader: LogReader, warni
   const passed = warnings ? null : reader.passed(view);
   const lineCount = warnings?.lineCount ?? passed?.count ?? reader.everything.count;
   if (lineCount > 0 && view.hiddenPatterns.length > 0) return explainHiddenLines();
+  if (warnings && lineCount > 0) return 'It has no new warnings or errors.';
   if (warnings && warnings.progress < 1) return 'No warnings so far …';
   const end = log.earlier === 'loading' ? null : findEndBefore(reader.archive.rings, findFilterStart(view.filter));
   if (end !== null) return `No lines after ${formatLocalDateTime(end)}. Esc clears the filter.`;
@@ -148,9 +151,13 @@ function CoverageNotice({ rows }: { readonly rows: readonly string[] }): ReactEl
   );
 }
 
-/** Once there are too many patterns, folding would hide every new message. */
-const foldIfPossible = (table: PatternTable | null, format: LogLayout, nodeNames: (address: string) => string) =>
-  table?.ungroupedCount === 0 ? foldedLogLines(table, format, nodeNames) : null;
+/** A problem is noticed up to this long after its first sign in a log. */
+const problemLeadMs = 2 * minuteMs;
+/** Of a problem that is older, or has no date, only recent messages are news. */
+const maxNewsAgeMs = 30 * minuteMs;
+
+const getStartOfNews = (explanation: LogPaneProps['explanation'], now: number): number | undefined =>
+  explanation ? Math.max((explanation.problem.since ?? 0) - problemLeadMs, now - maxNewsAgeMs) : undefined;
 
 const emptyPage: VisibleLogPage = { places: [], cursor: null, unseen: 0 };
 
@@ -160,7 +167,7 @@ const minPaneRows = { withTitle: 2, withProblem: 3 };
 interface LogPaneProps extends PaneProps {
   /** The column of the divider between the two panes above this one. */
   readonly joint?: number | undefined;
-  readonly explanationLog?: ExplanationLog | null;
+  readonly explanation?: Pick<Explanation, 'log' | 'problem'> | null;
   /** Gets the message of the line that decides the problem, or null while the pane shows none. */
   readonly onDecidingLine?: (message: string | null) => void;
 }
@@ -200,7 +207,7 @@ export const LogPane = memo(function LogPane({
   rows,
   focused,
   joint,
-  explanationLog,
+  explanation,
   onDecidingLine,
 }: LogPaneProps): ReactElement {
   const reader = useLogReader();
@@ -212,7 +219,7 @@ export const LogPane = memo(function LogPane({
       ({ source }) => source.kind === 'container' || isServiceBrokenOnNode(nodes.byId[source.address], source.name),
     ),
   );
-  const deciding = useDecidingEntries(explanationLog, log);
+  const deciding = useDecidingEntries(explanation?.log, log);
   const decidingMessage = deciding?.entries[deciding.index]?.quote ?? null;
   useLayoutEffect(() => {
     onDecidingLine?.(decidingMessage);
@@ -229,9 +236,12 @@ export const LogPane = memo(function LogPane({
   const problem = useLogError(log, view.isFull);
   const format = buildLogPaneLayout(log, view, { columns, rows }, { nodeNames, clock });
   const table = isWarningsOnly ? reader.patterns(view) : null;
-  const folded = deciding ? decidingLogLines(deciding, format) : foldIfPossible(table, format, nodeNames);
+  const newSince = getStartOfNews(explanation, clock);
+  // Once there are too many patterns, folding would hide every new message.
+  const warnings = table?.ungroupedCount === 0 ? foldedLogLines(table, format, nodeNames, newSince) : null;
+  const folded = deciding ? decidingLogLines(deciding, format) : warnings;
   const page = folded ? emptyPage : reader.page(view, getLogWindowSize(format));
-  const filterLabel = formatBackgroundLabel(deciding !== null, isWarningsOnly);
+  const filterLabel = formatBackgroundLabel(deciding !== null, isWarningsOnly, newSince !== undefined);
   const getPlainLines = () => (folded?.length ? folded : [toLine(explainEmptyPane(log, view, reader, table), 'dim')]);
   return (
     <Box flexDirection="column" height={rows} overflow="hidden">

@@ -140,7 +140,7 @@ export function formatLogTitle(
       filterLabel ?? describeFilter(view, reader.passed(view), queryWidth),
       earlierLabel,
       view.hiddenPatterns.length > 0 ? `${pluralize(view.hiddenPatterns.length, 'pattern')} hidden` : null,
-      reader.hidesRequests(view) ? `API requests hidden (${getRawModeKey()})` : null,
+      reader.hidesRequests(view) && !filterLabel ? `API requests hidden (${getRawModeKey()})` : null,
       view.selectionStart ? `${describeSelectedLines(reader, view)} selected` : null,
       view.marks.length > 0 ? `${listKeptMarks(reader.archive, view).length} marked` : null,
       dropped > 0 ? `${formatLineCount(dropped)} oldest dropped` : null,

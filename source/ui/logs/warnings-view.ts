@@ -20,7 +20,8 @@ export const isServiceBrokenOnNode = (node: NodeRecord | undefined, id: string):
   (node && getLastValue(node.facts.services)?.some((one) => one.id === id && isBrokenService(one))) ?? false;
 
 /** Says what a log in the background leaves out, if anything. */
-export function formatBackgroundLabel(isAtError: boolean, isWarningsOnly: boolean): string | null {
+export function formatBackgroundLabel(isAtError: boolean, isWarningsOnly: boolean, isNewOnly: boolean): string | null {
   if (!isAtError && !isWarningsOnly) return null;
-  return `${isAtError ? 'at the error' : 'warnings only'} (${keyLabel('log-pane', 'l')} shows all)`;
+  const warnings = isNewOnly ? 'new warnings' : 'warnings only';
+  return `${isAtError ? 'at the error' : warnings} (${keyLabel('log-pane', 'l')} shows all)`;
 }

@@ -152,7 +152,8 @@ function problemLines(
   rows: number,
 ): readonly Line[] {
   const outage = planned.find(({ address }) => address === node.address);
-  if (outage) return [toLine(`${plannedOutageGlyph} ${outage.text}`, 'accent')];
+  // Row 2 describes a single outage.
+  if (outage) return planned.length > 1 ? [toLine(`${plannedOutageGlyph} ${outage.text}`, 'accent')] : [];
   // The node's row names its stage, and what has not started or has stopped in that stage is no error.
   const isInTransition = isTransitionalStage(getLastValue(node.facts.machineStatus)?.stage ?? 'running');
   const own = verdict.details.filter(({ key }) => !key.startsWith('stage ')).map(formatHealthReason);

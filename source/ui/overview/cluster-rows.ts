@@ -4,13 +4,15 @@ import { formatNameList, pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { Answer } from '../../domain/base/frame.ts';
 import { getLastList, getLoadError, loadingState } from '../../domain/base/loaded.ts';
+import { findFailingPod } from '../../domain/doctor/pods/app-facts.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { describeUnknownStorage } from '../../domain/health/storage-checks.ts';
+import { parseWorkloadKey } from '../../domain/kubernetes/workload.ts';
 import { getNodeMeters } from '../../domain/meters/meters.ts';
 import { shouldShowNotice } from '../../domain/releases/notices.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
-import { countReadyApps, countReadyVoters } from '../../state/ready-counts.ts';
+import { countReadyApps, countReadyVoters, listUnreadyApps } from '../../state/ready-counts.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import { selectEtcd, selectNodeNameLookup } from '../../state/selectors.ts';
 import { formatPercentCell, selectDriftTexts, summarizeDrift } from '../format/cells.ts';
@@ -29,9 +31,12 @@ function describeApps(state: ClusterState): Answer {
   const apps = [...(getCurrentApps(state)?.values() ?? [])];
   const muted = apps.filter((app) => app.state === 'down' && !app.isFiller && isAppMuted(app, state)).length;
   if (muted > 0 && ready + muted === total) return { mood: 'healthy', text: `${ready} up, ${muted} muted` };
-  return ready === total
-    ? { mood: 'healthy', text: `${ready} up` }
-    : { mood: 'warning', text: `${ready} of ${total} up` };
+  if (ready === total) return { mood: 'healthy', text: `${ready} up` };
+  const [first] = listUnreadyApps(state);
+  const reason = first?.reason
+    ? `; ${parseWorkloadKey(first.key).name}: ${findFailingPod(first)?.failing?.waiting?.reason ?? first.reason}`
+    : '';
+  return { mood: 'warning', text: `${ready} of ${total} up${reason}` };
 }
 
 function describeFullestDisk(state: ClusterState): Answer {

@@ -30,14 +30,9 @@ function listRepairChoices({ advice, problem }: ShownExplanation, keys: ChoiceKe
 }
 
 /** A repair shows its own command before it runs. */
-export function isLeftToRepair(
-  {
-    advice: {
-      steps: [first],
-    },
-  }: ShownExplanation,
-  { fixKey }: ChoiceKeys,
-): boolean {
+export function isLeftToRepair({ advice, isQuorumLost }: ShownExplanation, { fixKey }: ChoiceKeys): boolean {
+  const [first] = advice.steps;
+  if (first?.action === 'restore') return isQuorumLost === true;
   return first !== undefined && canRunStep(first) && fixKey !== null;
 }
 
@@ -74,7 +69,7 @@ export function listExplanationChoices(explanation: ShownExplanation, keys: Choi
     choices.push(toChoice(keyLabel('copy', 'y'), `copy the ${toCopy.kind}`));
   if (lead?.isCause) choices.push(toAppChoice(lead));
   if (isQuorumLost)
-    choices.push(toChoice(keyLabel('restore', 'V'), 'restore a backup', 'only if those members are gone for good'));
+    choices.push(toChoice(keyLabel('restore', 'V'), 'restore a snapshot', 'only if those members are gone for good'));
   if (hasUnfinishedRun && !nodeToUncordon) choices.push(toRunChoice(nodeToUncordon));
   if (keys.muteKey !== null && findMuteBlocker(problem, false) === null)
     choices.push(toChoice(keys.muteKey, 'mute', 'until it ends or gets worse'));

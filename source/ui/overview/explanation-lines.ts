@@ -14,7 +14,9 @@ function commandLines(explanation: ShownExplanation, keys: ChoiceKeys, columns: 
   if (advice.blocker !== null) return textLines(capitalize(describeHeldStep(advice.blocker)), columns, rows, 'warning');
   const [first, ...others] = advice.commands;
   if (!first || isLeftToRepair(explanation, keys)) return [];
-  return textLines(`$ ${first}${andMore(others.length, ' ')}`, columns, rows, 'accent');
+  const wrapped =
+    rows < 1 ? [] : wrapToRows(sanitizeLine(first + andMore(others.length, ' ')), Math.max(1, columns - 6), rows);
+  return wrapped.map((row, index) => toLine(`   ${index === 0 ? '$' : ' '} ${row}`, 'accent'));
 }
 
 function textLines(text: string, columns: number, rows: number, tone?: Tone): readonly Line[] {
@@ -25,7 +27,7 @@ function textLines(text: string, columns: number, rows: number, tone?: Tone): re
 /** The doctor's page has the rest. */
 const maxFactRows = 10;
 const minRemedyRows = 2;
-const maxCommandRows = 2;
+const maxCommandRows = 3;
 const minRowsForCommand = 5;
 const maxBlankRows = 2;
 

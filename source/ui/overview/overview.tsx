@@ -85,7 +85,7 @@ export function Overview({ screen, columns, layout: fullLayout, notice }: Overvi
         columns={columns}
         planned={planned}
         sources={screen.sources}
-        explanationLog={explanation?.log ?? null}
+        explanation={fullExplanation}
         onDecidingLine={setLoggedError}
         explained={subject?.kind === 'node' ? subject.address : null}
       />

@@ -1,6 +1,6 @@
 import { Box, Text } from 'ink';
 import { Component, type ReactElement, type ReactNode } from 'react';
-import type { ExplanationLog } from '../../domain/problems/explain/explanation-log.ts';
+import type { Explanation } from '../../domain/problems/explain/explanation.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { PageSources } from '../core/data-sources.ts';
 import { useView } from '../core/stores.tsx';
@@ -44,7 +44,7 @@ interface DetailPanesProps {
   readonly heights: PaneHeights;
   readonly sources: PageSources;
   readonly explained: string | null;
-  readonly explanationLog: ExplanationLog | null;
+  readonly explanation: Explanation | null;
   readonly onDecidingLine: (message: string | null) => void;
 }
 
@@ -77,7 +77,7 @@ export function DetailPanes({
   heights,
   sources,
   explained,
-  explanationLog,
+  explanation,
   onDecidingLine,
 }: DetailPanesProps): ReactElement {
   const { graphs, card, side, log } = layout;
@@ -117,7 +117,7 @@ export function DetailPanes({
             columns={columns}
             rows={log - Number(hasNote)}
             focused={pane === 'log'}
-            explanationLog={explanationLog}
+            explanation={explanation}
             onDecidingLine={onDecidingLine}
             joint={side === 0 ? undefined : left}
           />

@@ -84,14 +84,10 @@ function limitKept(fact: Fact, columns: number, rows: number): Fact {
   return { ...fact, keep };
 }
 
-/** The answer has the versions if all nodes share them. Beside a blocker's mark, "nothing" would read as no problem. */
+/** The answer has the versions if all nodes share them. */
 function toScreenRows(nodes: readonly PlanRow[]): readonly PlanRow[] {
   const isNoteShared = nodes.every(({ note, skipReason }) => !skipReason && note === nodes[0]?.note);
-  return nodes.map((node) => ({
-    ...node,
-    ...(isNoteShared && { note: '' }),
-    ...(node.isBlocked && node.down?.length === 0 && { status: 'blocked' }),
-  }));
+  return isNoteShared ? nodes.map((node) => ({ ...node, note: '' })) : nodes;
 }
 
 /** A long table scrolls with the cursor, and leaves rows to name the outages that are out of sight. */

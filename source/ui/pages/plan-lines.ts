@@ -5,19 +5,23 @@ import type { PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
 import type { NodePlan, PathStep, TalosUpgradeStep, UpgradePath, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
-import { checkCountsText, countChecks, findingText, isOpenBlocker } from '../../views/check-text.ts';
+import { checkCountsText, countChecks, findingText, findMissingName, isOpenBlocker } from '../../views/check-text.ts';
 import { type Line, labelledLines, statusGlyphs, type Tone, wrapHanging } from '../text/lines.ts';
 
 /** @param name - the name of the affected node, or null if the node is obvious */
 export function findingLines(finding: Finding, name: string | null, columns: number): readonly Line[] {
   const { address, reason, remedy, canOverride, isOverridden } = finding;
   const status = isOverridden ? 'warning' : finding.status;
-  const isNamed = name !== null && finding.concerns.length > 0 && !reason.startsWith(name);
   const isOverridable = canOverride && !isOverridden && address !== null;
   const help = (isOverridable && finding.fix) || remedy;
   const override = `to override it, press ${keyLabel('override-blocker', 'o')} in the checks`;
   return [
-    ...wrapHanging(` ${statusGlyphs[status]} `, findingText(finding, isNamed ? name : null), columns, status),
+    ...wrapHanging(
+      ` ${statusGlyphs[status]} `,
+      findingText(finding, findMissingName(finding, reason, name)),
+      columns,
+      status,
+    ),
     ...(help === null ? [] : wrapHanging('   → ', help, columns)),
     ...(isOverridable ? wrapHanging('     ', override, columns, 'dim') : []),
   ];

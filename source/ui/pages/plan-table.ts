@@ -28,9 +28,8 @@ function wrapNames(names: readonly string[], width: number, maxLines: number): r
   }
 }
 
-function listDown({ down, skipReason, status }: PlanRow, hasReasons: boolean): readonly string[] {
+function listDown({ down, skipReason }: PlanRow, hasReasons: boolean): readonly string[] {
   if (skipReason) return [skipReason];
-  if (status) return [status];
   if (down === null) return ['unknown'];
   return down.length === 0 ? ['nothing'] : down.map((outage) => formatAppOutage(outage, hasReasons));
 }
@@ -53,10 +52,11 @@ export function buildPlanTable(page: PlanPage, columns: number, maxLines = Infin
     const down = withReasons.length <= maxLines ? withReasons : wrapNames(listDown(node, false), downWidth, maxLines);
     const restarts = wrapNames(node.restarts, restartsWidth, maxLines);
     const place = node.skipReason ? '–' : String(index + 1);
-    const label = `${place.padStart(digits)} ${truncateMiddle(node.name, nameWidth)}`;
     const start = [
-      span(padEnd(label, labelWidth - gap), node.skipReason ? 'dim' : 'plain'),
-      node.isBlocked ? span('✖ ', 'blocked') : span('  '),
+      node.isBlocked
+        ? span('✖'.padStart(digits), 'blocked')
+        : span(place.padStart(digits), node.skipReason ? 'dim' : 'plain'),
+      span(padEnd(` ${truncateMiddle(node.name, nameWidth)}`, labelWidth - digits), node.skipReason ? 'dim' : 'plain'),
     ];
     return Array.from({ length: Math.max(down.length, restarts.length) }, (_, line) => [
       ...(line === 0 ? start : [span(' '.repeat(labelWidth))]),

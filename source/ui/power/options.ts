@@ -102,23 +102,20 @@ function buildGracefulOption(task: ResetTask, abilities: PowerCapabilities) {
  * internal/app/machined/internal/server/v1alpha1/v1alpha1_server.go.
  */
 const buildWipeModeOption = (task: ResetTask) =>
-  buildChoiceRow(task, { key: 'wipeMode', label: 'wipes' }, [
+  buildChoiceRow(task, { key: 'wipeMode', label: 'wipe mode' }, [
     {
       value: 'all',
-      short: 'the system disk and the listed user disks',
-      explanation: 'User disks that are not listed are kept, despite the name “all”.',
+      explanation: 'The system disk and the listed user disks. Other user disks are kept.',
       change: { wipeMode: 'all' },
     },
     {
       value: 'system-disk',
-      short: 'the system disk only',
       explanation: 'No user disk is wiped.',
       blocker: task.userDisks.length > 0 ? 'user disks are listed' : null,
       change: { wipeMode: 'system-disk' },
     },
     {
       value: 'user-disks',
-      short: 'the listed user disks only',
       explanation: 'Keeps the system disk. If graceful, a control plane still deletes its etcd data and joins again.',
       blocker: task.labels.length > 0 ? 'system disk partitions are chosen' : null,
       change: { wipeMode: 'user-disks' },
@@ -134,7 +131,6 @@ function buildPartitionsOption(task: ResetTask, { isEtcdApart }: PowerCapabiliti
         ? { value: 'nothing' }
         : {
             value: 'everything on it',
-            short: 'Talos too',
             explanation: 'Wipes Talos too. The machine needs an installer from the network or boot media to come back.',
           }),
       change: { labels: [] },
@@ -253,10 +249,9 @@ function listApplyOptions({ removes = false, ...rest }: ApplyTask): readonly Pow
   const help = 'Changes that take effect immediately revert after this time, unless you keep them.';
   const trial = buildChoiceRow(
     task,
-    { key: 'trial', label: 'try mode', help },
+    { key: 'trial', label: 'try mode', help, note: 'not used on a node that needs a reboot' },
     [60, 120, 300, 600].map((seconds) => ({
       value: formatTrialDuration(seconds),
-      short: 'not used on a node that needs a reboot',
       change: { trial: seconds },
     })),
   );

@@ -44,7 +44,7 @@ export function getMemberNodeOrError(screen: Screen): NodeRecord | string {
 function suggestTask(screen: Screen): readonly [RecoveryTask, KeyChoice] {
   if (selectEtcd(screen.cluster()).quorum?.held === false) {
     const cost = 'only if the lost members cannot come back';
-    return ['restore', toKeyChoice(getRecoveryKeyLabel('restore'), 'restore a backup', cost)];
+    return ['restore', toKeyChoice(getRecoveryKeyLabel('restore'), 'restore a snapshot', cost)];
   }
   const node = getMemberNodeOrError(screen);
   const isDown = typeof node !== 'string' && node.contact.state === 'failing';

@@ -1,5 +1,5 @@
 import { formatClockTime } from '../../domain/base/clock-time.ts';
-import { formatNameList, pluralize } from '../../domain/base/count-text.ts';
+import { formatNameList } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { Failure } from '../../domain/base/failure.ts';
 import { getLastValue, loadingState } from '../../domain/base/loaded.ts';
@@ -158,14 +158,13 @@ function buildTabRows(screen: Screen, tab: TabName, { sections }: Sheet, columns
 const describeRefreshInterval = (everyMs: number | null): string =>
   everyMs === null ? 'r refreshes' : `every ${Math.round(everyMs / 1000)} s`;
 
-/** Returns the command that prints the same data and the refresh interval, as far as they fit. */
+/** Returns the refresh interval, and the command that prints the same data, unless it takes many or does not fit. */
 function describeTabSource(screen: Screen, tab: TabName, columns: number): string {
   const [first, ...others] = listTabCommands(screen, tab);
   if (first === undefined) return joinToFit(['', 'from the live view'], columns);
-  const more = others.length === 0 ? '' : ` and ${pluralize(others.length, 'other command')}`;
   const intervalText = describeStreamStatus(screen, tab) ?? describeRefreshInterval(tabsByName[tab].everyMs);
-  const whole = ` · talosctl ${quoteForShell(first)}${more} · ${intervalText}`;
-  return displayWidth(whole) <= columns ? whole : joinToFit(['', intervalText], columns);
+  const whole = ` · talosctl ${quoteForShell(first)} · ${intervalText}`;
+  return others.length <= 1 && displayWidth(whole) <= columns ? whole : joinToFit(['', intervalText], columns);
 }
 
 function headerLines(screen: Screen, tab: TabName, sheet: Sheet, columns: number): readonly Line[] {

@@ -4,10 +4,8 @@ import { displayWidth } from '../../text/width.ts';
 import type { DetailLine, SheetRow, SheetSection } from '../../views/sheet.ts';
 import { getViewDefinition, type ViewName } from '../../views/views.ts';
 import type { Screen } from '../core/screen.ts';
-import { layoutListPage } from '../format/layout.ts';
 import { defineFilterField, getPageViewState } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { withAnswerInHead } from '../pages/page.ts';
 import { toKeyChoice } from '../pages/task-page.ts';
 import { getFilteredViewTable, getViewInput, getViewRowAtCursor } from '../pages/view-table.ts';
 import { withoutShownDetails, withoutShownTitle } from '../tabs/row-details.ts';
@@ -28,8 +26,6 @@ interface ViewPageExtras extends Omit<PageDefinition, 'content'> {
   keyEffectLines?(screen: Screen, columns: number): readonly Line[];
   /** These come before the view's actions under "what now". */
   firstChoices?(screen: Screen): readonly KeyChoice[];
-  /** Returns at most `rows` lines for the end of the page, to fill the space that the other content leaves empty. */
-  filler?(screen: Screen, columns: number, rows: number): readonly Line[];
 }
 
 /** While the cluster cannot be read, row 2 says why, and the view's verdict would be out of date. */
@@ -91,8 +87,8 @@ function rowDetailLines(details: readonly DetailLine[], columns: number, isWhole
 /** If nothing stands above the choices, they take the rule below the list. */
 function stackDetails(title: string, above: readonly Line[], choices: readonly Line[], columns: number) {
   if (choices.length === 0) return { title, details: above };
-  if (title === '' && above.length === 0) return { title: 'what now', details: choices };
-  return { title, details: [...above, blankLine, sectionLine('what now', '', columns), ...choices] };
+  if (title === '' && above.length === 0) return { title: 'actions', details: choices };
+  return { title, details: [...above, blankLine, sectionLine('actions', '', columns), ...choices] };
 }
 
 function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras, columns: number): PageContent {
@@ -144,15 +140,7 @@ function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras,
       columns,
     ),
   };
-  return withFiller(screen, content, extras, columns);
-}
-
-function withFiller(screen: Screen, content: PageContent, { filler }: ViewPageExtras, columns: number): PageContent {
-  if (!filler) return content;
-  const spare = layoutListPage({ ...withAnswerInHead(content, columns), cursor: 0 }, screen.layout().page);
-  // The filler gets only the spare lines, because any more would be taken from the list.
-  const rest = spare.rows < content.rows.length ? 0 : spare.details - content.details.length;
-  return { ...content, details: [...content.details, ...filler(screen, columns, rest)] };
+  return content;
 }
 
 export const createViewPage = (name: ViewName, extras: ViewPageExtras): PageDefinition => ({

@@ -28,7 +28,7 @@ describe('removing an etcd member', () => {
       warnings: ['etcd cannot lose another member after that'],
       word: 'm1mac',
     });
-    expect(step.does).toContain('etcd will have 2 of 2 members, can lose 0.');
+    expect(step.does).toContain('etcd will have 2 of 2 members, none to spare.');
   });
 
   it('is blocked if its node still responds', () => {

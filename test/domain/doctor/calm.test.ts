@@ -124,7 +124,7 @@ describe('a cluster that works has exit code 0', () => {
 
 it('a job that keeps failing is listed as an application problem, with exit code 1', () => {
   expect(report({ warnings: ok([15, 10, 5].map(failedRun)) })).toMatchObject({
-    head: 'doctor: no problem with the cluster; 1 application problem',
+    head: 'doctor: 1 application problem, and none with the cluster',
     exitCode: 1,
     json: { troubles: [{ name: 'application', text: 'job default/ddns has failed 3 times' }] },
   });

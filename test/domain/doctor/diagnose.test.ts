@@ -135,6 +135,22 @@ describe('the doctor', () => {
     ]);
   });
 
+  it.each([
+    [5, 'reboot'],
+    [60, 'restart'],
+  ])('advises, %d minutes after a restart of the same unhealthy service, to %s', (minutes, action) => {
+    const kubelet = {
+      id: 'kubelet',
+      state: 'Running',
+      health: 'Fail',
+      message: 'no',
+      changedAt: readAt - 120_000,
+    } as const;
+    const cluster = clusterOf([homelabNode('ryzen', { services: [kubelet] }), ...homelabNodes.slice(1)]);
+    const restart = pastChange(readAt - minutes * 60_000, addresses.ryzen, 'service kubelet restart');
+    expect(examine({ cluster, changes: [restart] }).groups[0]?.cause.steps).toMatchObject([{ action }]);
+  });
+
   it('does not advise restarting etcd, which Talos does not allow', () => {
     const etcd = { id: 'etcd', state: 'Running', health: 'Fail', message: '', changedAt: readAt } as const;
     const cluster = clusterOf([homelabNode('ryzen', { services: [etcd] }), ...homelabNodes.slice(1)]);

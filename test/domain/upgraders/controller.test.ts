@@ -49,7 +49,7 @@ it.each<[Partial<Upgrader>, boolean, boolean]>([
     const advice = adviseRevertInGit(upgrader, 'v1.14.8');
     const commands = listRevertSteps(upgrader).map(formatUnboundStep).join();
     expect(commands.includes('annotate --field-manager=talos-tui talosupgrade cluster')).toBe(suspends);
-    expect(advice.includes('you remove the annotation')).toBe(resumes);
+    expect(advice.includes('remove the annotation')).toBe(resumes);
   },
 );
 

@@ -21,7 +21,8 @@ function findLoss(change: RecordedAction, { nodes, byName, etcd }: World): strin
     return owner && !isDead(owner) ? `removed the member of ${owner.hostname}, which runs and has its data` : null;
   }
   if ('bootstrapped' in change) {
-    const keeper = nodes.find(hasEtcdData);
+    // A restore has the user give up each silent control plane by its name. A bootstrap asks nothing of the kind.
+    const keeper = nodes.find((state) => hasEtcdData(state) && !('restored' in change && isDead(state)));
     return keeper ? `started a new etcd, although ${keeper.hostname} has the old one` : null;
   }
   if ('nodeDeleted' in change && target && !isDead(target)) return `deleted the Node ${target.hostname}, which runs`;

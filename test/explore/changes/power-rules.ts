@@ -229,7 +229,7 @@ export const powerRules: ChangeRules = {
   *'the choice to reset a node again says that it wipes'(record) {
     for (const { at, data } of record.story.task === 'reset' ? listLooks(record) : [])
       for (const { cost } of data.choices.filter(({ choice }) => choice === 'retry'))
-        yield failIf(!/^(wipes|asks about) /.test(cost), at, cost);
+        yield failIf(!/^wipes | is next, if /.test(cost), at, cost);
   },
 
   *'the report says how to delete the Node of a machine that has left, and how to start one that is off'(record) {

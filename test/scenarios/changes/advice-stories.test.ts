@@ -72,6 +72,11 @@ it('holds a change through kubectl back while nothing says that etcd takes it', 
   expect(transcript).not.toContain('$ kubectl edit');
 });
 
+it('advises no wipe for a control plane outside etcd while its services cannot be read', async () => {
+  const { commands } = await play('its etcd does not join', { missing: { reading: 'services', lasts: true } });
+  expect(commands).toEqual([]);
+});
+
 it('wipes nothing in the terminal of a cluster with the same name, addresses and trouble', async () => {
   const { transcript, commands } = await play('it was removed from etcd', { terminal: 'twin by variables' });
   expect(transcript).toContain('This command is for another cluster');

@@ -201,7 +201,7 @@ it('breaking quorum needs a typed override; a reboot that never starts can be ab
   await sees(/^ ▸ m1mac /m);
   key('g');
   await sees(/^ ▸ ryzen /m);
-  await openPage(run, 'intel', 'R', 'Reboot', /✖ Blocked: fix 2 problems/);
+  await openPage(run, 'intel', 'R', 'Reboot', /✖ Blocked: fix 1 problem/);
   // What is ended in the midst of a drain would be left cordoned.
   await choose(run, 'drain first', 'no');
   await sees('etcd would have no quorum without intel');

@@ -44,7 +44,7 @@ it('shows why a node refuses its configuration, and recommends no retry', async 
     faults: [lasting('refuses a configuration', 'intel', [0, 'question', 0])],
   });
   expect(transcript).toContain('another apply configuration is already in progress');
-  expect(transcript).toContain('Fix the cause, then choose "try intel again".');
+  expect(transcript).toContain('Fix the cause first.');
 });
 
 it('uncordons a node that a reboot has taken back to its previous configuration', async () => {

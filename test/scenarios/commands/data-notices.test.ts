@@ -19,7 +19,9 @@ it('the doctor names a faulted volume and unavailable Ceph data', async () => {
 });
 
 it('--once waits for the storage status and reports a faulted volume', async () => {
-  expect((await run('--once', ...faults)).stdout).toMatch(/^✖ the Longhorn volume \S+ is faulted$/m);
+  expect((await run('--once', ...faults)).stdout).toMatch(
+    /^✖ the Longhorn volume \S+ is faulted: none of its replicas is good$/m,
+  );
 });
 
 it.each([[['--once']], [['--once', '--nodes', 'ryzen']], [['health', '--talos']]])(

@@ -99,7 +99,7 @@ describe('the etcd page', () => {
     // Asked of another than the dead one.
     expect(callsOf(lab, 'remove-member')[0]).not.toContain('192.168.1.103');
     terminal.write('\r');
-    await terminal.waitFor('✔ etcd: 2 of 2 members healthy, can lose 0');
+    await terminal.waitFor('✔ etcd: 2 of 2 members healthy, none to spare');
     await terminal.waitFor(/m1mac .*✖ no longer an etcd member/);
     await leave(terminal);
   });

@@ -186,7 +186,7 @@ describe('--demo', () => {
 it('offers a restore for a lost quorum, in the live view and in the doctor', async () => {
   const faults = ['--fault', 'node-down:intel', '--fault', 'node-down:m1mac'];
   const terminal = openProgram(openSandbox(), ['--demo', ...faults], size);
-  await terminal.waitFor('V restore a backup');
+  await terminal.waitFor('V restore a snapshot');
   terminal.write('h');
   await terminal.waitFor(/^ V restore {3}/m);
   expect(terminal.text()).not.toContain('u upgrade');

@@ -14,7 +14,7 @@ const size = { columns: 120, rows: 40 };
 
 /** The names in the rows of the node page, in order, with the number of each. */
 function nodeRows(terminal: Terminal): readonly string[] {
-  return [...terminal.text().matchAll(/^ [▸ ] (\d|–) (\w+) /gm)].map(([, place, name]) => `${place} ${name}`);
+  return [...terminal.text().matchAll(/^ [▸ ] (\d|–|✖) (\w+) /gm)].map(([, place, name]) => `${place} ${name}`);
 }
 
 const footer = (terminal: Terminal): string => terminal.screen().at(-1) ?? '';

@@ -31,6 +31,7 @@ const shapes = (text: string): readonly string[] =>
     .replaceAll(/\b(?!0{16})[0-9a-f]{16}\b/g, 'ID')
     .replaceAll(/(\d+m)?\d+s ago/g, 'AGE')
     .replaceAll(/\b(?!0{16})\d[\d.]*\b/g, 'N')
+    .replaceAll(/N [MG]B/g, 'SIZE')
     .split('\n')
     .map((line) => line.replaceAll(/ +/g, ' '));
 

@@ -101,21 +101,3 @@ it('m mutes a finding on one of its nodes, and says why if that cannot be saved'
   await app.press('m');
   await expect.poll(app.lastFrame).toContain('not saved: no space left on device');
 });
-
-it.each([
-  [120, 40, true],
-  [80, 16, false],
-])('at %i x %i, the log around the quoted line fills spare rows: %s', async (columns, rows, hasRoom) => {
-  const line = (level: string, text: string) => `${level}1123 04:00:01.000000 2089 run.go:72] "${text}"`;
-  const log = [line('I', 'before'), line('E', 'command failed'), line('I', 'after')];
-  const kubelet = { ...waiting, id: 'kubelet', state: 'Failed', message: 'Failed to run' } as const;
-  const { cluster, viewState } = doctorInput({
-    cluster: clusterOf([homelabNode('ryzen', { services: [kubelet] }), ...homelabNodes.slice(1)]),
-    read: { ryzen: { ['serviceLog kubelet' as 'serviceLog']: log } },
-  });
-  const doctor = { ...fakeSources().doctor, getState: () => viewState };
-  const app = await renderApp(cluster, { columns, rows, sources: { doctor } });
-  await app.press('h');
-  expect(app.lastFrame()).toContain('kubelet');
-  expect(/before.*\n.*→.*command failed.*\n.*after/.test(app.lastFrame())).toBe(hasRoom);
-});

@@ -292,5 +292,5 @@ describe('other keys and details', () => {
 it('says how far a member lags, and what to do', async () => {
   const app = await openPage(etcdStates.degraded);
   await app.press('j');
-  expect(app.lastFrame()).toMatch(/lags behind by \d+ entries\n what to do +Wait until the member catches up/);
+  expect(app.lastFrame()).toMatch(/behind by +\d+ entries\n what to do +Wait until the member catches up/);
 });

@@ -377,7 +377,7 @@ describe('overriding', () => {
     expect(power.planned.at(-1)?.overrides).toEqual([]);
     for (const key of 'break quorum\r') await app.press(key);
     expect(power.planned.at(-1)?.overrides).toEqual([{ check: 'quorum', address: intel }]);
-    expect(app.lastFrame()).toContain('overridden: intel: etcd 2/3');
+    expect(app.lastFrame()).toContain('overridden: etcd 2/3');
     for (const key of 'no') await app.press(key);
     expect(footer(app)).toContain('Type intel to override it:');
     for (const key of 'intel\r') await app.press(key);

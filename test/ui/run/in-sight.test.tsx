@@ -90,7 +90,7 @@ it.each([
     await app.elapse(100);
     const frame = app.lastFrame();
     expect(frame).toContain('nothing to skip');
-    expect(frame).toMatch(/p continue +asks about intel/);
+    expect(frame).toMatch(/p continue +intel is next/);
     expect(frame).toMatch(/s skip intel +ryzen is next/);
     expect(frame.includes('kernel log · intel')).toBe(hasLog);
     unmountAllFrames();

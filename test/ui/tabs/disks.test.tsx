@@ -77,5 +77,5 @@ it('↵ opens the disk usage in the files tab', async () => {
   await app.press('\r');
   expect(app.lastFrame()).toContain('▸9 files');
   expect(app.tabs.asked.at(-1)).toContain('usage');
-  expect(app.lastFrame()).toMatch(/talosctl usage .*\/var /);
+  expect(app.lastFrame()).toContain('largest first');
 });

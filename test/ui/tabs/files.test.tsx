@@ -86,9 +86,7 @@ describe('keys', () => {
     await app.press('u');
     expect(app.lastFrame()).toMatch(/▸ lib\/ +\d+ GB +66\.0 %/);
     await app.press('\r');
-    expect(app.lastFrame()).toMatch(
-      /\/var\/lib, \d+ GB total, largest first · talosctl usage -d 4 \/var and 2 other commands/,
-    );
+    expect(app.lastFrame()).toMatch(/\/var\/lib, \d+ GB total, largest first/);
     await app.press('s');
     expect(app.lastFrame()).toContain('newest first');
     await app.press('u');

@@ -122,11 +122,11 @@ it('keeps columns aligned for a name with wide characters', async () => {
 
 it('switches nodes with [ and ] on the same tab, and moves the table selection too', async () => {
   const app = await renderTab('overview', readings);
-  expect(app.lastFrame()).toContain('192.168.1.101 · talosctl');
+  expect(app.lastFrame()).toContain('192.168.1.101 · every');
   await app.press(']');
-  expect(app.lastFrame()).toContain('192.168.1.102 · talosctl');
+  expect(app.lastFrame()).toContain('192.168.1.102 · every');
   await app.press('[[');
-  expect(app.lastFrame()).toContain('192.168.1.103 · talosctl');
+  expect(app.lastFrame()).toContain('192.168.1.103 · every');
   await app.press('q');
   expect(app.lastFrame()).toMatch(/▸ m1mac/);
 });

@@ -6,6 +6,8 @@ import { describeTooFewRead, type EtcdSummary } from './etcd.ts';
 import { describeEtcdDoubt, type EtcdDoubt } from './etcd-doubt.ts';
 import { isClusterWideAlarm } from './etcd-members.ts';
 
+export const describeSpare = (count: number): string => (count === 0 ? 'none to spare' : `can lose ${count}`);
+
 /** Returns e.g. "3 of 3 members healthy, can lose 1". */
 export function describeEtcd(etcd: EtcdSummary, doubt: EtcdDoubt | null = null): Answer {
   const { members, quorum, healthyVoters, alarms, learners } = etcd;
@@ -26,7 +28,10 @@ export function describeEtcd(etcd: EtcdSummary, doubt: EtcdDoubt | null = null):
   if (doubt) return { text: `${healthy}, ${describeEtcdDoubt(doubt)}`, mood: 'warning' };
   // A learner causes a warning, because it is either waiting to be promoted or stuck.
   const isFine = members.every(({ healthy: well, learner }) => well && !learner) && alarms?.length === 0;
-  return { text: `${healthy}, can lose ${quorum.tolerates}`, mood: isFine ? 'done' : 'warning' };
+  return {
+    text: `${healthy}, ${describeSpare(quorum.tolerates)}`,
+    mood: isFine ? 'done' : 'warning',
+  };
 }
 
 /**

@@ -50,7 +50,7 @@ function getWipedMembersRemedy(missing: readonly DiagnosedNode[]): Partial<Pick<
   if (missing.length === 0 || !missing.every(({ node }) => !isUnresponsive(node) && isEtcdWaitingToJoin(node)))
     return {};
   return {
-    next: `etcd has not started on ${formatNameList(missing.map(({ node }) => nodeName(node)))}. If it is only waiting for its image, fix that. After a reset it cannot join without a quorum: restore a snapshot. The command asks before each step.`,
+    next: `Check whether ${formatNameList(missing.map(({ node }) => nodeName(node)))} can pull the etcd image. A member that was reset cannot join without a quorum, so only a snapshot helps then.`,
     steps: [{ action: 'restore' }],
   };
 }

@@ -153,7 +153,11 @@ export const removedMemberKey = 'etcd:removed';
 
 /** etcd never takes a member back under its old ID. */
 function getRemovedMemberRemedy(diagnosed: DiagnosedNode): Remedy {
-  const { etcd } = diagnosed;
+  const { etcd, node } = diagnosed;
+  if (node.facts.services.status !== 'ok') {
+    const next = 'Wipe nothing yet: its etcd may only be waiting to join. Check the state of that service.';
+    return { next, steps: [lookWithTalosctl(node.address, 'service', 'etcd')] };
+  }
   const leftRemedy = getLeftEtcdRemedy(diagnosed);
   if (leftRemedy) return leftRemedy;
   const cause = 'The node cannot join etcd again with its old data.';

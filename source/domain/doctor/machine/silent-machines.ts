@@ -77,7 +77,10 @@ function explainMaintenance(
   planned: PlannedMachine | undefined,
   folder: readonly PlannedMachine[],
 ): DoctorFinding {
-  const found = findInstalledSystem(machine) ?? findMisfit(machine, planned ? [planned] : folder);
+  // Its own configuration would not fit whatever is installed. That of another node only might not.
+  const found = planned
+    ? (findMisfit(machine, [planned]) ?? findInstalledSystem(machine))
+    : (findInstalledSystem(machine) ?? findMisfit(machine, folder));
   const disks = machine.disks.filter(({ readOnly }) => !readOnly).map((disk) => summarizeDisk(disk));
   const seen = [
     { label: 'its disks', text: disks.slice(0, 4).join('; ') },

@@ -6,7 +6,7 @@ import { describeDifferences, describeImages, shortenImage } from '../../apps/te
 import type { Application } from '../../apps/types.ts';
 import { capitalize, formatNameList } from '../../base/count-text.ts';
 import { isOfKind, parseWorkloadKey } from '../../kubernetes/workload.ts';
-import type { Remedy } from '../finding.ts';
+import { type Remedy, toClause } from '../finding.ts';
 import { type AppChanges, findAppChanges } from './app-changes.ts';
 import { type AppCause, type AppFacts, findFailingPod, formatOwner, listFailingPods, splitPodId } from './app-facts.ts';
 
@@ -145,7 +145,7 @@ function adviseUndoing(changes: readonly Change[], cause: AppCause, manager: Wor
   const goBack = `${capitalize(undo)}.${lasting}`;
   let advice = `${next} Or ${undo}.${lasting}`;
   if (cause.brief === null) advice = goBack;
-  else if (isCauseUnknown) advice = `${goBack} To keep the change: ${next}`;
+  else if (isCauseUnknown) advice = `${goBack} To keep the change, ${toClause(next)}.`;
   return { next: [advice, ...obstacles].join(' '), ...(steps.length > 0 && { steps }) };
 }
 

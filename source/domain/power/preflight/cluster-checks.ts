@@ -218,7 +218,7 @@ export function checkWipeOptions(task: PowerTask, going: readonly NodeGoingDown[
       ? [
           makeWarning(
             'system-disk',
-            'Talos itself is wiped from the disk, so the machine boots only from the network, an ISO or an image',
+            'without Talos on its disk, it boots only from the network or an ISO',
             'to keep Talos on the disk, choose STATE and EPHEMERAL',
           ),
         ]

@@ -72,7 +72,9 @@ export function findFindingLog(finding: DoctorFinding): ExplanationLog | null {
   const container = finding.evidenceLogs?.find(({ kind }) => kind === 'container');
   if (container) {
     const hasExited = container.hasExited === true && !container.wasKilled;
-    return { source: createContainerLogSource(address, container.name), hasExited, quotes };
+    // A container's ID is NAMESPACE/POD:NAME:HASH.
+    const title = `${container.name.split(':')[1] ?? container.name} · ${hasExited ? 'before its last crash' : 'at the error'}`;
+    return { source: createContainerLogSource(address, container.name), hasExited, quotes, title };
   }
   const name = findLogName(finding);
   if (name === null) return null;

@@ -70,7 +70,7 @@ export function describeGoal(
 ): Pick<KeyChoice, 'goal' | 'cost'> {
   const { name, toVersion } = turn.node;
   const next = state.plan.nodes[state.at + 1]?.name;
-  const checkAgain = `asks about ${name} if the checks pass`;
+  const checkAgain = `${name} is next, if the checks pass`;
   const isReboot = infoByAction[turn.task.kind].takesDown && !isDownAfterTask(turn.task);
   const reboots = `${name} reboots${turn.task.kind === 'upgrade' ? ` into ${toVersion}` : ''}`;
   const otherCost = isReboot ? reboots : 'asks first';
@@ -79,7 +79,7 @@ export function describeGoal(
     continue: () => ['continue', checkAgain],
     retry: () => (turn.nodeState.starts === 0 ? ['check again', checkAgain] : [`try ${name} again`, retryCost]),
     watch: () => [hasReachedTarget(turn) ? 'go on' : 'check again', `goes on once ${name} is verified`],
-    'move back': () => ['move the pods back', 'nothing reboots'],
+    'move back': () => ['move the pods back', 'to the old nodes; no reboot'],
     rollback: () => describeWayBack(state, turn),
     'go back': () => [`downgrade to ${state.plan.step?.from}`, 'ends this run; shows a plan first'],
     'end talosctl': () => ['stop waiting for talosctl', `ends it; ${name} stays as it is`],

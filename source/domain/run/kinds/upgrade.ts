@@ -56,8 +56,7 @@ export const upgradeStepDefinition: StepKindDefinition = {
   wording: {
     untouched: ({ fromVersion }, { isDrainedFirst }) => [
       `Untouched: runs ${fromVersion} as before.`,
-      'Nothing was installed, and it has not rebooted.',
-      ...(isDrainedFirst ? ['But its drain may have moved pods to other nodes.'] : []),
+      `It has not rebooted${isDrainedFirst ? ', but its drain may have moved pods to other nodes' : ''}.`,
     ],
     'not as planned': (_node, { action, direction }) => [
       'Not as planned: it does not run what was planned.',

@@ -68,7 +68,7 @@ function assessFallback(node: RunPlanNode, { action, installed, observation }: C
   const result = `Rolled back to ${fromVersion}`;
   if (observation?.defaultVersion === fromVersion) {
     const cause = 'the new system did not boot, so Talos returned to the old one';
-    return { result, cause, advice: 'Only its console shows why, while it boots.' };
+    return { result, cause, advice: 'No log has the reason. To see it, watch the console during another try.' };
   }
   return {
     result,

@@ -58,8 +58,9 @@ function countShownCauses({ absence }: Stop, { state }: RunPageInput): number {
   return absence || listApps(listStoppingDifferences(state)).length > 1 ? 1 : maxCauses;
 }
 
-export function describeCauses(stop: Stop, input: RunPageInput): StopCauses {
-  const telling = stop.reasons.filter((reason) => !isSymptom(reason, stop, input.state));
+/** @param statedKey - that of the reason which the headline has */
+export function describeCauses(stop: Stop, input: RunPageInput, statedKey?: string): StopCauses {
+  const telling = stop.reasons.filter((reason) => reason.key !== statedKey && !isSymptom(reason, stop, input.state));
   const shown = telling.slice(0, countShownCauses(stop, input));
   const others = [...stop.reasons.filter((reason) => !shown.includes(reason)), ...stop.earlierReasons];
   const symptoms = others.map((reason) => formatReason(reason, input));

@@ -17,6 +17,7 @@ import { mayBeUp } from '../verify/health.ts';
 import { isStoppedAsUntried } from '../verify/tried.ts';
 import { summarizeCause } from './cause-briefs.ts';
 import type { Stop } from './classify.ts';
+import { getDifferenceKey } from './reasons.ts';
 import { hasRecovered, listApps } from './recorded.ts';
 
 /** A stop in one sentence, for the page, the header, `--plain` and the shared report. */
@@ -27,6 +28,8 @@ export interface StopHeadline {
   readonly nodes: readonly string[];
   /** What it has no room for. This is the first cause on the page. */
   readonly detail?: string;
+  /** The key of the reason that it states, together with that detail. */
+  readonly statedKey?: string;
 }
 
 const createHeadline = (mood: Mood, clause: string, nodes: readonly string[] = []): StopHeadline => ({
@@ -97,7 +100,8 @@ function describeFault(stop: Stop, input: RunPageInput): StopHeadline | null {
   const version = getSuspectVersion(stop, input.state);
   const since = version ? ` since ${version}` : '';
   const where = nodes.length > 0 ? ` on ${joinFirst(nodes, 2)}${since}` : '';
-  const headline = stopBecause((isMany ? ofMany : ofFirst) + where, nodes);
+  const stated = first.detail && !isMany && !isOver && { detail: first.detail, statedKey: getDifferenceKey(first) };
+  const headline = { ...stopBecause((isMany ? ofMany : ofFirst) + where, nodes), ...stated };
   return first.since ? withAside(headline, formatClockTime(first.since)) : headline;
 }
 

@@ -11,6 +11,7 @@ import { learnerKey } from '../../doctor/etcd/etcd.ts';
 import { removedMemberKey } from '../../doctor/etcd/etcd-member.ts';
 import type { DoctorFinding } from '../../doctor/finding.ts';
 import { hasTopic } from '../../doctor/finding.ts';
+import { listFurtherEvidence } from '../../doctor/finding-facts.ts';
 import { hideSecrets } from '../../secrets/secrets.ts';
 import { isDownAfterTask } from '../kinds.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
@@ -83,7 +84,7 @@ function toStopCause(
   // A silent machine has no error to quote, only hints.
   const isSilent = hasTopic(cause, 'silence') || name === 'not-responding';
   // The most telling evidence comes first. Unlike the group's, a finding's own has no guesses among it.
-  const quote = isSilent ? undefined : each[0]?.evidence?.find((one) => !text.includes(one.text));
+  const [quote] = isSilent ? [] : listFurtherEvidence(each[0] ?? {});
   const isElsewhere = name === 'api-down' ? isApiLost(state, cause.concerns ?? []) : hasUnchangedNode(state, addresses);
   // A rollback changes neither the node's data nor etcd's list of members.
   const outlastsRollback =

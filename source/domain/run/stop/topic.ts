@@ -134,7 +134,7 @@ function listAbsenceFacts({ absence }: Stop, input: RunPageInput, causes: readon
 /** What broke, and what should I do? */
 export function buildStopTopic(stop: Stop, input: RunPageInput): PageTopic {
   const headline = describeHeadline(stop, input);
-  const { causes, symptoms } = describeCauses(stop, input);
+  const { causes, symptoms } = describeCauses(stop, input, headline.statedKey);
   const advice = adviseOnStop(stop, input, headline.nodes);
   const facts = stop.absence ? listAbsenceFacts(stop, input, causes) : listFaultFacts(stop, input, headline, causes);
   // The headline has only a few fixed words for the doctor's finding.

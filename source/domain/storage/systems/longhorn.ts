@@ -63,9 +63,10 @@ function findVolumeDamage(volume: LonghornVolume): DataDamage | null {
   const { name, subject, state, robustness, wanted, goodReplicaNodes, replicas, isSharded } = volume;
   const about = (kind: string) => ({ key: `longhorn/${kind}/${name}`, subject });
   if (robustness === 'faulted') {
-    const message = `the Longhorn volume ${subject} is faulted`;
-    const remedy = 'bring back the nodes and disks of its replicas, salvage it in Longhorn, or restore a backup';
-    return { ...about('faulted'), severity: 'unavailable', message, remedy };
+    const { text, ...parts } = withDetails(`the Longhorn volume ${subject} is faulted`, 'none of its replicas is good');
+    const remedy =
+      'if a replica’s node or disk is down, bring it back; otherwise salvage the volume in Longhorn, or restore a backup';
+    return { ...about('faulted'), severity: 'unavailable', message: text, ...parts, remedy };
   }
   const isNew = robustness === 'unknown' && !replicas.some(({ isUsed }) => isUsed);
   const missing = isSharded || isNew ? 0 : wanted - goodReplicaNodes.length;

@@ -110,7 +110,7 @@ describe('the members of etcd', () => {
     const shown = views([...homelabNodes.slice(0, 2), silentNode('m1mac')], two);
     expect(shown[2]).toMatchObject({ role: null, health: 'unhealthy', reason: 'is no longer an etcd member' });
     expect(words([...homelabNodes.slice(0, 2), silentNode('m1mac')], two).text).toBe(
-      '2 of 2 members healthy, can lose 0',
+      '2 of 2 members healthy, none to spare',
     );
     expect(views(homelabNodes, two)[2]).toMatchObject({
       role: 'member',
@@ -218,7 +218,7 @@ describe('the etcd summary text', () => {
     [
       'one lost',
       words([...homelabNodes.slice(0, 2), silentNode('m1mac')]),
-      '2 of 3 members healthy, can lose 0',
+      '2 of 3 members healthy, none to spare',
       'warning',
     ],
     [
@@ -236,7 +236,7 @@ describe('the etcd summary text', () => {
     [
       'a learner',
       words([...homelabNodes.slice(0, 2), member('m1mac', { learner: true })], learner),
-      '2 of 2 members healthy + 1 learner, can lose 0',
+      '2 of 2 members healthy + 1 learner, none to spare',
       'warning',
     ],
     [

@@ -576,7 +576,7 @@ describe('a new image that no revision tells of', () => {
 
   it('is the first remedy for an error that it may have caused', () => {
     const cause = explain([{}, { ...updated, container: crashing(1, 'Error', 'permission denied') }]);
-    expect(cause.next).toMatch(/^Go back to 1 .* To keep the change: Check the securityContext/);
+    expect(cause.next).toMatch(/^Go back to 1 .* To keep the change, check the securityContext/);
   });
 
   it('is blamed if it failed within a few minutes', () => {

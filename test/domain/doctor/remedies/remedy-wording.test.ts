@@ -28,7 +28,7 @@ it('a remedy sends the user only to a log that its finding does not quote', () =
     'Check the pod’s log for what it waits for',
     expect.stringContaining('the pod’s log'),
     'check the kernel log',
-    'check the log of its operator',
+    'check the log of the storage system’s operator',
     'read the new pod’s log',
     'read the new pod’s log',
   ]);

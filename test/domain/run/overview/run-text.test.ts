@@ -129,9 +129,9 @@ describe('describeCondition', () => {
   });
 
   it('says that pods may have moved only if the run drained a node that was not upgraded', () => {
-    expect(describeCondition('untouched', m1mac).explanation).toBe('Nothing was installed, and it has not rebooted.');
+    expect(describeCondition('untouched', m1mac).explanation).toBe('It has not rebooted.');
     expect(describeCondition('untouched', m1mac, { isDrainedFirst: true }).explanation).toBe(
-      'Nothing was installed, and it has not rebooted. But its drain may have moved pods to other nodes.',
+      'It has not rebooted, but its drain may have moved pods to other nodes.',
     );
   });
 

@@ -279,7 +279,7 @@ describe('a stop', () => {
     expect(page.choices[0]).toEqual({
       choice: 'move back',
       goal: 'move the pods back',
-      cost: 'nothing reboots',
+      cost: 'to the old nodes; no reboot',
       isRecommended: true,
     });
   });
@@ -527,9 +527,9 @@ it('lists a difference once while it verifies a node that is not ready', () => {
   expect(formatFacts(waits)).toEqual(['waiting: not ready', `waiting: m1mac: ${text}`]);
 });
 
-it('names a choice in its advice as the list of choices does', () => {
+it('does not name a retry in its advice, because that is the first choice below it', () => {
   const page = pageOf(diagnosed(failedIn('untouched', { observation: unchanged }), { status: 'failed' }));
-  expect(itemsOf(page, 'what to do')).toEqual([`Fix the cause, then choose "${page.choices[0]?.goal}".`]);
+  expect([itemsOf(page, 'what to do'), page.choices[0]?.choice]).toEqual([['Fix the cause first.'], 'retry']);
 });
 
 it.each([

@@ -110,7 +110,7 @@ describe('the advice', () => {
   });
 
   it('does not promise to watch what no check can show', () => {
-    const repeat = ['Fix the cause, then choose "try m1mac again".'];
+    const repeat = ['Fix the cause first.'];
     for (const found of [{ status: 'failed' }, { status: 'blocked', remedy: null }]) {
       expect(adviceOf(untouched, found)).toEqual(repeat);
       expect(isWatching(untouched, found)).toBe(false);

@@ -29,7 +29,7 @@ const find = (groups: readonly object[], state = failedIn('not well'), controlPl
 describe('findRootCause', () => {
   it("gives the doctor's first cause with its error, its cure and its commands", () => {
     const evidence = [
-      { label: 'state', text: 'is broken' },
+      { key: 'cause', label: 'state', text: 'is broken' } as const,
       { label: 'last event', text: 'exit code 1' },
     ];
     const kubelet = group(
