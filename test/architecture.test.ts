@@ -138,20 +138,19 @@ it.each([
   [
     'write to Kubernetes',
     /\bapi\.(?:write|patch|tryPatch|remove|evict)\(/,
-    ['kubernetes/cluster/lease.ts', 'kubernetes/drain/change-nodes.ts', 'kubernetes/drain/move-pods.ts'],
+    [
+      'kubernetes/cluster/lease.ts',
+      'kubernetes/cluster/note-work.ts',
+      'kubernetes/drain/change-nodes.ts',
+      'kubernetes/drain/move-pods.ts',
+    ],
   ],
   [
     'open a talosctl runner',
     /\btransport\.open\(|(?<!function )\bcreateTalosClient\(/,
-    [
-      'client',
-      'contexts/contexts',
-      'deploy/deploy',
-      'first-calls',
-      'jump/jump-transport',
-      'machine-names',
-      'transport',
-    ].map((name) => `program/${name}.ts`),
+    ['client', 'deploy/deploy', 'first-calls', 'jump/jump-transport', 'machine-names', 'transport'].map(
+      (name) => `program/${name}.ts`,
+    ),
   ],
 ])('no change goes around the gate: only the listed files %s', (_, pattern, allowed) => {
   const users = files.filter(

@@ -1,5 +1,6 @@
 import { jumpModes } from '../config/names.ts';
 import type { SettingsFlags } from '../config/settings.ts';
+import { isNodeSelector, splitSelection, toSelectorWord } from '../domain/cluster/inventory/selection.ts';
 import { type DemoChoice, demoNames, type ProgramOptions } from '../program/program-options.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
@@ -10,6 +11,7 @@ import {
   findFirstPositionalIndex,
   hasOption,
   normalizeArgv,
+  type ParsedOptions,
   parseOptions,
   parsePartialCommandLine,
   type sharedOptions,
@@ -83,7 +85,7 @@ function toConfigFlags(values: SharedOptionValues, command: AnyCommand): Setting
     talosconfig: values.talosconfig,
     context: values.context,
     ca: values.ca,
-    nodes: command.checksAllNodes ? undefined : splitCommaLists(values.nodes),
+    nodes: command.checksAllNodes ? undefined : values.nodes && splitSelection(values.nodes),
     endpoints: splitCommaLists(values.endpoints),
     talosctl: values.talosctl,
     readOnly: values['read-only'],
@@ -129,6 +131,28 @@ function findHelpPage([first = '', second]: readonly string[]): HelpPage | null 
   return named(`${first} ${second}`) ?? named(first) ?? named(findHelpPageForSynonym(first)) ?? null;
 }
 
+/** Turns `-l` into a word of `--nodes`, unless the command has its own use for it. */
+function withSelectorAsNodes(values: ParsedOptions['values'], command: AnyCommand): ParsedOptions['values'] {
+  const { selector, ...others } = values;
+  if (!selector || Object.hasOwn(command.options, 'selector')) return values;
+  if (values.nodes) throw usageError('give either --nodes or --selector');
+  return { ...others, nodes: [toSelectorWord(selector.join(','))] } as unknown as ParsedOptions['values'];
+}
+
+/**
+ * A command that only looks takes nodes after its name, or with `--nodes`. Only the latter is resolved by label, and
+ * neither may hide the other.
+ */
+function joinSelections(flags: SettingsFlags, request: unknown, command: AnyCommand): [SettingsFlags, unknown] {
+  const { nodes = [] } = (request ?? {}) as { readonly nodes?: readonly string[] };
+  const isJoined = nodes.some(isNodeSelector) || (nodes.length > 0 && flags.nodes !== undefined);
+  if (command.checksAllNodes || !isJoined) return [flags, request];
+  return [
+    { ...flags, nodes: [...nodes, ...(flags.nodes ?? [])] },
+    { ...(request as object), nodes: [] },
+  ];
+}
+
 function parseCommandLine(argv: readonly string[], page: HelpPage | null): ParsedArguments {
   const { values, args } = parseOptions(argv, (page ?? liveViewCommand).options);
   const infoRequest = values.help ? 'help' : values.version ? 'version' : null;
@@ -139,10 +163,12 @@ function parseCommandLine(argv: readonly string[], page: HelpPage | null): Parse
   }
   const program = toProgramOptions(values, liveViewCommand);
   const command = findCommand(args);
-  rejectOtherCommandsOptions(command, values);
+  const chosen = withSelectorAsNodes(values, command);
+  rejectOtherCommandsOptions(command, chosen);
   if (values.once) rejectOnceOption(command);
-  const request = command.read(values, args.slice(1));
-  return { command, page, request, program: { ...program, flags: toConfigFlags(values, command) }, infoRequest };
+  const read = command.read(chosen, args.slice(1));
+  const [flags, request] = joinSelections(toConfigFlags(chosen, command), read, command);
+  return { command, page, request, program: { ...program, flags }, infoRequest };
 }
 
 /** @throws AppError `configuration` for invalid usage (exit code 64) */

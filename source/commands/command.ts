@@ -63,6 +63,8 @@ export interface Command<T extends OptionSpecs, Request> extends HelpPage<T> {
   readonly refusesOnce?: string | null;
   /** If true, `--nodes` selects only the nodes to change, and the whole cluster is still read and checked. */
   readonly checksAllNodes?: boolean;
+  /** If true, `--context` may name several, or all. */
+  readonly takesContexts?: boolean;
   /**
    * @param words - the positional arguments after the command name
    * @throws AppError `configuration` for invalid usage

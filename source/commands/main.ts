@@ -1,8 +1,10 @@
+import type { ProgramOptions } from '../program/program-options.ts';
 import { printExitMessage, restoreTerminal } from '../terminal/restore.ts';
 import { createShutdown, type Shutdown, type ShutdownProcess } from '../terminal/shutdown.ts';
 import { AppError, exitCodes, formatAppError } from '../text/errors.ts';
+import { sanitizeLine } from '../text/sanitize.ts';
 import type { ParsedArguments } from './arguments.ts';
-import { withCommandHelpHint } from './usage.ts';
+import { usageError, withCommandHelpHint } from './usage.ts';
 
 /** Every error goes through the shutdown, because child processes would keep the program running. */
 function shutDownWithError(error: unknown, { page }: ParsedArguments, shutdown: Shutdown): void {
@@ -14,6 +16,23 @@ function shutDownWithError(error: unknown, { page }: ParsedArguments, shutdown: 
   shutdown.begin({ kind: 'quit', exitCode, message: formatAppError(withCommandHelpHint(error, page?.name ?? null)) });
 }
 
+/** @throws AppError `configuration` if `--context` names several, and the command takes one */
+async function withContexts({ command, program }: ParsedArguments): Promise<ProgramOptions> {
+  const { context: typed = '', nodes, endpoints, ca, folder } = program.flags;
+  if (typed !== 'all' && !typed.includes(',')) return program;
+  const { resolveContextList } = await import('../program/contexts/several-contexts.ts');
+  const contexts = await resolveContextList(program, typed);
+  if (contexts === null) return program;
+  if (!command.takesContexts)
+    throw usageError(
+      `${command.name} takes exactly one context`,
+      `choose one of: ${sanitizeLine(contexts.join(', '))}`,
+    );
+  if (nodes || endpoints || ca || folder)
+    throw usageError('--nodes, --endpoints, --ca and --folder work only with one context');
+  return { ...program, contexts, flags: { ...program.flags, context: contexts[0] } };
+}
+
 /** Runs a command. The program exits only through the shutdown. */
 export async function main(args: ParsedArguments, host: ShutdownProcess = process): Promise<void> {
   const { command, request, program } = args;
@@ -22,5 +41,7 @@ export async function main(args: ParsedArguments, host: ShutdownProcess = proces
   const { debug } = program;
   const shutdown = createShutdown({ process: host, restoreTerminal: restore, print: printExitMessage, debug });
   shutdown.listen();
-  await command.run(program, request, shutdown).catch((error: unknown) => shutDownWithError(error, args, shutdown));
+  await withContexts(args)
+    .then((chosen) => command.run(chosen, request, shutdown))
+    .catch((error: unknown) => shutDownWithError(error, args, shutdown));
 }

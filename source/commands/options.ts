@@ -12,7 +12,14 @@ export const sharedOptions = {
     short: 'n',
     multiple: true,
     value: 'NODE,…',
-    help: 'only these nodes, by name or address',
+    help: 'only these nodes: names, addresses, or a label selector such as pool=gpu',
+  },
+  selector: {
+    type: 'string',
+    short: 'l',
+    multiple: true,
+    value: 'SELECTOR',
+    help: 'only the nodes with these labels, written as for kubectl; in logs, it chooses pods',
   },
   endpoints: {
     type: 'string',
@@ -21,7 +28,11 @@ export const sharedOptions = {
     value: 'ADDRESS,…',
     help: 'send requests to these control planes',
   },
-  context: { type: 'string', value: 'CONTEXT', help: 'the talosconfig context to use' },
+  context: {
+    type: 'string',
+    value: 'CONTEXT',
+    help: 'the talosconfig context to use; the live view and nodes also take several (a,b), or all',
+  },
   talosconfig: {
     type: 'string',
     value: 'PATH',
@@ -67,7 +78,7 @@ export const sharedOptions = {
     type: 'string',
     value: '[=NAME]',
     choices: demoNames,
-    help: 'use a simulated practice cluster: homelab (3 nodes), storage (Longhorn, Ceph and a database), fleet (500 nodes), aged (Talos v1.6.4), 1.14 (Talos v1.14), bare (machines without a cluster), or a FILE.json saved from talos-tui --json',
+    help: 'use a simulated practice cluster: homelab (3 nodes), storage (Longhorn, Ceph and a database), pools (12 nodes in three pools), fleet (500 nodes), aged (Talos v1.6.4), 1.14 (Talos v1.14), bare (machines without a cluster), or a FILE.json saved from talos-tui --json',
   },
   fault: {
     type: 'string',
@@ -144,7 +155,7 @@ function findOptionError({ name, rawName, value, inlineValue }: OptionToken, own
   return `--${name} needs a value; if it starts with -, write --${name}=${sanitizeLine(value)}`;
 }
 
-interface ParsedOptions {
+export interface ParsedOptions {
   /** The values by option name, covering the options of all commands. */
   readonly values: OptionValues<OptionSpecs> & OptionValues<typeof sharedOptions>;
   readonly args: readonly string[];

@@ -1,3 +1,4 @@
+import { splitSelection } from '../domain/cluster/inventory/selection.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
@@ -17,14 +18,14 @@ export function withCommandHelpHint(error: AppError, name: string | null): AppEr
     : error;
 }
 
-/** As with talosctl, `-n a,b -n c` names three nodes. */
+/** As with talosctl, `-e a,b -e c` has three values. */
 export function splitCommaLists(values: readonly string[] | undefined): readonly string[] | undefined {
   return values?.flatMap((value) => value.split(',')).map((value) => value.trim());
 }
 
 /** Parses the nodes that follow a command's name. An empty result means all nodes. */
 export function parseNodeArguments(words: readonly string[]): readonly string[] {
-  return (splitCommaLists(words) ?? []).filter((name) => name !== '');
+  return splitSelection(words).filter((name) => name !== '');
 }
 
 /** @throws AppError `configuration` if `words` is not empty */

@@ -1,6 +1,6 @@
 import { mkdir, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
-import type { NodesByPatch } from '../domain/drift/assignment.ts';
+import type { NodesByPatch, PatchNodes } from '../domain/drift/assignment.ts';
 import { AppError } from '../text/errors.ts';
 import { type ConfigFile, findConfigFile } from './load.ts';
 import { expandPath, getUserConfigPath, type HostEnv } from './paths.ts';
@@ -12,6 +12,12 @@ export interface PatchAssignmentStore {
   read(folder: string): Promise<NodesByPatch>;
   /** Returns the path of config.json. @throws AppError if that file is invalid, or a file system error */
   keep(folder: string, answers: NodesByPatch): Promise<string>;
+}
+
+/** A label selector may stand alone, as a role does. */
+function toPatchNodes(nodes: string | readonly string[]): PatchNodes {
+  if (typeof nodes !== 'string') return nodes;
+  return nodes === 'all' || nodes === 'controlplane' || nodes === 'worker' ? nodes : [nodes];
 }
 
 /** `configPath` is the config.json in use, or null if there is none yet. */
@@ -30,7 +36,8 @@ export function createPatchAssignmentStore(places: HostEnv, configPath: string |
   return {
     async read(folder) {
       const file = await find().catch(() => null);
-      return file && (await isTrusted(file)) ? (file.value.configPatches?.[findFolderKey(file, folder)] ?? {}) : {};
+      const stored = file && (await isTrusted(file)) ? file.value.configPatches?.[findFolderKey(file, folder)] : null;
+      return Object.fromEntries(Object.entries(stored ?? {}).map(([patch, nodes]) => [patch, toPatchNodes(nodes)]));
     },
     async keep(folder, answers) {
       const file = await find();

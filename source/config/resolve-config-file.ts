@@ -56,7 +56,14 @@ function splitByTrust(value: ConfigInput): { allowed: ConfigInput; needTrust: st
       );
     }
   }
-  return { allowed, needTrust };
+  const contexts = Object.entries(value.contexts ?? {});
+  const withFolder = contexts.filter(([, own]) => own.configDirectory !== undefined);
+  if (withFolder.length === 0) return { allowed, needTrust };
+  allowed.contexts = Object.fromEntries(contexts.map(([name, { configDirectory: _, ...marks }]) => [name, marks]));
+  return {
+    allowed,
+    needTrust: [...needTrust, ...withFolder.map(([name]) => `contexts.${sanitizeLine(name)}.configDirectory`)],
+  };
 }
 
 /** Relative paths start at the file's folder. The jump host's talosctl path is remote, so it is unchanged. */
@@ -73,6 +80,12 @@ function withAbsolutePaths(config: Config, folder: string, places: HostEnv): Con
     notify: { ...notify, ...(notify.command && { command: command(notify.command) }) },
     ...(talosconfig === undefined ? {} : { talosconfig: path(talosconfig) }),
     ...(configDirectory === undefined ? {} : { configDirectory: path(configDirectory) }),
+    contexts: Object.fromEntries(
+      Object.entries(config.contexts).map(([name, own]) => [
+        name,
+        own.configDirectory === undefined ? own : { ...own, configDirectory: path(own.configDirectory) },
+      ]),
+    ),
     // This command runs in the configuration folder, so its relative paths start there.
     ...(configCommand?.[0]?.startsWith('~/') && {
       configCommand: [path(configCommand[0]), ...configCommand.slice(1)],

@@ -126,7 +126,7 @@ export async function resolveSettings(input: ResolveSettingsInput): Promise<Sett
       flags.talosctl === undefined
         ? config.talosctl.path
         : expandProgramPath(flags.talosctl, input.workingDirectory, input.homeDirectory),
-    configDirectory: resolveConfigDirectory(input, config),
+    ...resolveConfigDirectory(input, config, marks),
     readOnly: (flags.readOnly ?? config.readOnly) || marks.readOnly,
     production: marks.production,
     roles: talosconfig?.roles ?? null,
@@ -138,9 +138,10 @@ export async function resolveSettings(input: ResolveSettingsInput): Promise<Sett
 function resolveConfigDirectory(
   { flags, workingDirectory, homeDirectory }: ResolveSettingsInput,
   config: Config,
-): string | null {
-  if (!flags.folder) return config.configDirectory ?? null;
-  return expandPath(flags.folder, workingDirectory, homeDirectory);
+  own: ContextOptions,
+): Pick<Settings, 'configDirectory' | 'isFolderNamed'> {
+  const named = flags.folder ? expandPath(flags.folder, workingDirectory, homeDirectory) : own.configDirectory;
+  return named ? { configDirectory: named, isFolderNamed: true } : { configDirectory: config.configDirectory ?? null };
 }
 
 /** Restores "~/", which was expanded to the local home folder, because these programs run on the jump host. */

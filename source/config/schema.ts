@@ -300,12 +300,20 @@ const keyBindingsSchema = z
     }
   });
 
+/** A selector may stand alone, as a role does. */
+const patchNodesSchema = z.union([
+  z.enum(['all', 'controlplane', 'worker']),
+  z.array(z.string()),
+  z.string().regex(/=/, 'a label selector such as pool=gpu'),
+]);
+
 const contextOptionsSchema = z.strictObject({
   production: z
     .boolean()
     .default(false)
     .describe('Marks it in the header, and asks for a name wherever typing y would confirm a change.'),
   readOnly: z.boolean().default(false).describe('Disable everything that changes a node or the cluster.'),
+  configDirectory: pathSchema.optional().describe('The folder with the machine configurations of this cluster.'),
 });
 
 /** The schema of config.json. Times are in seconds here, and in milliseconds in `Settings`. */
@@ -339,7 +347,7 @@ export const configSchema = z
       .default({})
       .describe(
         'Settings for individual contexts, by name, e.g. {"work": {"production": true}}. `production` marks the context in the header, and asks ' +
-          'for a name wherever typing y would confirm a change; `readOnly` disables everything that changes it.',
+          'for a name wherever typing y would confirm a change; `readOnly` disables everything that changes it; `configDirectory` is its own folder.',
       ),
     talosctl: talosctlSchema.prefault({}).describe('The talosctl program.'),
     poll: pollSchema.prefault({}).describe('Refresh intervals, in seconds.'),
@@ -366,14 +374,11 @@ export const configSchema = z
         '`configDirectory`, after you have allowed it there, without a shell.',
     ),
     configPatches: z
-      .record(
-        z.string(),
-        z.record(z.string(), z.union([z.enum(['all', 'controlplane', 'worker']), z.array(z.string())])),
-      )
+      .record(z.string(), z.record(z.string(), patchNodesSchema))
       .optional()
       .describe(
         'Which nodes get each patch of a folder, in the order in which the patches are applied: "all", "controlplane", ' +
-          '"worker" or a list of host names, e.g. {"~/homelab/talos": {"cni.yaml": "all", "gpu.yaml": ["ryzen"]}}.',
+          '"worker", or a list of host names and label selectors, e.g. {"~/homelab/talos": {"cni.yaml": "all", "gpu.yaml": ["pool=gpu"]}}.',
       ),
     notify: notifySchema
       .prefault({})

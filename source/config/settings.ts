@@ -113,6 +113,8 @@ export interface Settings {
     readonly updateReleases: boolean;
   };
   readonly configDirectory: string | null;
+  /** The folder was named for this cluster: with `--folder`, or under `contexts`. */
+  readonly isFolderNamed?: true;
   /** The program that prints the machine configuration of `{node}`, followed by its arguments. */
   readonly configCommand: readonly string[] | null;
   readonly notify: NotifySettings;

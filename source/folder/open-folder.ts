@@ -1,3 +1,4 @@
+import type { FolderOwners } from '../config/folder-owners.ts';
 import type { PatchAssignmentStore } from '../config/patch-answers.ts';
 import { readTextFile } from '../config/read-file.ts';
 import { pluralize } from '../domain/base/count-text.ts';
@@ -22,6 +23,7 @@ import { createFileReader, type FileReader, isParsedFile } from './read-files.ts
 import { type PatchFolderEntries, renderPatchFolder } from './render-patch-folder.ts';
 import { createRenderer } from './renderer.ts';
 import type { ClusterValues, RunningCluster } from './running-cluster.ts';
+import { withSelectors } from './selected-patches.ts';
 
 export interface TrustedCommandStore {
   isTrusted(folder: string, command: readonly string[]): Promise<boolean>;
@@ -40,6 +42,7 @@ export interface FolderOptions {
   readonly trust: TrustedCommandStore;
   /** This stores which nodes get which patch. A practice cluster has no store. */
   readonly answers?: PatchAssignmentStore;
+  readonly owners?: FolderOwners;
   /** The talosctl on this computer. */
   readonly talosctl: TalosctlExecutable;
   readonly run: ProgramRunner;
@@ -170,11 +173,23 @@ const getRequiredUserActions = ({ lacksValues, untrustedCommand }: PatchFolderEn
   ...(untrustedCommand && { untrustedCommand }),
 });
 
+const toFailedReading = (path: string, error: NodeJS.ErrnoException, { isPractice }: FolderOptions): FolderReading =>
+  isPractice && error.code === 'ENOENT'
+    ? { kind: 'none' }
+    : createFailedFolderReading(path, `the folder cannot be read: ${describeFolderError(error)}`);
+
+async function withOwner(reading: FolderReading, { owners }: FolderOptions): Promise<FolderReading> {
+  const otherContext = reading.kind === 'read' ? await owners?.findOther(reading.path) : null;
+  if (reading.kind !== 'read' || !otherContext) return reading;
+  return { ...reading, entries: reading.entries.map((entry) => ({ ...entry, otherContext })) };
+}
+
 /** Returns a reader for the machine configurations in the user's folder. */
 export function openConfigFolder(options: FolderOptions): ConfigFolder {
-  const { named, isPractice, command, trust } = options;
+  const { named, command, trust } = options;
   const readFiles = createFileReader();
   const renderer = createRenderer(options.run);
+  const answers = withSelectors(options.answers ?? emptyAnswerStore);
   const byCommand = command && createCommandFolder(command, renderer);
   let found = named;
   let plain: PatchFolder | null = null;
@@ -199,7 +214,7 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
   async function readFilesOf(path: string, cluster: RunningCluster, signal: AbortSignal): Promise<FolderReading> {
     const list = await listFiles(path, yamlFilePattern, signal);
     if ('problem' in list) return createFailedFolderReading(path, `the folder cannot be read: ${list.problem}`);
-    const known = { ...cluster, answers: await (options.answers ?? emptyAnswerStore).read(path) };
+    const known = { ...cluster, answers: await answers.read(path, cluster, signal) };
     const contents = await collectPatches(path, await readFiles(list.files, signal), known.answers, signal);
     const whole = findCompleteConfigs(contents.files);
     plain = await readPatchFolder(path, contents, list.fileErrors, known, signal);
@@ -246,11 +261,9 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
       try {
         const reading = await readAt(path, cluster, signal);
         renderer.prune();
-        return reading;
+        return await withOwner(reading, options);
       } catch (error) {
-        const cause = error as NodeJS.ErrnoException;
-        if (isPractice && cause.code === 'ENOENT') return { kind: 'none' };
-        return createFailedFolderReading(path, `the folder cannot be read: ${describeFolderError(cause)}`);
+        return toFailedReading(path, error as NodeJS.ErrnoException, options);
       }
     },
     again() {
@@ -262,7 +275,7 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
       if (found === null || values === null || Object.keys(plain?.written ?? {}).length > 0) return null;
       return writeClusterValues(found, values);
     },
-    assign: (folder, answers) => (options.answers ?? emptyAnswerStore).keep(folder, answers),
+    assign: answers.keep,
     async trust(untrusted) {
       await trust.add(untrusted.folder, untrusted.command);
       isWanted = true;

@@ -1,5 +1,6 @@
 import type { ConfigDocument } from '../domain/drift/difference.ts';
 import { getShortHostname } from '../domain/drift/match-nodes.ts';
+import type { Labels } from '../domain/kubernetes/label-selector.ts';
 
 export interface RunningNode {
   readonly address: string;
@@ -8,6 +9,10 @@ export interface RunningNode {
   readonly role: 'controlplane' | 'worker' | null;
   /** All of the node's addresses. */
   readonly addresses?: readonly string[];
+}
+
+export interface LabelledRunningNode extends RunningNode {
+  readonly labels?: Labels | undefined;
 }
 
 export interface NodeConfigReport {
@@ -23,6 +28,8 @@ export interface RunningCluster {
   readonly refreshed: number;
   /** Reads the configuration of one of the nodes, or returns the reason why that failed. */
   readConfig(signal: AbortSignal): Promise<NodeConfigReport | { readonly problem: string }>;
+  /** Reads the nodes' labels from Kubernetes. A cluster that is being deployed has none. */
+  readLabels?(signal: AbortSignal): Promise<readonly LabelledRunningNode[] | { readonly problem: string }>;
   /** Reads the configurations of all nodes that respond, keyed by address. */
   readFromNodes?(signal: AbortSignal): Promise<ReadonlyMap<string, readonly ConfigDocument[]>>;
 }

@@ -11,6 +11,7 @@ import type { Settings } from '../config/settings.ts';
 import { isIpAddress, toCanonicalHost } from '../domain/base/address.ts';
 import { setCustomKeys } from '../domain/base/custom-keys.ts';
 import type { Failure } from '../domain/base/failure.ts';
+import { isNodeSelector } from '../domain/cluster/inventory/selection.ts';
 import type { ClusterMeters } from '../domain/meters/meters.ts';
 import type { Downloader } from '../state/releases/read-lists.ts';
 import type { TalosctlExecutable } from '../talosctl/commands.ts';
@@ -19,7 +20,7 @@ import { sanitizeLine } from '../text/sanitize.ts';
 import type { PracticeFaults } from '../ui/core/screen.ts';
 import { type CommandLines, createCommandLines } from './command-lines.ts';
 import { getContextFlags, type StartupOptions, withPinnedContext } from './contexts/other-contexts.ts';
-import { type JumpSetup, resolveJumpSetup, type SetupTerminal } from './jump/jump-setup.ts';
+import { type JumpSetup, resolveJumpSetup, type SetupTerminal, unattendedTerminal } from './jump/jump-setup.ts';
 import type { ResolvedSettings } from './machine-names.ts';
 import type { DemoChoice, ProgramOptions } from './program-options.ts';
 import { readRememberedCluster } from './remembered-file.ts';
@@ -28,9 +29,9 @@ import { openLocalTransport, type Transport, withOmniSignIn } from './transport.
 /** Gives access to the other clusters in the same talosconfig. */
 export interface OtherContexts {
   /** Works out how to reach this cluster, without connecting. Throws an AppError if it cannot be opened. */
-  resolve(context: string): Promise<{ readonly settings: Settings; readonly transport: Transport }>;
+  resolve(context: string): Promise<Settings>;
   /** Opens the cluster in the same way as at startup. Throws an AppError on failure. */
-  open(context: string): Promise<ClusterSetup>;
+  open(context: string, how?: 'unattended'): Promise<ClusterSetup>;
 }
 
 /** Holds everything needed to make requests: which cluster to contact, and with which program. */
@@ -84,19 +85,28 @@ export const practiceClusterHint = 'No cluster yet? `talos-tui --demo` starts a 
  * @throws AppError if the configuration is invalid or the jump host refuses the connection
  */
 export async function resolveClusterSetup(
-  options: ProgramOptions,
+  typed: ProgramOptions,
   demo: DemoChoice | null,
   terminal: SetupTerminal,
 ): Promise<ClusterSetup> {
   const places = getHostEnv();
+  const { nodes: selection = [], ...otherFlags } = typed.flags;
+  const hasSelector = selection.some(isNodeSelector);
+  const options = hasSelector ? { ...typed, flags: otherFlags } : typed;
   const setup =
     demo === null
-      ? await resolveRealCluster(options, places, terminal, null)
+      ? await resolveRealCluster(options, places, options.isUnattended ? unattendedTerminal : terminal, null)
       : // The simulator is imported lazily, because a real cluster does not need it.
         await (await import('./practice/practice-setup.ts')).createPracticeSetup(options, demo, places);
   // Key bindings are set for CLI commands too, because their output mentions keys of the live view.
   setCustomKeys(setup.settings.keys);
-  return setup;
+  if (!hasSelector || findMissingPrerequisite(setup)) return setup;
+  try {
+    return await (await import('./resolve-selection.ts')).narrowSetup(setup, selection);
+  } catch (error) {
+    await setup.remove();
+    throw error;
+  }
 }
 
 /** The name resolver is only loaded if a node is given by name. */
@@ -159,15 +169,11 @@ async function resolveRealCluster(
     practiceConfiguration: null,
     reopen: () => resolveRealCluster(options, places, terminal, origin),
     others: {
-      async resolve(context) {
-        const otherSettings = await resolveSettings({ ...places, flags: getContextFlags(first, settings, context) });
-        return {
-          settings: otherSettings,
-          transport: withOmniSignIn(otherSettings, await openLocalTransport(otherSettings, program)),
-        };
+      resolve: (context) => resolveSettings({ ...places, flags: getContextFlags(first, settings, context) }),
+      open(context, how) {
+        const other = { ...options, flags: getContextFlags(first, settings, context) };
+        return resolveRealCluster(other, places, how ? unattendedTerminal : terminal, first);
       },
-      open: (context) =>
-        resolveRealCluster({ ...options, flags: getContextFlags(first, settings, context) }, places, terminal, first),
     },
     leave: close,
     remove: close,

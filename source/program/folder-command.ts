@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { loadConfig } from '../config/load.ts';
 import { expandPath, getHostEnv } from '../config/paths.ts';
+import { resolveSettings } from '../config/resolve.ts';
 import type { SettingsFlags } from '../config/settings.ts';
 import { isCommandTrusted, trustCommand } from '../config/trust.ts';
 import { AppError } from '../text/errors.ts';
@@ -22,7 +23,9 @@ export async function findFolderCommand(flags: SettingsFlags): Promise<FolderCom
   const { workingDirectory, homeDirectory } = places;
   const named = flags.folder ? expandPath(flags.folder, workingDirectory, homeDirectory) : null;
   const { findDefaultFolder } = await import('../folder/find-folder.ts');
-  const folder = named ?? config.configDirectory ?? (await findDefaultFolder(workingDirectory));
+  const { context } = await resolveSettings({ ...places, flags }).catch(() => ({ context: flags.context }));
+  const own = Object.entries(config.contexts).find(([name]) => name === context)?.[1].configDirectory;
+  const folder = named ?? own ?? config.configDirectory ?? (await findDefaultFolder(workingDirectory));
   if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) {
     throw new AppError(
       'configuration',

@@ -19,13 +19,13 @@ import { openAppsSource } from './apps/apps-source.ts';
 import { createWarningReader } from './apps/warning-reader.ts';
 import { openCertificateSource } from './certificate/certificate.ts';
 import type { ClusterSetup } from './cluster-setup.ts';
-import { openContextsSource } from './contexts/contexts.ts';
+import { type ContextOptions, openContextsSource } from './contexts/contexts.ts';
 import { openConversionSource } from './convert/conversion.ts';
 import { collectForReport, openLiveDoctor } from './doctor/doctor.ts';
 import { openDrift } from './drift/drift.ts';
 import type { Engine } from './engine.ts';
 import { getImageFactory, openExtensionsSource } from './extensions/extensions.ts';
-import { readChangeHistory } from './history.ts';
+import { readSharedHistory } from './history.ts';
 import { openKubeconfigSource } from './kubeconfig/kubeconfig.ts';
 import { keepMaintenanceModeMarked } from './maintenance-mode.ts';
 import { openMeters } from './meters/meters.ts';
@@ -158,12 +158,11 @@ function getNodeBusyReason({ upgrade }: UpgradeServices, address: string): strin
     : null;
 }
 
-/** @param onContext - opens another cluster in place of this one */
 export function openPageSources(
   engine: Engine,
   setup: ClusterSetup,
   opened: UpgradeServices,
-  onContext: (context: string) => void,
+  contexts: ContextOptions,
 ): PageSources {
   const { reader, source: drift } = openDrift(engine, opened.folder);
   reader.keepUpdated();
@@ -173,7 +172,7 @@ export function openPageSources(
     if (!isDeepStrictEqual(wantedVersions, engine.store.getState().wantedVersions ?? {}))
       engine.store.setState({ wantedVersions });
   });
-  const readChanges = () => readChangeHistory(setup, engine.store.getState());
+  const readChanges = () => readSharedHistory(setup, engine.store.getState());
   engine.store.setState({ pastChanges: readChanges() });
   const stopChanges = keepPastChanges(engine.store, opened.upgrade.run, readChanges);
   engine.beforeStop(async () => {
@@ -210,7 +209,7 @@ export function openPageSources(
     conversion: openConversionSource(engine, setup, reader),
     extensions: openExtensionsSource(getImageFactory(setup)),
     certificate: openCertificateSource(engine, setup),
-    contexts: openContextsSource(engine, setup, onContext),
+    contexts: openContextsSource(engine, setup, contexts),
     manifests: createManifestsUpdateSource(async (guide) => {
       const { offerManifestsUpdate } = await import('./upgrade-k8s/manifests.ts');
       const end = await offerManifestsUpdate({ engine, setup, upgrade: opened.upgrade, guide }, 'Kubernetes');

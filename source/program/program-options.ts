@@ -2,7 +2,7 @@ import type { SettingsFlags } from '../config/settings.ts';
 import type { UpgradeOrder, UpgradeRebootMode } from '../domain/preflight/plan.ts';
 
 /** The names of the built-in practice clusters. */
-export const demoNames = ['homelab', 'storage', 'fleet', 'aged', 'bare', '1.14'] as const;
+export const demoNames = ['homelab', 'storage', 'pools', 'fleet', 'aged', 'bare', '1.14'] as const;
 
 type DemoName = (typeof demoNames)[number];
 
@@ -23,6 +23,10 @@ export interface ProgramOptions {
   readonly faults: readonly string[];
   readonly debug: boolean;
   readonly createsTalosconfig?: true;
+  /** Set if `--context` names several. `flags.context` is then the first. */
+  readonly contexts?: readonly string[];
+  /** Nobody can type a password or answer a question for this cluster. */
+  readonly isUnattended?: true;
 }
 
 /** Holds the command-line options that select nodes, by name or address. */

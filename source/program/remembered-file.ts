@@ -8,12 +8,13 @@ import { parseRememberedNodes, type RememberedNodes, type SavedNodeNames } from 
 const maxFileBytes = 200_000;
 
 /** Each cluster has its own file. Clusters with the same context name are told apart by their endpoints. */
-function getCacheFilePath(
+export function getCacheFilePath(
   stateFolder: string,
   { context, endpoints }: Pick<Settings, 'context' | 'endpoints'>,
+  folder: 'names' | 'labels' = 'names',
 ): string {
   const cluster = createHash('sha256').update(JSON.stringify([context, ...endpoints]));
-  return path.join(stateFolder, 'names', `${cluster.digest('hex').slice(0, 16)}.json`);
+  return path.join(stateFolder, folder, `${cluster.digest('hex').slice(0, 16)}.json`);
 }
 
 /** The live view restores this state at the next start. */

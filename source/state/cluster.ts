@@ -10,6 +10,7 @@ import type { PastChange } from '../domain/cluster/history/history.ts';
 import type { Route } from '../domain/cluster/inventory/endpoint-failure.ts';
 import type { NodeInventory } from '../domain/cluster/inventory/inventory.ts';
 import type { DiscoveryMember, KubernetesMachine } from '../domain/cluster/inventory/kubernetes-nodes.ts';
+import type { NodeLabels } from '../domain/cluster/inventory/pools.ts';
 import {
   type CachedNodeInfo,
   createNodeRecord,
@@ -104,6 +105,8 @@ export interface ClusterState {
   readonly etcdMembers: Loaded<readonly EtcdMember[]>;
   /** The Node objects are read rarely, and only with os:admin. */
   readonly kubernetesNodes: Loaded<readonly KubernetesMachine[]>;
+  /** From an earlier start. They stand in until the Node objects have been read. */
+  readonly rememberedLabels?: readonly NodeLabels[];
   /** Undefined until the storage systems have been read. */
   readonly storage?: Loaded<readonly StorageReading[]>;
   /** The pods of the node whose containers were shown last. This is undefined until any are shown. */
@@ -131,6 +134,8 @@ export interface ClusterState {
   /** The entries of `doctor.muted`. */
   readonly mutedKinds?: readonly string[];
   readonly incidents?: IncidentRecord | undefined;
+  /** The other contexts of `--context` that have a problem. */
+  readonly troubledContexts?: readonly string[];
   /** Why `notify.command` failed the last time that it ran, if it did. */
   readonly notifyFailure?: string | undefined;
   /** Undefined until the doctor's first round has read something. */

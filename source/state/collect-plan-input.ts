@@ -5,7 +5,7 @@ import { failureThreshold } from '../domain/cluster/nodes/node.ts';
 import { hasContactTimedOut } from '../domain/cluster/nodes/node-facts.ts';
 import { getFindingId } from '../domain/doctor/finding.ts';
 import { listLastingFindings } from '../domain/preflight/dated-findings.ts';
-import type { PlanInput, UpgradeChoices } from '../domain/preflight/plan.ts';
+import { type PlanInput, type UpgradeChoices, withNewNodesLeftOut } from '../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../domain/preflight/survey.ts';
 import { withoutOwnCordons } from '../domain/run/preflight/cordons.ts';
 import type { ReleaseTable } from '../domain/talos/releases.ts';
@@ -69,6 +69,6 @@ export function collectPlanInput(
     advise,
     survey,
     releases,
-    choices,
+    choices: choices.chosenAmong ? withNewNodesLeftOut(choices, cluster.nodes.ids) : choices,
   });
 }

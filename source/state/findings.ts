@@ -113,7 +113,7 @@ const toProblemCacheKey = memoize(({ facts: { cpu, memory, ...facts }, ...node }
   return [{ ...node, cpuPercent: null, shown: null }, facts, cpu.status, isFine || memory];
 });
 
-let cached: { readonly from: readonly unknown[]; readonly evaluation: Evaluation } | null = null;
+const cachedByContext = new Map<string, { readonly from: readonly unknown[]; readonly evaluation: Evaluation }>();
 
 /** Evaluates only what the nodes and Kubernetes report. What that shows needs no confirmation. */
 export const selectFeedEvaluation = memoize((state: ClusterState): Evaluation => {
@@ -138,11 +138,12 @@ export const selectFeedEvaluation = memoize((state: ClusterState): Evaluation =>
     listCorePodWarnings(state),
     selectLeftPods(state),
   ];
+  const cached = cachedByContext.get(state.context);
   const evaluation =
     cached && isDeepStrictEqual(cached.from, from)
       ? cached.evaluation
       : evaluateCluster(toDoctorInput(state), mutedKinds ?? []);
-  cached = { from, evaluation };
+  cachedByContext.set(state.context, { from, evaluation });
   return evaluation;
 });
 
@@ -155,14 +156,16 @@ export const selectReportedIds = (state: ClusterState): ReadonlySet<string> =>
 
 const selectAllTroubledApps = memoizeStable(listAllTroubledApps);
 
-let cachedFull: { readonly from: readonly unknown[]; readonly diagnosis: Diagnosis } | null = null;
+const fullByContext = new Map<string, { readonly from: readonly unknown[]; readonly diagnosis: Diagnosis }>();
 
 /** Runs the rules on all readings, but not again if only the load has changed. */
 export function selectFullDiagnosis(state: ClusterState, readings: DoctorReadings): Diagnosis {
   const from = [readings, selectFeedEvaluation(state), selectAllTroubledApps(state)];
-  if (!cachedFull?.from.every((input, index) => input === from[index]))
-    cachedFull = { from, diagnosis: diagnoseCluster(toFullDoctorInput(state, readings), state.mutedKinds ?? []) };
-  return cachedFull.diagnosis;
+  const cached = fullByContext.get(state.context);
+  if (cached?.from.every((input, index) => input === from[index])) return cached.diagnosis;
+  const diagnosis = diagnoseCluster(toFullDoctorInput(state, readings), state.mutedKinds ?? []);
+  fullByContext.set(state.context, { from, diagnosis });
+  return diagnosis;
 }
 
 /** Returns every problem that is reported or confirmed, each with its effects. */

@@ -81,6 +81,8 @@ export interface NodeSnapshot {
   readonly address: string;
   readonly hostname: string | null;
   readonly role: NodeRole | null;
+  readonly labels: Readonly<Record<string, string>> | null;
+  readonly pool: string | null;
   readonly health: Health;
   readonly reasons: readonly string[];
   readonly stage: string | null;
@@ -152,7 +154,7 @@ function buildNodeServices(node: NodeRecord): NodeSnapshot['services'] {
 }
 
 function buildNodeSnapshot(node: NodeRecord, state: ClusterState, now: number): NodeSnapshot {
-  const { facts } = node;
+  const { facts, labels = null, pool = null } = node;
   const status = getLastValue(facts.machineStatus);
   const version = getLastValue(facts.version);
   const extensions = getLastValue(facts.extensions);
@@ -165,6 +167,8 @@ function buildNodeSnapshot(node: NodeRecord, state: ClusterState, now: number): 
     address: node.address,
     hostname: getLastValue(facts.hostname) ?? node.announced.hostname,
     role: getNodeRole(node),
+    labels,
+    pool,
     health,
     reasons,
     stage: status?.stage ?? null,

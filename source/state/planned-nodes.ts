@@ -20,6 +20,8 @@ const mayBeStopped = (node: NodeRecord): boolean => isUnresponsive(node) || isGo
 interface TakenDownNode {
   readonly node: NodeRecord;
   readonly how: 'reset' | 'shut down' | 'restarted';
+  /** Who did it on another computer. */
+  readonly by?: string | undefined;
 }
 
 /** A machine counts only if it is known to have gone down right after our command. It may have run since. */
@@ -39,7 +41,8 @@ export const selectTakenDownNodes = memoize((state: ClusterState): readonly Take
   const changes = mapChangesToNodes(state.pastChanges, nodes);
   return toDoctorInput(state).diagnosedNodes.flatMap((diagnosed) => {
     const how = mayBeStopped(diagnosed.node) && explainAbsence(diagnosed, changes);
-    return how ? { node: diagnosed.node, how } : [];
+    const by = changes.findLast(({ node }) => node === diagnosed.node.address)?.by;
+    return how ? { node: diagnosed.node, how, ...(by && { by }) } : [];
   });
 });
 

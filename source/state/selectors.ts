@@ -36,11 +36,14 @@ export function memoize<S extends object, T>(compute: (input: S) => T): (input: 
 
 /** Works like `memoize`, but returns the previous object for an equal result, which avoids a redraw. */
 export function memoizeStable<S extends object, T>(compute: (input: S) => T): (input: S) => T {
-  let last: { readonly result: T } | null = null;
+  // Several clusters may be watched at once, and each has its own last result.
+  const lastByContext = new Map<string | null, T>();
   return memoize((input) => {
     const result = compute(input);
-    if (!last || !isDeepStrictEqual(last.result, result)) last = { result };
-    return last.result;
+    const context = 'context' in input && typeof input.context === 'string' ? input.context : null;
+    const isSame = lastByContext.has(context) && isDeepStrictEqual(lastByContext.get(context), result);
+    if (!isSame) lastByContext.set(context, result);
+    return lastByContext.get(context) as T;
   });
 }
 

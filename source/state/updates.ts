@@ -4,6 +4,7 @@ import type { Failure } from '../domain/base/failure.ts';
 import { forgetAtBoot, type ReadResult, withResult } from '../domain/base/freshness.ts';
 import { getLastList, getLastValue, type Loaded, withError, withValue } from '../domain/base/loaded.ts';
 import { mergeInventory } from '../domain/cluster/inventory/inventory.ts';
+import { createLabelLookup, type NodeLabels } from '../domain/cluster/inventory/pools.ts';
 import { withSharedNames } from '../domain/cluster/inventory/shared-hostnames.ts';
 import { getCpuPercent } from '../domain/cluster/nodes/cpu.ts';
 import {
@@ -176,7 +177,20 @@ export function applyInventory(state: ClusterState, fixedNodes: boolean): Cluste
   const isUnchanged =
     merged.ids.length === state.nodes.ids.length &&
     merged.ids.every((id, index) => id === state.nodes.ids[index] && merged.byId[id] === state.nodes.byId[id]);
-  return isUnchanged ? state : { ...state, nodes: merged };
+  return withLabels(isUnchanged ? state : { ...state, nodes: merged });
+}
+
+const labelLookups = new WeakMap<readonly NodeLabels[], ReturnType<typeof createLabelLookup>>();
+
+function withLabels(state: ClusterState): ClusterState {
+  const objects = getLastValue(state.kubernetesNodes) ?? state.rememberedLabels;
+  if (!objects) return state;
+  const findLabels = labelLookups.getOrInsertComputed(objects, createLabelLookup);
+  const changed = Object.values(state.nodes.byId).flatMap(({ labels, pool, ...node }) => {
+    const found = findLabels(node);
+    return found.pool === pool && isDeepStrictEqual(found.labels, labels) ? [] : { ...node, ...found };
+  });
+  return withUpdatedNodes(state, changed);
 }
 
 /** Moves a machine's row, with all its data, to its new address. */

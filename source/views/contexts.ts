@@ -1,41 +1,16 @@
-import { describeCertificateExpiry, formatRemainingValidity } from '../domain/base/age.ts';
-import { formatNameList, limitLines, pluralize } from '../domain/base/count-text.ts';
-import { nodeName } from '../domain/cluster/nodes/node.ts';
+import { describeCertificateExpiry, describeExpiry, formatRemainingValidity } from '../domain/base/age.ts';
+import { formatNameList, pluralize } from '../domain/base/count-text.ts';
 import type { ContextCheck, ContextEntry } from '../domain/contexts/types.ts';
 import type { ClusterState } from '../state/cluster.ts';
+import { selectContextCheck } from '../state/contexts/context-check.ts';
 import type { ContextListState } from '../state/contexts/context-list.ts';
-import { selectClusterVerdict, selectNodeVerdict, selectReasons } from '../state/problems.ts';
-import { selectNodes, selectTalosVersions } from '../state/selectors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { unknownText } from './format.ts';
 import type { DetailLine, SheetRow } from './sheet.ts';
 import type { Tone } from './tone.ts';
 import type { ViewDefinition } from './view.ts';
 
-const maxListedReasons = 5;
 const maxListedNodes = 20;
-
-/** Lists the problems of etcd and the whole cluster, then the first problem of each node, in short form. */
-function listClusterProblems(cluster: ClusterState): readonly string[] {
-  const nodeProblems = selectNodes(cluster.nodes).flatMap((node) => {
-    const [first] = selectNodeVerdict(cluster, node.address).details;
-    return first ? `${nodeName(node)}: ${first.short}` : [];
-  });
-  const others = selectReasons(cluster, 'etcd', 'data', 'rule', 'unread').filter(
-    ({ subject }) => subject.kind !== 'node',
-  );
-  const known = [...others.map(({ text }) => text), ...nodeProblems];
-  const all = known.length > 0 ? known : selectClusterVerdict(cluster).reasons;
-  return limitLines(all, maxListedReasons);
-}
-
-/** The current context uses the live view's health, which is more accurate than a separate check. */
-function getContextCheck(cluster: ClusterState, { isCurrent, check }: ContextEntry): ContextCheck {
-  if (!isCurrent) return check;
-  const { health } = selectClusterVerdict(cluster);
-  const summary = listClusterProblems(cluster).join('; ') || health;
-  return { kind: 'checked', health, summary, versions: selectTalosVersions(cluster.nodes) };
-}
 
 const styleByHealth = {
   healthy: ['●', 'passed'],
@@ -53,9 +28,17 @@ function healthCell(check: ContextCheck): string {
   return `${styleByHealth[health][0]} ${health}`;
 }
 
-function versionsCell(check: ContextCheck): string {
-  const { versions } = check.kind === 'checked' ? check : { versions: [] };
-  return versions.length > 1 ? 'mixed' : (versions[0] ?? unknownText);
+const versionsCell = (versions: readonly string[]): string =>
+  versions.length > 1 ? 'mixed' : (versions[0] ?? unknownText);
+
+function problemCell(check: ContextCheck): string {
+  if (check.kind === 'unknown') return sanitizeLine(check.reason);
+  return check.kind === 'checked' && (check.isAlarm || check.health !== 'healthy') ? check.summary : '';
+}
+
+function certificateCell({ certificateNotAfter }: ContextEntry, now: number): string {
+  const expiry = describeExpiry(certificateNotAfter, now);
+  return expiry === null ? '' : `cert ${expiry}`;
 }
 
 const flagsCell = ({ production, readOnly }: ContextEntry): string =>
@@ -92,18 +75,17 @@ function contextDetails(entry: ContextEntry, check: ContextCheck, now: number): 
 
 function toContextRow(cluster: ClusterState, entry: ContextEntry, hasMarks: boolean): SheetRow {
   const { name, isCurrent, nodes, endpoints, certificateNotAfter } = entry;
-  const check = getContextCheck(cluster, entry);
-  // A context may list no nodes, in which case its endpoints are shown.
-  const [first = unknownText, ...others] = nodes.length > 0 ? nodes : endpoints;
+  const check = isCurrent ? selectContextCheck(cluster) : entry.check;
   return {
     key: name,
     cells: [
       `${isCurrent ? '*' : ' '} ${sanitizeLine(name)}`,
       healthCell(check),
-      versionsCell(check),
+      versionsCell(check.kind === 'checked' ? check.versions : []),
+      versionsCell(check.kind === 'checked' ? check.kubernetesVersions : []),
       ...(hasMarks ? [flagsCell(entry)] : []),
       formatRemainingValidity(certificateNotAfter, cluster.clock),
-      `${sanitizeLine(first)}${others.length === 0 ? '' : ` +${others.length}`}`,
+      problemCell(check) || certificateCell(entry, cluster.clock),
     ],
     titleCell: 0,
     text: [...nodes, ...endpoints].join(' '),
@@ -144,10 +126,11 @@ export const contextsView: ViewDefinition<ContextEntry, ContextListState> = {
       columns: [
         { title: '  CONTEXT', max: 26 },
         { title: 'HEALTH', hasTone: true },
-        { title: 'TALOS', dropOrder: 2 },
+        { title: 'TALOS', dropOrder: 1 },
+        { title: 'KUBERNETES', dropOrder: 3 },
         ...(hasMarks ? [{ title: 'MARK' }] : []),
-        { title: 'CERTIFICATE', dropOrder: 1 },
-        { title: 'NODES', grows: true, dropOrder: 3 },
+        { title: 'CERTIFICATE', dropOrder: 2 },
+        { title: 'PROBLEM', grows: true, min: 24 },
       ],
       rows: rows.map((entry) => toContextRow(input.cluster, entry, hasMarks)),
     };

@@ -35,8 +35,12 @@ export const summarizeUpgradeCosts = (plan: UpgradePlan): CostSummary =>
 export const listStepRisks = ({ outage, warnings }: ActionStep): readonly string[] =>
   outage ? [outage, ...warnings] : warnings;
 
-export function summarizeActionCosts({ kind }: ActionRequest, step: ActionStep): CostSummary {
-  return { outages: kind === 'drain' ? listOutages(listNodeCosts([step])) : [], risks: listStepRisks(step) };
+/** A step that is blocked without a command has no forecast, because it would move nothing. */
+export const movesPods = ({ kind }: ActionRequest, { instead }: ActionStep): boolean =>
+  (kind === 'drain' || kind === 'out of service') && instead !== null;
+
+export function summarizeActionCosts(request: ActionRequest, step: ActionStep): CostSummary {
+  return { outages: movesPods(request, step) ? listOutages(listNodeCosts([step])) : [], risks: listStepRisks(step) };
 }
 
 export function costSummaryLines({ outages, risks }: CostSummary): string[] {

@@ -23,10 +23,15 @@ export function summarizeDueReleases(all: readonly ReleaseNotice[]): string {
   return [...others.map(shortNoticeText), ...(minors === '' ? [] : [describeEndOfSupport(minors)])].join('; ');
 }
 
-export const dueReleaseLines = (advise: Advise, all: readonly ReleaseNotice[], isFull = false): readonly string[] =>
-  all
-    .filter(shouldShowNotice)
-    .map((one) => `notice: ${isFull ? one.text : shortNoticeText(one)}; run: ${upgradeCommandText(one, advise)}`);
+export const dueReleaseLines = (advise: Advise, all: readonly ReleaseNotice[], isFull = false): readonly string[] => {
+  // Two patches of one minor have the same end of support.
+  const getKey = ({ product, version, minor, notices }: ReleaseNotice): string =>
+    `${product} ${!isFull && notices[0] === 'unsupported' ? minor : version}`;
+  const due = new Map(all.filter(shouldShowNotice).map((one) => [getKey(one), one]));
+  return [...due.values()].map(
+    (one) => `notice: ${isFull ? one.text : shortNoticeText(one)}; run: ${upgradeCommandText(one, advise)}`,
+  );
+};
 
 /** A list of nodes mentions only missing patches and withdrawn releases. The end of support is left to the doctor. */
 export const duePatchLines = (all: readonly ReleaseNotice[], advise: Advise): readonly string[] =>

@@ -229,8 +229,11 @@ describe('the command line', () => {
     [['--fps', '0'], '--fps takes a number from 0.1 to 30, not "0"'],
     [['--fps', '31'], '--fps takes a number from 0.1 to 30'],
     [['--fps', 'fast'], '--fps takes a number from 0.1 to 30'],
-    [['--demo=moon'], 'unknown practice cluster "moon"; use homelab, storage, fleet, aged, bare, 1.14 or FILE.json'],
-    [['--demo='], 'unknown practice cluster ""; use homelab, storage, fleet, aged, bare, 1.14 or FILE.json'],
+    [
+      ['--demo=moon'],
+      'unknown practice cluster "moon"; use homelab, storage, pools, fleet, aged, bare, 1.14 or FILE.json',
+    ],
+    [['--demo='], 'unknown practice cluster ""; use homelab, storage, pools, fleet, aged, bare, 1.14 or FILE.json'],
     [['--demo', 'moon'], 'unknown command "moon"'],
     [['\u001b[31mx'], 'unknown command "x"'],
   ])('%j is a usage error', (argv, message) => {

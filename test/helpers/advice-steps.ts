@@ -23,6 +23,8 @@ export const stepsByAction: { readonly [Name in ActionName]: StepOf<Name> } = {
   restart: { action: 'restart', node, service: 'kubelet' },
   wipe: { action: 'wipe', node, partition: 'EPHEMERAL', isGraceful: true },
   'remove member': { action: 'remove member', memberId: '00000000000000a3' },
+  'out of service': { action: 'out of service', node },
+  'in service': { action: 'in service', node },
   'delete node': { action: 'delete node', name: 'oak' },
   'clean up': { action: 'clean up', name: 'oak' },
   uncordon: { action: 'uncordon', name: 'oak' },

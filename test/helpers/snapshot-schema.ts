@@ -106,6 +106,8 @@ const node = z.strictObject({
   address,
   hostname: line.nullable(),
   role: z.enum(['controlplane', 'worker']).nullable(),
+  labels: z.record(z.string(), z.string()).nullable(),
+  pool: z.string().nullable(),
   health,
   reasons: z.array(line),
   stage: line.nullable(),

@@ -82,6 +82,7 @@ export const report = {
       name: 'intel',
       cordoned: true,
       ready: false,
+      isSilent: true,
       taints: [{ key: 'node.kubernetes.io/unschedulable', value: '', effect: 'NoSchedule' }],
     },
   ],

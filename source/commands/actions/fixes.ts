@@ -33,6 +33,16 @@ export const fixesByName = {
     purpose: 'delete the Node',
     toStep: ({ name }) => ({ action: 'delete node', name }),
   },
+  'out-of-service': {
+    subject: 'NODE',
+    purpose: 'confirm that it is powered off',
+    toStep: (node) => ({ action: 'out of service', node }),
+  },
+  'in-service': {
+    subject: 'NODE',
+    purpose: 'put it back in service',
+    toStep: (node) => ({ action: 'in service', node }),
+  },
   'clean-up': { subject: 'NAME', purpose: 'clean up', toStep: ({ name }) => ({ action: 'clean up', name }) },
 } as const satisfies Record<string, Fix>;
 

@@ -45,7 +45,7 @@ function parseApplyRequest(
   const { 'dry-run': dryRun = false, kubernetes = false, remove = false, trial } = values;
   if (values.json && !dryRun) throw usageError('--json works only with --dry-run');
   return {
-    nodes: parseNodeArguments(words),
+    nodes: parseNodeArguments([...words, ...(values.nodes ?? [])]),
     trial: parseTrialSeconds(trial),
     kubernetes,
     removes: remove,
@@ -72,6 +72,7 @@ export const applyCliCommand = defineCommand({
     'Changes that take effect immediately are tried first: Talos reverts them unless you confirm.\nExit codes with --dry-run: 0 ready or nothing to apply; 1 blocked; 2 something could not be read.\nSee also: talos-tui docs machine-config',
   options: applyOptions,
   refusesOnce: '--dry-run prints the plan',
+  checksAllNodes: true,
   read: parseApplyRequest,
   run: runApplyCommand,
 });

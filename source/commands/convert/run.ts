@@ -13,6 +13,7 @@ import { type PreparedConversion, prepareConversion } from '../../program/conver
 import { findUnconfirmedPatches } from '../../program/drift/drift.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
+import { fixSelection } from '../../program/selection.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { describeFileError } from '../../text/file-text.ts';
@@ -140,7 +141,8 @@ export async function runConvert(
     const engine = await readClusterOnce(setup, shutdown);
     if (verify) {
       const { verifyAllConversions } = await import('../../program/convert/verify-conversion.ts');
-      return verifyAllConversions(engine, setup.stateFolder, findNodesByName(verify, engine.store.getState()), print);
+      const nodes = findNodesByName(await fixSelection(setup, verify), engine.store.getState());
+      return verifyAllConversions(engine, setup.stateFolder, nodes, print);
     }
     if (!dryRun) await askAboutGuessedPatches(engine, setup, shutdown);
     return finishConversion(setup, await prepareConversion(setup, engine, { only }));

@@ -1,7 +1,7 @@
 /** The user manual's pages, in reading order. docs/ is not installed, so messages refer to `talos-tui docs`. */
 export const manualSections = {
   Start: ['install', 'tour'],
-  Watch: ['screen', 'troubleshooting'],
+  Watch: ['screen', 'troubleshooting', 'pools'],
   Upgrade: ['upgrade', 'kubernetes', 'extensions', 'tuppr'],
   Logs: ['logs'],
   'Other work': ['maintain', 'backup', 'machine-config', 'deploy'],

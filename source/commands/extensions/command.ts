@@ -1,3 +1,4 @@
+import { splitSelection } from '../../domain/cluster/inventory/selection.ts';
 import type { UpgradeRebootMode } from '../../domain/preflight/plan.ts';
 import type { SchematicEdit } from '../../domain/talos/schematic-change.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -40,7 +41,7 @@ function parseExtensionsRequest(
   [verb, ...names]: readonly string[],
 ): ExtensionsRequest {
   const { 'kernel-arg': kernelArguments = [], to = null, 'dry-run': dryRun = false } = values;
-  const request = { nodes: splitCommaLists(values.nodes) ?? [], search: null, edits: [], to, dryRun };
+  const request = { nodes: splitSelection(values.nodes ?? []), search: null, edits: [], to, dryRun };
   if (verb !== undefined && !extensionsSubcommands.includes(verb)) {
     throw usageError(
       `extensions takes add, remove or search, not ${JSON.stringify(sanitizeLine(verb))}; give nodes with --nodes`,

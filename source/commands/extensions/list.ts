@@ -3,6 +3,7 @@ import { normalizeExtension } from '../../domain/talos/schematic-change.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { getImageFactory } from '../../program/extensions/extensions.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
+import { fixSelection } from '../../program/selection.ts';
 import { emptyExtensionsDraft } from '../../state/extensions/draft.ts';
 import { fetchOfficialExtensions, findNewestTalosVersion } from '../../state/extensions/factory.ts';
 import { needFacts } from '../../state/needs.ts';
@@ -41,7 +42,7 @@ export function printExtensions(
   return runWithCluster(program, shutdown, async (setup) => {
     const { engine, nodes } = await readNamedNodes(
       { ...setup, needs: needFacts('version', 'extensions') },
-      request.nodes,
+      await fixSelection(setup, request.nodes),
       shutdown,
     );
     if (request.search) return searchFactoryExtensions(setup, nodes, request.search, program.json);

@@ -1,3 +1,4 @@
+import { isNodeSelector, splitSelection } from '../../domain/cluster/inventory/selection.ts';
 import { builtInTalosServices, logsWithoutService, staticPodNames } from '../../domain/logs/source.ts';
 import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
 import { splitCommaLists } from '../usage.ts';
@@ -66,13 +67,13 @@ type LogsOptionValues = OptionValues<typeof logsOptions> & SharedValues;
 function pickServiceNames(words: readonly string[], values: LogsOptionValues): readonly string[] {
   const { all, service, container, selector, dmesg, events, previous } = values;
   if (all || service || container || selector || dmesg || events || previous) return [];
-  if (values.nodes) return words;
+  if (values.nodes) return words.filter((word) => !isNodeSelector(word));
   const known = [...builtInTalosServices, ...logsWithoutService, ...staticPodNames];
   return words.filter((word) => known.includes(word) || word.startsWith('ext-'));
 }
 
 function parseLogsRequest(values: LogsOptionValues, typed: readonly string[]) {
-  const words = splitCommaLists(typed) ?? [];
+  const words = splitSelection(typed);
   const services = pickServiceNames(words, values);
   return {
     /** Node names or addresses. An empty list means all nodes. */

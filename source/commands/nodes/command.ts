@@ -1,5 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { parseNodeArguments } from '../usage.ts';
+import { parseNodeArguments, usageError } from '../usage.ts';
 
 export const nodesCommand = defineCommand({
   name: 'nodes',
@@ -8,10 +8,13 @@ export const nodesCommand = defineCommand({
   summary: 'list nodes and their health',
   options: {},
   refusesOnce: null,
+  takesContexts: true,
   read: (_values, words) => parseNodeArguments(words),
   async run(program, named, shutdown) {
     const { flags } = program;
+    if (program.contexts && named.length > 0) throw usageError('nodes can be named only with one context');
     const nodes = named.length === 0 ? flags.nodes : [...named, ...(flags.nodes ?? [])];
+    if (program.contexts) return (await import('./several.ts')).printEachContextOnce(program, shutdown);
     return (await import('./run.ts')).printNodesOnce({ ...program, flags: { ...flags, nodes } }, shutdown);
   },
 });

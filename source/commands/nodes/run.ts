@@ -112,14 +112,18 @@ function markTalosctlMissing(state: ClusterState, { kind, message, hint }: Failu
 }
 
 /**
- * Prints one snapshot, with warnings on standard error. Without talosctl, the snapshot is empty and says why.
+ * Takes one snapshot, with warnings on standard error. Without talosctl, the snapshot is empty and says why.
  * @throws AppError `configuration` if there is no talosconfig
  */
-export async function printNodesOnce(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
+export async function readNodesOnce(program: ProgramOptions, shutdown: Shutdown): Promise<ClusterState> {
   const { setup, missing } = await loadCommandSetup(program, shutdown);
-  const state = missing
-    ? markTalosctlMissing(clusterStateFromSettings(setup.settings), missing)
-    : (await readSnapshot(setup, shutdown)).state;
+  if (missing) return markTalosctlMissing(clusterStateFromSettings(setup.settings), missing);
+  return (await readSnapshot(setup, shutdown)).state;
+}
+
+/** @throws AppError `configuration` if there is no talosconfig */
+export async function printNodesOnce(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
+  const state = await readNodesOnce(program, shutdown);
   const { text, exitCode } = (program.json ? buildNodesJsonOutput : buildNodesTableOutput)(state, Date.now());
   await openStdoutPrinter(shutdown)(text);
   shutdown.begin({ kind: 'quit', exitCode, message: null });

@@ -3,6 +3,7 @@ import { parseTypedAddresses } from '../../domain/deploy/addresses.ts';
 import { type Engine, startEngine, waitForAllNodesRead } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { replaceMachine } from '../../program/recovery/replace.ts';
+import { fixSingleNode } from '../../program/selection.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -30,7 +31,7 @@ export async function runReplaceDryRun(program: ProgramOptions, typed: string, s
     shutdown.stopOnExit(engine);
     if (process.stderr.isTTY) printWarning('reading the cluster');
     await waitForAllNodesRead(engine, clusterReadTimeoutMs);
-    return previewReplacement(engine, setup, requireNode(typed, engine), program.json);
+    return previewReplacement(engine, setup, requireNode(await fixSingleNode(setup, typed), engine), program.json);
   });
 }
 
@@ -53,7 +54,7 @@ async function askForNewMachine({ prompter, setup }: PlainRecoveryContext): Prom
 export async function runReplace(program: ProgramOptions, typed: string, shutdown: Shutdown): Promise<void> {
   const endDialogue = shutdown.startScope();
   await withRecoveryJob(program, 'replace', shutdown, async (job) => {
-    const node = requireNode(typed, job.engine);
+    const node = requireNode(await fixSingleNode(job.setup, typed), job.engine);
     const result = await replaceMachine({ ...job, guide: createPlainRecoveryUi(job.prompter) }, node);
     const exitCode = await printRecoveryResult(job.prompter, result);
     job.conclude();

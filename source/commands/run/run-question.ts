@@ -1,3 +1,4 @@
+import { formatNameList } from '../../domain/base/count-text.ts';
 import { listDecisiveDifferences } from '../../domain/comparison/findings.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { listCalls } from '../../domain/preflight/split-upgrade.ts';
@@ -10,7 +11,7 @@ import {
 import { canChoose } from '../../domain/run/choices/prompts.ts';
 import { getAwaitedBlockers } from '../../domain/run/drain/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/machine/transitions.ts';
-import { canConfirmRow } from '../../domain/run/machine/worker-row.ts';
+import { canConfirmRow, listRowWorkers } from '../../domain/run/machine/worker-row.ts';
 import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
 import { formatFacts, formatPage } from '../../domain/run/page/page.ts';
 import { listRowFacts } from '../../domain/run/page/question.ts';
@@ -93,7 +94,7 @@ const withTypedWord = (asked: RunQuestion, typed: Question['typed'], intent: Ans
 type CommandFormatter = (command: PlannedCommand) => string;
 
 const describeRowOffer = (state: RunState, word: string): readonly string[] => [
-  `With "${word}", the remaining workers follow without a question:`,
+  `With "${word}", ${formatNameList(listRowWorkers(state).map(({ name }) => name))} follow without a question:`,
   ...formatFacts(listRowFacts(state), maxPrintedItems),
 ];
 

@@ -33,7 +33,10 @@ function noteCommandResult({ cluster, onFailure }: StartNotifyingOptions, notify
 }
 
 /** Sends notifications until the program ends. Returns a function that sends a test. */
-export function startNotifying(options: StartNotifyingOptions, shutdown: Shutdown): () => Promise<string> {
+export function startNotifying(
+  options: StartNotifyingOptions,
+  shutdown: Pick<Shutdown, 'onCleanUp'>,
+): () => Promise<string> {
   const { settings, cluster, incidents, run, actions, typedAt, write } = options;
   const abortController = new AbortController();
   const { signal } = abortController;

@@ -1,8 +1,9 @@
+import { splitSelection } from '../../domain/cluster/inventory/selection.ts';
 import type { UpgradeOrder } from '../../domain/preflight/plan.ts';
 import type { UpgradeArgs } from '../../program/program-options.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
-import { requireCursorControl, requireTerminal, splitCommaLists, usageError } from '../usage.ts';
+import { requireCursorControl, requireTerminal, usageError } from '../usage.ts';
 import { parseRebootModeOption, rebootModeOption } from './reboot-mode.ts';
 
 const upgradeOrders: readonly UpgradeOrder[] = ['controlplanes-first', 'workers-first'];
@@ -14,7 +15,12 @@ const upgradeOptions = {
     help: 'the target version, e.g. v1.13.9, or 1.13 for its latest patch; default: upgrade.to in config.json',
   },
   image: { type: 'string', value: 'IMAGE', help: 'use this installer image on every node' },
-  'leave-out': { type: 'string', multiple: true, value: 'NODE,…', help: 'exclude these nodes; repeatable' },
+  'leave-out': {
+    type: 'string',
+    multiple: true,
+    value: 'NODE,…',
+    help: 'exclude these nodes, chosen as with --nodes; repeatable',
+  },
   canary: { type: 'string', value: 'NODE', help: 'upgrade this node first' },
   order: {
     type: 'string',
@@ -56,8 +62,8 @@ function parseUpgradeRequest(
   return {
     to: values.to ?? null,
     image: values.image ?? null,
-    nodes: splitCommaLists(values.nodes) ?? [],
-    leaveOut: splitCommaLists(values['leave-out']) ?? [],
+    nodes: splitSelection(values.nodes ?? []),
+    leaveOut: splitSelection(values['leave-out'] ?? []),
     canary: values.canary ?? null,
     order: parseOrderOption(values.order),
     rebootMode: parseRebootModeOption(values['reboot-mode']),

@@ -12,6 +12,7 @@ import { type Engine, startEngine, waitForAllNodesRead } from '../../program/eng
 import { createFieldLocator } from '../../program/preflight/field-places.ts';
 import type { ProgramOptions, UpgradeArgs } from '../../program/program-options.ts';
 import { getReleaseCatalogue } from '../../program/releases/releases.ts';
+import { fixUpgradeNodes } from '../../program/selection.ts';
 import { readUpgrades } from '../../program/timeline/timeline.ts';
 import { buildUpgradeChoices, nodeDiscoveryTimeoutMs } from '../../program/upgrade/choices.ts';
 import { resolveUpgradeTarget } from '../../program/upgrade/target.ts';
@@ -182,6 +183,10 @@ export async function runUpgradeDryRun(
 ): Promise<void> {
   validateTypedTarget(upgrade);
   await runWithCluster(program, shutdown, async (found) =>
-    buildPlanOutput({ ...(await createDryRunContext(upgrade, found)), adjust }, program.json, shutdown),
+    buildPlanOutput(
+      { ...(await createDryRunContext(await fixUpgradeNodes(found, upgrade), found)), adjust },
+      program.json,
+      shutdown,
+    ),
   );
 }

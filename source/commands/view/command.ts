@@ -22,11 +22,13 @@ export const liveViewCommand = defineCommand({
   summary: 'open the live view; in a pipe, print the node table',
   options: viewOptions,
   refusesOnce: null,
+  takesContexts: true,
   read: parseViewRequest,
   draws: ({ plain }) => !plain,
   async run(program, { plain }, shutdown) {
     if (plain) return (await import('./plain/run.ts')).runPlainLiveView(program, shutdown);
     if (program.once || !hasTerminal() || !canMoveCursor()) {
+      if (program.contexts) return (await import('../nodes/several.ts')).printEachContextOnce(program, shutdown);
       return (await import('../nodes/run.ts')).printNodesOnce(program, shutdown);
     }
     return (await import('./open.ts')).openLiveView(program, null, shutdown);

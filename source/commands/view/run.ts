@@ -9,6 +9,7 @@ import {
 import type { TerminalHandover } from '../../program/jump/jump-setup.ts';
 import type { DemoChoice, DeployArguments, FirstPage, ProgramOptions } from '../../program/program-options.ts';
 import { saveMemory } from '../../program/save-memory.ts';
+import { fixUpgradeNodes } from '../../program/selection.ts';
 import { stopEarlyChild } from '../../talosctl/early-child.ts';
 import type { InkTerminal } from '../../terminal/ink-terminal.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
@@ -89,6 +90,14 @@ async function setUpMissingCluster(
   return runDeployWizard(setup, deployment ?? { deploy: [] }, screen);
 }
 
+/** @throws AppError if the nodes of an upgrade cannot be found, or an unfinished run has others */
+async function withFixedNodes(setup: ClusterSetup, page: FirstPage | null): Promise<FirstPage | null> {
+  if (page === null || !('upgrade' in page)) return page;
+  const upgrade = await fixUpgradeNodes(setup, page.upgrade);
+  await (await import('../../program/run/keep-to-selection.ts')).assertRunKeepsTo(upgrade, setup);
+  return { upgrade };
+}
+
 /** Runs the screen until the user quits. @throws AppError for an error in the configuration */
 export async function runLiveView(
   program: ProgramOptions,
@@ -114,6 +123,7 @@ export async function runLiveView(
   const deployment = firstPage !== null && 'deploy' in firstPage ? firstPage : null;
   const missing = deployment === null ? findMissingPrerequisite(setup) : null;
   const hasCluster = !missing && !deployment;
+  const first = hasCluster ? await withFixedNodes(setup, firstPage) : firstPage;
   const initialRequests = hasCluster ? await sendInitialRequests(setup) : null;
   // An early talosctl request that is still unclaimed is stopped, because the configuration has changed since.
   stopEarlyChild();
@@ -127,7 +137,7 @@ export async function runLiveView(
   }
   const picture = hasCluster && firstPage === null ? (earlyTerminal === null ? 'wanted' : 'drawn') : 'none';
   await showClusters(
-    { setup, prefetch: initialRequests, first: firstPage, picture, warnings: [] },
+    { setup, prefetch: initialRequests, first, picture, warnings: [] },
     { program, viewTerminal, shutdown },
   );
 }

@@ -2,6 +2,7 @@ import module from 'node:module';
 import { setTimeout as delay, setImmediate } from 'node:timers/promises';
 import { getHostEnv } from '../../config/paths.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
+import type { ContextOptions } from '../../program/contexts/contexts.ts';
 import type { Engine } from '../../program/engine.ts';
 import { prefetchStartupCalls, type StartupPrefetch } from '../../program/first-calls.ts';
 import { offerLogins } from '../../program/jump/log-in.ts';
@@ -25,7 +26,7 @@ import type { ViewTerminal } from './terminal.ts';
 interface NotificationContext extends Pick<StartNotifyingOptions, 'run' | 'actions'> {
   readonly setup: ClusterSetup;
   readonly engine: Engine;
-  readonly shutdown: Shutdown;
+  readonly shutdown: Pick<Shutdown, 'onCleanUp'>;
 }
 
 /** Starts the notifications. Resolves to a function that sends a test. */
@@ -157,6 +158,18 @@ function endLoadingStage(): Promise<void> {
   return setImmediate();
 }
 
+/** The other contexts of `--context` stay in the background, and send their own notifications. */
+const keepOtherContexts = (
+  { settings }: ClusterSetup,
+  { program, viewTerminal }: LiveViewContext,
+): Pick<ContextOptions, 'kept' | 'onKept'> => ({
+  kept: (program.contexts ?? []).filter((name) => name !== settings.context),
+  onKept(engine, setup) {
+    const shutdown = { onCleanUp: (_phase: unknown, run: () => unknown) => engine.beforeStop(async () => void run()) };
+    void startNotifications(viewTerminal.terminal, { setup, engine, run: null, actions: null, shutdown });
+  },
+});
+
 /** `onContext` is called when the user chooses another cluster. */
 async function showCluster(
   cluster: ClusterToShow,
@@ -194,7 +207,10 @@ async function showCluster(
   const stops = [syncReleasesToStore(engine.store, setup), startReleaseRefresh(setup)];
   for (const stop of stops) engine.beforeStop(async () => stop());
   shown?.stop();
-  const sources = openPageSources(engine, setup, opened, onContext);
+  const sources = openPageSources(engine, setup, opened, {
+    onChosen: onContext,
+    ...keepOtherContexts(setup, viewContext),
+  });
   const { link } = setup.transport;
   const logIn = offerLogins(link);
   const screen: ScreenHandle = startScreen({

@@ -177,6 +177,14 @@ function evaluateCordon(name: string, shouldBeCordoned: boolean, { now, isLost }
   return goalReached(isLost ? `the response was lost; checked again: ${text}` : text);
 }
 
+function evaluateServiceTaint(name: string, isWanted: boolean, observation: EvaluationContext): StepEvaluation {
+  const { outOfService } = observation.now;
+  if (!outOfService) return goalPending('the Kubernetes API does not list its nodes');
+  if (outOfService.includes(name) !== isWanted) return goalPending('its taints have not changed yet');
+  const text = isWanted ? 'the node is out of service; its pods move within a minute' : 'the node is in service';
+  return goalReached(withLostResponsePrefix(text, observation));
+}
+
 /** The pods were already gone when the command ended, so only the cordon is checked. */
 function evaluateDrain(name: string, { now }: EvaluationContext): StepEvaluation {
   if (now.cordoned === null) return goalPending('the Kubernetes API does not list its nodes');
@@ -258,6 +266,9 @@ export function evaluateActionStep(
       return evaluateNodeDeletion(request.name, observation);
     case 'clean up':
       return goalReached('its Deployments manage all their pods again');
+    case 'out of service':
+    case 'in service':
+      return evaluateServiceTaint(step.word, request.kind === 'out of service', observation);
     case 'cordon':
       return evaluateCordon(step.word, true, observation);
     case 'drain':

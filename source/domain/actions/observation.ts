@@ -16,6 +16,7 @@ export interface StepObservation {
   readonly listed: readonly string[] | null;
   readonly nodeNames: readonly string[] | null;
   readonly cordoned: readonly string[] | null;
+  readonly outOfService?: readonly string[];
 }
 
 export function createEmptyObservation(at: number): StepObservation {

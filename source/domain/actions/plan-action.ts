@@ -6,6 +6,7 @@ import { planForfeitLeadership, planRemoveMember } from './plan-etcd-members.ts'
 import { planDefragment, planDisarmAlarms } from './plan-etcd-space.ts';
 import { findNodeByAddress } from './plan-helpers.ts';
 import { planCleanUp, planCordon, planDeleteNode, planDrain, planUncordon } from './plan-node-object.ts';
+import { planInService, planOutOfService } from './plan-out-of-service.ts';
 import { planRestoreEtcd, planWipeEtcd } from './plan-restore.ts';
 import { planServiceAction } from './plan-service.ts';
 import type { ActionPlan, ActionRequest, ActionStep, ServiceTarget } from './types.ts';
@@ -32,6 +33,10 @@ function getActionTitle(request: ActionRequest): string {
       return `delete the Node ${request.name}`;
     case 'clean up':
       return 'clean up after a drain';
+    case 'out of service':
+      return 'mark a node out of service';
+    case 'in service':
+      return 'put a node back in service';
     case 'cordon':
     case 'drain':
       return `${request.kind} a node`;
@@ -62,6 +67,10 @@ function planActionSteps(request: ActionRequest, input: PlanInput): readonly Act
       return [planDeleteNode(input, request.name)];
     case 'clean up':
       return [planCleanUp(input, request.name)];
+    case 'out of service':
+      return [planOutOfService(input, request.address)];
+    case 'in service':
+      return [planInService(input, request.address)];
     case 'cordon':
       return [planCordon(input, request.address)];
     case 'drain':

@@ -2,7 +2,7 @@ import { type Advise, asPlanned, lookWithKubectl } from '../advice/steps.ts';
 import { toCanonicalHost } from '../base/address.ts';
 import { pluralize } from '../base/count-text.ts';
 import { getLastValue } from '../base/loaded.ts';
-import { getHostname, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { getHostname, isUnresponsive, type NodeRecord, nodeName, toStepNode } from '../cluster/nodes/node.ts';
 import { planImagePulls, pullFirstText } from '../drain/images.ts';
 import { hasPodsToReplace } from '../drain/moves.ts';
 import { formatRestoreCommand, listReleasedPods } from '../drain/temporary-changes.ts';
@@ -167,6 +167,13 @@ export function planDrain(input: PlanInput, address: string, answers: StopAnswer
   const report = getLastValue(input.survey.cluster.kubernetes);
   const force = report && listUnmanagedPods(report, name).length > 0 ? ['--force'] : [];
   const stopped = listConfirmedPods(answers, report, name);
+  const blocked = findPermissionBlockers(input, 'drain');
+  const isDead = isUnresponsive(node) && report?.nodes.some((one) => one.name === name && one.isSilent);
+  if (isDead && report?.evictable[name]) {
+    const command = input.advise({ action: 'out of service', node: toStepNode(node) });
+    const reason = `${name} is down, so its pods cannot stop and a drain would never end; if it is off, move them: ${command}`;
+    return createActionStep({ key, about: address, name, blocked: [...blocked, reason], word: name });
+  }
   return createActionStep({
     key,
     about: address,
@@ -177,7 +184,7 @@ export function planDrain(input: PlanInput, address: string, answers: StopAnswer
     does: [...stopped.map(describeStoppedPod), ...describeDrainEffects(name, report)],
     ...(report && { stopOffer: findStopOffer(answers, report, name) }),
     forecastRequest: requestForecast(input, node, 'all'),
-    blocked: findPermissionBlockers(input, 'drain'),
+    blocked,
     warnings: report ? listDrainWarnings(report, name, address, input.choices.drainTimeout, stopped, input.advise) : [],
     word: name,
   });

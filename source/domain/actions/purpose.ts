@@ -10,6 +10,10 @@ export function describeStepPurpose({ request, title }: ActionPlan, { name }: Ac
       return `${request.kind} it`;
     case 'drain':
       return 'evict its pods';
+    case 'out of service':
+      return 'confirm that it is powered off';
+    case 'in service':
+      return 'put it back in service';
     case 'remove member':
       return 'remove it from etcd';
     default:
@@ -31,6 +35,10 @@ export function describeStepGoal(plan: ActionPlan, step: ActionStep): string {
       return `move the leadership away from ${step.name}`;
     case 'remove member':
       return `remove ${step.name}`;
+    case 'out of service':
+      return `mark ${step.name} out of service`;
+    case 'in service':
+      return `put ${step.name} back in service`;
     case 'clean up':
       return `${plan.title} of ${step.name}`;
     default:

@@ -39,6 +39,8 @@ export type ActionRequest =
   | { readonly kind: 'delete node'; readonly name: string }
   /** Gives the pods that a drain has left on the node with this name back to their ReplicaSets. */
   | { readonly kind: 'clean up'; readonly name: string }
+  /** Sets Kubernetes' out-of-service taint on a machine that is off, or lifts it. */
+  | { readonly kind: 'out of service' | 'in service'; readonly address: string }
   /** Both use the Kubernetes API, as kubectl does. A drain also cordons the node. */
   | { readonly kind: 'cordon'; readonly address: string }
   | ({ readonly kind: 'drain'; readonly address: string } & StopAnswers)
@@ -84,7 +86,7 @@ export interface ActionStep {
   readonly instead: string | null;
   /** Each entry is one sentence about what happens or what stays available. */
   readonly does: readonly string[];
-  /** Only a drain has one. */
+  /** Only a step that moves pods has one. */
   readonly forecastRequest?: ForecastRequest | undefined;
   /** A person is asked this before the step's own question. A script is not. */
   readonly stopOffer?: StopOffer | undefined;

@@ -160,6 +160,11 @@ export const actionsByName: { readonly [Name in ActionName]: Action<StepOf<Name>
   disarm: { harm: 'interrupts', guard: 'action', toCommand: ({ node }) => talosTui('fix', 'disarm', nameNode(node)) },
   'clean up': { harm: 'interrupts', guard: 'action', toCommand: ({ name }) => talosTui('fix', 'clean-up', name) },
   drain: { harm: 'interrupts', guard: 'action', toCommand: ({ node }) => talosTui('drain', nameNode(node)) },
+  'in service': {
+    harm: 'undoable',
+    guard: 'action',
+    toCommand: ({ node }) => talosTui('fix', 'in-service', nameNode(node)),
+  },
   'open plan': { harm: 'interrupts', guard: 'own plan', toCommand: ({ args }) => talosTui(...args) },
   reboot: { harm: 'interrupts', guard: 'run', toCommand: ({ node }) => talosTui('reboot', nameNode(node)) },
   'force reboot': {
@@ -215,6 +220,13 @@ export const actionsByName: { readonly [Name in ActionName]: Action<StepOf<Name>
     cost: 'it can rejoin only after a wipe',
     needsDecision: true,
     toCommand: ({ memberId }) => talosTui('fix', 'remove-member', memberId),
+  },
+  'out of service': {
+    harm: 'destroys',
+    guard: 'action',
+    cost: 'only if it is off',
+    needsDecision: true,
+    toCommand: ({ node }) => talosTui('fix', 'out-of-service', nameNode(node)),
   },
   'delete node': { harm: 'destroys', guard: 'action', toCommand: ({ name }) => talosTui('fix', 'delete-node', name) },
   bootstrap: {

@@ -35,6 +35,8 @@ export type AdviceStep =
   | OnNode<'disarm'>
   | OnNode<'bootstrap'>
   | OnNode<'drain'>
+  | OnNode<'out of service'>
+  | OnNode<'in service'>
   | OnNode<'forfeit leadership'>
   | (OnNode<'downgrade etcd'> & { readonly verb: 'validate' | 'enable'; readonly to: string })
   | (OnNode<'restart'> & { readonly service: string })

@@ -1,14 +1,17 @@
 import type { Health } from '../cluster/status/health.ts';
 
-/** The result of a quick health check of another cluster. */
+/** The verdict on a cluster, as its live view gives it. */
 export type ContextCheck =
   | { readonly kind: 'checking' }
   | { readonly kind: 'unknown'; readonly reason: string }
   | {
       readonly kind: 'checked';
       readonly health: Health;
-      /** An example is "3 nodes ready". */
+      /** The first problem, or that there is none. */
       readonly summary: string;
+      /** It has a problem that is neither muted nor planned. */
+      readonly isAlarm: boolean;
+      readonly kubernetesVersions: readonly string[];
       /** The Talos versions are sorted oldest first. */
       readonly versions: readonly string[];
     };

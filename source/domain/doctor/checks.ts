@@ -34,6 +34,7 @@ import {
 } from './kubernetes/kubernetes.ts';
 import { checkMissingComponents } from './kubernetes/missing-components.ts';
 import { findLostNodes, findNodeConditionProblems, findSilentKubelets } from './kubernetes/node-objects.ts';
+import { adviseOutOfService, findReturnedNode } from './kubernetes/out-of-service.ts';
 import { checkStaticPods } from './kubernetes/static-pods.ts';
 import type { SettingSources } from './leads/error-settings.ts';
 import type { EventSources } from './leads/just-before.ts';
@@ -171,6 +172,7 @@ function runKubernetesChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] 
       diagnosedNodes.map(({ node }) => node),
       [
         diagnosedNodes.map(findNodeConditionProblems),
+        diagnosedNodes.map(findReturnedNode),
         findSilentKubelets(machines, diagnosedNodes),
         findLostNodes(objects, diagnosedNodes, now),
       ],
@@ -229,6 +231,7 @@ export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorChec
             checkRemovedNode(diagnosed, changes) ??
               checkTalosApiContact(diagnosed, {
                 ...(explainChosenStop(diagnosed, changes) ?? adviseReplacement(diagnosed)),
+                ...adviseOutOfService(diagnosed, cluster),
                 evidence: getIndirectEvidence(diagnosed),
               }),
           ]

@@ -51,6 +51,8 @@ export interface FolderConfig extends FolderConfigEntry {
   /** The reason why the configuration could not be read or rendered. If set, there are no documents. */
   readonly problem?: string;
   readonly leftToNode?: ValuesLeftToNode;
+  /** The folder was first applied to the cluster of this context. Only the cluster's own ID or CA counts more. */
+  readonly otherContext?: string;
   /** Returns a file that has this value but is assigned to no node. Such a value must not be removed. */
   readonly findUnassigned?: (difference: ConfigDifference) => (FolderLocation & { readonly next: string }) | null;
   /** The readable patches, in order. They replace `documents`, and only the fields that they set are compared. */

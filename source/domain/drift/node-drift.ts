@@ -28,7 +28,7 @@ const clusterIdentityPaths: readonly (readonly (readonly [kind: string, ...path:
  * Compares the cluster ID and the Talos CA, and returns null if neither is in both configurations. One match is enough,
  * because the CA may have been rotated, or the cluster recreated from old secrets with a new ID.
  */
-function isSameCluster(
+export function isSameCluster(
   folder: readonly ConfigDocument[],
   node: readonly ConfigDocument[],
   publicKeyOf: PublicKeyGetter,

@@ -13,6 +13,8 @@ export function toActionRequest(step: AdviceStep): ActionRequest | null {
       return { kind: 'defragment', addresses: [step.node.address] };
     case 'disarm':
     case 'drain':
+    case 'out of service':
+    case 'in service':
     case 'bootstrap':
       return { kind: step.action, address: step.node.address };
     case 'remove member':

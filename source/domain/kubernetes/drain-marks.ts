@@ -13,3 +13,10 @@ export const isUpcomingDrainTaint = ({ key }: { readonly key: string }): boolean
 
 /** On a Deployment, "true" starts its new pod first although its own rollouts do not, and "false" never does. */
 export const startFirstAnnotation = 'talos-tui/start-first';
+
+/** Tells Kubernetes that a machine is off, so that it moves even the pods that a drain would wait for. */
+export const outOfServiceTaint = {
+  key: 'node.kubernetes.io/out-of-service',
+  value: 'nodeshutdown',
+  effect: 'NoExecute',
+};

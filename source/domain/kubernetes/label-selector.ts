@@ -11,7 +11,7 @@ export interface LabelSelector {
   readonly matchExpressions: readonly LabelRequirement[];
 }
 
-type Labels = Readonly<Record<string, string>>;
+export type Labels = Readonly<Record<string, string>>;
 
 const matchersByOperator: Readonly<Record<string, (value: string | null, values: readonly string[]) => boolean>> = {
   In: (value, values) => value !== null && values.includes(value),

@@ -1,5 +1,6 @@
 import { getLastValue } from '../base/loaded.ts';
 import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
+import { createLabelLookup } from '../cluster/inventory/pools.ts';
 import { getNodeRole, type NodeRecord, type NodeRole } from '../cluster/nodes/node.ts';
 import type { DrainCost } from '../forecast/drain-cost.ts';
 import { estimateDrainCost } from '../forecast/drain-cost.ts';
@@ -16,6 +17,8 @@ interface NodeOrderInput {
   readonly broken?: readonly string[];
   /** By address. Empty if the pods are unknown. */
   readonly costs?: ReadonlyMap<string, DrainCost>;
+  /** The workers' pools, by address. */
+  readonly pools?: ReadonlyMap<string, string>;
   readonly choices: Pick<UpgradeChoices, 'order' | 'sequence' | 'canary'>;
 }
 
@@ -60,6 +63,17 @@ function orderByRole({ nodes, leaderAddress, lastServerAddress, choices }: NodeO
   return [...known, ...ofRole(null)];
 }
 
+/** A run finishes one pool before the next. The canary's pool comes first, and the others as they are listed. */
+function groupByPool(addresses: readonly string[], { nodes, pools, choices }: NodeOrderInput): readonly string[] {
+  const workers = getAddresses(nodes.filter((node) => getNodeRole(node) === 'worker'));
+  const leading = workers.filter((address) => address === choices.canary);
+  const poolOrder = [...new Set([...leading, ...workers].map((address) => pools?.get(address)))];
+  const isWorker = new Set(workers);
+  const getRank = (address: string): number => poolOrder.indexOf(pools?.get(address));
+  const sorted = addresses.filter((address) => isWorker.has(address)).sort((a, b) => getRank(a) - getRank(b));
+  return addresses.map((address) => (isWorker.has(address) ? (sorted.shift() ?? address) : address));
+}
+
 function moveToFront(addresses: readonly string[], first: readonly string[]): readonly string[] {
   const present = [...new Set(first)].filter((address) => addresses.includes(address));
   return [...present, ...addresses.filter((address) => !present.includes(address))];
@@ -70,19 +84,36 @@ function moveToFront(addresses: readonly string[], first: readonly string[]): re
  * plane, because each leader change costs an election. A node with the only serving API server comes even later.
  */
 export function orderNodes(question: NodeOrderInput): readonly NodePosition[] {
-  const { nodes, leaderAddress, lastServerAddress, broken = [], costs = new Map(), choices } = question;
+  const {
+    nodes,
+    leaderAddress,
+    lastServerAddress,
+    broken = [],
+    costs = new Map(),
+    pools = new Map(),
+    choices,
+  } = question;
   const canary = choices.canary === null ? [] : [choices.canary];
   const isLast = ({ address }: NodeRecord): boolean => address === (lastServerAddress ?? leaderAddress);
   const roles = Map.groupBy(
     nodes.filter((node) => !isLast(node)),
     getNodeRole,
   );
-  const byCost = [...roles.values()].flatMap((own) => sortByCost(own, costs));
+  const groups = [...roles.values()].flatMap((own) => [
+    ...Map.groupBy(own, ({ address }) => pools.get(address)).values(),
+  ]);
+  const byCost = groups.flatMap((own) => sortByCost(own, costs));
   const reasons = new Map(byCost.map(({ node, reason }) => [node.address, reason]));
-  const byRole = orderByRole({ ...question, nodes: [...byCost.map(({ node }) => node), ...nodes.filter(isLast)] });
+  const cheapestFirst = [...byCost.map(({ node }) => node), ...nodes.filter(isLast)];
+  const byRole = groupByPool(orderByRole({ ...question, nodes: cheapestFirst }), question);
   const isBroken = (address: string): boolean => broken.includes(address) && address !== lastServerAddress;
   const computed = moveToFront(byRole, [...canary, ...byRole.filter(isBroken)]);
   const addresses = moveToFront(moveToFront(computed, choices.sequence), canary);
+  for (const [index, address] of addresses.entries()) {
+    const pool = pools.get(address);
+    if (pool !== undefined && pool !== pools.get(addresses[index - 1] ?? ''))
+      reasons.set(address, `first of pool ${pool}`);
+  }
   const several = orderControlPlanes(nodes, leaderAddress).length > 1;
   const ordinal = new Map(computed.map((address, index) => [address, index]));
   const leaderPlace = lastServerAddress ? 'etcd leader' : 'etcd leader, last of the control planes';
@@ -95,6 +126,18 @@ export function orderNodes(question: NodeOrderInput): readonly NodePosition[] {
     if (isBroken(address)) return { address, place: [...leader, 'pods fail here'].join(', ') };
     return { address, place: isLeader ? leaderPlace : (reasons.get(address) ?? null) };
   });
+}
+
+/** Returns the workers' pools by address. The plan's own reading of the labels comes before the live view's. */
+export function findPlanPools({ survey, nodes }: PlanInput): ReadonlyMap<string, string> {
+  const objects = getLastValue(survey.cluster.kubernetes)?.placement?.nodes;
+  const findLabels = objects && createLabelLookup(objects);
+  return new Map(
+    nodes.flatMap((node) => {
+      const { pool } = findLabels?.(node) ?? node;
+      return pool === undefined ? [] : [[node.address, pool] as const];
+    }),
+  );
 }
 
 export function estimateDrainCosts(

@@ -23,6 +23,8 @@ export interface UpgradeChoices {
   /** The user's own order. Addresses that are not listed follow in the computed order. */
   readonly sequence: readonly string[];
   readonly leftOut: readonly string[];
+  /** Set if the user chose some nodes: all that were known then. A node that joins later is left out too. */
+  readonly chosenAmong?: readonly string[] | undefined;
   /** The canary node is upgraded first, whatever its role. */
   readonly canary: string | null;
   /** The user overrode these blockers by typing the node's name. */
@@ -224,8 +226,27 @@ export interface UpgradePlan {
 
 export const isTargetSet = ({ version, image }: UpgradeTarget): boolean => version !== null || image !== null;
 
+/** @param chosen - the addresses of the nodes to upgrade; none means all */
+export const limitToNodes = (
+  chosen: readonly string[],
+  all: readonly string[],
+): Pick<UpgradeChoices, 'leftOut' | 'chosenAmong'> =>
+  chosen.length === 0
+    ? { leftOut: [], chosenAmong: undefined }
+    : { leftOut: all.filter((address) => !chosen.includes(address)), chosenAmong: all };
+
+export function withNewNodesLeftOut(
+  { chosenAmong, ...choices }: UpgradeChoices,
+  all: readonly string[],
+): UpgradeChoices {
+  const joined = all.filter((address) => chosenAmong?.includes(address) === false);
+  return { ...choices, leftOut: [...choices.leftOut, ...joined] };
+}
+
 /** Excludes the node, or includes it again. An excluded node is no canary. */
 export function withNodeToggled(choices: UpgradeChoices, address: string): UpgradeChoices {
+  if (choices.chosenAmong?.includes(address) === false)
+    return { ...choices, chosenAmong: [...choices.chosenAmong, address] };
   const others = choices.leftOut.filter((one) => one !== address);
   const leftOut = others.length < choices.leftOut.length ? others : [...others, address];
   return { ...choices, leftOut, canary: choices.canary === address ? null : choices.canary };

@@ -172,7 +172,8 @@ export interface KubernetesReport {
     readonly ready: boolean;
     /** The node's addresses within the cluster, if any. */
     readonly addresses?: readonly string[];
-    /** As in `KubernetesMachine`. */
+    /** Both are as in `KubernetesMachine`. */
+    readonly isSilent?: true;
     readonly machineIds?: readonly string[];
     readonly taints?: readonly NodeTaint[];
     /** Set if any volume is attached to the node. */

@@ -3,6 +3,7 @@ import { getNodeIdentity } from '../cluster/nodes/machine.ts';
 import type { NodeRecord } from '../cluster/nodes/node.ts';
 import { getKubernetesVersion, isControlPlane } from '../cluster/nodes/node-facts.ts';
 import type { PowerPlan } from '../power/types.ts';
+import { findPlanPools } from '../preflight/order.ts';
 import type { NodePlan, PlanInput, TalosUpgradeStep, UpgradePlan } from '../preflight/plan.ts';
 import { needsSnapshot } from '../preflight/preparation.ts';
 import type { PlanSurvey } from '../preflight/survey.ts';
@@ -41,7 +42,7 @@ export function buildUpgradeRunPlan(plan: UpgradePlan, input: PlanInput, options
     task: { kind: 'upgrade' },
     step,
     choices: input.choices,
-    nodes,
+    nodes: withPools(nodes, input),
     ...(upgradedBefore.length > 0 && { upgradedBefore }),
     soak,
     gateCommand,
@@ -78,6 +79,11 @@ function toRunNode({ image, command, from, to, ...node }: NodePlan, input: PlanI
     command,
     confirmation,
   };
+}
+
+function withPools(nodes: readonly RunPlanNode[], input: PlanInput): RunPlanNode[] {
+  const pools = findPlanPools(input);
+  return nodes.map((node) => (pools.has(node.address) ? { ...node, pool: pools.get(node.address) } : node));
 }
 
 function findNodeIdentity(address: string, { nodes }: PlanInput): string | null {
@@ -191,7 +197,7 @@ export function buildPowerRunPlan(plan: PowerPlan, input: PlanInput, options: Ru
             ...node,
             task: { ...task, upgrade: { ...upgrade, part }, overrides },
           }))
-        : nodes,
+        : withPools(nodes, input),
     soak,
     gateCommand,
     gateRetries,

@@ -241,11 +241,15 @@ export interface RunNodeState {
   readonly mayBeCordoned?: boolean | undefined;
 }
 
+export interface ConfirmedRow extends PendingConfirmation {
+  readonly pool?: string | undefined;
+}
+
 export interface RunState {
   /** Binds the commands in its texts to the cluster. It is no part of the journal. */
   readonly advise: Advise;
   /** What the user saw when they confirmed the remaining workers together. */
-  readonly row?: PendingConfirmation | undefined;
+  readonly row?: ConfirmedRow | undefined;
   /** Why that row has ended early, until the next step is confirmed. */
   readonly rowEnd?: string | undefined;
   readonly isAwaitingJobs?: boolean | undefined;

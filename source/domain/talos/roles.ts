@@ -21,6 +21,7 @@ export type GuardedCommand =
   | 'new talosconfig'
   | 'support'
   | 'delete node'
+  | 'taint'
   | 'cordon'
   | 'drain'
   | 'uncordon';
@@ -75,6 +76,7 @@ export const roleRuleByCommand: Readonly<Record<GuardedCommand, RoleRule>> = {
   apply: createChangeRule('applying a configuration', admin),
   'new talosconfig': createReadRule('a new talosconfig', admin),
   support: createReadRule('a support bundle', reader, operator, admin),
+  taint: createChangeRule('tainting a node', admin),
   'delete node': createChangeRule('deleting a Node object', admin),
   cordon: createChangeRule('cordoning a node', admin),
   drain: createChangeRule('draining a node', admin),

@@ -1,4 +1,5 @@
 import { minuteMs } from '../base/duration.ts';
+import { formatAuthor } from '../cluster/history/colleagues.ts';
 import { maxPlannedRebootMs } from '../cluster/status/planned-outage.ts';
 import { getShutdownStage, isPlannedAbsence, type MachineAbsence } from './absences.ts';
 import { type EntryDraft, mergeDraftSeries, type TimelineContext, toEntryNodes } from './drafts.ts';
@@ -45,7 +46,8 @@ function getAbsenceOperation(absence: MachineAbsence): string {
 }
 
 function describeInitiator({ ours, boot, upgrader }: MachineAbsence): string {
-  if (ours.length > 0) return ', by you';
+  const last = ours.at(-1);
+  if (last) return formatAuthor(last);
   if (upgrader !== null) return `, by ${upgrader}`;
   if (boot?.cause !== 'requested') return '';
   return boot.detail === 'Ctrl+Alt+Del' ? ' with Ctrl+Alt+Del' : ' through the Talos API';

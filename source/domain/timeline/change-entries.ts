@@ -1,4 +1,5 @@
 import { minuteMs } from '../base/duration.ts';
+import { formatAuthor } from '../cluster/history/colleagues.ts';
 import { isCauseOfConfigUpdate, mergeUpgradeReboots, type PastChange } from '../cluster/history/history.ts';
 import { tupprImageUpdateMs } from '../upgraders/controller.ts';
 import { describeCompletedOperation } from './absence-entries.ts';
@@ -25,9 +26,11 @@ const draftChangeEntry = (kind: EntryDraft['kind'], at: number, text: string) =>
     series: { name: text, withinMs: 30 * minuteMs },
   }) as const;
 
-/** Returns ", by you" if one of the commands ran shortly before `at`, or since `notBefore`. */
-const formatByYouSuffix = (changes: readonly PastChange[], at: number, notBefore = at): string =>
-  changes.some((one) => one.end !== 'failed' && one.at <= at && one.at > notBefore - 10 * minuteMs) ? ', by you' : '';
+/** Returns e.g. ", by you" if one of the commands ran shortly before `at`, or since `notBefore`. */
+function formatRecentAuthor(changes: readonly PastChange[], at: number, notBefore = at): string {
+  const change = changes.findLast((one) => one.end !== 'failed' && one.at <= at && one.at > notBefore - 10 * minuteMs);
+  return change ? formatAuthor(change) : '';
+}
 
 /** Kills within this time count as one, because the kernel and Talos, or two log readings, may report the same kill. */
 export const duplicateKillWindowMs = 3000;
@@ -76,7 +79,7 @@ export function draftMachineEntries(own: MachineNotes, { changes, spans }: Timel
   const kubelets = findChangedPairs(filterByKind(notes, 'kubelet'), ({ version }) => version).map(
     ([before, note]): EntryDraft => {
       const unseen = findEarliestPossibleStart(spans, note.at);
-      const by = formatByYouSuffix(configures, note.at, unseen.notBefore);
+      const by = formatRecentAuthor(configures, note.at, unseen.notBefore);
       const text = `kubelet ${before.version} → ${note.version}${by}`;
       return { ...draftChangeEntry('upgrade', note.at, text), ...unseen, key: getNoteKey(note), nodes };
     },
@@ -104,7 +107,7 @@ export function draftMemberEntries(
     ([before, { at, members }]) => {
       const unseen = findEarliestPossibleStart(spans, at);
       const removals = changes.filter(({ kind }) => kind === 'remove member' || kind === 'reset' || kind === 'restore');
-      const by = formatByYouSuffix(removals, at, unseen.notBefore);
+      const by = formatRecentAuthor(removals, at, unseen.notBefore);
       const difference = (some: typeof members, others: typeof members) =>
         some.filter(({ id }) => !others.some((one) => one.id === id));
       const entry = (id: string, text: string) => ({
@@ -145,7 +148,7 @@ function describeCommand(one: PastChange): CommandDescription {
     case 'read':
       return one.isSnapshot ? ['snapshot', 'etcd snapshot saved'] : null;
     case 'configure':
-      return ['configuration', `configuration ${one.mode === 'staged' ? 'staged' : 'changed'}, by you`];
+      return ['configuration', `configuration ${one.mode === 'staged' ? 'staged' : 'changed'}${formatAuthor(one)}`];
     case 'service':
       return ['service', `${one.service} ${one.verb}, by you`];
     case 'restore':
@@ -157,7 +160,7 @@ function describeCommand(one: PastChange): CommandDescription {
       // No boot of the installed system is known, so the installation may have failed.
       return ['boot', 'installation started, by you'];
     default:
-      return isDisruptiveChange(one) ? ['boot', `${describeCompletedOperation(one.kind)}, by you`] : null;
+      return isDisruptiveChange(one) ? ['boot', `${describeCompletedOperation(one.kind)}${formatAuthor(one)}`] : null;
   }
 }
 

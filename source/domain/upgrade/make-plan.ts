@@ -5,7 +5,7 @@ import { findSoleServingAddress } from '../preflight/api-servers.ts';
 import { describeAvailability, requestRunForecast } from '../preflight/availability.ts';
 import { canRunDrain, getDrainMode, isFullyDrained } from '../preflight/drain-mode.ts';
 import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
-import { estimateDrainCosts, orderNodes } from '../preflight/order.ts';
+import { estimateDrainCosts, findPlanPools, orderNodes } from '../preflight/order.ts';
 import type {
   Check,
   NodeParticipation,
@@ -157,6 +157,7 @@ function planNodes(input: PlanInput, step: TalosUpgradeStep | null, goal: StepTa
     lastServerAddress: findSoleServingAddress(input),
     ...(isDowngrade(step) && { broken: listBrokenNodes(input) }),
     costs: estimateDrainCosts(input, toUpgrade),
+    pools: findPlanPools(input),
     choices: input.choices,
   }).flatMap(({ address, place }): readonly NodePlan[] => {
     const node = byAddress.get(address);

@@ -1,3 +1,4 @@
+import { pluralize } from '../base/count-text.ts';
 import { getNodeRole, type NodeRecord } from '../cluster/nodes/node.ts';
 import { getKubernetesVersion, getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import type { PathStep, PlanInput, TalosUpgradeStep, UpgradePath } from '../preflight/plan.ts';
@@ -86,8 +87,8 @@ function countTalosSteps(from: string, target: string, releases: ReleaseTable): 
 }
 
 /**
- * Suggests the latest patch of the oldest running minor, that of the next minor, and the newest stable release, nearest
- * first. Pre-releases, duplicates and versions that are not newer than the oldest running one are omitted.
+ * Suggests the version that some nodes already run, the latest patch of the oldest running minor, that of the next
+ * minor, and the newest stable release. Pre-releases, duplicates and versions that are not newer than the oldest running one are omitted.
  * @param talosVersions - one per node; null if unknown
  */
 export function suggestTargets(
@@ -101,7 +102,10 @@ export function suggestTargets(
   if (oldest === undefined || current === null) return [];
   const stable = releases.releases.map(({ minor }) => findLatestStablePatch(releases, minor));
   const newest = stable.findLast((version) => version !== null) ?? null;
+  const ahead = known.findLast((version) => !isWithdrawn(releases, version) && !version.includes('-')) ?? oldest;
+  const behind = known.filter((version) => compareVersions(version, ahead) < 0);
   const offers = [
+    { version: ahead, note: `finish it: ${pluralize(behind.length, 'node')} left` },
     { version: inFolder, note: 'in your folder' },
     { version: findLatestStablePatch(releases, current), note: `latest patch of ${current}` },
     { version: findLatestStablePatch(releases, getNextMinor(current) ?? current), note: 'next minor' },
@@ -128,7 +132,9 @@ export function chooseDefaultTarget(
   talosVersions: readonly (string | null)[],
   releases: ReleaseTable,
 ): DefaultTarget | null {
-  const reached = suggestTargets(talosVersions, releases).at(-1);
+  const reached = suggestTargets(talosVersions, releases)
+    .toSorted((a, b) => compareVersions(a.version, b.version))
+    .at(-1);
   if (reached) return { version: reached.version, isNewer: true };
   const running = talosVersions.filter((version) => version !== null && isFullVersion(version)) as string[];
   running.sort(compareVersions);

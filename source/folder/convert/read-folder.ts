@@ -23,6 +23,7 @@ import { hasEncryptedSecrets } from '../patch-folder.ts';
 import { guessPatchTarget, listPatchesForNode } from '../patches.ts';
 import { createFileReader, type FileReadResult, isParsedFile } from '../read-files.ts';
 import { matchesNodeNameOrAddress, type RunningCluster, type RunningNode } from '../running-cluster.ts';
+import { replaceSelectors } from '../selected-patches.ts';
 import { hasSopsMetadata, withoutSopsMetadata } from '../sops.ts';
 import { generateBaseSources } from './generated-base.ts';
 import { guessStrictestContract, listPossibleMachines } from './possible-machines.ts';
@@ -248,7 +249,8 @@ export async function readSourceFolder(folder: string, options: SourceFolderOpti
   const known = {
     ...options,
     nodes: isOffline(options.nodes) ? [] : options.nodes,
-    answers: options.answers ?? {},
+    // Labels may change, so such a patch must fit every node.
+    answers: replaceSelectors(options.answers ?? {}, () => 'all'),
   };
   const contents = await collectPatches(folder, files, known.answers, signal);
   const plain = await readPatchFolder(folder, contents, list.fileErrors, { ...known, isCautious: true }, signal);

@@ -14,12 +14,17 @@ import type { RunDriver } from '../../state/run/run-driver.ts';
 import { updateStore } from '../../state/store.ts';
 import { runLocalProgram } from '../../talosctl/child-process.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
-import { createRunningClusterAccess, type FolderOpener, getCertificatePublicKey } from '../drift/drift.ts';
+import {
+  createRunningClusterAccess,
+  type FolderOpener,
+  getCertificatePublicKey,
+  getFolderOwners,
+} from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import { getEditFilePath, readEditedConfiguration } from './edit-configuration.ts';
 import { deleteEditFile } from './edit-session.ts';
 
-interface PendingConfigOptions extends Pick<ClusterSetup, 'stateFolder' | 'program'> {
+interface PendingConfigOptions extends Pick<ClusterSetup, 'stateFolder' | 'program' | 'settings'> {
   readonly releases: ReleaseTable;
   /** Finds the cluster-wide blockers of a Kubernetes upgrade. */
   readonly findClusterBlockers: (upgrade: KubernetesUpgrade, signal: AbortSignal) => Promise<KubernetesUpgradeSurvey>;
@@ -37,7 +42,7 @@ export interface PendingConfigurations {
 export function openPendingConfigurations(
   engine: Engine,
   folder: FolderOpener,
-  { stateFolder, program, releases, findClusterBlockers }: PendingConfigOptions,
+  { stateFolder, settings, program, releases, findClusterBlockers }: PendingConfigOptions,
 ): PendingConfigurations {
   const { store: cluster, surveyStore, client, feed: channel, beforeStop } = engine;
   const fileFor = (address: string): string => {
@@ -61,7 +66,18 @@ export function openPendingConfigurations(
           return { talosctl: minor === null ? program : own, version: getLastValue(version) };
         },
       }),
-      readFolder: async (state, signal) => (await folder()).read(createRunningClusterAccess(state, engine), signal),
+      async readFolder(state, signal) {
+        const reading = await (await folder()).read(
+          createRunningClusterAccess(state, engine, undefined, 'change'),
+          signal,
+        );
+        // Without a state directory no change can start, so there is nothing to remember.
+        if (reading.kind === 'read')
+          await getFolderOwners({ stateFolder, settings })
+            .claim(reading.path)
+            .catch(() => {});
+        return reading;
+      },
       async editedText(address, currentText) {
         const edited = await readEditedConfiguration(fileFor(address), currentText);
         if ('text' in edited) return { ...edited, notes: [] };

@@ -1,41 +1,34 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Settings } from '../../config/settings.ts';
-import { toCanonicalHost } from '../../domain/base/address.ts';
-import type { ContextCheck, ContextEntry } from '../../domain/contexts/types.ts';
-import { checkContext, createContextList, type ResolvedContext } from '../../state/contexts/context-list.ts';
-import { createTalosClient } from '../../talosctl/client.ts';
+import type { ContextEntry } from '../../domain/contexts/types.ts';
+import { selectContextCheck } from '../../state/contexts/context-check.ts';
+import { type ContextReporter, createContextList } from '../../state/contexts/context-list.ts';
+import { abortableDelay, waitForState } from '../../state/pause.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ContextsSource } from '../../ui/core/data-sources.ts';
-import type { ClusterSetup, OtherContexts } from '../cluster-setup.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import { resolveNodeAddresses } from '../machine-names.ts';
-import { getInitialNodes } from '../transport.ts';
 import { isTalosconfigOnJumpHost } from './other-contexts.ts';
+import { inBackground, watchCluster } from './watch-cluster.ts';
 
-type ContextAccess = Awaited<ReturnType<OtherContexts['resolve']>>;
-
-/** Returns the reason why the cluster cannot be contacted, or null if it can be checked. */
-function findCheckBlocker({ settings }: ContextAccess): string | null {
-  const { certificateNotAfter, jumpHost } = settings;
-  if (jumpHost) return `only reachable through ${sanitizeLine(jumpHost.destination)}; open it to see`;
-  const isExpired = certificateNotAfter !== null && certificateNotAfter <= Date.now();
-  return isExpired ? 'the client certificate has expired' : null;
+export interface ContextOptions {
+  /** Opens another cluster in place of this one. */
+  readonly onChosen: (context: string) => void;
+  /** The other contexts of `--context`, which are watched all the time. */
+  readonly kept?: readonly string[];
+  /** Is called for each of those, so that it can send notifications. */
+  readonly onKept?: (engine: Engine, setup: ClusterSetup) => void;
 }
 
-async function probeContext(access: ContextAccess, signal: AbortSignal): Promise<ContextCheck> {
-  const { transport } = access;
-  const { settings } = await resolveNodeAddresses({ ...access, remembered: {} });
-  const runner = transport.open(settings.talosctlPath);
-  try {
-    const nodes = getInitialNodes(settings).nodes.map(toCanonicalHost);
-    return await checkContext(
-      createTalosClient(runner, { minTimeoutMs: settings.poll.probeTimeout }),
-      { endpoints: settings.endpoints, nodes },
-      signal,
-    );
-  } finally {
-    await runner.stop();
-  }
+/** The rules are too slow for every response of a large cluster. */
+const reportIntervalMs = 1000;
+
+/** Returns the reason why the cluster is not contacted. A jump host is used only if the user asked for its context. */
+function findCheckBlocker({ certificateNotAfter, jumpHost }: Settings, isKept: boolean): string | null {
+  if (jumpHost && !isKept) return `only reachable through ${sanitizeLine(jumpHost.destination)}; open it to see`;
+  const isExpired = certificateNotAfter !== null && certificateNotAfter <= Date.now();
+  return isExpired ? 'the client certificate has expired' : null;
 }
 
 /** Creates an entry for a context of which only the name is known. */
@@ -59,44 +52,75 @@ const pickContextFacts = ({ endpoints, nodes, certificateNotAfter, production, r
   readOnly,
 });
 
-async function resolveContext(entry: ContextEntry, others: OtherContexts): Promise<ResolvedContext> {
-  try {
-    const access = await others.resolve(entry.name);
-    const reason = findCheckBlocker(access);
-    const facts = { ...entry, ...pickContextFacts(access.settings) };
-    if (reason !== null) return { entry: { ...facts, check: { kind: 'unknown', reason } }, runCheck: null };
-    return { entry: facts, runCheck: (signal) => probeContext(access, signal) };
-  } catch (error) {
-    if (!(error instanceof AppError)) throw error;
-    const check = { kind: 'unknown', reason: 'it cannot be opened' } as const;
-    return { entry: { ...entry, problem: error.message, check }, runCheck: null };
+async function reportUntilAborted({ store }: Engine, report: ContextReporter, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    const seen = store.getState();
+    report({ check: selectContextCheck(seen) });
+    await abortableDelay(reportIntervalMs, signal);
+    await waitForState(store, (state) => state !== seen, signal);
   }
 }
 
-/** Lists the talosconfig's clusters. `onChosen` opens another one in place of the current one. */
-export function openContextsSource(
-  { beforeStop }: Pick<Engine, 'beforeStop'>,
-  { others, settleAgain }: Pick<ClusterSetup, 'others' | 'settleAgain'>,
-  onChosen: (context: string) => void,
-): ContextsSource {
-  const list = createContextList({
-    async list() {
-      const settings = await settleAgain();
-      const { talosconfig, context } = settings;
-      // A talosconfig on the jump host can only be read there, so checking each context would open a connection.
-      const isRemote = isTalosconfigOnJumpHost(settings);
-      const reason = 'its talosconfig is on the jump host; open it to see';
-      return (talosconfig?.contextNames ?? []).map((name) => {
-        if (name === context) return { ...createNameOnlyEntry(name), isCurrent: true, ...pickContextFacts(settings) };
-        return isRemote
-          ? { ...createNameOnlyEntry(name), check: { kind: 'unknown', reason } }
-          : createNameOnlyEntry(name);
-      });
-    },
-    // The current cluster is skipped, because the live view knows more about it.
-    find: async (entry) =>
-      entry.isCurrent || entry.check.kind === 'unknown' ? { entry, runCheck: null } : resolveContext(entry, others),
+async function watchContext(
+  name: string,
+  { others }: Pick<ClusterSetup, 'others'>,
+  { kept = [], onKept }: ContextOptions,
+  { report, signal }: { readonly report: ContextReporter; readonly signal: AbortSignal },
+): Promise<void> {
+  const isKept = kept.includes(name);
+  const settings = await others.resolve(name).catch((error: unknown) => {
+    if (!(error instanceof AppError)) throw error;
+    report({ problem: error.message, check: { kind: 'unknown', reason: 'it cannot be opened' } });
   });
-  beforeStop(async () => list.stop());
+  if (!settings) return;
+  const reason = findCheckBlocker(settings, isKept);
+  report({ ...pickContextFacts(settings), ...(reason !== null && { check: { kind: 'unknown', reason } }) });
+  if (reason !== null) return;
+  const setup = await others.open(name, 'unattended');
+  try {
+    if (signal.aborted) return;
+    const engine = watchCluster(inBackground(setup));
+    if (isKept) onKept?.(engine, setup);
+    await reportUntilAborted(engine, report, signal).finally(engine.stop);
+  } finally {
+    await setup.leave();
+  }
+}
+
+const hasAlarm = ({ check }: ContextEntry): boolean =>
+  check.kind === 'checked' ? check.isAlarm : check.kind === 'unknown';
+
+/** Lists the talosconfig's clusters, each with the verdict of its own live view. */
+export function openContextsSource(
+  { beforeStop, store }: Pick<Engine, 'beforeStop' | 'store'>,
+  setup: Pick<ClusterSetup, 'others' | 'settleAgain'>,
+  options: ContextOptions,
+): ContextsSource {
+  const { kept = [], onChosen } = options;
+  const list = createContextList(
+    {
+      async list() {
+        const settings = await setup.settleAgain();
+        const { talosconfig, context } = settings;
+        // A talosconfig on the jump host can only be read there, so checking each context would open a connection.
+        const isRemote = isTalosconfigOnJumpHost(settings);
+        const reason = 'its talosconfig is on the jump host; open it to see';
+        return [...new Set([...(talosconfig?.contextNames ?? []), ...kept])].map((name) => {
+          const entry = createNameOnlyEntry(name);
+          if (name === context) return { ...entry, isCurrent: true, ...pickContextFacts(settings) };
+          return isRemote && !kept.includes(name) ? { ...entry, check: { kind: 'unknown', reason } } : entry;
+        });
+      },
+      watch: (name, report, signal) => watchContext(name, setup, options, { report, signal }),
+    },
+    kept,
+  );
+  list.subscribe(() => {
+    const troubled = (list.getState().entries ?? []).filter((entry) => kept.includes(entry.name) && hasAlarm(entry));
+    const troubledContexts = troubled.map(({ name }) => sanitizeLine(name));
+    if (!isDeepStrictEqual(troubledContexts, store.getState().troubledContexts ?? []))
+      store.setState({ troubledContexts });
+  });
+  beforeStop(list.close);
   return { ...list, open: onChosen };
 }

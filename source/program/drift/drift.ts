@@ -1,8 +1,10 @@
 import { X509Certificate } from 'node:crypto';
+import { type FolderOwners, openFolderOwners } from '../../config/folder-owners.ts';
 import { createPatchAssignmentStore } from '../../config/patch-answers.ts';
 import { getHostEnv } from '../../config/paths.ts';
 import { isCommandTrusted, trustCommand } from '../../config/trust.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
+import { createLabelLookup } from '../../domain/cluster/inventory/pools.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { listNamedSettings, type NamedSetting } from '../../domain/doctor/leads/setting-names.ts';
 import type { PlannedMachine } from '../../domain/doctor/machine/planned-machines.ts';
@@ -20,6 +22,7 @@ import type { ClusterState } from '../../state/cluster.ts';
 import { findConfigReadBlocker, toMatchedNode } from '../../state/drift/compare-nodes.ts';
 import { createDriftReader, type DriftReader } from '../../state/drift/drift-reader.ts';
 import { createNodeConfigReader } from '../../state/drift/kept-configs.ts';
+import { createKubernetesReader } from '../../state/preflight/call-kubernetes.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { runLocalProgram } from '../../talosctl/child-process.ts';
 import { isInstalled } from '../../talosctl/find-program.ts';
@@ -28,11 +31,22 @@ import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
 import { createDriftSource } from './drift-source.ts';
 
+export function getFolderOwners({
+  stateFolder,
+  settings,
+}: Pick<ClusterSetup, 'stateFolder' | 'settings'>): FolderOwners {
+  const { talosconfig, context, isFolderNamed = false } = settings;
+  const cluster = {
+    clusterKey: talosconfig?.clusterKey ?? null,
+    context: context ?? '',
+    talosconfig: talosconfig?.path ?? '',
+  };
+  return openFolderOwners(stateFolder, cluster, isFolderNamed);
+}
+
 /** @param isInteractive - the user is waiting, so a program that generates configurations may ask for a password */
-export function buildFolderOptions(
-  { settings, practiceConfiguration, program }: ClusterSetup,
-  isInteractive: boolean,
-): FolderOptions {
+export function buildFolderOptions(setup: ClusterSetup, isInteractive: boolean): FolderOptions {
+  const { settings, practiceConfiguration, program } = setup;
   const places = getHostEnv();
   return {
     named: practiceConfiguration ?? settings.configDirectory,
@@ -44,6 +58,7 @@ export function buildFolderOptions(
       add: (folder, command) => trustCommand(places, folder, command),
     },
     ...(practiceConfiguration === null && { answers: createPatchAssignmentStore(places, settings.configFile) }),
+    owners: getFolderOwners(setup),
     talosctl: program,
     run: runLocalProgram,
     isWanted: isInteractive,
@@ -64,8 +79,9 @@ const maxNodesToTry = 3;
 /** Gives the folder reader access to the cluster, for the values that the folder does not define itself. */
 export function createRunningClusterAccess(
   state: ClusterState,
-  { feed, client }: Pick<Engine, 'feed' | 'client'>,
-  readConfigs = createNodeConfigReader(feed, client),
+  engine: Pick<Engine, 'feed' | 'client' | 'kubernetes' | 'kubernetesCalls'>,
+  readConfigs = createNodeConfigReader(engine.feed, engine.client),
+  purpose: 'look' | 'change' = 'look',
 ): RunningCluster {
   const nodes = selectNodes(state.nodes);
   const isAnswering = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
@@ -93,6 +109,13 @@ export function createRunningClusterAccess(
   return {
     refreshed: state.refreshed,
     nodes: nodes.map(toMatchedNode),
+    async readLabels(signal) {
+      const read = await createKubernetesReader(engine.kubernetes)(engine.kubernetesCalls.listMachines, signal);
+      const mayUseOldLabels = purpose === 'look' && nodes.some(({ labels }) => labels);
+      if ('problem' in read && !mayUseOldLabels) return read;
+      const findLabels = 'problem' in read ? (node: NodeRecord) => node : createLabelLookup(read);
+      return nodes.map((node) => ({ ...toMatchedNode(node), labels: findLabels(node).labels }));
+    },
     async readFromNodes(signal) {
       const addresses =
         findConfigReadBlocker(state) === null ? nodes.filter(isAnswering).map(({ address }) => address) : [];

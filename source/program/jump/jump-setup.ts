@@ -18,6 +18,9 @@ export interface SetupTerminal {
   readonly confirm: (text: readonly string[]) => Promise<boolean | null>;
 }
 
+/** For a cluster that is opened beside others. A jump host that needs a password then fails. */
+export const unattendedTerminal: SetupTerminal = { handOver: (work) => work(), confirm: async () => null };
+
 // The jump host modules are imported lazily, because most clusters need no jump host.
 
 /** Opens the first connection. @throws AppError if a retry cannot succeed without the user */
@@ -27,7 +30,8 @@ async function connectToJumpHost(jumpHost: JumpHostSettings, handOver: TerminalH
   // The user's own askpass program needs no terminal, but ssh uses it only with a display, or if told to.
   const { SSH_ASKPASS, SSH_ASKPASS_REQUIRE = '', DISPLAY } = process.env;
   const hasAskpass = SSH_ASKPASS && (SSH_ASKPASS_REQUIRE === 'force' || (DISPLAY && SSH_ASKPASS_REQUIRE !== 'never'));
-  const state = await handOver(() => link.open(Boolean(hasAskpass) || hasControllingTerminal()));
+  const mayAsk = handOver !== unattendedTerminal.handOver && (Boolean(hasAskpass) || hasControllingTerminal());
+  const state = await handOver(() => link.open(mayAsk));
   if (state.kind !== 'lost' || state.retryInSeconds !== null) return link;
   await link.close();
   const { message, hint } = state.failure;

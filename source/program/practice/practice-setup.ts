@@ -91,16 +91,7 @@ export async function createPracticeSetup(
       practiceConfiguration: settings.configDirectory === null ? configuration : null,
       practiceFactory: async (url, _redirects, body) => simulateImageFactory(practice.directory, url, body),
       reopen: () => open(context),
-      others: {
-        async resolve(other) {
-          const otherSettings = await resolvePracticeSettings(options, locations, world, other);
-          return {
-            settings: otherSettings,
-            transport: createPracticeTransport(otherSettings, world.get(other).program),
-          };
-        },
-        open,
-      },
+      others: { resolve: (other) => resolvePracticeSettings(options, locations, world, other), open },
       leave: () => {},
       remove: world.remove,
     };

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { findSimilarName } from '../../config/names.ts';
 import { joinFirst } from '../../domain/base/count-text.ts';
 import { homelabApplications } from '../../simulator/applications/homelab.ts';
-import { withOvernightFaults } from '../../simulator/cluster/clusters.ts';
+import { createPoolsScenario, withOvernightFaults } from '../../simulator/cluster/clusters.ts';
 import type { SimulatedKubernetesApi } from '../../simulator/kubernetes/kubernetes-api.ts';
 import {
   createAgedScenario,
@@ -55,6 +55,7 @@ const createFullHomelab = (now: number): Scenario => ({
 const scenarioBuilders = {
   homelab: (now: number): Scenario => withOvernightFaults(createFullHomelab(now)),
   storage: (now: number): Scenario => ({ ...createFullHomelab(now), storage: true }),
+  pools: createPoolsScenario,
   fleet: createFleetWithFaults,
   aged: createAgedScenario,
   bare: createBareScenario,
@@ -133,6 +134,15 @@ function parseFaultArgument(text: string): Fault {
   throw new AppError('configuration', `unknown fault ${JSON.stringify(name)}`, hint);
 }
 
+/** Machines without a cluster have no talosconfig yet. */
+const listNeighbours = (own: Scenario): readonly Scenario[] =>
+  own.bare ? [] : createExtraScenarios(Date.now()).filter(({ clusterName }) => clusterName !== own.clusterName);
+
+export async function listPracticeContexts(demo: DemoChoice): Promise<readonly string[]> {
+  const own = await buildScenario(demo);
+  return [own, ...listNeighbours(own)].map(({ clusterName }) => clusterName);
+}
+
 /**
  * Opens the practice cluster with the requested faults, and its neighbouring clusters.
  * @throws AppError `configuration` for an unknown fault or an unusable snapshot
@@ -140,8 +150,7 @@ function parseFaultArgument(text: string): Fault {
 export async function openPracticeClusters(demo: DemoChoice, faults: readonly string[]): Promise<PracticeClusterSet> {
   const own = await buildScenario(demo);
   const { clusterName: first } = own;
-  // Machines without a cluster have no talosconfig yet.
-  const others = own.bare ? [] : createExtraScenarios(Date.now()).filter(({ clusterName }) => clusterName !== first);
+  const others = listNeighbours(own);
   const all = [own, ...others];
   const opened = new Map([[first, startPracticeCluster(own, faults.map(parseFaultArgument), others)]]);
   let isRemoved = false;

@@ -5,7 +5,7 @@ import { readBootHistory } from '../../state/timeline/read-boots.ts';
 import { createTimelineRecorder, type TimelineRecorder } from '../../state/timeline/recorder.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import { readChangeHistory, type StateSetup } from '../history.ts';
+import { readSharedHistory, type StateSetup } from '../history.ts';
 
 /** The recorder stops when the engine does. */
 export function openTimeline(
@@ -19,7 +19,7 @@ export function openTimeline(
     readBoots: (address, options) => readBootHistory(feed.follow, address, options),
     folder: getTimelineFolder(setup.stateFolder, cluster.getState()),
     ...(setup.settings.nodesFrom === 'configuration' && { only: setup.settings.nodes }),
-    readChanges: () => readChangeHistory(setup, cluster.getState()),
+    readChanges: () => readSharedHistory(setup, cluster.getState()),
     now: Date.now,
   });
   beforeStop(async () => recorder.stop());

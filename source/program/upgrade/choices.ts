@@ -64,6 +64,7 @@ export function buildUpgradeChoices(
     order: typed.order ?? configured.order,
     sequence: [],
     leftOut: skipped.map(({ address }) => address),
+    ...(included.length > 0 && { chosenAmong: nodes.map(({ address }) => address) }),
     canary,
     overrides: [],
     drainTimeout: configured.drainTimeout,

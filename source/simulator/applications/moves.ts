@@ -5,7 +5,7 @@ import { isCurrentPod } from './schedule.ts';
 /** The parts of a patch that the practice cluster understands. Any of them may be missing or malformed. */
 export type ObjectPatch =
   | {
-      readonly metadata?: { readonly labels?: Readonly<Record<string, unknown>> };
+      readonly metadata?: Readonly<Partial<Record<'labels' | 'annotations', Readonly<Record<string, unknown>>>>>;
       readonly preconditions?: { readonly uid?: unknown };
       readonly spec?: { readonly taints?: unknown; readonly unschedulable?: unknown };
     }
@@ -25,10 +25,19 @@ export function toReleaseAction(
 }
 
 export const drainTaintKey = 'talos-tui/upcoming-drain';
+export const outOfServiceKey = 'node.kubernetes.io/out-of-service';
 
-/** Returns null unless the patch sets a node's taints. Only that of a drain is kept. */
+/** Returns null unless the patch sets a node's taints. Only these two are kept. */
 export function toTaintAction({ now }: World, node: string, patch: ObjectPatch): RecordedAction | null {
   const taints = patch?.spec?.taints;
   if (!Array.isArray(taints)) return null;
-  return { at: now, node, isTainted: taints.some((one) => one?.key === drainTaintKey) };
+  const has = (key: string): boolean => taints.some((one) => one?.key === key);
+  return { at: now, node, isTainted: has(drainTaintKey), ...(has(outOfServiceKey) && { isOutOfService: true }) };
+}
+
+export const workNotesKey = 'talos-tui/work';
+
+export function toNoteAction({ now }: World, node: string, patch: ObjectPatch): RecordedAction | null {
+  const workNotes = patch?.metadata?.annotations?.[workNotesKey];
+  return typeof workNotes === 'string' ? { at: now, node, workNotes } : null;
 }

@@ -56,6 +56,7 @@ type NodeAction =
   | EvictPodAction
   | ReleasePodAction
   | TaintAction
+  | NoteAction
   | ForfeitLeaderAction
   | ServiceAction
   | HealthTimeoutAction
@@ -118,11 +119,19 @@ interface ReleasePodAction {
   readonly isReleased: boolean;
 }
 
-/** Records that a drain has made pods prefer other nodes, or has ended that. */
+/** Records a node's new taints. `isTainted` is that of a drain, which makes pods prefer other nodes. */
 interface TaintAction {
   readonly at: number;
   readonly node: string;
   readonly isTainted: boolean;
+  readonly isOutOfService?: true;
+}
+
+/** Records what talos-tui has noted on a Node for colleagues. */
+interface NoteAction {
+  readonly at: number;
+  readonly node: string;
+  readonly workNotes: string;
 }
 
 /** Records that the machine's etcd member gave up its leadership. */

@@ -1,3 +1,4 @@
+import type { SimulatedApplication } from '../applications/types.ts';
 import { hourMs, minuteMs } from '../units.ts';
 import { createInstallation, emptySchematicId } from '../upgrade/installation.ts';
 import type { Fault } from './fault-catalogue.ts';
@@ -146,6 +147,37 @@ export function createFleetWithFaults(now: number): Scenario {
       ...(handTunedHostnames.includes(node.hostname) && { sysctls: { 'net.core.somaxconn': '65535' } }),
     })),
     faults: fleetFaults,
+  };
+}
+
+const usualLoad = { millicores: 40, megabytes: 200, log: ['@ INFO served # requests'] };
+
+const poolApplications: readonly SimulatedApplication[] = [
+  { ...usualLoad, id: 'shop/web', image: 'docker.io/library/nginx:1.29.3', homes: ['worker-001', 'worker-002'] },
+  {
+    ...usualLoad,
+    id: 'shop/orders',
+    kind: 'StatefulSet',
+    image: 'docker.io/library/postgres:17.7',
+    homes: ['worker-004'],
+  },
+];
+
+const poolsByWorker = ['general', 'general', 'storage', 'general', 'storage', 'storage', 'gpu', 'general', 'gpu'];
+
+/** Creates three control planes, and nine workers in pools that only a label tells apart. */
+export function createPoolsScenario(now: number): Scenario {
+  const { sharesConfigurations: _, ...plain } = createFleetScenario(fleetControlPlaneCount + poolsByWorker.length, now);
+  return {
+    ...plain,
+    clusterName: 'pools',
+    clusterId: '3c9e51a7d08b42f6a1e47b5d92c8f063',
+    applications: poolApplications,
+    nodes: plain.nodes.map((node, index) => {
+      const pool = poolsByWorker[index - fleetControlPlaneCount];
+      const installation = createInstallation(`factory.talos.dev/metal-installer/${emptySchematicId}:v1.13.2`);
+      return { ...node, talosVersion: 'v1.13.2', installation, ...(pool && { nodeLabels: { pool } }) };
+    }),
   };
 }
 

@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { stringify } from 'yaml';
-import { type ObjectPatch, toReleaseAction, toTaintAction } from '../applications/moves.ts';
+import { type ObjectPatch, toNoteAction, toReleaseAction, toTaintAction } from '../applications/moves.ts';
 import type { RecordedAction } from '../cluster/actions.ts';
 import { getWorldAt } from '../cluster/world.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
@@ -272,9 +272,10 @@ function readGroupResource(url: URL, world: World): ApiResponse {
 function handleNodePatch(path: string, body: string, world: World, record: RequestContext['record']): ApiResponse {
   const state = findNodeByPath(path, world);
   if ('code' in state) return state;
-  const taint = toTaintAction(world, state.node.address, parseBody(body));
-  if (taint) {
-    record(taint);
+  const patch = parseBody(body);
+  const mark = toTaintAction(world, state.node.address, patch) ?? toNoteAction(world, state.node.address, patch);
+  if (mark) {
+    record(mark);
     return { code: 200, value: buildNodeObject(state) };
   }
   const requested = parseUnschedulable(body);

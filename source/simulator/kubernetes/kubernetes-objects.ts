@@ -1,5 +1,5 @@
 import { podStartMs } from '../applications/availability.ts';
-import { drainTaintKey } from '../applications/moves.ts';
+import { drainTaintKey, outOfServiceKey, workNotesKey } from '../applications/moves.ts';
 import {
   getAllocatableDevices,
   listApplicationOwners,
@@ -86,15 +86,16 @@ function listRegisteredNodes({ nodes }: World): readonly NodeState[] {
 }
 
 /** A real unreachable node becomes NotReady after 40 seconds. In the simulator that happens at once. */
-function isNodeReady({ kubernetesReady, reachability, rebooting, goingDown }: NodeState): boolean {
-  const isAway = reachability === 'refused' ? rebooting : reachability !== 'answers';
-  return kubernetesReady && !isAway && goingDown === null;
-}
+const isNodeReady = (state: NodeState): boolean => state.kubernetesReady && !isAway(state) && state.goingDown === null;
+
+const isAway = ({ reachability, rebooting }: NodeState): boolean =>
+  reachability === 'refused' ? rebooting : reachability !== 'answers';
 
 function buildReadyCondition(state: NodeState) {
   const changedAt = Math.max(state.nodeStatusChange.at, ...state.reachabilityChanges);
   const lastTransitionTime = new Date(changedAt).toISOString();
-  return { type: 'Ready', status: isNodeReady(state) ? 'True' : 'False', lastTransitionTime };
+  const unready = isAway(state) ? 'Unknown' : 'False';
+  return { type: 'Ready', status: isNodeReady(state) ? 'True' : unready, lastTransitionTime };
 }
 
 function listTaints(world: World, state: NodeState): readonly object[] {
@@ -104,6 +105,9 @@ function listTaints(world: World, state: NodeState): readonly object[] {
     names.includes(hostname) ? [{ key, effect: 'PreferNoSchedule' }] : [];
   return [
     ...prefersOthers(drainTaintKey, listTaintedNodes(world, world.now)),
+    ...(listTaintedNodes(world, world.now, 'isOutOfService').includes(hostname)
+      ? [{ key: outOfServiceKey, value: 'nodeshutdown', effect: 'NoExecute' }]
+      : []),
     ...prefersOthers(tupprNodeKeys.outdated, listOutdatedNodes(world)),
     ...(isNodeReady(state) ? [] : [{ key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' }]),
     ...(cordonedAt === undefined
@@ -127,8 +131,11 @@ export function buildNodeObject(state: NodeState, world?: World): object {
     ...(world && getTupprLabels(world, hostname)),
     ...(node.role === 'controlplane' && { 'node-role.kubernetes.io/control-plane': '' }),
   };
+  const notes = world?.actions
+    .flatMap((one) => ('workNotes' in one && one.node === node.address ? one.workNotes : []))
+    .at(-1);
   return {
-    metadata: { name: hostname, labels },
+    metadata: { name: hostname, labels, ...(notes && { annotations: { [workNotesKey]: notes } }) },
     spec: {
       ...(cordoned && { unschedulable: true }),
       ...(taints.length > 0 && { taints }),

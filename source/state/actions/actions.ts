@@ -35,6 +35,8 @@ export const guardedCommandByKind: Readonly<Record<ActionRequest['kind'], Guarde
   cordon: 'cordon',
   drain: 'drain',
   'clean up': 'drain',
+  'out of service': 'taint',
+  'in service': 'taint',
   uncordon: 'uncordon',
   'wipe etcd': 'reset',
   'restore etcd': 'bootstrap',

@@ -12,7 +12,13 @@ import type { GateTurn } from '../change-gate.ts';
 import { verifyMachineIdentity } from '../find-machine.ts';
 import type { StepCheckInput } from './check-step.ts';
 import { checkActionStep, checkStepAndLease, findRunInTheWay, isCordonChange, toGatedAction } from './check-step.ts';
-import { cleanUpNode, cordonAndDrainNode, deleteNodeObject, setNodeObjectCordon } from './node-objects.ts';
+import {
+  cleanUpNode,
+  cordonAndDrainNode,
+  deleteNodeObject,
+  setNodeObjectCordon,
+  setServiceTaint,
+} from './node-objects.ts';
 import { awaitStepOutcome } from './observe-target.ts';
 import type { ActionDependencies } from './options.ts';
 
@@ -26,6 +32,8 @@ async function runActionStep(
 ): Promise<ActionCommandOutcome> {
   const { client, limits } = options;
   if (request.kind === 'delete node') return deleteNodeObject(options, { name: request.name, permit }, signal);
+  if (request.kind === 'out of service' || request.kind === 'in service')
+    return setServiceTaint(options, { name: word, permit }, request.kind === 'out of service', signal);
   if (request.kind === 'drain')
     return cordonAndDrainNode(options, { ...request, name: word, address: about, permit }, report, signal);
   if (request.kind === 'clean up') return cleanUpNode(options, { name: request.name, address: about, permit }, signal);

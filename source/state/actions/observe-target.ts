@@ -1,5 +1,6 @@
 import { describeStepTimeout, evaluateActionStep, findServiceTarget } from '../../domain/actions/evaluate-step.ts';
 import { createEmptyObservation, type StepObservation } from '../../domain/actions/observation.ts';
+import { isOutOfService } from '../../domain/actions/plan-out-of-service.ts';
 import type { ActionEffect, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
 import type { Failure } from '../../domain/base/failure.ts';
 import { summarizeEtcd } from '../../domain/cluster/etcd/etcd.ts';
@@ -77,6 +78,7 @@ async function observeNodeObjects(options: ActionDependencies, signal: AbortSign
   return {
     ...base,
     nodeNames: result.nodes.map(({ name }) => name),
+    outOfService: result.nodes.filter(isOutOfService).map(({ name }) => name),
     cordoned: result.nodes.filter(({ cordoned }) => cordoned).map(({ name }) => name),
   };
 }

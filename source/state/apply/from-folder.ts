@@ -102,6 +102,14 @@ function findFolderEntry(
   return { kind: 'left out', reason: 'no file in the folder' };
 }
 
+const explainOtherCluster = ({ file, otherContext }: FolderConfig): UnreadyStatus =>
+  otherContext === undefined
+    ? toBlockedStatus(`${file} has the configuration of another cluster`)
+    : toBlockedStatus(
+        `the folder belongs to the context ${otherContext}`,
+        'name this cluster’s folder with --folder DIR, or as configDirectory under contexts in config.json',
+      );
+
 /** `kept` is the text saved on the node's disk, or the active text before Talos 1.10. It contains secrets. */
 export interface CurrentNodeConfig extends ActiveAndDiskConfigs {
   readonly kept: string;
@@ -207,7 +215,7 @@ export function buildConfigFromFolder(input: FolderApplyInput, advise: Advise): 
   const missingPart = entry.missing ?? missing;
   if (missingPart) return toPartlyReadFolderStatus(missingPart);
   if (!drift) return toBlockedStatus('its configuration cannot be read');
-  if (!drift.isThisCluster) return toBlockedStatus(`${entry.file} has the configuration of another cluster`);
+  if (!drift.isThisCluster) return explainOtherCluster(entry);
   const { applied, notes } = selectDifferencesToApply(drift.differences, task.kubernetes, advise);
   const [unassigned] = applied.flatMap((one) => (one.folder === undefined && entry.findUnassigned?.(one)) || []);
   if (unassigned)

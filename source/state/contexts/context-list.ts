@@ -1,66 +1,21 @@
-import pLimit from 'p-limit';
+import { isDeepStrictEqual } from 'node:util';
 import { createStore } from 'zustand/vanilla';
-import { assessContext } from '../../domain/contexts/assess-context.ts';
-import type { ContextCheck, ContextEntry } from '../../domain/contexts/types.ts';
-import type { TalosClient } from '../../talosctl/client.ts';
-import type { Reading, RequestOptions } from '../../talosctl/reading.ts';
+import type { ContextEntry } from '../../domain/contexts/types.ts';
+import { explainError } from '../../text/file-text.ts';
 import type { DataSource } from '../data-source.ts';
 import { abortableDelay } from '../pause.ts';
 
-/** A machine that is switched off is detected after about 3 s, well within this timeout. */
-const contextCallTimeoutMs = 6000;
-/** If the first endpoint fails, the second is tried. */
-const maxEndpointsToTry = 2;
-/** The limit keeps the check short. */
-const maxNodesToCheck = 10;
+/** Each cluster starts dozens of processes at first. They start by the clock, so that one that hangs delays no other. */
+const startIntervalMs = 300;
+export const maxWatchedContexts = 20;
 
-interface ClusterAddresses {
-  readonly endpoints: readonly string[];
-  readonly nodes: readonly string[];
-}
-
-const explainEmptyReading = ({ errors, endpointFailure }: Reading<unknown>): string =>
-  endpointFailure?.message ?? [...errors.values()][0]?.message ?? 'no node responded';
-
-/** Checks a cluster with two calls: the versions of its first nodes, and whether those that respond are ready. */
-export async function checkContext(
-  client: Pick<TalosClient, 'read'>,
-  { endpoints, nodes }: ClusterAddresses,
-  signal: AbortSignal,
-): Promise<ContextCheck> {
-  const requestedNodes = nodes.slice(0, maxNodesToCheck);
-  let reason = 'no endpoints';
-  for (const endpoint of endpoints.slice(0, maxEndpointsToTry)) {
-    const via: RequestOptions = { endpoint, timeoutMs: contextCallTimeoutMs, signal };
-    const versions = await client.read('version', requestedNodes, via);
-    if (versions.values.size === 0) {
-      reason = explainEmptyReading(versions);
-      continue;
-    }
-    const status = await client.read('machineStatus', [...versions.values.keys()], via);
-    return assessContext({
-      requestedNodes,
-      versions: new Map([...versions.values].map(([node, { talosVersion }]) => [node, talosVersion])),
-      ready: new Map([...status.values].map(([node, { ready }]) => [node, ready])),
-    });
-  }
-  return { kind: 'unknown', reason };
-}
-
-/** The number is limited because each check needs a process. */
-const maxConcurrentChecks = 3;
-const checkIntervalMs = 60_000;
-
-export interface ResolvedContext {
-  readonly entry: ContextEntry;
-  /** Runs a live check of the cluster. It is null if such a check would add nothing to what the entry already shows. */
-  readonly runCheck: ((signal: AbortSignal) => Promise<ContextCheck>) | null;
-}
+export type ContextReporter = (change: Partial<ContextEntry>) => void;
 
 /** The messages of errors thrown by these methods are shown to the user. */
 export interface ContextResolver {
   list(): Promise<readonly ContextEntry[]>;
-  find(entry: ContextEntry): Promise<ResolvedContext>;
+  /** Reports on another cluster until the signal aborts. Resolves once all its processes have ended. */
+  watch(name: string, report: ContextReporter, signal: AbortSignal): Promise<void>;
 }
 
 export interface ContextListState {
@@ -70,71 +25,98 @@ export interface ContextListState {
   readonly failure: string | null;
 }
 
-/** Holds all contexts of the talosconfig. Reads happen only between `start` and `stop`. */
 interface ContextListStore extends DataSource<ContextListState> {
-  /** Reads the talosconfig, and checks the clusters now and every minute. */
+  /** Reads the talosconfig, and watches every other cluster until `stop`. */
   start(): void;
   stop(): void;
+  /** Stops the kept ones too. */
+  close(): Promise<void>;
 }
 
-export function createContextList(finder: ContextResolver): ContextListStore {
+const tooManyCheck = {
+  kind: 'unknown',
+  reason: `only ${maxWatchedContexts} clusters are checked; open it to see`,
+} as const;
+
+/** @param kept - the contexts that are watched from now on, even while the list is not shown */
+export function createContextList(resolver: ContextResolver, kept: readonly string[] = []): ContextListStore {
   const store = createStore<ContextListState>()(() => ({ entries: null, failure: null }));
-  let controller = new AbortController();
+  const closed = new AbortController();
+  let shown = new AbortController();
+  const reported = new Map<string, Partial<ContextEntry>>();
+  const watches = new Set<Promise<void>>();
+  let listed: readonly ContextEntry[] | null = null;
 
-  const findPreviousEntry = (name: string): ContextEntry | undefined =>
-    store.getState().entries?.find((entry) => entry.name === name);
-
-  function updateEntry(name: string, change: Partial<ContextEntry>): void {
-    store.setState(({ entries }) => ({
-      entries: entries?.map((entry) => (entry.name === name ? { ...entry, ...change } : entry)) ?? null,
-    }));
+  function publish(): void {
+    const entries = listed?.map((entry) => ({ ...entry, ...reported.get(entry.name) })) ?? null;
+    if (!isDeepStrictEqual(entries, store.getState().entries)) store.setState({ entries });
   }
 
-  async function checkAll(signal: AbortSignal): Promise<void> {
-    const listed = await finder.list();
-    if (signal.aborted) return;
-    // Earlier results stay visible until new ones arrive.
-    const entries = listed.map((entry) => (entry.isCurrent ? entry : (findPreviousEntry(entry.name) ?? entry)));
-    store.setState({ entries, failure: null });
-    const resolved: ResolvedContext[] = [];
-    for (const one of listed) {
-      const { entry, runCheck } = await finder.find(one);
+  async function watchOne(name: string, index: number, signal: AbortSignal): Promise<void> {
+    const report: ContextReporter = (change) => {
       if (signal.aborted) return;
-      resolved.push({ entry, runCheck });
-      updateEntry(
-        entry.name,
-        runCheck === null ? entry : { ...entry, check: findPreviousEntry(entry.name)?.check ?? entry.check },
-      );
-    }
-    const limit = pLimit(maxConcurrentChecks);
-    const checks = resolved.map(({ entry, runCheck }) =>
-      limit(async () => {
-        if (runCheck === null || signal.aborted) return;
-        const check = await runCheck(signal);
-        if (!signal.aborted) updateEntry(entry.name, { check });
-      }),
-    );
-    await Promise.all(checks);
+      reported.set(name, { ...reported.get(name), ...change });
+      publish();
+    };
+    if (index >= maxWatchedContexts) return report({ check: tooManyCheck });
+    await abortableDelay(index * startIntervalMs, signal);
+    if (signal.aborted) return;
+    await resolver
+      .watch(name, report, signal)
+      .catch((error: unknown) => report({ check: { kind: 'unknown', reason: explainError(error) } }));
   }
 
-  async function keepChecking(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      await checkAll(signal).catch((error: unknown) => {
-        const failure = error instanceof Error ? error.message : String(error);
-        if (!signal.aborted) store.setState({ failure });
-      });
-      await abortableDelay(checkIntervalMs, signal);
+  function watchAll(names: readonly string[], signal: AbortSignal): void {
+    for (const [index, name] of names.entries()) {
+      const watch: Promise<void> = watchOne(name, index, signal).finally(() => watches.delete(watch));
+      watches.add(watch);
     }
   }
 
+  async function readList(signal: AbortSignal): Promise<readonly ContextEntry[]> {
+    try {
+      const entries = await resolver.list();
+      if (signal.aborted) return [];
+      listed = entries;
+      store.setState({ failure: null });
+      publish();
+      return entries;
+    } catch (error) {
+      if (!signal.aborted) store.setState({ failure: explainError(error) });
+      return [];
+    }
+  }
+
+  /** An earlier verdict may be old by the time the list is shown again. */
+  function stop(): void {
+    shown.abort();
+    for (const name of reported.keys()) if (!kept.includes(name)) reported.delete(name);
+  }
+
+  if (kept.length > 0) void readList(closed.signal);
+  watchAll(kept, closed.signal);
   return {
     getState: store.getState,
     subscribe: store.subscribe,
     start() {
-      controller.abort();
-      controller = new AbortController();
-      void keepChecking(controller.signal);
+      stop();
+      shown = new AbortController();
+      const signal = AbortSignal.any([shown.signal, closed.signal]);
+      publish();
+      void readList(signal).then((entries) => {
+        const open = entries.filter(
+          ({ name, isCurrent, check }) => !isCurrent && check.kind === 'checking' && !kept.includes(name),
+        );
+        watchAll(
+          open.map(({ name }) => name),
+          signal,
+        );
+      });
     },
-    stop: () => controller.abort(),
+    stop,
+    async close() {
+      closed.abort();
+      await Promise.all(watches);
+    },
   };
 }

@@ -19,6 +19,7 @@ import {
   computeNodeDrift,
   detectPendingConfig,
   getPersistedDocuments,
+  isSameCluster,
   type NodeDrift,
 } from '../../domain/drift/node-drift.ts';
 import { type PublicKeyGetter, resolvePlaceholders } from '../../domain/drift/placeholder-values.ts';
@@ -123,7 +124,15 @@ export function compareNodeWithFolder(
   };
   const { documents, missing } = buildDesiredDocuments(entry, there);
   const drift = computeNodeDrift(documents, there, running, publicKeyOf, entry.wanted);
-  return { documents, drift, missing };
+  // The desired documents take what the folder lacks from the node, so they prove nothing.
+  const own = entry.leftToNode?.secrets ? [] : getEntryDocuments(entry);
+  const isForeign =
+    entry.otherContext !== undefined && isSameCluster(own, getPersistedDocuments(there) ?? [], publicKeyOf) !== true;
+  return {
+    documents,
+    drift: drift && isForeign ? { differences: [], pending: drift.pending, isThisCluster: false } : drift,
+    missing,
+  };
 }
 
 type LayoutConverter = typeof import('../../domain/convert/result.ts').convertToFolderForm;

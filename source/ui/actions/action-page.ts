@@ -11,7 +11,7 @@ import { toWholeFact } from '../../domain/run/page/facts.ts';
 import { listOutageFacts } from '../../domain/run/page/question.ts';
 import { answerStopOffer, getOpenStopOffer } from '../../state/actions/stop-offer.ts';
 import { fitToWidth, maxWidth, padEnd, truncateMiddle } from '../../text/width.ts';
-import { listStepRisks } from '../../views/cost-summary.ts';
+import { listStepRisks, movesPods } from '../../views/cost-summary.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { type ConfirmPrompt, defineConfirmField, formatOpenFieldHint } from '../pages/confirm-field.ts';
@@ -63,7 +63,7 @@ function listStepFacts({ plan }: ActionState, at: StepWithProgress): readonly Fa
     case 'waiting':
       return [blocked, toWholeFact('risk', 'warning', listStepRisks(step)), effect];
     case 'confirming':
-      return [...listQuestionFacts(step, plan.request.kind === 'drain'), now];
+      return [...listQuestionFacts(step, movesPods(plan.request, step)), now];
     case 'failed':
       return [toWholeFact('error', 'failure', news), risk];
     case 'refused':

@@ -178,7 +178,7 @@ export interface CertificateSource extends DataSource<RenewalState> {
 
 /** Provides the talosconfig's clusters, which are only checked while their page is open. */
 export interface ContextsSource extends DataSource<ContextListState> {
-  /** Checks the clusters immediately, and every minute after that. */
+  /** Watches the clusters until `stop`. */
   start(): void;
   stop(): void;
   open(context: string): void;

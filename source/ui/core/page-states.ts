@@ -146,6 +146,8 @@ export interface UpgradeViewState {
   /** If there is no run to show, the wizard falls back from the run page to this planning page. */
   readonly planPage: WizardPage;
   readonly choices: UpgradeChoices;
+  /** The choices leave out the nodes that were not marked. */
+  readonly isForMarks?: boolean;
   /** Set once the user has asked for more than the next steps. */
   readonly showsAllTargets?: boolean;
   /** This blocks a run while the nodes from the command line are being looked up, or if one does not exist. */

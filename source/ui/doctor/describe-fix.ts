@@ -18,6 +18,10 @@ function describeGoal(step: AdviceStep, count: number): string {
     case 'clean up':
     case 'uncordon':
       return `${step.action} ${step.name}`;
+    case 'out of service':
+      return 'mark it out of service';
+    case 'in service':
+      return 'put it back in service';
     case 'renew certificate':
       return 'renew the certificate';
     case 'force reboot':

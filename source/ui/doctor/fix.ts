@@ -4,6 +4,7 @@ import type { ActionName, AdviceStep } from '../../domain/advice/steps.ts';
 import { versionPlaceholder } from '../../domain/advice/steps.ts';
 import type { CheckedSteps } from '../../domain/guards/check-steps.ts';
 import { toActionRequest, toPowerTask } from '../../domain/guards/requests.ts';
+import { limitToNodes } from '../../domain/preflight/plan.ts';
 import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import { guardedCommandByKind } from '../../state/actions/actions.ts';
 import { findRunningActionBlocker, startAction } from '../actions/commands.ts';
@@ -18,10 +19,9 @@ type KeyPlan = string | (() => void);
 
 /** The plan of an upgrade to a named version covers every node. Without a version, the user chooses one for these nodes. */
 function openUpgrade(screen: Screen, to: string | undefined, addresses: readonly string[]): void {
-  const leftOut = addresses.length === 0 ? [] : screen.cluster().nodes.ids.filter((id) => !addresses.includes(id));
   const version = to === versionPlaceholder ? undefined : to;
   closeAllPages(screen);
-  updateUpgradeChoices(screen, { leftOut });
+  updateUpgradeChoices(screen, limitToNodes(addresses, screen.cluster().nodes.ids));
   if (version) chooseTarget(screen, { version, image: null });
   updateUpgradeView(screen, { page: 'target' });
   openWizardAndRefresh(screen);

@@ -7,6 +7,7 @@ import {
   toUpgradeChoices,
   uploadFailedMessage,
 } from '../../domain/extensions/proposal.ts';
+import { limitToNodes } from '../../domain/preflight/plan.ts';
 import type { SchematicEdit } from '../../domain/talos/schematic-change.ts';
 import { type ExtensionRow, getExtensionKey, listNodesInView } from '../../views/extensions.ts';
 import type { DetailLine } from '../../views/sheet.ts';
@@ -92,8 +93,8 @@ const kernelArgumentField: FieldDefinition = {
 
 function openUpgradeWizard(screen: Screen, proposal: SchematicProposal): void {
   const { nodes, cluster } = getViewInput(screen, pageName);
-  const leftOut = cluster.nodes.ids.filter((address) => !nodes.includes(address));
-  const choices = toUpgradeChoices(proposal, { ...screen.upgrade.defaults, leftOut }, null);
+  const limits = limitToNodes(nodes, cluster.nodes.ids);
+  const choices = toUpgradeChoices(proposal, { ...screen.upgrade.defaults, ...limits }, null);
   // An earlier run is dismissed first, so that its report does not open instead of the plan.
   screen.upgrade.run.dismiss();
   updateUpgradeView(screen, { choices, page: 'nodes', planPage: 'nodes', unknownNodes: null });

@@ -142,6 +142,7 @@ export interface NodeCells {
   readonly name: string;
   readonly address: string;
   readonly role: string;
+  readonly pool: string;
   readonly health: string;
   readonly verdict: NodeVerdict;
   readonly stage: string;
@@ -206,6 +207,7 @@ const getNodeOnlyCells = memoize((node: NodeRecord): NodeOnlyCells => {
     name: getHostname(node) ?? node.remembered?.hostname ?? node.address,
     address: node.address,
     role: roleText(getNodeRole(node) ?? getCachedNodeInfo(node)?.role ?? null),
+    pool: node.pool ?? '',
     cpu: formatPercentCell(shown.cpuPercent),
     ...pickTexts(loaded, 'text'),
     shortTexts: pickTexts(loaded, 'short'),

@@ -5,6 +5,7 @@ const columnTitles = {
   name: 'NODE',
   address: 'ADDRESS',
   role: 'ROLE',
+  pool: 'POOL',
   health: 'HEALTH',
   age: 'AGE',
   stage: 'STAGE',
@@ -77,6 +78,8 @@ export interface TableLayoutInput {
   /** The widths of the longest host name and the longest address. */
   readonly name: number;
   readonly address: number;
+  /** The width of the longest pool name, or 0 if there are no pools. */
+  readonly pool?: number;
   /** These columns get space first: the sort column, and the address if names look the same. */
   readonly urgent: readonly ColumnName[];
 }
@@ -88,14 +91,17 @@ const maxNodesWithTemperature = 6;
 /** This fits an IPv4 address, which is shown while a node's name is still unknown. */
 const maxAddressAsNameWidth = 15;
 
+const maxPoolWidth = 14;
+
 type ColumnWidths = Partial<Record<ColumnName, number>>;
 
 /** Lists the columns to add or widen as more space becomes available, in order of priority. */
-function listGrowthSteps({ nodes, name, address }: TableLayoutInput): readonly ColumnWidths[] {
+function listGrowthSteps({ nodes, name, address, pool = 0 }: TableLayoutInput): readonly ColumnWidths[] {
   const graphs = (cells: number): ColumnWidths[] =>
     nodes > maxNodesWithGraphs ? [] : [{ cpu: cells + 1 + percentWidth, memory: cells + 1 + percentWidth }];
   return [
     { talos: 8 },
+    ...(pool > 0 ? [{ pool: Math.min(maxPoolWidth, Math.max(columnTitles.pool.length, pool)) }] : []),
     { services: 8 },
     { cpu: percentWidth, memory: percentWidth },
     { etcd: 8 },

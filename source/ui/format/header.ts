@@ -1,4 +1,6 @@
 import { describeExpiry } from '../../domain/base/age.ts';
+import { joinFirst } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { listReleaseBadgeVariants, type ReleaseNotice, shouldShowNotice } from '../../domain/releases/notices.ts';
 import { compareVersions } from '../../domain/talos/versions.ts';
@@ -30,6 +32,7 @@ const partKindsByPriority = [
   'nodes',
   'etcd',
   'apps',
+  'other clusters',
   'upgrade',
   'action',
   'marked',
@@ -161,6 +164,13 @@ export function headerTexts(state: ClusterState): readonly string[] {
   return [...listPlaceParts(state).map(({ text, latency = '' }) => text + latency), ...listHealthTexts(state)];
 }
 
+function otherClusterParts({ troubledContexts: names = [] }: ClusterState): readonly HeaderPart[] {
+  if (names.length === 0) return [];
+  const key = keyLabel('contexts', 'C');
+  const text = `✖ ${joinFirst(names, 2)} (${key})`;
+  return [{ kind: 'other clusters', side: 'right', text, short: `✖ ${names.length} (${key})`, isWarning: true }];
+}
+
 /** The jump host follows the cluster's name, also while it is lost. Row 2 reports that, and a note the certificate. */
 function buildHeaderParts(state: ClusterState): readonly HeaderPart[] {
   const host = state.jump?.destination;
@@ -176,6 +186,7 @@ function buildHeaderParts(state: ClusterState): readonly HeaderPart[] {
   });
   return [
     ...shown,
+    ...otherClusterParts(state),
     ...optionalPart('ok', 'right', 'OK:'),
     countPart('nodes', countReadyNodes(state), 2),
     countPart('apps', countReadyApps(state), 2),

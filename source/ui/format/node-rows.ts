@@ -2,9 +2,11 @@ import { parseBootTime } from '../../domain/base/age.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { compareNames, sortByKey } from '../../domain/base/order.ts';
 import type { NodeInventory } from '../../domain/cluster/inventory/inventory.ts';
+import { hasMatchingLabels, parseNodeSelector } from '../../domain/cluster/inventory/selection.ts';
 import { getBootMarker, getHostname, getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
 import { getHealthSeverity } from '../../domain/cluster/status/health.ts';
+import type { LabelSelector } from '../../domain/kubernetes/label-selector.ts';
 import type { NodeVerdict } from '../../domain/problems/problems.ts';
 import { compareVersions } from '../../domain/talos/versions.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -131,7 +133,7 @@ export interface FilterAndSort {
 const getSearchableTexts = memoize((node: NodeRecord) =>
   memoize((verdict: NodeVerdict): readonly [text: string, remarks: string] => {
     const { health, reasons } = verdict;
-    const words = [getHostname(node) ?? '', node.address, roleText(getNodeRole(node)), health];
+    const words = [getHostname(node) ?? '', node.address, roleText(getNodeRole(node)), node.pool ?? '', health];
     return [
       words.join(' ').toLowerCase(),
       [healthText(node, verdict), verdict.causeLabel ?? '', ...reasons].join(' ').toLowerCase(),
@@ -139,9 +141,21 @@ const getSearchableTexts = memoize((node: NodeRecord) =>
   }),
 );
 
+/** `pool=gpu` or `pool in (a,b)`. A lone `!word` excludes a word, as in every other filter. */
+const labelConditionPattern = /\S+\s+(?:in|notin)\s*\([^)]*\)\S*|\S+=\S+/g;
+
+function splitLabelFilter(filter: string): { readonly selector: LabelSelector | null; readonly words: string } {
+  const conditions = filter.match(labelConditionPattern);
+  const selector = conditions && parseNodeSelector(conditions.join(','));
+  if (!selector || 'problem' in selector) return { selector: null, words: filter };
+  return { selector, words: filter.replaceAll(labelConditionPattern, '') };
+}
+
 function filterNodes(nodes: readonly NodeRecord[], filter: string, getVerdict: VerdictLookup): readonly NodeRecord[] {
-  const matches = parseRowFilter(filter);
-  return matches ? nodes.filter((node) => matches(...getSearchableTexts(node)(getVerdict(node.address)))) : nodes;
+  const { selector, words } = splitLabelFilter(filter);
+  const matches = parseRowFilter(words);
+  const labelled = selector ? nodes.filter((node) => hasMatchingLabels(node, selector)) : nodes;
+  return matches ? labelled.filter((node) => matches(...getSearchableTexts(node)(getVerdict(node.address)))) : labelled;
 }
 
 /** The last result is cached because every key press reads it again, usually unchanged. */

@@ -50,6 +50,7 @@ const measureNodeNames = memoizeStable((nodes: ClusterState['nodes']) => {
     nodes: all.length,
     name: maxWidth(names),
     address: maxWidth(nodes.ids),
+    pool: maxWidth(all.map(({ pool = '' }) => pool)),
     areAlike: hasAmbiguousNames(names, preferredNameWidth),
   };
 });

@@ -24,7 +24,7 @@ import { openPalette } from '../palette/palette-page.ts';
 import { faultPickerBindings } from '../rehearsal/bindings.ts';
 import { pageDefinitionsByName } from '../router/registry.ts';
 import { requestQuit } from '../run/quit.ts';
-import { openWizardAndRefresh } from '../upgrade/commands.ts';
+import { openWizardForMarks } from '../upgrade/commands.ts';
 import { actionsBindings } from './actions.ts';
 import { applyBindings } from './apply.ts';
 import { copyBindings } from './copy.ts';
@@ -68,7 +68,7 @@ const coreBindings: readonly KeyBinding[] = [
     keys: ['/'],
     focus: ['table'],
     footer: 'filter',
-    description: 'filter nodes: by name, address, role or health',
+    description: 'filter nodes: by name, address, role, health or label, e.g. pool=gpu',
     searchNames: ['filter', 'find', 'search'],
     run: (screen) => screen.view.setState((view) => ({ filterField: createTextField(view.filter) })),
   },
@@ -84,7 +84,7 @@ const coreBindings: readonly KeyBinding[] = [
     description: 'plan an upgrade: Talos or Kubernetes; or open the run in progress',
     searchNames: ['upgrade', 'update', 'upgrade-k8s'],
     unavailable: (screen) => (screen.cluster().nodes.ids.length === 0 ? 'no nodes found yet' : null),
-    run: openWizardAndRefresh,
+    run: openWizardForMarks,
   },
   {
     name: 'sort',

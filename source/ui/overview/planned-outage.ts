@@ -63,11 +63,12 @@ export const selectRunOutage = memoizeStable((view: RunView): PlannedOutage | nu
 });
 
 const listStoppedNodes = (state: ClusterState): readonly PlannedOutage[] =>
-  selectTakenDownNodes(state).flatMap(({ node, how }) =>
-    how === 'restarted'
-      ? []
-      : { address: node.address, activity: how, text: `${nodeName(node)} was ${how}`, isInProgress: false },
-  );
+  selectTakenDownNodes(state).flatMap(({ node, how, by }) => {
+    const common = { address: node.address, isInProgress: false };
+    if (how !== 'restarted')
+      return { ...common, activity: how, text: `${nodeName(node)} was ${how}${by ? ` by ${by}` : ''}` };
+    return by ? { ...common, activity: 'rebooting', text: `${by} is rebooting ${nodeName(node)}` } : [];
+  });
 
 const listOutsideOutages = (state: ClusterState): readonly PlannedOutage[] =>
   selectPlannedWork(state).map(({ address, node, isUpgrade, endedAt }) => {
@@ -83,7 +84,9 @@ const toStableOutages = memoizeStable((outages: readonly PlannedOutage[]) => out
 export function listPlannedOutages(state: ClusterState, ofRun: PlannedOutage | null): readonly PlannedOutage[] {
   const node = state.nodes.byId[ofRun?.address ?? ''];
   const current = ofRun && !(node && isRebootOverdue(node, state.clock)) ? [ofRun] : [];
-  const others = [...listStoppedNodes(state), ...listOutsideOutages(state)];
+  const stopped = listStoppedNodes(state);
+  const outside = listOutsideOutages(state).filter(({ address }) => !stopped.some((one) => one.address === address));
+  const others = [...stopped, ...outside];
   return toStableOutages([...current, ...others.filter((one) => one.address !== ofRun?.address)]);
 }
 

@@ -140,7 +140,7 @@ function buildCell(input: NodeRowInput, { name, width, align }: NodeColumn, tone
     if (!temperature) return cell(unknownCellText, 'dim');
     return cell(`${Math.round(temperature.celsius)}°C`, temperature.heat ? gaugeTones[temperature.heat] : tone);
   }
-  const isSecondary = name === 'address' || name === 'role';
+  const isSecondary = name === 'address' || name === 'role' || name === 'pool';
   const text = cells[name].length <= width ? cells[name] : (cells.shortTexts[name] ?? cells[name]);
   return cell(text, isSecondary ? 'dim' : tone);
 }

@@ -6,7 +6,7 @@ import { listPendingInterruptions } from '../../domain/run/drain/pending-forecas
 import { formatRunHeading } from '../../domain/run/kinds.ts';
 import { describeChoiceEffects, describeStepQuestion } from '../../domain/run/machine/dialogue.ts';
 import { getCurrentStep, isStopped } from '../../domain/run/machine/transitions.ts';
-import { canConfirmRow } from '../../domain/run/machine/worker-row.ts';
+import { canConfirmRow, describeRowScope } from '../../domain/run/machine/worker-row.ts';
 import { describeVerification } from '../../domain/run/overview/run-text.ts';
 import { listAllFacts } from '../../domain/run/page/page.ts';
 import type { PageNode } from '../../domain/run/page/types.ts';
@@ -78,7 +78,7 @@ function listQuestionDetails(screen: Screen, state: RunState, columns: number): 
       columns,
     ),
     withTitle(
-      'With all remaining workers:',
+      `With ${describeRowScope(state)}:`,
       itemLines(
         row.map(({ text }) => text),
         columns,

@@ -1,6 +1,7 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getChoicePrompt, isRunChoice } from '../../domain/run/choices/choices.ts';
 import { getScreenPrompt } from '../../domain/run/choices/prompts.ts';
+import { describeRowScope } from '../../domain/run/machine/worker-row.ts';
 import { toRunFacts } from '../../state/run/run-summary.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
@@ -65,7 +66,9 @@ const nodeOrRowField: FieldDefinition = {
   label(screen, field) {
     const label = nodeConfirmField.label(screen, field);
     const rowWord = getRowWord(screen);
-    return rowWord && isRowShown(screen) ? label.replace(/:$/, `, or "${rowWord}" for all remaining workers:`) : label;
+    const state = getRunProgress(screen.upgrade.run.getState())?.state;
+    if (!state || !rowWord || !isRowShown(screen)) return label;
+    return label.replace(/:$/, () => `, or "${rowWord}" for ${describeRowScope(state)}:`);
   },
   submit(screen, field) {
     const { text } = field.state;

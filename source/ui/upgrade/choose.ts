@@ -37,14 +37,17 @@ export function moveNodeInOrder(screen: Screen, direction: 1 | -1): void {
 export function findExcludeBlocker(screen: Screen): string | null {
   const node = getSelectedNodePlan(screen);
   if (!node) return 'no nodes found yet';
-  if (getUpgradeView(screen).choices.leftOut.includes(node.address)) return null;
   return node.part === 'at target' || node.part === 'newer' ? 'this node needs no upgrade' : null;
 }
 
 export function toggleExcluded(screen: Screen): void {
   const node = getSelectedNodePlan(screen);
   if (!node) return;
-  updatePageView(screen, 'plan', { cursor: node.address });
+  // An excluded node moves to the end. If the cursor followed it, the next key would act on other excluded nodes.
+  const order = getUpgradeOrder(screen);
+  const at = order.indexOf(node.address);
+  const neighbour = at < 0 ? undefined : (order[at + 1] ?? order[at - 1]);
+  updatePageView(screen, 'plan', { cursor: neighbour ?? node.address });
   updateUpgradeChoices(screen, withNodeToggled(getUpgradeView(screen).choices, node.address));
 }
 

@@ -1,11 +1,11 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
-import { isTargetSet, type UpgradeChoices } from '../../domain/preflight/plan.ts';
+import { isTargetSet, limitToNodes, type UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { UpgradeTarget } from '../../domain/talos/image-reference.ts';
 import { wizardPages } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { buildTimestampedFileName } from '../format/file-name.ts';
 import { closePage, openPageField, updatePageView } from '../pages/commands.ts';
-import { getRunProgress, isOwnRunInProgress } from '../pages/run-view.ts';
+import { getRunProgress, hasRun, isOwnRunInProgress } from '../pages/run-view.ts';
 import {
   findReadOnlyBlocker,
   getUpgradeView,
@@ -43,6 +43,19 @@ export function openWizardAndRefresh(screen: Screen): void {
   screen.refresh();
 }
 
+/** The plan covers the marked nodes, or all if there are none. A run keeps the nodes that it has. */
+export function openWizardForMarks(screen: Screen): void {
+  const { marked } = screen.view.getState();
+  const isLimited = marked.length > 0;
+  if (isLimited || getUpgradeView(screen).isForMarks) {
+    updateUpgradeChoices(screen, { ...limitToNodes(marked, screen.cluster().nodes.ids), canary: null });
+    updateUpgradeView(screen, { isForMarks: isLimited });
+  }
+  openWizardAndRefresh(screen);
+  if (isLimited && (hasRun(screen.upgrade.run.getState()) || screen.cluster().unfinishedRun))
+    screen.showNote('this run began earlier, with its own nodes; the marks apply to the next plan');
+}
+
 /** Node choices from the command line are merged with the user's own once the node names are known. */
 export function openWizardFromArgs(screen: Screen, resolveChoices: () => Promise<UpgradeChoices>): void {
   if (isTargetSet(getUpgradeView(screen).choices.target)) updateUpgradeView(screen, { page: 'nodes' });
@@ -50,10 +63,10 @@ export function openWizardFromArgs(screen: Screen, resolveChoices: () => Promise
   const reason = 'still looking for the nodes from the command line';
   updateUpgradeView(screen, { unknownNodes: { verdict: 'reading', reason } });
   resolveChoices().then(
-    ({ leftOut, canary }) => {
+    ({ leftOut, chosenAmong, canary }) => {
       const { choices } = getUpgradeView(screen);
       const all = [...new Set([...choices.leftOut, ...leftOut])];
-      updateUpgradeChoices(screen, { leftOut: all, canary: choices.canary ?? canary });
+      updateUpgradeChoices(screen, { leftOut: all, chosenAmong, canary: choices.canary ?? canary });
       updateUpgradeView(screen, { unknownNodes: null });
     },
     ({ message }: Error) => {

@@ -106,7 +106,7 @@ function emptyPageDetails({ viewState, nodes: addresses, cluster }: DriftInput):
   if (isForOtherCluster(viewState)) {
     return [
       textDetail(
-        `▲ ${folder.path} has the configuration of another cluster, so it is not compared. Set the right one with --folder PATH or configDirectory in config.json.`,
+        `▲ ${folder.path} has the configuration of another cluster, so it is not compared. Set the right one with --folder PATH, or as configDirectory under contexts in config.json.`,
         'warning',
       ),
     ];

@@ -145,6 +145,18 @@ function discoveryRows({ announced, facts }: NodeRecord): readonly SheetRow[] {
   return [labelValueRow('announced', { text: words.join(', ') })];
 }
 
+/** Every node has these, and other rows say the same. */
+const usualLabelPattern =
+  /^(?:(?:beta\.)?kubernetes\.io\/(?:hostname|os|arch)|node-role\.kubernetes\.io\/control-plane)$/;
+
+function labelRows({ labels = {} }: NodeRecord): readonly SheetRow[] {
+  const entries = Object.entries(labels).filter(([name]) => !usualLabelPattern.test(name));
+  // The user's own labels have no prefix.
+  const ownFirst = entries.toSorted(([a], [b]) => Number(a.includes('/')) - Number(b.includes('/')));
+  const texts = ownFirst.map(([name, value]) => (value === '' ? name : `${name}=${value}`));
+  return texts.length === 0 ? [] : [labelValueRow('labels', { text: texts.join(', ') })];
+}
+
 /** Shows everything that the live view knows about the node. */
 function factRows(node: NodeRecord, { answeredAt, clock }: ClusterState): readonly SheetRow[] {
   const { facts } = node;
@@ -194,6 +206,7 @@ function factRows(node: NodeRecord, { answeredAt, clock }: ClusterState): readon
       describeFact(facts, 'extensions', ({ schematic }) => schematic ?? 'none; not an Image Factory image'),
     ),
     labelValueRow('extensions', extensions),
+    ...labelRows(node),
     ...discoveryRows(node),
     labelValueRow('listed by', { text: node.sources.map((source) => nodeSourceLabels[source]).join(', ') }),
   ];

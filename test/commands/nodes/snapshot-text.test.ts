@@ -58,6 +58,8 @@ describe('the nodes snapshot', () => {
       address: 'a',
       hostname: null,
       role: null,
+      labels: null,
+      pool: null,
       health: 'unhealthy',
       reasons: ['dial tcp 192.168.1.103:50000: connect: no route to host'],
       ...unknownFacts,

@@ -11,7 +11,7 @@ describe('the default upgrade target', () => {
     [['v1.13.1'], { version: 'v1.13.9', isNewer: true }],
     [['v1.11.6', 'v1.13.9'], { version: 'v1.13.9', isNewer: true }],
     [['v1.13.9', null], { version: 'v1.13.9', isNewer: false }],
-    [['v1.13.12', 'v1.13.9'], { version: 'v1.13.12', isNewer: false }],
+    [['v1.13.12', 'v1.13.9'], { version: 'v1.13.12', isNewer: true }],
     [[null], null],
   ])('for %j is %j', (versions, expected) => {
     expect(chooseDefaultTarget(versions, releases)).toEqual(expected);
@@ -27,7 +27,11 @@ describe('the suggested upgrade targets', () => {
     [['v1.13.9'], []],
     [['v1.13.12'], []],
     [['v1.14.0-rc.0'], []],
-    [['v1.13.9', null, 'v1.13.3'], ['v1.13.9, 1, latest patch of 1.13']],
+    [['v1.13.9', null, 'v1.13.3'], ['v1.13.9, 1, finish it: 1 node left']],
+    [
+      ['v1.13.5', 'v1.13.3', 'v1.13.3'],
+      ['v1.13.5, 1, finish it: 2 nodes left', 'v1.13.9, 1, latest patch of 1.13'],
+    ],
     [[null], []],
     [[], []],
   ])('for %j are %j', (versions, expected) => {

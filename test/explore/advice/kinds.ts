@@ -21,6 +21,8 @@ const patternsByKind: Readonly<Partial<Record<ActionName, RegExp>>> = {
   restart: /^talos-tui restart|^talosctl service \S+ (re)?start/,
   defragment: /^talos-tui fix defrag|^talosctl etcd defrag/,
   disarm: /^talos-tui fix disarm|^talosctl etcd alarm disarm/,
+  'out of service': /^talos-tui fix out-of-service/,
+  'in service': /^talos-tui fix in-service/,
   'clean up': /^talos-tui fix clean-up/,
   'force reboot': /^\S+ reboot .*--mode[ =]force/,
   reboot: /^\S+ reboot/,

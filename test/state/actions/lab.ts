@@ -102,6 +102,7 @@ export async function startActionsLab(given: FeedLabOptions = {}): Promise<Actio
     surveyStore,
     input: () => buildPlanInput(feedLab.state(), surveyStore.getState(), choices, releases, Date.now()),
     listNodes,
+    setOutOfService: async () => {},
     deleteNode,
     setCordon,
     readKubernetes,

@@ -1,6 +1,11 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { ContextCheck, ContextEntry } from '../../../source/domain/contexts/types.ts';
-import { type ContextResolver, createContextList } from '../../../source/state/contexts/context-list.ts';
+import {
+  type ContextResolver,
+  createContextList,
+  maxWatchedContexts,
+} from '../../../source/state/contexts/context-list.ts';
+import { abortableDelay } from '../../../source/state/pause.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -9,22 +14,21 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-const healthy: ContextCheck = { kind: 'checked', health: 'healthy', summary: '3 nodes ready', versions: [] };
+const healthy: ContextCheck = {
+  kind: 'checked',
+  health: 'healthy',
+  summary: 'Everything is healthy.',
+  isAlarm: false,
+  versions: [],
+  kubernetesVersions: [],
+};
 
-/** Clusters that take a second to respond. */
-function clusters(count: number) {
-  const asked = { now: 0, max: 0, all: 0 };
-  const runCheck = async (signal: AbortSignal): Promise<ContextCheck> => {
-    asked.all += 1;
-    asked.now += 1;
-    asked.max = Math.max(asked.max, asked.now);
-    await new Promise((resolve) => setTimeout(resolve, 1000));
-    asked.now -= 1;
-    return signal.aborted ? { kind: 'unknown', reason: 'canceled' } : healthy;
-  };
+/** Clusters that take a second to respond. The first one is open. */
+function clusters(count: number, hanging: readonly string[] = []) {
+  const watched = new Set<string>();
   const entries: readonly ContextEntry[] = Array.from({ length: count }, (_, index) => ({
     name: `cluster-${index}`,
-    isCurrent: false,
+    isCurrent: index === 0,
     endpoints: [],
     nodes: [],
     certificateNotAfter: null,
@@ -33,51 +37,74 @@ function clusters(count: number) {
     problem: null,
     check: { kind: 'checking' },
   }));
-  const finder: ContextResolver = { list: async () => entries, find: async (entry) => ({ entry, runCheck }) };
-  return { asked, entries, finder };
+  const resolver: ContextResolver = {
+    list: async () => entries,
+    async watch(name, report, signal) {
+      watched.add(name);
+      await abortableDelay(1000, signal);
+      if (!hanging.includes(name)) report({ check: healthy });
+      await abortableDelay(1e9, signal);
+      watched.delete(name);
+    },
+  };
+  return { watched, resolver };
 }
 
-const checksOf = (list: ReturnType<typeof createContextList>) =>
-  list.getState().entries?.map(({ check }) => check.kind);
+const kindsOf = (list: ReturnType<typeof createContextList>) => list.getState().entries?.map(({ check }) => check.kind);
 
-describe('the list of contexts', () => {
-  it('reads nothing before it is started, and checks three clusters at once', async () => {
-    const { asked, finder } = clusters(7);
-    const list = createContextList(finder);
-    await vi.advanceTimersByTimeAsync(5000);
-    expect(asked.all).toBe(0);
-    list.start();
-    await vi.advanceTimersByTimeAsync(1500);
-    expect(checksOf(list)).toEqual([...Array(3).fill('checked'), ...Array(4).fill('checking')]);
-    await vi.advanceTimersByTimeAsync(2000);
-    expect(checksOf(list)).toEqual(Array(7).fill('checked'));
-    expect(asked.max).toBe(3);
-    list.stop();
-  });
+it('watches the other clusters only while it is shown, and forgets their verdicts', async () => {
+  const { watched, resolver } = clusters(3);
+  const list = createContextList(resolver);
+  await vi.advanceTimersByTimeAsync(5000);
+  expect([...watched]).toEqual([]);
+  list.start();
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(kindsOf(list)).toEqual(['checking', 'checked', 'checked']);
+  list.stop();
+  await vi.advanceTimersByTimeAsync(0);
+  expect([...watched]).toEqual([]);
+  list.start();
+  expect(kindsOf(list)).toEqual(['checking', 'checking', 'checking']);
+  await list.close();
+});
 
-  it('checks again every minute, until it is stopped', async () => {
-    const { asked, finder } = clusters(1);
-    const list = createContextList(finder);
-    list.start();
-    await vi.advanceTimersByTimeAsync(62_500);
-    expect(asked.all).toBe(2);
-    expect(checksOf(list)).toEqual(['checked']);
-    list.stop();
-    await vi.advanceTimersByTimeAsync(600_000);
-    expect(asked.all).toBe(2);
-  });
+it('a cluster that hangs delays no other', async () => {
+  const list = createContextList(clusters(6, ['cluster-1', 'cluster-2', 'cluster-3', 'cluster-4']).resolver);
+  list.start();
+  await vi.advanceTimersByTimeAsync(3000);
+  expect(kindsOf(list)?.at(-1)).toBe('checked');
+  await list.close();
+});
 
-  it('keeps the list, and says why, if the talosconfig cannot be read any more', async () => {
-    const { entries, finder } = clusters(1);
-    const read = vi.fn<ContextResolver['list']>();
-    read.mockResolvedValueOnce(entries).mockRejectedValue(new Error('The talosconfig is not valid YAML.'));
-    const list = createContextList({ ...finder, list: read });
-    list.start();
-    await vi.advanceTimersByTimeAsync(62_500);
-    expect(list.getState()).toMatchObject({
-      failure: 'The talosconfig is not valid YAML.',
-      entries: [{ name: 'cluster-0' }],
-    });
-    list.stop();
-  });
+it('watches a kept cluster until it is closed', async () => {
+  const { watched, resolver } = clusters(3);
+  const list = createContextList(resolver, ['cluster-2']);
+  await vi.advanceTimersByTimeAsync(5000);
+  list.start();
+  list.stop();
+  await vi.advanceTimersByTimeAsync(5000);
+  expect([[...watched], kindsOf(list)]).toEqual([['cluster-2'], ['checking', 'checking', 'checked']]);
+  await list.close();
+  expect([...watched]).toEqual([]);
+});
+
+it('says which clusters are beyond its limit', async () => {
+  const { watched, resolver } = clusters(maxWatchedContexts + 2);
+  const list = createContextList(resolver);
+  list.start();
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect([watched.size, kindsOf(list)?.at(-1)]).toEqual([maxWatchedContexts, 'unknown']);
+  await list.close();
+});
+
+it('shows why a cluster or the talosconfig cannot be read', async () => {
+  const { resolver } = clusters(2);
+  const list = createContextList({ ...resolver, watch: () => Promise.reject(new Error('no route')) });
+  list.start();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(list.getState().entries?.[1]?.check).toEqual({ kind: 'unknown', reason: 'no route' });
+  const unreadable = createContextList({ ...resolver, list: () => Promise.reject(new Error('not YAML')) });
+  unreadable.start();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(unreadable.getState()).toEqual({ entries: null, failure: 'not YAML' });
 });

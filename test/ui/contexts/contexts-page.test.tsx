@@ -25,7 +25,14 @@ const entryOf = (name: string, entry: Partial<ContextEntry> = {}): ContextEntry 
   production: false,
   readOnly: false,
   problem: null,
-  check: { kind: 'checked', health: 'healthy', summary: '3 nodes ready', versions: ['v1.13.1'] },
+  check: {
+    kind: 'checked',
+    health: 'healthy',
+    summary: 'Everything is healthy.',
+    isAlarm: false,
+    kubernetesVersions: ['v1.34.1'],
+    versions: ['v1.13.1'],
+  },
   ...entry,
 });
 
@@ -38,6 +45,8 @@ const entries: readonly ContextEntry[] = [
       kind: 'checked',
       health: 'degraded',
       summary: 'not responding: 10.0.0.3',
+      isAlarm: true,
+      kubernetesVersions: ['v1.34.1'],
       versions: ['v1.12.4', 'v1.13.1'],
     },
   }),

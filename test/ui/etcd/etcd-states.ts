@@ -96,6 +96,8 @@ const wordsOf: Readonly<Record<ActionRequest['kind'], string>> = {
   'delete node': 'is not asked for here',
   cordon: 'is not asked for here',
   drain: 'is not asked for here',
+  'out of service': 'is out of service',
+  'in service': 'is in service',
   'clean up': 'is not asked for here',
   uncordon: 'is not asked for here',
   'wipe etcd': 'is not asked for here',

@@ -4,6 +4,8 @@ import { describeNextUpgradeStep } from '../../../domain/run/report/report.ts';
 import type { ClusterSetup } from '../../../program/cluster-setup.ts';
 import { openDrift } from '../../../program/drift/drift.ts';
 import type { ProgramOptions, UpgradeArgs } from '../../../program/program-options.ts';
+import { assertRunKeepsTo } from '../../../program/run/keep-to-selection.ts';
+import { fixUpgradeNodes } from '../../../program/selection.ts';
 import { readUpgrades } from '../../../program/timeline/timeline.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../../text/errors.ts';
@@ -25,10 +27,12 @@ type PrepareChoicesHook = (
 /** Returns the exit code. @throws AppError if no upgrade can be planned */
 async function upgradeCluster(
   setup: ClusterSetup,
-  typed: UpgradeArgs,
+  given: UpgradeArgs,
   shutdown: Shutdown,
   prepare?: PrepareChoicesHook,
 ): Promise<number> {
+  const typed = await fixUpgradeNodes(setup, given);
+  await assertRunKeepsTo(typed, setup);
   const session = openPlainSession(setup, typed, shutdown);
   const { engine, opened, dialogue } = session;
   const { store, feed } = engine;

@@ -1,6 +1,6 @@
 import { toCanonicalHost } from '../../base/address.ts';
 import { hourMs, minuteMs } from '../../base/duration.ts';
-import { templateHashLabel, upcomingDrainTaint } from '../../kubernetes/drain-marks.ts';
+import { outOfServiceTaint, templateHashLabel, upcomingDrainTaint } from '../../kubernetes/drain-marks.ts';
 import { findSchematicId, parseImage } from '../../talos/image-reference.ts';
 import { getNodeIdentity } from '../nodes/machine.ts';
 import type { NodeRecord } from '../nodes/node.ts';
@@ -60,6 +60,9 @@ export type PastChange = AuditedOperation &
     readonly waits: boolean;
     /** This text is for display only, e.g. "upgrade --image …" or "cordoned". */
     readonly what: string;
+    /** Who made it on another computer (see work-notes.ts), and whether the machine has booted since. */
+    readonly by?: string;
+    readonly isOver?: true;
   };
 
 export interface AuditLine {
@@ -200,6 +203,8 @@ function parseKubernetesRequest([method, path = '', body = '']: readonly string[
   if (method === 'DELETE' && kind === 'nodes') {
     return { ...request, kind: 'delete node', what: `Node object ${name} deleted` };
   }
+  if (method === 'PATCH' && body.startsWith(outOfServiceTaint.key))
+    return { restarts: false, waits: false, kind: 'other', what: `${name}: ${body}` };
   if (method === 'PATCH' && kind === 'nodes') {
     const cordons = body.includes('"unschedulable":true');
     return { ...request, kind: cordons ? 'cordon' : 'uncordon', what: cordons ? 'cordoned' : 'uncordoned' };

@@ -10,7 +10,8 @@ export const isSameHolder = (a: LeaseHolder | null | undefined, b: LeaseHolder |
   a?.identity === b?.identity && a?.node === b?.node && a?.since === b?.since;
 
 /** Returns e.g. "admin@laptop". The identity ends with a hash. */
-export const formatLeaseOwner = ({ identity }: LeaseHolder): string => identity.replace(/_[^_]+$/, '');
+export const formatLeaseOwner = ({ identity }: Pick<LeaseHolder, 'identity'>): string =>
+  identity.replace(/_[^_]+$/, '');
 
 export const describeLeasedChange = (holder: LeaseHolder): string =>
   `${formatLeaseOwner(holder)} is changing ${holder.node}`;

@@ -1,6 +1,8 @@
 import { toCanonicalHost } from '../../base/address.ts';
 import { getLastValue } from '../../base/loaded.ts';
+import type { Labels } from '../../kubernetes/label-selector.ts';
 import type { EtcdMember } from '../etcd/etcd.ts';
+import type { WorkNote } from '../history/work-note.ts';
 import { getHostname, type NodeRecord, type NodeRole } from '../nodes/node.ts';
 
 export interface KubernetesMachine {
@@ -11,6 +13,10 @@ export interface KubernetesMachine {
   readonly isSilent?: true;
   /** The node's internal addresses. */
   readonly addresses: readonly string[];
+  readonly labels?: Labels;
+  /** The latest changes with talos-tui, and the boot ID that tells whether they are over. Both are unset without any. */
+  readonly notes?: readonly WorkNote[];
+  readonly bootId?: string;
   /** The machine ID, which lasts until a reinstallation, and the hardware's UUID. Unset if the kubelet reports neither. */
   readonly machineIds?: readonly string[];
   /** The time of the last change to Ready in epoch milliseconds. It is null or unset if not reported. */

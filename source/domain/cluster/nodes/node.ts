@@ -2,6 +2,7 @@ import type { StepNode } from '../../advice/steps.ts';
 import type { Failure } from '../../base/failure.ts';
 import type { ReadingValues } from '../../base/freshness.ts';
 import { getLastValue, type Loaded, loadingState } from '../../base/loaded.ts';
+import type { Labels } from '../../kubernetes/label-selector.ts';
 import type { SetupChange } from './setup-change.ts';
 import type { VersionChange } from './version-change.ts';
 
@@ -204,6 +205,10 @@ export interface NodeRecord {
   /** The displayed values, or null if unknown. They only change after a large enough difference (smoothing.ts). */
   readonly shown: { readonly cpuPercent: number | null; readonly memory: MemoryUsage | null };
   readonly remembered?: CachedNodeInfo;
+  /** Those of its Node object, as last seen. Undefined while they are unknown. */
+  readonly labels?: Labels;
+  /** Set on a worker if a label splits the workers into pools (see pools.ts). */
+  readonly pool?: string;
   /** Undefined on workers and until it has been read, and null if nothing is wrong. */
   readonly apiServer?: ApiServerProblem | null;
   /** Read together with `apiServer`. */

@@ -27,11 +27,13 @@ export function isDownForRestart(diagnosed: DiagnosedNode, changes: readonly Pas
   const { node, now } = diagnosed;
   const silent = getUnresponsiveSince(diagnosed) ?? node.contact.since;
   // The machine still responded when we restarted it, so an earlier NotReady period does not count as downtime.
-  const running = changes.findLast((one) => one.node === node.address && one.restarts && one.endedAt === null);
+  const running = changes.findLast(
+    (one) => one.node === node.address && one.restarts && one.endedAt === null && !one.by,
+  );
   const since = silent === null ? null : Math.max(silent, running?.at ?? 0);
   if (!isUnresponsive(node) || since === null || now - since > maxRestartDowntimeMs) return false;
-  const isFinished = ({ at, end, waits }: PastChange): boolean =>
-    end === 'failed' || (waits && end === 'succeeded') || (getBootTime(node) ?? 0) > at;
+  const isFinished = ({ at, end, waits, isOver }: PastChange): boolean =>
+    isOver === true || end === 'failed' || (waits && end === 'succeeded') || (getBootTime(node) ?? 0) > at;
   const wasRequested = changes.some(
     (change) =>
       change.node === node.address &&
@@ -51,7 +53,8 @@ const isLastingStop = (change: PastChange): boolean =>
 export function findChosenStop(diagnosed: DiagnosedNode, changes: readonly PastChange[]): PastChange | null {
   const { node } = diagnosed;
   const last = changes.findLast((change) => change.node === node.address && !isIgnoredChange(change));
-  if (!last || !isLastingStop(last) || last.end === 'failed' || (getBootTime(node) ?? 0) > last.at) return null;
+  if (!last || !isLastingStop(last) || last.isOver || last.end === 'failed' || (getBootTime(node) ?? 0) > last.at)
+    return null;
   const since = getUnresponsiveSince(diagnosed);
   return since !== null && (since < last.at - minuteMs || since - last.at > maxChangeDurationMs) ? null : last;
 }
@@ -64,14 +67,15 @@ export function explainChosenStop(
   const stop = findChosenStop(diagnosed, changes);
   if (!stop) return null;
   const common = { severity: 'warning', since: stop.at } as const;
+  const how = stop.by ? `by ${stop.by}` : 'with talos-tui';
   if (stop.kind === 'shutdown')
     return {
       ...common,
-      text: withDetails('is off', 'it was shut down with talos-tui'),
+      text: withDetails('is off', `it was shut down ${how}`),
       next: 'Switch the machine on when it is needed again.',
     };
   const step = stop.kind === 'reset' && stop.keepsConfiguration ? 'Switch the machine on' : 'Install the machine again';
-  return { ...common, text: 'was reset with talos-tui', next: `${step} when it is needed.` };
+  return { ...common, text: `was reset ${how}`, next: `${step} when it is needed.` };
 }
 
 /**

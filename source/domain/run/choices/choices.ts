@@ -114,12 +114,19 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   'all workers': {
     keys: ['Y'],
     name: 'all workers',
-    help: 'confirm the remaining workers',
+    help: 'confirm the remaining workers, or those of this pool',
     offered: { waiting: canConfirmRow },
     unavailable: 'possible at a worker’s question, once another is verified',
-    does: (state) =>
-      `Upgrades ${formatNameList(listRowWorkers(state).map(({ name }) => name))}, one at a time and with every check. It stops at any difference, and asks before a warning or an outage that is not shown here.`,
-    prompt: (state) => ({ word: `all ${listRowWorkers(state).length}`, purpose: 'upgrade these workers' }),
+    does(state) {
+      const names = formatNameList(listRowWorkers(state).map(({ name }) => name));
+      return state.action === 'apply'
+        ? `Makes this change on ${names}, one at a time, and keeps it or reboots once the node passes every check. It asks before another change, or a warning or an outage that is not shown here.`
+        : `Upgrades ${names}, one at a time and with every check. It stops at any difference, and asks before a warning or an outage that is not shown here.`;
+    },
+    prompt: (state) => ({
+      word: `all ${listRowWorkers(state).length}`,
+      purpose: `${state.action === 'apply' ? 'change' : 'upgrade'} these workers`,
+    }),
   },
   accept: {
     keys: ['a'],

@@ -6,6 +6,7 @@ import type { CurrentStep } from '../kinds/kind.ts';
 import { getRunUnit, infoByAction, isDownAfterTask } from '../kinds.ts';
 import { formatOldSystem } from '../machine/installation.ts';
 import { isInFinalCheck } from '../machine/transitions.ts';
+import { describeRowScope } from '../machine/worker-row.ts';
 import { countDoneSteps } from '../overview/run-text.ts';
 import { describeRunLeftovers, findStepCordon } from '../preflight/leftovers.ts';
 import type { OfferedChoice, RunState } from '../types.ts';
@@ -87,7 +88,7 @@ export function describeGoal(
       'stop waiting',
       isInFinalCheck(state) ? 'the run ends with this problem' : 'shows what you can do',
     ],
-    'all workers': () => ['upgrade all workers', 'no further questions'],
+    'all workers': () => [`confirm ${describeRowScope(state)}`, 'no further questions'],
     accept: () => ['accept it, and go on', 'the problem stays'],
     'accept all': () => ['accept it everywhere', 'the problem may spread'],
     override: () =>

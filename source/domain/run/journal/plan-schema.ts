@@ -37,7 +37,7 @@ const schematicChangeSchema = z.object({
   edits: z.array(z.object({ kind: z.enum(['extension', 'argument']), name: z.string(), isAdded: z.boolean() })),
 });
 
-const choicesSchema = schemaOf<UpgradeChoices>()(
+const choicesSchema = schemaOf<Omit<UpgradeChoices, 'chosenAmong'>>()(
   z.object({
     target: z.object({
       version: nullableSchemas.text,
@@ -119,6 +119,8 @@ const nodeRefFields = {
 
 const planNodeSchema = z.object({
   ...nodeRefFields,
+  /** Only if a label splits the workers into pools. */
+  pool: z.string().optional(),
   fromVersion: z.string(),
   /** This equals `fromVersion` unless the run is an upgrade or a downgrade. */
   toVersion: z.string(),

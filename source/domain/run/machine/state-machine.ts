@@ -53,7 +53,7 @@ import {
   withStorageWait,
 } from './transitions.ts';
 import { withMissedTrial, withUnansweredTrial } from './trial.ts';
-import { withRowReviewed } from './worker-row.ts';
+import { withRowConfirmed, withRowReviewed } from './worker-row.ts';
 
 const retryStep = (state: RunState, turn: CurrentStep): RunTransition =>
   goToNextPhase({
@@ -118,7 +118,7 @@ function handleChoice(state: RunState, { address, choice, wayBack, avoided }: Ru
     case 'skip jobs':
       return withoutEffects({ ...state, isAwaitingJobs: false });
     case 'all workers':
-      return withoutEffects({ ...state, row: state.pendingConfirmation ?? undefined });
+      return withoutEffects(withRowConfirmed(state));
     case 'skip':
       return moveToNextStep(state, { state: isBackAtVerifiedNode(state) ? 'done' : 'skipped' });
     case 'abort':

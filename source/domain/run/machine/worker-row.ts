@@ -1,4 +1,4 @@
-// In a row, the user confirms the remaining workers at once. The run keeps the question that they saw (`row`), and
+// In a row, the user confirms the remaining workers of a pool at once. The run keeps the question that they saw (`row`), and
 // confirms each later question itself unless it holds something new. Then the row ends, and `rowEnd` says why.
 
 import { formatNameList } from '../../base/count-text.ts';
@@ -12,15 +12,35 @@ import {
 import { getAppName } from '../../kubernetes/workload.ts';
 import { isWarningSeen } from '../../preflight/warning-keys.ts';
 import { findUnseenWarning, listKeyedWarnings, listWarningKeys } from '../preflight/question-warnings.ts';
-import type { PendingConfirmation, RunEvent, RunPlanNode, RunState, RunTransition } from '../types.ts';
+import type {
+  ConfirmedRow,
+  PendingConfirmation,
+  RunAction,
+  RunEvent,
+  RunPlanNode,
+  RunState,
+  RunTask,
+  RunTransition,
+} from '../types.ts';
 import { getTaskAt } from './transitions.ts';
 
-/** The current worker and those that follow it, once another has been verified. Empty at any other step. */
+/** The questions of a step that a row answers. A Kubernetes upgrade has its own rule. */
+function listRowActions(task: RunTask): readonly RunAction[] {
+  if (task.kind === 'apply' && !task.upgrade) return ['apply', 'keep', 'reboot'];
+  return task.kind === 'upgrade' ? ['upgrade'] : [];
+}
+
+/**
+ * The current worker and those of its pool that follow it, once another of that pool has been verified. Pools differ
+ * in their hardware, so one proves nothing for the next. Empty at any other step.
+ */
 export function listRowWorkers({ plan, nodes, at, action }: RunState): readonly RunPlanNode[] {
   const isWorker = (index: number): boolean =>
-    plan.nodes[index]?.role === 'worker' && getTaskAt(plan, index).kind === 'upgrade';
+    plan.nodes[index]?.role === 'worker' &&
+    plan.nodes[index].pool === plan.nodes[at]?.pool &&
+    listRowActions(getTaskAt(plan, index)).includes(action);
   const isOneVerified = nodes.some(({ state }, index) => state === 'done' && isWorker(index));
-  if (action !== 'upgrade' || !isOneVerified) return [];
+  if (!isOneVerified) return [];
   let end = at;
   // The current worker may have failed before, so that a row can be renewed at its retry.
   while (isWorker(end) && (end === at || nodes[end]?.state === 'waiting')) end += 1;
@@ -30,8 +50,14 @@ export function listRowWorkers({ plan, nodes, at, action }: RunState): readonly 
 /** If the pods can be read, the question must also know what the later workers interrupt. */
 export function canConfirmRow(state: RunState): boolean {
   const question = state.pendingConfirmation;
-  if (state.phase !== 'confirming' || !question) return false;
+  if (state.phase !== 'confirming' || !question || !['upgrade', 'apply'].includes(state.action)) return false;
   return (question.ahead !== undefined || !question.before.forecast) && listRowWorkers(state).length > 1;
+}
+
+export function withRowConfirmed(state: RunState): RunState {
+  const { pendingConfirmation: question, plan, at } = state;
+  const pool = plan.nodes[at]?.pool;
+  return { ...state, row: question ? { ...question, ...(pool !== undefined && { pool }) } : undefined };
 }
 
 /** The first of `drainOutcomes`. */
@@ -91,7 +117,12 @@ const phrasesByOutcome: Readonly<Record<DrainOutcome, string>> = {
 };
 
 /** Says what a worker's question holds that the row's did not, or returns null. */
-function findNews(row: PendingConfirmation, question: PendingConfirmation, worker: RunPlanNode): string | null {
+function findNews(state: RunState, row: ConfirmedRow, question: PendingConfirmation): string | null {
+  const [worker] = listRowWorkers(state);
+  if (!worker) return 'the row was over';
+  if (worker.pool !== row.pool) return `${worker.name} is in another pool`;
+  if (state.action === 'apply' && question.does.join('\n') !== row.does.join('\n'))
+    return `${worker.name} gets another change`;
   if (row.before.forecast && !question.before.forecast) return `the pods on ${worker.name} cannot be read`;
   const outages = listNewOutages(row, question);
   const [worst] = outages;
@@ -105,18 +136,16 @@ function findNews(row: PendingConfirmation, question: PendingConfirmation, worke
 
 /** Whether the question has no warning and no outage beyond those that the user saw. */
 export function isCoveredByRow(state: RunState, question = state.pendingConfirmation): boolean {
-  const [worker] = listRowWorkers(state);
-  return Boolean(state.row && question && worker && findNews(state.row, question, worker) === null);
+  return Boolean(state.row && question && findNews(state, state.row, question) === null);
 }
 
 /** Returns why the row ends with this event, or null if it goes on. */
-function findRowEnd(row: PendingConfirmation, state: RunState, event: RunEvent): string | null {
+function findRowEnd(row: ConfirmedRow, state: RunState, event: RunEvent): string | null {
   if (event.type === 'resumed') return 'talos-tui was restarted';
   if (state.phase === 'paused') return 'the run was paused';
   if (state.phase === 'failed') return `the run stopped at ${state.plan.nodes[state.at]?.name}`;
   if (state.phase !== 'confirming' || !state.pendingConfirmation) return null;
-  const [worker] = listRowWorkers(state);
-  return worker ? findNews(row, state.pendingConfirmation, worker) : 'the row was over';
+  return findNews(state, row, state.pendingConfirmation);
 }
 
 /** Ends the row if it must. The reason is kept until the user has confirmed a step. */
@@ -126,6 +155,13 @@ export function withRowReviewed(next: RunTransition, event: RunEvent): RunTransi
   if (reason !== null) return { ...next, state: { ...state, row: undefined, rowEnd: reason } };
   const isAnswered = event.type === 'confirmed' && state.phase === 'working';
   return state.rowEnd && isAnswered ? { ...next, state: { ...state, rowEnd: undefined } } : next;
+}
+
+/** Names the workers of a row, e.g. "the rest of pool gpu". */
+export function describeRowScope({ plan, at }: RunState): string {
+  const pool = plan.nodes[at]?.pool;
+  if (pool !== undefined) return `the rest of pool ${pool}`;
+  return plan.nodes.some((node) => node.pool) ? 'the other workers without a pool' : 'all remaining workers';
 }
 
 /** The first line of a worker's question, if a row should have spared the user that question. */

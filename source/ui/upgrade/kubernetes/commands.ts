@@ -17,6 +17,8 @@ import { getNodeVersions, getUpgradeStages } from './targets.ts';
 export function findKubernetesBlocker(screen: Screen): string | null {
   const nodes = selectNodes(screen.cluster().nodes);
   const isLimited = nodes.every(({ sources }) => sources.includes('configuration'));
+  const { chosenAmong, leftOut } = screen.view.getState().upgrade.choices;
+  if (chosenAmong && leftOut.length > 0) return 'Kubernetes is upgraded on all nodes, and you chose only some';
   return isLimited
     ? `the view is limited to some nodes; run: ${selectAdvise(screen.cluster())(openPlan('upgrade-k8s'))}`
     : findPowerPageBlocker(screen, 'apply');

@@ -1,0 +1,101 @@
+import { asPlanned } from '../advice/steps.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { isClientSideFailure } from '../base/failure.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { failureThreshold, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { showsSignOfLife } from '../cluster/nodes/node-facts.ts';
+import { outOfServiceTaint } from '../kubernetes/drain-marks.ts';
+import { requestForecast } from '../preflight/availability.ts';
+import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
+import type { PlanInput } from '../preflight/plan.ts';
+import type { KubernetesReport } from '../preflight/survey.ts';
+import { stillCheckingMessage, stillReadyMessage } from './dead-machine.ts';
+import { createActionStep, createUnknownNodeStep, findNodeByAddress, findPermissionBlockers } from './plan-helpers.ts';
+import type { ActionStep } from './types.ts';
+
+/*
+ * Kubernetes never replaces a StatefulSet's pod, or detaches a volume, while it cannot hear from their node. Its taint
+ * out-of-service says that the machine is off. If that is false, two pods write to one volume.
+ */
+
+type NodeObjects = KubernetesReport['nodes'];
+
+export const isOutOfService = ({ taints = [] }: NodeObjects[number]): boolean =>
+  taints.some(({ key }) => key === outOfServiceTaint.key);
+
+function findSignsOfLife({ etcd }: PlanInput, node: NodeRecord): readonly string[] {
+  const name = nodeName(node);
+  const { contact } = node;
+  if (contact.state === 'answering') return [`${name} responds, so its pods may be running; drain it instead`];
+  if (showsSignOfLife(node)) return [`a machine still answers at ${node.address}; power it off first`];
+  if (contact.failures < failureThreshold) return [stillCheckingMessage(name)];
+  if (contact.isCutOff || (contact.error !== null && isClientSideFailure(contact.error)))
+    return [`this computer cannot reach the cluster, so ${name} may be running; restore the connection first`];
+  const isMemberUp = etcd.members?.some(({ address, healthy }) => address === node.address && healthy);
+  return isMemberUp ? [`etcd still runs on ${name}; power it off first`] : [];
+}
+
+/** Returns what blocks the taint, based on the Node list that is read just before it. */
+export function findOutOfServiceBlockers(name: string, nodes: NodeObjects): readonly string[] {
+  const nodeObject = nodes.find((node) => node.name === name);
+  if (!nodeObject) return [`Kubernetes has no node ${name}`];
+  if (isOutOfService(nodeObject)) return [`${name} is already out of service`];
+  if (nodeObject.ready) return [stillReadyMessage(name)];
+  return nodeObject.isSilent ? [] : [`the kubelet of ${name} still reports to Kubernetes; power the machine off first`];
+}
+
+export function findInServiceBlockers(name: string, nodes: NodeObjects): readonly string[] {
+  const nodeObject = nodes.find((node) => node.name === name);
+  if (!nodeObject) return [`Kubernetes has no node ${name}`];
+  return isOutOfService(nodeObject) ? [] : [`${name} is not out of service`];
+}
+
+function warnOfBarePods({ survey }: PlanInput, name: string): readonly string[] {
+  const pods = (getLastValue(survey.cluster.kubernetes)?.unmanaged ?? []).filter(({ node }) => node === name);
+  return pods.length === 0
+    ? []
+    : [`without a controller, so gone for good: ${formatNameList(pods.map(({ pod }) => pod))}`];
+}
+
+export function planOutOfService(input: PlanInput, address: string): ActionStep {
+  const key = `out of service ${address}`;
+  const node = findNodeByAddress(input, address);
+  if (node === null) return createUnknownNodeStep(key, 'taint of', address);
+  const name = getKubernetesNodeName(input, { address, name: nodeName(node) });
+  const { key: taint, value, effect } = outOfServiceTaint;
+  return createActionStep({
+    key,
+    about: address,
+    name,
+    instead: input.advise(asPlanned('kubectl', 'taint', 'nodes', name, `${taint}=${value}:${effect}`)),
+    does: [
+      `Kubernetes deletes the pods of ${name} and detaches its volumes at once.`,
+      `${name} takes no pods until you put it back in service.`,
+    ],
+    forecastRequest: requestForecast(input, node, 'all'),
+    blocked: [...findPermissionBlockers(input, 'taint'), ...findSignsOfLife(input, node)],
+    warnings: [
+      `if ${name} is only cut off, two pods write to one volume and can corrupt it; make sure that it is powered off`,
+      ...warnOfBarePods(input, name),
+    ],
+    word: name,
+  });
+}
+
+export function planInService(input: PlanInput, address: string): ActionStep {
+  const key = `in service ${address}`;
+  const node = findNodeByAddress(input, address);
+  if (node === null) return createUnknownNodeStep(key, 'taint of', address);
+  const name = getKubernetesNodeName(input, { address, name: nodeName(node) });
+  return createActionStep({
+    key,
+    about: address,
+    name,
+    instead: input.advise(asPlanned('kubectl', 'taint', 'nodes', name, `${outOfServiceTaint.key}-`)),
+    does: [`${name} takes pods again. Those that have moved stay where they are.`],
+    blocked: findPermissionBlockers(input, 'taint'),
+    warnings:
+      node.contact.state === 'answering' ? [] : [`${name} is not responding, so pods that are left on it stay there`],
+    word: name,
+  });
+}

@@ -1,0 +1,69 @@
+import { getLastList, type Loaded } from '../../base/loaded.ts';
+import { isSameKubernetesNode, type KubernetesMachine } from '../inventory/kubernetes-nodes.ts';
+import type { NodeRecord } from '../nodes/node.ts';
+import type { AuditedOperation, PastChange } from './history.ts';
+import type { WorkNote } from './work-note.ts';
+
+/*
+ * The audit log stays on one computer. So that colleagues see planned work, a change is also noted on its Node. Anybody
+ * who may edit a Node can write such a note, so it only explains an absence or a new configuration. No plan relies on it.
+ */
+
+export const workNotesAnnotation = 'talos-tui/work';
+
+/** A trial and the command that keeps it are two changes, and a reboot may follow. */
+export const maxWorkNotes = 4;
+
+/** Returns null for a change that disturbs nothing. To a colleague, an upgrade and a rollback are reboots. */
+export function toWorkNote(change: PastChange, by: string): Omit<WorkNote, 'bootId'> | null {
+  const { at, endedAt, end, restarts, waits } = change;
+  const common = { by, at, endedAt, end, restarts, waits };
+  if (change.kind === 'shutdown') return { ...common, kind: 'shutdown' };
+  if (change.kind === 'reset') return { ...common, kind: 'reset', keepsConfiguration: change.keepsConfiguration };
+  if (change.kind === 'configure')
+    return { ...common, kind: 'configure', isStaged: change.mode === 'staged', trialMs: change.trialMs };
+  return restarts && change.kind !== 'install' ? { ...common, kind: 'reboot' } : null;
+}
+
+/** The end of a change updates the note of its start. */
+export function withWorkNote(
+  notes: readonly WorkNote[],
+  note: Omit<WorkNote, 'bootId'>,
+  bootId: string,
+): readonly WorkNote[] {
+  const started = notes.find(({ by, at }) => by === note.by && at === note.at);
+  const others = notes.filter((one) => one !== started);
+  return [...others, { ...note, bootId: started?.bootId ?? bootId }].slice(-maxWorkNotes);
+}
+
+function toOperation({ kind, keepsConfiguration = false, isStaged, trialMs }: WorkNote): AuditedOperation {
+  if (kind === 'reset') return { kind, keepsConfiguration, wipesEtcd: false };
+  if (kind === 'configure') return { kind, mode: isStaged ? 'staged' : 'auto', ...(trialMs && { trialMs }) };
+  return { kind };
+}
+
+/** Adds what was done from other computers to this one's changes, oldest first. */
+export function withColleaguesWork(
+  own: readonly PastChange[],
+  machines: Loaded<readonly KubernetesMachine[]>,
+  nodes: readonly NodeRecord[],
+): readonly PastChange[] {
+  const ownTimes = new Set(own.map(({ at }) => at));
+  const others = getLastList(machines).flatMap((machine) => {
+    const { notes = [], bootId } = machine;
+    const node = notes.length > 0 ? nodes.find((one) => isSameKubernetesNode(one, machine)) : undefined;
+    if (!node) return [];
+    return notes
+      .filter(({ at }) => !ownTimes.has(at))
+      .map((note): PastChange => {
+        const { by, at, endedAt, end, restarts, waits } = note;
+        const about = { node: node.address, machine: null, clusterKey: null, what: `${note.kind}, by ${by}` };
+        const isOver = bootId !== undefined && note.bootId !== bootId;
+        return { ...toOperation(note), ...about, by, at, endedAt, end, restarts, waits, ...(isOver && { isOver }) };
+      });
+  });
+  return others.length === 0 ? own : [...own, ...others].sort((a, b) => a.at - b.at);
+}
+
+/** E.g. ", by you". */
+export const formatAuthor = ({ by = 'you' }: Pick<PastChange, 'by'>): string => `, by ${by}`;

@@ -1,0 +1,69 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { PatchAssignmentStore } from '../config/patch-answers.ts';
+import { isNodeSelector, selectByLabels } from '../domain/cluster/inventory/selection.ts';
+import type { NodesByPatch, PatchNodes } from '../domain/drift/assignment.ts';
+import { AppError } from '../text/errors.ts';
+import { sanitizeLine } from '../text/sanitize.ts';
+import { getShortNodeName, type LabelledRunningNode, type RunningCluster } from './running-cluster.ts';
+
+/* `configPatches` may choose a patch's nodes by their labels. */
+
+const hasSelector = (nodes: PatchNodes): boolean => typeof nodes !== 'string' && nodes.some(isNodeSelector);
+
+/** For a reader without a cluster. */
+export const replaceSelectors = (
+  answers: NodesByPatch,
+  replace: (names: readonly string[]) => PatchNodes,
+): NodesByPatch =>
+  Object.fromEntries(
+    Object.entries(answers).map(([file, nodes]) => [
+      file,
+      typeof nodes !== 'string' && hasSelector(nodes) ? replace(nodes.filter((one) => !isNodeSelector(one))) : nodes,
+    ]),
+  );
+
+/** Replaces each selector with the names of its nodes. @throws AppError if one matches nothing */
+function expandSelectors(answers: NodesByPatch, nodes: readonly LabelledRunningNode[]): NodesByPatch {
+  function expand(file: string, word: string): readonly string[] {
+    const matches = isNodeSelector(word) ? selectByLabels(word, nodes) : null;
+    if (matches === null) return [word];
+    if ('problem' in matches)
+      throw new AppError('configuration', sanitizeLine(`configPatches, ${file}: ${matches.problem}`));
+    return matches.map(getShortNodeName);
+  }
+  return Object.fromEntries(
+    Object.entries(answers).map(([file, words]) => [
+      file,
+      typeof words === 'string' ? words : [...new Set(words.flatMap((word) => expand(file, word)))],
+    ]),
+  );
+}
+
+/** A machine that is being deployed has no labels yet. @throws AppError if they are needed and cannot be read */
+async function resolveAnswers(answers: NodesByPatch, { readLabels }: RunningCluster, signal: AbortSignal) {
+  if (!Object.values(answers).some(hasSelector)) return answers;
+  if (!readLabels) return replaceSelectors(answers, (names) => names);
+  const nodes = await readLabels(signal);
+  if (!('problem' in nodes)) return expandSelectors(answers, nodes);
+  throw new AppError('unavailable', `configPatches chooses nodes by label, which needs Kubernetes: ${nodes.problem}`);
+}
+
+/** Reads the answers with names in place of selectors. A patch that keeps its nodes is saved as it was written. */
+export function withSelectors(store: PatchAssignmentStore) {
+  let stored: NodesByPatch = {};
+  let expanded: NodesByPatch = {};
+  return {
+    async read(folder: string, cluster: RunningCluster, signal: AbortSignal): Promise<NodesByPatch> {
+      stored = await store.read(folder);
+      expanded = await resolveAnswers(stored, cluster, signal);
+      return expanded;
+    },
+    keep(folder: string, answers: NodesByPatch): Promise<string> {
+      const entries = Object.entries(answers).map(([file, nodes]) => [
+        file,
+        isDeepStrictEqual(nodes, expanded[file]) ? (stored[file] ?? nodes) : nodes,
+      ]);
+      return store.keep(folder, Object.fromEntries(entries));
+    },
+  };
+}
