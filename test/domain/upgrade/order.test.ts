@@ -114,3 +114,41 @@ describe('the cheapest node', () => {
     expect(orderBy({ w1: 9, w2: 0 }, { sequence: ['w1'] })).toEqual(['w1: moved by hand', 'w2: moved by hand']);
   });
 });
+
+describe('pools', () => {
+  /** The letter after "w" is the pool. */
+  function orderPools(names: string, choices: Partial<UpgradeChoices> = {}, points: Record<string, number> = {}) {
+    const addresses = names.split(' ');
+    const pools = new Map(addresses.flatMap((name) => (/^w[a-z]/.test(name) ? [[name, name.charAt(1)]] : [])));
+    return orderNodes({
+      nodes: addresses.map(nodeOf),
+      leaderAddress: null,
+      pools,
+      costs: new Map(Object.entries(points).map(([name, cost]) => [name, { points: cost, summary: 'a database' }])),
+      choices: { order: 'controlplanes-first', sequence: [], canary: null, ...choices },
+    });
+  }
+  const listNames = (...args: Parameters<typeof orderPools>) =>
+    orderPools(...args)
+      .map(({ address }) => address)
+      .join(' ');
+
+  it('finishes one before the next, and names the first node of each', () => {
+    expect(orderPools('wa1 wb1 c1 wa2 w1 wb2')).toEqual([
+      { address: 'c1', place: null },
+      { address: 'wa1', place: 'first of pool a' },
+      { address: 'wa2', place: null },
+      { address: 'wb1', place: 'first of pool b' },
+      { address: 'wb2', place: null },
+      { address: 'w1', place: null },
+    ]);
+  });
+
+  it("continues with the canary's pool", () => {
+    expect(listNames('c1 wa1 wb1 wa2 wb2', { canary: 'wb2' })).toBe('wb2 c1 wb1 wa1 wa2');
+  });
+
+  it('puts a cheap node first in its own pool only', () => {
+    expect(listNames('wa1 wb1 wa2 wb2', {}, { wa1: 50, wa2: 20, wb1: 10, wb2: 0 })).toBe('wa2 wa1 wb2 wb1');
+  });
+});

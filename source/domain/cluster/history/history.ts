@@ -60,7 +60,7 @@ export type PastChange = AuditedOperation &
     readonly waits: boolean;
     /** This text is for display only, e.g. "upgrade --image …" or "cordoned". */
     readonly what: string;
-    /** Who made it on another computer (see work-notes.ts), and whether the machine has booted since. */
+    /** Who made it on another computer (see colleagues.ts), and whether the machine has booted since. */
     readonly by?: string;
     readonly isOver?: true;
   };

@@ -4,10 +4,12 @@ import { type KeyedWarning, makeKeyedWarning } from '../../../../source/domain/p
 import {
   canConfirmRow,
   describeRowEnd,
+  describeRowScope,
   isCoveredByRow,
   listRowWarnings,
   listRowWorkers,
   mergeForecasts,
+  withRowConfirmed,
   withRowReviewed,
 } from '../../../../source/domain/run/machine/worker-row.ts';
 import { toQuestionWarnings, withWarnings } from '../../../../source/domain/run/preflight/question-warnings.ts';
@@ -193,4 +195,29 @@ it('keeps the worst outage of each workload, worst first', () => {
   const brief = { ...workloadWith('cache', 'keeps running'), services: ['apps/cache'] };
   const all = [moved, brief, down, workloadWith('db', 'unknown'), workloadWith('web', 'keeps running')];
   expect(mergeForecasts(all)).toEqual([down, moved]);
+});
+
+function withPools(pools: readonly (string | undefined)[]): RunState {
+  const state = atSecondNode(pools.map(() => 'worker'));
+  const nodes = state.plan.nodes.map((node, at) => ({ ...node, pool: pools[at] }));
+  return { ...state, plan: { ...state.plan, nodes } };
+}
+
+it.each([
+  [['gpu', 'gpu', 'gpu', 'db'], 2, 'the rest of pool gpu'],
+  [['db', 'gpu', 'gpu', 'gpu'], 0, 'the rest of pool gpu'],
+  [[undefined, undefined, undefined, 'db'], 2, 'the other workers without a pool'],
+  [[undefined, undefined, undefined], 2, 'all remaining workers'],
+])('after the first of the pools %j, a row has %i workers', (pools, count, scope) => {
+  const state = withPools(pools);
+  expect([listRowWorkers(state).length, describeRowScope(state)]).toEqual([count, scope]);
+});
+
+it.each([
+  ['gpu', true],
+  ['db', false],
+])('a row in the pool %s covers a worker of the pool gpu: %s', (pool, isCovered) => {
+  const pendingConfirmation = foundAt('10.0.0.1');
+  const { row } = withRowConfirmed({ ...withPools([pool, pool]), pendingConfirmation });
+  expect(isCoveredByRow({ ...withPools(['gpu', 'gpu']), row, pendingConfirmation })).toBe(isCovered);
 });

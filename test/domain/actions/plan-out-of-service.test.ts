@@ -1,0 +1,55 @@
+import { describe, expect, it } from 'vitest';
+import { findInServiceBlockers, findOutOfServiceBlockers } from '../../../source/domain/actions/plan-out-of-service.ts';
+import type { FailureKind } from '../../../source/domain/base/failure.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
+import { outOfServiceTaint } from '../../../source/domain/kubernetes/drain-marks.ts';
+import { failingContact, homelabNode } from '../../helpers/nodes.ts';
+import { inputOf, m1mac, silent, stepOf } from './lab.ts';
+
+const plan = (kind: 'out of service' | 'in service', changes: Partial<NodeRecord>) =>
+  stepOf({ kind, address: m1mac }, inputOf({ m1mac: homelabNode('m1mac', {}, changes) }));
+const failingWith = (kind: FailureKind) => ({
+  contact: { ...silent.contact, error: { kind, message: 'failed', hint: null } },
+});
+
+describe('the out-of-service taint', () => {
+  it('is allowed on a silent machine, after its name is typed under a warning', () => {
+    expect(plan('out of service', silent)).toMatchObject({
+      blocked: [],
+      warnings: [expect.stringContaining('make sure that it is powered off')],
+      word: 'm1mac',
+    });
+  });
+
+  it.each([
+    ['responds', {}, /responds, so its pods may be running/],
+    ['refuses the connection', failingWith('refused'), /a machine still answers/],
+    ['rejects the certificate', failingWith('certificate'), /a machine still answers/],
+    ['is in maintenance mode', { ...silent, isInMaintenance: true }, /a machine still answers/],
+    ['has missed one poll', { contact: failingContact(1) }, /still checking/],
+    ['this computer is cut off from', { contact: { ...silent.contact, isCutOff: true } }, /cannot reach the cluster/],
+  ] as const)('is blocked on a machine that %s', (_, changes, reason) => {
+    expect(plan('out of service', changes).blocked).toEqual([expect.stringMatching(reason)]);
+  });
+
+  it('can be lifted at any time, with a warning if the node is still away', () => {
+    expect(plan('in service', {})).toMatchObject({ blocked: [], warnings: [] });
+    expect(plan('in service', silent)).toMatchObject({
+      blocked: [],
+      warnings: [expect.stringContaining('stay there')],
+    });
+  });
+
+  const away = { name: 'w1', cordoned: false, ready: false, isSilent: true } as const;
+  it.each([
+    ['silent', away, null, /is not out of service/],
+    ['Ready', { name: 'w1', cordoned: false, ready: true }, /Ready/, /is not out of service/],
+    ['NotReady by its own report', { name: 'w1', cordoned: false, ready: false }, /still reports/, /is not out/],
+    ['tainted', { ...away, taints: [{ key: 'a', value: '', effect: '' }, outOfServiceTaint] }, /already/, null],
+    ['gone', { ...away, name: 'w2' }, /has no node w1/, /has no node w1/],
+  ])('is checked against a Node that is %s', (_, object, toSet, toLift) => {
+    const matching = (reason: RegExp | null) => (reason ? [expect.stringMatching(reason)] : []);
+    expect(findOutOfServiceBlockers('w1', [object])).toEqual(matching(toSet));
+    expect(findInServiceBlockers('w1', [object])).toEqual(matching(toLift));
+  });
+});
