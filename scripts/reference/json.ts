@@ -21,8 +21,8 @@ const isObject = (value: unknown): value is object => typeof value === 'object' 
 export function fieldsByPath(value: unknown): ReadonlyMap<string, ReadonlySet<string>> {
   const found = new Map<string, Set<string>>();
   const visit = (one: unknown, path: string): void => {
-    // A log line's fields are the application's.
-    if (path === '.fields') return;
+    // A log line's fields are the application's, and a node's labels are the user's.
+    if (path === '.fields' || path.endsWith('.labels')) return;
     if (Array.isArray(one)) for (const item of one) visit(item, `${path}[]`);
     else if (isObject(one)) {
       const key = path || '.';

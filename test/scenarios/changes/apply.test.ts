@@ -144,8 +144,12 @@ it('the CLI resumes an interrupted run before it handles the requested node', as
   killAll([first.pid]);
   await first.waitForExit();
 
-  const second = lab.open(['apply', 'intel']);
-  await second.waitFor(/this comes first; then intel is compared with the folder/);
+  const other = lab.open(['apply', 'intel']);
+  await other.waitFor(/nothing was changed: a configuration change of m1mac in homelab is unfinished/);
+  expect(await other.waitForExit()).toMatchObject({ exitCode: 2 });
+
+  const second = lab.open(['apply', 'm1mac', 'intel']);
+  await second.waitFor(/this comes first; then m1mac, intel are compared with the folder/);
   await answerPlainly(second, apply, 'm1mac', keep);
   await answerPlainly(second, keep, 'm1mac', /intel: 2 changes, active after a reboot/);
   await answerPlainly(second, /Type "start" or "quit"/, 'quit', /nothing is in progress|nothing was started/);

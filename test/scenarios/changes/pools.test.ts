@@ -218,13 +218,13 @@ describe('a colleague', () => {
     await answer(terminal, /Type y /, 'y');
     await watching.waitFor(/◆ worker-009 was shut down by \S+@\S+/);
     await pass(180_000);
-    expect(watching.text()).not.toContain('✖');
+    expect(watching.text()).not.toMatch(/✖ (?!no response from)/);
     expect((await runProgram(theirs, ['doctor'])).stdout).toMatch(/it was shut down by \S+@/);
     lab.practice.clearFaults();
     await watching.waitFor('Everything is healthy');
     lab.fault('node-down:worker-009');
     await watching.waitFor('✖ worker-009 is not responding');
-    expect((await runProgram(theirs, ['doctor'])).stdout).not.toContain('shut down');
+    expect((await runProgram(theirs, ['doctor'])).stdout).not.toContain('it was shut down');
   });
 });
 

@@ -113,6 +113,8 @@ describe.each(versions)('--json on the recordings of $talosctl', (version) => {
       expect(snapshot.nodes[index]).toEqual({
         ...machine,
         role: 'controlplane',
+        labels: null,
+        pool: null,
         health: 'healthy',
         reasons: [],
         stage: 'running',

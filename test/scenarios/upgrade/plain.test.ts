@@ -37,7 +37,7 @@ it('finishes an interrupted run, and then upgrades the node that the command lin
   const killed = open(lab, 'intel');
   await start(killed, 'intel');
   killed.kill('SIGKILL');
-  const terminal = open(lab, 'm1mac');
+  const terminal = open(lab, 'intel,m1mac');
   await answerPlainly(terminal, questionFor('intel'), 'intel', /now the nodes that you named/);
   await start(terminal, 'm1mac');
   await answerPlainly(terminal, questionFor('m1mac'), 'm1mac', /the run is complete/);

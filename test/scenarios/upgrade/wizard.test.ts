@@ -88,9 +88,9 @@ describe('the upgrade wizard', () => {
     terminal.write('x');
     await when(terminal, nodeRows, ['1 m1mac', '2 ryzen', '– intel']);
     await terminal.waitFor('excluded');
-    terminal.write('x');
+    terminal.write('Gx');
     await when(terminal, nodeRows, ['1 intel', '2 m1mac', '3 ryzen']);
-    terminal.write('J');
+    terminal.write('gJ');
     await when(terminal, nodeRows, ['1 m1mac', '2 intel', '3 ryzen']);
     await terminal.waitFor(/order .*moved by hand/);
     terminal.write('jc');

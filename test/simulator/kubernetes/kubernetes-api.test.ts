@@ -181,7 +181,7 @@ describe('the Kubernetes API of the practice cluster', () => {
       return (await fetch(`${server}/api/v1/nodes/intel`, { method, headers })).status;
     };
     const taints = [{ ...cordonTaint, key: 'node.kubernetes.io/not-ready' }, cordonTaint];
-    expect((await read()).nodes[1]).toEqual({ ...intel, cordoned: true, taints, ready: false });
+    expect((await read()).nodes[1]).toEqual({ ...intel, cordoned: true, taints, ready: false, isSilent: true });
     expect([await ask('GET'), await ask('DELETE'), await ask('GET'), await ask('DELETE')]).toEqual([
       200, 200, 404, 404,
     ]);

@@ -190,7 +190,7 @@ describe('the wizard', () => {
     await app.press('u');
     expect(app.lastFrame()).toContain('↵ see the checks');
     expect(chosen().leftOut).toEqual([intel]);
-    expect(nodeRows(app)).toEqual(['1 ryzen', '2 m1mac', '>– intel']);
+    expect(nodeRows(app)).toEqual(['1 ryzen', '>2 m1mac', '– intel']);
   });
 
   it('returns to the same page after the help', async () => {
@@ -369,8 +369,9 @@ describe('the nodes', () => {
 
   it('can be excluded and included again', async () => {
     const { app, chosen } = await open('2x');
-    expect(nodeRows(app)).toEqual(['1 intel', '2 m1mac', '>– ryzen']);
+    expect(nodeRows(app)).toEqual(['>1 intel', '2 m1mac', '– ryzen']);
     expect(app.lastFrame()).toContain('excluded');
+    await app.press('G');
     await app.press('J');
     expect(footer(app)).toContain('J: this node is not upgraded, so it has no place in the order');
     await app.press('x');

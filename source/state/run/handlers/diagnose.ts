@@ -1,6 +1,7 @@
 import { getCurrentApps } from '../../../domain/apps/summary.ts';
 import { minuteMs, secondMs } from '../../../domain/base/duration.ts';
 import { getNodeRole, nodeName } from '../../../domain/cluster/nodes/node.ts';
+import { findUnnoticedSilence } from '../../../domain/cluster/status/silent-kubelet.ts';
 import { getFindingId } from '../../../domain/doctor/finding.ts';
 import { withCurrentAddresses } from '../../../domain/run/plan-run.ts';
 import { findRootCause } from '../../../domain/run/stop/root-cause.ts';
@@ -48,10 +49,11 @@ export function createDiagnosisHandlers(
     ]);
     if (isDue && !signal.aborted) read = { key, at: now() };
     const { groups, unsettled } = selectDiagnosis(cluster.getState(), doctor.store.getState());
-    const controlPlanes = selectNodes(cluster.getState().nodes)
-      .filter((one) => getNodeRole(one) === 'controlplane')
-      .map(nodeName);
-    const hasUnreadNode = groups.some(({ cause }) => cause.name === 'unknown');
+    const nodes = selectNodes(cluster.getState().nodes);
+    const controlPlanes = nodes.filter((one) => getNodeRole(one) === 'controlplane').map(nodeName);
+    const hasUnreadNode =
+      groups.some(({ cause }) => cause.name === 'unknown') ||
+      nodes.some((node) => findUnnoticedSilence(node, cluster.getState().kubernetesNodes) !== null);
     const cause = findRootCause(run, {
       groups,
       controlPlanes,
@@ -66,8 +68,8 @@ export function createDiagnosisHandlers(
       if (stop.ticket !== run.ticket || stop.begunAt !== begunAt) stop = { ticket: run.ticket, begunAt, since: now() };
       for (; ; await abortableDelay(lookIntervalMs, signal)) {
         const { found, hasUnreadNode } = await examine(run, begunAt, signal);
-        // A node that has only just failed is no cause yet, so the version would be blamed for it.
-        const isEarly = hasUnreadNode && !found.cause && now() - stop.since < maxUnreadWaitMs;
+        // A node that has only just failed shows symptoms at most, so the version would be blamed for it.
+        const isEarly = hasUnreadNode && !found.cause?.isUnrelated && now() - stop.since < maxUnreadWaitMs;
         if (!isEarly || signal.aborted) return found;
       }
     },
