@@ -1,6 +1,7 @@
 import { type Advise, asPlanned, openPlan } from '../../domain/advice/steps.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { describeLeaseHolder } from '../../domain/cluster/history/lease-holder.ts';
+import { getNodeRole } from '../../domain/cluster/nodes/node.ts';
 import type { PowerPlan, PowerRequest, PowerTask } from '../../domain/power/types.ts';
 import { assessLease, isAwaitingLease, leaseDurationMs } from '../../domain/run/machine/lease.ts';
 import { isInFinalCheck, isStopped } from '../../domain/run/machine/transitions.ts';
@@ -11,6 +12,7 @@ import { openUpgradeServices } from '../../program/upgrade/upgrade.ts';
 import { waitForState } from '../../state/pause.ts';
 import { findRun } from '../../state/run/find-run.ts';
 import { hasClusterFacts } from '../../state/run/handlers/read.ts';
+import { selectNodes } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { RunSource, UpgradeSource } from '../../ui/core/screen.ts';
 import { followRunToExitCode, type RunDialogue } from '../run/run-flow.ts';
@@ -166,6 +168,13 @@ function prepareToExit(run: RunSource, { kind }: PowerTask, name: string, advise
   ];
 }
 
+/** The checks need the configurations and boot entries only of this node and of the control planes. */
+function leaveOutOtherWorkers({ engine, target }: NodeChangeContext): void {
+  const workers = selectNodes(engine.store.getState().nodes).filter((node) => getNodeRole(node) === 'worker');
+  const leftOut = new Set(workers.map(({ address }) => address).filter((address) => address !== target.address));
+  engine.surveyStore.setState({ leftOut });
+}
+
 /** Takes a node down as the live view does, with a run's journal and supervisor. Returns the exit code. */
 export async function runPowerTask(
   job: NodeChangeContext,
@@ -175,6 +184,7 @@ export async function runPowerTask(
   const { upgrade, power, loadRunner } = openUpgradeServices(engine, setup, null);
   const { run, shown, start } = upgrade;
   setExitNotice(() => prepareToExit(run, task, target.name, job.setup.commandLines.formatStep));
+  leaveOutOtherWorkers(job);
   start();
   await loadRunner();
   const earlier = await checkUnfinishedRun(job, run, task);

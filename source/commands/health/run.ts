@@ -1,3 +1,4 @@
+import type { Failure } from '../../domain/base/failure.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { evaluateHealthSteps } from '../../domain/health/talosctl-steps.ts';
 import type { HealthCheck } from '../../domain/health/types.ts';
@@ -8,6 +9,7 @@ import { selectAdvise } from '../../state/advice.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectHealthChecks } from '../../state/health/select-checks.ts';
 import { listUncheckedParts } from '../../state/json-snapshot.ts';
+import { findHealthCheckBlocker } from '../../state/preflight/cluster-reader.ts';
 import { selectNodeNameLookup, selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -18,29 +20,41 @@ import { formatHealthCheck, formatHealthJson, type HealthOutcome, healthExitCode
 
 type TalosctlHealthResult = NonNullable<HealthOutcome['talosctl']>;
 
-/** Runs `talosctl health` to its end, and calls `onPassed` as soon as each step passes. */
-async function runTalosctlHealth(
+type HealthRun = ReturnType<typeof openHealthCheck>;
+
+/** Returns why `talosctl health` is not started, if it would only wait for its timeout. */
+function startTalosctlHealth(engine: Engine): HealthRun | Failure {
+  const blocker = findHealthCheckBlocker(engine.store.getState());
+  if (blocker) return blocker;
+  const health = openHealthCheck(engine);
+  health.start();
+  return health;
+}
+
+/** Follows `talosctl health` to its end, and calls `onPassed` as soon as each step passes. */
+async function followTalosctlHealth(
   engine: Engine,
+  health: HealthRun | Failure,
   onPassed: (check: HealthCheck) => void,
 ): Promise<TalosctlHealthResult> {
-  const health = openHealthCheck(engine);
+  if ('message' in health) return { node: null, steps: [], error: health };
   const reportedIds = new Set<string>();
   const ended = Promise.withResolvers<void>();
   const stepsNow = (): readonly HealthCheck[] => {
     const { report } = health.getState();
-    return report
-      ? evaluateHealthSteps(selectAdvise(engine.store.getState()), report, selectNodes(engine.store.getState().nodes))
-      : [];
+    const state = engine.store.getState();
+    return report ? evaluateHealthSteps(selectAdvise(state), report, selectNodes(state.nodes)) : [];
   };
-  health.subscribe(() => {
+  const notePassedSteps = (): void => {
     for (const check of stepsNow()) {
       if (check.state !== 'passed' || reportedIds.has(check.id)) continue;
       reportedIds.add(check.id);
       onPassed(check);
     }
     if (!health.getState().isRunning) ended.resolve();
-  });
-  health.start();
+  };
+  health.subscribe(notePassedSteps);
+  notePassedSteps();
   await ended.promise;
   const { node, error } = health.getState();
   return { node: error ? null : node, steps: stepsNow(), error };
@@ -49,14 +63,15 @@ async function runTalosctlHealth(
 interface HealthCheckOptions {
   readonly engine: Engine;
   readonly state: ClusterState;
-  readonly talosOnly: boolean;
+  /** Null with `--talos`. */
+  readonly health: HealthRun | Failure | null;
   /** Prints lines as they become available. It is null for JSON, which is printed once at the end. */
   readonly print: ((lines: readonly string[]) => void) | null;
 }
 
 /** Runs the Talos checks, then `talosctl health`. Each check is printed as soon as its result is known. */
 async function runHealthChecks(options: HealthCheckOptions): Promise<HealthOutcome> {
-  const { engine, state, talosOnly, print: printLines } = options;
+  const { engine, state, health, print: printLines } = options;
   const nameOf = selectNodeNameLookup(state);
   const formatCheck = (check: HealthCheck): readonly string[] =>
     formatHealthCheck(check, nameOf, selectAdvise(engine.store.getState()));
@@ -71,9 +86,9 @@ async function runHealthChecks(options: HealthCheckOptions): Promise<HealthOutco
     talos,
     talosctl: null,
   };
-  if (talosOnly) return outcome;
+  if (health === null) return outcome;
   printLines?.(['', 'talosctl health (waits up to a minute if something is unhealthy)']);
-  const talosctl = await runTalosctlHealth(engine, (one) => printLines?.(formatCheck(one)));
+  const talosctl = await followTalosctlHealth(engine, health, (one) => printLines?.(formatCheck(one)));
   const { steps, error } = talosctl;
   printLines?.(steps.filter((one) => one.state !== 'passed').flatMap(formatCheck));
   if (error) printLines?.([`✖ did not run: ${error.message}`, ...(error.hint === null ? [] : [`  → ${error.hint}`])]);
@@ -109,10 +124,13 @@ export async function runHealthCommand(program: ProgramOptions, talosOnly: boole
   await runAndExit(async () => {
     if (missing) return exitCodes.nothingRead;
     const printer = createLinePrinter(openStdoutPrinter(shutdown), shutdown);
-    const { engine, state } = await readSnapshot(setup, shutdown);
+    let health: HealthCheckOptions['health'] = null;
+    const { engine, state } = await readSnapshot(setup, shutdown, (started) => {
+      if (!talosOnly) health = startTalosctlHealth(started);
+    });
     if (!talosOnly && program.json && process.stderr.isTTY)
       printWarning('talosctl health waits up to a minute if something is unhealthy');
-    const outcome = await runHealthChecks({ engine, state, talosOnly, print: program.json ? null : printer.print });
+    const outcome = await runHealthChecks({ engine, state, health, print: program.json ? null : printer.print });
     printer.print(
       program.json ? [formatHealthJson(outcome).trimEnd()] : ['', describeUnchecked(state), healthSummary(outcome)],
     );

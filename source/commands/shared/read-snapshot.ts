@@ -6,12 +6,17 @@ import { listUncheckedParts } from '../../state/json-snapshot.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { readClusterOnce } from './read-cluster.ts';
 
-/** `--once` and `health` read the same, so that they give the same verdict. */
+/**
+ * `--once` and `health` read the same, so that they give the same verdict.
+ * @param onNodesRead - may start other work, beside the doctor's round
+ */
 export async function readSnapshot(
   setup: ClusterSetup,
   shutdown: Shutdown,
+  onNodesRead?: (engine: Engine) => void,
 ): Promise<{ readonly engine: Engine; readonly state: ClusterState }> {
   const engine = await readClusterOnce({ ...setup, showsHealth: true }, shutdown);
+  onNodesRead?.(engine);
   return { engine, state: await takeSnapshot(engine, setup) };
 }
 

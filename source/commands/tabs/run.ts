@@ -5,12 +5,12 @@ import { openPodReports } from '../../program/tabs/pod-reports.ts';
 import { everything, type Needs, needFacts } from '../../state/needs.ts';
 import { abortableDelay } from '../../state/pause.ts';
 import { readTabs } from '../../state/tabs/read-tabs.ts';
-import { minRateSampleGapMs } from '../../state/tabs/tab-reader.ts';
-import { getPartKey, type TabsState } from '../../state/tabs/tab-store.ts';
-import { hasCounters, type PartRequest } from '../../talosctl/readings/table.ts';
+import { getRateSampleGapMs } from '../../state/tabs/tab-reader.ts';
+import { getPartKey, type PartReading, type TabsState } from '../../state/tabs/tab-store.ts';
+import { getReadingTerms, hasCounters, type PartRequest } from '../../talosctl/readings/table.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { tabsByName } from '../../views/tabs/tabs.ts';
-import { runWithCluster } from '../shared/print.ts';
+import { printWarning, runWithCluster } from '../shared/print.ts';
 import { readNamedNodes } from '../shared/read-cluster.ts';
 import type { TabRequest } from './command.ts';
 import { buildTabJsonOutput, buildTabTextOutput, getSectionPartKeys, type NodeTabReadings } from './output.ts';
@@ -25,28 +25,45 @@ function listRequiredParts(nodes: readonly NodeRecord[], command: TabRequest, en
   return keys === null ? parts : parts.filter((part) => keys.has(getPartKey(part)));
 }
 
+const maxFewNodes = 12;
+
+const leftOutReading: PartReading<never> = {
+  at: null,
+  previous: null,
+  loaded: { status: 'failed', at: 0, error: { kind: 'unimplemented', message: 'not read', hint: null } },
+};
+
+const leftOutNotice = `traffic and load take a call for each node; to see them, name at most ${maxFewNodes} nodes`;
+
+/** JSON has every part, but counters instead of rates. */
 async function readTabOnNodes(
   nodes: readonly NodeRecord[],
-  command: TabRequest,
+  command: TabRequest & { readonly isJson: boolean },
   engine: Engine,
   signal: AbortSignal,
 ): Promise<readonly NodeTabReadings[]> {
   const options = { client: engine.client, readFromNodes: engine.feed.readFromNodes, signal, now: () => Date.now() };
   const parts = listRequiredParts(nodes, command, engine);
-  const counters = parts.filter(hasCounters);
-  const others = parts.filter((part) => !hasCounters(part));
+  const isFleetTable = !command.isJson && nodes.length > maxFewNodes;
+  const leftOut = parts.filter(({ part }) => isFleetTable && getReadingTerms(part).isForFewNodes);
+  if (leftOut.length > 0) printWarning(leftOutNotice);
+  const unread = Object.fromEntries(leftOut.map((part) => [getPartKey(part), leftOutReading]));
+  const wanted = parts.filter((part) => !leftOut.includes(part));
+  const counters = wanted.filter((part) => !command.isJson && hasCounters(part));
+  const others = wanted.filter((part) => !counters.includes(part));
 
   async function readCountersTwice(): Promise<ReadonlyMap<string, TabsState>> {
+    const startedAt = performance.now();
     const first = await readTabs(nodes, counters, options);
     if (counters.length === 0) return first;
-    await abortableDelay(minRateSampleGapMs, signal);
+    await abortableDelay(getRateSampleGapMs(performance.now() - startedAt), signal);
     return readTabs(nodes, counters, options, first);
   }
 
   const [counted, read] = await Promise.all([readCountersTwice(), readTabs(nodes, others, options)]);
   return nodes.map((node) => {
     const { address } = node;
-    const all = { ...read.get(address)?.readings, ...counted.get(address)?.readings };
+    const all = { ...unread, ...read.get(address)?.readings, ...counted.get(address)?.readings };
     // The order of the responses must not show in the output.
     const ordered = parts.map(getPartKey).flatMap((key) => (all[key] ? [[key, all[key]] as const] : []));
     return { node, state: { address, readings: Object.fromEntries(ordered) } };
@@ -78,7 +95,7 @@ export async function runTabCommand(program: ProgramOptions, command: TabRequest
     const only = nodes.length === 1 ? (nodes[0]?.address ?? null) : null;
     const hasPods = command.tab === 'containers' && !program.json;
     const [readings] = await Promise.all([
-      readTabOnNodes(nodes, command, engine, abortController.signal),
+      readTabOnNodes(nodes, { ...command, isJson: program.json }, engine, abortController.signal),
       hasPods && openPodReports(engine).read(only),
       isWhole && engine.apiServers.read(),
     ]);

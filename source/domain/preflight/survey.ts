@@ -334,6 +334,8 @@ export interface Finding {
 
 /** This holds all data read for a plan. Times are in ms since the epoch. */
 export interface PlanSurvey {
+  /** The addresses of workers that the plan does not concern, so they are not read. */
+  readonly leftOut?: ReadonlySet<string>;
   /** The keys are node addresses. */
   readonly nodes: Readonly<Record<string, NodeSurvey>>;
   readonly cluster: ClusterSurvey;

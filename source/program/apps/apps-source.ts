@@ -9,7 +9,7 @@ import type { ClusterState } from '../../state/cluster.ts';
 import { stretchInterval, waitUntilFullyRead } from '../../state/fully-read.ts';
 import { abortableDelay, runWithTimeout, waitForState } from '../../state/pause.ts';
 import { selectNodes } from '../../state/selectors.ts';
-import { minRateSampleGapMs } from '../../state/tabs/tab-reader.ts';
+import { getRateSampleGapMs, minRateSampleGapMs } from '../../state/tabs/tab-reader.ts';
 import type { AppsSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import { clusterReadTimeoutMs } from '../whole-cluster.ts';
@@ -36,7 +36,9 @@ export async function readAppUsages(engine: Engine): Promise<AppListState['usage
     await waitUntilFullyRead(engine.store, clusterReadTimeoutMs, areUnreadyNodesJudged);
     return engine.apps.read();
   };
-  const [problem] = await Promise.all([readApps(), read().then(() => abortableDelay(minRateSampleGapMs))]);
+  const startedAt = performance.now();
+  const waitForSecondRead = () => abortableDelay(getRateSampleGapMs(performance.now() - startedAt));
+  const [problem] = await Promise.all([readApps(), read().then(waitForSecondRead)]);
   return problem ? new Map() : read();
 }
 

@@ -106,14 +106,14 @@ function areServicesLoading(state: ClusterState): boolean {
 }
 
 /** Returns a reason to skip `talosctl health` if it would only wait until its timeout. */
-function findHealthCheckBlocker(state: ClusterState): Failure | null {
+export function findHealthCheckBlocker(state: ClusterState): Failure | null {
   if (selectEtcd(state).needsBootstrap) {
-    return { kind: 'unavailable', message: `not run: ${awaitingBootstrapMessage}`, hint: bootstrapHint };
+    return { kind: 'unavailable', message: awaitingBootstrapMessage, hint: bootstrapHint };
   }
   if (areServicesLoading(state)) return servicesLoadingFailure;
   const silent = describeUnresponsiveNodes(state);
   if (silent === null) return null;
-  return { kind: 'unavailable', message: `not run, because it would wait for ${silent}`, hint: null };
+  return { kind: 'unavailable', message: `it would wait for ${silent}`, hint: null };
 }
 
 /** A read that somebody else has cancelled has failed for the plan, which would otherwise wait for it forever. */
@@ -136,7 +136,8 @@ export function createClusterSurveyReader(options: ClusterReaderOptions): Cluste
   async function readHealth(controlPlanes: readonly string[]): Promise<void> {
     healthBlocker = findHealthCheckBlocker(cluster.getState());
     if (healthBlocker === servicesLoadingFailure) return;
-    if (healthBlocker !== null) return set('health', { problem: healthBlocker });
+    if (healthBlocker !== null)
+      return set('health', { problem: { ...healthBlocker, message: `not run: ${healthBlocker.message}` } });
     const { health } = survey.getState().cluster;
     const isKnown = health.status !== 'loading' && !(health.status === 'ok' && !health.value.isOver);
     // The command is aborted if a node stops responding, because it would wait for that node.

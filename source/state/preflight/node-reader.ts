@@ -77,9 +77,14 @@ const isLeftToBoot = ({ cluster, survey }: NodeReaderOptions, { address, contact
   getLastValue(facts.machineStatus)?.stage === 'booting' &&
   address in survey.getState().nodes;
 
+function selectSurveyedNodes({ cluster, survey }: NodeReaderOptions): readonly NodeRecord[] {
+  const { leftOut } = survey.getState();
+  return selectNodes(cluster.getState().nodes).filter(({ address }) => !leftOut?.has(address));
+}
+
 /** The nodes of a small cluster wait for those that have just responded, so that one call reads them all. */
 function listNodesToScan(options: NodeReaderOptions): readonly NodeRecord[] {
-  const nodes = selectNodes(options.cluster.getState().nodes);
+  const nodes = selectSurveyedNodes(options);
   const isArriving = (node: NodeRecord): boolean => node.contact.state === 'answering' && !isReadyForSurvey(node);
   if (nodes.length <= maxNodesToReread && nodes.some(isArriving)) return [];
   return nodes.filter((node) => !isLeftToBoot(options, node));
@@ -205,7 +210,7 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
 
   function again(isBrief = false): void {
     if (isBrief && activeReads === 0) {
-      const nodes = selectNodes(cluster.getState().nodes).filter(isReadyForSurvey);
+      const nodes = selectSurveyedNodes(options).filter(isReadyForSurvey);
       for (const { fact, needing } of listOutdatedFacts(survey.getState(), nodes)) void read(needing, [fact]);
       scan();
       return;
@@ -225,10 +230,10 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
   return {
     scan: () => scan(),
     again,
-    isComplete: () => activeReads === 0 && !selectNodes(cluster.getState().nodes).some(isUnread),
+    isComplete: () => activeReads === 0 && !selectSurveyedNodes(options).some(isUnread),
     listPending() {
       const pending = new Set([...pendingBatches].flat());
-      return selectNodes(cluster.getState().nodes)
+      return selectSurveyedNodes(options)
         .filter((node) => pending.has(node.address) || isUnread(node))
         .map(nodeName);
     },

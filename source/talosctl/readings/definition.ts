@@ -20,6 +20,8 @@ interface ReadingTerms<T> extends TalosVersionRange, Validity {
   readonly timeoutMs?: number;
   /** It has counters, whose rates need two readings. */
   readonly hasCounters?: true;
+  /** It takes a call for each node and decides nothing, so a table of many nodes leaves it out. */
+  readonly isForFewNodes?: true;
   /** Keeps long responses in small batches, because parsing them delays key presses. */
   readonly nodesPerCall?: number;
   /** Names a log that is read from where it stopped, in batches of its own (log-memory.ts). */

@@ -167,7 +167,7 @@ export const tabReadings = {
     endsWith: ['configuration'],
     readInSteps: checkTime,
   }),
-  loadAverage: defineReading(fileReader('/proc/loadavg', hardware.parseLoadAverage)),
+  loadAverage: defineReading(fileReader('/proc/loadavg', hardware.parseLoadAverage), { isForFewNodes: true }),
 
   mounts: defineReading(proxiedReader(['mounts'], parseMounts), { ...sharedOnRequest, priority: 'health' }),
   disks: defineResources('disks', readDisks, diskPartOptions),
@@ -207,7 +207,10 @@ export const tabReadings = {
   /** This lists all sockets, including listening ones. The argument `--programs` adds their processes. */
   connections: defineReading((args) => proxiedReader(['netstat', '--all', ...args], parseConnections)),
   /** Reading a file needs os:admin, but talosctl has no other source of traffic counters. */
-  deviceCounters: defineReading(fileReader('/proc/net/dev', parseDeviceCounters), { hasCounters: true }),
+  deviceCounters: defineReading(fileReader('/proc/net/dev', parseDeviceCounters), {
+    hasCounters: true,
+    isForFewNodes: true,
+  }),
 
   /** The ID is needed because a second resource holds the config for the next boot. This needs os:admin. */
   machineConfiguration: defineReading(

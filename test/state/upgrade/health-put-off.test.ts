@@ -15,7 +15,7 @@ it('defers talosctl health while a node is unresponsive, and runs it once the no
   lab.reader.start();
   await lab.reader.whenComplete();
   const { health } = lab.survey.getState().cluster;
-  expect(getLoadError(health)?.message).toBe('not run, because it would wait for m1mac');
+  expect(getLoadError(health)?.message).toBe('not run: it would wait for m1mac');
   expect(lab.calls.filter((call) => call.startsWith('health'))).toEqual([]);
   const seen: string[] = [];
   lab.survey.subscribe(({ cluster }) => {
@@ -39,7 +39,7 @@ it('cancels talosctl health if a node stops responding, because it would wait fo
   updateStore(lab.cluster, () => clusterOf([nodes[0], nodes[1], silent]));
   await lab.reader.whenComplete();
   const { health } = lab.survey.getState().cluster;
-  expect(getLoadError(health)?.message).toBe('not run, because it would wait for m1mac');
+  expect(getLoadError(health)?.message).toBe('not run: it would wait for m1mac');
   lab.reader.stop();
 });
 
