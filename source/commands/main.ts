@@ -26,7 +26,7 @@ async function withContexts({ command, program }: ParsedArguments): Promise<Prog
   if (!command.takesContexts)
     throw usageError(
       `${command.name} takes exactly one context`,
-      `choose one of: ${sanitizeLine(contexts.join(', '))}`,
+      `choose one of: ${sanitizeLine(contexts.join(', '))}; talos-tui --once checks several`,
     );
   if (nodes || endpoints || ca || folder)
     throw usageError('--nodes, --endpoints, --ca and --folder work only with one context');

@@ -1,5 +1,5 @@
 import { mapChangesToNodes, type PastChange } from '../domain/cluster/history/history.ts';
-import { isUnresponsive, type NodeRecord } from '../domain/cluster/nodes/node.ts';
+import { isUnresponsive, type NodeRecord, nodeName } from '../domain/cluster/nodes/node.ts';
 import {
   findAbsentSoleControlPlane,
   isOnlyMissingControlPlane,
@@ -45,6 +45,12 @@ export const selectTakenDownNodes = memoize((state: ClusterState): readonly Take
     return how ? { node: diagnosed.node, how, ...(by && { by }) } : [];
   });
 });
+
+/** Returns null for a reboot from this computer, which its run describes. */
+export function describeTakenDownNode({ node, how, by }: TakenDownNode): string | null {
+  if (how !== 'restarted') return `${nodeName(node)} was ${how}${by ? ` by ${by}` : ''}`;
+  return by ? `${by} is rebooting ${nodeName(node)}` : null;
+}
 
 /** The only control plane takes the cluster (null) down with it, and the workers that lack nothing else. */
 export function selectPlannedAddresses(state: ClusterState): ReadonlySet<string | null> {

@@ -60,7 +60,10 @@ function formatOptions(selection: ContainerSelection): string {
 }
 
 function buildUnknownContainerError(selection: ContainerSelection, ids: readonly string[]): AppError {
-  if (selection.labels) return new AppError('configuration', `no container matches ${formatOptions(selection)}`);
+  if (selection.labels) {
+    const hint = '-l chooses pods; to choose nodes by label, pass the selector to --nodes';
+    return new AppError('configuration', `no container matches ${formatOptions(selection)}`, hint);
+  }
   const requested = formatTyped(selection);
   const names = [
     ...new Set(ids.map((id) => sanitizeLine(getShortLogName(createContainerLogSource('', id))))),

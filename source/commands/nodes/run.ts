@@ -13,6 +13,7 @@ import { selectAdvise } from '../../state/advice.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { buildJsonSnapshot, hasNoNodeData } from '../../state/json-snapshot.ts';
 import { selectPendingBoots } from '../../state/pending-boots.ts';
+import { describeTakenDownNode, selectTakenDownNodes } from '../../state/planned-nodes.ts';
 import { selectProblems, selectReasons, selectVerdictLookup } from '../../state/problems.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import { selectEtcd, selectNodes, selectStaleNodeAges, selectUncertainListReason } from '../../state/selectors.ts';
@@ -75,6 +76,9 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
   const incomplete = selectUncertainListReason(state);
   const data = [
     ...(state.outsideUpgrade?.text ? [`${plannedOutageGlyph} ${state.outsideUpgrade.text}`] : []),
+    ...selectTakenDownNodes(state)
+      .flatMap((one) => describeTakenDownNode(one) ?? [])
+      .map((text) => `${plannedOutageGlyph} ${text}`),
     ...selectReasons(state, 'data').map(({ text }) => `✖ ${text}`),
     ...selectReasons(state, 'rule').map((one) => `▲ ${formatWithSubject(one)}`),
     ...selectPendingBoots(state).map((one) => `! ${describePendingBoot(one)}`),

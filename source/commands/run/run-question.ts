@@ -108,14 +108,15 @@ function buildStepConfirmation(
   const { pendingConfirmation } = state;
   if (!turn || !confirm || !pendingConfirmation) return null;
   const { name } = turn.node;
+  const rowWord = canConfirmRow(state) ? getChoicePrompt('all workers', state)?.word : undefined;
   const offers: readonly OptionWithIntent[] = [
+    ...(rowWord ? [[createOption(rowWord), { kind: 'choose', choice: 'all workers' }] as const] : []),
     ...listAvailableChoices(state)
-      .filter((choice) => ['all workers', 'skip', 'revert'].includes(choice))
+      .filter((choice) => ['skip', 'revert'].includes(choice))
       .map(toChoiceOption),
     pauseOption,
     toChoiceOption('abort'),
   ];
-  const rowWord = canConfirmRow(state) ? getChoicePrompt('all workers', state)?.word : undefined;
   const lines = formatPage(page, maxPrintedItems);
   const text = [
     ...lines,
@@ -128,7 +129,7 @@ function buildStepConfirmation(
   const intent = { kind: 'confirm', ticket, word } as const;
   const asked = withTypedWord(buildQuestion(`confirm ${ticket}`, text, offers), { word, prompt }, intent);
   const synonyms = new Map<string, AnswerIntent>(word === 'y' ? [[name, intent]] : []);
-  if (rowWord) synonyms.set('all', toIntent('all workers')).set(rowWord, { kind: 'choose', choice: 'all workers' });
+  if (rowWord) for (const vague of ['all', 'all workers']) synonyms.set(vague, toIntent('all workers'));
   return { ...asked, question: { ...asked.question, synonyms: [...synonyms.keys()] }, synonyms };
 }
 

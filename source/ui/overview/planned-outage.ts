@@ -12,7 +12,7 @@ import type { RunAction, RunState } from '../../domain/run/types.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectLinkLoss } from '../../state/link-loss.ts';
-import { selectTakenDownNodes } from '../../state/planned-nodes.ts';
+import { describeTakenDownNode, selectTakenDownNodes } from '../../state/planned-nodes.ts';
 import { selectPlannedWork } from '../../state/planned-work.ts';
 import { selectNodeVerdict, selectOtherHealthReasons } from '../../state/problems.ts';
 import type { RunView } from '../../state/run/run-view.ts';
@@ -63,11 +63,10 @@ export const selectRunOutage = memoizeStable((view: RunView): PlannedOutage | nu
 });
 
 const listStoppedNodes = (state: ClusterState): readonly PlannedOutage[] =>
-  selectTakenDownNodes(state).flatMap(({ node, how, by }) => {
-    const common = { address: node.address, isInProgress: false };
-    if (how !== 'restarted')
-      return { ...common, activity: how, text: `${nodeName(node)} was ${how}${by ? ` by ${by}` : ''}` };
-    return by ? { ...common, activity: 'rebooting', text: `${by} is rebooting ${nodeName(node)}` } : [];
+  selectTakenDownNodes(state).flatMap((one) => {
+    const text = describeTakenDownNode(one);
+    const activity = one.how === 'restarted' ? 'rebooting' : one.how;
+    return text === null ? [] : { address: one.node.address, isInProgress: false, activity, text };
   });
 
 const listOutsideOutages = (state: ClusterState): readonly PlannedOutage[] =>

@@ -217,7 +217,10 @@ describe('a colleague', () => {
     terminal.write('R');
     await answer(terminal, /Type y /, 'y');
     await watching.waitFor(/◆ worker-009 was shut down by \S+@\S+/);
+    const once = /◆ worker-009 was shut down by \S+@/;
+    expect((await runProgram(theirs, ['--once'])).stdout).toMatch(once);
     await pass(180_000);
+    expect((await runProgram(theirs, ['--once'])).stdout).toMatch(once);
     expect(watching.text()).not.toMatch(/✖ (?!no response from)/);
     expect((await runProgram(theirs, ['doctor'])).stdout).toMatch(/it was shut down by \S+@/);
     lab.practice.clearFaults();

@@ -35,7 +35,9 @@ export function adviseOutOfService(
   { apps, claims = [] }: PodSources,
 ): Pick<FindingDraft, 'next' | 'steps'> | null {
   const isAlive = showsSignOfLife(node) || (withoutCredentials != null && withoutCredentials !== 'silent');
-  if (!object?.isSilent || isObjectStale || isAlive || object.taints?.includes(outOfServiceTaint.key)) return null;
+  if (!object?.isSilent || isObjectStale || isAlive) return null;
+  if (object.taints?.includes(outOfServiceTaint.key))
+    return { next: 'It is marked out of service, so its pods run elsewhere. Repair the machine, or replace it.' };
   const stuck = [...(apps?.values() ?? [])].filter((app) =>
     app.pods.some((pod) => pod.node === object.name && needsTaintToMove(app, pod, claims)),
   );

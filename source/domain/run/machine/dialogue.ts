@@ -33,6 +33,7 @@ export function describeChoiceEffects(choice: RunUserChoice, state: RunState): r
       listDecisiveDifferences(comparison).map((one) => formatDifference(one)),
     );
   if (choice !== 'all workers' || !pending) return [];
+  if (state.action === 'apply') return toFactItems('risk', listRowWarnings(pending));
   const lines = describeInterruptions(listInterruptions(getRowForecast(pending), 'all'), 'its node');
   return [
     ...toFactItems('risk', listRowWarnings(pending)),
