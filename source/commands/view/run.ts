@@ -105,7 +105,8 @@ export async function runLiveView(
   shutdown: Shutdown,
   earlyTerminal: ViewTerminal | null,
 ): Promise<void> {
-  saveMemory();
+  // With several clusters, the garbage collector would take a quarter of our time.
+  if (!program.contexts) saveMemory();
   let viewTerminal = earlyTerminal;
   const lend: TerminalHandover = (work) => {
     const lent = async () => {

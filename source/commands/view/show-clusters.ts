@@ -146,7 +146,8 @@ async function startViewEngine(
     if (start) await saveStartCacheEntry(start, toSavedNodeNames(engine.store.getState(), Date.now()));
   });
   const { onKeyPress } = viewTerminal.terminal;
-  const stops = [speedUpWhenBusy(engine.store, onKeyPress), onKeyPress(engine.client.pace.noteKeyPress)];
+  const stops = [onKeyPress(engine.client.pace.noteKeyPress)];
+  if (!program.contexts) stops.push(speedUpWhenBusy(engine.store, onKeyPress));
   for (const stop of stops) engine.beforeStop(async () => stop());
   shutdown.stopOnExit(engine);
   return engine;

@@ -29,7 +29,7 @@ export function watchCluster(setup: ClusterSetup): Engine {
 }
 
 /** Events and watches still report most faults at once. */
-const backgroundSlowdown = 3;
+const backgroundSlowdown = 4;
 
 /** Nobody looks at the figures of a cluster in the background, so it is polled less often. */
 export function inBackground(setup: ClusterSetup): ClusterSetup {

@@ -37,7 +37,7 @@ export function adviseOutOfService(
   const isAlive = showsSignOfLife(node) || (withoutCredentials != null && withoutCredentials !== 'silent');
   if (!object?.isSilent || isObjectStale || isAlive) return null;
   if (object.taints?.includes(outOfServiceTaint.key))
-    return { next: 'It is marked out of service, so its pods run elsewhere. Repair the machine, or replace it.' };
+    return { next: 'The node is marked out of service, so its pods run elsewhere. Repair the machine, or replace it.' };
   const stuck = [...(apps?.values() ?? [])].filter((app) =>
     app.pods.some((pod) => pod.node === object.name && needsTaintToMove(app, pod, claims)),
   );
