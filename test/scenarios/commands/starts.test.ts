@@ -30,11 +30,30 @@ describe('on 100 nodes', () => {
     ['addresses', 12],
     ['config', 12],
     ['etcd members', 12],
+    ['links', 12],
+    ['overview', 50],
+    ['reboot worker-001 --dry-run', 90],
   ])('%s starts talosctl at most %i times', async (command, limit) => {
     const { exitCode, starts } = await measure(await openFleet(100), command);
     expect(exitCode).toBe(0);
     expect(starts).toBeLessThanOrEqual(limit);
   });
+
+  it('links says that it leaves out the traffic, unless few nodes are named', async () => {
+    const lab = await openFleet(100);
+    const [all, one] = [await measure(lab, 'links'), await measure(lab, 'links worker-001')];
+    expect([all.stderr, one.stderr]).toEqual([expect.stringContaining('name at most 12 nodes'), '']);
+    expect([all.stdout.includes('B/s'), one.stdout.includes('B/s')]).toEqual([false, true]);
+  });
+});
+
+it.each([
+  ['processes', 2],
+  ['processes --json', 1],
+])('%s reads its counters %i times', async (command, count) => {
+  const lab = await openRunPractice();
+  await measure(lab, command);
+  expect(lab.talosctl.calls().filter((call) => call.startsWith('processes '))).toHaveLength(count);
 });
 
 describe('while a worker drops every packet', () => {
@@ -51,6 +70,13 @@ describe('while a worker drops every packet', () => {
     const { exitCode, stdout } = await measure(await openFleet(6, 'node-blackholed:worker-003'), 'addresses');
     expect(stdout).toContain('worker-003: could not be read');
     expect(exitCode).toBe(1);
+  });
+
+  it('health fails without starting talosctl health, which would wait for it', async () => {
+    const lab = await openFleet(6, 'node-blackholed:worker-003');
+    const { exitCode, stdout } = await measure(lab, 'health');
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining('did not run: it would wait for worker-003')]);
+    expect(lab.talosctl.calls().filter((call) => call.startsWith('health '))).toEqual([]);
   });
 
   it('a restart of its own service is blocked', async () => {
