@@ -32,14 +32,16 @@ function isExitOfKill(code: number, delayMs: number, isKillStated: boolean): boo
 /**
  * Returns the probe for which the kubelet has ended the container's last run. A container that crashes by itself fails
  * its probes too, so a failed probe alone proves nothing.
- * @param failingSince - when this failure began, if that was before the last exit
+ * @param failingSince - when this failure was first seen, if that was before the last exit
  */
 export function findProbeKill(pod: AppPod, all: readonly PodWarning[], failingSince = Infinity): ProbeKill | null {
   const { failing, crash } = pod;
   if (!failing?.exit || failing.exit.reason === 'OOMKilled') return null;
   const { code } = failing.exit;
   const exitedAt = failing.lastRun?.until ?? crash?.at ?? failing.restart?.at ?? 0;
-  const since = Math.min(exitedAt, failingSince) - maxEventAgeMs;
+  // While a pod stays unready, its failure is the same one, however old its events grow.
+  const unreadySince = (pod.problem === null ? null : pod.changedAt) ?? Infinity;
+  const since = Math.min(unreadySince, Math.min(exitedAt, failingSince) - maxEventAgeMs);
   const events = all.filter((event) => isAboutPod(pod, event) && (event.lastAt ?? 0) >= since);
   const kill = events.findLast(({ message }) => message.startsWith(`Container ${failing.name} failed `));
   const failure = events.findLast(({ message }) => /^(?:Liveness|Startup) probe/.test(message));

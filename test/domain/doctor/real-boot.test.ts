@@ -68,3 +68,18 @@ describe('an overlay that waits', () => {
     expect(keysWith({ phase: 'ready', error: null })).toEqual(['volume:/opt']);
   });
 });
+
+it.each([
+  ['/dev/nvme1n1-1', '/dev/nvme1n1p3', true],
+  ['/dev/sdb-1', '/dev/sdb5', true],
+  ['/dev/nvme1n1-1', '/dev/nvme0n1p3', false],
+  ['/dev/sda-1', '/dev/sdaa5', false],
+])('knows whether the volume %s is on the system disk, which has %s: %s', (name, path, isSwapped) => {
+  const none = { type: null, path: null, device: null, bytes: null, encryption: null, error: null };
+  const volumes = [
+    { ...none, name: 'STATE', phase: 'ready', path },
+    { ...none, name, phase: 'failed', error: 'filesystem type mismatch: vfat != xfs' },
+  ];
+  const [cause] = causesOf({ read: { ryzen: { volumes } } });
+  expect(cause?.next).toContain(isSwapped ? 'is now the system disk' : 'Check that the disk selector');
+});

@@ -64,7 +64,8 @@ export function findSilentKubelets(
       key: 'kubernetes',
       node: node.address,
       text: withDetails('not ready in Kubernetes', 'its kubelet has stopped reporting'),
-      next: 'Check the machine’s power and network, and that it reaches the API server.',
+      // If the machine has died, its own finding replaces this one within seconds.
+      next: 'Check the machine’s links and routes, and that it reaches the API server.',
       opens: { log: 'kubelet' },
       since,
     };

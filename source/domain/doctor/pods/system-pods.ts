@@ -82,9 +82,12 @@ function toFailingPods(
   return [{ pod, hasCrashed, since: isReady ? null : at, event: event?.message }];
 }
 
-/** The list of containers may be minutes old. Only a Ready node's kubelet keeps the status of its pods current. */
-const hasRecovered = ({ id }: PodFailure, warnings: readonly PodWarning[], { object }: DiagnosedNode): boolean =>
-  object?.ready === true && warnings.some(({ pod }) => pod?.id === id && pod.isReady);
+/**
+ * The list of containers may be minutes old, and shows a finished init container like a crashed one. So what the
+ * kubelet states comes first: that the pod is ready, or why a container cannot start. It is current on a Ready node.
+ */
+const isStatedOtherwise = ({ id }: PodFailure, warnings: readonly PodWarning[], { object }: DiagnosedNode): boolean =>
+  object?.ready === true && warnings.some(({ pod }) => pod?.id === id && (pod.isReady || pod.waiting !== undefined));
 
 function findSystemPodProblems(
   diagnosed: DiagnosedNode,
@@ -95,7 +98,7 @@ function findSystemPodProblems(
   const containers = getLastList(getDetail('pods'));
   // A node lists containers even while Kubernetes is down. After a drain, they may be stopped on purpose.
   const exited = findExitedPods(getLastValue(node.facts.kubernetes)?.cordoned ? [] : containers)
-    .filter((pod) => isSystemPod(pod.id) && !hasRecovered(pod, warnings, diagnosed))
+    .filter((pod) => isSystemPod(pod.id) && !isStatedOtherwise(pod, warnings, diagnosed))
     .map((pod): FailingPod => ({ pod, hasCrashed: true, since: null }));
   return [...Map.groupBy([...reported, ...exited], ({ pod }) => getWorkloadName(pod.id))].flatMap(([workload, group]) =>
     group.slice(0, 1).map(({ pod, hasCrashed, since, event }) => ({

@@ -126,6 +126,18 @@ const rules: readonly PodCureRule[] = [
   },
   { error: /\bOOMKilled\b/, stage: 'start', next: outOfMemoryCure },
   {
+    error: /hostPath type check failed: \S*\/(?:systemd|docker|dockershim|crio)\b/,
+    brief: 'its hostPath is wrong',
+    next: ({ owner }) =>
+      `Remove the hostPath volume from ${owner}, or use another program: Talos has no systemd, Docker or CRI-O.`,
+  },
+  {
+    error: /hostPath type check failed: \/(?:usr|bin|sbin|lib|lib64|home|root|srv)\b/,
+    brief: 'its hostPath is wrong',
+    next: ({ owner }) =>
+      `Correct or remove the hostPath in ${owner}. That part of Talos is read-only, so only an extension can add to it.`,
+  },
+  {
     error: /hostPath type check failed/,
     brief: 'its hostPath is wrong',
     next: ({ owner, node }) =>

@@ -149,7 +149,6 @@ describe('a container that is killed', () => {
 
   it.each([
     ['it has crashed by itself', 1, event('Unhealthy', 'Liveness probe failed: connection refused')],
-    ['the probe failed long ago', 137, event('Unhealthy', 'Liveness probe failed: timeout', 40)],
     ['the probe is another pod’s', 137, event('Unhealthy', 'Liveness probe failed: timeout', 59, 'Pod/web-2')],
     ['only its readiness probe fails', 137, event('Unhealthy', 'Readiness probe failed: timeout')],
   ])('is not blamed on a probe if %s', (_, code, unhealthy) => {
@@ -184,6 +183,15 @@ describe('a container that its probe kills again and again', () => {
     recorder.settle(minutes(20));
     const old = [event('Unhealthy', 'Liveness probe failed: timeout', 20)];
     expect(explain([], { events: old }, recorder).brief).toBe('its liveness probe fails');
+  });
+
+  it.each([
+    [19, 'its liveness probe fails'],
+    [21, null],
+  ])('is blamed on an old event only if it has not been ready since: %i', (unreadyAt, brief) => {
+    const status = { conditions: [{ type: 'Ready', status: 'False', lastTransitionTime: stamp(unreadyAt) }] };
+    const old = [event('Unhealthy', 'Liveness probe failed: timeout', 20)];
+    expect(explain({ container: crashing(137), status }, { events: old }).brief).toBe(brief);
   });
 
   it('is in trouble at the first look, until it has run twice as long as before', () => {

@@ -21,3 +21,15 @@ it.each([
   const warning = { namespace: 'kube-system', object: 'Pod/cilium-x2k4q', reason: '', message: '', at: null, pod };
   expect(checkSystemPods([warning], [diagnosed], readAt)).toHaveLength(count);
 });
+
+it.each([
+  ['ImagePullBackOff: not found', 0],
+  [undefined, 1],
+])('takes an exited container for a crash only if the kubelet states no other error: %s', (waiting, count) => {
+  const getDetail = (part: string) => (part === 'pods' ? containers : loadingState);
+  const object = { ready: true };
+  const diagnosed = { node: homelabNodes[0], now: readAt, object, getDetail } as unknown as DiagnosedNode;
+  const pod = { id, container: 'driver', node: 'ryzen', isReady: false, restarts: 0, ...(waiting && { waiting }) };
+  const warning = { namespace: 'kube-system', object: 'Pod/cilium-x2k4q', reason: 'ImagePullBackOff', message: '' };
+  expect(checkSystemPods([{ ...warning, at: null, pod }], [diagnosed], readAt)).toHaveLength(count);
+});
