@@ -31,6 +31,13 @@ export const mutationGroups = [
     ['domain/apply/boot-failures', 'domain/apply/locked-volumes'],
     ['domain/apply/boot-failures', 'domain/apply/locked-volumes'],
   ),
+  group('out of service', ['domain/actions/plan-out-of-service'], ['domain/actions/plan-out-of-service'], 75),
+  group(
+    'selection',
+    ['domain/cluster/inventory/selection', 'domain/cluster/history/colleagues'],
+    ['domain/cluster/inventory/selection', 'domain/cluster/history/colleagues'],
+    75,
+  ),
   group('since the question', ['domain/run/preflight/since-check'], ['domain/run/preflight/since-check']),
   group('restore', ['domain/actions/plan-restore'], ['domain/actions/plan-restore'], 85),
   group('steps after a reset', ['domain/run/report/follow-ups'], ['domain/run/report/follow-ups'], 85),

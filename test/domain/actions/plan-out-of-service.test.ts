@@ -4,7 +4,7 @@ import type { FailureKind } from '../../../source/domain/base/failure.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { outOfServiceTaint } from '../../../source/domain/kubernetes/drain-marks.ts';
 import { failingContact, homelabNode } from '../../helpers/nodes.ts';
-import { inputOf, m1mac, silent, stepOf } from './lab.ts';
+import { inputOf, intel, m1mac, silent, stepOf } from './lab.ts';
 
 const plan = (kind: 'out of service' | 'in service', changes: Partial<NodeRecord>) =>
   stepOf({ kind, address: m1mac }, inputOf({ m1mac: homelabNode('m1mac', {}, changes) }));
@@ -30,6 +30,23 @@ describe('the out-of-service taint', () => {
     ['this computer is cut off from', { contact: { ...silent.contact, isCutOff: true } }, /cannot reach the cluster/],
   ] as const)('is blocked on a machine that %s', (_, changes, reason) => {
     expect(plan('out of service', changes).blocked).toEqual([expect.stringMatching(reason)]);
+  });
+
+  it.each([
+    [m1mac, true, 1],
+    [m1mac, false, 0],
+    [intel, true, 0],
+  ])('with a member at %s whose health is %s, has %i blockers', (address, healthy, count) => {
+    const input = inputOf({ m1mac: homelabNode('m1mac', {}, silent) });
+    const members = input.etcd.members?.slice(0, 1).map((member) => ({ ...member, address, healthy })) ?? null;
+    const step = stepOf({ kind: 'out of service', address: m1mac }, { ...input, etcd: { ...input.etcd, members } });
+    expect(step.blocked).toEqual(Array(count).fill(expect.stringContaining('etcd still runs')));
+  });
+
+  it.each(['out of service', 'in service'] as const)('%s is blocked for an unknown node, or read only', (kind) => {
+    expect(stepOf({ kind, address: '192.0.2.9' }).blocked).toHaveLength(1);
+    const input = inputOf({ m1mac: homelabNode('m1mac', {}, silent) }, { readOnly: true });
+    expect(stepOf({ kind, address: m1mac }, input).blocked).toEqual([expect.stringMatching(/read.only/)]);
   });
 
   it('can be lifted at any time, with a warning if the node is still away', () => {
