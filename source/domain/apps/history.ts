@@ -19,9 +19,9 @@ export interface Revision {
   readonly doubts?: readonly (NeededObject & { readonly isGone: boolean })[];
 }
 
-/** A ConfigMap that a workload's pods use, or a NetworkPolicy that selects them. */
+/** A ConfigMap that a workload's pods use, or a network policy that selects them. */
 export interface RelatedObject {
-  readonly kind: 'ConfigMap' | 'NetworkPolicy';
+  readonly kind: 'ConfigMap' | 'NetworkPolicy' | 'CiliumNetworkPolicy' | 'CiliumClusterwideNetworkPolicy';
   readonly name: string;
   readonly createdAt: number;
   /** When its content was last written. */

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { NeededObject, RelatedObject, Revision, WorkloadManager } from '../../domain/apps/history.ts';
 import { listTemplateDifferences } from '../../domain/apps/template-differences.ts';
+import type { Labels } from '../../domain/kubernetes/label-selector.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { listSchema, oneLineSchema, selectorSchema, stringRecordSchema } from '../client/schemas.ts';
 import { countSchema } from './owners.ts';
@@ -195,6 +196,32 @@ export const networkPolicySchema = z
     },
     selector: spec.podSelector ?? { matchLabels: {}, matchExpressions: [] },
   }));
+
+const ciliumRuleSchema = z.object({
+  endpointSelector: selectorSchema,
+  egress: listSchema(z.unknown()),
+  egressDeny: listSchema(z.unknown()),
+});
+
+/** Each rule has a selector of its own. One without it is for nodes. */
+export const createCiliumPolicySchema = (kind: RelatedObject['kind']) =>
+  z
+    .object({ metadata: datedMetadataSchema, spec: ciliumRuleSchema.nullish(), specs: listSchema(ciliumRuleSchema) })
+    .transform(({ metadata, spec, specs }) =>
+      [...(spec ? [spec] : []), ...specs].flatMap(({ endpointSelector, egress, egressDeny }) => {
+        const isIngressOnly = egress.length + egressDeny.length === 0;
+        const policy = { ...toRelatedObject(kind, metadata), ...(isIngressOnly && { isIngressOnly }) };
+        return endpointSelector ? { policy, selector: endpointSelector } : [];
+      }),
+    );
+
+/** Cilium adds the namespace to a pod's labels, and a selector may name their source. */
+export const toCiliumLabels = (labels: Labels, namespace: string): Labels =>
+  Object.fromEntries(
+    Object.entries({ ...labels, 'io.kubernetes.pod.namespace': namespace }).flatMap(([name, value]) =>
+      ['', 'k8s:', 'any:'].map((source) => [`${source}${name}`, value]),
+    ),
+  );
 
 export const daemonSetSchema = z.object({
   metadata: z.object({ name: z.string() }),

@@ -10,11 +10,13 @@ import { readResourceList } from '../cluster/read-kubernetes.ts';
 import {
   arePoliciesIgnored,
   configMapSchema,
+  createCiliumPolicySchema,
   daemonSetSchema,
   findManager,
   listConfigMapNames,
   networkPolicySchema,
   revisionObjectSchema,
+  toCiliumLabels,
   toObjectKey,
   toRevisions,
   type WorkloadObject,
@@ -112,6 +114,31 @@ async function readPolicies(
   return arePoliciesIgnored(daemonSets) ? [] : policies;
 }
 
+const ciliumApi = '/apis/cilium.io/v2';
+
+async function readCiliumPolicies(
+  api: KubernetesClient,
+  { namespace }: WorkloadRef,
+  { spec }: WorkloadObject,
+): Promise<readonly RelatedObject[]> {
+  const read = (kind: RelatedObject['kind'], path: string) =>
+    readResourceList(api, {
+      path,
+      resource: 'Cilium policies',
+      fieldSelector: null,
+      item: createCiliumPolicySchema(kind),
+    }).catch(skipIfRefused);
+  const lists = await Promise.all([
+    read('CiliumNetworkPolicy', getNamespacedPath(ciliumApi, 'ciliumnetworkpolicies', namespace)),
+    read('CiliumClusterwideNetworkPolicy', `${ciliumApi}/ciliumclusterwidenetworkpolicies`),
+  ]);
+  const labels = toCiliumLabels(spec.template.metadata?.labels ?? {}, namespace);
+  return lists.flat().flatMap((rules) => {
+    const own = rules.flatMap(({ policy, selector }) => (matchesLabelSelector(selector, labels) ? policy : []));
+    return own.find(({ isIngressOnly }) => !isIngressOnly) ?? own.slice(0, 1);
+  });
+}
+
 async function readHistory(api: KubernetesClient, workload: WorkloadRef): Promise<WorkloadHistory> {
   const { kind, namespace, name, key } = workload;
   const path = getNamespacedPath(appsApi, `${kind.toLowerCase()}s`, `${namespace}/${name}`);
@@ -122,6 +149,7 @@ async function readHistory(api: KubernetesClient, workload: WorkloadRef): Promis
     readRevisions(api, workload, owner).catch(skipIfRefused),
     ...configMaps.map((configMap) => readConfigMap(api, `${namespace}/${configMap}`).catch(skipIfRefused)),
     readPolicies(api, workload, owner).catch(skipIfRefused),
+    readCiliumPolicies(api, workload, owner),
   ]);
   const aheadMs = getClockLead(api);
   return {

@@ -32,7 +32,8 @@ const toResource = ({ kind }: RecordedObject): string => `${kind.toLowerCase().r
 async function explain({ items, at }: Recording, forbidden = '') {
   const configMapRequests: string[] = [];
   const { port } = await openApiServer((request, response) => {
-    const [, resource, name] = /namespaces\/[^/]+\/(\w+)(?:\/([^?]+))?/.exec(request.url ?? '') ?? [];
+    const [, resource, name] =
+      /(?:namespaces\/[^/]+|v2(?!\/namespaces))\/(\w+)(?:\/([^?]+))?/.exec(request.url ?? '') ?? [];
     if (resource === 'configmaps') configMapRequests.push(`${name} ${request.headers.accept}`);
     const list = items.filter((item) => toResource(item) === resource);
     const body = name ? list.find(({ metadata }) => metadata.name === name) : { items: list };
@@ -102,6 +103,22 @@ describe('readWorkloadHistory', () => {
   it('leaves out only what it may not read', async () => {
     expect((await explain(readRecording('env-removed'), 'replicasets')).changed).toBeUndefined();
     expect((await explain(readRecording('env-removed'), 'networkpolicies')).changed).toBe('env DATABASE_URL removed');
+  });
+
+  const egress = [{ toCIDR: ['192.0.2.7/32'] }];
+  const elsewhere = { endpointSelector: { matchLabels: { 'k8s:io.kubernetes.pod.namespace': 'other' } }, egress };
+  const anywhere = { matchExpressions: [{ key: 'k8s:io.kubernetes.pod.namespace', operator: 'Exists' }] };
+  it.each([
+    ['CiliumClusterwideNetworkPolicy', { spec: { endpointSelector: {}, egressDeny: egress } }, true],
+    ['CiliumNetworkPolicy', { specs: [elsewhere, { endpointSelector: anywhere, egress }] }, true],
+    ['CiliumClusterwideNetworkPolicy', { spec: elsewhere }, false],
+    ['CiliumClusterwideNetworkPolicy', { spec: { nodeSelector: {}, egress } }, false],
+  ])('blames a %s with %j: %s', async (kind, rules, isBlamed) => {
+    const { at, items } = readRecording('network-policy-added');
+    const edited = items.map((item) =>
+      item.kind === 'NetworkPolicy' ? { kind, metadata: item.metadata, ...rules } : item,
+    );
+    expect((await explain({ at, items: edited })).changed).toBe(isBlamed ? `${kind} default-deny created` : undefined);
   });
 
   it('leaves out a network policy that selects other pods', async () => {

@@ -71,7 +71,7 @@ function canAffect(object: RelatedObject, pod: AppPod): boolean {
   const { failing } = pod;
   if (!failing) return false;
   if (isNamedByError(object, pod)) return true;
-  if (object.kind === 'NetworkPolicy' && failing.exit?.reason === 'OOMKilled') return false;
+  if (object.kind !== 'ConfigMap' && failing.exit?.reason === 'OOMKilled') return false;
   return failing.isRunning || (failing.exit !== null && !failing.waiting?.reason.includes('Image'));
 }
 

@@ -72,7 +72,7 @@ function describeImage(app: Application, { from, to }: NonNullable<AppChanges['i
   const words = isSameTag
     ? {
         text: `digest of ${to.image} ${shortenDigest(from.digest)} → ${shortenDigest(to.digest)}`,
-        undo: `pin the digest that worked in ${formatOwner(app)}`,
+        undo: `go back to the previous image, by pinning its digest in ${formatOwner(app)}`,
       }
     : {
         text: describeImages(from.image, to.image),
@@ -103,7 +103,7 @@ function describeObject({ key }: Application, { kind, name, createdAt, changedAt
   const undoNew = kind === 'ConfigMap' ? `restore what ${object} held before` : `allow its traffic in ${object}`;
   return {
     text: `${object} ${isNew ? 'created' : 'edited'}`,
-    brief: `it fails since a ${kind} changed`,
+    brief: `it fails since a ${kind === 'ConfigMap' ? kind : 'NetworkPolicy'} changed`,
     undo: isNew ? undoNew : `undo the edit of ${object}`,
     steps: [{ action: 'edit', object: { kind, namespace: parseWorkloadKey(key).namespace, name } }],
   };

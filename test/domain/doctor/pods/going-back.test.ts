@@ -112,7 +112,9 @@ describe('another digest under the same tag', () => {
       { kind: 'change', label: 'changed', text: 'digest of web:2 sha256:aaaaaaaaaaaa → sha256:bbbbbbbbbbbb' },
     ]);
     expect(commandsOf(remedy)).toBe(`kubectl set image -n apps deployment/web main=web:2@${from.digest}`);
-    expect(remedy.next).toMatch(/^Pin the digest that worked in Deployment web\. Revert the change in Git too/);
+    expect(remedy.next).toMatch(
+      /^Go back to the previous image, by pinning its digest in Deployment web\. Revert the change in Git too/,
+    );
   });
 
   it('has no command if an operator owns the pods', () => {
