@@ -5,7 +5,8 @@ export const healthCliCommand = defineCommand({
   name: 'health',
   group: 'cluster',
   summary: 'run the cluster health checks',
-  details: 'Shows the health that Talos reports, then the result of each talosctl health check. It skips those while a node is silent.',
+  details:
+    'Shows the health that Talos reports, then the result of each talosctl health check. It skips those while a node is silent.',
   options: {
     talos: { type: 'boolean', help: 'skip talosctl health, which waits for Kubernetes' },
   },

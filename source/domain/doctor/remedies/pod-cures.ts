@@ -126,7 +126,7 @@ const rules: readonly PodCureRule[] = [
   },
   { error: /\bOOMKilled\b/, stage: 'start', next: outOfMemoryCure },
   {
-    error: /hostPath type check failed: \S*\/(?:systemd|docker|dockershim|crio)\b/,
+    error: /hostPath type check failed: (?:\/var|\/usr)?\/(?:run|lib|etc)\/(?:systemd|docker|dockershim|crio)\b/,
     brief: 'its hostPath is wrong',
     next: ({ owner }) =>
       `Remove the hostPath volume from ${owner}, or use another program: Talos has no systemd, Docker or CRI-O.`,

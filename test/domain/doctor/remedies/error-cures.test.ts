@@ -113,7 +113,7 @@ it.each([
   ['/run/systemd/private', 'Talos has no systemd'],
   ['/var/run/docker.sock', 'Talos has no systemd, Docker'],
   ['/usr/lib/x86_64-linux-gnu', 'read-only'],
-  ['/var/mnt/media', 'provide that path'],
+  ['/var/mnt/docker', 'provide that path'],
   ['/var/lib/dockerfiles', 'provide that path'],
 ])('advises only what Talos allows for the missing hostPath %s', (path, advice) => {
   expect(findPodCure(`hostPath type check failed: ${path} is not a directory`, 'start')?.remedy.next).toContain(advice);
