@@ -41,7 +41,8 @@ describe('on 100 nodes', () => {
 
   it('links says that it leaves out the traffic, unless few nodes are named', async () => {
     const lab = await openFleet(100);
-    const [all, one] = [await measure(lab, 'links'), await measure(lab, 'links worker-001')];
+    const all = await measure(lab, 'links');
+    const one = await measure(lab, 'links worker-001');
     expect([all.stderr, one.stderr]).toEqual([expect.stringContaining('name at most 12 nodes'), '']);
     expect([all.stdout.includes('B/s'), one.stdout.includes('B/s')]).toEqual([false, true]);
   });
