@@ -39,8 +39,8 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
       const taints = ['node.kubernetes.io/not-ready'];
       expect(await listKubernetesMachines(toAccess(cluster.kubeconfig, unhurried))).toEqual(
         expect.arrayContaining([
-          { name: 'plane', role: 'controlplane', ready: true, addresses: ['2001:db8::1'] },
-          { name: 'worker', role: 'worker', ready: false, addresses: ['192.0.2.1'], taints },
+          { name: 'plane', role: 'controlplane', ready: true, addresses: ['2001:db8::1'], labels },
+          { name: 'worker', role: 'worker', ready: false, addresses: ['192.0.2.1'], labels: {}, taints },
         ]),
       );
     });
