@@ -4,7 +4,7 @@ import { isClientSideFailure } from '../base/failure.ts';
 import { getLastValue } from '../base/loaded.ts';
 import { failureThreshold, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { showsSignOfLife } from '../cluster/nodes/node-facts.ts';
-import { outOfServiceTaint } from '../kubernetes/drain-marks.ts';
+import { formatOutOfServiceTaint, outOfServiceTaint } from '../kubernetes/drain-marks.ts';
 import { requestForecast } from '../preflight/availability.ts';
 import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
@@ -62,12 +62,11 @@ export function planOutOfService(input: PlanInput, address: string): ActionStep 
   const node = findNodeByAddress(input, address);
   if (node === null) return createUnknownNodeStep(key, 'taint of', address);
   const name = getKubernetesNodeName(input, { address, name: nodeName(node) });
-  const { key: taint, value, effect } = outOfServiceTaint;
   return createActionStep({
     key,
     about: address,
     name,
-    instead: input.advise(asPlanned('kubectl', 'taint', 'nodes', name, `${taint}=${value}:${effect}`)),
+    instead: input.advise(asPlanned('kubectl', 'taint', 'nodes', name, formatOutOfServiceTaint(true))),
     does: [
       `Kubernetes deletes the pods of ${name} and detaches its volumes at once.`,
       `${name} takes no pods until you put it back in service.`,
@@ -91,7 +90,7 @@ export function planInService(input: PlanInput, address: string): ActionStep {
     key,
     about: address,
     name,
-    instead: input.advise(asPlanned('kubectl', 'taint', 'nodes', name, `${outOfServiceTaint.key}-`)),
+    instead: input.advise(asPlanned('kubectl', 'taint', 'nodes', name, formatOutOfServiceTaint(false))),
     does: [`${name} takes pods again. Those that have moved stay where they are.`],
     blocked: findPermissionBlockers(input, 'taint'),
     warnings:

@@ -20,3 +20,9 @@ export const outOfServiceTaint = {
   value: 'nodeshutdown',
   effect: 'NoExecute',
 };
+
+/** The argument with which `kubectl taint` sets that taint, or lifts it. */
+export function formatOutOfServiceTaint(isWanted: boolean): string {
+  const { key, value, effect } = outOfServiceTaint;
+  return isWanted ? `${key}=${value}:${effect}` : `${key}-`;
+}

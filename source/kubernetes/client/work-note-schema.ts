@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { minuteMs } from '../../domain/base/duration.ts';
 import { maxWorkNotes, workNotesAnnotation } from '../../domain/cluster/history/colleagues.ts';
 import { notedKinds, type WorkNote } from '../../domain/cluster/history/work-note.ts';
+import { parseJsonOrUndefined } from './status.ts';
 
 const timeSchema = z.iso.datetime().transform((text) => Date.parse(text));
 
@@ -27,12 +28,9 @@ const noteSchema = z.object({
 export function parseWorkNotes(annotations: Readonly<Record<string, string>>): readonly WorkNote[] {
   const text = annotations[workNotesAnnotation];
   if (text === undefined) return [];
-  try {
-    const items = z.array(z.unknown()).parse(JSON.parse(text));
-    return items.slice(-maxWorkNotes).flatMap((item) => noteSchema.safeParse(item).data ?? []);
-  } catch {
-    return [];
-  }
+  const items = parseJsonOrUndefined(text);
+  if (!Array.isArray(items)) return [];
+  return items.slice(-maxWorkNotes).flatMap((item) => noteSchema.safeParse(item).data ?? []);
 }
 
 const formatTime = (at: number): string => new Date(at).toISOString();

@@ -126,7 +126,7 @@ function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras,
     ...(extras.keyEffectLines?.(screen, columns) ?? []),
   ];
   const choices = whatNowLines(screen, name, extras, columns);
-  const content = {
+  return {
     answer,
     head: [...head, [cursorIndentSpan, ...titles]],
     gapAfter: head.length,
@@ -140,7 +140,6 @@ function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras,
       columns,
     ),
   };
-  return content;
 }
 
 export const createViewPage = (name: ViewName, extras: ViewPageExtras): PageDefinition => ({
