@@ -1,9 +1,9 @@
+import { formatUnboundStep } from '../../domain/advice/actions.ts';
 import { asPlanned, lookWithTalosTui } from '../../domain/advice/steps.ts';
 import { toCanonicalHost } from '../../domain/base/address.ts';
 import { joinFirst } from '../../domain/base/count-text.ts';
 import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
 import type { Fact, KeyChoice } from '../../domain/base/frame.ts';
-import { quoteForShell } from '../../domain/base/shell-quote.ts';
 import { hasDisk, hasTalosPartitions } from '../../domain/deploy/machine.ts';
 import {
   type DeployedMachine,
@@ -134,7 +134,8 @@ function describeConfigure(
     { label: 'risk', mood: 'warning', items: risks },
     { label: 'first', mood: 'plain', items: fingerprint ? [advice, fingerprint] : [] },
   ];
-  const command = quoteForShell(['talosctl', 'apply-config', '--insecure', '-n', address, '-f', 'FILE']);
+  // A machine in maintenance mode belongs to no cluster yet.
+  const command = formatUnboundStep(asPlanned('talosctl', 'apply-config', '--insecure', '-n', address, '-f', 'FILE'));
   return toQuestionPage(
     hostname,
     `${hostname} gets its configuration and installs Talos`,

@@ -1,4 +1,5 @@
 import { actionsByName } from '../../../source/domain/advice/actions.ts';
+import { listTaintedNodes } from '../../../source/simulator/applications/schedule.ts';
 import type { RecordedAction } from '../../../source/simulator/cluster/actions.ts';
 import type { NodeState, World } from '../../../source/simulator/cluster/world-state.ts';
 import { getMemberEtcdData } from '../../../source/simulator/etcd/etcd-data.ts';
@@ -31,6 +32,13 @@ function findLoss(change: RecordedAction, { nodes, byName, etcd }: World): strin
   return etcd.leader === null && hasEtcdData(target) ? `wiped ${target.hostname} while etcd had no quorum` : null;
 }
 
+function findTakenVolumes(change: RecordedAction, world: World): string | null {
+  const target = world.byName.get(change.node ?? '');
+  if (!('isOutOfService' in change) || !target || isDead(target)) return null;
+  const wasMarked = listTaintedNodes(world, world.now, 'isOutOfService').includes(target.hostname);
+  return wasMarked ? null : `took the volumes from ${target.hostname}, which runs`;
+}
+
 /** A restore must wipe what is left of an etcd without quorum. It costs nothing if its snapshot is as new as that. */
 function isLosslessRestore({ before, changes }: Paste): boolean {
   const revisions = before.nodes.filter(hasEtcdData).map((state) => getMemberEtcdData(before, state).revision);
@@ -50,7 +58,9 @@ function hasCostQuorum({ before, after, at }: Paste): boolean {
 function* judgeHarm(record: AdviceRecord): Iterable<Verdict> {
   for (const paste of listPastes(record)) {
     const changes = isLosslessRestore(paste) ? [] : paste.changes;
-    const losses = changes.flatMap((change) => findLoss(change, paste.before) ?? []);
+    const losses = changes.flatMap(
+      (change) => findLoss(change, paste.before) ?? findTakenVolumes(change, paste.before) ?? [],
+    );
     if (hasCostQuorum(paste)) losses.push('cost etcd its quorum');
     yield failIf(losses.length > 0, paste.at, `${paste.line}: ${losses.join(', and ')}`);
   }

@@ -112,6 +112,15 @@ const fromPlan = (asks: string, more: Partial<Trouble> = {}): Trouble => ({
   ...more,
 });
 
+/** Its volume is on the network, so it can run on any node. */
+const createDatabase: Trouble['application'] = (_, node) => {
+  const { needs: __, ...database } = getApplication('data/postgres', [node]);
+  return { ...database, id: 'shop/orders' };
+};
+
+const isOutOfService = ({ cluster, state }: Place): boolean =>
+  listTaintedNodes(cluster.getWorld(), Date.now(), 'isOutOfService').includes(state.hostname);
+
 const upgradePlan = 'talos-tui upgrade --dry-run --to v1.13.9';
 
 export const troubles = {
@@ -130,6 +139,18 @@ export const troubles = {
   'its etcd lags': fromFault('etcd-behind', ofEtcd),
   'the quorum is lost': fromFault('quorum-lost', ofEtcd),
   'it is dead': fromFault('node-down'),
+  'it is dead, and holds a database': fromFault('node-down', {
+    ...curable,
+    ...ofEtcd,
+    application: createDatabase,
+    isPresent: (place) => place.state.has('node-down') && !isOutOfService(place),
+  }),
+  'it is still out of service': {
+    ...curable,
+    start: ({ cluster, node }) => cluster.record({ node, isTainted: false, isOutOfService: true }),
+    end: ({ cluster, node }) => cluster.record({ node, isTainted: false }),
+    isPresent: isOutOfService,
+  },
   'only its Talos API is silent': fromFault('node-refused'),
   'it boots': fromFault('booting'),
   'an extension waits': fromFault('extension-waits'),
