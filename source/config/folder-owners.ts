@@ -1,8 +1,10 @@
-import { readFile, realpath } from 'node:fs/promises';
+import { realpath } from 'node:fs/promises';
 import path from 'node:path';
 import * as z from 'zod';
+import type { OtherOwner } from '../domain/drift/drift-state.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { makePrivateFolder, replaceFileAtomically } from './private-file.ts';
+import { readTextFile } from './read-file.ts';
 
 /* A folder of patches fits any cluster, so the first one that it is applied to is remembered. */
 
@@ -14,9 +16,9 @@ const fileSchema = z.object({ version: z.literal(1), folders: z.record(z.string(
 export type FolderOwner = z.output<typeof ownerSchema>;
 
 export interface FolderOwners {
-  /** Returns the context of the other cluster that the folder belongs to, or null. */
-  findOther(folder: string): Promise<string | null>;
-  /** Remembers this cluster, unless the folder has one. @throws a file system error */
+  /** Returns null if the folder belongs to this cluster, or to none yet. */
+  findOther(folder: string): Promise<OtherOwner | null>;
+  /** Remembers this cluster, unless the folder has one or the file cannot be read. @throws a file system error */
   claim(folder: string): Promise<void>;
 }
 
@@ -25,21 +27,31 @@ const isSameOwner = (a: FolderOwner, b: FolderOwner): boolean =>
   (a.clusterKey !== null && a.clusterKey === b.clusterKey) ||
   (a.context === b.context && a.talosconfig === b.talosconfig);
 
+/** Returns null if the file is damaged, unreadable or from a later version. */
+async function readOwners(file: string): Promise<Readonly<Record<string, FolderOwner>> | null> {
+  const read = await readTextFile(file);
+  if (read === null) return {};
+  try {
+    return 'text' in read ? fileSchema.parse(JSON.parse(read.text)).folders : null;
+  } catch {
+    return null;
+  }
+}
+
 /** @param isNamed - the user has named the folder for this cluster, which counts more than what is remembered */
 export function openFolderOwners(stateFolder: string, cluster: FolderOwner, isNamed: boolean): FolderOwners {
   const file = path.join(stateFolder, 'folder-owners.json');
-  const readOwners = (): Promise<Readonly<Record<string, FolderOwner>>> =>
-    readFile(file, 'utf8')
-      .then((text) => fileSchema.parse(JSON.parse(text)).folders)
-      .catch(() => ({}));
   return {
     async findOther(folder) {
-      const owner = isNamed ? undefined : (await readOwners())[await realpath(folder)];
-      return owner && !isSameOwner(owner, cluster) ? sanitizeLine(owner.context) : null;
+      if (isNamed) return null;
+      const owners = await readOwners(file);
+      if (owners === null) return { unreadableFile: sanitizeLine(file) };
+      const owner = owners[await realpath(folder)];
+      return owner && !isSameOwner(owner, cluster) ? { context: sanitizeLine(owner.context) } : null;
     },
     async claim(folder) {
-      const [owners, key] = await Promise.all([readOwners(), realpath(folder)]);
-      if (owners[key]) return;
+      const [owners, key] = await Promise.all([readOwners(file), realpath(folder)]);
+      if (owners === null || owners[key]) return;
       await makePrivateFolder(stateFolder);
       const text = `${JSON.stringify({ version: 1, folders: { ...owners, [key]: cluster } }, null, 2)}\n`;
       await replaceFileAtomically(file, (opened) => opened.writeFile(text));

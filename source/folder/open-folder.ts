@@ -179,9 +179,9 @@ const toFailedReading = (path: string, error: NodeJS.ErrnoException, { isPractic
     : createFailedFolderReading(path, `the folder cannot be read: ${describeFolderError(error)}`);
 
 async function withOwner(reading: FolderReading, { owners }: FolderOptions): Promise<FolderReading> {
-  const otherContext = reading.kind === 'read' ? await owners?.findOther(reading.path) : null;
-  if (reading.kind !== 'read' || !otherContext) return reading;
-  return { ...reading, entries: reading.entries.map((entry) => ({ ...entry, otherContext })) };
+  const otherOwner = reading.kind === 'read' ? await owners?.findOther(reading.path) : null;
+  if (reading.kind !== 'read' || !otherOwner) return reading;
+  return { ...reading, entries: reading.entries.map((entry) => ({ ...entry, otherOwner })) };
 }
 
 /** Returns a reader for the machine configurations in the user's folder. */

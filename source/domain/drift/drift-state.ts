@@ -45,14 +45,17 @@ export interface PartialReadReason {
   readonly reportedAt?: string;
 }
 
+/** The context of the cluster that a folder was first applied to, or the file that should tell it. */
+export type OtherOwner = { readonly context: string } | { readonly unreadableFile: string };
+
 /** The folder's machine configuration for one node. It contains secrets, so it is compared but never shown. */
 export interface FolderConfig extends FolderConfigEntry {
   readonly documents: readonly ConfigDocument[];
   /** The reason why the configuration could not be read or rendered. If set, there are no documents. */
   readonly problem?: string;
   readonly leftToNode?: ValuesLeftToNode;
-  /** The folder was first applied to the cluster of this context. Only the cluster's own ID or CA counts more. */
-  readonly otherContext?: string;
+  /** Only the cluster's own ID or CA counts more. */
+  readonly otherOwner?: OtherOwner;
   /** Returns a file that has this value but is assigned to no node. Such a value must not be removed. */
   readonly findUnassigned?: (difference: ConfigDifference) => (FolderLocation & { readonly next: string }) | null;
   /** The readable patches, in order. They replace `documents`, and only the fields that they set are compared. */

@@ -102,13 +102,15 @@ function findFolderEntry(
   return { kind: 'left out', reason: 'no file in the folder' };
 }
 
-const explainOtherCluster = ({ file, otherContext }: FolderConfig): UnreadyStatus =>
-  otherContext === undefined
-    ? toBlockedStatus(`${file} has the configuration of another cluster`)
-    : toBlockedStatus(
-        `the folder belongs to the context ${otherContext}`,
-        'name this cluster’s folder with --folder DIR, or as configDirectory under contexts in config.json',
-      );
+function explainOtherCluster({ file, otherOwner }: FolderConfig): UnreadyStatus {
+  if (!otherOwner) return toBlockedStatus(`${file} has the configuration of another cluster`);
+  return toBlockedStatus(
+    'context' in otherOwner
+      ? `the folder belongs to the context ${otherOwner.context}`
+      : `the folder may belong to another cluster, because ${otherOwner.unreadableFile} cannot be read`,
+    'name this cluster’s folder with --folder DIR, or as configDirectory under contexts in config.json',
+  );
+}
 
 /** `kept` is the text saved on the node's disk, or the active text before Talos 1.10. It contains secrets. */
 export interface CurrentNodeConfig extends ActiveAndDiskConfigs {

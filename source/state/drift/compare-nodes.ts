@@ -127,7 +127,7 @@ export function compareNodeWithFolder(
   // The desired documents take what the folder lacks from the node, so they prove nothing.
   const own = entry.leftToNode?.secrets ? [] : getEntryDocuments(entry);
   const isForeign =
-    entry.otherContext !== undefined && isSameCluster(own, getPersistedDocuments(there) ?? [], publicKeyOf) !== true;
+    entry.otherOwner !== undefined && isSameCluster(own, getPersistedDocuments(there) ?? [], publicKeyOf) !== true;
   return {
     documents,
     drift: drift && isForeign ? { differences: [], pending: drift.pending, isThisCluster: false } : drift,

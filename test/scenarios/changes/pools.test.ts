@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createPoolsScenario } from '../../../source/simulator/cluster/clusters.ts';
@@ -163,6 +163,17 @@ describe('a patch for one pool', () => {
     expect((await lab.run(...dryRun)).exitCode).toBe(0);
     configure(lab, settings);
     expect(listNames((await lab.run(...dryRun)).stdout)).toEqual(expect.arrayContaining(storage));
+  });
+
+  it.each(['{"version":1,"fol', '{"version":2,"folders":{}}'])('must be named while its owner is %s', async (text) => {
+    const { lab, folder } = await openFolder('all');
+    await lab.run('apply', '--dry-run');
+    const [file = ''] = globSync(join(lab.sandbox.environment.XDG_STATE_HOME ?? '', '**/folder-owners.json'));
+    writeFileSync(file, text);
+    const blocked = await lab.run('apply', '--dry-run');
+    expect([blocked.exitCode, blocked.stdout]).toEqual([1, expect.stringContaining('may belong to another cluster')]);
+    expect((await lab.run('apply', '--dry-run', '--folder', folder)).exitCode).toBe(0);
+    expect(readFileSync(file, 'utf8')).toBe(text);
   });
 });
 
