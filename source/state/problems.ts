@@ -27,7 +27,7 @@ import {
 import { toRunProblem } from '../domain/problems/unfinished-run.ts';
 import { listUnreadStorage } from '../domain/storage/blockers.ts';
 import type { ClusterState } from './cluster.ts';
-import { selectFeedEvaluation, selectLiveProblems } from './findings.ts';
+import { selectFeedEvaluation, selectFullDiagnosis, selectLiveProblems } from './findings.ts';
 import { describeLinkLoss, selectLinkLoss } from './link-loss.ts';
 import { selectPendingBoots } from './pending-boots.ts';
 import { selectPlannedAddresses } from './planned-nodes.ts';
@@ -66,6 +66,7 @@ function selectRunProblem(state: ClusterState): ClusterProblem | null {
 export function toProblemSources(state: ClusterState): ProblemSources {
   const { statuses, starting, hiddenChains } = selectFeedEvaluation(state);
   const loss = selectLinkLoss(state);
+  const apps = selectFailingApps(state);
   return {
     nodes: selectNodesByAddress(state.nodes),
     statuses,
@@ -74,7 +75,8 @@ export function toProblemSources(state: ClusterState): ProblemSources {
     mutedChains: hiddenChains,
     planned: selectPlannedAddresses(state),
     starting: new Set(starting.map(({ address }) => address)),
-    apps: selectFailingApps(state),
+    apps,
+    groups: state.round && apps.length > 0 ? selectFullDiagnosis(state, state.round.readings).groups : undefined,
     appFacts: toAppFacts(state.round?.readings ?? {}),
     upgrades: { upgraders: state.upgraders, now: state.clock },
     run: selectRunProblem(state),

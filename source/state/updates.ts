@@ -222,7 +222,7 @@ export function applyVersionHistory(
 ): ClusterState {
   const nodes = [...changes].flatMap(([address, latest]) => {
     const node = state.nodes.byId[address];
-    const known = { versionChange: node?.versionChange, setupChanges: node?.setupChanges };
+    const known = { versionChange: node?.versionChange, factChanges: node?.factChanges };
     return node && !isDeepStrictEqual(known, latest) ? { ...node, ...latest } : [];
   });
   // The last check's time advances all day, and matters only once another follows it.

@@ -1,14 +1,15 @@
-import { type AdviceStep, lookWithTalosTui } from '../domain/advice/steps.ts';
+import { type AdviceStep, type Advise, lookWithTalosTui } from '../domain/advice/steps.ts';
 import { formatExactTimeSince } from '../domain/base/age.ts';
 import { formatNameList } from '../domain/base/count-text.ts';
 import { keyLabel } from '../domain/base/custom-keys.ts';
 import { findingRulesByName, hasTrait, isApplicationFinding } from '../domain/cluster/status/finding-kinds.ts';
-import { formatUndo, type RecentChange } from '../domain/doctor/causes/changes-before.ts';
 import type { FindingGroup } from '../domain/doctor/causes/finding-groups.ts';
+import type { FoundDifference, RankedDifference } from '../domain/doctor/differences/difference.ts';
 import {
   type DoctorFinding,
   type FindingEvidenceItem,
   type FindingLink,
+  formatRemedyClause,
   getFindingLink,
   isPermanentFailure,
 } from '../domain/doctor/finding.ts';
@@ -41,38 +42,58 @@ export const findingSentence = ({ finding, nodes }: Pick<DoctorRow, 'finding' | 
   withNodeNames(nodes, finding.text);
 
 /** Returns e.g. "2 h ago: ryzen started" or "2 h ago: ryzen, API server to v1.34.5". */
-function changeText(change: RecentChange, input: DoctorInput): string {
-  const { at, node, what, kind } = change;
-  const hasFailed = 'end' in change && change.end === 'failed';
-  const nodePrefix = node === null ? '' : `${selectNodeNameLookup(input.cluster)(node)}${kind === 'boot' ? ' ' : ', '}`;
-  return `${formatExactTimeSince(at, input.now)} ago: ${nodePrefix}${what}${hasFailed ? ' (failed)' : ''}`;
+function toDifferenceDetail(
+  { at, node, what, kind, past, statesTime }: FoundDifference,
+  input: DoctorInput,
+): DetailLine {
+  if (at === null) return { label: 'differs', text: what };
+  const age = statesTime ? '' : `${formatExactTimeSince(at, input.now)} ago: `;
+  const separator = kind === 'boot' || kind === 'event' ? ' ' : ', ';
+  const nodePrefix = node === null ? '' : `${selectNodeNameLookup(input.cluster)(node)}${separator}`;
+  return { label: 'before', text: `${age}${nodePrefix}${what}${past?.end === 'failed' ? ' (failed)' : ''}` };
 }
 
-function ruledOutDetails({ ruledOut, before }: FindingGroup): readonly DetailLine[] {
+export function formatUndo({ isSuspect, wayBack, at }: RankedDifference, advise: Advise): string | undefined {
+  return isSuspect && wayBack && at !== null
+    ? `If that is the cause, ${formatRemedyClause(wayBack, advise)}`
+    : undefined;
+}
+
+function ruledOutDetails({ ruledOut, differences, compared }: FindingGroup): readonly DetailLine[] {
   if (!ruledOut) return [];
+  const isAlike = compared.length > 0 && differences.every(({ at }) => at !== null);
+  const hasChange = differences.some(({ at }) => at !== null);
   const lines = [
     { label: 'fine', text: ruledOut.fine.join('; ') },
     { label: 'not checked', text: ruledOut.notChecked.join('; ') },
-    { label: 'before', text: before.length === 0 ? 'no change to Talos is known in the hour before' : '' },
+    { label: 'differs', text: isAlike ? 'nothing that was read from it and from its peers' : '' },
+    { label: 'before', text: hasChange ? '' : 'no change to Talos is known in the hour before' },
   ];
   return lines.filter(({ text }) => text !== '');
+}
+
+/** Lists the differences that the cause does not show. What only the peers show matters while it has no known cause. */
+function differenceDetails({ differences, shown, ruledOut }: FindingGroup, input: DoctorInput): readonly DetailLine[] {
+  const rest = differences.filter((difference) => !shown.includes(difference));
+  const undo = ruledOut
+    ? undefined
+    : differences.map((one) => formatUndo(one, selectAdvise(input.cluster))).find(Boolean);
+  return [
+    ...rest.map((one) => ({
+      ...toDifferenceDetail(one, input),
+      ...(one.at === null && !ruledOut && { isMinor: true }),
+    })),
+    ...(undo === undefined ? [] : [{ label: 'undo', text: undo }]),
+  ];
 }
 
 /** @param facts - what the row's sentence leaves out */
 function rowDetails(row: DoctorRow, facts: readonly FindingEvidenceItem[], input: DoctorInput): readonly DetailLine[] {
   const { finding, group, isCause } = row;
-  const undo = group.before
-    .map((change) => formatUndo(change, selectAdvise(input.cluster)))
-    .find((text) => text !== undefined);
   const own = doctorFindingDetails({ ...finding, evidence: facts }, input, { isReadMinor: true });
   if (!isCause)
     return [{ label: 'caused by', text: findingSentence({ finding: group.cause, nodes: group.nodes }) }, ...own];
-  return [
-    ...own,
-    ...ruledOutDetails(group),
-    ...group.before.map((change) => ({ label: 'before', text: changeText(change, input) })),
-    ...(undo === undefined ? [] : [{ label: 'undo', text: undo }]),
-  ];
+  return [...own, ...ruledOutDetails(group), ...differenceDetails(group, input)];
 }
 
 /** A row's sentence, and the lines that say the rest. */
@@ -105,22 +126,15 @@ function fitToRow(finding: DoctorFinding, room: number): ToldFinding {
 }
 
 function pageRowDetails(row: DoctorRow, facts: readonly FindingEvidenceItem[], input: DoctorInput) {
-  const { finding, group, nodes } = row;
+  const { finding, nodes } = row;
   const share = finding.isCauseUnknown ? ` To ask for help, press ${keyLabel('share', 'H')} for a report.` : '';
   // The table has a column for the age.
   const shown = { ...finding, next: finding.next + share, since: null };
-  // The hints of a silent node name its boot.
-  const hasHint = finding.name === 'not-responding' && facts.some(({ kind }) => kind === 'hint');
-  const before = group.before.filter(({ kind }) => !hasHint || kind !== 'boot');
-  // What only differs from the other nodes is a lead while nothing else explains the problem.
-  const isAside = ({ kind, hasSettings }: FindingEvidenceItem) =>
-    kind === 'hint' && hasSettings && !finding.isCauseUnknown;
   const first = facts.filter(({ key }) => key !== undefined);
-  const rest = facts.filter((fact) => fact.key === undefined && !isAside(fact));
+  const rest = facts.filter((fact) => fact.key === undefined);
   return [
     ...first.map(({ label, text }) => ({ label, text })),
-    ...rowDetails({ ...row, finding: shown, group: { ...group, before } }, rest, input),
-    ...facts.filter(isAside).map(({ label, text }) => ({ label, text, isMinor: true })),
+    ...rowDetails({ ...row, finding: shown }, rest, input),
     ...(formatRowNodes(nodes) === nodes.join(', ') ? [] : [{ label: 'nodes', text: nodes.join(', ') }]),
   ];
 }

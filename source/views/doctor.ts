@@ -6,10 +6,10 @@ import type { Answer } from '../domain/base/frame.ts';
 import { loadingState } from '../domain/base/loaded.ts';
 import { withDetails } from '../domain/base/sentence.ts';
 import { isApplicationFinding } from '../domain/cluster/status/finding-kinds.ts';
-import { formatUndo, type RecentChange } from '../domain/doctor/causes/changes-before.ts';
 import type { FindingGroup } from '../domain/doctor/causes/finding-groups.ts';
 import { listUnchecked } from '../domain/doctor/causes/ruled-out.ts';
 import type { Diagnosis } from '../domain/doctor/diagnose.ts';
+import type { RankedDifference } from '../domain/doctor/differences/difference.ts';
 import {
   completeFinding,
   type DoctorCheck,
@@ -34,6 +34,7 @@ import {
   type DoctorInput,
   type DoctorRow,
   findingSentence,
+  formatUndo,
   getRowPrefix,
   type ToldRow,
   tellInReport,
@@ -97,16 +98,20 @@ const listPageRows = (input: DoctorInput): readonly DoctorRow[] => [
 const findingAgeText = ({ since }: DoctorFinding, now: number): string =>
   since == null ? '' : formatExactTimeSince(since, now);
 
-const changeToJson = (change: RecentChange, advise: Advise) => ({
-  at: new Date(change.at).toISOString(),
-  node: change.node,
-  kind: change.kind,
-  what: change.what,
-  ...(change.undo !== undefined && { undo: formatUndo(change, advise) }),
-  ...('end' in change && change.end === 'failed' && { hasFailed: true }),
-  ...('end' in change && change.end === 'succeeded' && { hasSucceeded: true }),
-  ...(change.kind === 'remove member' && { removed: change.hosts }),
-});
+function changeToJson(change: RankedDifference, advise: Advise) {
+  const { at, node, kind, what, past } = change;
+  const undo = formatUndo(change, advise);
+  return {
+    at: new Date(at ?? 0).toISOString(),
+    node,
+    kind,
+    what,
+    ...(undo !== undefined && { undo }),
+    ...(past?.end === 'failed' && { hasFailed: true }),
+    ...(past?.end === 'succeeded' && { hasSucceeded: true }),
+    ...(past?.kind === 'remove member' && { removed: past.hosts }),
+  };
+}
 
 const buildColumns = (rows: readonly DoctorRow[]): readonly SheetColumn[] => [
   { title: rows[0]?.finding.severity === 'notice' ? 'NOTICE' : 'PROBLEM', grows: true, min: 40 },
@@ -387,12 +392,14 @@ export const doctorReport: CommandReport<DoctorState> = {
     ];
   },
   json: (input) => ({
-    troubles: listFindingGroups(input).map(({ cause, nodes, addresses, follows, before, ruledOut }) => ({
+    troubles: listFindingGroups(input).map(({ cause, nodes, addresses, follows, differences, ruledOut }) => ({
       ...findingToJson(cause, input),
       nodes: addresses,
       names: nodes,
       follows: follows.map((one) => ({ ...findingToJson(one.finding, input), names: one.nodes })),
-      before: before.map((change) => changeToJson(change, selectAdvise(input.cluster))),
+      before: differences
+        .filter(({ at }) => at !== null)
+        .map((change) => changeToJson(change, selectAdvise(input.cluster))),
       ruledOut,
     })),
     notices: listDoctorRows(input, 'notices').map(({ finding, nodes, addresses }) => ({

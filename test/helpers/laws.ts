@@ -22,7 +22,7 @@ export interface PlacedFault {
   readonly node: string | null;
 }
 
-type Law = 'alone or together' | 'early or late' | 'steady' | 'agreed' | 'over';
+type Law = 'alone or together' | 'early or late' | 'steady' | 'agreed' | 'over' | 'possible';
 
 const sampleMs = 10_000;
 
@@ -69,6 +69,17 @@ function listContradictions(state: ClusterState, read: DoctorState): readonly st
   return found;
 }
 
+/** A machine that responds has power, and its console and port 50000 say nothing new. */
+const silencePattern = /Check the (?:machine’s )?power(?:,| and)|port 50000/;
+
+function listRuledOutRemedies(state: ClusterState): readonly string[] {
+  return listAlarms(state).flatMap(({ finding, remedy }) => {
+    const next = remedy?.next ?? '';
+    const isResponding = state.nodes.byId[finding?.node ?? '']?.contact.state === 'answering';
+    return isResponding && silencePattern.test(next) ? next : [];
+  });
+}
+
 /** A practice cluster with applications, and a view that has seen it healthy. */
 export async function openOnlooker(nodeCount: number, hasStorage: boolean) {
   const lab = await openWatchedCluster(nodeCount, {
@@ -95,6 +106,7 @@ export async function openOnlooker(nodeCount: number, hasStorage: boolean) {
     for (let waitedMs = 0; waitedMs < ms; waitedMs += sampleMs) {
       await pass(sampleMs);
       checkSteady(store.getState());
+      for (const text of listRuledOutRemedies(store.getState())) report('possible', text);
       for (const text of listContradictions(store.getState(), doctor.store.getState())) report('agreed', text);
     }
     if (notifications.length === 0 || notifications.at(-1)?.includes('No alarm is left'))

@@ -154,9 +154,12 @@ export const mutationGroups = [
     ['domain/pod-network/*', 'domain/comparison/path-record', 'state/doctor/test-pod-network'],
   ),
   glue(
-    'changes of a node',
-    ['domain/doctor/causes/setup-changes', 'domain/timeline/setup'],
-    ['domain/doctor/causes/setup-changes', 'domain/timeline/setup'],
+    'differences',
+    [
+      'domain/doctor/differences/{compare,rank,mentions,facts,of-facts,of-peers,of-records}',
+      'domain/timeline/fact-history',
+    ],
+    ['domain/timeline/fact-history', 'domain/doctor/differences/*', 'domain/doctor/jobs/pod-network'],
   ),
   glue(
     'causes',
@@ -172,7 +175,7 @@ export const mutationGroups = [
   ),
   glue(
     'what is missing',
-    ['domain/doctor/{jobs/pod-network,leads/network-differences,machine/{silent-machines,planned-machines}}'],
+    ['domain/doctor/{jobs/pod-network,machine/{silent-machines,planned-machines}}'],
     ['domain/doctor/{jobs/pod-network,machine/silent-machines}'],
   ),
   glue(
@@ -183,11 +186,12 @@ export const mutationGroups = [
   glue(
     'tests and leads',
     [
-      'domain/doctor/{jobs/{job-tests,load-balancers},machine/busy-processes,leads/{setting-names,error-settings,just-before},causes/last-run}',
+      'domain/doctor/{jobs/{job-tests,load-balancers},machine/busy-processes,leads/{setting-names,error-settings},machine/open-restart,causes/last-run}',
       'domain/run/last-run',
     ],
     [
-      'domain/doctor/{jobs/{job-tests,load-balancers},machine/busy-processes,leads/{error-settings,just-before},causes/last-run}',
+      'domain/doctor/{jobs/{job-tests,load-balancers},machine/busy-processes,leads/error-settings,causes/last-run}',
+      'domain/doctor/differences/events',
     ],
   ),
   group('secrets in a refusal', ['talosctl/parse/upgrade-installer'], ['talosctl/parse/upgrade-installer'], 85),
@@ -217,10 +221,15 @@ export const mutationGroups = [
   ),
   group(
     'changes of applications',
-    ['domain/doctor/pods/{app-changes,failure-start,going-back}', 'domain/apps/{images,template-differences}'],
+    [
+      'domain/doctor/differences/{app-baseline,of-workloads}',
+      'domain/doctor/pods/failure-start',
+      'domain/apps/{images,template-differences}',
+    ],
     [
       'domain/doctor/pods/app-cause',
-      'domain/doctor/pods/{app-changes,failure-start,going-back}',
+      'domain/doctor/pods/failure-start',
+      'domain/doctor/differences/{app-baseline,of-workloads,compare}',
       'domain/apps/images',
       'domain/apps/template-differences',
     ],

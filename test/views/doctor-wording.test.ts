@@ -2,13 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { buildReportText } from '../../source/commands/views/run.ts';
 import type { ReadingValues } from '../../source/domain/base/freshness.ts';
 import { groupByRootCause } from '../../source/domain/doctor/causes/causes.ts';
-import { listChangesBeforeProblem } from '../../source/domain/doctor/causes/changes-before.ts';
 import { groupMatchingFindings, mergeFindings } from '../../source/domain/doctor/causes/finding-groups.ts';
 import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
-import { completeFinding } from '../../source/domain/doctor/finding.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
 import { doctorReport } from '../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
+import { compareProblem } from '../helpers/differences.ts';
 import { type Case, doctorInput } from '../helpers/doctor.ts';
 import { homelabNode, readAt } from '../helpers/nodes.ts';
 
@@ -129,14 +128,9 @@ describe('grouping by root cause', () => {
 it('lists a change to all nodes once, offering undo only if the problem began soon after', () => {
   const { cluster, viewState } = doctorInput({ read: each(() => ({ configurationAt: ago(50) })) });
   const before = (since: number) =>
-    listChangesBeforeProblem(
-      { cause: completeFinding({ name: 'service', text: '', next: '', since }), addresses: [] },
-      [],
-      selectDiagnosedNodes(cluster, viewState),
-      readAt,
-    );
-  expect(before(ago(48))).toMatchObject([{ what: expect.stringMatching(/^3 nodes, /), undo: expect.any(String) }]);
-  expect(before(ago(1)).map(({ undo }) => undo)).toEqual([undefined]);
+    compareProblem({ since }, [null], selectDiagnosedNodes(cluster, viewState)).differences;
+  expect(before(ago(48))).toMatchObject([{ what: expect.stringMatching(/, on 3 nodes$/), isSuspect: true }]);
+  expect(before(ago(1))).toMatchObject([{ isSuspect: false }]);
 });
 
 it('omits the reason for a failed read if a reported problem already explains it', () => {

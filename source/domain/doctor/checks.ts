@@ -37,7 +37,6 @@ import { findLostNodes, findNodeConditionProblems, findSilentKubelets } from './
 import { adviseOutOfService, findReturnedNode } from './kubernetes/out-of-service.ts';
 import { checkStaticPods } from './kubernetes/static-pods.ts';
 import type { SettingSources } from './leads/error-settings.ts';
-import type { EventSources } from './leads/just-before.ts';
 import { findLogStorms } from './logs/log-storm.ts';
 import { checkTalosLog } from './logs/talos-log-check.ts';
 import {
@@ -47,7 +46,7 @@ import {
   findIssuerAddress,
 } from './machine/access.ts';
 import { checkBusyProcesses } from './machine/busy-processes.ts';
-import { checkSettingsAcrossNodes } from './machine/compare-nodes.ts';
+import { checkConflicts } from './machine/conflicts.ts';
 import {
   adviseReplacement,
   checkClock,
@@ -57,6 +56,7 @@ import {
   checkTalosApiContact,
 } from './machine/machine.ts';
 import { checkKubeSpan, checkLinks, checkNameServers, checkRoutes, checkVirtualIp } from './machine/network.ts';
+import type { EventSources } from './machine/open-restart.ts';
 import { checkServices } from './machine/services.ts';
 import type { SilentMachineSources } from './machine/silent-machines.ts';
 import { checkDiskHealth, checkFileSystems, checkStorageData, checkVolumes } from './machine/storage.ts';
@@ -239,7 +239,7 @@ export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorChec
     ),
     checkBootstrap(diagnosedNodes),
     ...runEtcdClusterChecks(diagnosedNodes, etcd, cluster.etcdMembers),
-    ...checkSettingsAcrossNodes(diagnosedNodes),
+    ...checkConflicts(diagnosedNodes, cluster.endpoints),
     checkVirtualIp(diagnosedNodes),
     ...checkMissingComponents(diagnosedNodes),
     ...runKubernetesChecks(cluster),

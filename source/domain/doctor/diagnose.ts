@@ -9,7 +9,6 @@ import { evaluateCluster } from './evaluate.ts';
 import { type DoctorCheck, type DoctorFinding, getMainNode } from './finding.ts';
 import { mapPodReach, type PodReach } from './jobs/pod-network.ts';
 import { findConfiguredNode, listNodesToLocate } from './leads/error-settings.ts';
-import { findSuspects, listNodesToCompare } from './leads/peer-leads.ts';
 
 export interface Diagnosis {
   /** Root causes come first and application problems last (see `groupByRootCause`). */
@@ -48,23 +47,24 @@ export function diagnoseCluster(
   const { checks, findings, open, hidden, starting, unsettled, recovering, advisedNodes } = evaluation;
   const notices = open.flatMap((one) => (includesProblem(one) ? [] : [one.cause, ...one.follows]));
   const chains = open.filter(includesProblem);
-  const suspects = findSuspects([...chains.map(({ cause }) => cause), ...notices], findings, cluster.diagnosedNodes);
   const causes = [...new Map(chains.map(({ cause }) => [cause.key, cause])).values()].slice(0, maxCausesToFollow);
-  const context = { ...cluster, suspects, checks, podReach: mapPodReach(cluster) };
+  const context = { ...cluster, findings, checks, podReach: mapPodReach(cluster) };
+  const groups = buildFindingGroups(chains, notices, context);
+  const noticeGroups = buildFindingGroups(
+    notices.map((cause) => ({ cause, follows: [] })),
+    [],
+    context,
+  );
   return {
     toCompare: [
-      ...listNodesToCompare(suspects),
+      ...[...groups, ...noticeGroups].flatMap(({ compared }) => compared),
       ...findings.flatMap((finding) => (finding.advises && getMainNode(finding)) || []),
       ...causes.flatMap((one) => findConfiguredNode(one, cluster.diagnosedNodes)?.node.address ?? []),
       ...advisedNodes,
     ],
     toLocate: listNodesToLocate(causes, cluster.diagnosedNodes),
-    groups: buildFindingGroups(chains, notices, context),
-    notices: buildFindingGroups(
-      notices.map((cause) => ({ cause, follows: [] })),
-      [],
-      context,
-    ),
+    groups,
+    notices: noticeGroups,
     problems: open.flatMap(({ cause, follows }) => [cause, ...follows]).filter(isProblemFinding),
     chains,
     muted: Object.fromEntries([...Map.groupBy(hidden, ({ name }) => name)].map(([name, all]) => [name, all.length])),

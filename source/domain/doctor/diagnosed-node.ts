@@ -1,5 +1,6 @@
+import { toCanonicalHost } from '../base/address.ts';
 import type { ReadingName, ReadingValues } from '../base/freshness.ts';
-import { getLastValue, type Loaded, loadingState } from '../base/loaded.ts';
+import { getLastList, getLastValue, type Loaded, loadingState } from '../base/loaded.ts';
 import { type EtcdSummary, getFreshEtcdStatus } from '../cluster/etcd/etcd.ts';
 import type { EtcdMemberView } from '../cluster/etcd/etcd-members.ts';
 import type { PastChange } from '../cluster/history/history.ts';
@@ -44,6 +45,12 @@ export interface LinkSpec {
   readonly isPhysical: boolean;
   /** Examples are "configuration", "platform", "operator" and "default". */
   readonly layer: string;
+}
+
+/** From `get ethernetstatuses`: whether each feature of a link is on. */
+export interface LinkFeatures {
+  readonly link: string;
+  readonly features: Readonly<Record<string, boolean>>;
 }
 
 /** A virtual IP that this control plane may take, from `get operatorspecs`. */
@@ -108,6 +115,17 @@ export const asOfReading = <T extends { readonly now: number }>(context: T, load
   ...context,
   now: getReadTime(loaded, context.now),
 });
+
+export const listKnownHosts = ({ node, getDetail }: NodeContext): readonly string[] =>
+  [node.address, ...node.announced.addresses, ...getLastList(getDetail('addresses')).map(({ address }) => address)].map(
+    toCanonicalHost,
+  );
+
+/** Returns the link that has the address at which we contact the node. */
+export const findMainLink = ({ node, getDetail }: NodeContext): string | undefined =>
+  getLastValue(getDetail('addresses'))?.find(
+    ({ address }) => toCanonicalHost(address) === toCanonicalHost(node.address),
+  )?.link;
 
 export const seesLeader = (node: NodeRecord): boolean => (getFreshEtcdStatus(node)?.leaderId ?? null) !== null;
 

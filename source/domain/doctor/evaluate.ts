@@ -24,18 +24,19 @@ import { linkJobTests } from './jobs/job-tests.ts';
 import { withEndpointCause, withFailingJobs } from './jobs/jobs.ts';
 import { withApiOutage } from './kubernetes/api-server.ts';
 import { withRollbackRemedies } from './kubernetes/kubernetes.ts';
-import { withTellingNotices } from './leads/peer-leads.ts';
 import { withLogEvidence } from './logs/evidence-logs.ts';
 import { findLogStorms } from './logs/log-storm.ts';
 import { withTalosLogEvidence } from './logs/talos-log-check.ts';
+import { withTellingNotices } from './logs/telling-notices.ts';
 import { withDamagedImages } from './machine/damaged-images.ts';
 import { withSilentMachinesExplained } from './machine/silent-machines.ts';
 import { type MutedSplit, splitMutedFindings } from './muted-findings.ts';
 import { listStatusFindings, withOwnStatus } from './own-status.ts';
 import { toAppFacts } from './pods/app-facts.ts';
-import { isFindingAbout, withApplications, withBlockedApps, withKilledPods } from './pods/applications.ts';
+import { withApplications, withBlockedApps, withKilledPods } from './pods/applications.ts';
 import { withVolumeOwners } from './pods/full-volumes.ts';
 import { listSurplusNotices } from './pods/surplus-pods.ts';
+import { isFindingAbout } from './pods/system-pods.ts';
 import { withPodObstacles } from './pods/waiting-pods.ts';
 import { withFittingRemedies, withSpecificRemedies } from './remedies/remedies.ts';
 import { listAdvisedNodes, withUsedPlaces } from './remedies/used-places.ts';
@@ -93,11 +94,10 @@ const withFailingApps: Pass = (findings, cluster) => {
 };
 
 const withBlamedUpgrades: Pass = (findings, cluster) => {
-  const { troubledApps = [], diagnosedNodes } = cluster;
-  const sources = { ...cluster, nodes: diagnosedNodes.map(({ node }) => node) };
+  const { troubledApps = [] } = cluster;
   return findings.map((finding) => {
     const apps = troubledApps.filter((app) => isProblemFinding(finding) && isFindingAbout(finding, app));
-    return withUpgradeBlame(finding, apps, sources);
+    return withUpgradeBlame(finding, apps, cluster);
   });
 };
 

@@ -4,7 +4,7 @@ import { isApplicationFinding, isProblemFinding } from '../cluster/status/findin
 import { type CauseWithEffects, groupByRootCause, includesProblem } from './causes/causes.ts';
 import type { DiagnosedCluster } from './checks.ts';
 import { canBeMuted, type DoctorFinding, isFindingMuted, toFindingFault } from './finding.ts';
-import { isFindingAbout } from './pods/applications.ts';
+import { isFindingAbout } from './pods/system-pods.ts';
 
 /** A finding about applications is muted with the last of them. */
 function areItsAppsMuted(

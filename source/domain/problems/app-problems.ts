@@ -6,14 +6,17 @@ import { nodeName } from '../cluster/nodes/node.ts';
 import { type FindingName, isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import { createHealthReason, getHealthSeverity } from '../cluster/status/health.ts';
 import type { CauseWithEffects } from '../doctor/causes/causes.ts';
+import type { FindingGroup } from '../doctor/causes/finding-groups.ts';
 import { type UpgradeSources, withUpgradeBlame } from '../doctor/causes/upgrades.ts';
 import { listChainFindings } from '../doctor/confirmation.ts';
+import { withDifferences } from '../doctor/differences/compare.ts';
 import { type DoctorFinding, getPodVolume, getTopic, toFindingFault } from '../doctor/finding.ts';
 import { isGoingDown } from '../doctor/machine/machine.ts';
 import type { AppFacts } from '../doctor/pods/app-facts.ts';
 import { getAppFindingKey, toAppFinding } from '../doctor/pods/app-findings.ts';
-import { findPressureFinding, isFindingAbout, isKilledForMemory } from '../doctor/pods/applications.ts';
+import { findPressureFinding, isKilledForMemory } from '../doctor/pods/applications.ts';
 import { fullVolumeCause } from '../doctor/pods/full-volumes.ts';
+import { isFindingAbout } from '../doctor/pods/system-pods.ts';
 import { getAppName } from '../kubernetes/workload.ts';
 import { type ClusterProblem, noProblemDetails, type ProblemPart } from './problems.ts';
 import type { ReasonSources } from './reasons.ts';
@@ -26,6 +29,8 @@ export interface AppProblemSources extends Pick<ReasonSources, 'nodes'> {
   readonly appFacts: AppFacts;
   /** What the doctor's rules have found, most urgent first. */
   readonly chains: readonly CauseWithEffects[];
+  /** They know what differs on an application's node. */
+  readonly groups?: readonly FindingGroup[] | undefined;
   readonly upgrades: UpgradeSources;
   /** The addresses of the nodes that are taken down on purpose. Null stands for the cluster, with its only control plane. */
   readonly planned: ReadonlySet<string | null>;
@@ -61,11 +66,14 @@ const listDownApps = (apps: readonly Application[]): readonly string[] =>
   apps.flatMap(({ key, state }) => (state === 'down' ? getAppName(key) : []));
 
 /** Until the doctor has confirmed its finding, the same rules give it without the doctor's readings of the nodes. */
-function findAppFinding(app: Application, { chains, appFacts, upgrades, nodes }: AppProblemSources): DoctorFinding {
+function findAppFinding(
+  app: Application,
+  { chains, appFacts, upgrades, groups = [] }: AppProblemSources,
+): DoctorFinding {
   const confirmed = chains.flatMap(listChainFindings).find(({ key }) => key === getAppFindingKey(app));
   if (confirmed) return confirmed;
-  const records = [...nodes.values()];
-  return withUpgradeBlame(toAppFinding(app, appFacts), [app], { ...upgrades, nodes: records });
+  const finding = withUpgradeBlame(toAppFinding(app, appFacts), [app], upgrades);
+  return withDifferences(finding, groups.find(({ cause }) => cause.key === finding.key)?.differences ?? []);
 }
 
 function toAppProblem(app: Application, sources: AppProblemSources): ClusterProblem {

@@ -1,4 +1,4 @@
-import { splitIntoWords } from '../doctor/leads/peer-leads.ts';
+import { splitIntoWords } from '../doctor/differences/mentions.ts';
 import type { ConfigDifference, ConfigDocument, KeyPathSegment } from '../drift/difference.ts';
 import { isSecretFieldName } from '../secrets/secret-names.ts';
 import { formatFieldKey, matchSettings } from '../talos/setting-places.ts';

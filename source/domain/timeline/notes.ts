@@ -1,6 +1,7 @@
 import type { AppCheck } from '../apps/app-checks.ts';
 import { dayMs } from '../base/duration.ts';
 import { getNodeIdentity } from '../cluster/nodes/machine.ts';
+import type { FactChange, MachineFacts } from '../cluster/nodes/machine-facts.ts';
 import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import type { MemoryKill, PastBoot } from './types.ts';
 
@@ -90,7 +91,15 @@ export type TimelineNote =
       readonly at: number;
       readonly version: string;
     }
-  /** The machine has had these extensions, and the address in `machine`, since `at`. */
+  /** The machine has had these facts since `at`. Each machine has one such note. */
+  | {
+      readonly kind: 'facts';
+      readonly machine: MachineSnapshot;
+      readonly at: number;
+      readonly facts: MachineFacts;
+      readonly changes: readonly FactChange[];
+    }
+  /** Earlier versions wrote these instead: its extensions, and the address in `machine`. */
   | {
       readonly kind: 'setup';
       readonly machine: MachineSnapshot;
@@ -150,6 +159,7 @@ export const getNoteEndTime = (note: TimelineNote): number => ('until' in note ?
 /** Notes with the same key are about the same thing, and the newer one replaces the older one. */
 export function getNoteKey(note: TimelineNote): string {
   const machine = 'machine' in note ? getMachineKey(note.machine) : '';
+  if (note.kind === 'facts') return `facts ${machine}`;
   const subject = note.kind === 'spell' ? `${note.what} ${note.subject}` : '';
   return [note.kind, machine, subject, 'marker' in note ? note.marker : note.at].join(' ');
 }

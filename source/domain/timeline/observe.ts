@@ -12,7 +12,6 @@ import { estimateSilenceStart } from '../cluster/status/silent-kubelet.ts';
 import { getBootTime, maxBootDurationMs } from '../cluster/status/transitions.ts';
 import { getAppName } from '../kubernetes/workload.ts';
 import { filterByKind, groupByMachine, type NoteOfKind, type TimelineNote, toMachineSnapshot } from './notes.ts';
-import { noteSetup } from './setup.ts';
 
 export interface TimelineObservation {
   readonly at: number;
@@ -271,7 +270,7 @@ function buildNodeNotes(node: NodeRecord, own: readonly TimelineNote[], at: numb
   const kubelet: readonly TimelineNote[] =
     version === null ? [] : [last?.version === version ? last : { kind: 'kubelet', machine, at, version }];
   const logs = filterByKind(own, 'log').filter(({ marker }) => marker === boot.marker);
-  return [boot, ...kubelet, ...noteSetup(node, own, boot.at, at), ...logs];
+  return [boot, ...kubelet, ...logs];
 }
 
 function buildEtcdNotes(

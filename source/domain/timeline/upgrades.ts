@@ -14,8 +14,8 @@ import { namesVersion, type Upgrader } from '../upgraders/controller.ts';
 import { isTakenDownByOther, type OutsideUpgrade } from '../upgraders/outside-upgrade.ts';
 import { findAbsences, getBootedVersion, type MachineAbsence } from './absences.ts';
 import { createInstantEntry, type EntryDraft, type TimelineContext } from './drafts.ts';
+import { findFactsNote } from './fact-history.ts';
 import { filterByKind, groupByMachine, type TimelineNote, toMachineSnapshot } from './notes.ts';
-import { listSetupChanges } from './setup.ts';
 
 export function toVersionChange({ boot, from, ours, upgrader }: MachineAbsence): VersionChange | null {
   const to = boot && getBootedVersion(boot);
@@ -23,7 +23,7 @@ export function toVersionChange({ boot, from, ours, upgrader }: MachineAbsence):
   return { from, to, at: boot.at, by: ours.length > 0 ? 'you' : upgrader };
 }
 
-export type LatestChanges = Pick<NodeRecord, 'versionChange' | 'setupChanges'>;
+export type LatestChanges = Pick<NodeRecord, 'versionChange' | 'factChanges'>;
 
 /** Maps each address to its machine's latest changes. */
 export function mapLatestChanges(
@@ -34,10 +34,10 @@ export function mapLatestChanges(
   const { of } = groupByMachine(notes, nodes);
   function findLatest(node: NodeRecord): LatestChanges {
     const absences = findAbsences({ machine: toMachineSnapshot(node), notes: of(node) }, context);
-    const setupChanges = listSetupChanges(of(node));
+    const factChanges = findFactsNote(of(node))?.changes ?? [];
     return {
       versionChange: absences.flatMap((one) => toVersionChange(one) ?? []).at(-1),
-      setupChanges: setupChanges.length > 0 ? setupChanges : undefined,
+      factChanges: factChanges.length > 0 ? factChanges : undefined,
     };
   }
   return new Map(nodes.map((node) => [node.address, findLatest(node)]));

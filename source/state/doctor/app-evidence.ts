@@ -92,7 +92,14 @@ async function loadCrashErrors(sources: AppEvidenceSources): Promise<void> {
 /** Reads the claims, crash logs and changes of failing applications. It reads nothing while they all work. */
 export async function loadAppEvidence(sources: AppEvidenceSources): Promise<void> {
   const apps = listTroubledApps(sources.cluster.getState()).slice(0, maxExplainedApps);
-  await Promise.all([loadClaims(sources), loadCrashErrors(sources), loadHistories(apps, sources)]);
+  await Promise.all([
+    loadClaims(sources),
+    loadCrashErrors(sources),
+    loadHistories(
+      apps.map(({ key }) => key),
+      sources,
+    ),
+  ]);
 }
 
 /** Changes when another application fails, or a pod is replaced or crashes again. */

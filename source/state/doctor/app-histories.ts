@@ -2,7 +2,6 @@ import { isUnwell } from '../../domain/apps/assess.ts';
 import type { WorkloadHistory } from '../../domain/apps/history.ts';
 import { watchedOwnerKinds } from '../../domain/apps/recorder.ts';
 import { getCurrentApps } from '../../domain/apps/summary.ts';
-import type { Application } from '../../domain/apps/types.ts';
 import { isOfKind } from '../../domain/kubernetes/workload.ts';
 import type { ClusterStore } from '../store.ts';
 import type { DoctorStore } from './select-diagnosis.ts';
@@ -17,15 +16,15 @@ interface HistorySources {
   readonly signal: AbortSignal;
 }
 
-/** Reads what has changed about these applications. A reading stays until another succeeds or its application works. */
+/** Reads what has changed about these applications. A reading stays until another succeeds or its application works. A DaemonSet may explain other problems. */
 export async function loadHistories(
-  apps: readonly Application[],
+  keys: readonly string[],
   { cluster, store, readHistory, signal }: HistorySources,
 ): Promise<void> {
   const read = await Promise.all(
-    apps
-      .filter(({ key }) => isOfKind(key, ...watchedOwnerKinds))
-      .map(async ({ key }) => {
+    keys
+      .filter((key) => isOfKind(key, ...watchedOwnerKinds))
+      .map(async (key) => {
         const history = await readHistory?.(key, signal);
         return history ? [[key, history] as const] : [];
       }),
@@ -34,7 +33,7 @@ export async function loadHistories(
   const known = [...(store.getState().histories ?? [])];
   const kept = known.filter(([key]) => {
     const app = record?.get(key);
-    return app ? isUnwell(app) : record === null;
+    return app ? isUnwell(app) || isOfKind(key, 'DaemonSet') : record === null;
   });
   const histories = new Map([...kept, ...read.flat()]);
   if (!signal.aborted && (histories.size > 0 || known.length > 0)) store.setState({ histories });

@@ -3,9 +3,10 @@ import { loadingState, withError } from '../../domain/base/loaded.ts';
 import type { PastChange } from '../../domain/cluster/history/history.ts';
 import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import { isClusterProblem } from '../../domain/doctor/confirmation.ts';
+import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { collectFindings } from '../../domain/doctor/finding.ts';
 import type { JobTests } from '../../domain/doctor/jobs/job-tests.ts';
-import { listNetworksToCompare, type PodNetworkTest } from '../../domain/doctor/jobs/pod-network.ts';
+import type { PodNetworkTest } from '../../domain/doctor/jobs/pod-network.ts';
 import { isComponentFinding, type KubernetesRollback } from '../../domain/doctor/kubernetes/kubernetes.ts';
 import { maxEvidenceLogs } from '../../domain/doctor/logs/evidence-logs.ts';
 import { maxStopAgeMs } from '../../domain/doctor/machine/unexpected-stops.ts';
@@ -17,6 +18,7 @@ import { followPastChanges } from '../past-changes.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClaimReader, loadAppEvidence } from './app-evidence.ts';
 import type { WorkloadHistoryReader } from './app-histories.ts';
+import { loadHistories } from './app-histories.ts';
 import { planFullRequests } from './full-requests.ts';
 import { PartReader, type PartSources, type ReadScope } from './part-reader.ts';
 import {
@@ -86,6 +88,7 @@ export interface DoctorOptions extends PartSources, SilentMachineReaders {
   readonly testJobs?: (read: DoctorState, signal: AbortSignal, makesCalls: boolean) => Promise<JobTests>;
   /** Reads what this computer has recorded: the timeline's events, and the latest run into the cluster's state. */
   readonly readRecords?: () => Required<Pick<DoctorState, 'machineEvents'>>;
+  readonly noteFacts?: (read: readonly DiagnosedNode[]) => void;
   /** Reads the user's folder, without running any of its programs. It does not throw. */
   readonly readFolderSettings?: (
     addresses: readonly string[],
@@ -153,8 +156,8 @@ async function loadPodNetwork(examination: Examination): Promise<void> {
   const podNetwork = await options.testPodNetwork?.(store.getState(), signal);
   if (!podNetwork || signal.aborted) return;
   store.setState({ podNetwork });
-  const diagnosedNodes = selectDiagnosedNodes(options.cluster.getState(), store.getState());
-  await parts.read(planNetworkComparison(listNetworksToCompare({ diagnosedNodes, podNetwork })));
+  const cutOff = diagnose(examination).groups.filter(({ cause }) => cause.name === 'pods-unreachable');
+  await parts.read(planNetworkComparison(cutOff.flatMap(({ compared }) => compared)));
 }
 
 const hasFailedCall = (tests: JobTests | undefined): boolean =>
@@ -174,12 +177,33 @@ async function loadApps({
   if (readClaims) await loadAppEvidence({ ...rest, cluster, readClaims, readHistory });
 }
 
+/** The way back from a DaemonSet's rollout is among its revisions. */
+async function loadRollouts({
+  options,
+  store,
+  signal,
+}: Pick<Examination, 'options' | 'store' | 'signal'>): Promise<void> {
+  const { cluster, readHistory } = options;
+  const differences = selectDiagnosis(cluster.getState(), store.getState()).groups.flatMap(
+    (group) => group.differences,
+  );
+  const keys = new Set(differences.flatMap(({ kind, key, isSuspect }) => (kind === 'rollout' && isSuspect ? key : [])));
+  if (keys.size > 0) await loadHistories([...keys], { cluster, store, readHistory, signal });
+}
+
+function noteFacts({ options, store, scope }: Examination): void {
+  const all = selectDiagnosedNodes(options.cluster.getState(), store.getState());
+  options.noteFacts?.(all.filter(({ node }) => scope.addresses?.includes(node.address) ?? true));
+}
+
 /** Leads come from this computer's records, the peers' configurations and the user's folder. */
 async function loadLeads(examination: Examination): Promise<void> {
   const { options, store, signal, scope, parts } = examination;
+  noteFacts(examination);
   const { groups, starting } = diagnose(examination);
   if (options.readRecords && groups.length + starting.length > 0) store.setState(options.readRecords());
   if (!options.comparesPeers || !options.cluster.getState().allowance.background) return;
+  await loadRollouts(examination);
   if (scope.pace && !groups.some(({ cause }) => isClusterProblem(cause))) return;
   await parts.read(planPeerComparison(diagnose(examination).toCompare));
   const { toLocate } = diagnose(examination);
@@ -306,6 +330,7 @@ export function createDoctor(options: DoctorOptions): DoctorController {
     async readAppEvidence(signal, scope) {
       const parts = new PartReader(options, store, signal, scope);
       await Promise.all([loadPodWarnings({ options, store, signal }), loadApps({ options, store, signal, parts })]);
+      await loadRollouts({ options, store, signal });
     },
     followChanges: () =>
       followPastChanges(options.cluster, options.readChanges, (changes) => store.setState({ changes })),

@@ -8,7 +8,7 @@ import { hasKernelDiskErrors } from '../../domain/doctor/kernel/disk-events.ts';
 import { hasFailedDriver } from '../../domain/doctor/kernel/failed-drivers.ts';
 import type { LogToRead } from '../../domain/doctor/logs/evidence-logs.ts';
 import { isMachinedBusy } from '../../domain/doctor/machine/busy-processes.ts';
-import { findEndpointOutliers } from '../../domain/doctor/machine/compare-nodes.ts';
+import { findEndpointOutliers } from '../../domain/doctor/machine/conflicts.ts';
 import { isAwaitingConnectivity } from '../../domain/doctor/machine/network.ts';
 import { listServicesToInspect } from '../../domain/doctor/machine/service-loop.ts';
 import { lacksRoomForTalos } from '../../domain/doctor/machine/storage.ts';
@@ -192,6 +192,7 @@ export const planSecondPass = (
 
 export const planPeerComparison = (addresses: readonly string[]): readonly DoctorPartRequest[] => [
   ['settings', onlyFrom(addresses)],
+  ['routes', onlyFrom(addresses)],
   ['configurationAt', onlyFrom(addresses)],
 ];
 

@@ -8,7 +8,7 @@ import { isApplicationFinding } from '../../domain/cluster/status/finding-kinds.
 import { isServiceDown } from '../../domain/cluster/status/health.ts';
 import type { FindingGroup } from '../../domain/doctor/causes/finding-groups.ts';
 import type { DoctorFinding, EvidenceLog } from '../../domain/doctor/finding.ts';
-import { isFindingAbout } from '../../domain/doctor/pods/applications.ts';
+import { isFindingAbout } from '../../domain/doctor/pods/system-pods.ts';
 import { isSafeLogName } from '../../domain/logs/source.ts';
 import { findNamedAgent, type PodSpecFacts } from '../../domain/share/pods.ts';
 import { mayBeNamedAfterSerial } from '../../domain/share/serial-names.ts';

@@ -33,6 +33,16 @@ const pastBootSchema = z.object({
   loggedVersion: textSchema.optional(),
 });
 
+const fieldsSchema = z.record(z.string(), textSchema);
+const factChangeSchema = z.object({
+  kind: textSchema,
+  id: z.string(),
+  from: fieldsSchema.nullable(),
+  to: fieldsSchema.nullable(),
+  after: timestampSchema,
+  at: timestampSchema,
+});
+
 const noteSchema = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('watch'),
@@ -67,6 +77,13 @@ const noteSchema = z.discriminatedUnion('kind', [
   }),
   z.object({ kind: z.literal('reset'), machine: machineSchema, at: timestampSchema, hardware: textSchema }),
   z.object({ kind: z.literal('kubelet'), machine: machineSchema, at: timestampSchema, version: textSchema }),
+  z.object({
+    kind: z.literal('facts'),
+    machine: machineSchema,
+    at: timestampSchema,
+    facts: z.record(z.string(), z.record(z.string(), fieldsSchema)),
+    changes: z.array(factChangeSchema),
+  }),
   z.object({ kind: z.literal('setup'), machine: machineSchema, at: timestampSchema, extensions: z.array(textSchema) }),
   z.object({
     kind: z.literal('upgraded'),

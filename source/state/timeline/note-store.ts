@@ -20,7 +20,7 @@ export interface NoteStore {
 const noteRenewalAgeMs = dayMs;
 
 /** These notes describe a state, so they are retained even when older than the timeline. */
-const stateNoteKinds: readonly TimelineNote['kind'][] = ['boot', 'log', 'kubelet', 'setup', 'leader', 'members'];
+const stateNoteKinds: readonly TimelineNote['kind'][] = ['boot', 'log', 'kubelet', 'facts', 'leader', 'members'];
 
 export function openNoteStore(folder: string, now: () => number): NoteStore {
   const name = `${new Date(now()).toISOString().slice(0, 10)}-${randomUUID().slice(0, 8)}`;

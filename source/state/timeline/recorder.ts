@@ -4,15 +4,25 @@ import { createStore, type StoreApi } from 'zustand/vanilla';
 import { getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
 import { minuteMs } from '../../domain/base/duration.ts';
 import { mapChangesToNodes, type PastChange } from '../../domain/cluster/history/history.ts';
+import type { NodeContext } from '../../domain/doctor/diagnosed-node.ts';
+import { readFacts } from '../../domain/doctor/differences/facts.ts';
 import {
   buildTimelineEntries,
   createTimelineContext,
   findUnexpectedBoots,
   type TimelineInput,
 } from '../../domain/timeline/entries.ts';
+import { noteFacts } from '../../domain/timeline/fact-history.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
 import { mapMachineEvents, type NotedEvent } from '../../domain/timeline/machine-events.ts';
-import { filterByKind, getNoteEndTime, withoutPartialWatchNotes } from '../../domain/timeline/notes.ts';
+import {
+  filterByKind,
+  getMachineKey,
+  getNoteEndTime,
+  groupByMachine,
+  toMachineSnapshot,
+  withoutPartialWatchNotes,
+} from '../../domain/timeline/notes.ts';
 import {
   buildBaselineNotes,
   type ProblemTrackingState,
@@ -54,6 +64,8 @@ export interface TimelineRecorder {
   readUnexpectedBoots(since: number, signal: AbortSignal): Promise<ReadonlyMap<string, readonly KnownBoot[]>>;
   /** Gives the nodes their changes of version, for a command. With `readsLogs`, the machines' own records count too. */
   readVersions(readsLogs: boolean, signal: AbortSignal): Promise<void>;
+  /** Notes the facts that were just read from these machines, and gives the nodes their changes. */
+  noteFacts(read: readonly NodeContext[]): void;
   /** What has been noted about each machine, by address. It reads nothing from the machines. */
   listMachineEvents(): ReadonlyMap<string, readonly NotedEvent[]>;
   stop(): void;
@@ -99,6 +111,24 @@ function openRecording(options: TimelineRecorderOptions, store: StoreApi<Timelin
     const timeline = input();
     const changes = mapLatestChanges(timeline.notes, timeline.nodes, createTimelineContext(timeline));
     updateStore(cluster, (state) => applyVersionHistory(state, changes, filterByKind(timeline.notes, 'apps')));
+  }
+
+  /** When this process has last read each machine's facts. */
+  const seenAtByMachine = new Map<string, number>();
+
+  function observeFacts(read: readonly NodeContext[]): void {
+    const { of } = groupByMachine(book.all(), nodes());
+    const notes = read.flatMap((source) => {
+      const key = getMachineKey(toMachineSnapshot(source.node));
+      const note = noteFacts(
+        { node: source.node, now: now(), facts: readFacts(source, 'past') },
+        of(source.node),
+        seenAtByMachine.get(key) ?? lastObservedAt ?? 0,
+      );
+      if (note) seenAtByMachine.set(key, now());
+      return note ?? [];
+    });
+    if (book.add(notes)) publishVersions();
   }
 
   /** Returns true if there is news. The time of the last check is no news. */
@@ -151,6 +181,7 @@ function openRecording(options: TimelineRecorderOptions, store: StoreApi<Timelin
     book,
     input,
     observe,
+    observeFacts,
     publish,
     publishVersions,
     isLogDue: () => history.isLogDue(nodes()),
@@ -284,6 +315,10 @@ export function createTimelineRecorder(options: TimelineRecorderOptions): Timeli
       await readLogs(signal, readsLogs ? undefined : Number.POSITIVE_INFINITY);
       record().publishVersions();
       if (record().observe(live !== undefined)) record().publishVersions();
+    },
+    noteFacts(read) {
+      record().observeFacts(read);
+      record().book.save();
     },
     listMachineEvents() {
       const { notes, nodes } = record().input();

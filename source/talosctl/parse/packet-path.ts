@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { LinkFeatures } from '../../domain/doctor/leads/network-differences.ts';
+import type { LinkFeatures } from '../../domain/doctor/diagnosed-node.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { type ResourceReader, textSchema } from './resources.ts';
 

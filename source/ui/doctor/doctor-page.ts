@@ -1,7 +1,7 @@
 import { getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
 import { isApplicationFinding } from '../../domain/cluster/status/finding-kinds.ts';
 import { canBeMuted, type DoctorFinding, getFindingLink, toFindingFault } from '../../domain/doctor/finding.ts';
-import { isFindingAbout } from '../../domain/doctor/pods/applications.ts';
+import { isFindingAbout } from '../../domain/doctor/pods/system-pods.ts';
 import { createKernelLogSource, createServiceLogSource } from '../../domain/logs/source.ts';
 import { shouldShowNotice } from '../../domain/releases/notices.ts';
 import { selectShownAdvice } from '../../state/advice.ts';

@@ -9,7 +9,7 @@ import { isServiceDown } from '../../domain/cluster/status/health.ts';
 import { getBootTime } from '../../domain/cluster/status/transitions.ts';
 import { hasOnlyExtensions } from '../../domain/deploy/extensions.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
-import { compareExtensions } from '../../domain/doctor/leads/peer-differences.ts';
+import { listOwnFacts } from '../../domain/doctor/differences/of-peers.ts';
 import { formatConfigLocation } from '../../domain/drift/difference.ts';
 import type { ExtraPart, ReportPart } from '../../domain/share/markdown.ts';
 import {
@@ -119,8 +119,8 @@ export function describeSharedNode(own: DiagnosedNode, peers: readonly Diagnosed
         .map(({ id }) => id),
     ),
     ...label(
-      `  unlike ${records.map(nodeName).join(' and ')}, it`,
-      peers.length > 0 ? compareExtensions(node, records, 'service') : [],
+      `  beside ${records.map(nodeName).join(' and ')}`,
+      listOwnFacts(own, peers).flatMap(({ kind, what }) => (kind === 'extension' ? what : [])),
     ),
   ];
 }

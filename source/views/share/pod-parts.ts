@@ -1,7 +1,6 @@
 import { listTroubledApps } from '../../domain/apps/summary.ts';
 import { limitLines } from '../../domain/base/count-text.ts';
-import { isFindingAbout } from '../../domain/doctor/pods/applications.ts';
-import { getWorkloadName } from '../../domain/doctor/pods/system-pods.ts';
+import { getWorkloadName, isFindingAbout } from '../../domain/doctor/pods/system-pods.ts';
 import type { ExtraPart } from '../../domain/share/markdown.ts';
 import type { PodSpecFacts } from '../../domain/share/pods.ts';
 import { listGroupFindings, type SharedPodSpec } from '../../state/doctor/share-reads.ts';

@@ -4,12 +4,12 @@ import { formatNameList, limitLines } from '../../domain/base/count-text.ts';
 import { dayMs, minuteMs } from '../../domain/base/duration.ts';
 import { getLastList } from '../../domain/base/loaded.ts';
 import { isApplicationFinding } from '../../domain/cluster/status/finding-kinds.ts';
-import type { RecentChange } from '../../domain/doctor/causes/changes-before.ts';
 import type { FindingGroup } from '../../domain/doctor/causes/finding-groups.ts';
+import type { FoundDifference } from '../../domain/doctor/differences/difference.ts';
 import { type DoctorFinding, listEvidence } from '../../domain/doctor/finding.ts';
 import { listFurtherEvidence } from '../../domain/doctor/finding-facts.ts';
 import { quotesSettingValue } from '../../domain/doctor/leads/error-settings.ts';
-import { isFindingAbout } from '../../domain/doctor/pods/applications.ts';
+import { isFindingAbout } from '../../domain/doctor/pods/system-pods.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
 import type { TimelineEntry, TimelineEntryKind } from '../../domain/timeline/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -102,14 +102,17 @@ export function describeSharedProblems(
 /** The doctor and the timeline date the same boot a little differently. */
 const sameEventMs = 2 * minuteMs;
 
-const entryKindsByChange: Partial<Record<RecentChange['kind'], readonly TimelineEntryKind[]>> = {
+const entryKindsByChange: Partial<Record<FoundDifference['kind'], readonly TimelineEntryKind[]>> = {
   boot: ['boot', 'outage', 'upgrade'],
   reboot: ['boot'],
   upgrade: ['upgrade'],
   'upgraded elsewhere': ['upgrade'],
 };
 
-const isEntryFor = (change: RecentChange, { kind, nodes, at, endedAt }: TimelineEntry): boolean =>
+const isEntryFor = (
+  change: FoundDifference & { readonly at: number },
+  { kind, nodes, at, endedAt }: TimelineEntry,
+): boolean =>
   entryKindsByChange[change.kind]?.includes(kind) === true &&
   (change.node === null || nodes.some(({ address }) => address === change.node)) &&
   change.at > at - sameEventMs &&
@@ -120,7 +123,8 @@ export function describeSharedChanges({ cluster, scope, timeline, now }: SharedR
   const getName = selectNodeNameLookup(cluster);
   const entries = timeline.filter(({ at, kind }) => now - at < 7 * dayMs && kind !== 'unwatched');
   const before = scope.groups
-    .flatMap((group) => group.before)
+    .flatMap((group) => group.differences)
+    .flatMap(({ at, ...change }) => (at === null ? [] : { ...change, at }))
     .filter((change) => !entries.some((entry) => isEntryFor(change, entry)))
     .map(({ at, node, what }) => ({ at, text: `${node === null ? '' : `${getName(node)}: `}${what}` }));
   const noted = entries.map((entry) => ({

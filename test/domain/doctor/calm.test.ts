@@ -149,10 +149,7 @@ describe('when the kubelet is down', () => {
   it('a notice from the same node is quoted as evidence', () => {
     const quotes = (name: string) =>
       causesOf({ cluster, read: { [name]: { kernelLog: storm('frob0: queue overrun') } } })[0]?.evidence;
-    expect(quotes('ryzen')).toEqual([
-      { label: 'notice', text: expect.stringContaining('frob0: queue overrun') },
-      { kind: 'hint', label: 'hint', text: 'only this node keeps logging: frob0: queue overrun' },
-    ]);
+    expect(quotes('ryzen')).toEqual([{ label: 'notice', text: expect.stringContaining('frob0: queue overrun') }]);
     expect(quotes('intel')).toEqual([]);
   });
 

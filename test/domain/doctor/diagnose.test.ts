@@ -379,7 +379,7 @@ describe('the doctor', () => {
     const diagnostics = [{ id: 'x', message: 'something is wrong', details: [] }];
     const at = readAt - 600_000;
     const happened = (changes: Case['changes'] = []) =>
-      examine({ read: { ryzen: { diagnostics, configurationAt: at } }, changes }).groups[0]?.before.map(
+      examine({ read: { ryzen: { diagnostics, configurationAt: at } }, changes }).groups[0]?.differences.map(
         ({ what }) => what,
       );
     expect(happened()).toEqual(['machine config changed, not with this talos-tui']);

@@ -1,16 +1,23 @@
 import { describe, expect, it } from 'vitest';
 import type { Application, FailingContainer } from '../../../source/domain/apps/types.ts';
-import { withUpgradeBlame } from '../../../source/domain/doctor/causes/upgrades.ts';
 import { completeFindings, type DoctorFinding } from '../../../source/domain/doctor/finding.ts';
 import { toAppFacts } from '../../../source/domain/doctor/pods/app-facts.ts';
 import { findAppProblems } from '../../../source/domain/doctor/pods/app-findings.ts';
 import { assignApps } from '../../../source/domain/problems/app-problems.ts';
 import { toProblemSources } from '../../../source/state/problems.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
+import { compareProblem, withDetails } from '../../helpers/differences.ts';
 import { crashingPod, minute, troubledApp, upgradeNode, withExtensions } from '../../helpers/upgrades.ts';
 
-const loss = { part: 'extensions', at: minute(0), lost: ['cloudflared'], gained: [] } as const;
-const nodes = [{ ...withExtensions(upgradeNode('intel')), setupChanges: [loss] }];
+const loss = {
+  kind: 'extension',
+  id: 'cloudflared',
+  from: { name: 'cloudflared' },
+  to: null,
+  after: minute(0),
+  at: minute(0),
+};
+const nodes = [{ ...withExtensions(upgradeNode('intel')), factChanges: [loss] }];
 const now = minute(600);
 
 function crashing(since: number, reason: string, more: Partial<Application> = {}): Application {
@@ -25,14 +32,28 @@ function crashing(since: number, reason: string, more: Partial<Application> = {}
   return troubledApp(since, [crashingPod('intel', since, { id: 'apps/cloudflared-xkzpq', failing })], more);
 }
 
-function diagnose(app: Application): DoctorFinding {
+function compare(app: Application) {
   const [finding] = completeFindings(findAppProblems([app], toAppFacts({}), new Set()));
-  return withUpgradeBlame(finding ?? expect.unreachable(), [app], { nodes, now });
+  const problem = { ...finding, concerns: nodes.map(({ address }) => address) };
+  return compareProblem(
+    problem,
+    [null],
+    nodes.map((node) => withDetails(node, {}, now)),
+    { now, troubledApps: [app] },
+  );
 }
+
+const diagnose = (app: Application): DoctorFinding => compare(app).cause;
 
 function toProblem(app: Application, confirmed?: DoctorFinding) {
   const chains = confirmed ? [{ cause: confirmed, follows: [] }] : [];
-  return assignApps([], { ...toProblemSources(clusterOf(nodes)), apps: [app], chains, upgrades: { now } }).ofApps[0];
+  return assignApps([], {
+    ...toProblemSources(clusterOf(nodes)),
+    apps: [app],
+    chains,
+    groups: [compare(app)],
+    upgrades: { now },
+  }).ofApps[0];
 }
 
 describe('an application on a node that has lost an extension', () => {
@@ -45,7 +66,7 @@ describe('an application on a node that has lost an extension', () => {
   it('gets the same advice from the doctor and the screen while it is up between crashes', () => {
     const pods = crashing(1, 'Error').pods.map((pod) => ({ ...pod, id: 'apps/web-1' }));
     const app = troubledApp(1, pods, { state: 'up', trouble: 'between crashes' });
-    const next = 'If the application worked before, restore the extension cloudflared on intel.';
+    const next = 'If that is the cause, add the extension cloudflared to intel.';
     expect(diagnose(app).next).toBe(next);
     expect(toProblem(app)?.remedy?.next).toBe(next);
   });

@@ -3,7 +3,7 @@ import type { Failure } from '../../base/failure.ts';
 import type { ReadingValues } from '../../base/freshness.ts';
 import { getLastValue, type Loaded, loadingState } from '../../base/loaded.ts';
 import type { Labels } from '../../kubernetes/label-selector.ts';
-import type { SetupChange } from './setup-change.ts';
+import type { FactChange } from './machine-facts.ts';
 import type { VersionChange } from './version-change.ts';
 
 export type NodeRole = 'controlplane' | 'worker';
@@ -217,7 +217,7 @@ export interface NodeRecord {
   readonly isTakenDown?: boolean;
   /** Its latest, from the timeline. */
   readonly versionChange?: VersionChange | undefined;
-  readonly setupChanges?: readonly SetupChange[] | undefined;
+  readonly factChanges?: readonly FactChange[] | undefined;
 }
 
 /** Returns null once the node's current name is known. */

@@ -3,10 +3,10 @@ import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { isInSubnet } from '../../base/subnet.ts';
 import type { NetworkLink, NetworkRoute } from '../../tabs/network.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { findMainLink } from '../diagnosed-node.ts';
 import type { DoctorFinding, FindingPass } from '../finding.ts';
 import { getTopic } from '../finding.ts';
 import { getMedianGapMs } from '../logs/recurring.ts';
-import { findMainLink } from '../machine/compare-nodes.ts';
 
 // Findings that explain little or nothing: what is over, and what is wrong with a link that the node does not rely on.
 

@@ -1,8 +1,16 @@
-import { formatClockTime } from '../../base/clock-time.ts';
 import { nodeName } from '../../cluster/nodes/node.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
-import { type DoctorFinding, getEarliestTime, getShortText, withRemedy } from '../finding.ts';
+import {
+  type ComparisonSources,
+  canPeersExplain,
+  choosePeers,
+  findDifferences,
+  listTelling,
+  withDifferences,
+} from '../differences/compare.ts';
+import type { RankedDifference } from '../differences/difference.ts';
+import { type DoctorFinding, getEarliestTime, getShortText } from '../finding.ts';
 import { formatWithQuote } from '../finding-facts.ts';
 import {
   followErrorToSettings,
@@ -10,12 +18,9 @@ import {
   type SettingSources,
   withMissingSettingRemedy,
 } from '../leads/error-settings.ts';
-import { type EventSources, withWhatCameBefore } from '../leads/just-before.ts';
-import { findPeerLeads, type Suspect } from '../leads/peer-leads.ts';
+import { withOpenRestart } from '../machine/open-restart.ts';
 import { type CauseWithEffects, mayExplain, withoutRefutedStart } from './causes.ts';
-import { listChangesBeforeProblem, type RecentChange } from './changes-before.ts';
 import { type CheckResults, listRuledOut, type RuledOut } from './ruled-out.ts';
-import type { UpgradeSources } from './upgrades.ts';
 
 type MatchingFindings = readonly [DoctorFinding, ...DoctorFinding[]];
 type NodeNameLookup = (address: string) => string;
@@ -93,8 +98,12 @@ export interface FindingGroup {
     readonly nodes: readonly string[];
     readonly addresses: readonly string[];
   }[];
-  /** These changes happened on the nodes just before the problem, newest first. */
-  readonly before: readonly RecentChange[];
+  /** What sets its nodes or applications apart from how they were, or from their peers. The most likely cause is first. */
+  readonly differences: readonly RankedDifference[];
+  /** Those that the cause shows as its evidence. */
+  readonly shown: readonly RankedDifference[];
+  /** The addresses of its nodes and their peers, if those were compared. */
+  readonly compared: readonly string[];
   /** Set if the doctor has found no cause. */
   readonly ruledOut: RuledOut | null;
 }
@@ -105,8 +114,29 @@ function getDisplayName({ node, object }: DiagnosedNode): string {
   return own === node.address ? (object?.name ?? own) : own;
 }
 
-interface GroupingContext extends CheckResults, SettingSources, EventSources, UpgradeSources {
-  readonly suspects: readonly Suspect[];
+interface GroupingContext extends CheckResults, SettingSources, ComparisonSources {
+  /** All that were found, because a node that has the same finding is no healthy peer. */
+  readonly findings: readonly DoctorFinding[];
+}
+
+/** Each takes the configurations of several nodes. */
+const maxComparedGroups = 5;
+
+/** A peer has no problem, and not this notice. If pods cannot be reached, its own are known to respond. */
+function findPeers(
+  cause: DoctorFinding,
+  hosts: readonly DiagnosedNode[],
+  cluster: GroupingContext,
+): readonly DiagnosedNode[] {
+  if (!canPeersExplain(cause, hosts)) return [];
+  const isBlemish = (one: DoctorFinding): boolean => one.key === cause.key || one.severity === 'bad';
+  const unwell = new Set(cluster.findings.filter(isBlemish).map(({ node }) => node));
+  const isProven = (address: string): boolean =>
+    cause.name !== 'pods-unreachable' || cluster.podReach.get(address) === 'reachable';
+  return choosePeers(
+    hosts,
+    cluster.diagnosedNodes.filter(({ node }) => !unwell.has(node.address) && isProven(node.address)),
+  );
 }
 
 /** The nodes of a problem, or of its pods. None means that it may concern any. */
@@ -115,6 +145,24 @@ const listHosts = ({ pods, concerns = [] }: DoctorFinding, addresses: readonly s
 
 const maxNoticesQuoted = 2;
 
+/** Adds the settings that its errors name, and the notices that may explain it. */
+function withQuotes(
+  cause: DoctorFinding,
+  same: MatchingFindings,
+  hasEffects: boolean,
+  notices: readonly DoctorFinding[],
+  cluster: SettingSources,
+): DoctorFinding {
+  const quotes = notices.filter((notice) => same.some((one) => mayExplain(notice, one))).map(formatWithQuote);
+  const quoted = [
+    ...(same.some(isProblemFinding) || hasEffects ? followErrorToSettings(same[0], cluster) : []),
+    ...[...new Set(quotes)].slice(0, maxNoticesQuoted).map((text) => ({ label: 'notice', text })),
+  ];
+  return withMissingSettingRemedy(
+    quoted.length === 0 ? cause : { ...cause, evidence: [...(cause.evidence ?? []), ...quoted] },
+  );
+}
+
 /** @param notices - the notices to quote under the problems that they may explain */
 export function buildFindingGroups(
   problemChains: readonly CauseWithEffects[],
@@ -122,6 +170,7 @@ export function buildFindingGroups(
   cluster: GroupingContext,
 ): readonly FindingGroup[] {
   const names = new Map(cluster.diagnosedNodes.map((diagnosed) => [diagnosed.node.address, getDisplayName(diagnosed)]));
+  const byAddress = new Map(cluster.diagnosedNodes.map((diagnosed) => [diagnosed.node.address, diagnosed]));
   const nameOf = (address: string): string => names.get(address) ?? address;
   const listNodeNames = (findings: readonly DoctorFinding[]): readonly string[] => [
     ...new Set(findings.flatMap(({ node }) => (node === null ? [] : nameOf(node)))),
@@ -133,40 +182,31 @@ export function buildFindingGroups(
     nodes: listNodeNames(same),
     addresses: same.flatMap(({ node }) => node ?? []),
   });
-  return groupMatchingFindings([...effectsByCause.keys()], nameOf).map((same): FindingGroup => {
+  return groupMatchingFindings([...effectsByCause.keys()], nameOf).map((same, index): FindingGroup => {
     const { nodes, addresses } = about(same);
     const follows = same.flatMap((one) => effectsByCause.get(one) ?? []);
     const cause = withoutRefutedStart(mergeFindings(same, nameOf), follows);
-    const quotes = notices.filter((notice) => same.some((one) => mayExplain(notice, one))).map(formatWithQuote);
-    const quoted = [
-      ...(same.some(isProblemFinding) || follows.length > 0 ? followErrorToSettings(same[0], cluster) : []),
-      ...[...new Set(quotes)].slice(0, maxNoticesQuoted).map((text) => ({ label: 'notice', text })),
-      ...cluster.suspects
-        .filter(({ finding }) => finding === same[0] && !finding.isSinceUpgrade)
-        .flatMap((one) => findPeerLeads(one, cluster.changes)),
-    ];
     const hosts = listHosts(cause, addresses);
     const explains = !isProblemFinding(cause) && follows.some(isProblemFinding);
     const shown: DoctorFinding = explains ? { ...cause, severity: 'warning' } : cause;
-    const explained = withMissingSettingRemedy(
-      quoted.length === 0 ? shown : { ...shown, evidence: [...(shown.evidence ?? []), ...quoted] },
+    const explained = withQuotes(shown, same, follows.length > 0, notices, cluster);
+    const failing = hosts.flatMap((address) => byAddress.get(address) ?? []);
+    const peers = index < maxComparedGroups ? findPeers(cause, failing, cluster) : [];
+    const since = cause.since ?? getEarliestTime(follows.map((effect) => effect.since));
+    const differences = findDifferences(
+      { cause: { ...shown, since }, effects: follows, hosts: failing, peers },
+      cluster,
     );
     return {
       key: toGroupKey(same[0], same[0].text),
-      cause: withWhatCameBefore(explained, hosts, cluster),
+      cause: withDifferences(withOpenRestart(explained, hosts, cluster), differences),
       each: same,
       nodes,
       addresses,
-      before: listChangesBeforeProblem(
-        {
-          cause: { ...cause, since: cause.since ?? getEarliestTime(follows.map(({ since }) => since)) },
-          addresses: hosts,
-        },
-        cluster.changes,
-        cluster.diagnosedNodes,
-        cluster.now,
-        cluster.upgraders,
-      ),
+      differences,
+      shown: listTelling(explained, differences),
+      compared:
+        peers.length === 0 ? [] : [...failing.slice(0, peers.length + 1), ...peers].map(({ node }) => node.address),
       ruledOut: explained.isCauseUnknown ? listRuledOut(cause, selectNames(hosts), cluster) : null,
       follows: groupMatchingFindings(follows, nameOf).map((all) => ({
         finding: mergeFindings(all, nameOf),
@@ -176,31 +216,12 @@ export function buildFindingGroups(
   });
 }
 
-/** Adds what has changed on its nodes just before, if that can explain it. Undoing it comes first if nothing else does. */
-function withSuspectChanges(finding: DoctorFinding, { before }: FindingGroup): DoctorFinding {
-  const suspects = before.filter(({ undo }) => undo !== undefined);
-  const [first] = suspects;
-  const isSaid = finding.isSinceUpgrade || finding.evidence?.some(({ kind }) => kind === 'change');
-  if (!first?.undo || isSaid) return finding;
-  const changed = suspects.map(
-    ({ at, what }) => ({ kind: 'change', label: 'changed', text: `${what} (${formatClockTime(at)})` }) as const,
-  );
-  const evidence = [...changed, ...(finding.evidence ?? [])];
-  const { undo, undoStep } = first;
-  if (!finding.isCauseUnknown) return { ...finding, evidence };
-  if (undoStep) return { ...finding, evidence, next: `${undo}.`, steps: [undoStep] };
-  return { ...finding, evidence, next: undo };
-}
-
-function withOwnLeads(finding: DoctorFinding, group: FindingGroup): DoctorFinding {
-  const { evidence = [], next, isCauseUnknown } = group.cause;
-  if (group.each.length > 1)
-    return { ...finding, evidence: [...(finding.evidence ?? []), ...evidence.filter(quotesSettingValue)] };
-  return { ...(finding.isCauseUnknown && !isCauseUnknown ? withRemedy(finding, { next }) : finding), evidence };
-}
-
-/** Gives a cause the settings and other leads that were found for it. A group of several nodes has them for its first. */
+/** Gives a cause the settings and differences that were found for it. A group of several nodes has them for its first. */
 export function withLeads(finding: DoctorFinding, groups: readonly FindingGroup[]): DoctorFinding {
   const group = groups.find(({ each }) => each[0] === finding);
-  return group ? withSuspectChanges(withOwnLeads(finding, group), group) : finding;
+  if (!group) return finding;
+  const { cause, each, differences } = group;
+  if (each.length === 1) return { ...cause, severity: finding.severity, since: finding.since ?? null };
+  const settings = cause.evidence?.filter((item) => !item.hasSettings && quotesSettingValue(item)) ?? [];
+  return withDifferences({ ...finding, evidence: [...(finding.evidence ?? []), ...settings] }, differences);
 }

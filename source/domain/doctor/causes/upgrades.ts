@@ -2,10 +2,8 @@ import type { AdviceStep, StepOf } from '../../advice/steps.ts';
 import { versionPlaceholder } from '../../advice/steps.ts';
 import { describeUpgradeBlame } from '../../apps/summary.ts';
 import type { Application } from '../../apps/types.ts';
-import type { NodeRecord } from '../../cluster/nodes/node.ts';
 import type { VersionChange } from '../../cluster/nodes/version-change.ts';
 import { describeVersionChange } from '../../cluster/nodes/version-change.ts';
-import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
 import {
   adviseRevertInGit,
@@ -22,7 +20,6 @@ import {
   type Remedy,
   withRemedy,
 } from '../finding.ts';
-import { blameMissingExtensions, findFailingHost } from './setup-changes.ts';
 
 export interface UpgradeSources {
   readonly upgraders?: readonly UpgradeControllerObject[] | undefined;
@@ -85,30 +82,18 @@ function blameUpgrade(
   const lead = blame.isProven
     ? 'The upgrade is the likely cause. To undo it'
     : 'If the application worked before the upgrade';
-  return { evidence, remedy: { next: `${lead}, ${next}.`, steps: [...first, step] } };
+  return { evidence, remedy: { next: `${lead}, ${next}.`, steps: [...first, step], isWayBack: true } };
 }
 
-/** Ties a finding to an extension that its node lacks, and to the upgrade since which its applications fail. */
+/** Ties a finding to the upgrade since which its applications fail. */
 export function withUpgradeBlame(
   finding: DoctorFinding,
   apps: readonly Application[],
-  sources: UpgradeSources & { readonly nodes: readonly NodeRecord[] },
+  sources: UpgradeSources,
 ): DoctorFinding {
-  const { nodes, now } = sources;
   const app = apps.find(({ blame }) => blame);
   const blamed = app && blameUpgrade(app, finding, sources);
-  const host = apps[0] ? findFailingHost(apps[0], nodes) : nodes.find(({ address }) => address === finding.node);
-  const errors = (finding.evidence ?? []).flatMap(({ kind = 'error', text }) => (kind === 'error' ? text : []));
-  const since = finding.since ?? apps[0]?.since ?? now;
-  const missing =
-    isProblemFinding(finding) && finding.name !== 'not-responding'
-      ? blameMissingExtensions({ host, nodes, errors, since }, finding)
-      : null;
-  const remedy = missing?.remedy ?? blamed?.remedy;
-  if (!remedy) return finding;
-  return {
-    ...withRemedy(finding, remedy),
-    ...(blamed && { isSinceUpgrade: true }),
-    evidence: [...[missing, blamed].flatMap((one) => one?.evidence ?? []), ...(finding.evidence ?? [])],
-  };
+  if (!blamed) return finding;
+  const evidence = [blamed.evidence, ...(finding.evidence ?? [])];
+  return { ...withRemedy(finding, blamed.remedy), isSinceUpgrade: true, evidence };
 }

@@ -6,7 +6,7 @@ import { hasNoEtcdYet, isEtcdWaitingToJoin } from '../../cluster/etcd/bootstrap.
 import { type EtcdMember, type EtcdSummary, getFreshEtcdStatus } from '../../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../../cluster/etcd/quorum.ts';
 import { getHostname, getNodeRole, isUnresponsive, nodeName, toStepNode } from '../../cluster/nodes/node.ts';
-import { type DiagnosedNode, hasJustBooted, seesLeader } from '../diagnosed-node.ts';
+import { type DiagnosedNode, hasJustBooted, listKnownHosts, seesLeader } from '../diagnosed-node.ts';
 import {
   buildCheckIfFound,
   completeFindings,
@@ -16,7 +16,6 @@ import {
   type FindingDraft,
   type Findings,
 } from '../finding.ts';
-import { listKnownHosts } from '../machine/compare-nodes.ts';
 import {
   checkClusterAlarms,
   checkEtcdQuorum,

@@ -3,10 +3,9 @@ import { formatNameList } from '../../base/count-text.ts';
 import { getEtcdService } from '../../cluster/etcd/bootstrap.ts';
 import { isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
-import { type DiagnosedNode, seesLeader } from '../diagnosed-node.ts';
+import { type DiagnosedNode, listKnownHosts, seesLeader } from '../diagnosed-node.ts';
 import type { DoctorFinding, Findings } from '../finding.ts';
 import { cleanLogLine } from '../logs/evidence-line.ts';
-import { listKnownHosts } from '../machine/compare-nodes.ts';
 import { type EtcdPeerError, getEtcdLogTime, listCurrentPeerErrors } from './etcd-log.ts';
 
 /** An error that one member keeps logging about another. */

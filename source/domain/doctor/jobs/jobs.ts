@@ -9,7 +9,7 @@ import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
-import { getReadTime } from '../diagnosed-node.ts';
+import { getReadTime, listKnownHosts } from '../diagnosed-node.ts';
 import {
   completeFinding,
   type DoctorFinding,
@@ -25,7 +25,6 @@ import { shortenQuote } from '../logs/evidence-line.ts';
 import type { LogToRead } from '../logs/evidence-logs.ts';
 import { getControlPlaneSettledAt, isPastStartup, listRunningComponents } from '../logs/log-storm.ts';
 import { findRecurrence, getMedianGapMs } from '../logs/recurring.ts';
-import { listKnownHosts } from '../machine/compare-nodes.ts';
 import { endpointCauses, findJobCause } from './job-causes.ts';
 import {
   type FailingLog,

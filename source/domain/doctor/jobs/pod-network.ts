@@ -2,13 +2,11 @@ import type { AppPod } from '../../apps/types.ts';
 import { joinFirst, pluralize } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLastValue } from '../../base/loaded.ts';
-import { getNodeRole } from '../../cluster/nodes/node.ts';
 import { toWorkloadKey } from '../../kubernetes/workload.ts';
 import { hasLoss, type NodeReach, type ProvenLoss } from '../../pod-network/survey.ts';
 import type { ProbedPod } from '../../pod-network/types.ts';
 import { type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
 import { createCheck, type DoctorCheck, type FindingDraft } from '../finding.ts';
-import { compareNetworkSetup } from '../leads/network-differences.ts';
 import { admitNoCause } from '../remedies/error-cures.ts';
 
 export const podNetworkCheckName = 'pod network';
@@ -39,7 +37,6 @@ interface TestedCluster {
 
 /** Routes and policies take a moment to follow a node or a pod that has become ready. */
 const settleMs = 2 * minuteMs;
-const maxPeers = 4;
 
 /** Returns the node's name in Kubernetes, or null if silence would say nothing about its network. */
 export function getSteadyName(diagnosed: DiagnosedNode): string | null {
@@ -75,24 +72,12 @@ export const mapPodReach = ({ diagnosedNodes, podNetwork }: TestedCluster): Read
     }),
   );
 
-/** Peers are known to work, and have the same role if any has. */
 function listCutOffNodes({ diagnosedNodes, podNetwork }: TestedCluster) {
-  const tested = diagnosedNodes.flatMap((own) => {
+  return diagnosedNodes.flatMap((own) => {
     const reach = getReach(own, podNetwork);
-    return reach ? { own, reach } : [];
+    return reach && hasLoss(reach) ? { own, reach } : [];
   });
-  const working = tested.flatMap(({ own, reach }) => (reach.isReached && !hasLoss(reach) ? own : []));
-  return tested
-    .filter(({ reach }) => hasLoss(reach))
-    .map(({ own, reach }) => {
-      const alike = working.filter(({ node }) => getNodeRole(node) === getNodeRole(own.node));
-      return { own, reach, peers: (alike.length > 0 ? alike : working).slice(0, maxPeers) };
-    });
 }
-
-/** Returns the addresses of the nodes whose cards and firewalls have to be read. */
-export const listNetworksToCompare = (cluster: TestedCluster): readonly string[] =>
-  listCutOffNodes(cluster).flatMap(({ own, peers }) => [own, ...peers].map(({ node }) => node.address));
 
 const joinUnique = (names: readonly (string | null)[], max: number): string =>
   joinFirst([...new Set(names.map((name) => name ?? 'the cluster endpoint'))], max);
@@ -114,12 +99,7 @@ function describeLoss(losses: readonly ProvenLoss[]): NonNullable<FindingDraft['
   });
 }
 
-function toFinding({
-  own,
-  reach: { lostIn, lostOut },
-  peers,
-}: ReturnType<typeof listCutOffNodes>[number]): FindingDraft {
-  const { differences, notes } = compareNetworkSetup(own, peers);
+function toFinding({ own, reach: { lostIn, lostOut } }: ReturnType<typeof listCutOffNodes>[number]): FindingDraft {
   const texts = [
     ...(lostIn.length > 0 ? ['other nodes cannot reach its pods'] : []),
     ...(lostOut.length > 0 ? ['it cannot reach the pods of other nodes'] : []),
@@ -129,13 +109,9 @@ function toFinding({
     node: own.node.address,
     severity: 'bad',
     text: texts.join(', and '),
-    ...(differences.length > 0
-      ? {
-          next: 'Try the settings of the reachable nodes, one at a time, as a difference may be unrelated. EthernetConfig sets offloads, and NetworkRuleConfig opens ports.',
-        }
-      : admitNoCause('Check the node’s CNI pod, and that the network between the nodes passes the CNI’s traffic.')),
+    ...admitNoCause('Check the node’s CNI pod, and that the network between the nodes passes the CNI’s traffic.'),
     opens: { tab: 'network' },
-    evidence: [...describeLoss(lostIn.length > 0 ? lostIn : lostOut), ...differences, ...notes],
+    evidence: describeLoss(lostIn.length > 0 ? lostIn : lostOut),
   };
 }
 

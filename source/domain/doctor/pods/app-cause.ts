@@ -2,6 +2,7 @@ import { type AdviceStep, lookWithKubectl } from '../../advice/steps.ts';
 import type { Application, AppPod } from '../../apps/types.ts';
 import { pluralize } from '../../base/count-text.ts';
 import { isOfKind, parseWorkloadKey } from '../../kubernetes/workload.ts';
+import { withWhatChanged } from '../differences/of-workloads.ts';
 import type { FindingEvidenceItem, Remedy } from '../finding.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
 import { admitNoCause, admitNoCure } from '../remedies/error-cures.ts';
@@ -15,7 +16,6 @@ import {
   explainUnready,
 } from './crash-causes.ts';
 import { explainFullVolume } from './full-volumes.ts';
-import { withWhatChanged } from './going-back.ts';
 import {
   explainImage,
   explainMissingObject,

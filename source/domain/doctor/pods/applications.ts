@@ -12,7 +12,7 @@ import { getPressureCure } from '../remedies/error-cures.ts';
 import { type AppFacts, listFailingPods } from './app-facts.ts';
 import { findAppProblems, getAppFindingKey } from './app-findings.ts';
 import { sigkillExitCode } from './pod-failure.ts';
-import { getWorkloadName } from './system-pods.ts';
+import { isFindingAbout } from './system-pods.ts';
 
 /** What several failing pods have in common. */
 function describeShared(apps: readonly Application[]): readonly string[] {
@@ -24,13 +24,6 @@ function describeShared(apps: readonly Application[]): readonly string[] {
   return apps.length > 1 && Math.max(...starts) - Math.min(...starts) < 2 * minuteMs
     ? [...shared, 'the time at which they began to fail']
     : shared;
-}
-
-export function isFindingAbout({ apps, pods, key, namespace }: DoctorFinding, app: Application): boolean {
-  if (apps) return apps.includes(app.key);
-  if (pods) return app.pods.some(({ id }) => pods.includes(id));
-  // A system pod's finding names its workload.
-  return app.pods.some(({ id }) => id.startsWith(`${namespace}/`) && key === `pod:${getWorkloadName(id)}`);
 }
 
 const getPressure = (finding: DoctorFinding | undefined) => getTopic(finding, 'pressure')?.pressure;

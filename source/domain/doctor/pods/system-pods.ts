@@ -1,8 +1,10 @@
+import type { Application } from '../../apps/types.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { getKubernetesName } from '../../cluster/inventory/kubernetes-nodes.ts';
 import type { PodFailure, PodWarning } from '../../tabs/pods.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
+import type { DoctorFinding } from '../finding.ts';
 import { buildCheckIfFound, type DoctorCheck, type Findings } from '../finding.ts';
 import { getControlPlaneComponent } from '../kubernetes/static-pods.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
@@ -40,6 +42,13 @@ export const isAboutSystemPod = ({ pod }: PodWarning): boolean => pod !== undefi
 /** Turns "kube-system/coredns-97b497d9-c5twl" into "coredns". A ReplicaSet's hash has no vowels. */
 export const getWorkloadName = (id: string): string =>
   id.replace(/^.*\//, '').replace(/(?:-[^aeiouy-]{5,10})?-[a-z\d]{5}$/, '');
+
+export function isFindingAbout({ apps, pods, key, namespace }: DoctorFinding, app: Application): boolean {
+  if (apps) return apps.includes(app.key);
+  if (pods) return app.pods.some(({ id }) => pods.includes(id));
+  // A system pod's finding names its workload.
+  return app.pods.some(({ id }) => id.startsWith(`${namespace}/`) && key === `pod:${getWorkloadName(id)}`);
+}
 
 export const podStartTimeoutMs = 5 * minuteMs;
 

@@ -9,21 +9,6 @@ import { getReasonId } from '../reasons.ts';
 /** The screen has its own row for what is down, and leaves mere coincidences to the doctor. */
 const omittedKinds: readonly FindingEvidenceItem['kind'][] = ['scope', 'hint'];
 
-/** What only this node has is more than a coincidence if the node has just changed, or if nothing else explains it. */
-function withOwnDifferences(
-  evidence: readonly FindingEvidenceItem[],
-  { remedy }: ClusterProblem,
-): readonly FindingEvidenceItem[] {
-  const hasChanged = evidence.some(({ kind }) => kind === 'change');
-  if (!hasChanged && !remedy?.isCauseUnknown) return evidence;
-  const label = hasChanged ? 'changed' : 'differs';
-  return evidence.flatMap((item) => {
-    if (item.kind !== 'hint' || !item.hasSettings) return item;
-    const text = hasChanged ? (item.withoutVersions ?? item.text) : item.text;
-    return text === '' ? [] : { ...item, kind: 'change', label, text };
-  });
-}
-
 /** How row 2 treats the problem. */
 interface Mention {
   /** It is about this problem alone. */
@@ -85,7 +70,7 @@ export const listSilenceFacts = (silent: readonly ClusterProblem[]): readonly Fa
 
 /** Lists the cause and its evidence, each under its own label. */
 export function listEvidenceFacts(problem: ClusterProblem, mention: Mention): readonly Fact<string>[] {
-  const facts = withOwnDifferences(listUnsaid(problem), problem).filter(({ kind }) => !omittedKinds.includes(kind));
+  const facts = listUnsaid(problem).filter(({ kind }) => !omittedKinds.includes(kind));
   const hasEvidence = facts.length > 0 || problem.evidence.some(({ key }) => key === 'cause');
   const reports = hasEvidence && problem.finding ? [] : listReports(problem);
   return toFacts([...listCause(problem, mention), ...facts, ...reports]);

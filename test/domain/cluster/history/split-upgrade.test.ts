@@ -2,10 +2,9 @@ import { expect, it } from 'vitest';
 import { hourMs, minuteMs } from '../../../../source/domain/base/duration.ts';
 import { isUpgradeReboot } from '../../../../source/domain/cluster/history/history.ts';
 import { inferInstallations, predictNextBoot } from '../../../../source/domain/cluster/history/installations.ts';
-import { listSettingChanges } from '../../../../source/domain/doctor/causes/changes-before.ts';
+import { listAuditedChanges } from '../../../../source/domain/doctor/differences/of-records.ts';
 import { draftCommandEntries } from '../../../../source/domain/timeline/change-entries.ts';
-import { toDoctorInput } from '../../../../source/state/findings.ts';
-import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
+import { homelabNodes } from '../../../helpers/cluster.ts';
 import { failed, installOnly, pastChanges, succeeded } from '../../../helpers/history.ts';
 
 const node = homelabNodes[1].address;
@@ -52,8 +51,5 @@ it.each([
 ])('is one change for the timeline and the doctor: %j', (reboots, text, hasUndo) => {
   const changes = pastChanges(install, ...reboots);
   expect(draftCommandEntries(changes, [])).toMatchObject([{ text }]);
-  const listed = toDoctorInput(clusterOf(homelabNodes)).diagnosedNodes.flatMap((one) =>
-    listSettingChanges(one, changes),
-  );
-  expect(listed.map(({ undo }) => undo !== undefined)).toEqual([hasUndo]);
+  expect(listAuditedChanges(changes).some(({ wayBack }) => wayBack)).toBe(hasUndo);
 });

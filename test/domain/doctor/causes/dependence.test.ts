@@ -204,8 +204,8 @@ describe('a hanging network card', () => {
   ])('is weighed as their cause when it has no signal and the address %s', (address, wanted) => {
     const links = [link('eno1', 2, { operationalState: 'down', hasCarrier: false }), link('eno2', 4)];
     const own = [
-      { address: `${addresses.ryzen}/24`, link: 'eno2', scope: 'global' },
-      { address, link: 'eno1', scope: 'global' },
+      { address: `${addresses.ryzen}/24`, link: 'eno2', scope: 'global', flags: [] },
+      { address, link: 'eno1', scope: 'global', flags: [] },
     ];
     expect(isCause(1, 'eno2', links, { kernelLog: [], addresses: own })).toBe(wanted);
   });

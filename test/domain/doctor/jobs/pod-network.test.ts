@@ -4,7 +4,6 @@ import type { DiagnosedNode } from '../../../../source/domain/doctor/diagnosed-n
 import {
   checkPodNetwork,
   getSteadyName,
-  listNetworksToCompare,
   listSteadyPods,
   type PodNetworkTest,
 } from '../../../../source/domain/doctor/jobs/pod-network.ts';
@@ -12,6 +11,7 @@ import type { NetworkLink } from '../../../../source/domain/tabs/network.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../../../source/state/doctor/select-diagnosis.ts';
 import { appPod, crashLoop } from '../../../helpers/apps.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
+import { cardOf as link } from '../../../helpers/differences.ts';
 import { addresses, type Case, doctorInput } from '../../../helpers/doctor.ts';
 import { failingContact, homelabNode, ok, readAt } from '../../../helpers/nodes.ts';
 import { podAt } from '../../pod-network/network-lab.ts';
@@ -28,16 +28,10 @@ const testOf = (intel: typeof fine | object): PodNetworkTest => ({
 });
 const cutOff = testOf({ isReached: false, lostIn: [loss] });
 
-function diagnose(wanted: Case) {
+function diagnose(wanted: Case, podNetwork = cutOff) {
   const { cluster, viewState } = doctorInput(wanted);
-  return selectDiagnosis(cluster, { ...viewState, podNetwork: cutOff });
+  return selectDiagnosis(cluster, { ...viewState, podNetwork });
 }
-
-const link = (name: string, more: Partial<NetworkLink>): NetworkLink => ({
-  ...{ name, index: 2, type: 'ether', kind: '', operationalState: 'up', hasCarrier: true, mtu: 1500, mac: null },
-  ...{ speedMegabits: 1000, duplex: 'Full', driver: 'igc', product: null, masterIndex: null },
-  ...more,
-});
 
 const setupOf = (
   card: string,
@@ -49,40 +43,31 @@ const setupOf = (
 });
 
 const listComparison = (read: NonNullable<Case['read']>) =>
-  diagnose({ read })
-    .groups[0]?.cause.evidence?.slice(2)
-    .map(({ label, text }) => `${label}: ${text}`);
+  diagnose({ read }).groups[0]?.differences.map(({ what }) => what);
 
 it('says how the card, the tunnel and the firewall differ from those of the reachable nodes', () => {
   const intel = setupOf('ens192', { driver: 'vmxnet3', mtu: 8950, isOn: true, firewallRules: ['drop by default'] });
   expect(listComparison({ intel, ryzen: setupOf('eth0'), m1mac: setupOf('eno1', { driver: 'e1000e' }) })).toEqual([
-    'driver: card: vmxnet3, not igc or e1000e',
-    'offloads: card tx-checksum-ip-generic: on, not off',
-    'MTU: flannel.1: 8950, not 1450',
-    'firewall: lacks "accept udp 4789"; has "drop by default"',
+    'only this node lacks the firewall rule "accept udp 4789"',
+    'ens192 is driven by vmxnet3 here, but driven by igc elsewhere',
+    'flannel.1 is at MTU 8950 here, but at MTU 1450 elsewhere',
+    'tx-checksum-ip-generic of ens192 is on here, but off elsewhere',
+    'only this node has the firewall rule "drop by default"',
   ]);
 });
 
 it('names no difference that a reachable node shares', () => {
   const odd = setupOf('eth0', { driver: 'vmxnet3', mtu: 8950, isOn: true, firewallRules: [] });
-  expect(listComparison({ intel: odd, ryzen: setupOf('eth0'), m1mac: odd })).toEqual([
-    'like peers: driver, offloads, MTU, firewall',
-  ]);
+  expect(listComparison({ intel: odd, ryzen: setupOf('eth0'), m1mac: odd })).toEqual([]);
 });
 
-it('does not call the same what it could not read', () => {
-  expect(listComparison({ intel: setupOf('eth0') })).toEqual(['not compared: driver, offloads, MTU, firewall']);
+it('names no difference from a node that it could not read', () => {
+  expect(listComparison({ intel: setupOf('eth0') })).toEqual([]);
 });
 
 it('compares nodes only if one is cut off', () => {
-  const { cluster, viewState } = doctorInput({});
-  const diagnosedNodes = selectDiagnosedNodes(cluster, viewState);
-  expect(listNetworksToCompare({ diagnosedNodes, podNetwork: testOf(fine) })).toEqual([]);
-  expect(listNetworksToCompare({ diagnosedNodes, podNetwork: cutOff })).toEqual([
-    addresses.intel,
-    addresses.ryzen,
-    addresses.m1mac,
-  ]);
+  expect(diagnose({}, testOf(fine)).toCompare).toEqual([]);
+  expect(diagnose({}).groups[0]?.compared).toEqual([addresses.intel, addresses.ryzen, addresses.m1mac]);
 });
 
 it('forgets the result of a node that is no longer Ready', () => {
@@ -184,9 +169,9 @@ describe('the check', () => {
 
   it('calls the cause unknown unless a setting differs', () => {
     const getRemedy = (mtu: number) =>
-      check(cutOff, { read: { intel: setupOf('eth0', { mtu }), ryzen: setupOf('eth0') } })[0]?.findings[0]?.next;
+      diagnose({ read: { intel: setupOf('eth0', { mtu }), ryzen: setupOf('eth0') } }).groups[0]?.cause.next;
     expect(getRemedy(1450)).toMatch(/^No root cause was found/);
-    expect(getRemedy(8950)).toMatch(/^Try the settings/);
+    expect(getRemedy(8950)).toMatch(/set the MTU of flannel.1 to 1450/);
   });
 });
 
@@ -195,7 +180,9 @@ describe('the peers of a node that is cut off', () => {
     const nodes = (['ryzen', 'intel', 'm1mac'] as const).map((name) =>
       homelabNode(name, workers.includes(name) ? { machineType: 'worker' } : {}),
     );
-    return listNetworksToCompare({ diagnosedNodes: diagnoseNodes({ cluster: clusterOf(nodes) }), podNetwork }).slice(1);
+    return diagnose({ cluster: clusterOf(nodes) }, podNetwork)
+      .groups.find(({ cause }) => cause.name === 'pods-unreachable')
+      ?.compared.slice(1);
   };
 
   it('have its role, if any reachable node has', () => {
@@ -221,8 +208,11 @@ describe('the card that is compared', () => {
 
   it('has the address of the node', () => {
     const links = [link('eth0', {}), link('eth1', odd)];
-    expect(compare(links, 'eth0')?.[0]).toBe('like peers: driver, MTU');
-    expect(compare(links, 'eth1')?.slice(0, 2)).toEqual(['driver: card: e1000e, not igc', 'MTU: card: 9000, not 1500']);
+    expect(compare(links, 'eth0')).toEqual([]);
+    expect(compare(links, 'eth1')).toEqual([
+      'eth1 is at MTU 9000 here, but at MTU 1500 elsewhere',
+      'eth1 is driven by e1000e here, but driven by igc elsewhere',
+    ]);
   });
 
   it('is the first one that is up if a bond has the address, whose MTU counts', () => {
@@ -231,15 +221,17 @@ describe('the card that is compared', () => {
       link('eth0', { ...odd, operationalState: 'down', hasCarrier: false }),
       link('eth1', {}),
     ];
-    expect(compare(links, 'bond0')?.slice(0, 2)).toEqual(['MTU: card: 9000, not 1500', 'like peers: driver']);
+    expect(compare(links, 'bond0')).toEqual(['bond0 is at MTU 9000 here, but at MTU 1500 elsewhere']);
   });
 });
 
 it('names a firewall rule only if it sets the node apart from every peer that was read', () => {
   const withRules = (...firewallRules: string[]) => ({ firewallRules });
   const intel = withRules('a', 'b', 'c');
-  expect(listComparison({ intel, ryzen: withRules('a', 'b'), m1mac: withRules('a') })?.[0]).toBe('firewall: has "c"');
-  expect(listComparison({ intel, m1mac: withRules('a', 'b') })?.[0]).toBe('firewall: has "c"');
+  expect(listComparison({ intel, ryzen: withRules('a', 'b'), m1mac: withRules('a') })?.[0]).toBe(
+    'only this node has the firewall rule "c"',
+  );
+  expect(listComparison({ intel, m1mac: withRules('a', 'b') })?.[0]).toBe('only this node has the firewall rule "c"');
 });
 
 describe('the test calls', () => {

@@ -17,7 +17,7 @@ it('a route that cannot be added explains why a machine waits for its network', 
 it('a port is a problem at half duplex, or with an address but no signal', () => {
   const keysOf = (spec: object, link = 'eth1') => {
     const links = readLinks([{ metadata: { id: 'eth1' }, spec: { type: 'ether', ...spec } }] as never);
-    const own = [{ address: '10.9.0.1/24', link, family: 'inet4', scope: 'global' }] as never;
+    const own = [{ address: '10.9.0.1/24', link, family: 'inet4', scope: 'global', flags: [] }] as never;
     return causesOf({ read: { ryzen: { links, addresses: own } } }).map(({ key }) => key);
   };
   const half = { operationalState: 'up', speedMbit: 100, duplex: 'Half' };

@@ -15,6 +15,12 @@ it('no remedy needs a shell on the machine', () => {
   expect(texts.filter((text) => toolPattern.test(text))).toEqual([]);
 });
 
+it('no remedy asks for a file, a package or a service that Talos cannot have', () => {
+  const pattern =
+    /\b(?:apt|dnf|yum) install|\b(?:edit|create|provide) \/(?:etc|usr|run)\b|\b(?:start|install|enable) (?:systemd|Docker)/i;
+  expect(texts.filter((text) => pattern.test(text))).toEqual([]);
+});
+
 it('a remedy sends the user only to a log that its finding does not quote', () => {
   const advice = texts.flatMap((text) => /\b(?:check|read|see) [^.]*? logs?\b[^.'`]*/i.exec(text) ?? []);
   expect(advice.sort()).toEqual([

@@ -2,24 +2,14 @@ import { toCanonicalHost } from '../../base/address.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { withDetails } from '../../base/sentence.ts';
 import { isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
 import { parseLogLine } from '../../logs/line.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
-import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { type DiagnosedNode, findMainLink, listKnownHosts } from '../diagnosed-node.ts';
 import { buildCheckIfFound, type DoctorCheck, type Findings, toLocalClock } from '../finding.ts';
 import { cleanLogLine } from '../logs/evidence-line.ts';
 import { getTalosLogTime } from '../logs/talos-log.ts';
-
-export const listKnownHosts = ({ node, getDetail }: DiagnosedNode): readonly string[] =>
-  [node.address, ...node.announced.addresses, ...getLastList(getDetail('addresses')).map(({ address }) => address)].map(
-    toCanonicalHost,
-  );
-
-/** Returns the link that has the address at which we contact the node. */
-export const findMainLink = ({ node, getDetail }: DiagnosedNode): string | undefined =>
-  getLastValue(getDetail('addresses'))?.find(
-    ({ address }) => toCanonicalHost(address) === toCanonicalHost(node.address),
-  )?.link;
 
 /** Lists the machines whose cluster endpoint differs from the majority. If only two exist and differ, both are listed. */
 function listDifferingEndpoints(diagnosedNodes: readonly DiagnosedNode[]) {
@@ -115,10 +105,41 @@ function findDuplicateAddresses(diagnosedNodes: readonly DiagnosedNode[]): Findi
   );
 }
 
-/** Reports settings that are definitely wrong when compared with the other machines. */
-export function checkSettingsAcrossNodes(diagnosedNodes: readonly DiagnosedNode[]): readonly DoctorCheck[] {
-  const findings = [findWrongEndpoints, findDuplicateNodeNames, findDuplicateAddresses].map((find) =>
-    find(diagnosedNodes),
+/** talosctl picks any endpoint, so it fails now and then while one of them is gone. */
+function findLeftEndpoints(diagnosedNodes: readonly DiagnosedNode[], endpoints: readonly string[]): Findings {
+  const moves = diagnosedNodes.flatMap((diagnosed) => {
+    const old = diagnosed.node.factChanges?.find(({ kind }) => kind === 'address');
+    const endpoint = old && endpoints.find((one) => toCanonicalHost(one) === toCanonicalHost(old.from?.value ?? ''));
+    return endpoint && !isUnresponsive(diagnosed.node) ? [{ diagnosed, endpoint, since: old.at }] : [];
+  });
+  const taken = new Set(
+    moves.length === 0 ? [] : diagnosedNodes.filter(({ node }) => !isUnresponsive(node)).flatMap(listKnownHosts),
   );
-  return buildCheckIfFound('settings', '', findings);
+  const left = moves.filter(({ endpoint }) => !taken.has(toCanonicalHost(endpoint)));
+  const renewed = endpoints.map((one) => left.find(({ endpoint }) => endpoint === one)?.diagnosed.node.address ?? one);
+  return left.map(({ diagnosed, endpoint, since }) => ({
+    ...getSettingFields(diagnosed, 'endpoints', 'config info'),
+    severity: 'warning',
+    text: withDetails(
+      `has a new address, ${diagnosed.node.address}`,
+      `the talosconfig still has the endpoint ${endpoint}`,
+    ),
+    beginsWithVerb: true,
+    since,
+    isAlone: true,
+    next: `Give the node ${endpoint} again, as a static address or a DHCP reservation. To keep the new address, put it into the talosconfig.`,
+    steps: [{ action: 'set endpoints', endpoints: [...new Set(renewed)] }],
+  }));
 }
+
+/** Reports the names, addresses and endpoints that cannot work together. */
+export const checkConflicts = (
+  nodes: readonly DiagnosedNode[],
+  endpoints: readonly string[] = [],
+): readonly DoctorCheck[] =>
+  buildCheckIfFound('settings', '', [
+    findWrongEndpoints(nodes),
+    findDuplicateNodeNames(nodes),
+    findDuplicateAddresses(nodes),
+    findLeftEndpoints(nodes, endpoints),
+  ]);

@@ -1,8 +1,8 @@
 import type { RelatedObject, Revision, WorkloadHistory } from '../../apps/history.ts';
 import { findImageBefore, isSameImage } from '../../apps/images.ts';
 import type { Application, AppPod, SeenImage } from '../../apps/types.ts';
-import { findFailingPod, listFailingPods } from './app-facts.ts';
-import { estimateFailureStart, type FailureStart, hasBegunWith, isNearEarliest } from './failure-start.ts';
+import { findFailingPod, listFailingPods } from '../pods/app-facts.ts';
+import { estimateFailureStart, type FailureStart, hasBegunWith, isNearEarliest } from '../pods/failure-start.ts';
 
 /** What differs from when an application worked, and began with its failure. */
 export interface AppChanges {

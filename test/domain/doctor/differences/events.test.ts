@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { PastChange } from '../../../../source/domain/cluster/history/history.ts';
 import type { DoctorFinding } from '../../../../source/domain/doctor/finding.ts';
-import { withWhatCameBefore } from '../../../../source/domain/doctor/leads/just-before.ts';
 import {
   mapMachineEvents,
   type NotedEvent,
@@ -10,6 +9,7 @@ import {
 import { type TimelineNote, toMachineSnapshot } from '../../../../source/domain/timeline/notes.ts';
 import { selectDiagnosedNodes } from '../../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
+import { compareProblem, listAll } from '../../../helpers/differences.ts';
 import { addresses, type Case, doctorInput } from '../../../helpers/doctor.ts';
 import { ago, iso, talos } from '../../../helpers/doctor-findings.ts';
 import { pastChange, succeeded } from '../../../helpers/history.ts';
@@ -25,14 +25,15 @@ interface Past extends Case {
 
 function explain(finding: Partial<DoctorFinding>, { events = [], changes = [], hosts = [intel], ...wanted }: Past) {
   const { cluster, viewState } = doctorInput(wanted);
-  const sources = {
-    diagnosedNodes: selectDiagnosedNodes(cluster, viewState),
-    machineEvents: new Map([[intel, events]]),
-    changes,
-  };
-  const cause = { name: 'application', next: 'Look.', since: ago(20), ...finding } as DoctorFinding;
-  const { next, evidence = [] } = withWhatCameBefore(cause, hosts, sources);
-  return { next, leads: evidence.map(({ label, text }) => `${label}: ${text}`) };
+  const problem = { name: 'application', since: ago(20), ...finding } as const;
+  const sources = { machineEvents: new Map([[intel, events]]), changes };
+  const group = compareProblem(
+    problem,
+    hosts.length > 0 ? hosts : [null],
+    selectDiagnosedNodes(cluster, viewState),
+    sources,
+  );
+  return { next: group.cause.next, leads: listAll(group), evidence: group.cause.evidence?.map(({ text }) => text) };
 }
 
 const withIntel = (facts: FactOverrides) => clusterOf(homelabNodes.with(1, homelabNode('intel', facts)));
@@ -45,30 +46,24 @@ const event = (minutes: number, kind: NotedEvent['kind'] = 'other') => ({
 describe('a problem without a cause', () => {
   const leadsOf = (past: Past, more = {}) => explain({ isCauseUnknown: true, ...more }, past).leads;
 
-  it('has the last three events before it as leads', () => {
-    expect(leadsOf({ events: [28, 26, 23, 19.6, 19].map((at) => event(at)) })).toEqual([
-      'hint: just before, intel did 19.6',
-      'hint: 3 min before, intel did 23',
-      'hint: 6 min before, intel did 26',
-    ]);
+  it('has the events before it as leads, the closest first', () => {
+    expect(leadsOf({ events: [28, 23, 19.6, 18].map((at) => event(at)) })).toEqual(['did 19.6', 'did 23', 'did 28']);
   });
 
   it('has no lead from long before, or from another node', () => {
-    expect(leadsOf({ events: [event(30)] })).toEqual([]);
+    expect(leadsOf({ events: [event(90)] })).toEqual([]);
     expect(leadsOf({ events: [event(21)], hosts: [ryzen] })).toEqual([]);
     expect(leadsOf({ events: [event(21)], hosts: [] })).toHaveLength(1);
   });
 
   it('has the events of the last hour as leads if its start is unknown', () => {
-    expect(leadsOf({ events: [event(60), event(40)] }, { since: null })).toEqual(['hint: 40 min ago, intel did 40']);
+    expect(leadsOf({ events: [event(60), event(40)] }, { since: null })).toEqual(['did 40']);
   });
 
   it('has a service that exited as a lead', () => {
     const exit = 'service[cri](Waiting): Error running Process(containerd), going to restart forever: signal: hangup';
     const kernelLog = [talos(22, exit), talos(21, 'service[cri](Running): Health check successful')];
-    expect(leadsOf({ read: { intel: { kernelLog } } })).toEqual([
-      'hint: 2 min before, intel lost its service cri: signal: hangup',
-    ]);
+    expect(leadsOf({ read: { intel: { kernelLog } } })).toEqual(['lost its service cri: signal: hangup']);
   });
 
   it('has no lead from the timeline about its own service', () => {
@@ -78,19 +73,15 @@ describe('a problem without a cause', () => {
 
   it('has a link that went down as a lead', () => {
     const kernelLog = ['Down', 'Up'].map((state) => `kern: info: [${iso(22)}]: igc eth0: NIC Link is ${state}`);
-    expect(leadsOf({ read: { intel: { kernelLog } } })).toEqual([
-      'hint: 2 min before, intel lost a link: igc eth0: NIC Link is Down',
-    ]);
+    expect(leadsOf({ read: { intel: { kernelLog } } })).toEqual(['lost a link: igc eth0: NIC Link is Down']);
   });
 
   it('has a service that changed as a lead, unless it is the problem, or the machine was booting', () => {
     const services = [{ id: 'cri', state: 'Running', health: 'OK', message: 'Started', changedAt: ago(21) }] as const;
     const machineStatus = { stage: 'running', ready: true, unmetConditions: [], bootMarker: iso(22) };
-    expect(leadsOf({ cluster: withIntel({ services }) })).toEqual([
-      'hint: 1 min before, intel had a change in its service cri: Started',
-    ]);
+    expect(leadsOf({ cluster: withIntel({ services }) })).toEqual(['had a change in its service cri: Started']);
     expect(leadsOf({ cluster: withIntel({ services }) }, { key: 'service:cri' })).toEqual([]);
-    expect(leadsOf({ cluster: withIntel({ services, machineStatus }) })).toEqual([]);
+    expect(leadsOf({ cluster: withIntel({ services, machineStatus }) })).toEqual(['started']);
   });
 });
 
@@ -113,9 +104,9 @@ describe('a silent machine', () => {
     ['began an upgrade 21 min', { changes: [pastChange(ago(21), intel, 'upgrade --image a:v1')] }],
     ['began to reboot 20 min', { cluster: withIntel({ machineStatus: rebooting }) }],
   ])('that %s ago may not survive kexec', (text, past) => {
-    expect(explainSilence(past)).toEqual({
+    expect(explainSilence(past)).toMatchObject({
       next: expect.stringMatching(/^Look\. Power-cycle the machine.*kexec/),
-      leads: [`hint: it ${text} ago, and has not come back from the reboot`],
+      evidence: [`it ${text} ago, and has not come back from the reboot`],
     });
   });
 

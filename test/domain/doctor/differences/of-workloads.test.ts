@@ -7,8 +7,8 @@ import type {
 } from '../../../../source/domain/apps/history.ts';
 import type { TemplateDifference } from '../../../../source/domain/apps/template-differences.ts';
 import type { Application, AppPod } from '../../../../source/domain/apps/types.ts';
+import { withWhatChanged } from '../../../../source/domain/doctor/differences/of-workloads.ts';
 import { type AppCause, toAppFacts } from '../../../../source/domain/doctor/pods/app-facts.ts';
-import { withWhatChanged } from '../../../../source/domain/doctor/pods/going-back.ts';
 import { commandsOf, printedAs } from '../../../helpers/advice.ts';
 
 const failedAt = Date.UTC(2027, 0, 4);

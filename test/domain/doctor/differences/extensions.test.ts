@@ -1,44 +1,58 @@
 import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/base/loaded.ts';
 import type { NodeRecord } from '../../../../source/domain/cluster/nodes/node.ts';
-import type { SetupChange } from '../../../../source/domain/cluster/nodes/setup-change.ts';
 import type { VersionChange } from '../../../../source/domain/cluster/nodes/version-change.ts';
-import { listChangesBeforeProblem } from '../../../../source/domain/doctor/causes/changes-before.ts';
-import { withLeads } from '../../../../source/domain/doctor/causes/finding-groups.ts';
-import { blameMissingExtensions } from '../../../../source/domain/doctor/causes/setup-changes.ts';
 import { withUpgradeBlame } from '../../../../source/domain/doctor/causes/upgrades.ts';
-import type { DiagnosedNode } from '../../../../source/domain/doctor/diagnosed-node.ts';
 import { completeFinding, type Remedy } from '../../../../source/domain/doctor/finding.ts';
 import { commandsOf, printedAs } from '../../../helpers/advice.ts';
+import { compareProblem, listShown, quoting, withDetails } from '../../../helpers/differences.ts';
 import { crashingPod, minute, troubledApp, upgradeNode, withExtensions } from '../../../helpers/upgrades.ts';
 
 const iscsiError = 'nsenter: failed to execute iscsiadm: No such file or directory';
 const unknown = { next: 'Read its log.', isCauseUnknown: true } as const;
 const known = { next: 'Correct the password.' };
-const loss = { part: 'extensions', at: minute(0), lost: ['iscsi-tools', 'util-linux-tools'], gained: [] } as const;
+const lose = (name: string) => ({
+  kind: 'extension',
+  id: name,
+  from: { name },
+  to: null,
+  after: minute(0),
+  at: minute(0),
+});
+const loss = ['iscsi-tools', 'util-linux-tools'].map(lose);
 const bare = withExtensions(upgradeNode('intel', { upgraded: 0 }));
-const intel = { ...bare, setupChanges: [loss] };
+const intel = { ...bare, factChanges: loss };
 const peers = (['ryzen', 'm1mac'] as const).map((name) => withExtensions(upgradeNode(name), 'iscsi-tools'));
 const restore = 'talos-tui extensions add iscsi-tools util-linux-tools -n intel';
 
 describe('a missing extension', () => {
-  const blame = (host: NodeRecord, error: string, remedy: Remedy, since = 2, others = peers) =>
-    blameMissingExtensions({ host, nodes: [host, ...others], errors: [error], since: minute(since) }, remedy);
+  /** Returns null unless it gives the remedy. */
+  function blame(host: NodeRecord, error: string, remedy: Remedy, since = 2, others = peers) {
+    const problem = {
+      ...remedy,
+      since: minute(since),
+      evidence: [{ label: 'log', text: 'exit 1' }, ...quoting(error).evidence],
+    };
+    const group = compareProblem(
+      problem,
+      [host.address],
+      [host, ...others].map((node) => withDetails(node, {}, minute(60))),
+    );
+    return group.cause.steps?.[0]?.action !== 'change extensions'
+      ? null
+      : { shown: listShown(group), remedy: { next: group.cause.next, steps: group.cause.steps ?? [] } };
+  }
 
   it('is restored with all that went with it, if the error names it, however much later', () => {
     expect(blame(intel, iscsiError, known, 5000)).toEqual({
-      evidence: {
-        kind: 'change',
-        label: 'changed',
-        text: expect.stringContaining('without the extensions iscsi-tools'),
-      },
-      remedy: { next: expect.stringMatching(/^Restore/), steps: printedAs(restore) },
+      shown: [expect.stringMatching(/^the extensions iscsi-tools(,| and) util-linux-tools were there until/)],
+      remedy: { next: expect.stringMatching(/^Add/), steps: printedAs(restore) },
     });
   });
 
   it('is suspected of a failure with no other cause, only if that began at about the same time', () => {
     expect(blame(intel, 'exit 1', unknown)?.remedy).toEqual({
-      next: expect.stringMatching(/^If the application worked before/),
+      next: expect.stringMatching(/^If that is the cause/),
       steps: printedAs(restore),
     });
     expect(blame(intel, 'exit 1', unknown, 20)).toBeNull();
@@ -56,22 +70,18 @@ describe('a missing extension', () => {
     expect(commandsOf(blame(intel, 'exit 1', unknown, -20)?.remedy)).toBe(restore);
   });
 
-  it('is not suspected if the node has only got more, or only a new address', () => {
-    const gain = { ...loss, lost: [], gained: ['zfs'] };
-    const address = { part: 'address', at: minute(0), from: '192.0.2.7', to: '192.0.2.77' } as const;
-    expect(blame({ ...bare, setupChanges: [gain] }, 'exit 1', unknown)).toBeNull();
-    expect(commandsOf(blame({ ...bare, setupChanges: [address, loss] }, 'exit 1', unknown)?.remedy)).toBe(restore);
+  it('is removed again if it is new', () => {
+    const gain = { ...lose('zfs'), from: null, to: { name: 'zfs' } };
+    expect(commandsOf(blame({ ...bare, factChanges: [gain] }, 'exit 1', unknown)?.remedy)).toBe(
+      'talos-tui extensions remove zfs -n intel',
+    );
   });
 
   it('is named by the first telling word of its name, in any line', () => {
     const others = [withExtensions(upgradeNode('ryzen'), 'nonfree-kmod-nvidia-lts', 'zfs')];
-    const failure = { host: bare, nodes: [bare, ...others], since: 0 };
-    const find = (error: string) => blameMissingExtensions({ ...failure, errors: ['exit 1', error] }, known)?.evidence;
-    expect(find('no NVIDIA driver')).toEqual({
-      label: 'differs',
-      text: 'only intel lacks the extension nonfree-kmod-nvidia-lts',
-    });
-    expect(find('zfs: command not found')?.text).toMatch(/extension zfs$/);
+    const find = (error: string) => blame(bare, error, known, 0, others)?.shown;
+    expect(find('no NVIDIA driver')).toEqual(['only this node lacks the extension nonfree-kmod-nvidia-lts']);
+    expect(find('zfs: command not found')).toEqual(['only this node lacks the extension zfs']);
   });
 
   it('is unknown while the extensions have not been read', () => {
@@ -112,44 +122,13 @@ describe('a missing extension', () => {
     });
     const finding = completeFinding({ name: 'pods', text: '', since: minute(1), ...unknown }, null);
     const run = (host: NodeRecord) =>
-      commandsOf(withUpgradeBlame(finding, [app], { nodes: [...peers, host], now: minute(5) }));
+      commandsOf(
+        compareProblem(
+          { ...withUpgradeBlame(finding, [app], { now: minute(5) }), pods: [], concerns: [host.address] },
+          [null],
+          [...peers, host].map((node) => withDetails(node)),
+        ).cause,
+      );
     expect([run(intel), run(bare)]).toEqual([restore, 'talos-tui upgrade --to v1.13.3']);
-  });
-});
-
-describe('the row of what changed on a node', () => {
-  function explain(setupChanges: readonly SetupChange[], remedy: Remedy, since = 2) {
-    const node = { ...upgradeNode('intel'), setupChanges };
-    const cause = completeFinding({ name: 'service', text: '', since: minute(since), ...remedy }, node.address);
-    const diagnosed = { node, getDetail: () => loadingState } as unknown as DiagnosedNode;
-    const before = listChangesBeforeProblem({ cause, addresses: [node.address] }, [], [diagnosed], minute(60));
-    return withLeads(cause, [
-      { key: '', cause, each: [cause], nodes: [], addresses: [], follows: [], before, ruledOut: null },
-    ]);
-  }
-  const kubelet = { part: 'kubelet', at: minute(0), from: 'v1.34.1', to: 'v1.35.0' } as const;
-  const address = { part: 'address', at: minute(0), from: '192.0.2.7', to: '192.0.2.77' } as const;
-
-  it('offers the way back if nothing else explains the problem', () => {
-    expect(explain([kubelet], unknown)).toMatchObject({
-      evidence: [{ label: 'changed', text: expect.stringContaining('kubelet v1.34.1 → v1.35.0') }],
-      steps: printedAs(expect.stringContaining('--to v1.34.1')),
-    });
-    expect(explain([address], unknown).next).toMatch(/give it 192\.0\.2\.7 again/);
-  });
-
-  it('undoes a change of the extensions in either direction', () => {
-    expect(commandsOf(explain([loss], unknown))).toBe(restore);
-    expect(commandsOf(explain([{ ...loss, lost: [], gained: ['zfs'] }], unknown))).toBe(
-      'talos-tui extensions remove zfs -n intel',
-    );
-  });
-
-  it('keeps the cure of a known cause', () => {
-    expect(explain([kubelet], known)).toMatchObject({ evidence: [{ label: 'changed' }], next: known.next });
-  });
-
-  it('is left out if the node worked for a while after the change', () => {
-    expect(explain([kubelet], unknown, 20)).toMatchObject({ evidence: [], next: unknown.next });
   });
 });

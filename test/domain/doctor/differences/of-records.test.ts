@@ -1,15 +1,13 @@
 import { expect, it } from 'vitest';
 import type { PastChange } from '../../../../source/domain/cluster/history/history.ts';
-import { listChangesBeforeProblem } from '../../../../source/domain/doctor/causes/changes-before.ts';
-import { completeFinding } from '../../../../source/domain/doctor/finding.ts';
 import { summarizeConfigChange } from '../../../../source/domain/run/report/change-summary.ts';
 import { selectDiagnosedNodes } from '../../../../source/state/doctor/select-diagnosis.ts';
+import { compareProblem, listAll, listShown } from '../../../helpers/differences.ts';
 import { addresses, doctorInput } from '../../../helpers/doctor.ts';
 import { pastChange, succeeded } from '../../../helpers/history.ts';
 import { readAt } from '../../../helpers/nodes.ts';
 
 const ago = (minutes: number): number => readAt - minutes * 60_000;
-const cause = completeFinding({ name: 'service', text: '', next: '' }, addresses.ryzen);
 const summary = 'API server to v1.34.5';
 
 const apply = (minutes: number, mode: string, node: string = addresses.ryzen) =>
@@ -21,15 +19,15 @@ const step = (minutes: number, node?: string) => [
 
 function before(changes: readonly PastChange[], configurationAt: number | null = null) {
   const { cluster, viewState } = doctorInput({ read: { ryzen: { configurationAt } } });
-  return listChangesBeforeProblem({ cause, addresses: [] }, changes, selectDiagnosedNodes(cluster, viewState), readAt);
+  return compareProblem({}, [null], selectDiagnosedNodes(cluster, viewState), { changes }).differences;
 }
 
 const wordsOf = (...input: Parameters<typeof before>) => before(...input).map(({ what }) => what);
 
-it('lists a change once across its steps and nodes, and omits older changes', () => {
+it('lists a change once across its steps and nodes, and the likelier one first', () => {
   const old = pastChange(ago(50), addresses.ryzen, 'service kubelet restart');
-  expect(wordsOf([old, ...step(9)], ago(8))).toEqual([summary]);
-  expect(wordsOf([...step(9), ...step(5, addresses.intel)])).toEqual([`${summary} on 2 nodes`]);
+  expect(wordsOf([old, ...step(9)], ago(8))).toEqual([summary, 'service kubelet restart']);
+  expect(wordsOf([...step(9), ...step(5, addresses.intel)])).toEqual([`${summary}, on 2 nodes`]);
 });
 
 it('does not mistake the end of a trial for an external change', () => {
@@ -37,7 +35,7 @@ it('does not mistake the end of a trial for an external change', () => {
 });
 
 it('advises undoing a change of the machine config only if it is in effect', () => {
-  const isAdvised = (changes: readonly PastChange[]) => before(changes).map(({ undo }) => undo !== undefined);
+  const isAdvised = (changes: readonly PastChange[]) => before(changes).map(({ isSuspect }) => isSuspect);
   expect(isAdvised(step(9))).toEqual([true]);
   expect(isAdvised([apply(9, 'try --timeout 300s')])).toEqual([false]);
   expect(isAdvised([apply(9, 'staged')])).toEqual([false]);
@@ -59,7 +57,7 @@ it.each([
 ])('after an upgrade of Talos, advises %s', (_, fromVersion, undoStep) => {
   const more = { ...succeeded, fromVersion };
   const upgrade = pastChange(ago(5), addresses.ryzen, 'upgrade --image a/installer:v1.13.4', more);
-  expect(before([upgrade])).toMatchObject([{ what: 'Talos to v1.13.4', undoStep }]);
+  expect(before([upgrade])).toMatchObject([{ what: 'Talos to v1.13.4', wayBack: { steps: [undoStep] } }]);
 });
 
 it('summarizes a new machine config', () => {
@@ -72,9 +70,11 @@ it('summarizes a new machine config', () => {
 it('offers no rollback for health checks that time out', () => {
   const { cluster, viewState } = doctorInput({});
   const upgrade = pastChange(ago(5), addresses.ryzen, 'upgrade --image a/installer:v1.13.4', succeeded);
-  const problem = { cause: { ...cause, topic: { kind: 'load' } as const }, addresses: [] };
-  const changes = listChangesBeforeProblem(problem, [upgrade], selectDiagnosedNodes(cluster, viewState), readAt);
-  expect(JSON.stringify(changes)).not.toContain('rollback');
+  const problem = { topic: { kind: 'load' }, isCauseUnknown: true } as const;
+  const group = compareProblem(problem, [addresses.ryzen], selectDiagnosedNodes(cluster, viewState), {
+    changes: [upgrade],
+  });
+  expect([listAll(group), listShown(group), group.cause.steps]).toEqual([['Talos to v1.13.4'], [], undefined]);
 });
 
 it.each([
@@ -88,11 +88,11 @@ it.each([
   ['image-pull', null, { text: 'ghcr.io/shop/mailer:2.4: NotFound' }, false, false],
   ['image-pull', null, { text: 'no such host' }, true, true],
 ] as const)('advises an undo for %s on %s with %j only if that change can cause it', (name, node, more, ...wanted) => {
-  const problem = { cause: { ...cause, name, node, ...more }, addresses: [] };
+  const problem = { name, ...more, ...(name === 'application' && { pods: ['apps/web'] }) };
   const hasUndo = (changes: readonly PastChange[], configurationAt: number | null) => {
     const { cluster, viewState } = doctorInput({ read: { ryzen: { configurationAt } } });
-    const [change] = listChangesBeforeProblem(problem, changes, selectDiagnosedNodes(cluster, viewState), readAt);
-    return change?.undo !== undefined;
+    const { differences } = compareProblem(problem, [node], selectDiagnosedNodes(cluster, viewState), { changes });
+    return differences.some(({ isSuspect }) => isSuspect);
   };
   const upgrade = pastChange(
     ago(5),

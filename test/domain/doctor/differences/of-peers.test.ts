@@ -1,15 +1,14 @@
 import { expect, it } from 'vitest';
-import { loadingState } from '../../../../source/domain/base/loaded.ts';
 import type { PastChange } from '../../../../source/domain/cluster/history/history.ts';
-import type { DiagnosedNode } from '../../../../source/domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding } from '../../../../source/domain/doctor/finding.ts';
-import { findPeerLeads, findSuspects, withTellingNotices } from '../../../../source/domain/doctor/leads/peer-leads.ts';
+import { withTellingNotices } from '../../../../source/domain/doctor/logs/telling-notices.ts';
 import { withFittingRemedies } from '../../../../source/domain/doctor/remedies/remedies.ts';
 import { settingsReader } from '../../../../source/talosctl/configuration-client.ts';
+import { compareProblem, listAll, withDetails } from '../../../helpers/differences.ts';
 import { addresses } from '../../../helpers/doctor.ts';
 import { ago } from '../../../helpers/doctor-findings.ts';
 import { pastChange, succeeded } from '../../../helpers/history.ts';
-import { homelabNode, ok, readAt } from '../../../helpers/nodes.ts';
+import { homelabNode } from '../../../helpers/nodes.ts';
 
 interface Machine {
   machine?: object;
@@ -36,8 +35,7 @@ function diagnose(
         )
       : [],
   };
-  const getDetail = (part: string, key = part) => (details[key] ? ok(details[key]) : loadingState);
-  return { node, now: readAt, getDetail } as DiagnosedNode;
+  return withDetails(node, details);
 }
 
 const finding = {
@@ -55,16 +53,17 @@ function leadsOf(
   changes: PastChange[] = [],
 ) {
   const nodes = [diagnose('ryzen', first), diagnose('intel', own), diagnose('m1mac', second)];
-  return findSuspects(findings, findings, nodes)
-    .flatMap((one) => findPeerLeads(one, changes))
-    .map(({ text }) => text)
-    .join('\n');
+  return listAll(compareProblem(findings[0] ?? finding, [addresses.intel], nodes, { findings, changes })).join('\n');
 }
 
 it('names what only the node has, first what its error mentions', () => {
   const own = { talosVersion: 'v1.13.2', machine: { nodeTaints: { gpu: 'NoSchedule' } } };
   expect(leadsOf(own, [{ extensions: ['iscsi-tools'] }])).toBe(
-    'perhaps related: only this node has machine.nodeTaints.gpu: NoSchedule; runs Talos v1.13.2, not v1.13.3; lacks the extension iscsi-tools',
+    [
+      'only this node has machine.nodeTaints.gpu: NoSchedule',
+      'only this node lacks the extension iscsi-tools',
+      'Talos is v1.13.2 here, but v1.13.3 elsewhere',
+    ].join('\n'),
   );
 });
 
@@ -83,13 +82,15 @@ it('shows neither secrets nor control characters', () => {
   const leads = leadsOf({
     machine: { registries, env: { https_proxy: 'http://a:canary@b' }, sysctls: { 'a\x1b[2J': '1' } },
   });
-  expect(leads).toMatch(/machine.registries.*machine.env.*machine.sysctls/);
+  expect(leads).toMatch(/machine.registries.*machine.env.*machine.sysctls/s);
   expect(['canary', '\x1b'].filter((text) => leads.includes(text))).toEqual([]);
 });
 
-it('gives no lead if a peer has the same finding, or logs the same error', () => {
+it('gives no lead if its peers have the same finding, or one logs the same error', () => {
   const own = { talosVersion: 'v1.13.2' };
-  expect(leadsOf(own, [], [finding, { ...finding, node: addresses.ryzen }])).toBe('');
+  expect(
+    leadsOf(own, [], [finding, { ...finding, node: addresses.ryzen }, { ...finding, node: addresses.m1mac }]),
+  ).toBe('');
   const quoting = { ...finding, evidence: [{ label: 'log', text: 'failed: no route to 10.0.0.1' }] };
   expect(leadsOf(own, [{ error: 'no route to 10.0.0.2' }], [quoting])).toBe('');
 });
@@ -101,8 +102,10 @@ it('quotes a recurring error only if no peer has its pattern', () => {
 });
 
 it('names a change of the day before, unless a peer had one too', () => {
-  const changes = [addresses.intel, addresses.ryzen].map((node) => pastChange(ago(600), node, 'rollback', succeeded));
-  expect(leadsOf({}, [], [finding], changes.slice(0, 1))).toContain('was changed 10 h ago');
+  const changes = [addresses.intel, addresses.ryzen].map((node) =>
+    pastChange(ago(600), node, 'apply-config --mode auto', succeeded),
+  );
+  expect(leadsOf({}, [], [finding], changes.slice(0, 1))).toBe('machine config changed');
   expect(leadsOf({}, [], [finding], changes)).toBe('');
 });
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { RelatedObject, Revision } from '../../../../source/domain/apps/history.ts';
 import type { Application, AppPod, FailingContainer } from '../../../../source/domain/apps/types.ts';
-import { findAppChanges } from '../../../../source/domain/doctor/pods/app-changes.ts';
+import { findAppChanges } from '../../../../source/domain/doctor/differences/app-baseline.ts';
+import { withWhatChanged } from '../../../../source/domain/doctor/differences/of-workloads.ts';
 import { toAppFacts } from '../../../../source/domain/doctor/pods/app-facts.ts';
-import { withWhatChanged } from '../../../../source/domain/doctor/pods/going-back.ts';
 
 // Times are in minutes.
 const week = 7 * 24 * 60;

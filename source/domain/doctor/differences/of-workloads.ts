@@ -3,12 +3,27 @@ import { lookWithKubectl } from '../../advice/steps.ts';
 import type { NeededObject, RelatedObject, Revision, WorkloadManager } from '../../apps/history.ts';
 import { watchedOwnerKinds } from '../../apps/recorder.ts';
 import { describeDifferences, describeImages, shortenImage } from '../../apps/template-differences.ts';
-import type { Application } from '../../apps/types.ts';
+import type { Application, AppRecord } from '../../apps/types.ts';
 import { capitalize, formatNameList } from '../../base/count-text.ts';
-import { isOfKind, parseWorkloadKey } from '../../kubernetes/workload.ts';
-import { type Remedy, toClause } from '../finding.ts';
-import { type AppChanges, findAppChanges } from './app-changes.ts';
-import { type AppCause, type AppFacts, findFailingPod, formatOwner, listFailingPods, splitPodId } from './app-facts.ts';
+import { hourMs } from '../../base/duration.ts';
+import { getKubernetesName } from '../../cluster/inventory/kubernetes-nodes.ts';
+import { getAppName, isOfKind, parseWorkloadKey } from '../../kubernetes/workload.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { type DoctorFinding, type Remedy, toClause } from '../finding.ts';
+import {
+  type AppCause,
+  type AppFacts,
+  findFailingPod,
+  formatOwner,
+  listFailingPods,
+  splitPodId,
+  toAppFacts,
+} from '../pods/app-facts.ts';
+import { isFindingAbout, isSystemPod } from '../pods/system-pods.ts';
+import { type AppChanges, findAppChanges } from './app-baseline.ts';
+import type { FoundDifference } from './difference.ts';
+
+// What Kubernetes remembers: an application's revisions, images and objects, and the DaemonSets on a node.
 
 /** One change in words, and how to undo it. */
 interface Change {
@@ -35,14 +50,14 @@ const describePodSteps = (steps: readonly AdviceStep[]): string =>
 const nameObjects = (objects: readonly NeededObject[]): string =>
   formatNameList(objects.map(({ kind, name }) => `${kind} ${name}`));
 
-function describeRevision(app: Application, { number, differences, doubts = [] }: Revision, cause: AppCause): Change {
+function describeRevision(app: Application, { number, differences, doubts = [] }: Revision, cause?: AppCause): Change {
   const kinds = new Set(differences.map(({ kind }) => kind));
   const change = { text: describeDifferences(differences), brief: 'it fails since its update' };
   if (!kinds.has('image') && !kinds.has('spec') && kinds.has('checksum')) return change;
   // An update also reveals what any new pod would meet, such as a full quota or a registry that is down.
   const isRevealed =
-    cause.shared?.name === 'image-pull' ? !kinds.has('image') : !findFailingPod(app)?.failing && !kinds.has('spec');
-  if (isRevealed && cause.brief !== null) return change;
+    cause?.shared?.name === 'image-pull' ? !kinds.has('image') : !findFailingPod(app)?.failing && !kinds.has('spec');
+  if (isRevealed && cause?.brief) return change;
   const gone = doubts.filter(({ isGone }) => isGone);
   if (gone.length > 0)
     return {
@@ -132,7 +147,11 @@ function adviseManager({ tool, source }: WorkloadManager): string {
   return `Revert the change in Git too (${source}), or ${tool} brings it back.`;
 }
 
-function adviseUndoing(changes: readonly Change[], cause: AppCause, manager: WorkloadManager | null): Remedy {
+function adviseUndoing(
+  changes: readonly Change[],
+  cause: Pick<AppCause, 'brief' | 'remedy'>,
+  manager: WorkloadManager | null,
+): Remedy {
   const undo = changes.flatMap((change) => change.undo ?? []).join(', and ');
   const obstacles = changes.flatMap((change) => change.obstacle ?? []);
   if (undo === '')
@@ -149,16 +168,29 @@ function adviseUndoing(changes: readonly Change[], cause: AppCause, manager: Wor
   return { next: [advice, ...obstacles].join(' '), ...(steps.length > 0 && { steps }) };
 }
 
+/** Lists how an application differs from when it worked, its own update first. */
+function listChanges(
+  app: Application,
+  facts: AppFacts,
+  cause?: AppCause,
+): readonly (Change & { readonly at: number })[] {
+  const history = facts.histories.get(app.key);
+  const { revision, image, related, undated } = findAppChanges(app, history);
+  const updatedAt = history?.revisions.find(({ number }) => number > (revision?.number ?? 0))?.at ?? app.since;
+  return [
+    ...(revision ? [{ ...describeRevision(app, revision, cause), at: updatedAt }] : []),
+    ...(image ? [{ ...describeImage(app, image), at: image.to.since }] : []),
+    ...related.map((object) => ({ ...describeRelated(app, object, facts), at: object.changedAt })),
+    ...undated.map((object) => ({ ...describeUndated(app, object), at: object.changedAt })),
+  ];
+}
+
+export const maxShownDifferences = 2;
+
 /** Adds what has changed since the application worked. If nothing else is known, that change is the cause. */
 export function withWhatChanged(cause: AppCause, app: Application, facts: AppFacts): AppCause {
   const history = facts.histories.get(app.key);
-  const { revision, image, related, undated } = findAppChanges(app, history);
-  const changes = [
-    ...(revision ? [describeRevision(app, revision, cause)] : []),
-    ...(image ? [describeImage(app, image)] : []),
-    ...related.map((object) => describeRelated(app, object, facts)),
-    ...undated.map((object) => describeUndated(app, object)),
-  ];
+  const changes = listChanges(app, facts, cause).slice(0, maxShownDifferences);
   if (changes.length === 0) return cause;
   return {
     ...cause,
@@ -169,4 +201,61 @@ export function withWhatChanged(cause: AppCause, app: Application, facts: AppFac
     ],
     remedy: adviseUndoing(changes, cause, history?.manager ?? null),
   };
+}
+
+export interface WorkloadSources extends Partial<Pick<AppFacts, 'crashErrors' | 'histories'>> {
+  readonly apps?: AppRecord | null;
+  readonly troubledApps?: readonly Application[];
+}
+
+const noCause = { brief: null, remedy: { next: '' } };
+
+function toWayBack(change: Change | undefined, app: Application, { histories }: AppFacts): Remedy | undefined {
+  return change?.undo ? adviseUndoing([change], noCause, histories.get(app.key)?.manager ?? null) : undefined;
+}
+
+/** Lists the changes of a finding's applications that it does not show yet. */
+export function listWorkloadChanges(finding: DoctorFinding, sources: WorkloadSources): readonly FoundDifference[] {
+  const facts = toAppFacts(sources);
+  const shown = finding.evidence?.some(({ kind }) => kind === 'change') ? maxShownDifferences : 0;
+  return (sources.troubledApps ?? [])
+    .filter((app) => isFindingAbout(finding, app))
+    .flatMap((app) =>
+      listChanges(app, facts)
+        .slice(shown)
+        .map((change): FoundDifference => {
+          const { text, at } = change;
+          return { kind: 'application', key: text, node: null, what: text, at, wayBack: toWayBack(change, app, facts) };
+        }),
+    );
+}
+
+/** Pods and their owner are dated by different clocks. */
+const maxClockErrorMs = 30_000;
+
+/** A node stands on the DaemonSets that give it its network, its storage and its drivers. The key is the application's. */
+export function listRollouts(nodes: readonly DiagnosedNode[], sources: WorkloadSources): readonly FoundDifference[] {
+  const facts = toAppFacts(sources);
+  const addresses = new Map(nodes.map(({ node }) => [getKubernetesName(node), node.address]));
+  const all = nodes.length === 0 ? [] : [...(sources.apps?.values() ?? [])];
+  return all.flatMap((app) => {
+    const { key, changedAt, pods } = app;
+    if (!changedAt || !isOfKind(key, 'DaemonSet') || !isSystemPod(getAppName(key))) return [];
+    const [before, current] = facts.histories.get(key)?.revisions.slice(-2) ?? [];
+    const change =
+      before && current && changedAt - current.at < maxClockErrorMs ? describeRevision(app, before) : undefined;
+    const what = `${formatOwner(app)} was rolled out${change?.text ? `: ${change.text}` : ''}`;
+    const rollout = {
+      kind: 'rollout',
+      key,
+      what,
+      names: [parseWorkloadKey(key).name],
+      wayBack: toWayBack(change, app, facts),
+    } as const;
+    // A pod that comes much later is only a replacement.
+    return pods.flatMap(({ node, createdAt: at }) => {
+      const isNew = at !== null && at > changedAt - maxClockErrorMs && at - changedAt < hourMs;
+      return isNew && addresses.has(node) ? { ...rollout, at, node: addresses.get(node) ?? null } : [];
+    });
+  });
 }

@@ -1,0 +1,111 @@
+import { hourMs, minuteMs } from '../../base/duration.ts';
+import type { FindingName } from '../../cluster/status/finding-kinds.ts';
+import { hasRegistryResponded } from '../causes/dependence.ts';
+import { type DoctorFinding, hasTopic } from '../finding.ts';
+import type { DifferenceKind, FoundDifference, RankedDifference } from './difference.ts';
+import { findMention, needsMention } from './mentions.ts';
+
+/** No setting and no version of Talos wears a part out, fills a disk, or changes what is stored in Kubernetes. */
+const kindsBeyondChanges: readonly FindingName[] = [
+  'disk',
+  'disk-full',
+  'image-damaged',
+  'talosconfig',
+  'pod-security',
+  'events',
+  'lost-node',
+  'load-balancer',
+  'upgrade-stuck',
+];
+
+/** A new kernel can cause these, but the machine config cannot. */
+const kindsBeyondSettings: readonly FindingName[] = [
+  'hardware',
+  'network-card',
+  'file-system',
+  'memory',
+  'out-of-memory',
+  'application',
+];
+
+/** These follow the hardware, which differs in most clusters. */
+const hardwareExtensionPattern = /ucode|firmware|guest-agent|^(?:i915|amdgpu|mei|thunderbolt|xe)$/;
+const hardwareKinds: readonly FindingName[] = ['kernel', 'driver', 'network-card', 'link', 'reboots'];
+
+const settingKinds: readonly DifferenceKind[] = ['configure', 'configured elsewhere', 'setting', 'kubelet', 'endpoint'];
+
+function isBeyondNodes(problem: DoctorFinding): boolean {
+  const { name, node, concerns = [] } = problem;
+  if (hasTopic(problem, 'load') || kindsBeyondChanges.includes(name)) return true;
+  // An application that fails on several nodes has a problem of its own.
+  if (name === 'application') return node === null && concerns.length === 0;
+  return node === null && name === 'image-pull' && hasRegistryResponded(problem);
+}
+
+function canExplain({ kind, at, names = [], past, wayBack }: FoundDifference, problem: DoctorFinding): boolean {
+  const { name } = problem;
+  if (kind === 'application') return true;
+  // These only tell what went on. A change of ours that is not in effect has no way back.
+  if (['event', 'boot', 'log'].includes(kind) || (past && !wayBack) || isBeyondNodes(problem)) return false;
+  // An application is compared with how it was before such an upgrade (causes/upgrades.ts).
+  if (kind === 'upgraded elsewhere' && (name === 'application' || problem.pods)) return false;
+  if (kind === 'extension' && at === null && names.every((one) => hardwareExtensionPattern.test(one)))
+    return hardwareKinds.includes(name);
+  return !settingKinds.includes(kind) || !kindsBeyondSettings.includes(name);
+}
+
+/** A change is not suspected if the cluster then worked for this long. */
+const maxSuspectAgeMs = 15 * minuteMs;
+/** A problem is often dated a little before its cause is noticed. */
+const maxLateMs = minuteMs;
+/** A node's pods are evicted at most this long before the boot that changes its extensions. */
+const maxDrainMs = 30 * minuteMs;
+
+/** Returns how long before the problem it happened, or infinity if it came later or has no time. */
+function getLeadMs({ kind, at, after = at ?? 0 }: FoundDifference, since: number): number {
+  if (at === null || after > since + (kind === 'extension' ? maxDrainMs : maxLateMs)) return Number.POSITIVE_INFINITY;
+  return Math.max(0, since - at);
+}
+
+export interface RankedProblem {
+  readonly finding: DoctorFinding;
+  readonly since: number;
+  /** What programs have stated about it and its effects. */
+  readonly errors: readonly string[];
+  /** Returns 1 if all failing nodes have it and no healthy one, -1 if it does not tell them apart, and 0 if that is unknown. */
+  readonly getSplit: (difference: FoundDifference) => number;
+}
+
+const pointsByMention = { name: 4, words: 2 };
+
+function rank(
+  difference: FoundDifference,
+  { finding, since, errors, getSplit }: RankedProblem,
+): readonly RankedDifference[] {
+  const { kind, at, after = at ?? 0, isLoss } = difference;
+  const mention = findMention(difference, errors, finding);
+  const leadMs = getLeadMs(difference, since);
+  const split = getSplit(difference);
+  const canCause = canExplain(difference, finding);
+  // What changed at some time while nobody watched may be much older than the problem.
+  const isNear = leadMs < maxSuspectAgeMs && (at ?? 0) - after < hourMs;
+  const isOnlyHere = at === null && (mention !== null || !needsMention(kind));
+  const isSuspect =
+    canCause &&
+    (kind === 'application' || mention === 'name' || isNear || isOnlyHere || (leadMs === 0 && mention !== null));
+  const isListed = isSuspect || kind === 'log' || leadMs < (canCause && split > 0 ? 48 * hourMs : hourMs);
+  const closeness = isNear ? 2 + Number(leadMs < 2 * minuteMs) : 0;
+  const score =
+    (mention ? pointsByMention[mention] : 0) +
+    closeness +
+    split +
+    Number(isLoss === true) +
+    3 * Number(kind === 'application');
+  return isListed ? [{ ...difference, mention, isSuspect, score }] : [];
+}
+
+/** Returns those that may matter, the most likely first. */
+export const rankDifferences = (all: readonly FoundDifference[], problem: RankedProblem): readonly RankedDifference[] =>
+  all
+    .flatMap((difference) => rank(difference, problem))
+    .sort((a, b) => Number(b.isSuspect) - Number(a.isSuspect) || b.score - a.score || (b.at ?? 0) - (a.at ?? 0));
