@@ -96,6 +96,8 @@ export interface ClusterState {
   readonly readOnly: boolean;
   /** In a production cluster, a single key press never confirms a change. */
   readonly production: boolean;
+  /** The addresses under `nodes` in the talosconfig, if those are in use. */
+  readonly talosconfigNodes?: readonly string[];
   /** `endpoints` are the configured ones. `endpoint` is the one in use, or null until one has responded. */
   readonly endpoints: readonly string[];
   readonly endpoint: string | null;
@@ -221,6 +223,7 @@ export function createInitialClusterState(start: InitialClusterOptions): Cluster
     formatStep: formatUnboundStep,
     readOnly,
     production,
+    talosconfigNodes: source === 'talosconfig' ? nodes : [],
     endpoints,
     endpoint: null,
     nodes: { ids: nodes, byId: Object.fromEntries(nodes.map((node) => [node, createNode(node)])) },

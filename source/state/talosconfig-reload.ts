@@ -23,6 +23,7 @@ export function applyReloadedTalosconfig(state: ClusterState, reloaded: Reloaded
   const { endpoints, nodes, source, roles, certificateNotAfter } = reloaded;
   return {
     ...state,
+    talosconfigNodes: source === 'talosconfig' ? nodes : [],
     endpoints,
     roles,
     certificateNotAfter,

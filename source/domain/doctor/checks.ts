@@ -239,7 +239,7 @@ export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorChec
     ),
     checkBootstrap(diagnosedNodes),
     ...runEtcdClusterChecks(diagnosedNodes, etcd, cluster.etcdMembers),
-    ...checkConflicts(diagnosedNodes, cluster.endpoints),
+    ...checkConflicts(diagnosedNodes, cluster),
     checkVirtualIp(diagnosedNodes),
     ...checkMissingComponents(diagnosedNodes),
     ...runKubernetesChecks(cluster),

@@ -13,6 +13,7 @@ export interface ClusterAccessState {
   readonly accessFailure: Failure | null;
   /** The configured endpoints. */
   readonly endpoints?: readonly string[];
+  readonly talosconfigNodes?: readonly string[] | undefined;
   /** The expiry time of the talosconfig's certificate in ms since the epoch, or null if unknown. */
   readonly certificateNotAfter: number | null;
 }

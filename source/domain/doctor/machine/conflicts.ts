@@ -10,6 +10,7 @@ import { type DiagnosedNode, findMainLink, listKnownHosts } from '../diagnosed-n
 import { buildCheckIfFound, type DoctorCheck, type Findings, toLocalClock } from '../finding.ts';
 import { cleanLogLine } from '../logs/evidence-line.ts';
 import { getTalosLogTime } from '../logs/talos-log.ts';
+import type { ClusterAccessState } from './access.ts';
 
 /** Lists the machines whose cluster endpoint differs from the majority. If only two exist and differ, both are listed. */
 function listDifferingEndpoints(diagnosedNodes: readonly DiagnosedNode[]) {
@@ -105,41 +106,40 @@ function findDuplicateAddresses(diagnosedNodes: readonly DiagnosedNode[]): Findi
   );
 }
 
-/** talosctl picks any endpoint, so it fails now and then while one of them is gone. */
-function findLeftEndpoints(diagnosedNodes: readonly DiagnosedNode[], endpoints: readonly string[]): Findings {
-  const moves = diagnosedNodes.flatMap((diagnosed) => {
-    const old = diagnosed.node.factChanges?.find(({ kind }) => kind === 'address');
-    const endpoint = old && endpoints.find((one) => toCanonicalHost(one) === toCanonicalHost(old.from?.value ?? ''));
-    return endpoint && !isUnresponsive(diagnosed.node) ? [{ diagnosed, endpoint, since: old.at }] : [];
+type NamedHosts = Pick<ClusterAccessState, 'endpoints' | 'talosconfigNodes'>;
+
+/** talos-tui follows a node to its new address, but talosctl fails at the old one. */
+function findLeftAddresses(
+  diagnosedNodes: readonly DiagnosedNode[],
+  { endpoints = [], talosconfigNodes = [] }: NamedHosts,
+): Findings {
+  const responding = diagnosedNodes.filter(({ node }) => !isUnresponsive(node));
+  const moves = responding.flatMap((diagnosed) => {
+    const change = diagnosed.node.factChanges?.find(({ kind }) => kind === 'address');
+    const old = toCanonicalHost(change?.from?.value ?? '');
+    const isLeft = change && [...endpoints, ...talosconfigNodes].map(toCanonicalHost).includes(old);
+    return isLeft && !responding.flatMap(listKnownHosts).includes(old) ? [{ diagnosed, old, since: change.at }] : [];
   });
-  const taken = new Set(
-    moves.length === 0 ? [] : diagnosedNodes.filter(({ node }) => !isUnresponsive(node)).flatMap(listKnownHosts),
+  const renewed = endpoints.map(
+    (one) => moves.find(({ old }) => old === toCanonicalHost(one))?.diagnosed.node.address ?? one,
   );
-  const left = moves.filter(({ endpoint }) => !taken.has(toCanonicalHost(endpoint)));
-  const renewed = endpoints.map((one) => left.find(({ endpoint }) => endpoint === one)?.diagnosed.node.address ?? one);
-  return left.map(({ diagnosed, endpoint, since }) => ({
-    ...getSettingFields(diagnosed, 'endpoints', 'config info'),
+  return moves.map(({ diagnosed, old, since }) => ({
+    ...getSettingFields(diagnosed, 'old-address', 'config info'),
     severity: 'warning',
-    text: withDetails(
-      `has a new address, ${diagnosed.node.address}`,
-      `the talosconfig still has the endpoint ${endpoint}`,
-    ),
+    text: withDetails(`has a new address, ${diagnosed.node.address}`, `the talosconfig still has ${old}`),
     beginsWithVerb: true,
     since,
     isAlone: true,
-    next: `Give the node ${endpoint} again, as a static address or a DHCP reservation. To keep the new address, put it into the talosconfig.`,
-    steps: [{ action: 'set endpoints', endpoints: [...new Set(renewed)] }],
+    next: `Give the node ${old} again, as a static address or a DHCP reservation. To keep the new address, put it into the talosconfig.`,
+    steps: renewed.join() === endpoints.join() ? [] : [{ action: 'set endpoints', endpoints: [...new Set(renewed)] }],
   }));
 }
 
 /** Reports the names, addresses and endpoints that cannot work together. */
-export const checkConflicts = (
-  nodes: readonly DiagnosedNode[],
-  endpoints: readonly string[] = [],
-): readonly DoctorCheck[] =>
+export const checkConflicts = (nodes: readonly DiagnosedNode[], named: NamedHosts): readonly DoctorCheck[] =>
   buildCheckIfFound('settings', '', [
     findWrongEndpoints(nodes),
     findDuplicateNodeNames(nodes),
     findDuplicateAddresses(nodes),
-    findLeftEndpoints(nodes, endpoints),
+    findLeftAddresses(nodes, named),
   ]);

@@ -212,7 +212,7 @@ it('gives a crashing system pod the policy that has just selected it', () => {
 
 describe('a node with a new address', () => {
   const check = (endpoints: readonly string[], one = newAddress) =>
-    checkConflicts(nodesWith({ intel: [one] }), endpoints).flatMap(({ findings }) => findings);
+    checkConflicts(nodesWith({ intel: [one] }), { endpoints }).flatMap(({ findings }) => findings);
 
   it('is a problem while the talosconfig has its old one', () => {
     const [finding] = check([ryzen, '192.0.2.7']);
@@ -221,6 +221,14 @@ describe('a node with a new address', () => {
       `has a new address, ${intel}`,
       `talosctl config endpoint ${ryzen} ${intel}`,
     ]);
+  });
+
+  it('is one too if the old one is only among its nodes', () => {
+    const [found] = checkConflicts(nodesWith({ intel: [newAddress] }), {
+      endpoints: [ryzen],
+      talosconfigNodes: ['192.0.2.7'],
+    });
+    expect(found?.findings).toMatchObject([{ details: 'the talosconfig still has 192.0.2.7', steps: [] }]);
   });
 
   it('is none once the talosconfig is mended, or if another node has the old one', () => {
