@@ -1,6 +1,7 @@
 /**
  * Each command beside the same job by hand. In `byHand`, `ALL`, `CP`, `ONE` and `LAST` choose the nodes of a talosctl
- * command, and `kubectl` begins one of kubectl. `LAST` in a command is the last node's name.
+ * command, and `kubectl` begins one of kubectl. `EACH` runs it for each node, with that node's `FILE`. In a command,
+ * `LAST` is the last node's name, `FOLDER` has those files, and `OUTPUT` is a file that does not exist yet.
  */
 export interface CommandRow {
   readonly command: string;
@@ -24,6 +25,11 @@ export const commandRows: readonly CommandRow[] = [
   row('services', 5, 'ALL service'),
   row('services LAST', 4, 'LAST service'),
   row('apps', 8, 'kubectl get pods,deployments,daemonsets,statefulsets -A'),
+  row('drift --folder FOLDER', 9, 'EACH apply-config --dry-run -f FILE'),
+  more('apply --dry-run --folder FOLDER', 62, 'EACH apply-config --dry-run -f FILE'),
+  more('convert --dry-run --folder FOLDER', 22, 'EACH validate -m metal -c FILE'),
+  row('support LAST -O OUTPUT', 21, 'LAST support -O OUTPUT'),
+  row('etcd snapshot OUTPUT', 9, 'ONE etcd snapshot OUTPUT'),
   row('etcd', 8, 'ONE etcd members', 'CP etcd status', 'CP etcd alarm list'),
   row('etcd members', 8, 'ONE etcd members'),
   row('logs -s kubelet --tail 20', 6, 'ALL logs kubelet --tail 20'),
@@ -65,8 +71,5 @@ export const commandRows: readonly CommandRow[] = [
   row('get hostname', 6, 'ALL get hostname'),
 ];
 
-/** These ask no cluster, or need files that the bench does not have, or write some. */
-export const commandsWithoutRow = [
-  ...['trust', 'completion', 'docs'],
-  ...['drift', 'apply', 'convert', 'deploy', 'talosconfig', 'support'],
-];
+/** These ask no cluster, or are a dialogue that has no dry run. */
+export const commandsWithoutRow = ['trust', 'completion', 'docs', 'deploy', 'talosconfig'];

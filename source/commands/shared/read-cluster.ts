@@ -9,8 +9,8 @@ import { readRememberedCluster } from '../../program/remembered-file.ts';
 import { resolveNodeAddress } from '../../program/upgrade/choices.ts';
 import { clusterReadTimeoutMs, withAllNodes } from '../../program/whole-cluster.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { waitUntilFullyRead } from '../../state/fully-read.ts';
-import type { Needs } from '../../state/needs.ts';
+import { isClusterFullyRead, waitUntilFullyRead } from '../../state/fully-read.ts';
+import { everything, type Needs } from '../../state/needs.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError } from '../../text/errors.ts';
@@ -55,15 +55,21 @@ type ReadSetup = ClusterSetup & {
   readonly readsStorage?: boolean;
 };
 
-/** Starts an engine and waits until what it needs has been read once, or until `isEnough` returns true. */
-export async function readClusterOnce(
-  setup: ReadSetup,
-  shutdown: Shutdown,
-  isEnough?: ClusterStatePredicate,
-): Promise<Engine> {
+function openEngine(setup: ReadSetup, shutdown: Shutdown): Engine {
   const engine = startEngine({ ...setup, keepUpdated: false });
   shutdown.stopOnExit(engine);
   syncReleasesToStore(engine.store, setup);
+  return engine;
+}
+
+/** Starts an engine and waits until what it needs has been read once, or until `isEnough` returns true. */
+export const readClusterOnce = (
+  setup: ReadSetup,
+  shutdown: Shutdown,
+  isEnough?: ClusterStatePredicate,
+): Promise<Engine> => waitForRead(openEngine(setup, shutdown), isEnough);
+
+async function waitForRead(engine: Engine, isEnough?: ClusterStatePredicate): Promise<Engine> {
   const whole = waitForAllNodesRead(engine, clusterReadTimeoutMs);
   const enough = isEnough ? waitUntilFullyRead(engine.store, clusterReadTimeoutMs, isEnough) : whole;
   const notice = setTimeout(() => {
@@ -93,20 +99,59 @@ async function resolveKnownAddresses(
   return found.every((address) => known.includes(toCanonicalHost(address))) ? [...new Set(found)] : null;
 }
 
+const withOnly = (setup: ReadSetup, nodes: readonly string[] | null): ReadSetup =>
+  nodes ? { ...setup, settings: { ...setup.settings, nodes, nodesFrom: 'configuration' } } : setup;
+
+/** Returns null unless the live view has seen all these names. */
+function recallAddresses({ settings, stateFolder }: ClusterSetup, names: readonly string[]): readonly string[] | null {
+  if (names.length === 0 || settings.nodesFrom === 'configuration') return null;
+  const known = Object.entries(readRememberedCluster(stateFolder, settings).nodes);
+  const found = names.flatMap((name) => known.find(([, { hostname }]) => hostname === name)?.[0] ?? []);
+  return found.length === names.length ? [...new Set(found)] : null;
+}
+
+/** The nodes are read at their remembered addresses while their names are looked up. The lookup decides. */
+async function openNamedNodes(setup: ReadSetup, names: readonly string[], shutdown: Shutdown) {
+  const recalled = recallAddresses(setup, names);
+  const lookup = resolveKnownAddresses(setup, names);
+  const early = recalled && openEngine(withOnly(setup, recalled), shutdown);
+  const only = await lookup;
+  if (early && only?.join() === recalled.join()) return { engine: early, only };
+  await early?.stop();
+  return { engine: openEngine(withOnly(setup, only), shutdown), only };
+}
+
+interface NamedReadOptions {
+  /** Reads the other nodes too. */
+  readonly isWhole?: boolean | undefined;
+  readonly isEnough?: ClusterStatePredicate | undefined;
+  /** Gets the nodes that have responded, while a silent worker or Kubernetes' list of nodes is still awaited. */
+  readonly onResponding?: (result: ReadNodesResult) => void;
+}
+
+function areRespondingNodesRead(state: ClusterState): boolean {
+  return isClusterFullyRead({ ...state, needs: { ...(state.needs ?? everything), workers: 'responding' } });
+}
+
 /**
  * Reads only the nodes with these names or addresses (all if empty), because other nodes may be off.
- * @param shouldReadAll - read the other nodes too
  * @throws AppError `configuration` for an unknown node name
  */
 export async function readNamedNodes(
   setup: ReadSetup,
   names: readonly string[],
   shutdown: Shutdown,
-  shouldReadAll = false,
-  isEnough?: ClusterStatePredicate,
+  { isWhole, isEnough, onResponding }: NamedReadOptions = {},
 ): Promise<ReadNodesResult> {
-  const only = shouldReadAll ? null : await resolveKnownAddresses(setup, names);
-  const settings = only && ({ ...setup.settings, nodes: only, nodesFrom: 'configuration' } as const);
-  const engine = await readClusterOnce(settings ? { ...setup, settings } : setup, shutdown, isEnough);
+  const { engine, only } = isWhole
+    ? { engine: openEngine(setup, shutdown), only: null }
+    : await openNamedNodes(setup, names, shutdown);
+  const whole = waitForRead(engine, isEnough);
+  if (onResponding && names.length === 0) {
+    await Promise.race([whole, waitUntilFullyRead(engine.store, clusterReadTimeoutMs, areRespondingNodesRead)]);
+    const nodes = selectNodes(engine.store.getState().nodes).filter(({ contact }) => contact.state === 'answering');
+    onResponding({ engine, nodes });
+  }
+  await whole;
   return { engine, nodes: findNodesByName(only ? [] : names, engine.store.getState()) };
 }

@@ -38,15 +38,13 @@ const leftOutNotice = `traffic and load take a call for each node; to see them, 
 /** JSON has every part, but counters instead of rates. */
 async function readTabOnNodes(
   nodes: readonly NodeRecord[],
-  command: TabRequest & { readonly isJson: boolean },
+  command: TabRequest & { readonly isJson: boolean; readonly isFleetTable: boolean },
   engine: Engine,
   signal: AbortSignal,
 ): Promise<readonly NodeTabReadings[]> {
   const options = { client: engine.client, readFromNodes: engine.feed.readFromNodes, signal, now: () => Date.now() };
   const parts = listRequiredParts(nodes, command, engine);
-  const isFleetTable = !command.isJson && nodes.length > maxFewNodes;
-  const leftOut = parts.filter(({ part }) => isFleetTable && getReadingTerms(part).isForFewNodes);
-  if (leftOut.length > 0) printWarning(leftOutNotice);
+  const leftOut = parts.filter(({ part }) => command.isFleetTable && getReadingTerms(part).isForFewNodes);
   const unread = Object.fromEntries(leftOut.map((part) => [getPartKey(part), leftOutReading]));
   const wanted = parts.filter((part) => !leftOut.includes(part));
   const counters = wanted.filter((part) => !command.isJson && hasCounters(part));
@@ -84,24 +82,39 @@ export async function runTabCommand(program: ProgramOptions, command: TabRequest
   await runWithCluster(program, shutdown, async (setup) => {
     // Diagnostics need all nodes, because a node's etcd member is assessed against the other members.
     const isWhole = command.tab === 'diagnostics';
-    const { engine, nodes } = await readNamedNodes(
-      { ...setup, needs: getNeeds(command) },
-      command.nodes,
-      shutdown,
-      isWhole,
-    );
     const abortController = new AbortController();
     shutdown.onCleanUp('screen', () => abortController.abort());
+    const reads: Promise<readonly NodeTabReadings[]>[] = [];
+    const asked = new Set<string>();
+
+    function readOthers({ engine, nodes }: { readonly engine: Engine; readonly nodes: readonly NodeRecord[] }): void {
+      const others = nodes.filter(({ address }) => !asked.has(address));
+      for (const { address } of others) asked.add(address);
+      const request = { ...command, isJson: program.json, isFleetTable: !program.json && nodes.length > maxFewNodes };
+      reads.push(readTabOnNodes(others, request, engine, abortController.signal));
+    }
+
+    const { engine, nodes } = await readNamedNodes({ ...setup, needs: getNeeds(command) }, command.nodes, shutdown, {
+      isWhole,
+      onResponding: readOthers,
+    });
+    readOthers({ engine, nodes });
     const only = nodes.length === 1 ? (nodes[0]?.address ?? null) : null;
     const hasPods = command.tab === 'containers' && !program.json;
-    const [readings] = await Promise.all([
-      readTabOnNodes(nodes, { ...command, isJson: program.json }, engine, abortController.signal),
+    const [groups] = await Promise.all([
+      Promise.all(reads),
       hasPods && openPodReports(engine).read(only),
       isWhole && engine.apiServers.read(),
     ]);
     const cluster = engine.store.getState();
-    const current = readings.map((one) => ({ ...one, node: cluster.nodes.byId[one.node.address] ?? one.node }));
+    const states = new Map(groups.flat().map(({ state }) => [state.address, state]));
+    const isLeftOut = ({ readings }: TabsState): boolean => Object.values(readings).includes(leftOutReading);
+    if ([...states.values()].some(isLeftOut)) printWarning(leftOutNotice);
+    const readings = nodes.flatMap((node) => {
+      const state = states.get(node.address);
+      return state ? { node: (isWhole && cluster.nodes.byId[node.address]) || node, state } : [];
+    });
     const output = program.json ? buildTabJsonOutput : buildTabTextOutput;
-    return output(isWhole ? current : readings, command, cluster, Date.now());
+    return output(readings, command, cluster, Date.now());
   });
 }

@@ -19,7 +19,7 @@ export async function runTimeline(
 ): Promise<void> {
   const since = parseTimeOption('--since', request.since, Date.now()) ?? 0;
   await runWithCluster(program, shutdown, async (setup) => {
-    const { engine, nodes } = await readNamedNodes(setup, request.nodes, shutdown, true);
+    const { engine, nodes } = await readNamedNodes(setup, request.nodes, shutdown, { isWhole: true });
     const timeout = AbortSignal.timeout(logReadTimeoutMs);
     const all = await readTimeline(engine, setup, timeout);
     const input = {

@@ -230,13 +230,10 @@ export async function runReportCommand(
     const definition = reportsByName[name] as ReportDefinition<unknown>;
     const isEnough = request.snapshot && canTakeBackup;
     const { isWhole, needs } = definition;
-    const { engine, nodes } = await readNamedNodes(
-      { ...setup, needs },
-      request.nodes ?? [],
-      shutdown,
+    const { engine, nodes } = await readNamedNodes({ ...setup, needs }, request.nodes ?? [], shutdown, {
       isWhole,
       isEnough,
-    );
+    });
     if (request.snapshot) return runEtcdSnapshot(engine, setup, request.snapshot, program.json);
     return printReport(
       definition,

@@ -1,4 +1,6 @@
 import { spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
 import { type CommandRow, commandRows } from '../command-rows.ts';
@@ -49,19 +51,34 @@ export async function commands(): Promise<readonly Figure[]> {
       LAST: nodes.slice(-1),
     };
 
+    const folder = join(home.folder, 'configs');
+    const getFile = ({ hostname }: ListedNode): string => join(folder, `${hostname}.yaml`);
+    mkdirSync(folder, { mode: 0o700 });
+    for (const node of nodes) {
+      const { stdout } = run('talosctl', '-n', node.address, 'get', 'mc', 'v1alpha1', '-o', 'json');
+      writeFileSync(getFile(node), JSON.parse(stdout).spec, { mode: 0o600 });
+    }
+    const splitLine = (line: string): readonly string[] =>
+      line.split(' ').map((word) => ({ FOLDER: folder, OUTPUT: join(home.folder, randomUUID()) })[word] ?? word);
+
     function runByHand(line: string) {
-      const [first = '', ...words] = line.split(' ');
+      const [first = '', ...words] = splitLine(line);
+      if (first === 'EACH') {
+        const runOn = (node: ListedNode) =>
+          run('talosctl', '-n', node.address, ...words.map((word) => (word === 'FILE' ? getFile(node) : word)));
+        return nodes.map(runOn).reduce((worst, result) => (worst.status === 0 ? result : worst));
+      }
       const addresses = groups[first]?.map(({ address }) => address);
       return addresses ? run('talosctl', '-n', addresses.join(), ...words) : run(first, ...words);
     }
 
     function compare(row: CommandRow) {
-      const args = row.command.replace('LAST', nodes.at(-1)?.hostname ?? '').split(' ');
+      const line = row.command.replace('LAST', nodes.at(-1)?.hostname ?? '');
       const measureOurs = (...flags: string[]) =>
-        measureMs(() => run(process.execPath, programFile, ...args, ...flags), 1);
+        measureMs(() => run(process.execPath, programFile, ...splitLine(line), ...flags), 1);
       const byHandMs = row.byHand.reduce((sum, line) => sum + measureMs(() => runByHand(line), 0), 0);
       const textMs = measureOurs();
-      const hasJson = !args.includes('--print');
+      const hasJson = !/--print|^support/.test(line);
       const json = hasJson ? `, JSON ${Math.round(measureOurs('--json'))} ms` : '';
       return {
         row,

@@ -1,13 +1,23 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { allCommands } from '../../../source/commands/all.ts';
+import { getCacheFilePath, saveForNextStart } from '../../../source/program/remembered-file.ts';
 import { createFleetScenario } from '../../../source/simulator/cluster/clusters.ts';
+import { getPracticePaths } from '../../../source/simulator/practice/practice-folder.ts';
 import { commandRows, commandsWithoutRow } from '../../bench/command-rows.ts';
+import { pass } from '../../helpers/computer.ts';
 import { openRunPractice, type RunPractice } from '../../helpers/run-practice.ts';
 
 async function measure(lab: RunPractice, command: string) {
   const before = lab.talosctl.calls().length;
   const startedAt = Date.now();
-  const ended = await lab.run(...command.replace('LAST', 'm1mac').split(' '));
+  const ended = await lab.run(
+    ...command
+      .replace('LAST', 'm1mac')
+      .replace('FOLDER', getPracticePaths(lab.practice.directory).configuration)
+      .split(' '),
+  );
   return { ...ended, starts: lab.talosctl.calls().length - before, durationMs: Date.now() - startedAt };
 }
 
@@ -57,6 +67,28 @@ it.each([
   expect(lab.talosctl.calls().filter((call) => call.startsWith('processes '))).toHaveLength(count);
 });
 
+describe('a name that the live view remembers', () => {
+  async function listCalls(address: string) {
+    const lab = await openRunPractice();
+    const { context, contexts } = parse(readFileSync(lab.practice.talosconfigPath, 'utf8'));
+    const file = getCacheFilePath(lab.stateFolder, { context, endpoints: contexts[context].endpoints });
+    await saveForNextStart(file, { at: Date.now(), nodes: [[address, 'm1mac', 'controlplane']] });
+    const { stdout } = await measure(lab, 'addresses m1mac');
+    return { stdout, calls: lab.talosctl.calls() };
+  }
+
+  it('is looked up while the node is read, and is not believed', async () => {
+    const { stdout, calls } = await listCalls('192.168.1.101');
+    expect(calls).toContainEqual(expect.stringMatching(/^get machinestatus .*-n 192.168.1.101/));
+    expect([stdout.includes('192.168.1.103/24'), stdout.includes('192.168.1.101/24')]).toEqual([true, false]);
+  });
+
+  it('costs no second read if it is right', async () => {
+    const { calls } = await listCalls('192.168.1.103');
+    expect(calls.filter((call) => call.startsWith('get machinestatus'))).toHaveLength(1);
+  });
+});
+
 describe('while a worker drops every packet', () => {
   it.each(['etcd members', 'cordon worker-001 --dry-run', 'restart worker-001 kubelet --dry-run'])(
     '%s does not wait for it',
@@ -71,6 +103,14 @@ describe('while a worker drops every packet', () => {
     const { exitCode, stdout } = await measure(await openFleet(6, 'node-blackholed:worker-003'), 'addresses');
     expect(stdout).toContain('worker-003: could not be read');
     expect(exitCode).toBe(1);
+  });
+
+  it('a table reads the other nodes meanwhile', async () => {
+    const lab = await openFleet(6, 'node-blackholed:worker-003');
+    const ended = measure(lab, 'addresses');
+    await pass(4000);
+    const early = lab.talosctl.calls().filter((call) => call.startsWith('get addresses'));
+    expect([early.length, (await ended).durationMs > 4000]).toEqual([1, true]);
   });
 
   it('health fails without starting talosctl health, which would wait for it', async () => {
