@@ -41,7 +41,7 @@ const withNodeNames = (nodes: readonly string[], text: string): string =>
 export const findingSentence = ({ finding, nodes }: Pick<DoctorRow, 'finding' | 'nodes'>): string =>
   withNodeNames(nodes, finding.text);
 
-/** Returns e.g. "2 h ago: ryzen started" or "2 h ago: ryzen, API server to v1.34.5". */
+/** Returns e.g. "2 h ago: ryzen booted" or "2 h ago: ryzen, API server to v1.34.5". */
 function toDifferenceDetail(
   { at, node, what, kind, past, statesTime }: FoundDifference,
   input: DoctorInput,

@@ -216,9 +216,9 @@ it('lists a boot once, whether the timeline has it or only the doctor', async ()
   const boot = (name: 'intel' | 'ryzen', at: number) =>
     ({ kind: 'boot', at, nodes: [{ name, address: homelabNode(name).address }], text: 'rebooted' }) as const;
   const listBoots = async (...entries: readonly Partial<TimelineEntry>[]) =>
-    (await share([], entries)).match(/(?<=: )(?:started|rebooted)$/gm)?.toSorted();
-  expect(await listBoots()).toEqual(['started']);
+    (await share([], entries)).match(/(?<=: )(?:re)?booted$/gm)?.toSorted();
+  expect(await listBoots()).toEqual(['booted']);
   expect(await listBoots(boot('intel', bootedAt - 20_000))).toEqual(['rebooted']);
-  expect(await listBoots(boot('ryzen', bootedAt))).toEqual(['rebooted', 'started']);
+  expect(await listBoots(boot('ryzen', bootedAt))).toEqual(['booted', 'rebooted']);
   expect(await listBoots(boot('intel', bootedAt - 3_600_000))).toEqual(['rebooted', 'started']);
 });

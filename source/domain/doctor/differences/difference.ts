@@ -31,6 +31,8 @@ export interface FoundDifference {
   readonly statesTime?: true;
   /** The words by which an error can name it. */
   readonly names?: readonly string[];
+  /** It comes with the make of a card, so the node has always had it. */
+  readonly isOfMake?: boolean;
   /** Something is gone, or down. */
   readonly isLoss?: boolean;
   readonly wayBack?: Remedy | undefined;

@@ -83,6 +83,9 @@ function listNames(kind: FactKind, { from, to }: FactDifference, names: readonly
   return name.includes(' ') ? words : [name, ...words];
 }
 
+const isOfMake = (difference: FactDifference): boolean =>
+  !('at' in difference) && (difference.kind === 'offload' || difference.from?.driver !== undefined);
+
 const isLoss = ({ from, to }: FactDifference): boolean =>
   to === null || to.state === 'down' || (to.addresses === '' && Boolean(from?.addresses));
 
@@ -117,6 +120,7 @@ export function toFactDifferences<T extends FactDifference>(
       ...describe(first, subject, names.length > 1),
       names: listNames(kind, first, names),
       isLoss: isLoss(first),
+      isOfMake: isOfMake(first),
       wayBack: waysBack[kind]?.({ ...first, node, names }),
     };
   });

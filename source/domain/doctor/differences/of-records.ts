@@ -59,7 +59,7 @@ function findUnexplainedBoot(
   const isOurs = changes.some(
     (one) => one.node === node.address && one.restarts && one.at < at && at < (one.endedAt ?? one.at) + bootGraceMs,
   );
-  const boot = isOurs ? [] : [{ kind: 'boot', key: 'boot', at, node: node.address, what: 'started' } as const];
+  const boot = isOurs ? [] : [{ kind: 'boot', key: 'boot', at, node: node.address, what: 'booted' } as const];
   const upgrade = getLastUpgrade(node);
   if (!upgrade || upgrade.by === 'you') return boot;
   const { next, step } = adviseGoingBack(upgrade, sources);

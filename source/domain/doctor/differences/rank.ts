@@ -78,34 +78,48 @@ export interface RankedProblem {
 
 const pointsByMention = { name: 4, words: 2 };
 
-function rank(
+/** What changed at some time while nobody watched may be much older than the problem. */
+const isNear = (difference: FoundDifference, since: number): boolean =>
+  getLeadMs(difference, since) < maxSuspectAgeMs &&
+  (difference.at ?? 0) - (difference.after ?? difference.at ?? 0) < hourMs;
+
+/** A node has worked with what only it has, unless it has just booted or changed. */
+function hasReason(
   difference: FoundDifference,
-  { finding, since, errors, getSplit }: RankedProblem,
-): readonly RankedDifference[] {
-  const { kind, at, after = at ?? 0, isLoss } = difference;
+  mention: RankedDifference['mention'],
+  since: number,
+  hasChanged: boolean,
+): boolean {
+  const { kind, at } = difference;
+  if (kind === 'application' || mention === 'name') return true;
+  if (at === null) return mention !== null || (hasChanged && !needsMention(kind));
+  return isNear(difference, since) || (getLeadMs(difference, since) === 0 && mention !== null);
+}
+
+function rank(difference: FoundDifference, problem: RankedProblem, hasChanged: boolean): readonly RankedDifference[] {
+  const { finding, since, errors, getSplit } = problem;
+  const { kind, at, isLoss } = difference;
   const mention = findMention(difference, errors, finding);
   const leadMs = getLeadMs(difference, since);
   const split = getSplit(difference);
   const canCause = canExplain(difference, finding);
-  // What changed at some time while nobody watched may be much older than the problem.
-  const isNear = leadMs < maxSuspectAgeMs && (at ?? 0) - after < hourMs;
-  const isOnlyHere = at === null && (mention !== null || !needsMention(kind));
-  const isSuspect =
-    canCause &&
-    (kind === 'application' || mention === 'name' || isNear || isOnlyHere || (leadMs === 0 && mention !== null));
-  const isListed = isSuspect || kind === 'log' || leadMs < (canCause && split > 0 ? 48 * hourMs : hourMs);
-  const closeness = isNear ? 2 + Number(leadMs < 2 * minuteMs) : 0;
-  const score =
-    (mention ? pointsByMention[mention] : 0) +
-    closeness +
-    split +
-    Number(isLoss === true) +
-    3 * Number(kind === 'application');
-  return isListed ? [{ ...difference, mention, isSuspect, score }] : [];
+  const isSuspect = canCause && hasReason(difference, mention, since, hasChanged);
+  const isOnlyHere = kind === 'log' || (canCause && at === null && !needsMention(kind));
+  const isListed = isSuspect || isOnlyHere || leadMs < (canCause && split > 0 ? 48 * hourMs : hourMs);
+  const points = [
+    mention ? pointsByMention[mention] : 0,
+    isNear(difference, since) ? 2 + Number(leadMs < 2 * minuteMs) : 0,
+    3 * Number(kind === 'application'),
+    split,
+    Number(isLoss === true),
+  ];
+  return isListed ? [{ ...difference, mention, isSuspect, score: points.reduce((sum, more) => sum + more) }] : [];
 }
 
 /** Returns those that may matter, the most likely first. */
-export const rankDifferences = (all: readonly FoundDifference[], problem: RankedProblem): readonly RankedDifference[] =>
-  all
-    .flatMap((difference) => rank(difference, problem))
+export function rankDifferences(all: readonly FoundDifference[], problem: RankedProblem): readonly RankedDifference[] {
+  const hasChanged = all.some((one) => one.kind !== 'event' && isNear(one, problem.since));
+  return all
+    .flatMap((difference) => rank(difference, problem, hasChanged))
     .sort((a, b) => Number(b.isSuspect) - Number(a.isSuspect) || b.score - a.score || (b.at ?? 0) - (a.at ?? 0));
+}

@@ -7,7 +7,7 @@ import { commandsOf } from '../../../helpers/advice.ts';
 import { appPod } from '../../../helpers/apps.ts';
 import { cardOf, compareProblem, listAll, listShown, quoting, withDetails } from '../../../helpers/differences.ts';
 import { addresses } from '../../../helpers/doctor.ts';
-import { crashingPod, minute, troubledApp, upgradeNode } from '../../../helpers/upgrades.ts';
+import { crashingPod, minute, troubledApp, upgradeNode, withExtensions } from '../../../helpers/upgrades.ts';
 
 const { ryzen, intel, m1mac } = addresses;
 const unknown = { isCauseUnknown: true, since: minute(-5) } as const;
@@ -156,6 +156,19 @@ describe('a view that has never seen the node work', () => {
 
   it('finds the link that is up on its peers', () => {
     expect(compareLinks(timeout, 'up')).toEqual(['eth1 is down here, but up elsewhere']);
+  });
+
+  it('shows no other driver for a timeout, and another extension only right after a change', () => {
+    const odd = (factChanges: readonly FactChange[]) =>
+      withDetails(
+        { ...withExtensions(upgradeNode('intel'), 'zfs'), factChanges },
+        { links: [cardOf('eth0', { driver: 'tg3' })] },
+      );
+    const peer = withDetails(withExtensions(upgradeNode('ryzen')), { links: [cardOf('eth0')] });
+    const compareOdd = (...changes: FactChange[]) =>
+      compareProblem({ ...unknown, ...timeout }, [intel], [odd(changes), peer]);
+    expect([listShown(compareOdd()), listAll(compareOdd())]).toEqual([[], ['only this node has the extension zfs']]);
+    expect(compareOdd(newKubelet).differences.map(({ isSuspect }) => isSuspect)).toEqual([true, true]);
   });
 
   it('ignores it if a healthy peer has it down too, or the error is about something else', () => {

@@ -81,7 +81,7 @@ describe('a problem without a cause', () => {
     const machineStatus = { stage: 'running', ready: true, unmetConditions: [], bootMarker: iso(22) };
     expect(leadsOf({ cluster: withIntel({ services }) })).toEqual(['had a change in its service cri: Started']);
     expect(leadsOf({ cluster: withIntel({ services }) }, { key: 'service:cri' })).toEqual([]);
-    expect(leadsOf({ cluster: withIntel({ services, machineStatus }) })).toEqual(['started']);
+    expect(leadsOf({ cluster: withIntel({ services, machineStatus }) })).toEqual(['booted']);
   });
 });
 
