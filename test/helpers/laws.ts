@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { isCalmAnswer } from '../../source/domain/base/frame.ts';
 import { nodeName } from '../../source/domain/cluster/nodes/node.ts';
 import { findingNames } from '../../source/domain/cluster/status/finding-kinds.ts';
 import { listDecidingParts } from '../../source/domain/doctor/deciding-parts.ts';
@@ -51,7 +52,7 @@ const listWithoutReadings = (state: ClusterState): readonly string[] =>
 function listContradictions(state: ClusterState, read: DoctorState): readonly string[] {
   const found = [...listWithoutReadings(state)];
   const alarms = listAlarms(state);
-  if (alarms.length > 0 && selectClusterAnswer(state).mood === 'healthy') found.push('row 2 hides an alarm');
+  if (alarms.length > 0 && isCalmAnswer(selectClusterAnswer(state))) found.push('row 2 hides an alarm');
   for (const node of selectNodes(state.nodes)) {
     const name = nodeName(node);
     const isMarked = selectNodeVerdict(state, node.address).health !== 'healthy';
@@ -93,7 +94,7 @@ export async function openOnlooker(nodeCount: number, hasStorage: boolean) {
   const everExplained = new Set<string>();
 
   function checkSteady(state: ClusterState): void {
-    if (hasAlarmed && selectClusterAnswer(state).mood === 'healthy') report('steady', 'row 2 says healthy');
+    if (hasAlarmed && isCalmAnswer(selectClusterAnswer(state))) report('steady', 'row 2 says healthy');
     hasAlarmed ||= listAlarms(state).length > 0;
     const explained = listExplainedSubjects(state);
     for (const subject of listAlarms(state).map(getSubjectName))

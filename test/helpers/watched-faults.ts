@@ -2,6 +2,7 @@ import { expect } from 'vitest';
 import { buildNodesJsonOutput, buildNodesTableOutput } from '../../source/commands/nodes/run.ts';
 import { startNotifying } from '../../source/commands/shared/notify.ts';
 import { printNews } from '../../source/commands/view/plain/follow.ts';
+import { isCalmAnswer } from '../../source/domain/base/frame.ts';
 import { formatMarkdownReport } from '../../source/domain/share/markdown.ts';
 import type { TimelineEntry } from '../../source/domain/timeline/types.ts';
 import type { ClusterSetup } from '../../source/program/cluster-setup.ts';
@@ -103,7 +104,7 @@ function expectSameVerdicts(state: ClusterState, read: DoctorState): void {
   });
   const reportTable = formatMarkdownReport(report);
   const isHealthy = selectProblems(state).every(({ subject }) => subject.kind === 'app');
-  expect(selectClusterAnswer(state).mood === 'healthy', 'answer').toBe(selectProblems(state).length === 0);
+  expect(isCalmAnswer(selectClusterAnswer(state)), 'answer').toBe(selectProblems(state).length === 0);
   for (const { finding, short, text } of selectProblems(state).flatMap((one) => [one, ...one.effects])) {
     if (!finding) continue;
     expect(short, 'headline').not.toContain(': ');

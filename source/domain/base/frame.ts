@@ -5,6 +5,8 @@ export type Mood = 'plain' | 'healthy' | 'done' | 'planned' | 'warning' | 'failu
 
 /** One sentence that answers the page's question. */
 export interface Answer {
+  /** Nothing needs the user, although its mood is `unknown`. */
+  readonly isOnlyDoubt?: true;
   readonly mood: Mood;
   readonly text: string;
   /** Stands on the right, if there is room, e.g. "node 2 of 3". */
@@ -83,3 +85,5 @@ export const toFactItems = (label: FactLabel, texts: readonly string[]): readonl
 
 export const listTextsOf = (all: readonly FactItem[], label: FactLabel): readonly string[] =>
   all.flatMap((one) => (one.label === label ? one.text : []));
+
+export const isCalmAnswer = ({ mood, isOnlyDoubt }: Answer): boolean => mood === 'healthy' || isOnlyDoubt === true;

@@ -1,6 +1,7 @@
 import { Text } from 'ink';
 import Spinner from 'ink-spinner';
 import { memo, type ReactElement, useSyncExternalStore } from 'react';
+import { isCalmAnswer } from '../../domain/base/frame.ts';
 import { toSentence } from '../../domain/base/sentence.ts';
 import { truncate } from '../../text/width.ts';
 import { AnswerRow } from '../components/frame.tsx';
@@ -21,7 +22,7 @@ export const ClusterAnswer = memo(function ClusterAnswer({ columns, run }: Clust
   const isConnecting = useCluster((state) => selectHeader(state).isConnecting);
   const live = useCluster((state) => selectLiveAnswer(state, planned));
   const question = useSyncExternalStore(run.subscribe, () => selectQuestionAnswer(run.getState()));
-  const answer = live.mood === 'healthy' && question ? { ...question, text: toSentence(question.text) } : live;
+  const answer = isCalmAnswer(live) && question ? { ...question, text: toSentence(question.text) } : live;
   if (isConnecting) {
     return (
       <Text wrap="truncate">

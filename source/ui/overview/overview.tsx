@@ -1,4 +1,5 @@
 import { type ReactElement, useMemo, useState } from 'react';
+import { isCalmAnswer } from '../../domain/base/frame.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectClusterAnswer } from '../../state/cluster-answer.ts';
 import { selectNodeVerdict } from '../../state/problems.ts';
@@ -30,7 +31,7 @@ const minRowsForAnswer = 4;
 
 /** The card explains a muted problem, a slow response, old data and paused graphs. */
 function isCalmAt(state: ClusterState, address: string | null): boolean {
-  if (address === null || selectClusterAnswer(state).mood !== 'healthy' || state.allowance.reason) return false;
+  if (address === null || !isCalmAnswer(selectClusterAnswer(state)) || state.allowance.reason) return false;
   const isLate = Boolean(state.nodes.byId[address]?.contact.error) || address in selectStaleNodeAges(state);
   return !isLate && selectNodeVerdict(state, address).health === 'healthy';
 }

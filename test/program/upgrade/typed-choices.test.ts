@@ -22,7 +22,7 @@ function setUp() {
   const store = createStore(() => clusterOf(nodes.slice(0, 2)));
   const read = vi.fn(async () => void store.setState(clusterOf(nodes), true));
   expect(isClusterFullyRead(store.getState())).toBe(true);
-  return { engine: { store, kubernetesNodes: { read } } as unknown as Engine, read };
+  return { engine: { store, kubernetesNodes: { read, prepare() {} } } as unknown as Engine, read };
 }
 
 it('--nodes also leaves out nodes that only Kubernetes lists', async () => {

@@ -14,7 +14,7 @@ it('the doctor checks healthy storage and reports no problems', async () => {
 it('the doctor names a faulted volume and unavailable Ceph data', async () => {
   const { stdout, exitCode } = await run('doctor', ...faults);
   expect(stdout).toMatch(/^✖ the Longhorn volume \S+ is faulted/m);
-  expect(stdout).toMatch(/^✖ Ceph reports PG_AVAILABILITY/m);
+  expect(stdout).toMatch(/^✖ Ceph cannot serve some of its data/m);
   expect(exitCode).toBe(1);
 });
 

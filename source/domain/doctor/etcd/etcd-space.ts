@@ -107,7 +107,7 @@ function getRemedy(databases: readonly Database[], etcd: EtcdSummary): Remedy {
     };
   }
   return {
-    next: `Defragment one member at a time, which frees enough. ${risk}`,
+    next: `Defragment one member at a time. ${risk}`,
     steps: listDefragmentSteps(
       etcd,
       databases.map(({ node }) => node.address),

@@ -22,7 +22,7 @@ function describeShared(apps: readonly Application[]): readonly string[] {
     pods[1]?.[field] && pods.every((one) => one[field] === pods[1]?.[field]) ? `the ${field} ${pods[1][field]}` : [],
   );
   return apps.length > 1 && Math.max(...starts) - Math.min(...starts) < 2 * minuteMs
-    ? [...shared, 'the time at which they began to fail']
+    ? [...shared, 'their start, within two minutes']
     : shared;
 }
 

@@ -22,7 +22,8 @@ function listCause(problem: ClusterProblem, { isOnly, isStated }: Mention): read
   // The rows of the applications name one whose cause is unknown.
   if (isStated || (subject.kind === 'app' && !appCause)) return [];
   const text = appCause && subject.kind === 'app' ? appCause : short;
-  return [{ label: 'cause', text: isOnly ? text : formatWithSubject({ subject, text }) }];
+  const label = problem.remedy?.isCauseUnknown && !appCause ? 'problem' : 'cause';
+  return [{ label, text: isOnly ? text : formatWithSubject({ subject, text }) }];
 }
 
 /** Until the doctor has evidence, the reports of the machine and of etcd stand in for it. */

@@ -230,6 +230,8 @@ export function buildExplanation(sources: ExplanationSources): Explanation | nul
   const hasNoNews = (other: ClusterProblem): boolean => isOtherNode(problem, other) || !hasDetails(other);
   const isInHeadline = (other: ClusterProblem): boolean =>
     isLostQuorum(other) || (headline.statedKeys.includes(other.key) && hasNoNews(other));
+  const isOnlyNamed = (app: Application): boolean =>
+    app.ready >= app.wanted && headline.statedKeys.includes(toAppPart(app).key);
   const run = problems.map(({ subject }) => subject).find((subject) => subject.kind === 'run');
   const facts: readonly Fact<string>[] = [
     ...(alsoSilent.length > 0
@@ -242,7 +244,7 @@ export function buildExplanation(sources: ExplanationSources): Explanation | nul
     {
       label: 'degraded',
       mood: 'warning',
-      items: listDegradedApps(apps.filter((app) => apps.length > 1 || app !== culprit?.app)),
+      items: listDegradedApps(apps.filter((app) => (apps.length > 1 || app !== culprit?.app) && !isOnlyNamed(app))),
       isList: true,
     },
     { label: 'effect', mood: 'plain', items: alsoSilent.length > 0 ? [] : listEffects(problem, apps) },

@@ -99,5 +99,9 @@ export function answerWithoutAlarm(sources: HealthyAnswerSources): Answer {
   if (age !== null) return { mood: 'unknown', text: `The nodes were healthy ${age} ago.` };
   const coverage = describeCoverage(sources);
   const aside = problems.length > 0 ? `${problems.length} muted · ${coverage.text}` : coverage.text;
-  return { mood: 'healthy', text: describeHealth(sources, coverage.isComplete), aside };
+  const { limit, unready = [], isConfirming } = sources;
+  const hasDoubt =
+    isConfirming || (limit !== null && limit !== 'apps down') || (unready.length > 0 && problems.length === 0);
+  const text = describeHealth(sources, coverage.isComplete);
+  return hasDoubt ? { mood: 'unknown', isOnlyDoubt: true, text, aside } : { mood: 'healthy', text, aside };
 }

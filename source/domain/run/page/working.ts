@@ -218,7 +218,7 @@ export function buildWorkingTopic(
       getLiveRiskFact(input),
       toWholeFact('what to do', 'plain', advice === null ? [] : [advice]),
       toWholeFact('then', 'warning', describePause(input, failed)),
-      { label: 'then', mood: 'plain', items: alarm ? ['the run stops here if that lasts'] : [] },
+      { label: 'then', mood: 'plain', items: alarm ? ['the run stops here unless this problem ends'] : [] },
       ...(answer.mood === 'planned' && !warning && !isExplained ? [getSoFarFact(input)] : []),
     ],
   };

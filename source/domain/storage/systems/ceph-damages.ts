@@ -67,6 +67,26 @@ function buildDegradedDamage(
   };
 }
 
+/** What the most common codes mean for the data. */
+const meaningsByCode: Readonly<Record<string, string>> = {
+  PG_AVAILABILITY: 'cannot serve some of its data',
+  OBJECT_UNFOUND: 'cannot find some of its data',
+  MDS_ALL_DOWN: 'cannot serve a file system',
+  PG_DEGRADED: 'lacks copies of some of its data',
+  PG_DAMAGED: 'has damaged data',
+  OSD_DOWN: 'has a disk that is down',
+  MON_DOWN: 'has a monitor that is down',
+  OSD_NEARFULL: 'has a disk that is nearly full',
+  OSD_FULL: 'has a full disk',
+};
+
+function describeCheck(title: string, { code, message }: CephHealthCheck): Sentence {
+  const meaning = meaningsByCode[code];
+  return meaning
+    ? withDetails(`${title} ${meaning}`, `${message} (${code})`)
+    : withDetails(`${title} reports ${code}`, message);
+}
+
 function listReportedDamages(context: CephClusterContext): readonly DataDamage[] {
   const { cluster, title } = context;
   const { checks, health, isExternal } = cluster;
@@ -79,7 +99,7 @@ function listReportedDamages(context: CephClusterContext): readonly DataDamage[]
     const isUrgent =
       lacksSpace || urgentCodePattern.test(check.code) || (severity === 'notice' && check.severity === 'HEALTH_ERR');
     return {
-      ...buildDegradedDamage(context, check.code, withDetails(`${title} reports ${check.code}`, check.message)),
+      ...buildDegradedDamage(context, check.code, describeCheck(title, check)),
       severity,
       ...(severity === 'notice' && !isUrgent && { remedy: null }),
       ...(extent > 0 && { extent }),

@@ -31,7 +31,7 @@ const calm = {
 
 it.each<[string, string, Partial<HealthyAnswerSources>]>([
   ['Everything is healthy.', 'healthy', {}],
-  ['The nodes are healthy, but Kubernetes cannot be reached.', 'healthy', { limit: 'no kubernetes' }],
+  ['The nodes are healthy, but Kubernetes cannot be reached.', 'unknown', { limit: 'no kubernetes' }],
   ['The nodes were healthy 5 min ago.', 'unknown', { age: '5 min' }],
   ['Everything that is not muted is healthy.', 'healthy', { problems: [{ ...down, excuse: 'muted' }] }],
   ['intel is not responding.', 'failure', { problems: [down] }],

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { isCalmAnswer } from '../../../../source/domain/base/frame.ts';
 import {
   answerWithoutAlarm,
   type FullCheck,
@@ -81,5 +82,16 @@ it.each<[string, Partial<HealthyAnswerSources>, string, string]>([
     '1 muted · checking the rest',
   ],
 ])('claims only what was read %s', (_, sources, text, aside) => {
-  expect(answerWithoutAlarm({ ...calm, ...sources })).toEqual({ mood: 'healthy', text, aside });
+  const answer = answerWithoutAlarm({ ...calm, ...sources });
+  expect([answer.text, answer.aside, isCalmAnswer(answer)]).toEqual([text, aside, true]);
 });
+
+it.each<Partial<typeof calm>>([{ isConfirming: true }, { limit: 'no kubernetes' }, { unready: ['web'] }])(
+  'is not green with %j',
+  (sources) => {
+    expect([answerWithoutAlarm(calm).mood, answerWithoutAlarm({ ...calm, ...sources }).mood]).toEqual([
+      'healthy',
+      'unknown',
+    ]);
+  },
+);

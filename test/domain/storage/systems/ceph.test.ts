@@ -43,7 +43,8 @@ it.each<[string, string, string, number | undefined]>([
   ['OSDMAP_FLAGS', 'noout flag(s) set', 'notice', undefined],
 ])('classifies the Ceph health check %s', (code, summary, severity, extent) => {
   const { damages } = stateOf(cephCluster({ checks: { [code]: summary } }));
-  expect(damages).toMatchObject([{ severity, message: `Ceph reports ${code}: ${summary}` }]);
+  expect(damages).toMatchObject([{ severity, message: expect.stringContaining(summary) }]);
+  expect(damages[0]?.message).toContain(code);
   expect(damages[0]?.extent).toBe(extent);
   expect(damages[0]?.isUrgent === true).toBe(code === 'SLOW_OPS');
 });
