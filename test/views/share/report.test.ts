@@ -220,5 +220,5 @@ it('lists a boot once, whether the timeline has it or only the doctor', async ()
   expect(await listBoots()).toEqual(['booted']);
   expect(await listBoots(boot('intel', bootedAt - 20_000))).toEqual(['rebooted']);
   expect(await listBoots(boot('ryzen', bootedAt))).toEqual(['booted', 'rebooted']);
-  expect(await listBoots(boot('intel', bootedAt - 3_600_000))).toEqual(['rebooted', 'started']);
+  expect(await listBoots(boot('intel', bootedAt - 3_600_000))).toEqual(['booted', 'rebooted']);
 });

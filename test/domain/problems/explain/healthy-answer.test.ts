@@ -86,7 +86,7 @@ it.each<[string, Partial<HealthyAnswerSources>, string, string]>([
   expect([answer.text, answer.aside, isCalmAnswer(answer)]).toEqual([text, aside, true]);
 });
 
-it.each<Partial<typeof calm>>([{ isConfirming: true }, { limit: 'no kubernetes' }, { unready: ['web'] }])(
+it.each<Partial<HealthyAnswerSources>>([{ isConfirming: true }, { limit: 'no kubernetes' }, { unready: ['web'] }])(
   'is not green with %j',
   (sources) => {
     expect([answerWithoutAlarm(calm).mood, answerWithoutAlarm({ ...calm, ...sources }).mood]).toEqual([
