@@ -16,19 +16,14 @@ export interface StepListener {
   readonly onExit: (state: StepState) => void;
 }
 
-interface ChunkReader {
-  /** Returns the next chunk, or an empty string if there is nothing new. */
-  readonly next: () => string;
-  readonly close: () => void;
-}
-
-function openChunkReader(file: string): ChunkReader {
+function openChunkReader(file: string) {
   const decoder = new StringDecoder('utf8');
   const bytes = Buffer.alloc(maxChunkBytes);
   let descriptor: number | null = null;
   let position = 0;
   return {
-    next() {
+    /** Returns the next chunk, or an empty string if there is nothing new. */
+    next(): string {
       try {
         descriptor ??= openSync(file, 'r');
         const length = readSync(descriptor, bytes, 0, maxChunkBytes, position);
@@ -39,7 +34,7 @@ function openChunkReader(file: string): ChunkReader {
         return '';
       }
     },
-    close() {
+    close(): void {
       if (descriptor !== null) closeSync(descriptor);
       descriptor = null;
     },

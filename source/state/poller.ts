@@ -1,13 +1,3 @@
-/** Runs one read at a time. */
-export interface Poller {
-  /** Reads now. A read in progress may have missed the news, so one more follows it. Resolves after that one. */
-  refresh(): Promise<void>;
-  /** Refreshes after this time, unless a read begins sooner. */
-  refreshWithin(delayMs: number): void;
-  /** The last read that was requested, or null if it has ended. A caller without news can wait for it. */
-  getPendingRead(): Promise<void> | null;
-}
-
 export interface PollerOptions {
   readonly signal: AbortSignal;
   readonly read: () => Promise<void>;
@@ -19,7 +9,8 @@ export interface PollerOptions {
 
 const pauseCheckMs = 2000;
 
-export function createPoller({ signal, read, getIntervalMs, isPaused }: PollerOptions): Poller {
+/** Runs one read at a time. */
+export function createPoller({ signal, read, getIntervalMs, isPaused }: PollerOptions) {
   let timer: NodeJS.Timeout | undefined;
   let dueAt = Number.POSITIVE_INFINITY;
   let currentRead: Promise<void> | null = null;
@@ -30,6 +21,7 @@ export function createPoller({ signal, read, getIntervalMs, isPaused }: PollerOp
     dueAt = Number.POSITIVE_INFINITY;
   }
 
+  /** Refreshes after this time, unless a read begins sooner. */
   function refreshWithin(delayMs: number): void {
     const at = performance.now() + delayMs;
     if (signal.aborted || at >= dueAt) return;
@@ -59,11 +51,17 @@ export function createPoller({ signal, read, getIntervalMs, isPaused }: PollerOp
     return currentRead;
   }
 
+  /** Reads now. A read in progress may have missed the news, so one more follows it. Resolves after that one. */
   function refresh(): Promise<void> {
     if (currentRead) nextRead ??= currentRead.then(startRead, startRead);
     return nextRead ?? startRead();
   }
 
   signal.addEventListener('abort', cancelTimer);
-  return { refresh, refreshWithin, getPendingRead: () => nextRead ?? currentRead };
+  return {
+    refresh,
+    refreshWithin,
+    /** The last read that was requested, or null if it has ended. A caller without news can wait for it. */
+    getPendingRead: (): Promise<void> | null => nextRead ?? currentRead,
+  };
 }

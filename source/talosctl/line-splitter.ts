@@ -2,16 +2,12 @@
 const maxLineLength = 65_536;
 
 /** Splits a stream of bytes into lines of text. Invalid UTF-8 becomes U+FFFD. */
-export interface LineSplitter {
-  /** Returns the lines that this chunk completes. */
-  push(chunk: Uint8Array): readonly string[];
-}
-
-export function createLineSplitter(): LineSplitter {
+export function createLineSplitter() {
   const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
   let partial = '';
   return {
-    push(chunk) {
+    /** Returns the lines that this chunk completes. */
+    push(chunk: Uint8Array): readonly string[] {
       const lines = decoder.decode(chunk, { stream: true }).split('\n');
       lines[0] = partial + (lines[0] ?? '');
       partial = (lines.pop() ?? '').slice(0, maxLineLength);

@@ -120,23 +120,18 @@ function chooseTail(known: ReadonlyMap<string, KnownLog>, nodes: readonly string
 }
 
 /** Remembers what the rules can use of each node's main logs, so that a read only has to fetch the new lines. */
-export interface LogMemory {
-  setBoot(node: string, boot: string | null): void;
-  /** @param name - "kernel", or the ID of a service */
-  read(name: string, nodes: readonly string[], via: RequestOptions): Promise<Reading<LogText>>;
-}
-
-export function createLogMemory(call: ReadFunction): LogMemory {
+export function createLogMemory(call: ReadFunction) {
   const boots = new Map<string, NamedBoot>();
   const ringBytes = new Map<string, number>();
   const waitForTurn = createTurnLimit(maxBusyMs);
   const knownByLog = new Map<string, Map<string, KnownLog>>();
   return {
-    setBoot(node, name) {
+    setBoot(node: string, name: string | null): void {
       if (name === null) boots.delete(node);
       else if (boots.get(node)?.name !== name) boots.set(node, { name });
     },
-    async read(name, nodes, via) {
+    /** @param name - "kernel", or the ID of a service */
+    async read(name: string, nodes: readonly string[], via: RequestOptions): Promise<Reading<LogText>> {
       const known = knownByLog.getOrInsertComputed(name, () => new Map<string, KnownLog>());
       const isFleet = new Set([...known.keys(), ...nodes]).size > maxDetailedNodes;
       const read = { name, terms: getLogTerms(name), known, ringBytes, isFleet, via, waitForTurn };

@@ -21,30 +21,15 @@ export const fileLimitFailure: Failure = {
 };
 const sizeCheckIntervalMs = 200;
 
-/** A file that a child process can write to. It is unlinked, so no other process can open it. */
-interface PrivateOutputFile {
-  readonly descriptor: number;
-  /** This aborts when the file grows beyond the size limit. */
-  readonly overflow: AbortSignal;
-  /** Returns the file's content, or null if it exceeds the size limit. */
-  read(): string | null;
-  close(): void;
-}
-
-/** A file that only the child process can read, at the path `privateFileChildPath`. */
-interface PrivateInput {
-  readonly descriptor: number;
-  /** This can be called as soon as the child has started, because the child has its own descriptor. */
-  close(): void;
-}
-
 /**
+ * A file that only the child process can read, at the path `privateFileChildPath`.
  * Returns null if no folder is writable.
  * @throws the file system's error if the text does not fit
  */
-export function openPrivateInput(text: string): PrivateInput | null {
+export function openPrivateInput(text: string) {
   const descriptor = tryOpenUnlinkedFile();
   if (descriptor === null) return null;
+  /** This can be called as soon as the child has started, because the child has its own descriptor. */
   const close = (): void => closeSync(descriptor);
   const bytes = Buffer.from(text);
   try {
@@ -57,8 +42,11 @@ export function openPrivateInput(text: string): PrivateInput | null {
   return { descriptor, close };
 }
 
-/** Opens an unlinked file for secret output that must go to a file. Returns null if no folder is writable. */
-export function openPrivateOutputFile(): PrivateOutputFile | null {
+/**
+ * A file that a child process can write to. It is unlinked, so no other process can open it.
+ * Opens an unlinked file for secret output that must go to a file. Returns null if no folder is writable.
+ */
+export function openPrivateOutputFile() {
   const descriptor = tryOpenUnlinkedFile();
   if (descriptor === null) return null;
   const overflow = new AbortController();
@@ -67,14 +55,16 @@ export function openPrivateOutputFile(): PrivateOutputFile | null {
   }, sizeCheckIntervalMs);
   return {
     descriptor,
+    /** This aborts when the file grows beyond the size limit. */
     overflow: overflow.signal,
-    read() {
+    /** Returns the file's content, or null if it exceeds the size limit. */
+    read(): string | null {
       const { size } = fstatSync(descriptor);
       if (size > maxFileBytes) return null;
       const bytes = Buffer.alloc(size);
       return bytes.toString('utf8', 0, readSync(descriptor, bytes, 0, size, 0));
     },
-    close() {
+    close(): void {
       clearInterval(watch);
       closeSync(descriptor);
     },

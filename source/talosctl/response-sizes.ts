@@ -4,15 +4,6 @@ import { maxOutputChars } from './runner.ts';
 /** A call is planned to fill half of the limit, so that responses may grow between two reads. */
 const plannedChars = maxOutputChars.stdout / 2;
 
-/** Remembers how much each node prints for a command, so that no call asks for more than fits in one response. */
-export interface ResponseSizes {
-  /** Divides the nodes into calls, in their order. A node that was never read counts like those read last. */
-  plan(command: readonly string[], nodes: readonly string[]): readonly (readonly string[])[];
-  /** The nodes of one response get equal shares of it. */
-  record(command: readonly string[], nodes: readonly string[], chars: number): void;
-  recordOverflow(command: readonly string[], nodes: readonly string[]): void;
-}
-
 interface CommandSizes {
   readonly charsByNode: Map<string, number>;
   usualChars: number;
@@ -21,7 +12,8 @@ interface CommandSizes {
 /** Further arguments, such as a container or a number of lines, change too often to be worth an entry each. */
 const getKey = (command: readonly string[]): string => command.slice(0, 2).join(' ');
 
-export function createResponseSizes(): ResponseSizes {
+/** Remembers how much each node prints for a command, so that no call asks for more than fits in one response. */
+export function createResponseSizes() {
   const byCommand = new Map<string, CommandSizes>();
 
   function getOrAddSizes(command: readonly string[]): CommandSizes {
@@ -31,7 +23,8 @@ export function createResponseSizes(): ResponseSizes {
   }
 
   return {
-    plan(command, nodes) {
+    /** Divides the nodes into calls, in their order. A node that was never read counts like those read last. */
+    plan(command: readonly string[], nodes: readonly string[]): readonly (readonly string[])[] {
       const sizes = byCommand.get(getKey(command));
       if (!sizes) return [nodes];
       let batch: string[] = [];
@@ -49,13 +42,14 @@ export function createResponseSizes(): ResponseSizes {
       }
       return batches;
     },
-    record(command, nodes, chars) {
+    /** The nodes of one response get equal shares of it. */
+    record(command: readonly string[], nodes: readonly string[], chars: number): void {
       if (nodes.length === 0 || isSingleNodeCommand(command)) return;
       const sizes = getOrAddSizes(command);
       sizes.usualChars = chars / nodes.length;
       for (const node of nodes) sizes.charsByNode.set(node, sizes.usualChars);
     },
-    recordOverflow(command, nodes) {
+    recordOverflow(command: readonly string[], nodes: readonly string[]): void {
       const { charsByNode } = getOrAddSizes(command);
       for (const node of nodes) {
         if (nodes.length === 1) charsByNode.set(node, maxOutputChars.stdout);

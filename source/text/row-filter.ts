@@ -15,16 +15,11 @@ export function hasWordStart(text: string, word: string): boolean {
 const splitAlternatives = (word: string): readonly string[] =>
   word === '|' ? [word] : word.split('|').filter(Boolean);
 
-export interface FilterWords {
-  /** One word of each group must be found. */
-  readonly wanted: readonly (readonly string[])[];
-  readonly excluded: readonly string[];
-}
-
 /** As in k9s, `a|b` takes either, and `!a` or `! a` excludes. The words are returned in lower case. */
-export function splitFilterWords(filter: string): FilterWords {
+export function splitFilterWords(filter: string) {
   const words = filter.toLowerCase().match(/!\s*\S*|\S+/g) ?? [];
   return {
+    /** One word of each group must be found. */
     wanted: words.filter((word) => !word.startsWith('!')).map(splitAlternatives),
     excluded: words.flatMap((word) => (word.startsWith('!') ? splitAlternatives(word.slice(1).trim()) : [])),
   };

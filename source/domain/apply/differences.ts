@@ -88,12 +88,6 @@ export function findNeededUpgrade(
   };
 }
 
-interface DifferenceSelection {
-  readonly applied: readonly ConfigDifference[];
-  /** Each note is a sentence about a Kubernetes version that is not applied, and how to get it instead. */
-  readonly notes: readonly string[];
-}
-
 /** Returns true for a Kubernetes component's version, which `upgrade-k8s` changes on all nodes in order. */
 function isKubernetesVersionChange(difference: ConfigDifference): boolean {
   const { kind, path } = difference;
@@ -131,11 +125,12 @@ export function selectDifferencesToApply(
   differences: readonly ConfigDifference[],
   withKubernetes: boolean,
   advise: Advise,
-): DifferenceSelection {
+) {
   const isSkipped = (one: ConfigDifference): boolean =>
     one.kind === 'running' || (!withKubernetes && isKubernetesVersionChange(one));
   return {
     applied: differences.filter((one) => !isSkipped(one)),
+    /** Each note is a sentence about a Kubernetes version that is not applied, and how to get it instead. */
     notes: describeSkippedVersions(
       differences.filter((one) => isSkipped(one) && (!isTalosUpgradeDifference(one) || isFolderBehind(one))),
       advise,

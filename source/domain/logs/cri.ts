@@ -37,18 +37,11 @@ export const maxEntryBytes = 256 * 1024;
 
 const formatCut = (bytes: number): string => (bytes > 0 ? ` [${bytes} bytes cut]` : '');
 
-export interface PieceJoiner {
-  /** Returns the line that this text completes, or null if it is a piece. */
-  push(text: string): string | null;
-  /** Returns the unfinished lines, which keep their P. */
-  flush(): readonly string[];
-}
-
 /**
  * Joins the pieces of one container's lines. A piece may end inside a character, so pass one character for each byte.
  * A line gets the prefix of its last piece, which is the same wherever a read begins.
  */
-export function createPieceJoiner(): PieceJoiner {
+export function createPieceJoiner() {
   const unfinished = new Map<boolean, { prefix: string; content: string; size: number }>();
 
   function take(isStderr: boolean): string {
@@ -58,7 +51,8 @@ export function createPieceJoiner(): PieceJoiner {
   }
 
   return {
-    push(text) {
+    /** Returns the line that this text completes, or null if it is a piece. */
+    push(text: string): string | null {
       if (unfinished.size === 0 && !isUnfinishedLine(text)) return text;
       const cri = parseCriPrefix(text);
       if (cri === null) return text;
@@ -70,7 +64,8 @@ export function createPieceJoiner(): PieceJoiner {
       });
       return cri.isPartial ? null : take(cri.isStderr);
     },
-    flush: () => [...unfinished.keys()].map(take),
+    /** Returns the unfinished lines, which keep their P. */
+    flush: (): readonly string[] => [...unfinished.keys()].map(take),
   };
 }
 

@@ -3,13 +3,8 @@ const maskMarker = 'TALOSTUIMASK';
 
 export const isMasked = (value: unknown): boolean => typeof value === 'string' && value.includes(maskMarker);
 
-export interface MaskedTemplate {
-  readonly text: string;
-  unmask(text: string): string;
-}
-
 /** Masks a template's expressions so that it parses as YAML. Returns null if it has conditions or loops. */
-export function maskTemplate(text: string): MaskedTemplate | null {
+export function maskTemplate(text: string) {
   const plain = text.replace(/^[ \t]*\{(?:#[\s\S]*?#|%-?\s*set\b[^\n]*?%)\}[ \t]*$/gm, '');
   if (/\{[%#]|\{\{-?\s*(?:if|else|end|range|with|define|block|template|include)\b/.test(plain)) return null;
   const expressions: string[] = [];
@@ -19,7 +14,7 @@ export function maskTemplate(text: string): MaskedTemplate | null {
   );
   return {
     text: masked,
-    unmask: (result) =>
+    unmask: (result: string): string =>
       result.replace(new RegExp(`${maskMarker}(\\d+)X`, 'g'), (_, index: string) => expressions[Number(index)] ?? ''),
   };
 }

@@ -246,11 +246,6 @@ const uniqueByJson = <T>(items: readonly T[]): readonly T[] => [
   ...new Map(items.map((one) => [JSON.stringify(one), one])).values(),
 ];
 
-interface ToolFolderResult {
-  readonly reading: FolderReading;
-  readonly written: SourceLocator;
-}
-
 const createSourceLocator = (
   folder: string,
   form: ParsedToolFolder,
@@ -270,7 +265,7 @@ export async function readToolFolderConfigs(
   cluster: RunningCluster,
   options: ToolFolderOptions,
   signal: AbortSignal,
-): Promise<ToolFolderResult | null> {
+) {
   const folderFiles = await readToolFolderFiles(folder, signal);
   const form = folderFiles && parseToolFolder(folderFiles.files);
   if (!form) return null;

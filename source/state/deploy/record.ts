@@ -41,24 +41,21 @@ const deployRecordSchema = z.object({
 export type DeployRecord = z.infer<typeof deployRecordSchema>;
 export type DeployedMachineRecord = DeployRecord['machines'][number];
 
-/** Stores the record, so that an interrupted deployment can be resumed. */
-export interface DeployRecordFile {
-  /** Returns null if there is no record or the deployment has finished. */
-  unfinished(): DeployRecord | null;
-  /** @throws a file system error if the record cannot be written. */
-  save(record: DeployRecord): void;
-}
-
-/** Each configuration folder has its own record file. */
-export function openDeployRecordFile(stateFolder: string, folder: string): DeployRecordFile {
+/**
+ * Stores the record, so that an interrupted deployment can be resumed.
+ * Each configuration folder has its own record file.
+ */
+export function openDeployRecordFile(stateFolder: string, folder: string) {
   const name = createHash('sha256').update(folder).digest('hex').slice(0, 16);
   const file = path.join(stateFolder, 'deployments', `${name}.json`);
   return {
-    unfinished() {
+    /** Returns null if there is no record or the deployment has finished. */
+    unfinished(): DeployRecord | null {
       const { data } = deployRecordSchema.safeParse(tryReadJson(file));
       return data && !data.isFinished ? data : null;
     },
-    save(record) {
+    /** @throws a file system error if the record cannot be written. */
+    save(record: DeployRecord): void {
       makePrivateFolderSync(path.dirname(file));
       writeJsonAtomically(file, record);
     },

@@ -13,16 +13,10 @@ interface PendingLine {
   readonly key: LogLineKey;
 }
 
-interface PendingLineBuffer {
-  add(line: PendingLine): void;
-  /** Returns the lines from this index on, counted from the first line ever added. */
-  from(count: number): readonly PendingLine[];
-}
-
 const pendingBufferLimits = { lines: 40_000, characters: 8 * 1024 * 1024 };
 
 /** The oldest lines are dropped when the buffer is full. */
-function createPendingLineBuffer(): PendingLineBuffer {
+function createPendingLineBuffer() {
   let lines: PendingLine[] = [];
   let first = 0;
   let characters = 0;
@@ -39,12 +33,13 @@ function createPendingLineBuffer(): PendingLineBuffer {
   }
 
   return {
-    add(line) {
+    add(line: PendingLine): void {
       lines.push(line);
       characters += line.text.length;
       if (lines.length > pendingBufferLimits.lines || characters > pendingBufferLimits.characters) shrink();
     },
-    from: (count) => lines.slice(Math.max(0, count - first)),
+    /** Returns the lines from this index on, counted from the first line ever added. */
+    from: (count: number): readonly PendingLine[] => lines.slice(Math.max(0, count - first)),
   };
 }
 

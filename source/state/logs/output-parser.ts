@@ -21,18 +21,6 @@ const nonPrintablePattern = /[^\x20-\x7e]/;
  */
 type LineHandler = (node: number, bytes: Uint8Array, from: number, to: number, text: string) => void;
 
-/** Splits a process's output, for one or several nodes, into sanitised lines. */
-interface LogOutputParser {
-  /** A line that is unfinished when the output ends is dropped, because the next talosctl process prints it in full. */
-  push(chunk: Buffer): void;
-  /** Passes on the lines of which the container runtime has written only the first pieces. */
-  flush(): void;
-  /** The number of lines that were truncated at 64 KiB. */
-  readonly cut: number;
-  /** The number of lines that talosctl has printed. Each piece counts, as it does for `--tail`. */
-  readonly printed: number;
-}
-
 /** Bytes beyond the limit are neither stored nor copied. */
 function createPartialLineBuffer() {
   let parts: Buffer[] = [];
@@ -150,10 +138,11 @@ function createMidLinePrefixRemover(nodes: readonly string[]) {
 }
 
 /**
+ * Splits a process's output, for one or several nodes, into sanitised lines.
  * @param nodes - the nodes as passed to `-n`. talosctl prefixes each line with its node, even if there is only one.
  * @param isKernel - whether the output comes from `dmesg`.
  */
-export function createOutputParser(nodes: readonly string[], onLine: LineHandler, isKernel = false): LogOutputParser {
+export function createOutputParser(nodes: readonly string[], onLine: LineHandler, isKernel = false) {
   const router = createNodePrefixMatcher(nodes);
   const removePrefix = isKernel ? createMidLinePrefixRemover(nodes) : null;
   const partialLine = createPartialLineBuffer();
@@ -199,16 +188,20 @@ export function createOutputParser(nodes: readonly string[], onLine: LineHandler
   }
 
   return {
+    /** The number of lines that were truncated at 64 KiB. */
     get cut() {
       return cut;
     },
+    /** The number of lines that talosctl has printed. Each piece counts, as it does for `--tail`. */
     get printed() {
       return printed;
     },
-    flush() {
+    /** Passes on the lines of which the container runtime has written only the first pieces. */
+    flush(): void {
       for (const [node, joiner] of joiners.entries()) for (const line of joiner.flush()) emitDecoded(node, line);
     },
-    push(chunk) {
+    /** A line that is unfinished when the output ends is dropped, because the next talosctl process prints it in full. */
+    push(chunk: Buffer): void {
       let from = completePartialLine(chunk);
       if (from >= chunk.length) return;
       const latin1 = chunk.toString('latin1');

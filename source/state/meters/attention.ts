@@ -4,15 +4,7 @@ const attentionAfterKeyMs = 90_000;
 const attentionAfterFocusMs = 300_000;
 
 /** Tracks whether the user is watching the screen. Reads that are only for display pause while nobody is. */
-export interface UserAttentionTracker {
-  isWatched(): boolean;
-  /** Call this when the user presses a key. */
-  wake(): void;
-  setFocus(hasFocus: boolean): void;
-  stop(): void;
-}
-
-export function startAttentionTracker(onChange: (isWatched: boolean) => void): UserAttentionTracker {
+export function startAttentionTracker(onChange: (isWatched: boolean) => void) {
   let isWatched = true;
   let endsAt = 0;
   let timer: NodeJS.Timeout | undefined;
@@ -33,9 +25,10 @@ export function startAttentionTracker(onChange: (isWatched: boolean) => void): U
 
   extend(attentionAfterKeyMs);
   return {
-    isWatched: () => isWatched,
-    wake: () => extend(attentionAfterKeyMs),
-    setFocus: (hasFocus) => (hasFocus ? extend(attentionAfterFocusMs) : set(false)),
-    stop: () => clearTimeout(timer),
+    isWatched: (): boolean => isWatched,
+    /** Call this when the user presses a key. */
+    wake: (): void => extend(attentionAfterKeyMs),
+    setFocus: (hasFocus: boolean): void => (hasFocus ? extend(attentionAfterFocusMs) : set(false)),
+    stop: (): void => clearTimeout(timer),
   };
 }

@@ -63,18 +63,6 @@ interface ClusterReaderOptions extends ClusterFactSourcesOptions {
   readonly onIdle: () => void;
 }
 
-interface ClusterSurveyReader {
-  /** Starts the reads that were waiting for a responding control plane. */
-  scan(): void;
-  /** Reads everything again, after the current read. */
-  again(isHealthKept: boolean): void;
-  /** Reads only these facts again, and resolves when that has finished. */
-  readAgain(facts: readonly ClusterFactName[]): Promise<void>;
-  isComplete(): boolean;
-  /** Returns the labels of the reads that have not finished. */
-  listPending(): readonly string[];
-}
-
 const readLabels = [
   ['programs', 'the version of talosctl'],
   ['clusterId', 'the cluster ID'],
@@ -122,7 +110,7 @@ const asFinal = <T>(result: ReadResult<T>): ReadResult<T> =>
     ? { problem: { ...result.problem, kind: 'other' } }
     : result;
 
-export function createClusterSurveyReader(options: ClusterReaderOptions): ClusterSurveyReader {
+export function createClusterSurveyReader(options: ClusterReaderOptions) {
   const { survey, cluster, channel, signal, onIdle } = options;
   const sources = createClusterFactSources(options);
   /** These facts could not be read yet. */
@@ -195,7 +183,8 @@ export function createClusterSurveyReader(options: ClusterReaderOptions): Cluste
   );
 
   return {
-    scan() {
+    /** Starts the reads that were waiting for a responding control plane. */
+    scan(): void {
       if (healthBlocker !== null && findHealthCheckBlocker(cluster.getState())?.message !== healthBlocker.message)
         void jobs.health.begin();
       if (waiting.size === 0) return;
@@ -208,19 +197,22 @@ export function createClusterSurveyReader(options: ClusterReaderOptions): Cluste
         void jobs[fact].begin();
       }
     },
-    again(isHealthKept) {
+    /** Reads everything again, after the current read. */
+    again(isHealthKept: boolean): void {
       void jobs.clusterId.begin();
       if (!isHealthKept) void jobs.health.begin();
       // This reads talosctl's version first, because the kubeconfig command depends on it.
       void programs.begin();
     },
-    async readAgain(facts) {
+    /** Reads only these facts again, and resolves when that has finished. */
+    async readAgain(facts: readonly ClusterFactName[]): Promise<void> {
       // How the kubeconfig is read depends on the version of talosctl.
       await programs.whenIdle();
       await Promise.all(facts.map((fact) => jobs[fact].begin()));
     },
-    listPending: () => listPendingReads({ ...jobs, programs }, survey.getState().cluster),
-    isComplete() {
+    /** Returns the labels of the reads that have not finished. */
+    listPending: (): readonly string[] => listPendingReads({ ...jobs, programs }, survey.getState().cluster),
+    isComplete(): boolean {
       // The survey is incomplete until it is known whether a control plane responds.
       if (waiting.size > 0 && selectControlPlanesToTry(cluster.getState())?.length !== 0) return false;
       return listPendingReads({ ...jobs, programs }, survey.getState().cluster).length === 0;

@@ -31,18 +31,6 @@ const cheapSurveyFacts = commonSurveyFacts.filter((fact) => !getReadingTerms(fac
 
 const changingSurveyFacts = cheapSurveyFacts.filter((fact) => getReadingTerms(fact).maxAgeMs !== wholeBootMs);
 
-/** Reads the survey facts of the responding nodes, once per boot. */
-export interface NodeSurveyReader {
-  /** Reads the nodes that are new, back online or rebooted, and have not been read since. */
-  scan(): void;
-  /** Reads again, after the current read. `isBrief` leaves out what lasts for a boot, and the default boot entry. */
-  again(isBrief?: boolean): void;
-  /** Returns whether every responding node has been read. */
-  isComplete(): boolean;
-  /** Returns the names of the nodes whose reads have not finished. */
-  listPending(): readonly string[];
-}
-
 export interface NodeReaderOptions {
   readonly survey: SurveyStore;
   readonly cluster: ClusterStore;
@@ -155,7 +143,8 @@ function readFact(
   );
 }
 
-export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyReader {
+/** Reads the survey facts of the responding nodes, once per boot. */
+export function createNodeSurveyReader(options: NodeReaderOptions) {
   const { survey, cluster, signal, onIdle } = options;
   /** This holds the boot marker of each node that has been read or is being read. */
   const bootByAddress = new Map<string, string>();
@@ -208,6 +197,7 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
     for (const { fact, needing } of groupByDeviceFact(unread)) void read(needing, [fact]);
   }
 
+  /** Reads again, after the current read. `isBrief` leaves out what lasts for a boot, and the default boot entry. */
   function again(isBrief = false): void {
     if (isBrief && activeReads === 0) {
       const nodes = selectSurveyedNodes(options).filter(isReadyForSurvey);
@@ -228,10 +218,13 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
     (!bootByAddress.has(node.address) || hasUnreadDevices(node));
 
   return {
-    scan: () => scan(),
+    /** Reads the nodes that are new, back online or rebooted, and have not been read since. */
+    scan: (): void => scan(),
     again,
-    isComplete: () => activeReads === 0 && !selectSurveyedNodes(options).some(isUnread),
-    listPending() {
+    /** Returns whether every responding node has been read. */
+    isComplete: (): boolean => activeReads === 0 && !selectSurveyedNodes(options).some(isUnread),
+    /** Returns the names of the nodes whose reads have not finished. */
+    listPending(): readonly string[] {
       const pending = new Set([...pendingBatches].flat());
       return selectSurveyedNodes(options)
         .filter((node) => pending.has(node.address) || isUnread(node))

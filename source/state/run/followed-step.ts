@@ -13,14 +13,7 @@ const maxOutputLines = 500;
 const maxLineLength = 2000;
 
 /** Holds the last lines of a process's output, sanitised. */
-interface OutputBuffer {
-  readonly push: (stream: 'stdout' | 'stderr', text: string) => void;
-  /** Flushes the unfinished last line. */
-  readonly end: () => void;
-  readonly lines: () => readonly string[];
-}
-
-function createOutputBuffer(): OutputBuffer {
+function createOutputBuffer() {
   const partial = { stdout: '', stderr: '' };
   const installer = createInstallerOutputFilter();
   let lines: readonly string[] = [];
@@ -31,18 +24,19 @@ function createOutputBuffer(): OutputBuffer {
     lines = [...lines, ...clean.filter((line) => line !== '')].slice(-maxOutputLines);
   };
   return {
-    push(stream, text) {
+    push(stream: 'stdout' | 'stderr', text: string): void {
       // A carriage return also ends a line, because progress bars use them.
       const parts = (partial[stream] + text).split(/[\r\n]/);
       partial[stream] = (parts.pop() ?? '').slice(0, maxLineLength);
       if (parts.length > 0) add(stream === 'stderr' ? parts.flatMap(installer.read) : parts);
     },
-    end() {
+    /** Flushes the unfinished last line. */
+    end(): void {
       add([...installer.read(partial.stderr), ...installer.end(), partial.stdout]);
       partial.stdout = '';
       partial.stderr = '';
     },
-    lines: () => lines,
+    lines: (): readonly string[] => lines,
   };
 }
 

@@ -3,17 +3,11 @@ import type { RunState } from '../../domain/run/types.ts';
 import { abortableDelay } from '../pause.ts';
 import type { EffectContext } from './effect-context.ts';
 
-/** Expires a question after a while, so that the user cannot confirm a step on the basis of old checks. */
-interface QuestionExpiry {
-  readonly begin: (ticket: number) => void;
-  /** Withdraws the open question if it is too old. Returns true if it did. */
-  readonly endIfExpired: () => boolean;
-}
-
 /** Timers may stand still while the computer sleeps, so the clock is read this often. */
 const checkIntervalMs = 1000;
 
-export function createQuestionExpiry({ tools, tasks, state, dispatch }: EffectContext): QuestionExpiry {
+/** Expires a question after a while, so that the user cannot confirm a step on the basis of old checks. */
+export function createQuestionExpiry({ tools, tasks, state, dispatch }: EffectContext) {
   const { now, limits } = tools;
   const limit = limits.question;
   let asked: { readonly ticket: number; readonly endAt: number } | null = null;
@@ -26,7 +20,7 @@ export function createQuestionExpiry({ tools, tasks, state, dispatch }: EffectCo
   }
 
   return {
-    begin(ticket) {
+    begin(ticket: number): void {
       const endAt = now() + limit;
       asked = { ticket, endAt };
       tasks.begin(
@@ -39,7 +33,8 @@ export function createQuestionExpiry({ tools, tasks, state, dispatch }: EffectCo
         },
       );
     },
-    endIfExpired() {
+    /** Withdraws the open question if it is too old. Returns true if it did. */
+    endIfExpired(): boolean {
       if (asked === null || !isConfirming(state()) || now() < asked.endAt) return false;
       end();
       return true;

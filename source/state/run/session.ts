@@ -7,7 +7,7 @@ import type { RunEvent, RunPlan, RunState, RunTransition } from '../../domain/ru
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay, detectSleep } from '../pause.ts';
 import { createAvailabilityWatch } from './availability-watch.ts';
-import { createDispatcher, type Dispatcher } from './dispatcher.ts';
+import { createDispatcher } from './dispatcher.ts';
 import { createBackgroundTasks, type EffectContext } from './effect-context.ts';
 import type { SignalWatch } from './effect-handlers.ts';
 import { createEffectRunner, type EffectRunner } from './effects.ts';
@@ -112,15 +112,6 @@ export function resumeRunSession(options: RunSessionOptions, entries: readonly T
 const isConsent = (event: RunEvent): boolean =>
   event.type === 'confirmed' || (event.type === 'chosen' && event.choice === 'all workers');
 
-interface SessionInternals {
-  readonly session: RunSession;
-  readonly live: LiveRun;
-  readonly stepHandler: StepHandler;
-  readonly dispatcher: Dispatcher;
-  readonly tidyUp: () => void;
-  readonly startEffects: (first: RunTransition) => void;
-}
-
 /** Watches for what pauses the run, and for the signals that its comparisons judge. Its image pulls end with this watch. */
 function watchCluster(
   { tools: { handlers }, journal, begunAt, onChange }: RunSessionOptions,
@@ -149,7 +140,7 @@ function watchCluster(
   };
 }
 
-function createSession(options: RunSessionOptions, entries: readonly TimedEvent[]): SessionInternals {
+function createSession(options: RunSessionOptions, entries: readonly TimedEvent[]) {
   const { tools, journal, plan, onAdvance, onChange } = options;
   const live = createLiveRun(journal.path, { plan, begunAt: options.begunAt, entries }, options.tools.advise);
   const state = (): RunState => live.track.state;

@@ -14,12 +14,6 @@ export interface NodeFileContent {
 /** The result is null if the read was cancelled. */
 export type NodeFileResult = NodeFileContent | { readonly problem: string } | null;
 
-export interface NodeFileReader {
-  /** Reads a file from a node, and cancels any read that is still in progress. */
-  read(address: string, path: string): Promise<NodeFileResult>;
-  stop(): void;
-}
-
 /** In kernel files such as /proc/PID/cmdline, each word ends with a NUL. */
 const isProcFile = (path: string): boolean => path.startsWith('/proc/');
 
@@ -45,10 +39,11 @@ function findFileProblem({ bytes, cut, end }: DownloadedNodeFile, path: string):
 }
 
 /** Reads files for the pager, without caching them. */
-export function createNodeFileReader(follow: FailoverChannel['follow']): NodeFileReader {
+export function createNodeFileReader(follow: FailoverChannel['follow']) {
   let current = new AbortController();
   return {
-    async read(address, path) {
+    /** Reads a file from a node, and cancels any read that is still in progress. */
+    async read(address: string, path: string): Promise<NodeFileResult> {
       current.abort();
       current = new AbortController();
       const { signal } = current;
@@ -57,6 +52,6 @@ export function createNodeFileReader(follow: FailoverChannel['follow']): NodeFil
       const problem = findFileProblem(file, path);
       return problem === null ? { lines: decodeLines(file.bytes, path, file.cut) } : { problem };
     },
-    stop: () => current.abort(),
+    stop: (): void => current.abort(),
   };
 }

@@ -20,7 +20,6 @@ import {
   forCurrentBoot,
   getPartKey,
   getPartReading,
-  type TabStore,
   type TabsState,
   withoutParts,
   withPartResult,
@@ -120,15 +119,6 @@ export interface TabReadRequest {
   readonly shouldDiscard: boolean;
 }
 
-/** Reads the data of a node screen's tab, but only while the tab is shown. */
-interface TabReader {
-  readonly store: TabStore;
-  /** Reads these parts from now on, or nothing if given null. Reads in progress continue. */
-  want(requested: TabReadRequest | null): void;
-  again(): void;
-  stop(): void;
-}
-
 interface TabReaderOptions extends Pick<ReadTabsOptions, 'client' | 'now'> {
   readonly cluster: ClusterStore;
   readonly channel: Pick<FailoverChannel, 'readFromNodes' | 'follow'>;
@@ -154,7 +144,8 @@ async function request(
   return error ? { problem: error } : { value: reading.values.get(address), at: reading.keptAt };
 }
 
-export function createTabReader(options: TabReaderOptions): TabReader {
+/** Reads the data of a node screen's tab, but only while the tab is shown. */
+export function createTabReader(options: TabReaderOptions) {
   const { cluster, channel, now } = options;
   const store = createTabStore();
   let current: TabReadRequest | null = null;
@@ -244,7 +235,8 @@ export function createTabReader(options: TabReaderOptions): TabReader {
 
   return {
     store,
-    want(requested) {
+    /** Reads these parts from now on, or nothing if given null. Reads in progress continue. */
+    want(requested: TabReadRequest | null): void {
       if (isDeepStrictEqual(requested, current)) return;
       end();
       current = requested;
@@ -254,12 +246,12 @@ export function createTabReader(options: TabReaderOptions): TabReader {
       }
       start(requested);
     },
-    again() {
+    again(): void {
       if (current === null) return;
       controller.abort();
       start(current, true);
     },
-    stop() {
+    stop(): void {
       end();
       current = null;
     },

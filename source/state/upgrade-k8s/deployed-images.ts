@@ -6,17 +6,10 @@ import type { ClusterStore } from '../store.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
 import { getPartReading } from '../tabs/tab-store.ts';
 
-interface DeployedImages {
-  /** This holds the kube-proxy image that runs on each node, by address. */
-  readonly proxies: ReadonlyMap<string, string>;
-  /** These components run an older version than Talos ships, as in "CoreDNS v1.12.4 → v1.14.6". */
-  readonly older: readonly string[];
-}
-
 const manifestsPartRequest = { part: 'derived', args: ['bootstrapmanifestsconfigs'] } as const;
 
 /** Reads which images of Talos's manifests are running. Talos creates missing objects but never updates them. */
-export async function readDeployedImages(cluster: ClusterStore, options: ReadTabsOptions): Promise<DeployedImages> {
+export async function readDeployedImages(cluster: ClusterStore, options: ReadTabsOptions) {
   const nodes = selectNodes(cluster.getState().nodes);
   const planes = nodes.filter((node) => getNodeRole(node) === 'controlplane');
   const [pods, named] = await Promise.all([
@@ -33,9 +26,11 @@ export async function readDeployedImages(cluster: ClusterStore, options: ReadTab
     return loaded.status === 'ok' ? [loaded.value?.[0]?.spec] : [];
   });
   return {
+    /** This holds the kube-proxy image that runs on each node, by address. */
     proxies: new Map(
       running.filter(({ id }) => /:kube-proxy\b/.test(id)).map(({ address, image }) => [address, image]),
     ),
+    /** These components run an older version than Talos ships, as in "CoreDNS v1.12.4 → v1.14.6". */
     older: listOutdatedImages(
       specs.map(getBootstrapImages),
       running.map(({ image }) => image),

@@ -132,11 +132,6 @@ export const readVolumes: ResourceReader<readonly VolumeStatus[]> = (resources) 
     };
   });
 
-interface DiskRow {
-  readonly disk: Disk;
-  readonly isSystem: boolean;
-}
-
 function parseOptionalCell(cell: string | undefined): string | null {
   const word = sanitizeLine(cell ?? '');
   return word === '' || word === '-' ? null : word;
@@ -149,7 +144,7 @@ export interface DiskTable {
 }
 
 /** Parses a row of `talosctl disks` (before 1.9), or returns null for an invalid row. */
-export function parseDiskRow(row: TalosctlRow): DiskRow | null {
+export function parseDiskRow(row: TalosctlRow) {
   const path = sanitizeLine(row.DEV ?? '');
   if (!path.startsWith('/dev/')) return null;
   const type = parseOptionalCell(row.TYPE)?.toLowerCase() ?? null;

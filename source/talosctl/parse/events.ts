@@ -35,11 +35,6 @@ interface PrintedEvent extends NodeEvent {
   readonly id: string;
 }
 
-/** Reassembles the output of `talosctl events`, which prints each event on two lines. */
-interface EventLineParser {
-  push(lines: readonly string[]): readonly PrintedEvent[];
-}
-
 /** The first 7 base32hex characters of an ID hold its four timestamp bytes, plus 3 bits of the fifth byte. */
 const idTimestampLength = 7;
 const idTimestampExtraBits = 3;
@@ -54,7 +49,8 @@ const eventFirstLinePattern = /^(?:(\S+) +)?([0-9a-v]{20}) +talos\/runtime\/\w+\
 /** This matches an indented subject and message, such as "kubelet" and "RUNNING: Health check successful". */
 const eventSecondLinePattern = /^ +(\S+)(?: {2,}(.*))?$/;
 
-export function createEventLineParser(): EventLineParser {
+/** Reassembles the output of `talosctl events`, which prints each event on two lines. */
+export function createEventLineParser() {
   let pending: Pick<PrintedEvent, 'node' | 'id' | 'kind'> | null = null;
 
   function read(line: string): PrintedEvent | null {
@@ -71,7 +67,9 @@ export function createEventLineParser(): EventLineParser {
     return { ...event, subject: sanitizeLine(subject), message: sanitizeMessage(getFirstCellLine(message)) };
   }
 
-  return { push: (lines) => lines.map(read).filter((event) => event !== null) };
+  return {
+    push: (lines: readonly string[]): readonly PrintedEvent[] => lines.map(read).filter((event) => event !== null),
+  };
 }
 
 /** Holds the events so far, and in `rest` the lines of an event that is not complete yet. */

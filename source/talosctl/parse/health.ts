@@ -10,13 +10,6 @@ const maxMessageLines = 4;
 const maxMessageLength = 300;
 const maxLineLength = 4096;
 
-/** Parses the progress that `talosctl health` prints to standard error. */
-export interface HealthProgressParser {
-  /** Accepts output in chunks of any length. */
-  push(text: string): void;
-  steps(): readonly HealthStep[];
-}
-
 const stepLinePattern = /^waiting for (.+?): (.*)$/;
 /** An error line like this ends the list of steps, and is not part of the last step's message. */
 const finalErrorLinePattern = /^(healthcheck error: |rpc error: |error )/;
@@ -26,8 +19,11 @@ function joinMessageLines(messageLines: readonly string[]): string | null {
   return messageLines.length === 0 ? null : shortenText(messageLines.join('; '), maxMessageLength);
 }
 
-/** A step prints `waiting for NAME: ...`, then OK, SKIP (nothing to check), or lines that say what it still needs. */
-export function createHealthProgressParser(): HealthProgressParser {
+/**
+ * Parses the progress that `talosctl health` prints to standard error.
+ * A step prints `waiting for NAME: ...`, then OK, SKIP (nothing to check), or lines that say what it still needs.
+ */
+export function createHealthProgressParser() {
   const steps = new Map<string, HealthStep>();
   let partial = '';
   let current: string | null = null;
@@ -62,11 +58,12 @@ export function createHealthProgressParser(): HealthProgressParser {
   }
 
   return {
-    push(text) {
+    /** Accepts output in chunks of any length. */
+    push(text: string): void {
       const lines = (partial + text).split('\n');
       partial = (lines.pop() ?? '').slice(0, maxLineLength);
       for (const line of lines) read(line.slice(0, maxLineLength));
     },
-    steps: () => [...steps.values()],
+    steps: (): readonly HealthStep[] => [...steps.values()],
   };
 }

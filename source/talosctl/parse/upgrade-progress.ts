@@ -17,15 +17,6 @@ import {
   type UpgradeParserState,
 } from './upgrade-steps.ts';
 
-interface UpgradeLineProcessor {
-  read(line: string, at: number): void;
-  /** Takes a continuation line of a multi-line error. */
-  appendContinuation(text: string): void;
-  /** `unfinished` holds talosctl's incomplete last lines. */
-  end(unfinished: readonly string[], at: number): void;
-  progress(): ReportedProgress;
-}
-
 /** Marks the step that an error refers to as failed. Other errors change no step, because their effect is unknown. */
 function failStepForError(state: UpgradeParserState, text: string, at: number): void {
   const kind = classifyUpgradeProblem(text);
@@ -62,7 +53,7 @@ function createGeneralLineHandlers(
   };
 }
 
-function createLineProcessor(command: CommandTraits, startedAt: number): UpgradeLineProcessor {
+function createLineProcessor(command: CommandTraits, startedAt: number) {
   const state: UpgradeParserState = {
     command,
     evictions: createEvictionTracker(),
@@ -84,16 +75,18 @@ function createLineProcessor(command: CommandTraits, startedAt: number): Upgrade
     (handlers[line.kind] as (line: UpgradeLine, at: number) => void)(line, at);
 
   return {
-    read(line, at) {
+    read(line: string, at: number): void {
       if (line.trim() !== '') state.isErrorOpen = false;
       const isInstalling = state.generation === 'client-driven' && state.steps.running() === 'install';
       const read = parseUpgradeLine(line) ?? (isInstalling ? parseInstallerLine(line) : null);
       if (read) handle(read, at);
     },
-    appendContinuation(text) {
+    /** Takes a continuation line of a multi-line error. */
+    appendContinuation(text: string): void {
       if (state.isErrorOpen && text !== '') state.problems.appendContinuation(text);
     },
-    end(unfinished, at) {
+    /** `unfinished` holds talosctl's incomplete last lines. */
+    end(unfinished: readonly string[], at: number): void {
       for (const line of unfinished) {
         // Only errors are taken from incomplete lines: half an error is still useful, but half a name would mislead.
         const read = parseUpgradeLine(line);
@@ -101,7 +94,7 @@ function createLineProcessor(command: CommandTraits, startedAt: number): Upgrade
       }
       state.steps.close(at);
     },
-    progress: () => ({
+    progress: (): ReportedProgress => ({
       generation: state.generation,
       steps: state.steps.all(),
       evictions: state.evictions.left(),
@@ -115,17 +108,11 @@ function createLineProcessor(command: CommandTraits, startedAt: number): Upgrade
 /** talosctl's own lines have fewer characters than this, but an installer may print anything. */
 const maxLineLength = 8192;
 
-/** Follows the output of `talosctl upgrade` or `reboot`, either live or from a file. */
-interface UpgradeProgressParser {
-  /** Accepts output in chunks of any length. `at` is the time of reading in ms, which becomes the steps' time. */
-  push(stream: 'stdout' | 'stderr', text: string, at: number): void;
-  /** Call this when talosctl has exited. It flushes the incomplete lines and ends any running step. */
-  end(at: number): void;
-  progress(): ReportedProgress;
-}
-
-/** `at` is the time at which talosctl was started, in ms. */
-export function createUpgradeProgressParser(command: CommandTraits, at: number): UpgradeProgressParser {
+/**
+ * Follows the output of `talosctl upgrade` or `reboot`, either live or from a file.
+ * `at` is the time at which talosctl was started, in ms.
+ */
+export function createUpgradeProgressParser(command: CommandTraits, at: number) {
   const partial = { stdout: '', stderr: '' };
   const processor = createLineProcessor(command, at);
   const installer = createInstallerOutputFilter();
@@ -137,14 +124,16 @@ export function createUpgradeProgressParser(command: CommandTraits, at: number):
   }
 
   return {
-    push(stream, text, now) {
+    /** Accepts output in chunks of any length. `now` is the time of reading in ms, which becomes the steps' time. */
+    push(stream: 'stdout' | 'stderr', text: string, now: number): void {
       // A carriage return also ends a line, because progress bars use them.
       const lines = (partial[stream] + text).split(/[\r\n]/);
       partial[stream] = (lines.pop() ?? '').slice(0, maxLineLength);
       const cut = lines.map((line) => line.slice(0, maxLineLength));
       for (const line of stream === 'stderr' ? cut.flatMap(installer.read) : cut) read(line, now);
     },
-    end(now) {
+    /** Call this when talosctl has exited. It flushes the incomplete lines and ends any running step. */
+    end(now: number): void {
       const unfinished = installer.read(partial.stderr);
       for (const line of installer.end()) read(line, now);
       processor.end([...unfinished, partial.stdout], now);

@@ -42,24 +42,13 @@ export function sortSnapshotsByAge<T extends DatedSnapshot>(all: readonly T[], n
   return [...earlier, ...insertByRevision(since, future)];
 }
 
-export interface OutdatedSnapshots {
-  /** These files are to be deleted. */
-  readonly expired: readonly string[];
-  /** These files predate a restore or re-creation of etcd. Only the user can say whether they are still needed. */
-  readonly earlier: readonly string[];
-}
-
 /**
  * Finds what to delete once `newest` is verified. A drop in revision means that etcd was restored or recreated and may
  * be empty, so snapshots from before the drop are never deleted in favour of later ones.
  * @param newest - the snapshot just saved; it is not in `others` and always stays, whatever its date
  * @param keep - the number of snapshots to retain, including `newest`
  */
-export function findOutdatedSnapshots(
-  others: readonly DatedSnapshot[],
-  newest: DatedSnapshot,
-  keep: number,
-): OutdatedSnapshots {
+export function findOutdatedSnapshots(others: readonly DatedSnapshot[], newest: DatedSnapshot, keep: number) {
   const sorted = others.toSorted(compareByTime);
   const split = (isFuture: boolean) =>
     splitAtRestore([...sorted.filter((one) => isDatedInFuture(one, newest.at) === isFuture), newest]);
@@ -67,7 +56,9 @@ export function findOutdatedSnapshots(
   const [futureEarlier, futureSince] = split(true);
   const older = insertByRevision(pastSince.slice(0, -1), futureSince.slice(0, -1));
   return {
+    /** These files are to be deleted. */
     expired: older.slice(0, Math.max(0, older.length + 1 - keep)).map(({ file }) => file),
+    /** These files predate a restore or re-creation of etcd. Only the user can say whether they are still needed. */
     earlier: [...pastEarlier, ...futureEarlier].map(({ file }) => file),
   };
 }
