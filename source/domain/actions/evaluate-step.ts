@@ -156,9 +156,7 @@ function evaluateServiceAction(name: string, verb: ServiceVerb, observation: Eva
   if (service === null) return goalPending(`${name} is not listed`);
   if (verb !== 'stop') return evaluateStart(service, verb, observation);
   const result = evaluateServiceStop(service);
-  return result.is === 'so' && observation.isLost
-    ? goalReached(`the response was lost; checked again: ${result.text}`)
-    : result;
+  return result.is === 'so' ? goalReached(withLostResponsePrefix(result.text, observation)) : result;
 }
 
 function evaluateNodeDeletion(name: string, { now, isLost }: EvaluationContext): StepEvaluation {

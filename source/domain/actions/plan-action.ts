@@ -1,3 +1,4 @@
+import { keepLastByKey } from '../base/order.ts';
 import { getNodeIdentity, type TargetMachine } from '../cluster/nodes/machine.ts';
 import { nodeName } from '../cluster/nodes/node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
@@ -12,7 +13,7 @@ import { planServiceAction } from './plan-service.ts';
 import type { ActionPlan, ActionRequest, ActionStep, ServiceTarget } from './types.ts';
 
 function uniqueServiceTargets(targets: readonly ServiceTarget[]): readonly ServiceTarget[] {
-  return [...new Map(targets.map((target) => [`${target.service} ${target.address}`, target])).values()];
+  return keepLastByKey(targets, (target) => `${target.service} ${target.address}`);
 }
 
 function getActionTitle(request: ActionRequest): string {

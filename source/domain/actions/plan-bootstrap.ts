@@ -1,13 +1,11 @@
 import { getLastValue } from '../base/loaded.ts';
-import { getNodeRole, joinNodeNames, nodeName } from '../cluster/nodes/node.ts';
+import { getNodeRole, joinNodeNames } from '../cluster/nodes/node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import {
   buildNodeCommand,
-  createActionStep,
-  createUnknownNodeStep,
-  findNodeByAddress,
   findPermissionBlockers,
   findReachabilityBlockers,
+  planTalosctlStep,
 } from './plan-helpers.ts';
 import type { ActionStep } from './types.ts';
 
@@ -26,27 +24,21 @@ function findOtherClusterBlockers({ nodes, etcd, memberAddresses }: PlanInput): 
 }
 
 export function planBootstrap(input: PlanInput, address: string): ActionStep {
-  const key = `bootstrap ${address}`;
-  const node = findNodeByAddress(input, address);
-  if (node === null) return createUnknownNodeStep(key, 'etcd on', address);
-  const name = nodeName(node);
-  const registered = input.nodes.filter(({ facts }) => getLastValue(facts.kubernetes) !== null);
-  return createActionStep({
-    key,
-    address,
-    name: `etcd on ${name}`,
-    command: buildNodeCommand(input, node, ['bootstrap']),
-    does: [`etcd starts on ${name} without any data, as a new cluster. Other control planes join it.`],
-    blocked: [
-      ...findPermissionBlockers(input, 'bootstrap'),
-      ...findReachabilityBlockers(input, node),
-      ...(getNodeRole(node) === 'controlplane' ? [] : [`${name} is not a control plane`]),
-      ...findOtherClusterBlockers(input),
-    ],
-    warnings:
-      registered.length === 0
-        ? []
-        : [`Kubernetes has run on ${joinNodeNames(registered)}; to keep its objects, restore a snapshot instead`],
-    word: name,
+  return planTalosctlStep(input, 'bootstrap', 'etcd on', address, (node, name) => {
+    const registered = input.nodes.filter(({ facts }) => getLastValue(facts.kubernetes) !== null);
+    return {
+      command: buildNodeCommand(input, node, ['bootstrap']),
+      does: [`etcd starts on ${name} without any data, as a new cluster. Other control planes join it.`],
+      blocked: [
+        ...findPermissionBlockers(input, 'bootstrap'),
+        ...findReachabilityBlockers(input, node),
+        ...(getNodeRole(node) === 'controlplane' ? [] : [`${name} is not a control plane`]),
+        ...findOtherClusterBlockers(input),
+      ],
+      warnings:
+        registered.length === 0
+          ? []
+          : [`Kubernetes has run on ${joinNodeNames(registered)}; to keep its objects, restore a snapshot instead`],
+    };
   });
 }

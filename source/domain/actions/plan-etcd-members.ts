@@ -13,7 +13,6 @@ import {
   buildNodeCommand,
   checkNodeEtcdMember,
   createActionStep,
-  createUnknownNodeStep,
   describeMemberConditions,
   describeQuorumMargin,
   findNodeByAddress,
@@ -21,6 +20,7 @@ import {
   getKnownEtcdMembers,
   getStepConfirmationWord,
   type KnownEtcdMembers,
+  planTalosctlStep,
 } from './plan-helpers.ts';
 import type { ActionStep } from './types.ts';
 
@@ -60,26 +60,21 @@ function listLeadershipWarnings({ others: [successor] }: LeadershipStatus): read
 }
 
 export function planForfeitLeadership(input: PlanInput, address: string): ActionStep {
-  const key = `forfeit leadership ${address}`;
-  const node = findNodeByAddress(input, address);
-  if (node === null) return createUnknownNodeStep(key, 'etcd on', address);
-  const name = nodeName(node);
-  const { own, blocked } = checkNodeEtcdMember(input, node);
-  const leadership = own && getLeadershipStatus(input, own.member.id);
-  return createActionStep({
-    key,
-    address,
-    name: `etcd on ${name}`,
-    command: buildNodeCommand(input, node, ['etcd', 'forfeit-leadership']),
-    does: [`Another etcd member becomes the leader; ${name} stays a member.`, leaderChangeOutage],
-    outage: leaderChangeOutage,
-    blocked: [
-      ...findPermissionBlockers(input, 'etcd forfeit leadership'),
-      ...blocked,
-      ...(own && leadership ? findLeaderBlockers(leadership, own.member.id, name) : []),
-    ],
-    warnings: leadership ? listLeadershipWarnings(leadership) : [],
-    word: getStepConfirmationWord(input, node),
+  return planTalosctlStep(input, 'forfeit leadership', 'etcd on', address, (node, name) => {
+    const { own, blocked } = checkNodeEtcdMember(input, node);
+    const leadership = own && getLeadershipStatus(input, own.member.id);
+    return {
+      command: buildNodeCommand(input, node, ['etcd', 'forfeit-leadership']),
+      does: [`Another etcd member becomes the leader; ${name} stays a member.`, leaderChangeOutage],
+      outage: leaderChangeOutage,
+      blocked: [
+        ...findPermissionBlockers(input, 'etcd forfeit leadership'),
+        ...blocked,
+        ...(own && leadership ? findLeaderBlockers(leadership, own.member.id, name) : []),
+      ],
+      warnings: leadership ? listLeadershipWarnings(leadership) : [],
+      word: getStepConfirmationWord(input, node),
+    };
   });
 }
 

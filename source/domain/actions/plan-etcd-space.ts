@@ -12,13 +12,11 @@ import type { PlanInput } from '../preflight/plan.ts';
 import {
   buildNodeCommand,
   checkNodeEtcdMember,
-  createActionStep,
-  createUnknownNodeStep,
   describeMemberConditions,
-  findNodeByAddress,
   findPermissionBlockers,
   getKnownEtcdMembers,
   getStepConfirmationWord,
+  planTalosctlStep,
 } from './plan-helpers.ts';
 import type { ActionStep } from './types.ts';
 
@@ -80,29 +78,24 @@ function findDefragmentBlockers(input: PlanInput, memberId: string | null, name:
 }
 
 function planMemberDefragment(input: PlanInput, address: string): ActionStep {
-  const key = `defragment ${address}`;
-  const node = findNodeByAddress(input, address);
-  if (node === null) return createUnknownNodeStep(key, 'etcd on', address);
-  const name = nodeName(node);
-  const { own, blocked } = checkNodeEtcdMember(input, node);
-  const status = own?.status ?? null;
-  const goal = `etcd on ${name} rewrites its database without unused space.`;
-  const outage = 'The member is unavailable for seconds, or for minutes if its database is large.';
-  return createActionStep({
-    key,
-    address,
-    name: `etcd on ${name}`,
-    command: buildNodeCommand(input, node, ['etcd', 'defrag']),
-    does: [goal, describeSpaceToFree(status), outage],
-    goal,
-    outage,
-    blocked: [
-      ...findPermissionBlockers(input, 'etcd defragment'),
-      ...blocked,
-      ...findDefragmentBlockers(input, own?.member.id ?? null, name),
-    ],
-    warnings: listDefragmentWarnings(input, node, status),
-    word: getStepConfirmationWord(input, node),
+  return planTalosctlStep(input, 'defragment', 'etcd on', address, (node, name) => {
+    const { own, blocked } = checkNodeEtcdMember(input, node);
+    const status = own?.status ?? null;
+    const goal = `etcd on ${name} rewrites its database without unused space.`;
+    const outage = 'The member is unavailable for seconds, or for minutes if its database is large.';
+    return {
+      command: buildNodeCommand(input, node, ['etcd', 'defrag']),
+      does: [goal, describeSpaceToFree(status), outage],
+      goal,
+      outage,
+      blocked: [
+        ...findPermissionBlockers(input, 'etcd defragment'),
+        ...blocked,
+        ...findDefragmentBlockers(input, own?.member.id ?? null, name),
+      ],
+      warnings: listDefragmentWarnings(input, node, status),
+      word: getStepConfirmationWord(input, node),
+    };
   });
 }
 
@@ -154,31 +147,27 @@ function findDisarmBlockers(etcd: EtcdSummary): readonly string[] {
 }
 
 export function planDisarmAlarms(input: PlanInput, address: string): ActionStep {
-  const key = `disarm ${address}`;
-  const node = findNodeByAddress(input, address);
-  if (node === null) return createUnknownNodeStep(key, 'etcd alarms, through', address);
-  const { etcd } = input;
-  const alarms = etcd.alarms ?? [];
-  const alarmTexts = alarms.map((one) => `${one.alarm} ${formatAlarmTarget(one, getMemberName(etcd, one.memberId))}`);
-  return createActionStep({
-    key,
-    address,
-    name: `etcd alarms, through ${nodeName(node)}`,
-    command: buildNodeCommand(input, node, ['etcd', 'alarm', 'disarm']),
-    does: [
-      `Clears all etcd alarms${alarmTexts.length === 0 ? '' : `: ${alarmTexts.join(', ')}`}.`,
-      'After that, etcd accepts writes again. This does not fix what caused the alarm.',
-    ],
-    blocked: [
-      ...findPermissionBlockers(input, 'etcd disarm'),
-      ...checkNodeEtcdMember(input, node).blocked,
-      ...findDisarmBlockers(etcd),
-    ],
-    warnings: alarms.flatMap((one) => {
-      if (one.alarm === 'NOSPACE') return findNoSpaceWarning(input, one) ?? [];
-      // A cluster-wide CORRUPT alarm outlasts the replacement of the damaged member, so it is a warning, not a blocker.
-      return one.alarm === 'CORRUPT' && isClusterWideAlarm(one) ? [unnamedCorruptionRemedy] : [];
-    }),
-    word: getStepConfirmationWord(input, node),
+  return planTalosctlStep(input, 'disarm', 'etcd alarms, through', address, (node) => {
+    const { etcd } = input;
+    const alarms = etcd.alarms ?? [];
+    const alarmTexts = alarms.map((one) => `${one.alarm} ${formatAlarmTarget(one, getMemberName(etcd, one.memberId))}`);
+    return {
+      command: buildNodeCommand(input, node, ['etcd', 'alarm', 'disarm']),
+      does: [
+        `Clears all etcd alarms${alarmTexts.length === 0 ? '' : `: ${alarmTexts.join(', ')}`}.`,
+        'After that, etcd accepts writes again. This does not fix what caused the alarm.',
+      ],
+      blocked: [
+        ...findPermissionBlockers(input, 'etcd disarm'),
+        ...checkNodeEtcdMember(input, node).blocked,
+        ...findDisarmBlockers(etcd),
+      ],
+      warnings: alarms.flatMap((one) => {
+        if (one.alarm === 'NOSPACE') return findNoSpaceWarning(input, one) ?? [];
+        // A cluster-wide CORRUPT alarm outlasts the replacement of the damaged member, so it is a warning, not a blocker.
+        return one.alarm === 'CORRUPT' && isClusterWideAlarm(one) ? [unnamedCorruptionRemedy] : [];
+      }),
+      word: getStepConfirmationWord(input, node),
+    };
   });
 }

@@ -6,6 +6,7 @@ import { computeQuorum } from '../cluster/etcd/quorum.ts';
 import { type EtcdStatus, failureThreshold, getNodeRole, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { findNodeMemberId } from '../cluster/nodes/node-facts.ts';
 import { adviseMoreEndpoints, chooseEndpointForNode } from '../preflight/endpoint.ts';
+import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput, PlannedCommand } from '../preflight/plan.ts';
 import { chooseTalosctl } from '../preflight/planned-commands.ts';
 import { findPermissionBlocker, type GuardedCommand } from '../talos/roles.ts';
@@ -73,7 +74,7 @@ export function findNodeByAddress({ nodes }: PlanInput, address: string): NodeRe
   return nodes.find((node) => node.address === address) ?? null;
 }
 
-export function createUnknownNodeStep(key: string, what: string, address: string): ActionStep {
+function createUnknownNodeStep(key: string, what: string, address: string): ActionStep {
   return createActionStep({
     key,
     address,
@@ -81,6 +82,36 @@ export function createUnknownNodeStep(key: string, what: string, address: string
     word: address,
     blocked: [`${address} is no longer a known node`],
   });
+}
+
+/** Plans a talosctl call to a node. The step is named `what` plus the node's name, which by default confirms it. */
+export function planTalosctlStep(
+  input: PlanInput,
+  verb: string,
+  what: string,
+  address: string,
+  plan: (node: NodeRecord, name: string) => Partial<ActionStep>,
+): ActionStep {
+  const key = `${verb} ${address}`;
+  const node = findNodeByAddress(input, address);
+  if (node === null) return createUnknownNodeStep(key, what, address);
+  const name = nodeName(node);
+  return createActionStep({ key, address, name: `${what} ${name}`, word: name, ...plan(node, name) });
+}
+
+/** Plans a change of a Node object, whose name confirms it. `what` names the step if the node is no longer known. */
+export function planNodeObjectStep(
+  input: PlanInput,
+  verb: string,
+  what: string,
+  address: string,
+  plan: (node: NodeRecord, name: string) => Partial<ActionStep>,
+): ActionStep {
+  const key = `${verb} ${address}`;
+  const node = findNodeByAddress(input, address);
+  if (node === null) return createUnknownNodeStep(key, what, address);
+  const name = getKubernetesNodeName(input, { address, name: nodeName(node) });
+  return createActionStep({ key, about: address, name, word: name, ...plan(node, name) });
 }
 
 /** The state of etcd once every member's status is known, which any change to a member requires. */

@@ -2,13 +2,13 @@ import { type Advise, asPlanned, lookWithKubectl } from '../advice/steps.ts';
 import { toCanonicalHost } from '../base/address.ts';
 import { pluralize } from '../base/count-text.ts';
 import { getLastValue } from '../base/loaded.ts';
-import { getHostname, isUnresponsive, type NodeRecord, nodeName, toStepNode } from '../cluster/nodes/node.ts';
+import { getHostname, isUnresponsive, type NodeRecord, toStepNode } from '../cluster/nodes/node.ts';
 import { planImagePulls, pullFirstText } from '../drain/images.ts';
 import { hasPodsToReplace } from '../drain/moves.ts';
 import { formatRestoreCommand, listReleasedPods } from '../drain/temporary-changes.ts';
 import { requestForecast } from '../preflight/availability.ts';
 import { checkSlowPods, listRefusedEvictions } from '../preflight/evictions.ts';
-import { checkUnmovablePods, getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
+import { checkUnmovablePods } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { describeLostReplicas } from '../preflight/replicas.ts';
 import { describeStoppedPod, listAllStoppablePods } from '../preflight/stop-pods.ts';
@@ -16,7 +16,7 @@ import { checkStorageSystems, warnUncheckedStorage } from '../preflight/storage.
 import type { KubernetesReport } from '../preflight/survey.ts';
 import { checkVirtualMachines, warnUnreadVirtualMachines } from '../preflight/virtual-machines.ts';
 import { findSilentMachineBlockers, stillReadyMessage } from './dead-machine.ts';
-import { createActionStep, createUnknownNodeStep, findNodeByAddress, findPermissionBlockers } from './plan-helpers.ts';
+import { createActionStep, findPermissionBlockers, planNodeObjectStep } from './plan-helpers.ts';
 import { findStopOffer, listConfirmedPods } from './stop-offer.ts';
 import type { ActionStep, StopAnswers } from './types.ts';
 
@@ -38,22 +38,14 @@ function isLastSchedulableNode({ nodes }: PlanInput, address: string): boolean {
 
 /** Plans the equivalent of `kubectl cordon`. */
 export function planCordon(input: PlanInput, address: string): ActionStep {
-  const key = `cordon ${address}`;
-  const node = findNodeByAddress(input, address);
-  if (node === null) return createUnknownNodeStep(key, 'cordon of', address);
-  const name = getKubernetesNodeName(input, { address, name: nodeName(node) });
-  return createActionStep({
-    key,
-    about: address,
-    name,
+  return planNodeObjectStep(input, 'cordon', 'cordon of', address, (_, name) => ({
     instead: input.advise(asPlanned('kubectl', 'cordon', name)),
     does: [`Kubernetes starts no new pods on ${name}.`, `The pods on ${name} keep running.`],
     blocked: findPermissionBlockers(input, 'cordon'),
     warnings: isLastSchedulableNode(input, address)
       ? ['no other node is Ready and uncordoned, so new pods have to wait']
       : [],
-    word: name,
-  });
+  }));
 }
 
 /** Returns what blocks an uncordon, based on the Node list that is read just before it. */
@@ -68,25 +60,19 @@ export function findUncordonBlockers(name: string, nodes: KubernetesReport['node
  * @param includesManualCordons - if false, only a cordon left by a talos-tui run is removed
  */
 export function planUncordon(input: PlanInput, address: string, includesManualCordons: boolean): ActionStep {
-  const key = `uncordon ${address}`;
-  const node = findNodeByAddress(input, address);
-  if (node === null) return createUnknownNodeStep(key, 'cordon of', address);
-  const name = getKubernetesNodeName(input, { address, name: nodeName(node) });
-  const isOwn = input.survey.ownCordons.includes(address);
-  return createActionStep({
-    key,
-    about: address,
-    name,
-    instead: input.advise(asPlanned('kubectl', 'uncordon', name)),
-    does: [
-      `Kubernetes can schedule pods on ${name} again.`,
-      ...(isOwn || !includesManualCordons ? ['An interrupted talos-tui run left the node cordoned.'] : []),
-    ],
-    blocked: [
-      ...findPermissionBlockers(input, 'uncordon'),
-      ...(isOwn || includesManualCordons ? [] : [`${name} was not cordoned by a talos-tui run`]),
-    ],
-    word: name,
+  return planNodeObjectStep(input, 'uncordon', 'cordon of', address, (_, name) => {
+    const isOwn = input.survey.ownCordons.includes(address);
+    return {
+      instead: input.advise(asPlanned('kubectl', 'uncordon', name)),
+      does: [
+        `Kubernetes can schedule pods on ${name} again.`,
+        ...(isOwn || !includesManualCordons ? ['An interrupted talos-tui run left the node cordoned.'] : []),
+      ],
+      blocked: [
+        ...findPermissionBlockers(input, 'uncordon'),
+        ...(isOwn || includesManualCordons ? [] : [`${name} was not cordoned by a talos-tui run`]),
+      ],
+    };
   });
 }
 
@@ -160,33 +146,29 @@ function listDrainWarnings(
 
 /** Plans the equivalent of `kubectl drain`, which cordons a node and evicts its pods. */
 export function planDrain(input: PlanInput, address: string, answers: StopAnswers = {}): ActionStep {
-  const key = `drain ${address}`;
-  const node = findNodeByAddress(input, address);
-  if (node === null) return createUnknownNodeStep(key, 'drain of', address);
-  const name = getKubernetesNodeName(input, { address, name: nodeName(node) });
-  const report = getLastValue(input.survey.cluster.kubernetes);
-  const force = report && listUnmanagedPods(report, name).length > 0 ? ['--force'] : [];
-  const stopped = listConfirmedPods(answers, report, name);
-  const blocked = findPermissionBlockers(input, 'drain');
-  const isDead = isUnresponsive(node) && report?.nodes.some((one) => one.name === name && one.isSilent);
-  if (isDead && report?.evictable[name]) {
-    const command = input.advise({ action: 'out of service', node: toStepNode(node) });
-    const reason = `${name} is down, so its pods cannot stop and a drain would never end; if it is off, move them: ${command}`;
-    return createActionStep({ key, about: address, name, blocked: [...blocked, reason], word: name });
-  }
-  return createActionStep({
-    key,
-    about: address,
-    name,
-    instead: input.advise(
-      asPlanned('kubectl', 'drain', name, '--ignore-daemonsets', '--delete-emptydir-data', ...force),
-    ),
-    does: [...stopped.map(describeStoppedPod), ...describeDrainEffects(name, report)],
-    ...(report && { stopOffer: findStopOffer(answers, report, name) }),
-    forecastRequest: requestForecast(input, node, 'all'),
-    blocked,
-    warnings: report ? listDrainWarnings(report, name, address, input.choices.drainTimeout, stopped, input.advise) : [],
-    word: name,
+  return planNodeObjectStep(input, 'drain', 'drain of', address, (node, name) => {
+    const report = getLastValue(input.survey.cluster.kubernetes);
+    const force = report && listUnmanagedPods(report, name).length > 0 ? ['--force'] : [];
+    const stopped = listConfirmedPods(answers, report, name);
+    const blocked = findPermissionBlockers(input, 'drain');
+    const isDead = isUnresponsive(node) && report?.nodes.some((one) => one.name === name && one.isSilent);
+    if (isDead && report?.evictable[name]) {
+      const command = input.advise({ action: 'out of service', node: toStepNode(node) });
+      const reason = `${name} is down, so its pods cannot stop and a drain would never end; if it is off, move them: ${command}`;
+      return { blocked: [...blocked, reason] };
+    }
+    return {
+      instead: input.advise(
+        asPlanned('kubectl', 'drain', name, '--ignore-daemonsets', '--delete-emptydir-data', ...force),
+      ),
+      does: [...stopped.map(describeStoppedPod), ...describeDrainEffects(name, report)],
+      ...(report && { stopOffer: findStopOffer(answers, report, name) }),
+      forecastRequest: requestForecast(input, node, 'all'),
+      blocked,
+      warnings: report
+        ? listDrainWarnings(report, name, address, input.choices.drainTimeout, stopped, input.advise)
+        : [],
+    };
   });
 }
 

@@ -6,11 +6,10 @@ import { failureThreshold, type NodeRecord, nodeName } from '../cluster/nodes/no
 import { showsSignOfLife } from '../cluster/nodes/node-facts.ts';
 import { formatOutOfServiceTaint, outOfServiceTaint } from '../kubernetes/drain-marks.ts';
 import { requestForecast } from '../preflight/availability.ts';
-import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { KubernetesReport } from '../preflight/survey.ts';
 import { stillCheckingMessage, stillReadyMessage } from './dead-machine.ts';
-import { createActionStep, createUnknownNodeStep, findNodeByAddress, findPermissionBlockers } from './plan-helpers.ts';
+import { findPermissionBlockers, planNodeObjectStep } from './plan-helpers.ts';
 import type { ActionStep } from './types.ts';
 
 /*
@@ -58,14 +57,7 @@ function warnOfBarePods({ survey }: PlanInput, name: string): readonly string[] 
 }
 
 export function planOutOfService(input: PlanInput, address: string): ActionStep {
-  const key = `out of service ${address}`;
-  const node = findNodeByAddress(input, address);
-  if (node === null) return createUnknownNodeStep(key, 'taint of', address);
-  const name = getKubernetesNodeName(input, { address, name: nodeName(node) });
-  return createActionStep({
-    key,
-    about: address,
-    name,
+  return planNodeObjectStep(input, 'out of service', 'taint of', address, (node, name) => ({
     instead: input.advise(asPlanned('kubectl', 'taint', 'nodes', name, formatOutOfServiceTaint(true))),
     does: [
       `Kubernetes deletes the pods of ${name} and detaches its volumes at once.`,
@@ -77,24 +69,15 @@ export function planOutOfService(input: PlanInput, address: string): ActionStep 
       `if ${name} is only cut off, two pods write to one volume and can corrupt it; make sure that it is powered off`,
       ...warnOfBarePods(input, name),
     ],
-    word: name,
-  });
+  }));
 }
 
 export function planInService(input: PlanInput, address: string): ActionStep {
-  const key = `in service ${address}`;
-  const node = findNodeByAddress(input, address);
-  if (node === null) return createUnknownNodeStep(key, 'taint of', address);
-  const name = getKubernetesNodeName(input, { address, name: nodeName(node) });
-  return createActionStep({
-    key,
-    about: address,
-    name,
+  return planNodeObjectStep(input, 'in service', 'taint of', address, (node, name) => ({
     instead: input.advise(asPlanned('kubectl', 'taint', 'nodes', name, formatOutOfServiceTaint(false))),
     does: [`${name} takes pods again. Those that have moved stay where they are.`],
     blocked: findPermissionBlockers(input, 'taint'),
     warnings:
       node.contact.state === 'answering' ? [] : [`${name} is not responding, so pods that are left on it stay there`],
-    word: name,
-  });
+  }));
 }

@@ -7,15 +7,13 @@ import {
   isEtcdEmpty,
   isHealthyWithoutStatus,
 } from '../cluster/etcd/etcd-members.ts';
-import { isContainerNode, joinNodeNames, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { isContainerNode, joinNodeNames, type NodeRecord } from '../cluster/nodes/node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import {
   buildNodeCommand,
-  createActionStep,
-  createUnknownNodeStep,
-  findNodeByAddress,
   findPermissionBlockers,
   findReachabilityBlockers,
+  planTalosctlStep,
 } from './plan-helpers.ts';
 import type { ActionRequest, ActionStep } from './types.ts';
 
@@ -35,36 +33,30 @@ export function planWipeEtcd(
   input: PlanInput,
   { address, isApart: hasEtcdPartition, isCorrupt, savedIndex }: ActionRequestOfKind<'wipe etcd'>,
 ): ActionStep {
-  const key = `wipe etcd ${address}`;
-  const node = findNodeByAddress(input, address);
-  if (node === null) return createUnknownNodeStep(key, 'etcd on', address);
-  const name = nodeName(node);
-  const emptyBlockers = isEtcdEmpty(node) ? [`etcd has no data on ${name}`] : [];
-  const healthyBlockers = isHealthyWithoutStatus(node)
-    ? [`etcd on ${name} is healthy, although its status cannot be read`]
-    : [];
-  const unsavedBlockers = hasUnsavedData(node, savedIndex) ? [`etcd on ${name} has new data since it was saved`] : [];
-  const containerBlockers = isContainerNode(node)
-    ? [`${name} runs in a container, which a reset only stops; delete the etcd data from its volume`]
-    : [];
-  return createActionStep({
-    key,
-    address,
-    name: `etcd on ${name}`,
-    command: buildNodeCommand(input, node, [...buildEtcdWipeArgs(hasEtcdPartition), '--wait=false']),
-    does: [
-      `${name} wipes its ${hasEtcdPartition ? 'ETCD' : 'EPHEMERAL'} partition and restarts. Its machine configuration stays.`,
-    ],
-    blocked: [
-      ...findPermissionBlockers(input, 'reset'),
-      ...findReachabilityBlockers(input, node),
-      ...containerBlockers,
-      ...emptyBlockers,
-      ...healthyBlockers,
-      ...unsavedBlockers,
-      ...(isCorrupt && getCorruptionScope(input.nodes) !== 'none' ? [] : findLiveEtcdBlockers(input)),
-    ],
-    word: name,
+  return planTalosctlStep(input, 'wipe etcd', 'etcd on', address, (node, name) => {
+    const emptyBlockers = isEtcdEmpty(node) ? [`etcd has no data on ${name}`] : [];
+    const healthyBlockers = isHealthyWithoutStatus(node)
+      ? [`etcd on ${name} is healthy, although its status cannot be read`]
+      : [];
+    const unsavedBlockers = hasUnsavedData(node, savedIndex) ? [`etcd on ${name} has new data since it was saved`] : [];
+    const containerBlockers = isContainerNode(node)
+      ? [`${name} runs in a container, which a reset only stops; delete the etcd data from its volume`]
+      : [];
+    return {
+      command: buildNodeCommand(input, node, [...buildEtcdWipeArgs(hasEtcdPartition), '--wait=false']),
+      does: [
+        `${name} wipes its ${hasEtcdPartition ? 'ETCD' : 'EPHEMERAL'} partition and restarts. Its machine configuration stays.`,
+      ],
+      blocked: [
+        ...findPermissionBlockers(input, 'reset'),
+        ...findReachabilityBlockers(input, node),
+        ...containerBlockers,
+        ...emptyBlockers,
+        ...healthyBlockers,
+        ...unsavedBlockers,
+        ...(isCorrupt && getCorruptionScope(input.nodes) !== 'none' ? [] : findLiveEtcdBlockers(input)),
+      ],
+    };
   });
 }
 
@@ -73,35 +65,29 @@ export function planRestoreEtcd(
   input: PlanInput,
   { address, ...snapshot }: ActionRequestOfKind<'restore etcd'>,
 ): ActionStep {
-  const key = `restore etcd ${address}`;
-  const node = findNodeByAddress(input, address);
-  if (node === null) return createUnknownNodeStep(key, 'etcd on', address);
-  const name = nodeName(node);
-  const { responding, silent } = groupControlPlanes(input.nodes);
-  const others = responding.filter((one) => !isEtcdEmpty(one));
-  return createActionStep({
-    key,
-    address,
-    name: `etcd on ${name}`,
-    command: buildNodeCommand(input, node, buildEtcdRestoreArgs(snapshot)),
-    does: [
-      `etcd starts on ${name} with the data of this snapshot.${hasSingleControlPlane(input.nodes) ? '' : ' The other control planes join it.'}`,
-      'All Kubernetes changes since the snapshot are lost.',
-    ],
-    blocked: [
-      ...findPermissionBlockers(input, 'bootstrap'),
-      ...findReachabilityBlockers(input, node),
-      ...findLiveEtcdBlockers(input),
-      ...(others.length === 0 ? [] : [`etcd still has data on ${joinNodeNames(others)}; wipe it first`]),
-    ],
-    warnings: [
-      ...(snapshot.isCopy ? ['the file was copied from a disk, and has no checksum: it may be damaged'] : []),
-      ...(silent.length === 0
-        ? []
-        : [
-            `not responding: ${joinNodeNames(silent)}. If etcd still runs there, this creates a second cluster: switch them off`,
-          ]),
-    ],
-    word: name,
+  return planTalosctlStep(input, 'restore etcd', 'etcd on', address, (node, name) => {
+    const { responding, silent } = groupControlPlanes(input.nodes);
+    const others = responding.filter((one) => !isEtcdEmpty(one));
+    return {
+      command: buildNodeCommand(input, node, buildEtcdRestoreArgs(snapshot)),
+      does: [
+        `etcd starts on ${name} with the data of this snapshot.${hasSingleControlPlane(input.nodes) ? '' : ' The other control planes join it.'}`,
+        'All Kubernetes changes since the snapshot are lost.',
+      ],
+      blocked: [
+        ...findPermissionBlockers(input, 'bootstrap'),
+        ...findReachabilityBlockers(input, node),
+        ...findLiveEtcdBlockers(input),
+        ...(others.length === 0 ? [] : [`etcd still has data on ${joinNodeNames(others)}; wipe it first`]),
+      ],
+      warnings: [
+        ...(snapshot.isCopy ? ['the file was copied from a disk, and has no checksum: it may be damaged'] : []),
+        ...(silent.length === 0
+          ? []
+          : [
+              `not responding: ${joinNodeNames(silent)}. If etcd still runs there, this creates a second cluster: switch them off`,
+            ]),
+      ],
+    };
   });
 }

@@ -1,16 +1,14 @@
 import { getLastList, getLastValue } from '../base/loaded.ts';
-import { getNodeRole, type NodeRecord, nodeName, type TalosService } from '../cluster/nodes/node.ts';
+import { getNodeRole, type NodeRecord, type TalosService } from '../cluster/nodes/node.ts';
 import { hasServiceFailed } from '../cluster/status/health.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { explainUnsupportedVerb, type ServiceVerb } from '../talos/service-verbs.ts';
 import {
   buildNodeCommand,
-  createActionStep,
-  createUnknownNodeStep,
-  findNodeByAddress,
   findPermissionBlockers,
   findReachabilityBlockers,
   getStepConfirmationWord,
+  planTalosctlStep,
 } from './plan-helpers.ts';
 import type { ActionStep, ServiceTarget } from './types.ts';
 
@@ -77,24 +75,19 @@ function listServiceWarnings(name: string, service: string, node: NodeRecord): r
 
 export function planServiceAction(input: PlanInput, target: ServiceTarget, verb: ServiceVerb): ActionStep {
   const { address, service } = target;
-  const key = `${verb} ${service} ${address}`;
-  const node = findNodeByAddress(input, address);
-  if (node === null) return createUnknownNodeStep(key, `${service} on`, address);
-  const name = nodeName(node);
-  const does = describeServiceEffects(name, service, verb, node);
-  return createActionStep({
-    key,
-    address,
-    name: `${service} on ${name}`,
-    command: buildNodeCommand(input, node, ['service', service, verb]),
-    does,
-    ...(verb !== 'stop' && { goal: does[0] }),
-    blocked: [
-      ...findPermissionBlockers(input, 'service'),
-      ...findReachabilityBlockers(input, node),
-      ...findServiceBlockers(name, target, verb, node),
-    ],
-    warnings: listServiceWarnings(name, service, node),
-    word: getStepConfirmationWord(input, node),
+  return planTalosctlStep(input, `${verb} ${service}`, `${service} on`, address, (node, name) => {
+    const does = describeServiceEffects(name, service, verb, node);
+    return {
+      command: buildNodeCommand(input, node, ['service', service, verb]),
+      does,
+      ...(verb !== 'stop' && { goal: does[0] }),
+      blocked: [
+        ...findPermissionBlockers(input, 'service'),
+        ...findReachabilityBlockers(input, node),
+        ...findServiceBlockers(name, target, verb, node),
+      ],
+      warnings: listServiceWarnings(name, service, node),
+      word: getStepConfirmationWord(input, node),
+    };
   });
 }

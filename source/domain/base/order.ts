@@ -25,3 +25,8 @@ export function sortByKey<T, K>(
 }
 
 export const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+
+/** Keeps one item for each key: the last one, in the place of the first. */
+export const keepLastByKey = <T>(items: readonly T[], getKey: (item: T) => unknown): T[] => [
+  ...new Map(items.map((item) => [getKey(item), item])).values(),
+];
