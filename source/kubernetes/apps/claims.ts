@@ -14,14 +14,12 @@ const claimSchema = z.object({
 const classesRequest = {
   path: '/apis/storage.k8s.io/v1/storageclasses',
   resource: 'storage classes',
-  fieldSelector: null,
   item: z.object({ metadata: z.object({ name: oneLineSchema }), allowVolumeExpansion: z.boolean().nullish() }),
 };
 
 const toClaimsRequest = (namespace: string) => ({
   path: getNamespacedPath('/api/v1', 'persistentvolumeclaims', namespace),
   resource: 'volume claims',
-  fieldSelector: null,
   item: claimSchema,
 });
 

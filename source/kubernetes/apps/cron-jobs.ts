@@ -67,7 +67,7 @@ function findFailure(job: Job, pods: readonly JobPod[] = []): CronJobState['fail
 }
 
 async function readCronJobStates(api: KubernetesClient): Promise<ReadonlyMap<string, CronJobState>> {
-  const list = (resource: string) => ({ path: `/apis/batch/v1/${resource}`, resource, fieldSelector: null });
+  const list = (resource: string) => ({ path: `/apis/batch/v1/${resource}`, resource });
   const cronJobs = await readResourceList(api, { ...list('cronjobs'), item: cronJobSchema });
   if (cronJobs.length === 0) return new Map();
   const selectors = { fieldSelector: 'status.phase!=Succeeded', labelSelector: 'job-name' };

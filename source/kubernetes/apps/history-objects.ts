@@ -3,19 +3,16 @@ import type { NeededObject, RelatedObject, Revision, WorkloadManager } from '../
 import { listTemplateDifferences } from '../../domain/apps/template-differences.ts';
 import type { Labels } from '../../domain/kubernetes/label-selector.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { listSchema, oneLineSchema, selectorSchema, stringRecordSchema } from '../client/schemas.ts';
+import { listSchema, oneLineSchema, selectorSchema, stringRecordSchema, timeOrZeroSchema } from '../client/schemas.ts';
 import { countSchema } from './owners.ts';
-
-const timeSchema = z
-  .string()
-  .nullish()
-  .transform((text) => Date.parse(text ?? '') || 0);
 
 /** It has no annotations, because kubectl copies a ConfigMap's whole content into one. */
 const datedMetadataSchema = z.object({
   name: oneLineSchema,
-  creationTimestamp: timeSchema,
-  managedFields: listSchema(z.object({ time: timeSchema, fieldsV1: z.record(z.string(), z.unknown()).nullish() })),
+  creationTimestamp: timeOrZeroSchema,
+  managedFields: listSchema(
+    z.object({ time: timeOrZeroSchema, fieldsV1: z.record(z.string(), z.unknown()).nullish() }),
+  ),
 });
 
 const ownedMetadataSchema = datedMetadataSchema.extend({

@@ -1,11 +1,11 @@
 import * as z from 'zod';
 import type { CustomOwner } from '../../domain/apps/types.ts';
+import { parseJsonOrUndefined } from '../../domain/base/parse-json.ts';
 import type { Workload } from '../../domain/comparison/types.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import type { KubernetesClient } from '../client/api.ts';
 import { unreadableResponseError } from '../client/failures.ts';
 import { conditionsSchema, listSchema, stringRecordSchema } from '../client/schemas.ts';
-import { parseJsonOrUndefined } from '../client/status.ts';
 import { discoverApiGroups } from '../cluster/storage-systems.ts';
 
 export const countSchema = z.number().optional().catch(undefined);

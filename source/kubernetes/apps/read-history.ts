@@ -43,7 +43,6 @@ async function readRevisions(
   const all = await readResourceList(api, {
     path: getNamespacedPath(appsApi, resource, namespace),
     resource: 'revisions',
-    fieldSelector: null,
     labelSelector: labels.map((label) => label.join('=')).join(),
     item: revisionObjectSchema,
   });
@@ -99,7 +98,6 @@ async function readPolicies(
   const all = await readResourceList(api, {
     path: getNamespacedPath('/apis/networking.k8s.io/v1', 'networkpolicies', namespace),
     resource: 'network policies',
-    fieldSelector: null,
     item: networkPolicySchema,
   });
   const labels = spec.template.metadata?.labels ?? {};
@@ -108,7 +106,6 @@ async function readPolicies(
   const daemonSets = await readResourceList(api, {
     path: `${appsApi}/daemonsets`,
     resource: 'DaemonSets',
-    fieldSelector: null,
     item: daemonSetSchema,
   }).catch(skipIfRefused);
   return arePoliciesIgnored(daemonSets) ? [] : policies;
@@ -125,7 +122,6 @@ async function readCiliumPolicies(
     readResourceList(api, {
       path,
       resource: 'Cilium policies',
-      fieldSelector: null,
       item: createCiliumPolicySchema(kind),
     }).catch(skipIfRefused);
   const lists = await Promise.all([

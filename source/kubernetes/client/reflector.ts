@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
 import { secondMs } from '../../domain/base/duration.ts';
+import { parseJsonOrUndefined } from '../../domain/base/parse-json.ts';
 import { yieldToKeys } from '../../event-loop/turns.ts';
 import type { AppError } from '../../text/errors.ts';
 import type { KubernetesClient } from './api.ts';
 import { createApiError, responseTooLargeError, toHttpStatusError, unreadableResponseError } from './failures.ts';
 import { type ApiRequestOptions, maxResponseBytes } from './requests.ts';
-import { parseJsonOrUndefined } from './status.ts';
 
 /** One kind of object, and where its changes go. */
 export interface ReflectedResource<T> {

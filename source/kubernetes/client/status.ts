@@ -1,12 +1,5 @@
 import * as z from 'zod';
-
-export function parseJsonOrUndefined(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return undefined;
-  }
-}
+import { parseJsonOrUndefined } from '../../domain/base/parse-json.ts';
 
 const optionalStringSchema = z.string().nullish();
 

@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { minuteMs } from '../../domain/base/duration.ts';
+import { parseJsonOrUndefined } from '../../domain/base/parse-json.ts';
 import { maxWorkNotes, workNotesAnnotation } from '../../domain/cluster/history/colleagues.ts';
 import { notedKinds, type WorkNote } from '../../domain/cluster/history/work-note.ts';
-import { parseJsonOrUndefined } from './status.ts';
 
 const timeSchema = z.iso.datetime().transform((text) => Date.parse(text));
 

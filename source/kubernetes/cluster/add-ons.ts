@@ -4,8 +4,10 @@ import type { VirtualMachineInstance } from '../../domain/preflight/virtual-mach
 import type { CsiDriver } from '../../domain/storage/drivers.ts';
 import type { UpgradeControllerObject } from '../../domain/upgraders/controller.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
+import type { KubernetesClient } from '../client/api.ts';
 import { conditionsSchema, optionalLineSchema } from '../client/schemas.ts';
-import { getMessageOrRethrow, isAppErrorOfKind, type VersionsByApiGroup } from './storage-systems.ts';
+import { readResourceList } from './read-kubernetes.ts';
+import { getMessageOrRethrow, skipIfUnserved, type VersionsByApiGroup } from './storage-systems.ts';
 import { createTupprSchema, planApi, tupprApi, upgradePlanSchema } from './upgrader-objects.ts';
 
 /** Lists the other software in the cluster that affects a plan. */
@@ -15,13 +17,6 @@ interface AddOns {
   readonly upgraders: readonly UpgradeControllerObject[];
   readonly unread: NonNullable<KubernetesReport['unread']>;
 }
-
-type ListReader = <T extends z.ZodType>(list: {
-  readonly path: string;
-  readonly resource: string;
-  readonly fieldSelector: null;
-  readonly item: T;
-}) => Promise<readonly z.output<T>[]>;
 
 /** @param api - "v1" or GROUP/VERSION */
 type ResourceReader = <T extends z.ZodType>(api: string, resource: string, item: T) => Promise<readonly z.output<T>[]>;
@@ -93,15 +88,11 @@ function resolveApiPath(api: string, groups: VersionsByApiGroup): string | null 
 }
 
 /** Throws an AppError only if cancelled. A part that cannot be read is listed in `unread`. */
-export async function readAddOns(groups: VersionsByApiGroup, readList: ListReader): Promise<AddOns> {
-  const read: ResourceReader = async (api, resource, item) => {
-    const path = resolveApiPath(api, groups);
+export async function readAddOns(groups: VersionsByApiGroup, api: KubernetesClient): Promise<AddOns> {
+  const read: ResourceReader = async (version, resource, item) => {
+    const path = resolveApiPath(version, groups);
     if (path === null) return [];
-    return readList({ path: `${path}/${resource}`, resource, fieldSelector: null, item }).catch((error: unknown) => {
-      // A kind whose CRD is not installed has no objects.
-      if (isAppErrorOfKind(error, 'unimplemented')) return [];
-      throw error;
-    });
+    return readResourceList(api, { path: `${path}/${resource}`, resource, item }).catch(skipIfUnserved);
   };
   const unread: Partial<Record<keyof AddOns['unread'], string>> = {};
   const noteUnread = (part: keyof typeof unread) => (error: unknown) => {

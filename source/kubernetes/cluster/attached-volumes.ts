@@ -12,7 +12,6 @@ const namespacedNameSchema = z.object({ namespace: z.string(), name: z.string() 
 const attachmentsListRequest = {
   path: '/apis/storage.k8s.io/v1/volumeattachments',
   resource: 'volumeattachments',
-  fieldSelector: null,
   item: z.object({
     metadata: metadataSchema,
     spec: z.object({
@@ -25,7 +24,6 @@ const attachmentsListRequest = {
 const volumesListRequest = {
   path: '/api/v1/persistentvolumes',
   resource: 'persistentvolumes',
-  fieldSelector: null,
   item: z.object({ metadata: metadataSchema, spec: z.object({ claimRef: namespacedNameSchema.nullish() }) }),
 } as const;
 

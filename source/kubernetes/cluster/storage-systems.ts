@@ -21,7 +21,7 @@ interface ObjectReaders {
   readonly list: (list: {
     readonly path: string;
     readonly resource: string;
-    readonly fieldSelector: null;
+
     readonly item: z.ZodType;
   }) => Promise<readonly unknown[]>;
   /** @param pods - a label selector; null if no pods are needed */
@@ -35,6 +35,12 @@ const apiGroupsSchema = z.object({
 
 export const isAppErrorOfKind = (error: unknown, ...kinds: readonly FailureKind[]): error is AppError =>
   error instanceof AppError && kinds.includes(error.kind);
+
+/** A kind whose CRD is not installed has no objects. */
+export function skipIfUnserved(error: unknown): never[] {
+  if (isAppErrorOfKind(error, 'unimplemented')) return [];
+  throw error;
+}
 
 /** Rethrows anything that is not a failure of the cluster, i.e. a cancellation or a bug. */
 export function getMessageOrRethrow(error: unknown): string {
@@ -71,7 +77,6 @@ async function readSystemObjects(
     return await sources.list({
       path: `${api ?? `/apis/${group}/${version}`}/${resource}`,
       resource: name,
-      fieldSelector: null,
       item: z.looseObject({}).transform((object) => parse(new ObjectField(object))),
     });
   } catch (error) {

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import * as z from 'zod';
+import { parseJsonOrUndefined } from '../../domain/base/parse-json.ts';
 import type { KubernetesClient } from '../client/api.ts';
-import { parseJsonOrUndefined } from '../client/status.ts';
 
 /** The result of a request that the API server passes on to a pod or a kubelet. */
 export interface ProxyResponse {
