@@ -1,6 +1,7 @@
 import { auditOutcomes } from '../domain/cluster/history/history.ts';
 import { isDisruptiveCommand, isMutatingCommand } from './commands.ts';
 import type { CallResult, RunnerCall, TalosctlRunner } from './runner.ts';
+import { toUnstartedResult } from './runner.ts';
 
 /** A command that may change something gets one audit log entry before it runs, and one after. */
 export interface AuditedCall {
@@ -19,12 +20,11 @@ function describeOutcome({ exitCode, failure }: CallResult): string {
 
 function toNotRunResponse(error: unknown): CallResult {
   const reason = error instanceof Error ? error.message : String(error);
-  const failure = {
+  return toUnstartedResult({
     kind: 'other',
     message: `not run: ${reason}`,
     hint: 'Every change must be in the audit log. Free some space, then try again.',
-  } as const;
-  return { stdout: '', stderr: '', exitCode: null, durationMs: 0, failure };
+  });
 }
 
 /**

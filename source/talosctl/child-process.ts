@@ -11,6 +11,7 @@ import {
   type RunningChild,
   type TerminationReason,
   toTerminationFailure,
+  toUnstartedResult,
 } from './runner.ts';
 
 export interface ChildOptions {
@@ -182,7 +183,7 @@ export const runLocalProgram: ProgramRunner = async (program) => {
   const { file, environment = {}, folder, timeoutMs, signal } = program;
   const startedAt = performance.now();
   const durationMs = (): number => performance.now() - startedAt;
-  if (signal.aborted) return { stdout: '', stderr: '', exitCode: null, durationMs: 0, failure: cancelledFailure };
+  if (signal.aborted) return toUnstartedResult(cancelledFailure);
   const child = startChild(file, program.arguments, { environment, folder });
   const forget = killGroupOnExit(child.pid);
   const watchdog = startWatchdog(child, timeoutMs, signal);

@@ -9,7 +9,7 @@ import { toActionOutcome } from './action-client.ts';
 import { parseConfigDocuments } from './parse/configuration-documents.ts';
 import { unquoteConfigSpec } from './parse/configuration-text.ts';
 import { normalizeLineEndings } from './parse/editable-configuration.ts';
-import { groupByNode, type OutputParser } from './parsers.ts';
+import { combineByNode, type OutputParser } from './parsers.ts';
 import { privateFileChildPath } from './private-file.ts';
 import type { ClientOptions, Reader, Reading, RequestOptions } from './reading.ts';
 
@@ -67,19 +67,11 @@ function splitActiveAndDisk(printed: readonly PrintedNodeConfiguration[]): Activ
 /** In truncated output the last configuration is incomplete, so that node has to be read again. */
 const parseConfigurationsByNode: OutputParser<ActiveAndDiskConfigs> = (stdout, requested, answered) => {
   const printed = parseNodeConfigurations(stdout);
-  const { byNode, unnamed, garbage } = groupByNode(
-    printed.map((one) => ({ node: one.node, value: one })),
-    requested,
-  );
   const cutOff = stdout.endsWith('\n') ? null : printed.at(-1)?.node;
-  const values = new Map<string, ActiveAndDiskConfigs>();
-  const unreadable = new Map<string, string>();
-  for (const [node, list] of byNode) {
+  return combineByNode(printed, requested, (list, node) => {
     const isWhole = node !== cutOff && answered(node) && list.every(({ documents }) => documents !== null);
-    if (isWhole) values.set(node, splitActiveAndDisk(list));
-    else unreadable.set(node, 'the machine configuration');
-  }
-  return { values, unreadable, unnamed, garbage };
+    return isWhole ? splitActiveAndDisk(list) : null;
+  });
 };
 
 /** This reads both the active configuration and the one on disk. */

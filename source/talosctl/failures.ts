@@ -21,8 +21,8 @@ export interface ClassifiedFailure extends Failure {
 interface FailureRule {
   readonly pattern: RegExp;
   readonly kind: FailureKind;
-  readonly connection: boolean;
-  readonly hint: string | null;
+  readonly connection?: true;
+  readonly hint?: string;
   /** This replaces a misleading message from talosctl. */
   readonly message?: string;
 }
@@ -54,17 +54,14 @@ const failureRules: readonly FailureRule[] = [
   {
     pattern: /create etcd client.*context deadline exceeded/,
     kind: 'unavailable',
-    connection: false,
-    hint: null,
     message: 'the etcd service is not responding',
   },
-  { pattern: nodeServiceErrorPattern, kind: 'unavailable', connection: false, hint: null },
-  { pattern: registryErrorPattern, kind: 'other', connection: false, hint: null },
+  { pattern: nodeServiceErrorPattern, kind: 'unavailable' },
+  { pattern: registryErrorPattern, kind: 'other' },
   {
     pattern: machinedErrorPattern,
     kind: 'unavailable',
     connection: true,
-    hint: null,
     message: 'machined is not responding; the node may be shutting down',
   },
   {
@@ -98,24 +95,17 @@ const failureRules: readonly FailureRule[] = [
     pattern: /no such host|server misbehaving|lookup \S+ on \S+: /,
     kind: 'name',
     connection: true,
-    hint: null,
   },
   {
     // This is all that gRPC reports if the only endpoint has a name that does not exist.
     pattern: /produced zero addresses/,
     kind: 'name',
     connection: true,
-    hint: null,
     message: 'the host name cannot be resolved',
   },
-  { pattern: /connection refused/, kind: 'refused', connection: true, hint: null },
-  {
-    pattern: /no route to host|network is unreachable|host is down/,
-    kind: 'no-route',
-    connection: true,
-    hint: null,
-  },
-  { pattern: /i\/o timeout|connection timed out/, kind: 'timeout', connection: true, hint: null },
+  { pattern: /connection refused/, kind: 'refused', connection: true },
+  { pattern: /no route to host|network is unreachable|host is down/, kind: 'no-route', connection: true },
+  { pattern: /i\/o timeout|connection timed out/, kind: 'timeout', connection: true },
   {
     // Talos gives this the code of a missing permission, but another endpoint may work.
     pattern: /no request forwarding/,
@@ -127,64 +117,49 @@ const failureRules: readonly FailureRule[] = [
   {
     pattern: /code = PermissionDenied|not authorized/,
     kind: 'permission',
-    connection: false,
     hint: `the role of this talosconfig does not allow it; os:admin allows it`,
   },
   {
     pattern: /resource "?[^"\s]*"? is not registered/,
     kind: 'unimplemented',
-    connection: false,
     hint: 'the resource type rd lists the types that its Talos knows',
   },
   {
     pattern: /resource \S+ doesn't exist/,
     kind: 'other',
-    connection: false,
     hint: 'no resource has this ID; without an ID, all of this type are listed',
   },
   {
     pattern: /unknown (command|flag|shorthand)/,
     kind: 'unimplemented',
-    connection: false,
     hint: 'this talosctl is too old or too new for this request: set one that matches the nodes with --talosctl PATH',
   },
   {
     // This happens, for example, when talosctl 1.15 runs `image list` against Talos before 1.13.
     pattern: /unknown (service|method) /,
     kind: 'unimplemented',
-    connection: false,
     hint: 'the Talos version of this node is too old or too new for this talosctl: set one that matches with --talosctl PATH',
   },
-  {
-    pattern: /only available on control plane|is not registered on any nodes/,
-    kind: 'unimplemented',
-    connection: false,
-    hint: null,
-  },
+  { pattern: /only available on control plane|is not registered on any nodes/, kind: 'unimplemented' },
   {
     pattern: /code = Unimplemented/,
     kind: 'unimplemented',
-    connection: false,
     hint: 'the Talos version of this node is too old or too new for this request',
   },
   {
     pattern: /failed to determine endpoints|no context is set/,
     kind: 'configuration',
-    connection: false,
     hint: 'set the endpoints, in the talosconfig or with --endpoints',
   },
   {
     pattern: /failed to resolve configuration context|context .* is not defined/,
     kind: 'configuration',
-    connection: false,
     hint: 'check the talosconfig: `talosctl config contexts` lists its contexts',
   },
   {
     // talosctl 1.9 and newer replace `disks` with resources, which Talos before 1.8 does not have.
     pattern: /`talosctl disks` is deprecated/,
     kind: 'configuration',
-    connection: false,
-    hint: null,
     message: 'this talosctl cannot read the disks of Talos before 1.8: set a talosctl before 1.9 with --talosctl PATH',
   },
   {
@@ -192,20 +167,9 @@ const failureRules: readonly FailureRule[] = [
       /broken pipe|connection reset|error reading from server|transport is closing|connection error|handshake failed/,
     kind: 'unavailable',
     connection: true,
-    hint: null,
   },
-  {
-    pattern: /code = Unavailable/,
-    kind: 'unavailable',
-    connection: false,
-    hint: null,
-  },
-  {
-    pattern: /code = DeadlineExceeded|context deadline exceeded/,
-    kind: 'timeout',
-    connection: false,
-    hint: null,
-  },
+  { pattern: /code = Unavailable/, kind: 'unavailable' },
+  { pattern: /code = DeadlineExceeded|context deadline exceeded/, kind: 'timeout' },
 ];
 
 /** `notAfter` is the expiry of the talosconfig's client certificate, in ms since the epoch. */

@@ -86,12 +86,8 @@ export function groupByNode<R>(
   let garbage = false;
   for (const entry of entries) {
     const owner = entry && findOwner(entry.node);
-    if (entry && owner) {
-      const own = byNode.get(owner);
-      // The list is extended in place, because some responses are long.
-      if (own) own.push(entry.value);
-      else byNode.set(owner, [entry.value]);
-    } else if (entry && !entry.node) unnamed = true;
+    if (entry && owner) byNode.getOrInsert(owner, []).push(entry.value);
+    else if (entry && !entry.node) unnamed = true;
     else garbage = true;
   }
   return { byNode, unnamed, garbage };
@@ -327,3 +323,23 @@ export const parseVersionTextByNode: OutputParser<string> = (stdout, requested) 
   });
   return takeFirstByNode(entries, requested);
 };
+
+/** Gives each node the value that its documents combine to. If that is null, its configuration counts as unreadable. */
+export function combineByNode<R extends { readonly node: string | null }, T>(
+  printed: readonly R[],
+  requested: readonly string[],
+  combine: (own: readonly R[], node: string) => T | null,
+): ParsedOutput<T> {
+  const { byNode, unnamed, garbage } = groupByNode(
+    printed.map((one) => ({ node: one.node, value: one })),
+    requested,
+  );
+  const values = new Map<string, T>();
+  const unreadable = new Map<string, string>();
+  for (const [node, own] of byNode) {
+    const value = combine(own, node);
+    if (value) values.set(node, value);
+    else unreadable.set(node, 'the machine configuration');
+  }
+  return { values, unreadable, unnamed, garbage };
+}

@@ -22,6 +22,7 @@ import {
   type TalosctlRunner,
   type TerminationReason,
   toTerminationFailure,
+  toUnstartedResult,
 } from './runner.ts';
 
 const noTempFolderFailure: Failure = {
@@ -116,7 +117,7 @@ export function createProcessRunner(program: TalosctlExecutable, identity: Talos
 
   async function collectWithFile(call: RunnerCall): Promise<CallResult> {
     const file = openPrivateOutputFile();
-    if (file === null) return { ...notStartedResult, stdout: '', failure: noTempFolderFailure };
+    if (file === null) return toUnstartedResult(noTempFolderFailure);
     try {
       const signal = AbortSignal.any([file.overflow, ...(call.signal ? [call.signal] : [])]);
       const response = await collect({ ...call, signal }, [file.descriptor]);
@@ -129,7 +130,7 @@ export function createProcessRunner(program: TalosctlExecutable, identity: Talos
 
   async function collectWithInput(call: RunnerCall, text: string): Promise<CallResult> {
     const input = openPrivateInput(text);
-    if (input === null) return { ...notStartedResult, stdout: '', failure: noTempFolderFailure };
+    if (input === null) return toUnstartedResult(noTempFolderFailure);
     try {
       return await collect(call, [input.descriptor]);
     } finally {

@@ -7,6 +7,7 @@ import {
   type RunnerCall,
   type TalosctlRunner,
   toTerminationFailure,
+  toUnstartedResult,
 } from './runner.ts';
 
 // One queue for all reads (`talosctl/read-queue.ts`), inside the cluster's client. The guards of a run go first, then
@@ -26,13 +27,7 @@ const delayMsByPriority: Readonly<Record<ReadPriority, number>> = {
 /** Stuck reads only wait, so there may be this many times as many of them. */
 const stuckCallsFactor = 4;
 
-const cancelledResult: CallResult = {
-  stdout: '',
-  stderr: '',
-  exitCode: null,
-  durationMs: 0,
-  failure: cancelledFailure,
-};
+const cancelledResult = toUnstartedResult(cancelledFailure);
 
 /** One talosctl, for all who wait for its response. */
 interface QueuedRead {

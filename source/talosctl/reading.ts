@@ -3,6 +3,7 @@ import { AppError } from '../text/errors.ts';
 import type { ResourceReader } from './parse/resources.ts';
 import { createResourceParser, createTextParser, type OutputParser } from './parsers.ts';
 import type { CallResult, QueueOptions, RunnerCall } from './runner.ts';
+import { toUnstartedResult } from './runner.ts';
 
 export interface NodeFailure extends Failure {
   /** True if the node could not be reached. */
@@ -108,5 +109,5 @@ export const readEachSeparately = async <T>(
 /** A call that is refused before it starts, e.g. for an invalid address, becomes an ordinary failure. */
 export function toRefusedResponse(error: unknown): CallResult {
   if (!(error instanceof AppError)) throw error;
-  return { stdout: '', stderr: '', exitCode: null, durationMs: 0, failure: error.toFailure() };
+  return toUnstartedResult(error.toFailure());
 }

@@ -16,11 +16,8 @@ const getKey = (command: readonly string[]): string => command.slice(0, 2).join(
 export function createResponseSizes() {
   const byCommand = new Map<string, CommandSizes>();
 
-  function getOrAddSizes(command: readonly string[]): CommandSizes {
-    const sizes = byCommand.get(getKey(command)) ?? { charsByNode: new Map(), usualChars: 0 };
-    byCommand.set(getKey(command), sizes);
-    return sizes;
-  }
+  const getOrAddSizes = (command: readonly string[]): CommandSizes =>
+    byCommand.getOrInsertComputed(getKey(command), () => ({ charsByNode: new Map(), usualChars: 0 }));
 
   return {
     /** Divides the nodes into calls, in their order. A node that was never read counts like those read last. */

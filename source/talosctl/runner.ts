@@ -173,3 +173,12 @@ export interface RunningChild {
   /** Stops a child that is not a separate process. */
   readonly end?: () => void;
 }
+
+/** The result of a call for which no talosctl ran. */
+export const toUnstartedResult = (failure: Failure): CallResult => ({
+  stdout: '',
+  stderr: '',
+  exitCode: null,
+  durationMs: 0,
+  failure,
+});

@@ -18,7 +18,7 @@ import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
 import { groupByNode, type OutputParser } from '../parsers.ts';
 import { unquoteConfigSpec, withoutConfigurationSecrets } from './configuration-text.ts';
 import { parseJsonStream } from './json-stream.ts';
-import { listOrEmpty, type ResourceReader, textSchema } from './resources.ts';
+import { listOrEmpty, type ResourceReader, textListSchema, textOrEmptySchema, textSchema } from './resources.ts';
 import { parseTableCells } from './table.ts';
 
 /* This file parses resources of any type for the tab and `talos-tui get`: types, tables, YAML and watches. */
@@ -48,11 +48,9 @@ export const parseResourceTable: OutputParser<ResourceTable> = (stdout, requeste
   return { values, unreadable: new Map(), unnamed, garbage: garbage || isNoTable || isCut };
 };
 
-const stringListSchema = listOrEmpty(textSchema);
-
 const resourceDefinitionSchema = z.object({
-  aliases: stringListSchema,
-  defaultNamespace: textSchema.nullish().transform((name) => name ?? ''),
+  aliases: textListSchema,
+  defaultNamespace: textOrEmptySchema,
   displayType: textSchema,
   printColumns: listOrEmpty(z.object({ name: textSchema, jsonPath: z.string() })),
   sensitivity: z.string().nullish(),
@@ -141,9 +139,9 @@ const watchEventSchema = z.object({
   event: z.enum(['created', 'updated', 'destroyed']),
   metadata: z.object({
     id: z.union([textSchema, z.number().transform(String)]),
-    namespace: textSchema.nullish().transform((name) => name ?? ''),
+    namespace: textOrEmptySchema,
     version: z.union([textSchema, z.number().transform(String)]),
-    phase: textSchema.nullish().transform((phase) => phase ?? ''),
+    phase: textOrEmptySchema,
     updated: z.string().nullish(),
     annotations: z.record(z.string(), z.unknown()).nullish(),
   }),

@@ -1,4 +1,5 @@
 import * as YAML from 'yaml';
+import { keepLastByKey } from '../../domain/base/order.ts';
 import { type FieldPath, parseFieldPath } from '../../domain/convert/old-form.ts';
 import type { FileConversionPlan } from '../../domain/convert/plan.ts';
 import { convertibleSubsystems } from '../../domain/convert/rules.ts';
@@ -100,7 +101,7 @@ function findPathsToRemove(main: YAML.Document, places: readonly FieldPath[]): r
     const length = path.findIndex((_, index) => isGone(path.slice(0, index + 1)));
     return path.slice(0, length + 1);
   });
-  return [...new Map(topmost.map((path) => [JSON.stringify(path), path])).values()];
+  return keepLastByKey(topmost, (path) => JSON.stringify(path));
 }
 
 /** Detects the main document's indentation, and falls back to the style that Talos uses. */

@@ -10,7 +10,7 @@ import type {
   TimeStatus,
 } from '../../domain/tabs/overview.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { type ResourceReader, requireFirstResource, textSchema } from './resources.ts';
+import { type ResourceReader, requireFirstResource, textOrEmptySchema, textSchema } from './resources.ts';
 import type { TalosctlRow } from './table.ts';
 
 /*
@@ -98,7 +98,6 @@ export function parseLoadAverage(line: string): LoadAverage {
   return { one, five, fifteen };
 }
 
-const textOrEmptySchema = textSchema.nullish().transform((one) => one ?? '');
 const pciDeviceSchema = z.object({
   class: textOrEmptySchema,
   subclass: textOrEmptySchema,

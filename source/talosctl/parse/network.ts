@@ -11,7 +11,7 @@ import type {
   TrafficCounters,
 } from '../../domain/tabs/network.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { listOrEmpty, orNull, type ResourceReader, textSchema } from './resources.ts';
+import { orNull, type ResourceReader, textListSchema, textOrEmptySchema, textSchema } from './resources.ts';
 import type { TalosctlRow } from './table.ts';
 
 /*
@@ -19,11 +19,8 @@ import type { TalosctlRow } from './table.ts';
  * sparse, so further fields are from Talos's pkg/machinery/resources/network/*_status.go.
  */
 
-const textOrEmptySchema = textSchema.nullish().transform((one) => one ?? '');
 const textOrNullSchema = textSchema.nullish().transform((one) => one || null);
 const numberOrNullSchema = orNull(z.number());
-
-const textListSchema = listOrEmpty(textSchema);
 
 /** Flags are printed as one string, such as "permanent,noprefixroute". */
 const flagsSchema = textOrEmptySchema.transform((one) => one.split(/[,|]/).filter(Boolean));

@@ -227,3 +227,6 @@ export const readDiagnostics: ResourceReader<readonly Diagnostic[]> = (resources
     since: parseTimestamp(metadata.created),
     ...diagnosticSchema.parse(rawSpec),
   }));
+
+export const textOrEmptySchema = textSchema.nullish().transform((one) => one ?? '');
+export const textListSchema = listOrEmpty(textSchema);

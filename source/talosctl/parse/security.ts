@@ -7,18 +7,17 @@ import {
 } from '../../domain/tabs/security.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import {
-  listOrEmpty,
   optionalTextSchema,
   orNull,
   type ResourceReader,
   requireFirstResource,
   type TalosResource,
+  textListSchema,
   textSchema,
 } from './resources.ts';
 import { readKernelArguments, splitKernelArguments } from './upgrade-resources.ts';
 
 const optionalBooleanSchema = orNull(z.boolean());
-const textListSchema = listOrEmpty(textSchema);
 
 const securityStateSchema = z.object({
   secureBoot: z.boolean(),

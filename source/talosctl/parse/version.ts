@@ -1,8 +1,7 @@
 import * as z from 'zod';
 import type { VersionInfo } from '../../domain/cluster/nodes/node.ts';
-import { sanitizeLine } from '../../text/sanitize.ts';
+import { textSchema } from './resources.ts';
 
-const textSchema = z.string().transform(sanitizeLine);
 const versionOutputSchema = z.object({
   metadata: z.object({ hostname: z.string().optional() }).nullish(),
   version: z.object({ tag: textSchema, arch: textSchema.optional() }),
