@@ -1,6 +1,7 @@
 import { realpath } from 'node:fs/promises';
 import path from 'node:path';
 import * as z from 'zod';
+import { parseJsonOrUndefined } from '../domain/base/parse-json.ts';
 import type { OtherOwner } from '../domain/drift/drift-state.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { makePrivateFolder, replaceFileAtomically } from './private-file.ts';
@@ -31,11 +32,7 @@ const isSameOwner = (a: FolderOwner, b: FolderOwner): boolean =>
 async function readOwners(file: string): Promise<Readonly<Record<string, FolderOwner>> | null> {
   const read = await readTextFile(file);
   if (read === null) return {};
-  try {
-    return 'text' in read ? fileSchema.parse(JSON.parse(read.text)).folders : null;
-  } catch {
-    return null;
-  }
+  return 'text' in read ? (fileSchema.safeParse(parseJsonOrUndefined(read.text)).data?.folders ?? null) : null;
 }
 
 /** @param isNamed - the user has named the folder for this cluster, which counts more than what is remembered */

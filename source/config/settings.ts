@@ -79,38 +79,15 @@ export interface Settings {
   /** In a context that is marked as production, a single key press never confirms a change. */
   readonly production: boolean;
   readonly logs: Readonly<Config['logs']>;
-  readonly upgrade: {
+  /** config/schema.ts describes each key, with its unit. */
+  readonly upgrade: Readonly<Omit<Config['upgrade'], 'to' | 'installerImage' | 'gateCommand' | 'releases'>> & {
     /** A full or minor version, as it is written in config.json. */
     readonly to: string | null;
     readonly installerImage: string | null;
     /** The program to run between nodes, followed by its arguments. */
     readonly gateCommand: readonly string[] | null;
-    /** The number of times that the gate command is retried before it counts as failed. */
-    readonly gateRetries: number;
-    /** The time to wait between two nodes, in seconds. */
-    readonly soak: number;
-    /** The time that a rebooted node's workloads must stay ready, in seconds. */
-    readonly steadyTime: number;
-    readonly podWatchTime: number;
-    readonly startPodsFirst: boolean;
-    readonly testPodNetwork: boolean;
-    readonly jobWaitTime: number;
-    readonly gateAtEnds: boolean;
-    /** The time without progress after which a difference from the baseline stops a run, in seconds. */
-    readonly patience: number;
-    readonly order: Config['upgrade']['order'];
-    /** The timeout is in seconds, as talosctl expects. */
-    readonly drainTimeout: number;
-    readonly rebootMode?: Config['upgrade']['rebootMode'];
-    readonly powercycleNodes?: Config['upgrade']['powercycleNodes'];
     /** These releases are added to the built-in release table. */
     readonly releases: NonNullable<Config['upgrade']['releases']>;
-    /** The address of the Image Factory that lists newer releases. */
-    readonly imageFactory: string;
-    /** The URL of the Kubernetes release files, if it is configured. */
-    readonly kubernetesReleases: string | undefined;
-    /** If true, both release lists may be refreshed without a key press. */
-    readonly updateReleases: boolean;
   };
   readonly configDirectory: string | null;
   /** The folder was named for this cluster: with `--folder`, or under `contexts`. */

@@ -1,5 +1,6 @@
 import { createHash, X509Certificate } from 'node:crypto';
 import type { PlainObject } from '../domain/base/plain-object.ts';
+import { isPlainObject } from '../domain/base/plain-object.ts';
 import { describeYamlError } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
@@ -68,7 +69,7 @@ export interface RequestedContext {
 class TalosconfigShapeError extends Error {}
 
 function expectMapping(value: unknown, keyPath: string): PlainObject {
-  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as PlainObject;
+  if (isPlainObject(value)) return value;
   throw new TalosconfigShapeError(keyPath);
 }
 

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { parseJsonOrUndefined } from '../domain/base/parse-json.ts';
 import { AppError } from '../text/errors.ts';
 import { explainError } from '../text/file-text.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
@@ -32,11 +33,8 @@ async function readTrustList(
   list: TrustListFile,
 ): Promise<Map<string, z.infer<typeof trustEntrySchema>>> {
   const text = await readConfigurationFile(getTrustListPath(host, list), list.what);
-  try {
-    return new Map(Object.entries(trustListSchema.parse(JSON.parse(text ?? '')).folders));
-  } catch {
-    return new Map();
-  }
+  const { data } = trustListSchema.safeParse(parseJsonOrUndefined(text ?? ''));
+  return new Map(Object.entries(data?.folders ?? {}));
 }
 
 /** Returns true if all these texts are trusted in the folder, or null if the folder has no entry. */

@@ -2,6 +2,7 @@ import { closeSync, constants, fchmodSync, fstatSync, fsyncSync, openSync, readS
 import path from 'node:path';
 import * as z from 'zod';
 import { getLastValue } from '../domain/base/loaded.ts';
+import { parseJsonOrUndefined } from '../domain/base/parse-json.ts';
 import {
   type AuditLine,
   type ClusterSelector,
@@ -96,17 +97,9 @@ const maxTailBytes = 512_000;
 export function readAuditedChanges(stateFolder: string, cluster: ClusterSelector): readonly PastChange[] {
   const lines = readFileTail(path.join(stateFolder, 'audit.jsonl')).split('\n');
   return listPastChanges(
-    lines.flatMap((line) => auditLineSchema.safeParse(tryParseJson(line)).data ?? []),
+    lines.flatMap((line) => auditLineSchema.safeParse(parseJsonOrUndefined(line)).data ?? []),
     cluster,
   );
-}
-
-function tryParseJson(line: string): unknown {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return null;
-  }
 }
 
 function readFileTail(file: string): string {

@@ -1,6 +1,7 @@
 import type { Advise } from '../domain/advice/steps.ts';
 import { listAllTroubledApps } from '../domain/apps/summary.ts';
 import { getLastList, getLastValue } from '../domain/base/loaded.ts';
+import { keepLastByKey } from '../domain/base/order.ts';
 import { failureThreshold } from '../domain/cluster/nodes/node.ts';
 import { hasContactTimedOut } from '../domain/cluster/nodes/node-facts.ts';
 import { getFindingId } from '../domain/doctor/finding.ts';
@@ -57,14 +58,10 @@ export function collectPlanInput(
     readOnly: cluster.readOnly,
     production: cluster.production,
     accessFailure: cluster.accessFailure,
-    problems: [
-      ...new Map(
-        [...listLastingFindings(survey.diagnosed ?? [], state.nodes.byId, now), ...selectFindings(state)].map((one) => [
-          getFindingId(one),
-          one,
-        ]),
-      ).values(),
-    ],
+    problems: keepLastByKey(
+      [...listLastingFindings(survey.diagnosed ?? [], state.nodes.byId, now), ...selectFindings(state)],
+      getFindingId,
+    ),
     blamedApps: listAllTroubledApps(cluster).filter(({ blame }) => blame?.isProven),
     advise,
     survey,

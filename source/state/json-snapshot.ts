@@ -1,6 +1,7 @@
 import { appToJson, compareByTrouble, getCurrentApps } from '../domain/apps/summary.ts';
 import type { Failure } from '../domain/base/failure.ts';
 import { getLastValue, getLoadError } from '../domain/base/loaded.ts';
+import { keepLastByKey } from '../domain/base/order.ts';
 import { findEtcdMemberId } from '../domain/cluster/etcd/etcd.ts';
 import { getCpuPercentSinceBoot } from '../domain/cluster/nodes/cpu.ts';
 import {
@@ -260,11 +261,6 @@ function listNodeErrors(node: NodeRecord): ReportedError[] {
     .map(({ kind, message, hint }) => ({ kind, message, hint, node: node.address }));
 }
 
-function dedupeErrors(errors: readonly ReportedError[]): readonly ReportedError[] {
-  const byText = new Map(errors.map((error) => [`${error.node} ${error.kind} ${error.message}`, error]));
-  return [...byText.values()];
-}
-
 /** `now` is in ms since the epoch, and is used for `ageMs`. */
 export function buildJsonSnapshot(state: ClusterState, now: number): JsonSnapshot {
   const nodes = selectNodes(state.nodes);
@@ -277,12 +273,13 @@ export function buildJsonSnapshot(state: ClusterState, now: number): JsonSnapsho
   ]
     .filter((error) => error !== null)
     .map(({ kind, message, hint }) => ({ kind, message, hint, node: null }));
+  const errors = [...clusterErrors, ...nodes.flatMap(listNodeErrors)];
   return {
     schema: 1,
     cluster: buildClusterSnapshot(state),
     nodes: nodes.map((node) => buildNodeSnapshot(node, state, now)),
     applications: apps && [...apps.values()].sort(compareByTrouble).map(appToJson),
-    errors: dedupeErrors([...clusterErrors, ...nodes.flatMap(listNodeErrors)]),
+    errors: keepLastByKey(errors, ({ node, kind, message }) => `${node} ${kind} ${message}`),
   };
 }
 

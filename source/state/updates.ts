@@ -22,6 +22,7 @@ import type { LastRun } from '../domain/doctor/causes/last-run.ts';
 import type { LatestChanges } from '../domain/timeline/upgrades.ts';
 import { getReadingTerms } from '../talosctl/readings/table.ts';
 import type { ClusterState } from './cluster.ts';
+import { selectMemberLists } from './selectors.ts';
 
 /** Every function in this file is pure, and returns the same state object if nothing changed. */
 
@@ -168,12 +169,7 @@ export function applyClusterList<K extends ClusterListName | 'kubernetesNodes'>(
 
 /** Merges the node list with the cluster's own lists. This also runs after a node's identity is read. */
 export function applyInventory(state: ClusterState, fixedNodes: boolean): ClusterState {
-  const lists = {
-    members: getLastValue(state.members),
-    etcdMembers: getLastValue(state.etcdMembers),
-    kubernetes: getLastValue(state.kubernetesNodes),
-  };
-  const merged = withSharedNames(mergeInventory(state.nodes, lists, fixedNodes));
+  const merged = withSharedNames(mergeInventory(state.nodes, selectMemberLists(state), fixedNodes));
   const isUnchanged =
     merged.ids.length === state.nodes.ids.length &&
     merged.ids.every((id, index) => id === state.nodes.ids[index] && merged.byId[id] === state.nodes.byId[id]);

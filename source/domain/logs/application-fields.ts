@@ -1,18 +1,11 @@
+import { parseJsonOrUndefined } from '../base/parse-json.ts';
 import { stripCriPrefix } from './cri.ts';
 import { listLogfmtPairs } from './format-logfmt.ts';
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
 
 /** Go quotes with some escapes that JSON does not have. They stay as they are. */
 function toJsonString(value: string): string {
   if (!value.startsWith('"')) return JSON.stringify(value);
-  return parseJson(value) === undefined ? JSON.stringify(value.slice(1, -1)) : value;
+  return parseJsonOrUndefined(value) === undefined ? JSON.stringify(value.slice(1, -1)) : value;
 }
 
 /**
@@ -24,7 +17,7 @@ export function formatApplicationFields(text: string): string | null {
   if (content.endsWith('}')) {
     // zap's console encoder puts the object after the message.
     const object = content.startsWith('{') ? content : content.slice(content.indexOf(' {"') + 1);
-    if (object.startsWith('{') && parseJson(object) !== undefined) return object;
+    if (object.startsWith('{') && parseJsonOrUndefined(object) !== undefined) return object;
   }
   const pairs = [...new Map(listLogfmtPairs(content))];
   return pairs.length === 0 ? null : `{${pairs.map(([key, value]) => `"${key}":${toJsonString(value)}`).join()}}`;

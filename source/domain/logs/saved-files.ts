@@ -1,3 +1,4 @@
+import { parseJsonOrUndefined } from '../base/parse-json.ts';
 import { parseContainerId } from './source.ts';
 
 export const podLogsFolder = '/var/log/pods';
@@ -37,14 +38,7 @@ const tornTalosLinePattern = /(?<=[^\s"'[(=])(?=\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d
 /** This is how the kubelet, etcd and containerd begin a line. */
 const jsonLineStartPattern = /\{"(?:ts|level|time)":/g;
 
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
-}
+const isJson = (text: string): boolean => parseJsonOrUndefined(text) !== undefined;
 
 /** A power cut leaves half a line in a service's file, or zero bytes, and the next boot's first line follows at once. */
 export function splitTornLine(line: string): readonly string[] {

@@ -1,3 +1,4 @@
+import { keepLastByKey } from '../base/order.ts';
 import { isOfKind } from '../kubernetes/workload.ts';
 import type { NetworkPath, PodCall, PodNetwork, ProbedPod } from './types.ts';
 
@@ -109,6 +110,5 @@ export function chooseCrossChecks(network: PodNetwork, path: NetworkPath): reado
   ];
 }
 
-export const withoutRepeats = (calls: readonly PodCall[]): readonly PodCall[] => [
-  ...new Map(calls.map((call) => [`${call.from} ${call.pod.name}`, call])).values(),
-];
+export const withoutRepeats = (calls: readonly PodCall[]): readonly PodCall[] =>
+  keepLastByKey(calls, ({ from, pod }) => `${from} ${pod.name}`);

@@ -1,3 +1,4 @@
+import { keepLastByKey } from '../base/order.ts';
 import type { KubernetesReleaseList } from '../talos/kubernetes-releases.ts';
 import { compareMinors, getMinorDistance, getMinorVersion, getNextMinor } from '../talos/minor-versions.ts';
 import { extendReleases, type ReleaseTable } from '../talos/releases.ts';
@@ -24,7 +25,7 @@ export function listStableVersions(list: unknown): readonly string[] {
 /** Returns the latest stable patch of each minor, oldest first, or nothing if the value is not a version list. */
 export function listLatestPatches(list: unknown): readonly string[] {
   const sorted = listStableVersions(list).toSorted(compareVersions);
-  return [...new Map(sorted.map((version) => [getMinorVersion(version), version])).values()];
+  return keepLastByKey(sorted, (version) => getMinorVersion(version));
 }
 
 /**

@@ -1,3 +1,5 @@
+import { keepLastByKey } from '../base/order.ts';
+
 export interface CsiDriver {
   /** A driver's name looks like "linstor.csi.linbit.com". */
   readonly name: string;
@@ -56,5 +58,5 @@ export function findUncheckedStorage(
     const isHarmless = volumes === 0 || unreplicatedDriverPatterns.some((driver) => driver.test(name));
     return isChecked || isHarmless ? [] : [{ title: name, isReplicated: false }];
   });
-  return [...new Map(unchecked.map((one) => [one.title, one])).values()];
+  return keepLastByKey(unchecked, (one) => one.title);
 }

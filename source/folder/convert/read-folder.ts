@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { keepLastByKey } from '../../domain/base/order.ts';
 import type { MachineToConvert } from '../../domain/convert/plan.ts';
 import { listLeafValues } from '../../domain/convert/uncertainties.ts';
 import { formatAssignments, isGuessedAssignment, type NodesByPatch } from '../../domain/drift/assignment.ts';
@@ -187,7 +188,7 @@ async function readPatchFolderSource(plain: PatchFolder, options: SourceFolderOp
     ],
   }));
   // A patch for several nodes is listed once for each node, so duplicates are removed.
-  const all = [...new Map(plain.patches.map((one) => [one.file, one])).values()];
+  const all = keepLastByKey(plain.patches, (one) => one.file);
   const patches = all.filter(({ problem }) => problem === undefined);
   const unread = [...all.filter((one) => !patches.includes(one)), ...(plain.lost ? [plain.lost] : [])];
   return {

@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { keepLastByKey } from '../../domain/base/order.ts';
 import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
 import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type {
@@ -242,9 +243,7 @@ function listUnassignedPatches({ nodes, notes }: ParsedToolFolder, files: TextsB
 }
 
 /** Machines share patches, so the same entry can occur several times. */
-const uniqueByJson = <T>(items: readonly T[]): readonly T[] => [
-  ...new Map(items.map((one) => [JSON.stringify(one), one])).values(),
-];
+const uniqueByJson = <T>(items: readonly T[]): readonly T[] => keepLastByKey(items, JSON.stringify);
 
 const createSourceLocator = (
   folder: string,

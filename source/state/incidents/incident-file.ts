@@ -4,6 +4,7 @@ import * as z from 'zod';
 import type { ReadingName } from '../../domain/base/freshness.ts';
 import { hashText } from '../../domain/base/hash.ts';
 import { faultLevels, getWorstLevel, type Mute } from '../../domain/base/mutes.ts';
+import { parseJsonOrUndefined } from '../../domain/base/parse-json.ts';
 import { findingNames } from '../../domain/cluster/status/finding-kinds.ts';
 import { toFindingFault } from '../../domain/doctor/finding.ts';
 import { emptyIncidentRecord, type IncidentRecord, type RecordedFault } from '../../domain/incidents/incidents.ts';
@@ -107,14 +108,6 @@ const fileSchema = z.union([
   firstVersionSchema.transform(migrateFirstVersion),
 ]);
 
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
 const olderMutesSchema = z.object({ findings: z.array(z.string().catch('')) });
 const olderFindingSchema = z.tuple([z.string(), z.string(), z.string(), z.enum(faultLevels), z.string().nullable()]);
 const olderAppPrefix = 'app ';
@@ -126,7 +119,7 @@ function toMute(id: string): Mute | null {
       ...muteFaultAlways({ key: id, level: 'bad' }, sanitizeLine(getAppName(id.slice(olderAppPrefix.length)))),
       at: 0,
     };
-  const { data } = olderFindingSchema.safeParse(parseJson(id));
+  const { data } = olderFindingSchema.safeParse(parseJsonOrUndefined(id));
   if (!data) return null;
   const [name, key, subject, severity, node] = data;
   const text = sanitizeLine(`${node ?? 'cluster'}: ${key.startsWith(name) ? key : name}`);
@@ -175,7 +168,7 @@ export function openIncidentFile(
       if (text === lastText) return null;
       lastText = text;
       if (text === null) return { ...emptyIncidentRecord, mutes: readOlderMutes() };
-      return fileSchema.safeParse(parseJson(text.trim())).data ?? emptyIncidentRecord;
+      return fileSchema.safeParse(parseJsonOrUndefined(text.trim())).data ?? emptyIncidentRecord;
     },
     write(record) {
       const text = `${JSON.stringify({ version, ...record })}\n`;

@@ -66,13 +66,24 @@ export function readRun(file: string): ReadRunResult {
   }
 }
 
+/** Reads each journal only when it is asked for, and skips those that cannot be read. */
+function* readRuns(files: readonly string[]): Generator<ReplayedRun & { readonly file: string }> {
+  for (const file of files) {
+    const result = readRun(file);
+    if ('run' in result && result.run) yield { file, ...result.run };
+  }
+}
+
+const listRecentJournals = (stateFolder: string, max = maxJournalsToRead): readonly string[] =>
+  listJournalFiles(stateFolder).slice(0, max);
+
 /**
  * Finds this cluster's run to resume. An unreadable journal counts as `broken` only if it is the cluster's newest
  * and has no report to show that its run has ended.
  */
 export function findRun(stateFolder: string, clusterId: string): FindRunResult {
   let isNewest = true;
-  for (const file of listJournalFiles(stateFolder).slice(0, maxJournalsToRead)) {
+  for (const file of listRecentJournals(stateFolder)) {
     const result = readRun(file);
     if ('problem' in result) {
       // A journal whose cluster is unknown may belong to this cluster.
@@ -95,14 +106,10 @@ export function listEndedRuns(
   stateFolder: string,
   clusterId: string,
 ): readonly { readonly file: string; readonly state: RunState }[] {
-  return listJournalFiles(stateFolder)
-    .slice(0, maxJournalsToRead)
-    .flatMap((file) => {
-      const result = readRun(file);
-      const run = 'run' in result ? result.run : null;
-      const isOurs = run?.record.plan.clusterId === clusterId && run.state.phase === 'ended';
-      return isOurs ? [{ file, state: run.state }] : [];
-    });
+  return readRuns(listRecentJournals(stateFolder))
+    .filter(({ record, state }) => record.plan.clusterId === clusterId && state.phase === 'ended')
+    .map(({ file, state }) => ({ file, state }))
+    .toArray();
 }
 
 /** Other clusters' runs may lie in between, but an old run no longer matters. */
@@ -110,11 +117,8 @@ const maxJournalsForLatest = 5;
 
 /** Another cluster may have the same name, so use it only with the addresses of its nodes. */
 export function findLatestRun(stateFolder: string, clusterName: string): RunState | null {
-  for (const file of listJournalFiles(stateFolder).slice(0, maxJournalsForLatest)) {
-    const result = readRun(file);
-    if ('run' in result && result.run?.state.plan.clusterName === clusterName) return result.run.state;
-  }
-  return null;
+  const runs = readRuns(listRecentJournals(stateFolder, maxJournalsForLatest));
+  return runs.find(({ state }) => state.plan.clusterName === clusterName)?.state ?? null;
 }
 
 export function isKnownToBeLocked(stateFolder: string, clusterId: string): boolean {
@@ -139,13 +143,9 @@ export function describeUnfinishedRun(
 ): string | null {
   const caveat = (prefix: string): string =>
     clusterId === null ? ` (or ${prefix}another cluster with this name)` : '';
-  for (const file of listJournalFiles(stateFolder).slice(0, maxJournalsToRead)) {
-    const result = readRun(file);
-    const run = 'run' in result ? result.run : null;
-    const { plan } = run?.record ?? {};
-    const isMatch = clusterId === null ? plan?.clusterName === clusterName : plan?.clusterId === clusterId;
-    if (!run || !isMatch) continue;
-    const { record, state } = run;
+  for (const { record, state } of readRuns(listRecentJournals(stateFolder))) {
+    const isMatch = clusterId === null ? record.plan.clusterName === clusterName : record.plan.clusterId === clusterId;
+    if (!isMatch) continue;
     const startedText = `${new Date(record.begunAt).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
     if (state.phase === 'ended') continue;
     const { task, clusterName: name, clusterId: id } = record.plan;
@@ -165,13 +165,9 @@ export function describeWorkingRun(
   addresses: readonly string[],
   isOurs: (address: string) => boolean,
 ): string | null {
-  for (const file of listJournalFiles(stateFolder)
-    .slice(0, maxJournalsToRead)
-    .filter((one) => !hasRunReport(one))) {
-    const result = readRun(file);
-    const state = 'run' in result ? result.run?.state : undefined;
-    const node = state?.plan.nodes[state.at];
-    if (state?.phase !== 'working' || !node || !addresses.includes(node.address)) continue;
+  for (const { state } of readRuns(listRecentJournals(stateFolder).filter((one) => !hasRunReport(one)))) {
+    const node = state.plan.nodes[state.at];
+    if (state.phase !== 'working' || !node || !addresses.includes(node.address)) continue;
     if (isOurs(node.address) || isKnownToBeLocked(stateFolder, state.plan.clusterId))
       return sanitizeLine(
         `${describeRunTask(state.plan)} is working on ${node.name}, and this could stop it; wait until it asks or stops`,

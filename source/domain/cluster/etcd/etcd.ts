@@ -1,6 +1,7 @@
 import { toCanonicalHost } from '../../base/address.ts';
 import { type Failure, isClientSideFailure } from '../../base/failure.ts';
 import { getLastValue, getLoadError, isNotAllowed, type Loaded } from '../../base/loaded.ts';
+import { keepLastByKey } from '../../base/order.ts';
 import type { VolumeStatus } from '../nodes/disks.ts';
 import {
   type EtcdAlarm,
@@ -419,5 +420,5 @@ export const isEtcdFull = ({ alarms }: EtcdSummary): boolean =>
 /** Every member reports all alarms it knows, so count each alarm once. */
 function listDistinctAlarms(statuses: readonly EtcdStatus[]): readonly EtcdAlarm[] {
   const all = statuses.flatMap((status) => status.alarms);
-  return [...new Map(all.map((alarm) => [`${alarm.memberId} ${alarm.alarm}`, alarm])).values()];
+  return keepLastByKey(all, (alarm) => `${alarm.memberId} ${alarm.alarm}`);
 }

@@ -1,3 +1,4 @@
+import { keepLastByKey } from '../../base/order.ts';
 import { toWorkloadSubject } from '../../comparison/findings.ts';
 import { findUsedPlace } from '../../talos/setting-places.ts';
 import { listStageCommands } from '../../upgrade-k8s/path.ts';
@@ -100,7 +101,7 @@ export function listUpgradedNodes({ plan, nodes }: RunState): readonly RunPlanNo
     const own = nodes[index];
     return own !== undefined && hasNewImage(own, node);
   });
-  return [...new Map(steps.map((node) => [node.address, node])).values()];
+  return keepLastByKey(steps, (node) => node.address);
 }
 
 /**

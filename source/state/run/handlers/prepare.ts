@@ -73,13 +73,12 @@ async function takeRunSnapshot(options: HandlerOptions, state: RunState, signal:
   const file = path.join(options.snapshotsFolder, buildOneOffFileName(owner, options.now()));
   const { client } = options;
   const { node, endpoint } = planned;
-  const result = await takeEtcdSnapshot({
+  return takeEtcdSnapshot({
     node,
     path: file,
     signal,
     take: (unverified, limits) => client.takeSnapshot(node, unverified, { endpoint, ...limits }),
   });
-  return result;
 }
 
 async function removeEarlierSnapshots(

@@ -37,22 +37,15 @@ function getNextBaseline(
   now: ClusterObservation,
   activeAddress: string | null,
 ): ClusterObservation {
-  const disturbs = (before: ClusterObservation, after: ClusterObservation): boolean =>
+  const disturbs = (before: Partial<ClusterObservation>, after: Partial<ClusterObservation>): boolean =>
     listDisturbances({ ...emptyObservation, ...before }, { ...emptyObservation, ...after }, activeAddress).length > 0;
   const nodes = Object.entries(now.nodes).map(([address, node]) => {
     const before = baseline.nodes[address];
     const isDisturbed =
-      before !== undefined &&
-      disturbs(
-        { ...emptyObservation, nodes: { [address]: before } },
-        { ...emptyObservation, nodes: { [address]: node } },
-      );
+      before !== undefined && disturbs({ nodes: { [address]: before } }, { nodes: { [address]: node } });
     return [address, isDisturbed ? before : withLastKnownValues(before, node)] as const;
   });
-  const isQuorumDisturbed = disturbs(
-    { ...emptyObservation, voters: baseline.voters },
-    { ...emptyObservation, voters: now.voters },
-  );
+  const isQuorumDisturbed = disturbs({ voters: baseline.voters }, { voters: now.voters });
   return {
     nodes: Object.fromEntries(nodes),
     voters: isQuorumDisturbed ? baseline.voters : (now.voters ?? baseline.voters),
