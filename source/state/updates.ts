@@ -7,6 +7,7 @@ import { mergeInventory } from '../domain/cluster/inventory/inventory.ts';
 import { createLabelLookup, type NodeLabels } from '../domain/cluster/inventory/pools.ts';
 import { withSharedNames } from '../domain/cluster/inventory/shared-hostnames.ts';
 import { getCpuPercent } from '../domain/cluster/nodes/cpu.ts';
+import type { EtcdStatus } from '../domain/cluster/nodes/node.ts';
 import {
   type ContactStatus,
   type FactName,
@@ -22,7 +23,7 @@ import type { LastRun } from '../domain/doctor/causes/last-run.ts';
 import type { LatestChanges } from '../domain/timeline/upgrades.ts';
 import { getReadingTerms } from '../talosctl/readings/table.ts';
 import type { ClusterState } from './cluster.ts';
-import { selectMemberLists } from './selectors.ts';
+import { selectMemberLists, selectNodes } from './selectors.ts';
 
 /** Every function in this file is pure, and returns the same state object if nothing changed. */
 
@@ -226,4 +227,24 @@ export function applyVersionHistory(
     checks.map((one) => (one === checks.at(-1) ? { ...one, until: 0 } : one));
   const isSame = nodes.length === 0 && isDeepStrictEqual(withoutTime(appChecks), withoutTime(state.appChecks));
   return isSame ? state : { ...withUpdatedNodes(state, nodes), appChecks };
+}
+
+const noStatusFailure: Failure = { kind: 'unavailable', message: 'returned no etcd status', hint: null };
+
+/**
+ * Returns the cluster state with these etcd statuses only, discarding any read earlier. `responding` lists nodes that
+ * count as responding even without a status.
+ */
+export function withOnlyEtcdStatuses(
+  state: ClusterState,
+  statuses: ReadonlyMap<string, EtcdStatus>,
+  responding: readonly string[] = [],
+  parseErrors: ReadonlyMap<string, Failure> = new Map(),
+): ClusterState {
+  const silent = selectNodes(state.nodes).filter((node) => !statuses.has(node.address));
+  const errors = new Map(silent.map((node) => [node.address, parseErrors.get(node.address) ?? noStatusFailure]));
+  const contacts = new Map(
+    [...responding, ...statuses.keys(), ...parseErrors.keys()].map((one) => [one, respondingContact]),
+  );
+  return applyContactStatuses(applyReading(state, 'etcdStatus', statuses, errors, 0), contacts);
 }

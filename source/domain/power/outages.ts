@@ -39,7 +39,7 @@ export function listNodeOutages(
   });
 }
 
-const isPermanentOutage = (task: PowerTask): boolean =>
+export const isPermanentOutage = (task: PowerTask): boolean =>
   task.kind === 'shutdown' || (task.kind === 'reset' && !isRejoiningAfterReset(task));
 
 export function checkStorageOutages(

@@ -2,18 +2,13 @@ import { describeStepTimeout, evaluateActionStep, findServiceTarget } from '../.
 import { createEmptyObservation, type StepObservation } from '../../domain/actions/observation.ts';
 import { isOutOfService } from '../../domain/actions/plan-out-of-service.ts';
 import type { ActionEffect, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
-import type { Failure } from '../../domain/base/failure.ts';
 import { summarizeEtcd } from '../../domain/cluster/etcd/etcd.ts';
-import { type EtcdStatus, getNodeRole } from '../../domain/cluster/nodes/node.ts';
-import type { Reading } from '../../talosctl/reading.ts';
-import type { ClusterState } from '../cluster.ts';
+import { getNodeRole } from '../../domain/cluster/nodes/node.ts';
 import { abortableDelay, detectSleep } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
-import { applyContactStatuses, applyReading, respondingContact } from '../updates.ts';
+import { withOnlyEtcdStatuses } from '../updates.ts';
 import { isNodeObjectAction, readNodeObjects } from './node-objects.ts';
 import type { ActionDependencies } from './options.ts';
-
-const noEtcdStatusFailure: Failure = { kind: 'unavailable', message: 'returned no etcd status', hint: null };
 
 async function observeService(
   options: ActionDependencies,
@@ -35,16 +30,6 @@ async function observeService(
   };
 }
 
-/** Nodes that returned an etcd status are marked as responding. All other nodes lose their previous status. */
-function applyEtcdStatuses(state: ClusterState, statuses: readonly Reading<EtcdStatus>[]) {
-  const values = new Map(statuses.flatMap((reading) => [...reading.values]));
-  const silent = selectNodes(state.nodes).filter(({ address }) => !values.has(address));
-  const errors = new Map(silent.map(({ address }) => [address, noEtcdStatusFailure]));
-  const contacts = new Map([...values.keys()].map((address) => [address, respondingContact]));
-  const updated = applyReading(state, 'etcdStatus', values, errors, 0);
-  return { values, nodes: selectNodes(applyContactStatuses(updated, contacts).nodes) };
-}
-
 /** Reads the current state of etcd from its members. A hanging member does not delay the others. */
 async function observeEtcd(
   options: ActionDependencies,
@@ -62,7 +47,8 @@ async function observeEtcd(
     feed.readFromNodes([address], (_, via) => client.read('etcdMembers', [address], via), until),
     ...groups.map((group) => feed.readFromNodes(group, (nodes, via) => client.read('etcdStatus', nodes, via), until)),
   ]);
-  const { values, nodes } = applyEtcdStatuses(cluster.getState(), statuses);
+  const values = new Map(statuses.flatMap((reading) => [...reading.values]));
+  const nodes = selectNodes(withOnlyEtcdStatuses(cluster.getState(), values).nodes);
   feed.note('etcdStatus', values);
   const list = listed.values.get(address) ?? null;
   const base = { ...createEmptyObservation(now()), answers: values.has(address), status: values.get(address) ?? null };

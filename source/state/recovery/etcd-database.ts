@@ -144,7 +144,7 @@ export type DatabaseIntegrity =
  * @throws a file system error if the file cannot be read.
  */
 export async function inspectEtcdDatabase(file: string, isThorough: boolean): Promise<DatabaseIntegrity> {
-  const handle = await open(file, 'r');
+  await using handle = await open(file, 'r');
   try {
     const { size } = await handle.stat();
     const meta = await readMetaPage(handle, isThorough);
@@ -162,8 +162,6 @@ export async function inspectEtcdDatabase(file: string, isThorough: boolean): Pr
     // Buffer throws a RangeError for an offset that points outside its page.
     if (error instanceof DamagedDatabaseError || error instanceof RangeError) return { kind: 'damaged' };
     throw error;
-  } finally {
-    await handle.close();
   }
 }
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, mkdirSync } from 'node:fs';
-import { type FileHandle, link, open, rename, rm, stat } from 'node:fs/promises';
+import { link, open, rename, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { minuteMs } from '../../domain/base/duration.ts';
 import type { RunSnapshot } from '../../domain/run/types.ts';
@@ -68,20 +68,14 @@ export function describeSnapshotSaveError(file: string, error: unknown): string 
 
 /** Makes the file private and flushes it to disk. Returns its size, or null if it does not exist. */
 async function makePrivateAndSync(file: string): Promise<number | null> {
-  let handle: FileHandle;
-  try {
-    handle = await open(file, 'r+');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
+  await using handle = await open(file, 'r+').catch((error: NodeJS.ErrnoException) => {
+    if (error.code === 'ENOENT') return null;
     throw error;
-  }
-  try {
-    await handle.chmod(0o600);
-    await handle.sync();
-    return (await handle.stat()).size;
-  } finally {
-    await handle.close();
-  }
+  });
+  if (handle === null) return null;
+  await handle.chmod(0o600);
+  await handle.sync();
+  return (await handle.stat()).size;
 }
 
 interface SnapshotDigests {
