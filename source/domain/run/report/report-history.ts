@@ -65,6 +65,15 @@ export interface RunInterruption {
   readonly words: string;
 }
 
+export interface RunHistory {
+  readonly commands: readonly CommandRecord[];
+  /** The index is that of the step in the plan. */
+  readonly turns: readonly StepTimes[];
+  readonly interruptions: readonly RunInterruption[];
+  /** Each sentence names something that the user chose not to wait for. */
+  readonly overrides: readonly string[];
+}
+
 export interface StateTransition extends TimedEvent {
   readonly before: RunState;
   readonly after: RunState;
@@ -231,13 +240,11 @@ function describeOverrides({ event, before }: StateTransition): readonly string[
 }
 
 /** Reconstructs what was done, when, and with what result, from the journal alone. */
-export function buildRunHistory(plan: RunPlan, entries: readonly TimedEvent[]) {
+export function buildRunHistory(plan: RunPlan, entries: readonly TimedEvent[]): RunHistory {
   const transitions = listTransitions(plan, entries);
   return {
     commands: transitions.reduce<readonly CommandRecord[]>(applyTransition, []),
-    /** The index is that of the step in the plan. */
     turns: plan.nodes.map((_, index) => getStepTimes(transitions, index)),
-    /** Each sentence names something that the user chose not to wait for. */
     overrides: transitions.flatMap(describeOverrides),
     interruptions: transitions.flatMap((transition) => {
       const text = describeInterruption(transition);
