@@ -84,6 +84,14 @@ const failureRules: readonly FailureRule[] = [
     hint: `the machine may be waiting for its configuration (maintenance mode) and needs to be deployed; or the talosconfig belongs to another cluster: check --talosconfig and --context`,
   },
   {
+    // The node has its own alerts for an expired certificate and for another cluster's (handshake_server.go in Go).
+    pattern: /remote error: tls: bad certificate/,
+    kind: 'certificate',
+    connection: true,
+    hint: expiredCertRemedy,
+    message: 'the node refuses the client certificate in the talosconfig',
+  },
+  {
     // "internal error" comes from a server that is stopping or has no certificate yet. A later rule handles it.
     pattern: /x509:|tls: (?!internal error)/,
     kind: 'certificate',

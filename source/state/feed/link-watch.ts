@@ -166,8 +166,10 @@ export function createLinkWatch(options: LinkWatchOptions): LinkWatch {
 
   function check(): void {
     const state = store.getState();
-    const { linkOutage } = state;
-    if (linkOutage) {
+    const { linkOutage, accessFailure } = state;
+    // An endpoint that refuses us has responded.
+    if (linkOutage && !linkOutage.jumpFailure && accessFailure?.kind === 'certificate') setOutage(undefined);
+    else if (linkOutage) {
       if (Math.abs(Date.now() - linkOutage.checkedAt) >= ageStepMs) setOutage({ ...linkOutage, checkedAt: Date.now() });
     } else if (heardAt !== null && !isSilenceExpected(state, isRunActive)) checkSilence(state, heardAt);
   }

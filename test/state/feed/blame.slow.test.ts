@@ -172,3 +172,16 @@ describe('a node that dies while the link works', () => {
     expect(selectClusterAnswer(lab.state()).mood).toBe('failure');
   });
 });
+
+it('stops speaking of a power cut once the endpoints respond by refusing the talosconfig', async () => {
+  const refusal =
+    'Unavailable desc = connection error: desc = "error reading server preface: remote error: tls: bad certificate"';
+  await watchFor(30);
+  network = deadVpn;
+  await pass(60);
+  expect(selectClusterAnswer(lab.state()).text).toContain('A power cut');
+  network = (call) => failAfter(50, call, refusal);
+  await pass(120);
+  expect(selectClusterAnswer(lab.state()).text).toBe('The TLS handshake fails.');
+  expect(lab.state().accessFailure?.hint).toContain('create a new talosconfig');
+});
