@@ -4,20 +4,18 @@ import { listMutesOf } from '../../domain/base/mutes.ts';
 import { parseWorkloadKey } from '../../domain/kubernetes/workload.ts';
 import { type ContainerSelection, findIdMatcher, findWorkloadKind } from '../../domain/logs/container-selection.ts';
 import { type AppRow, appsView, listRowPods } from '../../views/apps.ts';
-import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
+import { bindKeys, defineKeyAction, type Screen } from '../core/screen.ts';
 import { planMute, planUnmute, toAppMuteTarget } from '../mutes/commands.ts';
 import { getTopPage } from '../pages/commands.ts';
 import { getViewRowAtCursor } from '../pages/view-table.ts';
 import { showTabLog } from '../tabs/commands.ts';
 import { createViewPage } from '../views/view-page.ts';
 
-const defineRowAction = (plan: (row: AppRow, screen: Screen) => string | (() => void)) => ({
-  focus: ['apps'] as const,
-  ...defineKeyAction((screen) => {
+const defineRowAction = (plan: (row: AppRow, screen: Screen) => string | (() => void)) =>
+  defineKeyAction((screen) => {
     const row = getViewRowAtCursor(screen, 'apps') as AppRow | undefined;
     return row ? plan(row, screen) : appsView.none;
-  }),
-});
+  });
 
 /** A pod that is not named after its workload, such as an operator's, is selected by its own name. */
 function listRowSelections(row: AppRow): readonly ContainerSelection[] {
@@ -37,7 +35,7 @@ export async function showCrashLog(screen: Screen, pod: AppPod): Promise<void> {
   else if (getTopPage(screen) === page) showTabLog(screen, found);
 }
 
-const bindings: readonly KeyBinding[] = [
+const bindings = bindKeys('apps', [
   {
     keys: ['enter'],
     footer: 'pods',
@@ -91,7 +89,7 @@ const bindings: readonly KeyBinding[] = [
       return mutes.length > 0 ? planUnmute(screen, mutes) : planMute(screen, [toAppMuteTarget(app)]);
     }),
   },
-];
+]);
 
 export const appsPage = createViewPage('apps', {
   source: ({ sources: { apps } }) => ({ store: apps, open: () => apps.setShown(true) }),

@@ -1,7 +1,8 @@
 import type { ContextEntry } from '../../domain/contexts/types.ts';
 import { shouldUncordonOnQuit } from '../../domain/run/drain/own-cordon.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { KeyBinding, Screen } from '../core/screen.ts';
+import type { Screen } from '../core/screen.ts';
+import { bindKeys } from '../core/screen.ts';
 import { closeAllPages } from '../pages/commands.ts';
 import { isOwnRunInProgress } from '../pages/run-view.ts';
 import { getViewRowAtCursor } from '../pages/view-table.ts';
@@ -40,18 +41,16 @@ function activeRunWarningLines(screen: Screen, columns: number): readonly Line[]
   return wrapHanging(' ▲ ', text, columns, 'warning');
 }
 
-const contextsBindings: readonly KeyBinding[] = [
+const contextsBindings = bindKeys('contexts', [
   {
     name: 'contexts',
     keys: ['C'],
     focus: ['certificate'],
-    footer: null,
     description: 'show all clusters of the talosconfig',
     run: (screen) => openView(screen, 'contexts'),
   },
   {
     keys: ['enter'],
-    focus: ['contexts'],
     footer: 'switch',
     description: 'switch to the selected cluster',
     unavailable: findSwitchBlocker,
@@ -60,8 +59,6 @@ const contextsBindings: readonly KeyBinding[] = [
   {
     name: 'copy',
     keys: ['y'],
-    focus: ['contexts'],
-    footer: null,
     description: 'copy the name of the context',
     unavailable: (screen) => (getSelectedContext(screen) ? null : 'nothing to copy here'),
     run: (screen) => {
@@ -69,7 +66,7 @@ const contextsBindings: readonly KeyBinding[] = [
       void screen.exporter.copy(name, name).then(screen.showNote);
     },
   },
-];
+]);
 
 export const contextsPage = createViewPage('contexts', {
   source: ({ sources }) => ({ store: sources.contexts, refresh: sources.contexts.start }),

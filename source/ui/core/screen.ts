@@ -202,6 +202,17 @@ export const defineKeyAction = (
   },
 });
 
+type PageBinding = Omit<KeyBinding, 'focus' | 'footer'> & Partial<KeyBinding>;
+
+/** Binds keys on the given pages or panes. A binding may name its own `focus`, and has no footer label by default. */
+export function bindKeys(
+  places: KeyboardFocus | readonly KeyboardFocus[],
+  bindings: readonly PageBinding[],
+): readonly KeyBinding[] {
+  const focus = [places].flat();
+  return bindings.map((binding) => ({ focus, footer: null, ...binding }));
+}
+
 /** The part of a page's definition that commands read through `Screen`, because the registry imports them. */
 export interface PageControls {
   /** Returns the data that the page reads beyond the shared cluster data. */

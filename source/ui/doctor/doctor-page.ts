@@ -9,7 +9,7 @@ import { selectFindings } from '../../state/findings.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import type { DoctorRow } from '../../views/doctor-rows.ts';
 import { showCrashLog } from '../apps/apps-page.ts';
-import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
+import { bindKeys, defineKeyAction, type Screen } from '../core/screen.ts';
 import { planMute, toAppMuteTarget } from '../mutes/commands.ts';
 import { closeAllPages, openPage, updatePageView } from '../pages/commands.ts';
 import { getViewNodeAtCursor, getViewRowAtCursor } from '../pages/view-table.ts';
@@ -95,11 +95,10 @@ const restoreAction = defineKeyAction((screen) => {
   return restore.unavailable?.(screen) ?? (() => restore.run(screen));
 });
 
-const doctorBindings: readonly KeyBinding[] = [
+const doctorBindings = bindKeys('doctor', [
   {
     name: 'restore',
     keys: ['V'],
-    focus: ['doctor'],
     footer: 'restore',
     description: 'restore etcd from a backup, if its quorum is lost for good',
     ...restoreAction,
@@ -107,7 +106,6 @@ const doctorBindings: readonly KeyBinding[] = [
   {
     name: 'fix',
     keys: ['f'],
-    focus: ['doctor'],
     footer: 'fix',
     footerNow: (screen) => getSelectedFinding(screen)?.steps?.find(canRunStep)?.action ?? 'fix',
     description: 'apply the suggested fix; asks first',
@@ -115,7 +113,6 @@ const doctorBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['enter'],
-    focus: ['doctor'],
     footer: 'open',
     description: 'open the related log or tab',
     unavailable: findNoFindingBlocker,
@@ -124,7 +121,6 @@ const doctorBindings: readonly KeyBinding[] = [
   {
     name: 'copy',
     keys: ['y'],
-    focus: ['doctor'],
     footer: 'copy command',
     description: 'copy the suggested command, or the problem',
     unavailable: findNoFindingBlocker,
@@ -139,7 +135,6 @@ const doctorBindings: readonly KeyBinding[] = [
   {
     name: 'mute',
     keys: ['m'],
-    focus: ['doctor'],
     footer: 'mute',
     description: 'mute this finding on one node',
     ...muteFindingAction,
@@ -147,7 +142,6 @@ const doctorBindings: readonly KeyBinding[] = [
   {
     name: 'unmute',
     keys: ['M'],
-    focus: ['doctor'],
     footer: 'unmute',
     description: 'choose what to unmute, or to mute always',
     unavailable: (screen) => (screen.cluster().incidents?.mutes.length ? null : 'nothing is muted'),
@@ -167,7 +161,7 @@ const doctorBindings: readonly KeyBinding[] = [
       openWizardAndRefresh(screen);
     },
   },
-];
+]);
 
 export const doctorPage = createViewPage('doctor', {
   source: ({ sources }) => ({ store: sources.doctor, refresh: sources.doctor.start }),

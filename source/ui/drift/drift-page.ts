@@ -13,7 +13,8 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { formatUntrustedCommand, trustPromptDetails } from '../../views/drift/drift.ts';
 import type { DriftRow } from '../../views/drift/drift-rows.ts';
 import type { DetailLine } from '../../views/sheet.ts';
-import type { KeyBinding, Screen } from '../core/screen.ts';
+import type { Screen } from '../core/screen.ts';
+import { bindKeys } from '../core/screen.ts';
 import {
   clearFieldWithError,
   closePageField,
@@ -202,7 +203,7 @@ function fixAdviceLines(screen: Screen, columns: number): readonly Line[] {
   return [...fixLines, ...labelledLines('or', `press ${keyLabel('copy', 'y')} to copy it as a patch`, columns)];
 }
 
-const driftBindings: readonly KeyBinding[] = [
+const driftBindings = bindKeys('drift', [
   {
     name: 'compare',
     keys: ['c'],
@@ -214,7 +215,6 @@ const driftBindings: readonly KeyBinding[] = [
   {
     name: 'allow',
     keys: ['t'],
-    focus: ['drift'],
     footer: 'allow',
     description: 'allow the folder’s config command; asks first',
     urgent: (screen) => getUntrustedProgram(screen) !== null,
@@ -223,7 +223,6 @@ const driftBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['enter'],
-    focus: ['drift'],
     footer: 'node',
     description: 'open the node’s configuration, with its differences marked',
     ...openNodeConfigAction,
@@ -231,7 +230,6 @@ const driftBindings: readonly KeyBinding[] = [
   {
     name: 'apply',
     keys: ['A'],
-    focus: ['drift'],
     footer: 'apply',
     description: 'apply your config files to these nodes; shows the changes first',
     ...applyFolderAction,
@@ -239,7 +237,6 @@ const driftBindings: readonly KeyBinding[] = [
   {
     name: 'copy',
     keys: ['y'],
-    focus: ['drift'],
     footer: 'copy patch',
     description: 'copy a patch for the node, so that it matches your files',
     searchNames: ['copy patch', 'patch'],
@@ -248,7 +245,6 @@ const driftBindings: readonly KeyBinding[] = [
   {
     name: 'write-versions',
     keys: ['v'],
-    focus: ['drift'],
     footer: 'write versions',
     description: 'update the versions in your files; shows the changes first',
     urgent: (screen) => findWriteVersionsBlocker(screen) === null,
@@ -258,7 +254,6 @@ const driftBindings: readonly KeyBinding[] = [
   {
     name: 'convert',
     keys: ['D'],
-    focus: ['drift'],
     footer: 'convert',
     description: 'convert your files to Talos 1.14; shows the changes first',
     urgent: (screen) => findConversionBlocker(screen) === null,
@@ -268,7 +263,6 @@ const driftBindings: readonly KeyBinding[] = [
   {
     name: 'open-file',
     keys: ['o'],
-    focus: ['drift'],
     footer: 'open file',
     description: 'open the file in $EDITOR, at the line of the difference',
     ...openDriftFileAction,
@@ -276,7 +270,6 @@ const driftBindings: readonly KeyBinding[] = [
   {
     name: 'write-values',
     keys: ['w'],
-    focus: ['drift'],
     footer: 'write values',
     description: 'write missing values to cluster.yaml, taken from the nodes',
     urgent: (screen) => findWriteValuesBlocker(screen) === null,
@@ -286,7 +279,6 @@ const driftBindings: readonly KeyBinding[] = [
   {
     name: 'assign-patches',
     keys: ['P'],
-    focus: ['drift'],
     footer: 'patches',
     description: 'assign patches to nodes',
     urgent: (screen) => getPatchAssignments(screen)?.isConfirmed === false,
@@ -296,12 +288,11 @@ const driftBindings: readonly KeyBinding[] = [
   {
     name: 'copy-for-folder',
     keys: ['Y'],
-    focus: ['drift'],
     footer: 'copy for folder',
     description: 'copy a patch for your files, so that they match the node',
     ...copyFolderPatchAction,
   },
-];
+]);
 
 /** This page shows where the nodes differ from the configuration folder. */
 export const driftPage = createViewPage('drift', {

@@ -12,7 +12,7 @@ import type { SchematicEdit } from '../../domain/talos/schematic-change.ts';
 import { type ExtensionRow, getExtensionKey, listNodesInView } from '../../views/extensions.ts';
 import type { DetailLine } from '../../views/sheet.ts';
 import type { PageField } from '../core/page-states.ts';
-import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
+import { bindKeys, defineKeyAction, type Screen } from '../core/screen.ts';
 import {
   closePageField,
   combineFieldsByKind,
@@ -149,10 +149,9 @@ function findReviewBlocker(screen: Screen): string | null {
   return findMarkBlocker(screen) ?? (getDraft(screen).edits.length > 0 ? null : 'first mark what to add or remove');
 }
 
-const extensionsBindings: readonly KeyBinding[] = [
+const extensionsBindings = bindKeys(pageName, [
   {
     keys: ['enter'],
-    focus: [pageName],
     footer: 'continue',
     description: 'show the new schematics, then plan the upgrade to them',
     unavailable: findReviewBlocker,
@@ -161,7 +160,6 @@ const extensionsBindings: readonly KeyBinding[] = [
   {
     name: 'add-extension',
     keys: ['a', '/'],
-    focus: [pageName],
     footer: 'add',
     description: 'add an extension; searches the list of the Image Factory',
     unavailable: findMarkBlocker,
@@ -172,7 +170,6 @@ const extensionsBindings: readonly KeyBinding[] = [
   },
   {
     keys: [' '],
-    focus: [pageName],
     footer: 'add/remove',
     description: 'mark the selected row to add or remove it',
     ...defineKeyAction((screen) => {
@@ -183,13 +180,12 @@ const extensionsBindings: readonly KeyBinding[] = [
   {
     name: 'add-kernel-argument',
     keys: ['K'],
-    focus: [pageName],
     footer: 'kernel argument',
     description: 'add a kernel argument',
     unavailable: findMarkBlocker,
     run: (screen) => openPageField(screen, pageName, 'argument'),
   },
-];
+]);
 
 /** This page shows the extensions and kernel arguments of all nodes side by side. */
 export const extensionsPage = createViewPage(pageName, {

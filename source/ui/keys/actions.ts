@@ -22,7 +22,7 @@ import {
 } from '../actions/commands.ts';
 import { getSingleTargetNode, markAllVisibleNodes, toggleNodeMark, toggleServiceMark } from '../actions/marks.ts';
 import { tabPages } from '../core/page-names.ts';
-import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
+import { bindKeys, defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { findServicesBlocker } from '../core/services.ts';
 import type { KeyName } from '../input/keys.ts';
 import { closePage } from '../pages/commands.ts';
@@ -68,7 +68,7 @@ const deleteNodeAction = defineKeyAction((screen) => {
 const findEmptyTableBlocker = (screen: Screen): string | null =>
   screen.shownIds().length === 0 ? 'no nodes to show' : null;
 
-const nodeTableBindings: readonly KeyBinding[] = [
+const nodeTableBindings = bindKeys('table', [
   {
     name: 'actions',
     keys: ['a'],
@@ -81,8 +81,6 @@ const nodeTableBindings: readonly KeyBinding[] = [
   },
   {
     keys: [' '],
-    focus: ['table'],
-    footer: null,
     description: 'mark the node; keys act on all marked nodes',
     searchNames: ['mark', 'select'],
     unavailable: findEmptyTableBlocker,
@@ -91,8 +89,6 @@ const nodeTableBindings: readonly KeyBinding[] = [
   {
     name: 'mark-all',
     keys: ['*', 'ctrl+a'],
-    focus: ['table'],
-    footer: null,
     description: 'mark all nodes shown',
     unavailable: findEmptyTableBlocker,
     run: markAllVisibleNodes,
@@ -100,8 +96,6 @@ const nodeTableBindings: readonly KeyBinding[] = [
   {
     name: 'cordon',
     keys: ['o'],
-    focus: ['table'],
-    footer: null,
     description: 'cordon the node, or undo that; asks first',
     searchNames: ['cordon'],
     isRowAction: true,
@@ -110,8 +104,6 @@ const nodeTableBindings: readonly KeyBinding[] = [
   {
     name: 'uncordon-node',
     keys: ['U'],
-    focus: ['table'],
-    footer: null,
     footerNow: () => 'uncordon',
     description: 'uncordon the node; asks first',
     searchNames: ['uncordon'],
@@ -121,8 +113,6 @@ const nodeTableBindings: readonly KeyBinding[] = [
   {
     name: 'drain',
     keys: ['O'],
-    focus: ['table'],
-    footer: null,
     description: 'drain the node: cordon it and evict its pods; asks first',
     searchNames: ['drain', 'evict'],
     isRowAction: true,
@@ -131,13 +121,11 @@ const nodeTableBindings: readonly KeyBinding[] = [
   {
     name: 'delete-node',
     keys: ['D'],
-    focus: ['table'],
-    footer: null,
     description: 'delete the Node object (of a dead machine); asks first',
     isRowAction: true,
     ...deleteNodeAction,
   },
-];
+]);
 
 function createServiceBinding(keys: readonly KeyName[], verb: ServiceVerb): KeyBinding {
   return {
@@ -179,11 +167,10 @@ const actionListBindings: readonly KeyBinding[] = [
   },
 ];
 
-const actionPageBindings: readonly KeyBinding[] = [
+const actionPageBindings = bindKeys('action', [
   {
     name: 'confirm',
     keys: ['c'],
-    focus: ['action'],
     footer: 'confirm',
     description: 'open the confirmation field',
     urgent: (screen) => findActionConfirmBlocker(screen) === null,
@@ -192,8 +179,6 @@ const actionPageBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['enter'],
-    focus: ['action'],
-    footer: null,
     description: 'open the confirmation field; when everything is finished, go back',
     searchNames: ['open the confirmation field'],
     unavailable: findActionEnterBlocker,
@@ -202,7 +187,6 @@ const actionPageBindings: readonly KeyBinding[] = [
   {
     name: 'retry',
     keys: ['r'],
-    focus: ['action'],
     footer: 'retry',
     description: 'retry a refused or failed step; checks and asks again',
     urgent: (screen) => retryStepAction.unavailable(screen) === null,
@@ -211,7 +195,6 @@ const actionPageBindings: readonly KeyBinding[] = [
   {
     name: 'skip',
     keys: ['s'],
-    focus: ['action'],
     footer: 'skip',
     description: 'skip this one',
     ...skipStepAction,
@@ -219,7 +202,6 @@ const actionPageBindings: readonly KeyBinding[] = [
   {
     name: 'service-log',
     keys: ['l', 'L'],
-    focus: ['action'],
     footer: 'log',
     description: 'open the service’s log; the list of actions leads back here',
     ...showStepLogAction,
@@ -227,12 +209,11 @@ const actionPageBindings: readonly KeyBinding[] = [
   {
     name: 'copy',
     keys: ['y'],
-    focus: ['action'],
     footer: 'copy',
     description: 'copy the command',
     ...copyStepCommandAction,
   },
-];
+]);
 
 export const actionsBindings: readonly KeyBinding[] = [
   ...nodeTableBindings,

@@ -1,11 +1,10 @@
-import type { KeyBinding } from '../core/screen.ts';
+import { bindKeys } from '../core/screen.ts';
 import { createTextField } from '../input/text-field.ts';
 
-export const helpBindings: readonly KeyBinding[] = [
+export const helpBindings = bindKeys('dialog', [
   {
     name: 'all-keys',
     keys: ['a'],
-    focus: ['dialog'],
     footer: 'all keys',
     footerNow: ({ view }) => (view.getState().helpShowsAll ? 'this page only' : 'all keys'),
     description: 'in the help, switch between the keys of this page and all keys',
@@ -15,7 +14,6 @@ export const helpBindings: readonly KeyBinding[] = [
   {
     name: 'search',
     keys: ['/'],
-    focus: ['dialog'],
     footer: 'search',
     description: 'in the help, search by key or description',
     run: ({ view }) => view.setState(({ helpSearch }) => ({ helpField: createTextField(helpSearch) })),
@@ -23,9 +21,8 @@ export const helpBindings: readonly KeyBinding[] = [
   {
     name: 'back',
     keys: ['escape', 'q', 'enter'],
-    focus: ['dialog'],
     footer: 'back',
     description: 'close the help',
     run: (screen) => screen.view.setState({ dialog: 'none', dialogTop: 0 }),
   },
-];
+]);

@@ -1,4 +1,5 @@
-import type { KeyBinding, Screen } from '../core/screen.ts';
+import type { Screen } from '../core/screen.ts';
+import { bindKeys } from '../core/screen.ts';
 import { cycleLogLevel, getLogView, updateLogView } from '../logs/commands.ts';
 import { cyclePatternOrder, hidePattern, listShownPatterns, showPatternLines } from '../logs/pattern-commands.ts';
 import { openFilterField, openPageField } from '../pages/commands.ts';
@@ -6,10 +7,9 @@ import { openFilterField, openPageField } from '../pages/commands.ts';
 const findNoPatternBlocker = (screen: Screen): string | null =>
   listShownPatterns(screen).length === 0 ? 'no pattern is shown' : null;
 
-export const logPatternBindings: readonly KeyBinding[] = [
+export const logPatternBindings = bindKeys('patterns', [
   {
     keys: ['enter'],
-    focus: ['patterns'],
     footer: 'lines',
     description: 'show the pattern’s lines',
     isRowAction: true,
@@ -19,7 +19,6 @@ export const logPatternBindings: readonly KeyBinding[] = [
   {
     name: 'sort-patterns',
     keys: ['s'],
-    focus: ['patterns'],
     footer: 'sort',
     description: 'sort by newest, most frequent or rarest',
     run: cyclePatternOrder,
@@ -27,7 +26,6 @@ export const logPatternBindings: readonly KeyBinding[] = [
   {
     name: 'new-since',
     keys: ['n'],
-    focus: ['patterns'],
     footer: 'new since',
     description: 'mark what is new: since the upgrade, the boot or a time',
     run: (screen) => openPageField(screen, 'patterns', 'since'),
@@ -35,7 +33,6 @@ export const logPatternBindings: readonly KeyBinding[] = [
   {
     name: 'hide-pattern',
     keys: ['x'],
-    focus: ['patterns'],
     footer: 'hide',
     description: 'hide the pattern',
     isRowAction: true,
@@ -45,7 +42,6 @@ export const logPatternBindings: readonly KeyBinding[] = [
   {
     name: 'unhide-patterns',
     keys: ['X'],
-    focus: ['patterns'],
     footer: 'unhide',
     description: 'show hidden patterns again',
     unavailable: (screen) => (getLogView(screen).hiddenPatterns.length === 0 ? 'nothing is hidden' : null),
@@ -54,7 +50,6 @@ export const logPatternBindings: readonly KeyBinding[] = [
   {
     name: 'pattern-level',
     keys: ['e'],
-    focus: ['patterns'],
     footer: 'level',
     description: 'set the minimum level',
     run: cycleLogLevel,
@@ -62,9 +57,8 @@ export const logPatternBindings: readonly KeyBinding[] = [
   {
     name: 'filter-patterns',
     keys: ['/'],
-    focus: ['patterns'],
     footer: 'filter',
     description: 'filter the patterns',
     run: (screen) => openFilterField(screen, 'patterns'),
   },
-];
+]);

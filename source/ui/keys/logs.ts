@@ -1,6 +1,7 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { focusPane } from '../core/commands.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
+import { bindKeys } from '../core/screen.ts';
 import type { KeyboardFocus } from '../core/view-state.ts';
 import {
   clearNextLogSetting,
@@ -78,11 +79,10 @@ const findWrapModeBlocker = (screen: Screen): string | null =>
   getLogView(screen).wrap ? 'long lines are wrapped' : null;
 
 /** These keys work both in the log pane and in full screen. */
-const viewingBindings: readonly KeyBinding[] = [
+const viewingBindings = bindKeys(logFocuses, [
   {
     name: 'search',
     keys: ['/'],
-    focus: logFocuses,
     footer: 'search',
     footerNow: footerWhileLogShown('search'),
     description: 'search for text, a|b or a /regex/',
@@ -91,7 +91,6 @@ const viewingBindings: readonly KeyBinding[] = [
   {
     name: 'next-match',
     keys: ['n'],
-    focus: logFocuses,
     footer: 'next',
     urgent: isSearching,
     description: 'go to the next match',
@@ -101,7 +100,6 @@ const viewingBindings: readonly KeyBinding[] = [
   {
     name: 'previous-match',
     keys: ['N'],
-    focus: logFocuses,
     footer: 'previous',
     urgent: isSearching,
     description: 'go to the previous match',
@@ -111,7 +109,6 @@ const viewingBindings: readonly KeyBinding[] = [
   {
     name: 'filter-log',
     keys: ['&'],
-    focus: logFocuses,
     footer: 'filter',
     footerNow: footerWhileLogShown('filter'),
     description: 'filter lines: words, a|b, "a phrase" or a /regex/; !word excludes',
@@ -121,7 +118,6 @@ const viewingBindings: readonly KeyBinding[] = [
   {
     name: 'log-sources',
     keys: ['L', 'a'],
-    focus: logFocuses,
     footer: 'logs',
     description: 'choose logs: services, kernel, events or containers',
     run: openLogPicker,
@@ -129,7 +125,6 @@ const viewingBindings: readonly KeyBinding[] = [
   {
     name: 'patterns',
     keys: ['c'],
-    focus: logFocuses,
     footer: 'patterns',
     footerNow: footerWhileLogShown('patterns'),
     description: 'count lines by pattern: what is new, rare or on one node',
@@ -138,8 +133,6 @@ const viewingBindings: readonly KeyBinding[] = [
   {
     name: 'previous-boot',
     keys: ['P'],
-    focus: logFocuses,
-    footer: null,
     footerNow: (screen) => (isEarlierBootShown(screen) ? 'this boot' : null),
     description: 'show the previous boot (kernel log); press again for this boot',
     unavailable: (screen) => (screen.log().sources.length === 0 ? 'no log is shown yet' : null),
@@ -148,7 +141,6 @@ const viewingBindings: readonly KeyBinding[] = [
   {
     name: 'level',
     keys: ['e'],
-    focus: logFocuses,
     footer: 'level',
     footerNow: footerWhileLogShown('level'),
     description: 'set the minimum level: info, warning, error or all',
@@ -157,7 +149,6 @@ const viewingBindings: readonly KeyBinding[] = [
   {
     name: 'bottom',
     keys: ['G', 'end'],
-    focus: logFocuses,
     footer: 'follow',
     urgent: isPaused,
     description: 'follow the latest lines',
@@ -168,7 +159,6 @@ const viewingBindings: readonly KeyBinding[] = [
   {
     name: 'wrap',
     keys: ['w'],
-    focus: logFocuses,
     footer: 'wrap',
     footerNow: footerWhileLogShown('wrap'),
     description: 'toggle line wrap',
@@ -176,8 +166,6 @@ const viewingBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['right'],
-    focus: logFocuses,
-    footer: null,
     description: 'scroll long lines right',
     searchNames: ['scroll right'],
     unavailable: (screen) => findWrapModeBlocker(screen) ?? findScrollRightBlocker(screen),
@@ -185,8 +173,6 @@ const viewingBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['left'],
-    focus: logFocuses,
-    footer: null,
     description: 'scroll long lines left',
     searchNames: ['scroll left'],
     unavailable: (screen) =>
@@ -196,34 +182,28 @@ const viewingBindings: readonly KeyBinding[] = [
   {
     name: 'times',
     keys: ['t'],
-    focus: logFocuses,
-    footer: null,
     description: 'change the time format: local, UTC or age',
     run: cycleTimeMode,
   },
   {
     name: 'raw',
     keys: ['o'],
-    focus: logFocuses,
-    footer: null,
     description: 'toggle raw lines',
     run: (screen) => updateLogView(screen, { raw: !getLogView(screen).raw }),
   },
   {
     name: 'go-to-time',
     keys: ['T'],
-    focus: logFocuses,
     footer: 'time',
     footerNow: footerWhileLogShown('time'),
     description: 'go to a time',
     run: (screen) => openLogField(screen, 'time'),
   },
-];
+]);
 
-const selectAndExportBindings: readonly KeyBinding[] = [
+const selectAndExportBindings = bindKeys(logFocuses, [
   {
     keys: ['enter'],
-    focus: logFocuses,
     footer: 'details',
     footerNow: footerWhilePaused('details'),
     urgent: isPaused,
@@ -233,16 +213,12 @@ const selectAndExportBindings: readonly KeyBinding[] = [
   {
     name: 'mark-line',
     keys: ['m'],
-    focus: logFocuses,
-    footer: null,
     description: 'mark or unmark the line',
     ...defineLogLineAction(toggleLineMark),
   },
   {
     name: 'next-mark',
     keys: ["'"],
-    focus: logFocuses,
-    footer: null,
     description: 'go to the next mark',
     unavailable: findNoMarksBlocker,
     run: goToNextMark,
@@ -250,7 +226,6 @@ const selectAndExportBindings: readonly KeyBinding[] = [
   {
     name: 'select',
     keys: ['v'],
-    focus: logFocuses,
     footer: 'select',
     footerNow: footerWhilePaused('select'),
     urgent: isPaused,
@@ -260,7 +235,6 @@ const selectAndExportBindings: readonly KeyBinding[] = [
   {
     name: 'copy',
     keys: ['y'],
-    focus: logFocuses,
     footer: 'copy',
     footerNow: footerWhilePaused('copy'),
     urgent: isPaused,
@@ -271,7 +245,6 @@ const selectAndExportBindings: readonly KeyBinding[] = [
   {
     name: 'save',
     keys: ['s'],
-    focus: logFocuses,
     footer: 'save',
     footerNow: footerWhileLogShown('save'),
     description: 'save to a file: the selection, the marked lines or all filtered lines',
@@ -281,15 +254,12 @@ const selectAndExportBindings: readonly KeyBinding[] = [
   {
     name: 'save-all',
     keys: ['S'],
-    focus: logFocuses,
-    footer: null,
     description: 'save all lines (ignores the filter)',
     run: (screen) => openLogField(screen, 'save everything'),
   },
   {
     name: 'pager',
     keys: ['p'],
-    focus: logFocuses,
     footer: 'pager',
     footerNow: footerWhileLogShown('pager'),
     description: 'open in $PAGER (filtered lines only)',
@@ -298,12 +268,10 @@ const selectAndExportBindings: readonly KeyBinding[] = [
   {
     name: 'editor',
     keys: ['E'],
-    focus: logFocuses,
-    footer: null,
     description: 'open in $EDITOR (filtered lines only)',
     run: (screen) => void openLinesInProgram(screen, 'editor'),
   },
-];
+]);
 
 const fullScreenAndBackBindings: readonly KeyBinding[] = [
   {
@@ -346,11 +314,10 @@ const fullScreenAndBackBindings: readonly KeyBinding[] = [
   },
 ];
 
-const linePageBindings: readonly KeyBinding[] = [
+const linePageBindings = bindKeys('line', [
   {
     name: 'back',
     keys: ['escape', 'q', 'enter'],
-    focus: ['line'],
     footer: 'back',
     description: 'go back to the log',
     run: (screen) => screen.view.setState({ dialog: 'none', dialogTop: 0 }),
@@ -358,7 +325,6 @@ const linePageBindings: readonly KeyBinding[] = [
   {
     name: 'copy',
     keys: ['y'],
-    focus: ['line'],
     footer: 'copy',
     description: 'copy the line',
     run: (screen) => void copyCursorLine(screen),
@@ -366,7 +332,6 @@ const linePageBindings: readonly KeyBinding[] = [
   {
     name: 'next-line',
     keys: ['right', 'n'],
-    focus: ['line'],
     footer: 'next line',
     description: 'go to the next line',
     run: (screen) => showAdjacentLine(screen, 1),
@@ -374,12 +339,11 @@ const linePageBindings: readonly KeyBinding[] = [
   {
     name: 'previous-line',
     keys: ['left', 'N'],
-    focus: ['line'],
     footer: 'previous line',
     description: 'go to the previous line',
     run: (screen) => showAdjacentLine(screen, -1),
   },
-];
+]);
 
 function definePickerMove(keys: KeyBinding['keys'], description: string, getSteps: typeof getPageStepSize): KeyBinding {
   const run = (screen: Screen): void => movePickerCursor(screen, getSteps(screen));
@@ -387,32 +351,27 @@ function definePickerMove(keys: KeyBinding['keys'], description: string, getStep
 }
 
 /** Only non-text keys and Space are bound here, because typed text goes into the picker's search field. */
-const logPickerBindings: readonly KeyBinding[] = [
+const logPickerBindings = bindKeys('sources', [
   {
     keys: ['enter'],
-    focus: ['sources'],
     footer: 'show',
     description: 'show the marked logs, or the one under the cursor',
     run: (screen) => showPickedLogs(screen, showTabLog),
   },
   {
     keys: [' '],
-    focus: ['sources'],
-    footer: null,
     description: 'mark or unmark this log; on the first line, clear the marks',
     unavailable: (screen) => (isTypingWord(screen) ? 'it separates the words you type' : null),
     run: toggleAtCursor,
   },
   {
     keys: ['tab'],
-    focus: ['sources'],
     footer: 'mark',
     description: 'mark or unmark this log, even while you type',
     run: toggleAtCursor,
   },
   {
     keys: ['escape'],
-    focus: ['sources'],
     footer: 'back',
     description: 'cancel',
     run: closeLogPicker,
@@ -421,7 +380,7 @@ const logPickerBindings: readonly KeyBinding[] = [
   definePickerMove(['up', 'ctrl+p'], 'move up', () => -1),
   definePickerMove(['pagedown'], 'move down one page', getPageStepSize),
   definePickerMove(['pageup'], 'move up one page', (screen) => -getPageStepSize(screen)),
-];
+]);
 
 export const logBindings: readonly KeyBinding[] = [
   ...viewingBindings,

@@ -1,5 +1,6 @@
 import type { PaletteEntryNames } from '../../views/view.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
+import { bindKeys } from '../core/screen.ts';
 import type { KeyName } from '../input/keys.ts';
 import { goToWizardPage, openWizard } from '../pages/upgrade-view.ts';
 import {
@@ -64,7 +65,7 @@ export function openRunOrFolderUpgrade(screen: Screen): void {
 
 const isOnPlanNode = (screen: Screen): boolean => isPowerPlanShown(screen) && !getSelectedOption(screen);
 
-export const powerBindings: readonly KeyBinding[] = [
+export const powerBindings = bindKeys('power', [
   createOpenPageBinding('A', 'apply', 'apply your config files; shows the changes first', ['apply', 'apply-config']),
   createOpenPageBinding('R', 'reboot', 'reboot; shows the checks first', ['reboot', 'powercycle', 'restart node']),
   createOpenPageBinding('X', 'shutdown', 'shut down; shows the checks first', ['shutdown', 'poweroff', 'halt']),
@@ -76,7 +77,6 @@ export const powerBindings: readonly KeyBinding[] = [
   {
     name: 'start-run',
     keys: ['R'],
-    focus: ['power'],
     footer: 'start',
     footerNow: (screen) => (isPowerPlanShown(screen) ? null : 'start'),
     description: 'start the run; asks before each node',
@@ -86,7 +86,6 @@ export const powerBindings: readonly KeyBinding[] = [
   },
   {
     keys: [' ', 'right'],
-    focus: ['power'],
     footer: 'change',
     description: 'change the selected option',
     unavailable: findPowerOptionBlocker,
@@ -94,16 +93,12 @@ export const powerBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['enter'],
-    focus: ['power'],
-    footer: null,
     description: 'show the checks; on an option, change it',
     unavailable: (screen) => (isOnPlanNode(screen) ? null : findPowerOptionBlocker(screen)),
     run: (screen) => (isOnPlanNode(screen) ? showPowerPart(screen, 'checks') : changePowerOption(screen, 1)),
   },
   {
     keys: ['left'],
-    focus: ['power'],
-    footer: null,
     description: 'change it to the previous value',
     unavailable: findPowerOptionBlocker,
     run: (screen) => changePowerOption(screen, -1),
@@ -121,7 +116,6 @@ export const powerBindings: readonly KeyBinding[] = [
   {
     name: 'upgrade',
     keys: ['u'],
-    focus: ['power'],
     footer: 'upgrade',
     description: 'open the run in progress, or the upgrade to the image that the folder names',
     urgent: (screen) => findRunOrUpgradeBlocker(screen) === null,
@@ -140,7 +134,6 @@ export const powerBindings: readonly KeyBinding[] = [
   {
     name: 'next-finding',
     keys: ['n'],
-    focus: ['power'],
     footer: 'next finding',
     footerNow: (screen) => (isPowerPlanShown(screen) ? null : 'next finding'),
     description: 'go to the next blocker or warning',
@@ -150,7 +143,6 @@ export const powerBindings: readonly KeyBinding[] = [
   {
     name: 'override',
     keys: ['o'],
-    focus: ['power'],
     footer: 'override',
     description: 'override the selected check by typing a confirmation',
     ...powerOverrides.open,
@@ -158,7 +150,6 @@ export const powerBindings: readonly KeyBinding[] = [
   {
     name: 'undo-override',
     keys: ['O'],
-    focus: ['power'],
     footer: 'undo',
     description: 'undo the override of the selected check',
     ...powerOverrides.undo,
@@ -166,7 +157,6 @@ export const powerBindings: readonly KeyBinding[] = [
   {
     name: 'copy',
     keys: ['y'],
-    focus: ['power'],
     footer: 'copy',
     description: 'copy the commands',
     unavailable: findPowerCopyBlocker,
@@ -175,9 +165,8 @@ export const powerBindings: readonly KeyBinding[] = [
   {
     name: 'refresh',
     keys: ['r'],
-    focus: ['power'],
     footer: 'refresh',
     description: 'refresh the checks',
     run: refreshPowerPlan,
   },
-];
+]);

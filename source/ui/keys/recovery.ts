@@ -2,7 +2,7 @@ import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { RecoveryTask } from '../../domain/recovery/guide.ts';
 import { recoveryNounByTask } from '../../domain/recovery/session.ts';
 import { getSingleTargetNode } from '../actions/marks.ts';
-import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
+import { bindKeys, defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { cycleOrEditChoice } from '../pages/choice-rows.ts';
 import { closePage } from '../pages/commands.ts';
 import { continueRowKey } from '../pages/task-page.ts';
@@ -72,19 +72,15 @@ function resolveStart(screen: Screen): string | (() => void) {
   return draft?.path ? () => startRecovery(screen, draft) : 'choose a snapshot first';
 }
 
-const planPageBindings: readonly KeyBinding[] = [
+const planPageBindings = bindKeys('recovery-plan', [
   {
     name: 'continue',
     keys: ['c'],
-    focus: ['recovery-plan'],
-    footer: null,
     description: 'start with these settings',
     ...defineKeyAction(resolveStart),
   },
   {
     keys: ['enter'],
-    focus: ['recovery-plan'],
-    footer: null,
     description: 'edit this setting; on the last row, start',
     ...defineKeyAction((screen) => {
       const row = getSelectedDraftRow(screen);
@@ -92,13 +88,11 @@ const planPageBindings: readonly KeyBinding[] = [
       return () => cycleOrEditChoice(screen, 'recovery-plan', row, screen.sources.recovery.setDraft);
     }),
   },
-];
+]);
 
-const sessionPageBindings: readonly KeyBinding[] = [
+const sessionPageBindings = bindKeys('recovery', [
   {
     keys: ['enter'],
-    focus: ['recovery'],
-    footer: null,
     description: 'answer the question; once all is done, close the page',
     ...defineKeyAction((screen) => {
       const session = getRecoverySession(screen);
@@ -109,8 +103,6 @@ const sessionPageBindings: readonly KeyBinding[] = [
   {
     name: 'abort',
     keys: ['x'],
-    focus: ['recovery'],
-    footer: null,
     // A question lists this key among its choices.
     footerNow: (screen) => (getRecoverySession(screen)?.question ? null : 'stop'),
     description: 'stop before the next step; what is done stays',
@@ -124,8 +116,6 @@ const sessionPageBindings: readonly KeyBinding[] = [
   {
     name: 'retry',
     keys: ['r'],
-    focus: ['recovery'],
-    footer: null,
     description: 'start again after a stop, with new checks and confirmations',
     ...defineKeyAction((screen) => {
       const { request, result } = getRecoverySession(screen) ?? {};
@@ -138,6 +128,6 @@ const sessionPageBindings: readonly KeyBinding[] = [
       };
     }),
   },
-];
+]);
 
 export const recoveryBindings: readonly KeyBinding[] = [...taskBindings, ...planPageBindings, ...sessionPageBindings];

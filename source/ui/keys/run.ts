@@ -7,7 +7,7 @@ import { listPageSteps } from '../../domain/run/page/steps.ts';
 import type { RunUserChoice } from '../../domain/run/types.ts';
 import { getOwnStep, toRunFacts } from '../../state/run/run-summary.ts';
 import { showCrashLog } from '../apps/apps-page.ts';
-import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
+import { bindKeys, defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { getPageViewState, openPage, toggleFullDetails } from '../pages/commands.ts';
 import { getActiveRunNode, getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
 import { isFolderOutdated, listKeyChoices } from '../run/choice-keys.ts';
@@ -63,11 +63,10 @@ function createChoiceBinding(own: RunUserChoice): KeyBinding {
   };
 }
 
-const runPageBindings: readonly KeyBinding[] = [
+const runPageBindings = bindKeys('run', [
   {
     name: 'confirm',
     keys: ['c', 'enter'],
-    focus: ['run'],
     footer: 'confirm',
     description: 'open the confirmation field for the node',
     urgent: (screen) => findRunConfirmBlocker(screen) === null,
@@ -77,7 +76,6 @@ const runPageBindings: readonly KeyBinding[] = [
   {
     name: 'pause',
     keys: ['p'],
-    focus: ['run'],
     footer: 'pause',
     footerNow: (screen) => (isRunPaused(screen) ? 'continue' : 'pause'),
     description: 'pause before the next node, or continue',
@@ -86,13 +84,12 @@ const runPageBindings: readonly KeyBinding[] = [
     run: toggleRunPause,
   },
   ...runUserChoices.map(createChoiceBinding),
-];
+]);
 
-const runDetailBindings: readonly KeyBinding[] = [
+const runDetailBindings = bindKeys('run', [
   {
     name: 'run-log',
     keys: ['l'],
-    focus: ['run'],
     footer: 'log',
     description: 'show talosctl’s output, then the node’s kernel log, then neither',
     unavailable: (screen) => (getActiveRunNode(screen.upgrade.run.getState()) ? null : 'no current node'),
@@ -110,8 +107,6 @@ const runDetailBindings: readonly KeyBinding[] = [
   {
     name: 'run-crash-log',
     keys: ['P'],
-    focus: ['run'],
-    footer: null,
     description: 'open the log of the crash that stopped the run',
     ...defineKeyAction((screen) => {
       const run = getRunProgress(screen.upgrade.run.getState());
@@ -122,18 +117,15 @@ const runDetailBindings: readonly KeyBinding[] = [
   {
     name: 'run-support',
     keys: ['B', 'S'],
-    focus: ['run'],
-    footer: null,
     description: 'collect a support bundle of the node; changes nothing',
     unavailable: findRunBundleBlocker,
     run: (screen) => void collectRunSupportBundle(screen),
   },
-];
+]);
 
-const reportPageBindings: readonly KeyBinding[] = [
+const reportPageBindings = bindKeys('report', [
   {
     keys: ['enter'],
-    focus: ['report'],
     footer: 'report',
     footerNow: (screen) => (getPageViewState(screen, 'report').isWhole ? 'summary' : 'report'),
     description: 'switch between the summary and the full report',
@@ -143,7 +135,6 @@ const reportPageBindings: readonly KeyBinding[] = [
   {
     name: 'compare',
     keys: ['c'],
-    focus: ['report'],
     footer: 'drift',
     description: 'show drift: your files may still name the old versions',
     unavailable: (screen) => (isFolderOutdated(screen) ? null : 'no folder to update'),
@@ -152,7 +143,6 @@ const reportPageBindings: readonly KeyBinding[] = [
   {
     name: 'uncordon',
     keys: ['U'],
-    focus: ['report'],
     footer: 'uncordon',
     description: 'uncordon nodes that a run left cordoned; asks for each by name',
     urgent: (screen) => findRunUncordonBlocker(screen) === null,
@@ -162,7 +152,6 @@ const reportPageBindings: readonly KeyBinding[] = [
   {
     name: 'write',
     keys: ['w'],
-    focus: ['report'],
     footer: 'write',
     description: 'write the report to a file (the state directory keeps a copy)',
     unavailable: findReportBlocker,
@@ -171,7 +160,6 @@ const reportPageBindings: readonly KeyBinding[] = [
   {
     name: 'copy',
     keys: ['y'],
-    focus: ['report'],
     footer: 'copy',
     description: 'copy the report',
     unavailable: findReportBlocker,
@@ -180,7 +168,6 @@ const reportPageBindings: readonly KeyBinding[] = [
   {
     name: 'new-plan',
     keys: ['n'],
-    focus: ['report'],
     footer: 'new plan',
     description: 'close the run and plan the next step, or the remaining nodes',
     unavailable: findDismissBlocker,
@@ -189,13 +176,11 @@ const reportPageBindings: readonly KeyBinding[] = [
   {
     name: 'go-back',
     keys: ['D'],
-    focus: ['report'],
-    footer: null,
     description: 'close the run and plan a downgrade to the previous version',
     unavailable: findGoBackBlocker,
     run: planGoingBack,
   },
-];
+]);
 
 /** Whether the page lists the key among its choices. */
 function isListed(screen: Screen, { name, focus }: KeyBinding): boolean {

@@ -8,7 +8,7 @@ import {
   toResourceRowKey,
 } from '../../views/tabs/resource-table.ts';
 import type { TabChoices } from '../../views/tabs/tab.ts';
-import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
+import { bindKeys, defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { getPageViewState, updatePageView } from '../pages/commands.ts';
 import { updateTabChoices } from '../tabs/commands.ts';
 import { getSelectedSheetRow, getTabSheet } from '../tabs/tab-state.ts';
@@ -44,11 +44,10 @@ function findPagerBlocker(screen: Screen): string | null {
   return getVisibleConfigLines(screen).length === 0 ? 'nothing to open' : null;
 }
 
-export const configurationBindings: readonly KeyBinding[] = [
+export const configurationBindings = bindKeys('node-configuration', [
   {
     name: 'secrets',
     keys: ['v'],
-    focus: ['node-configuration'],
     footer: 'secrets',
     description: 'show or hide the machine configuration’s secrets and comments',
     run: toggleSecrets,
@@ -56,13 +55,12 @@ export const configurationBindings: readonly KeyBinding[] = [
   {
     name: 'pager',
     keys: ['p'],
-    focus: ['node-configuration'],
     footer: 'pager',
     description: 'open the shown text in $PAGER',
     unavailable: findPagerBlocker,
     run: (screen) => void openConfigInPager(screen),
   },
-];
+]);
 
 const processSortOrders: readonly ProcessSortKey[] = ['cpu', 'memory', 'pid', 'command'];
 
@@ -73,11 +71,10 @@ function cycleProcessSort(screen: Screen): void {
   });
 }
 
-export const processesBindings: readonly KeyBinding[] = [
+export const processesBindings = bindKeys('node-processes', [
   {
     name: 'sort',
     keys: ['s'],
-    focus: ['node-processes'],
     footer: 'sort',
     description: 'sort by CPU, memory, PID or command',
     run: cycleProcessSort,
@@ -85,13 +82,12 @@ export const processesBindings: readonly KeyBinding[] = [
   {
     name: 'process-tree',
     keys: ['t'],
-    focus: ['node-processes'],
     footer: 'tree',
     description: 'toggle the process tree; parents are read one by one',
     run: (screen) =>
       updateTabChoices(screen, 'processes', { isTree: !screen.view.getState().node.choices.processes.isTree }),
   },
-];
+]);
 
 const nextPodSortByCurrent = { name: 'cpu', cpu: 'memory', memory: 'restarts', restarts: 'name' } as const;
 
@@ -132,11 +128,10 @@ function findConnectionsBlocker(screen: Screen): string | null {
   return isFiltered || listConnectionRows(screen).length > 0 ? null : 'no connections found yet';
 }
 
-export const networkBindings: readonly KeyBinding[] = [
+export const networkBindings = bindKeys('node-network', [
   {
     name: 'connections',
     keys: ['c'],
-    focus: ['node-network'],
     footer: 'connections',
     description: 'go to the connections; again: group by port, by machine, or list each',
     unavailable: findConnectionsBlocker,
@@ -145,7 +140,6 @@ export const networkBindings: readonly KeyBinding[] = [
   {
     name: 'programs',
     keys: ['p'],
-    focus: ['node-network'],
     footer: 'programs',
     description: 'toggle each connection’s program; adds a little load to the node',
     run: (screen) => updateTabChoices(screen, 'network', { hasPrograms: !getNetworkChoices(screen).hasPrograms }),
@@ -153,12 +147,11 @@ export const networkBindings: readonly KeyBinding[] = [
   {
     name: 'all-links',
     keys: ['v'],
-    focus: ['node-network'],
     footer: 'all links',
     description: 'toggle virtual links, with their addresses and routes',
     run: (screen) => updateTabChoices(screen, 'network', { isWhole: !getNetworkChoices(screen).isWhole }),
   },
-];
+]);
 
 function updateImageChoices(
   screen: Screen,
@@ -167,11 +160,10 @@ function updateImageChoices(
   updateTabChoices(screen, 'images', next(screen.view.getState().node.choices.images));
 }
 
-export const imagesBindings: readonly KeyBinding[] = [
+export const imagesBindings = bindKeys('node-images', [
   {
     name: 'namespace',
     keys: ['n'],
-    focus: ['node-images'],
     footer: 'namespace',
     description: 'switch between the images of Kubernetes and Talos',
     run: (screen) =>
@@ -180,12 +172,11 @@ export const imagesBindings: readonly KeyBinding[] = [
   {
     name: 'sort',
     keys: ['s'],
-    focus: ['node-images'],
     footer: 'sort',
     description: 'sort by size or name',
     run: (screen) => updateImageChoices(screen, ({ sort }) => ({ sort: sort === 'size' ? 'name' : 'size' })),
   },
-];
+]);
 
 type ResourceChoices = TabChoices['resources'];
 
@@ -226,10 +217,9 @@ const hasSecrets = (screen: Screen): boolean =>
     (note) => note === secretsVisibleNote || note === secretsMaskedNote,
   );
 
-export const resourcesBindings: readonly KeyBinding[] = [
+export const resourcesBindings = bindKeys('node-resources', [
   {
     keys: ['enter'],
-    focus: ['node-resources'],
     footer: 'open',
     description: 'open the selected type, or the selected resource as YAML',
     ...defineKeyAction((screen) => {
@@ -240,7 +230,6 @@ export const resourcesBindings: readonly KeyBinding[] = [
   {
     name: 'parent',
     keys: ['-', 'backspace'],
-    focus: ['node-resources'],
     footer: 'up',
     description: 'go back from a resource to its type, then to all types',
     unavailable: (screen) => (getResourceChoices(screen).type === null ? 'already showing all types' : null),
@@ -249,7 +238,6 @@ export const resourcesBindings: readonly KeyBinding[] = [
   {
     name: 'watch',
     keys: ['w'],
-    focus: ['node-resources'],
     footer: 'watch',
     description: 'watch for changes, or stop watching',
     unavailable: findWatchBlocker,
@@ -258,10 +246,9 @@ export const resourcesBindings: readonly KeyBinding[] = [
   {
     name: 'secrets',
     keys: ['v'],
-    focus: ['node-resources'],
     footer: 'secrets',
     description: 'show or hide secrets',
     unavailable: (screen) => (hasSecrets(screen) ? null : 'no secrets here'),
     run: (screen) => updateTabChoices(screen, 'resources', { showsSecrets: !getResourceChoices(screen).showsSecrets }),
   },
-];
+]);

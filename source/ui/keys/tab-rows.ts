@@ -2,7 +2,7 @@ import { createContainerLogSource, createServiceLogSource } from '../../domain/l
 import type { ServiceVerb } from '../../domain/talos/service-verbs.ts';
 import type { LinkTarget, SheetRow } from '../../views/sheet.ts';
 import { findServiceActionBlocker, startServiceAction } from '../actions/commands.ts';
-import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
+import { bindKeys, defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { explainNoServices } from '../core/services.ts';
 import { getPageViewState, updatePageView } from '../pages/commands.ts';
 import { showTab, showTabLog, updateTabChoices } from '../tabs/commands.ts';
@@ -37,10 +37,9 @@ function createServiceBinding(key: string, verb: ServiceVerb): KeyBinding {
   };
 }
 
-export const servicesTabBindings: readonly KeyBinding[] = [
+export const servicesTabBindings = bindKeys('node-services', [
   {
     keys: ['enter'],
-    focus: ['node-services'],
     footer: 'events',
     footerNow: (screen) => (getPageViewState(screen, 'node-services').isWhole ? null : 'events'),
     description: 'show all events of the selected service',
@@ -49,7 +48,6 @@ export const servicesTabBindings: readonly KeyBinding[] = [
   {
     name: 'logs',
     keys: ['L'],
-    focus: ['node-services'],
     footer: 'log',
     description: 'open the selected service’s log',
     ...withSelectedService((screen, service) =>
@@ -59,7 +57,7 @@ export const servicesTabBindings: readonly KeyBinding[] = [
   createServiceBinding('R', 'restart'),
   createServiceBinding('U', 'start'),
   createServiceBinding('x', 'stop'),
-];
+]);
 
 export const disksBindings: readonly KeyBinding[] = [
   {

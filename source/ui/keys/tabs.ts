@@ -1,6 +1,7 @@
 import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
 import { tabPages } from '../core/page-names.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
+import { bindKeys } from '../core/screen.ts';
 import {
   copyTabCommands,
   cycleOpenNode,
@@ -33,7 +34,7 @@ const tabNumberBindings: readonly KeyBinding[] = tabNames.flatMap((tab) => {
   if (key === null) return [];
   return {
     keys: [key],
-    focus: [...tabPages],
+    focus: tabPages,
     footer: null,
     description: `open the ${tabTitles[tab]} tab`,
     isPage: true,
@@ -41,7 +42,7 @@ const tabNumberBindings: readonly KeyBinding[] = tabNames.flatMap((tab) => {
   };
 });
 
-export const nodeScreenBindings: readonly KeyBinding[] = [
+export const nodeScreenBindings = bindKeys(tabPages, [
   {
     keys: ['enter'],
     focus: ['table'],
@@ -54,15 +55,12 @@ export const nodeScreenBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['tab', 'right'],
-    focus: [...tabPages],
     footer: 'next tab',
     description: 'go to the next tab',
     run: (screen) => cycleTab(screen, 1),
   },
   {
     keys: ['backtab', 'left'],
-    focus: [...tabPages],
-    footer: null,
     description: 'go to the previous tab',
     run: (screen) => cycleTab(screen, -1),
   },
@@ -82,7 +80,6 @@ export const nodeScreenBindings: readonly KeyBinding[] = [
   {
     name: 'filter',
     keys: ['/'],
-    focus: [...tabPages],
     footer: 'filter',
     description: 'filter the rows of the tab',
     run: openTabFilter,
@@ -90,7 +87,6 @@ export const nodeScreenBindings: readonly KeyBinding[] = [
   {
     name: 'next-node',
     keys: [']'],
-    focus: [...tabPages],
     footer: 'next node',
     description: 'open this tab of the next node',
     unavailable: findNextNodeBlocker,
@@ -99,8 +95,6 @@ export const nodeScreenBindings: readonly KeyBinding[] = [
   {
     name: 'previous-node',
     keys: ['['],
-    focus: [...tabPages],
-    footer: null,
     description: 'open this tab of the previous node',
     unavailable: findNextNodeBlocker,
     run: (screen) => cycleOpenNode(screen, -1),
@@ -108,7 +102,6 @@ export const nodeScreenBindings: readonly KeyBinding[] = [
   {
     name: 'copy-command',
     keys: ['Y'],
-    focus: [...tabPages],
     footer: 'copy command',
     description: 'copy the talosctl commands behind this tab',
     run: (screen) => void copyTabCommands(screen),
@@ -116,9 +109,7 @@ export const nodeScreenBindings: readonly KeyBinding[] = [
   {
     name: 'refresh',
     keys: ['r'],
-    focus: [...tabPages],
-    footer: null,
     description: 'refresh this tab now',
     run: refreshTab,
   },
-];
+]);

@@ -1,7 +1,7 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { PaletteEntryNames } from '../../views/view.ts';
 import { type WizardPage, wizardPages, wizardStepPageNames } from '../core/page-names.ts';
-import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
+import { bindKeys, defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { cycleOrEditChoice } from '../pages/choice-rows.ts';
 import { closePage, goBackOneStep, openPage } from '../pages/commands.ts';
 import { getUpgradeView, goToWizardPage } from '../pages/upgrade-view.ts';
@@ -78,10 +78,9 @@ const withKubernetesPlanBlocker =
   (screen: Screen): string | null =>
     getKubernetesPlan(screen) ? 'Kubernetes is upgraded on all nodes, in a fixed order' : findBlocker(screen);
 
-const pageBindings: readonly KeyBinding[] = [
+const targetBindings = bindKeys('target', [
   {
     keys: ['enter'],
-    focus: ['target'],
     footer: 'choose',
     description: 'choose the target and continue',
     unavailable: findTargetChoiceBlocker,
@@ -89,8 +88,6 @@ const pageBindings: readonly KeyBinding[] = [
   },
   {
     keys: [' '],
-    focus: ['target'],
-    footer: null,
     description: 'choose the target',
     unavailable: findTargetChoiceBlocker,
     run: (screen) => chooseKubernetesTarget(screen) || chooseTargetAtCursor(screen, false),
@@ -98,8 +95,6 @@ const pageBindings: readonly KeyBinding[] = [
   {
     name: 'upgrade-k8s',
     keys: ['K'],
-    focus: ['target'],
-    footer: null,
     description: 'upgrade Kubernetes: go to its versions',
     searchNames: ['upgrade-k8s', 'kubernetes', 'k8s'],
     isPage: true,
@@ -108,12 +103,14 @@ const pageBindings: readonly KeyBinding[] = [
   {
     name: 'update-releases',
     keys: ['r'],
-    focus: ['target'],
     footer: 'update releases',
     description: 'check for the latest releases, now and every six hours',
     unavailable: findReleaseUpdateBlocker,
     run: (screen) => void updateReleases(screen),
   },
+]);
+
+const planBindings = bindKeys('plan', [
   {
     keys: ['enter'],
     focus: ['plan', 'preflight'],
@@ -126,7 +123,6 @@ const pageBindings: readonly KeyBinding[] = [
   {
     name: 'later',
     keys: ['J'],
-    focus: ['plan'],
     footer: 'later',
     description: 'move the node down, to upgrade it later',
     unavailable: withKubernetesPlanBlocker((screen) => findMoveBlocker(screen, 1)),
@@ -135,7 +131,6 @@ const pageBindings: readonly KeyBinding[] = [
   {
     name: 'sooner',
     keys: ['K'],
-    focus: ['plan'],
     footer: 'sooner',
     description: 'move the node up, to upgrade it sooner',
     unavailable: withKubernetesPlanBlocker((screen) => findMoveBlocker(screen, -1)),
@@ -144,7 +139,6 @@ const pageBindings: readonly KeyBinding[] = [
   {
     name: 'exclude',
     keys: ['x'],
-    focus: ['plan'],
     footer: 'exclude',
     description: 'exclude or include the node',
     unavailable: withKubernetesPlanBlocker(findExcludeBlocker),
@@ -153,7 +147,6 @@ const pageBindings: readonly KeyBinding[] = [
   {
     name: 'canary',
     keys: ['c'],
-    focus: ['plan'],
     footer: 'canary',
     description: 'toggle the canary, which is upgraded first',
     unavailable: withKubernetesPlanBlocker(findCanaryBlocker),
@@ -162,7 +155,6 @@ const pageBindings: readonly KeyBinding[] = [
   {
     name: 'order',
     keys: ['o'],
-    focus: ['plan'],
     footer: 'order',
     description: 'switch between control planes first and workers first',
     unavailable: withKubernetesPlanBlocker(findRoleOrderBlocker),
@@ -170,7 +162,6 @@ const pageBindings: readonly KeyBinding[] = [
   },
   {
     keys: [' '],
-    focus: ['plan'],
     footer: 'change',
     description: 'change the selected option of a Kubernetes upgrade',
     ...defineKeyAction((screen) => {
@@ -179,10 +170,12 @@ const pageBindings: readonly KeyBinding[] = [
       return () => cycleOrEditChoice(screen, 'plan', option, (task) => setPowerTask(screen, task));
     }),
   },
+]);
+
+const preflightBindings = bindKeys('preflight', [
   {
     name: 'pull',
     keys: ['P'],
-    focus: ['preflight'],
     footer: 'pull',
     description: 'pull the images on all nodes to upgrade; shows the commands and asks first',
     unavailable: findImagePullBlocker,
@@ -191,7 +184,6 @@ const pageBindings: readonly KeyBinding[] = [
   {
     name: 'override-blocker',
     keys: ['o', '!'],
-    focus: ['preflight'],
     footer: 'override',
     description: 'override a blocker by typing the node’s name',
     ...preflightOverrides.open,
@@ -199,7 +191,6 @@ const pageBindings: readonly KeyBinding[] = [
   {
     name: 'undo-blocker',
     keys: ['O', 'x'],
-    focus: ['preflight'],
     footer: 'undo',
     description: 'undo the override of this check',
     ...preflightOverrides.undo,
@@ -207,7 +198,6 @@ const pageBindings: readonly KeyBinding[] = [
   {
     name: 'uncordon',
     keys: ['U'],
-    focus: ['preflight'],
     footer: 'uncordon',
     description: 'uncordon nodes that an interrupted run left cordoned; asks for each by name',
     urgent: (screen) => getCheckAtCursor(screen)?.id === 'cordons' && findRunUncordonBlocker(screen) === null,
@@ -217,7 +207,6 @@ const pageBindings: readonly KeyBinding[] = [
   {
     name: 'next-finding',
     keys: ['n'],
-    focus: ['preflight'],
     footer: 'next finding',
     description: 'go to the next blocker or warning',
     unavailable: findNextFindingBlocker,
@@ -226,7 +215,6 @@ const pageBindings: readonly KeyBinding[] = [
   {
     name: 'refresh',
     keys: ['r'],
-    focus: ['preflight'],
     footer: 'refresh',
     description: 'refresh the checks',
     run: (screen) => {
@@ -235,6 +223,9 @@ const pageBindings: readonly KeyBinding[] = [
       screen.refresh();
     },
   },
+]);
+
+const commandsBindings = bindKeys('commands', [
   {
     name: 'start-run',
     keys: ['R'],
@@ -248,15 +239,12 @@ const pageBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['enter'],
-    focus: ['commands'],
-    footer: null,
     description: 'show which key starts the run',
     run: (screen) => screen.showNote(`Enter starts nothing; press ${keyLabel('start-run', 'R')} to start the run`),
   },
   {
     name: 'copy',
     keys: ['y'],
-    focus: ['commands'],
     footer: 'copy',
     description: 'copy all commands',
     unavailable: findCopyCommandsBlocker,
@@ -265,12 +253,14 @@ const pageBindings: readonly KeyBinding[] = [
   {
     name: 'write',
     keys: ['w'],
-    focus: ['commands'],
     footer: 'write',
     description: 'write all commands to a file',
     unavailable: findCopyCommandsBlocker,
     run: openSaveCommandsField,
   },
+]);
+
+const dialogBindings: readonly KeyBinding[] = [
   {
     keys: ['y'],
     focus: ['pull'],
@@ -296,7 +286,7 @@ const pageBindings: readonly KeyBinding[] = [
   },
 ];
 
-const navigationBindings: readonly KeyBinding[] = [
+const navigationBindings = bindKeys(wizardStepPageNames, [
   {
     name: 'details',
     keys: ['d'],
@@ -307,16 +297,12 @@ const navigationBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['tab', 'right'],
-    focus: wizardStepPageNames,
-    footer: null,
     description: 'go to the next page',
     unavailable: findNextPageBlocker,
     run: (screen) => goToAdjacentPage(screen, 1),
   },
   {
     keys: ['backtab', 'left'],
-    focus: wizardStepPageNames,
-    footer: null,
     description: 'go to the previous page',
     unavailable: (screen) => findPageTurnBlocker(screen, -1),
     run: (screen) => goToAdjacentPage(screen, -1),
@@ -335,11 +321,18 @@ const navigationBindings: readonly KeyBinding[] = [
   {
     name: 'back',
     keys: ['escape', 'q'],
-    focus: wizardStepPageNames,
     footer: 'back',
     description: 'go back to the nodes; keeps your choices',
     run: goBackOneStep,
   },
-];
+]);
 
-export const upgradeBindings: readonly KeyBinding[] = [...pageBindings, ...navigationBindings, ...manifestsBindings];
+export const upgradeBindings: readonly KeyBinding[] = [
+  ...targetBindings,
+  ...planBindings,
+  ...preflightBindings,
+  ...commandsBindings,
+  ...dialogBindings,
+  ...navigationBindings,
+  ...manifestsBindings,
+];

@@ -10,7 +10,8 @@ import type { KubeconfigPlan } from '../../domain/kubeconfig/types.ts';
 import type { KubeconfigState } from '../../state/kubeconfig/kubeconfig.ts';
 import { selectMemberLists, selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { KeyBinding, Screen } from '../core/screen.ts';
+import type { Screen } from '../core/screen.ts';
+import { bindKeys } from '../core/screen.ts';
 import { choiceLines, cycleOrEditChoice, findChoiceBlocker } from '../pages/choice-rows.ts';
 import { combineFieldsByKind } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
@@ -131,19 +132,17 @@ const replaceConfirmField = defineConfirmField('kubeconfig', {
   confirmed: (screen) => void writeKubeconfigNow(screen),
 });
 
-const kubeconfigBindings: readonly KeyBinding[] = [
+const kubeconfigBindings = bindKeys('kubeconfig', [
   {
     name: 'kubeconfig',
     keys: ['K'],
     focus: ['table'],
-    footer: null,
     description: 'get a kubeconfig: merge it into yours, or write a separate file',
     unavailable: findKubeconfigBlocker,
     run: openKubeconfigPage,
   },
   {
     keys: ['enter', ' '],
-    focus: ['kubeconfig'],
     footer: 'change',
     description: 'edit this row, or switch its value',
     unavailable: (screen) => findChoiceBlocker(getSelectedSetting(screen)),
@@ -155,13 +154,12 @@ const kubeconfigBindings: readonly KeyBinding[] = [
   {
     name: 'write',
     keys: ['w'],
-    focus: ['kubeconfig'],
     footer: 'write',
     description: 'write the file; asks before replacing anything',
     unavailable: findKubeconfigWriteBlocker,
     run: confirmAndWriteKubeconfig,
   },
-];
+]);
 
 /** This page chooses where to write the cluster's kubeconfig, and shows what that changes. */
 export const kubeconfigPage: PageDefinition = {

@@ -1,6 +1,7 @@
 import { pluralize } from '../../domain/base/count-text.ts';
 import { type FaultPickerState, initialFaultPicker } from '../core/page-states.ts';
-import type { KeyBinding, Screen } from '../core/screen.ts';
+import type { Screen } from '../core/screen.ts';
+import { bindKeys } from '../core/screen.ts';
 import {
   buildFaultPickerRows,
   cycleFaultTarget,
@@ -96,10 +97,9 @@ function closeFaultPicker(screen: Screen): void {
 }
 
 /** The fault picker is the first page of a practice upgrade. */
-export const faultPickerBindings: readonly KeyBinding[] = [
+export const faultPickerBindings = bindKeys('rehearsal', [
   {
     keys: ['enter'],
-    focus: ['rehearsal'],
     footer: 'start',
     footerNow: describeStart,
     description: 'start with the marked faults, or the selected one',
@@ -109,7 +109,6 @@ export const faultPickerBindings: readonly KeyBinding[] = [
   },
   {
     keys: [' '],
-    focus: ['rehearsal'],
     footer: 'mark',
     description: 'mark or unmark a fault',
     practice: true,
@@ -117,7 +116,6 @@ export const faultPickerBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['right'],
-    focus: ['rehearsal'],
     footer: 'node',
     description: 'move the fault to the next node',
     practice: true,
@@ -126,8 +124,6 @@ export const faultPickerBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['left'],
-    focus: ['rehearsal'],
-    footer: null,
     description: 'move the fault to the previous node',
     practice: true,
     unavailable: findMoveFaultBlocker,
@@ -135,10 +131,9 @@ export const faultPickerBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['escape', 'q'],
-    focus: ['rehearsal'],
     footer: 'no faults',
     description: 'start without faults',
     practice: true,
     run: closeFaultPicker,
   },
-];
+]);

@@ -1,6 +1,7 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { type ReportDraft, toggleDraftLine, undoDraftChange, withEditedText } from '../../domain/share/draft.ts';
-import type { KeyBinding, Screen } from '../core/screen.ts';
+import type { Screen } from '../core/screen.ts';
+import { bindKeys } from '../core/screen.ts';
 import { getPageViewState, openPage } from '../pages/commands.ts';
 import {
   defineDraftAction,
@@ -30,12 +31,9 @@ function undoLastChange(screen: Screen, draft: ReportDraft): void {
   screen.showNote(earlier.edit === draft.edit ? 'restored the line' : 'undid your edit; read the report again');
 }
 
-const onReport = { focus: ['share'] } as const;
-
 /** These keys change the report. */
-export const draftBindings: readonly KeyBinding[] = [
+export const draftBindings = bindKeys('share', [
   {
-    ...onReport,
     name: 'add-part',
     keys: ['a'],
     footer: 'add',
@@ -47,7 +45,6 @@ export const draftBindings: readonly KeyBinding[] = [
     }),
   },
   {
-    ...onReport,
     name: 'drop-line',
     keys: ['x'],
     footer: 'drop line',
@@ -61,7 +58,6 @@ export const draftBindings: readonly KeyBinding[] = [
     }),
   },
   {
-    ...onReport,
     name: 'edit-report',
     keys: ['E'],
     footer: 'edit',
@@ -69,12 +65,10 @@ export const draftBindings: readonly KeyBinding[] = [
     ...defineDraftAction((screen, draft) => () => editDraft(screen, draft)),
   },
   {
-    ...onReport,
     name: 'undo-report',
     keys: ['u'],
-    footer: null,
     footerNow: (screen) => (getDraft(screen)?.edit || getDraft(screen)?.dropped.length ? 'undo' : null),
     description: 'undo the last drop or edit',
     ...defineDraftAction((screen, draft) => () => undoLastChange(screen, draft)),
   },
-];
+]);

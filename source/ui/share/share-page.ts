@@ -7,7 +7,8 @@ import type { ShareSubject } from '../../state/doctor/share-reads.ts';
 import { toLivePageInput } from '../../state/run/live-facts.ts';
 import { explainError } from '../../text/file-text.ts';
 import type { DoctorRow } from '../../views/doctor-rows.ts';
-import type { KeyBinding, Screen } from '../core/screen.ts';
+import type { Screen } from '../core/screen.ts';
+import { bindKeys } from '../core/screen.ts';
 import { buildTimestampedFileName } from '../format/file-name.ts';
 import { getPageViewState, getTopPage, openPage, openPageField } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
@@ -102,12 +103,11 @@ function buildShareContent(screen: Screen, columns: number): PageContent {
   };
 }
 
-const shareBindings: readonly KeyBinding[] = [
+const shareBindings = bindKeys('share', [
   {
     name: 'share',
     keys: ['H'],
     focus: ['table', 'doctor', 'run'],
-    footer: null,
     description: 'write an issue report; sends nothing',
     searchNames: ['share', 'issue', 'bug report', 'export', 'redact', 'screenshot'],
     run: (screen) => void shareSelection(screen),
@@ -116,7 +116,6 @@ const shareBindings: readonly KeyBinding[] = [
   {
     name: 'copy',
     keys: ['y'],
-    focus: ['share'],
     footer: 'copy',
     description: 'copy the report',
     unavailable: findUnreadyBlocker,
@@ -125,14 +124,13 @@ const shareBindings: readonly KeyBinding[] = [
   {
     name: 'write',
     keys: ['w'],
-    focus: ['share'],
     footer: 'save',
     description: 'save the report to a file',
     unavailable: findUnreadyBlocker,
     run: (screen) =>
       openPageField(screen, 'share', 'save', buildTimestampedFileName('talos-report', 'md', new Date(screen.now()))),
   },
-];
+]);
 
 /** This page shows a report exactly as it would be copied or saved. */
 export const sharePage: PageDefinition = {

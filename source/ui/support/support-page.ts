@@ -14,7 +14,8 @@ import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { withoutRpcWrapping } from '../../views/format.ts';
 import { getTargetAddresses } from '../actions/marks.ts';
 import type { SupportBundlePlan, SupportBundleRequest } from '../core/data-sources.ts';
-import type { KeyBinding, Screen } from '../core/screen.ts';
+import type { Screen } from '../core/screen.ts';
+import { bindKeys } from '../core/screen.ts';
 import { fitNodeNames } from '../format/cells.ts';
 import {
   type ChoiceRow,
@@ -234,12 +235,11 @@ function buildSupportContent(screen: Screen, columns: number): PageContent {
   };
 }
 
-const supportBindings: readonly KeyBinding[] = [
+const supportBindings = bindKeys('support', [
   {
     name: 'support',
     keys: ['B'],
     focus: ['table'],
-    footer: null,
     isRowAction: true,
     description: 'collect support bundles: logs and resources, one file per node; changes nothing',
     searchNames: ['support bundle', 'support'],
@@ -251,7 +251,6 @@ const supportBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['enter', ' '],
-    focus: ['support'],
     footer: 'change',
     description: 'edit this row, or switch its value',
     unavailable: (screen) => findChoiceBlocker(getSelectedSetting(screen)),
@@ -263,13 +262,12 @@ const supportBindings: readonly KeyBinding[] = [
   {
     name: 'write',
     keys: ['w'],
-    focus: ['support'],
     footer: 'collect',
     description: 'collect one node at a time, one file each; leaving the page stops it',
     unavailable: ({ sources }) => (sources.files.support.getState().isRunning ? 'already collecting' : null),
     run: startCollecting,
   },
-];
+]);
 
 /** This page shows the target directory, the contents and the progress of support bundles. */
 export const supportPage: PageDefinition = {

@@ -10,7 +10,7 @@ import {
 import { getPartReading } from '../../state/tabs/tab-store.ts';
 import { fileNameToRowKey, findOpenBlocker, getEntryRowKey, resolveEntryPath } from '../../views/tabs/file-entries.ts';
 import type { TabChoices } from '../../views/tabs/tab.ts';
-import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
+import { bindKeys, defineKeyAction, type Screen } from '../core/screen.ts';
 import { closePageField, openPageField, updatePageView } from '../pages/commands.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { getVisibleTab, updateTabChoices } from './commands.ts';
@@ -52,8 +52,6 @@ export const goToPathField: FieldDefinition = {
   },
   confirms: () => false,
 };
-
-const filesFocus = [filesPageName] as const;
 
 const fileSortOrders: readonly FileSortKey[] = ['name', 'size', 'time'];
 
@@ -115,10 +113,9 @@ function cycleFileSort(screen: Screen): void {
   });
 }
 
-export const filesBindings: readonly KeyBinding[] = [
+export const filesBindings = bindKeys(filesPageName, [
   {
     keys: ['enter'],
-    focus: filesFocus,
     footer: 'open',
     description: 'open the directory, follow the link, or open the file in $PAGER',
     ...defineKeyAction((screen) => {
@@ -130,7 +127,6 @@ export const filesBindings: readonly KeyBinding[] = [
   {
     name: 'parent',
     keys: ['-', 'backspace'],
-    focus: filesFocus,
     footer: 'up',
     description: 'go to the parent directory',
     ...defineKeyAction((screen) => {
@@ -142,7 +138,6 @@ export const filesBindings: readonly KeyBinding[] = [
   {
     name: 'usage',
     keys: ['u'],
-    focus: filesFocus,
     footer: 'usage',
     footerNow: (screen) => (getFilesChoices(screen).mode === 'list' ? 'usage' : 'list'),
     description: 'toggle disk usage by directory, largest first',
@@ -153,7 +148,6 @@ export const filesBindings: readonly KeyBinding[] = [
   {
     name: 'go-to-path',
     keys: [':'],
-    focus: filesFocus,
     footer: 'go to',
     description: 'type a path to go to',
     run: (screen) => openPageField(screen, filesPageName, 'path'),
@@ -161,9 +155,8 @@ export const filesBindings: readonly KeyBinding[] = [
   {
     name: 'sort',
     keys: ['s'],
-    focus: filesFocus,
     footer: 'sort',
     description: 'sort by name, size or time',
     run: cycleFileSort,
   },
-];
+]);

@@ -1,6 +1,6 @@
 import type { TimelineEntry } from '../../domain/timeline/types.ts';
 import { isActiveSince } from '../../views/timeline/format.ts';
-import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
+import { bindKeys, defineKeyAction, type Screen } from '../core/screen.ts';
 import { openAllLogsAt, openLogAt } from '../logs/open-at.ts';
 import { getViewRowAtCursor } from '../pages/view-table.ts';
 import { createViewPage } from '../views/view-page.ts';
@@ -15,10 +15,9 @@ function shouldShowTimelineKey(screen: Screen): boolean {
   return screen.layout().side > 0 || entries.some(isNewProblem);
 }
 
-const timelineBindings: readonly KeyBinding[] = [
+const timelineBindings = bindKeys('timeline', [
   {
     keys: ['enter'],
-    focus: ['timeline'],
     footer: 'log',
     footerNow: (screen) => (getSelectedEntry(screen)?.log?.isBeforeBoot ? 'log before the reboot' : 'log'),
     description: 'open the log at that moment, or the last lines before the reboot',
@@ -32,7 +31,6 @@ const timelineBindings: readonly KeyBinding[] = [
   {
     name: 'logs',
     keys: ['L'],
-    focus: ['timeline'],
     footer: 'all logs',
     description: 'open what all nodes logged around that moment',
     ...defineKeyAction((screen) => {
@@ -44,7 +42,7 @@ const timelineBindings: readonly KeyBinding[] = [
       return () => openAllLogsAt(screen, at, addresses);
     }),
   },
-];
+]);
 
 export const timelinePage = createViewPage('timeline', {
   source: ({ sources }) => ({ store: sources.timeline, refresh: sources.timeline.again }),

@@ -6,7 +6,7 @@ import { recoveryNounByTask } from '../../../domain/recovery/session.ts';
 import type { ManifestsOutcome, ManifestsQuestion } from '../../../domain/upgrade-k8s/manifests-prompter.ts';
 import { stillLookingText } from '../../../state/run/run-view.ts';
 import { sanitizeLine } from '../../../text/sanitize.ts';
-import { defineKeyAction, type KeyBinding, type Screen } from '../../core/screen.ts';
+import { bindKeys, defineKeyAction, type Screen } from '../../core/screen.ts';
 import { openPage, openPageField, updatePageView } from '../../pages/commands.ts';
 import { defineConfirmField } from '../../pages/confirm-field.ts';
 import type { PageDefinition } from '../../pages/page.ts';
@@ -118,20 +118,17 @@ function findManifestsBlocker(screen: Screen): string | null {
   return isLooking ? stillLookingText : findKubernetesBlocker(screen);
 }
 
-export const manifestsBindings: readonly KeyBinding[] = [
+export const manifestsBindings = bindKeys('manifests', [
   {
     name: 'manifests',
     keys: ['m'],
     focus: ['target', 'report'],
-    footer: null,
     description: 'update the manifests of kube-proxy, CoreDNS and the network; shows the changes first',
     unavailable: findManifestsBlocker,
     run: openManifests,
   },
   {
     keys: ['enter'],
-    focus: ['manifests'],
-    footer: null,
     description: 'show the changes, or open the confirmation field',
     ...defineKeyAction((screen) => {
       const { question } = getProgress(screen);
@@ -144,8 +141,6 @@ export const manifestsBindings: readonly KeyBinding[] = [
   {
     name: 'decline',
     keys: ['n'],
-    focus: ['manifests'],
-    footer: null,
     description: 'keep the objects, or leave the manifests as they are',
     ...defineKeyAction((screen) =>
       getProgress(screen).question ? () => answerQuestion(screen, false) : 'nothing to decline',
@@ -154,8 +149,6 @@ export const manifestsBindings: readonly KeyBinding[] = [
   {
     name: 'refresh',
     keys: ['r'],
-    focus: ['manifests'],
-    footer: null,
     description: 'check the manifests again',
     ...defineKeyAction((screen) =>
       getProgress(screen).work || getProgress(screen).question
@@ -163,4 +156,4 @@ export const manifestsBindings: readonly KeyBinding[] = [
         : (findManifestsBlocker(screen) ?? (() => openManifests(screen))),
     ),
   },
-];
+]);
