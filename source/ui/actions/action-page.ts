@@ -5,7 +5,7 @@ import type { ActionState, ActionStep } from '../../domain/actions/types.ts';
 import { capitalize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { formatDuration } from '../../domain/base/duration.ts';
-import type { Answer, Fact, Mood } from '../../domain/base/frame.ts';
+import type { Answer, Fact } from '../../domain/base/frame.ts';
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import { toWholeFact } from '../../domain/run/page/facts.ts';
 import { listOutageFacts } from '../../domain/run/page/question.ts';
@@ -16,6 +16,7 @@ import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { type ConfirmPrompt, defineConfirmField, formatOpenFieldHint } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
+import { emptyContent } from '../pages/page.ts';
 import { compactCommandLines, fullCommandLines } from '../text/command-lines.ts';
 import { forecastListLines } from '../text/forecast-lines.ts';
 import { factLines, sectionLine } from '../text/frame-lines.ts';
@@ -23,9 +24,6 @@ import { blankLine, type Line, span, toLine, wrapHanging } from '../text/lines.t
 import { getSpinnerFrame } from '../text/progress.ts';
 import {
   type ActionStepStatus,
-  actionStatusGlyphs,
-  actionStatusLabels,
-  actionStatusTones,
   describeActionOutcome,
   getActionStepStatus,
   getCurrentActionStep,
@@ -33,6 +31,7 @@ import {
   getUnfinishedAction,
   listActionSteps,
   type StepWithProgress,
+  stylesByStatus,
 } from './action-view.ts';
 import { onActionPageClose } from './commands.ts';
 
@@ -77,18 +76,6 @@ function listStepFacts({ plan }: ActionState, at: StepWithProgress): readonly Fa
   }
 }
 
-const factTitlesByStatus: Readonly<Record<ActionStepStatus, string>> = {
-  waiting: 'if you confirm it later',
-  checking: 'before the question',
-  confirming: 'if you confirm',
-  working: 'progress',
-  watching: 'progress',
-  done: 'result',
-  failed: 'why',
-  refused: 'why',
-  skipped: 'nothing changed',
-};
-
 const columnGapText = '  ';
 const maxNameWidth = 40;
 
@@ -106,7 +93,7 @@ function stepDurationText({ progress: { startedAt, endedAt, state } }: StepWithP
 
 /** The question in row 2 says that the step waits. */
 const describeRowStatus = (status: ActionStepStatus): string =>
-  status === 'confirming' ? 'next' : actionStatusLabels[status];
+  status === 'confirming' ? 'next' : stylesByStatus[status].label;
 
 /** Each row shows its last event, except for the selected one, whose event is among the facts. */
 function stepRows(steps: readonly StepWithProgress[], selected: StepWithProgress, now: number): readonly Line[] {
@@ -116,10 +103,10 @@ function stepRows(steps: readonly StepWithProgress[], selected: StepWithProgress
   const timeWidth = maxWidth(times);
   return steps.map((at, index) => {
     const status = getActionStepStatus(at);
-    const tone = actionStatusTones[status];
+    const { glyph, tone } = stylesByStatus[status];
     const time = timeWidth === 0 ? '' : `${fitToWidth(times[index] ?? '', timeWidth, 'right')}${columnGapText}`;
     return [
-      span(`${actionStatusGlyphs[status] ?? getSpinnerFrame(now)} `, tone),
+      span(`${glyph ?? getSpinnerFrame(now)} `, tone),
       span(
         `${padEnd(truncateMiddle(at.step.name, nameWidth), nameWidth)}${columnGapText}`,
         tone === 'dim' ? 'plain' : tone,
@@ -140,14 +127,6 @@ function askAboutStep({ plan }: ActionState, step: ActionStep): string {
   return `${capitalize(describeStepGoal(plan, step))}?`;
 }
 
-const moodsByStatus: Readonly<Partial<Record<ActionStepStatus, Mood>>> = {
-  working: 'planned',
-  watching: 'planned',
-  done: 'done',
-  failed: 'failure',
-  refused: 'failure',
-};
-
 function getActionAnswer(state: ActionState, now: number): Answer {
   const steps = listActionSteps(state);
   const at = steps.length === 1 ? steps[0] : getCurrentActionStep(state);
@@ -158,8 +137,8 @@ function getActionAnswer(state: ActionState, now: number): Answer {
   const status = getActionStepStatus(at);
   const aside = steps.length === 1 ? stepDurationText(at, now) : `step ${at.index + 1} of ${steps.length}`;
   if (status === 'confirming') return { mood: 'plain', text: askAboutStep(state, at.step), aside };
-  const text = `${capitalize(describeStepGoal(state.plan, at.step))}: ${actionStatusLabels[status]}.`;
-  return { mood: moodsByStatus[status] ?? 'plain', text, aside };
+  const text = `${capitalize(describeStepGoal(state.plan, at.step))}: ${stylesByStatus[status].label}.`;
+  return { mood: stylesByStatus[status].mood, text, aside };
 }
 
 const getCommandText = (screen: Screen, { command, instead }: ActionStep): string | null =>
@@ -170,7 +149,7 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
   const at = getSelectedActionStep(screen);
   if (!state || !at) {
     const text = `No action is running. Press ${keyLabel('actions', 'a')} on a node to see its actions.`;
-    return { answer: { mood: 'plain', text }, head: [], rows: [], keys: [], title: '', details: [] };
+    return { ...emptyContent, answer: { mood: 'plain', text } };
   }
   const steps = listActionSteps(state);
   // The answer says all that a single step's row would.
@@ -188,7 +167,7 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
     rows: stepRows(listed, at, now),
     keys: listed.map(({ step }) => step.key),
     initial: at.step.key,
-    title: details.length === 0 ? '' : factTitlesByStatus[getActionStepStatus(at)],
+    title: details.length === 0 ? '' : stylesByStatus[getActionStepStatus(at)].title,
     details,
   };
 }

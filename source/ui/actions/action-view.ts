@@ -1,5 +1,6 @@
 import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import type { ActionState, ActionStep, ActionStepProgress } from '../../domain/actions/types.ts';
+import type { Mood } from '../../domain/base/frame.ts';
 import type { ActionsSource } from '../core/data-sources.ts';
 import { initialPageViewState, type PageViewState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
@@ -65,51 +66,34 @@ export function getActionStepStatus({ step, progress }: StepWithProgress): Actio
   return isRefused ? 'refused' : progress.state;
 }
 
-export const actionStatusLabels: Readonly<Record<ActionStepStatus, string>> = {
-  waiting: 'waiting',
-  checking: 'checking',
-  confirming: 'waiting for confirmation',
-  working: 'in progress',
-  watching: 'watching',
-  done: 'done',
-  failed: 'failed',
-  refused: 'refused',
-  skipped: 'skipped',
-};
+interface StatusStyle {
+  readonly label: string;
+  /** Null stands for the spinner. */
+  readonly glyph: string | null;
+  readonly tone: Tone;
+  readonly mood: Mood;
+  /** The title above the facts of the step. */
+  readonly title: string;
+}
 
-/** Null means that the spinner is shown instead of a fixed glyph. */
-export const actionStatusGlyphs: Readonly<Record<ActionStepStatus, string | null>> = {
-  waiting: '·',
-  checking: null,
-  confirming: '?',
-  working: null,
-  watching: null,
-  done: '✔',
-  failed: '✖',
-  refused: '✖',
-  skipped: '–',
-};
-
-export const actionStatusTones: Readonly<Record<ActionStepStatus, Tone>> = {
-  waiting: 'dim',
-  checking: 'plain',
-  confirming: 'bold',
-  working: 'bold',
-  watching: 'bold',
-  done: 'passed',
-  failed: 'blocked',
-  refused: 'blocked',
-  skipped: 'dim',
+export const stylesByStatus: Readonly<Record<ActionStepStatus, StatusStyle>> = {
+  waiting: { label: 'waiting', glyph: '·', tone: 'dim', mood: 'plain', title: 'if you confirm it later' },
+  checking: { label: 'checking', glyph: null, tone: 'plain', mood: 'plain', title: 'before the question' },
+  confirming: { label: 'waiting for confirmation', glyph: '?', tone: 'bold', mood: 'plain', title: 'if you confirm' },
+  working: { label: 'in progress', glyph: null, tone: 'bold', mood: 'planned', title: 'progress' },
+  watching: { label: 'watching', glyph: null, tone: 'bold', mood: 'planned', title: 'progress' },
+  done: { label: 'done', glyph: '✔', tone: 'passed', mood: 'done', title: 'result' },
+  failed: { label: 'failed', glyph: '✖', tone: 'blocked', mood: 'failure', title: 'why' },
+  refused: { label: 'refused', glyph: '✖', tone: 'blocked', mood: 'failure', title: 'why' },
+  skipped: { label: 'skipped', glyph: '–', tone: 'dim', mood: 'plain', title: 'nothing changed' },
 };
 
 /** Returns a summary such as "2 done, 1 failed, 1 skipped". */
 function summarizeStepOutcomes(state: ActionState): string {
-  const counts = new Map<string, number>();
-  for (const at of listActionSteps(state)) {
-    const label = at.progress.state === 'waiting' ? 'not started' : actionStatusLabels[getActionStepStatus(at)];
-    counts.set(label, (counts.get(label) ?? 0) + 1);
-  }
-  return [...counts].map(([label, count]) => `${count} ${label}`).join(', ');
+  const byLabel = Map.groupBy(listActionSteps(state), (at) =>
+    at.progress.state === 'waiting' ? 'not started' : stylesByStatus[getActionStepStatus(at)].label,
+  );
+  return [...byLabel].map(([label, steps]) => `${steps.length} ${label}`).join(', ');
 }
 
 /** Returns "done", or counts the outcomes. */
@@ -125,7 +109,7 @@ export function actionHeaderText(state: ActionState | null): { readonly text: st
   const current = getCurrentActionStep(state);
   if (!current) return { text: `${state.plan.title}: ${describeActionOutcome(state)}`, short: state.plan.title };
   const short = `${state.plan.title} ${current.index + 1}/${state.plan.steps.length}`;
-  return { text: `${short}: ${current.step.name} · ${actionStatusLabels[getActionStepStatus(current)]}`, short };
+  return { text: `${short}: ${current.step.name} · ${stylesByStatus[getActionStepStatus(current)].label}`, short };
 }
 
 /** Adapts the action page to the guard that drops keys typed before the user could have read a question. */

@@ -9,7 +9,7 @@ import type { KeyName } from '../input/keys.ts';
 import { closePage, getPageViewState, updatePageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { getTableWidth } from '../tabs/sheet-lines.ts';
-import { type Line, labelledLines, span, wrapHanging } from '../text/lines.ts';
+import { type Line, labelledLines, labelledListLines, span, wrapHanging } from '../text/lines.ts';
 import { areTargetServicesActive, getTargetServiceIds } from './commands.ts';
 import { getSingleTargetNode, getTargetAddresses } from './marks.ts';
 
@@ -318,9 +318,7 @@ function actionDetailLines(
     ...(blocker === null || isRowWhole ? [] : wrapHanging(' – ', `not now: ${blocker}`, columns, 'warning')),
     ...wrapHanging(' ', `${capitalize(binding.description)}.`, columns),
     ...labelledLines('safer here', entry.saferAlternative, columns),
-    ...(areCommandsInRow ? [] : commands).flatMap((text, index) =>
-      labelledLines(index === 0 ? 'instead of' : '', text, columns),
-    ),
+    ...labelledListLines('instead of', areCommandsInRow ? [] : commands, columns),
   ];
 }
 

@@ -179,7 +179,7 @@ export function areTargetServicesActive(screen: Screen): boolean {
 }
 
 /** Returns null if the verb can be applied to at least one of the services. */
-export function findServiceActionBlocker(screen: Screen, verb: ServiceVerb): string | null {
+function findServiceActionBlocker(screen: Screen, verb: ServiceVerb): string | null {
   const blocker = findPermissionBlocker(screen.cluster(), 'service') ?? findRunningActionBlocker(screen);
   if (blocker !== null) return blocker;
   const services = [...new Set(listServiceTargets(screen).map(({ service }) => service))];
@@ -188,12 +188,9 @@ export function findServiceActionBlocker(screen: Screen, verb: ServiceVerb): str
   return reasons.includes(null) ? null : (reasons[0] ?? null);
 }
 
-const buildServiceRequest = (screen: Screen, verb: ServiceVerb): ActionRequest => ({
-  kind: 'service',
-  verb,
-  targets: listServiceTargets(screen),
+export const defineServiceAction = (verb: ServiceVerb) => ({
+  name: `${verb}-service`,
+  footer: verb,
+  unavailable: (screen: Screen) => findServiceActionBlocker(screen, verb),
+  run: (screen: Screen) => startAction(screen, { kind: 'service', verb, targets: listServiceTargets(screen) }),
 });
-
-export function startServiceAction(screen: Screen, verb: ServiceVerb): void {
-  startAction(screen, buildServiceRequest(screen, verb));
-}

@@ -46,10 +46,6 @@ export function markAllVisibleNodes(screen: Screen): void {
   screen.view.setState(({ marked }) => ({ marked: [...new Set([...marked, ...ids])] }));
 }
 
-export function clearNodeMarks(screen: Screen): void {
-  screen.view.setState({ marked: [] });
-}
-
 /** A node that disappears loses its mark, and does not get it back if it returns. */
 export function pruneNodeMarks(screen: Screen): void {
   const { byId } = screen.cluster().nodes;
@@ -72,8 +68,4 @@ export function toggleServiceMark(screen: Screen): void {
     markedServices: toggleItem(markedServices, service),
     service: moveSelection(names, service, 1),
   }));
-}
-
-export function clearServiceMarks(screen: Screen): void {
-  screen.view.setState({ markedServices: [] });
 }

@@ -11,6 +11,7 @@ import type { KeyboardFocus } from '../core/view-state.ts';
 import { openPage, openPageField } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
+import { emptyContent } from '../pages/page.ts';
 import { compactCommandLines, fullCommandLines } from '../text/command-lines.ts';
 import { factLines, sectionLine } from '../text/frame-lines.ts';
 import { blankLine, type Line, statusGlyphs, toLine, wrapHanging } from '../text/lines.ts';
@@ -151,10 +152,9 @@ function certificateDetailLines(screen: Screen, columns: number): readonly Line[
 function buildPageContent(screen: Screen, columns: number): PageContent {
   return {
     // If the cluster cannot be read because the certificate has expired, row 2 says so already.
+    ...emptyContent,
     answer: isExpired(screen) && screen.hasAnswerAbove() ? undefined : getValidityAnswer(screen),
-    head: [],
-    rows: [],
-    keys: [],
+
     title: isExpired(screen) ? 'create a new talosconfig' : 'renew it',
     details: certificateDetailLines(screen, columns),
   };

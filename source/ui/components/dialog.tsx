@@ -1,4 +1,4 @@
-import { Box, Text } from 'ink';
+import { Box } from 'ink';
 import type { ReactElement } from 'react';
 import { getDialogTextHeight } from '../format/layout.ts';
 import { TitleRule } from './lines.tsx';
@@ -8,7 +8,7 @@ export interface DialogProps {
   readonly title: string;
   readonly columns: number;
   readonly rows: number;
-  readonly lines: readonly (string | ReactElement)[];
+  readonly lines: readonly ReactElement[];
   /** The index of the first visible line. */
   readonly top: number;
   /** The index of the selected line, or undefined if the dialog has only text. */
@@ -30,15 +30,7 @@ export function Dialog({ title, columns, rows, lines, top, cursor }: DialogProps
     <Box ref={area} flexDirection="column" height={rows} overflow="hidden">
       <TitleRule title={title} columns={columns} />
       <Box flexDirection="column" flexGrow={1} overflow="hidden">
-        {lines.slice(top, end).map((line, index) => {
-          if (typeof line !== 'string') return line;
-          return (
-            // biome-ignore lint/suspicious/noArrayIndexKey: lines of one text have no other identity.
-            <Text key={top + index} wrap="truncate">
-              {line === '' ? ' ' : line}
-            </Text>
-          );
-        })}
+        {lines.slice(top, end)}
       </Box>
       <TitleRule title={rangeText} columns={columns} />
     </Box>

@@ -1,3 +1,4 @@
+import { nextInCycle } from '../format/cycle.ts';
 import { layoutScreen, type Pane, panesInTabOrder, stepTableShare } from '../format/layout.ts';
 import type { Screen } from './screen.ts';
 
@@ -11,10 +12,7 @@ export function focusPane(screen: Screen, pane: Pane): void {
 
 /** Moves the focus to the next or previous pane, wrapping around. */
 export function cyclePane(screen: Screen, direction: 1 | -1): void {
-  const next =
-    (panesInTabOrder.indexOf(screen.view.getState().pane) + direction + panesInTabOrder.length) %
-    panesInTabOrder.length;
-  focusPane(screen, panesInTabOrder[next] ?? 'table');
+  focusPane(screen, nextInCycle(panesInTabOrder, screen.view.getState().pane, direction));
 }
 
 export function resizeNodeTable(screen: Screen, direction: 1 | -1): void {
@@ -71,4 +69,8 @@ export function toggleSelectedFault(screen: Screen): void {
   const updated = screen.faults.list(address);
   screen.view.setState({ faults: faults.map((old) => updated.find(({ name }) => name === old.name) ?? old) });
   screen.refresh();
+}
+
+export function closeDialog({ view }: Screen): void {
+  view.setState({ dialog: 'none' });
 }

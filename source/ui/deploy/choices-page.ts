@@ -12,13 +12,14 @@ import {
 } from '../../domain/deploy/choices.ts';
 import { type ChoiceProblem, validateDeployChoices } from '../../domain/deploy/problems.ts';
 import type { Screen } from '../core/screen.ts';
-import { choiceDetailLines, choiceLines, submitChoiceField } from '../pages/choice-rows.ts';
+import { nextInCycle } from '../format/cycle.ts';
+import { choiceDetailLines, choiceLines, defineChoiceField } from '../pages/choice-rows.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import type { PageDefinition } from '../pages/page.ts';
-import { continueRowKey, type TaskPage, toKeyChoice } from '../pages/task-page.ts';
-import { factLines } from '../text/frame-lines.ts';
+import { continueRowKey, type TaskPage } from '../pages/task-page.ts';
+import { factLines, toKeyChoice } from '../text/frame-lines.ts';
 import { defineDeployPage, getDeploySession } from './deploy-view.ts';
-import { type ChoicesContext, type DeployChoiceRow, machineChoiceRows, nextInCycle } from './machine-rows.ts';
+import { type ChoicesContext, type DeployChoiceRow, machineChoiceRows } from './machine-rows.ts';
 
 function clusterChoiceRows({ choices, releases, problems, machines }: ChoicesContext): readonly DeployChoiceRow[] {
   const { cluster } = choices;
@@ -240,13 +241,5 @@ function buildPage(screen: Screen, columns: number): TaskPage {
 /** On this page the user chooses the cluster's settings and each machine's configuration. */
 export const deployChoicesPage: PageDefinition = {
   ...defineDeployPage('deploy-choices', buildPage),
-  field: {
-    label: () => ' new value:',
-    hint: () => 'Esc cancels',
-    submit: (screen, field) =>
-      submitChoiceField(screen, 'deploy-choices', deployChoiceRows(screen), field, (choices) =>
-        setDeployChoices(screen, choices),
-      ),
-    confirms: () => false,
-  },
+  field: { ...defineChoiceField('deploy-choices', deployChoiceRows, setDeployChoices), label: () => ' new value:' },
 };

@@ -26,9 +26,8 @@ import type { ChoiceProblem } from '../../domain/deploy/problems.ts';
 import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import { normalizeExtension } from '../../domain/talos/schematic-change.ts';
 import { listBootRequirements } from '../../domain/upgrade/extension-needs.ts';
+import { nextInCycle } from '../format/cycle.ts';
 import type { ChoiceRow } from '../pages/choice-rows.ts';
-
-export const nextInCycle = <T>(all: readonly T[], one: T): T => all[(all.indexOf(one) + 1) % all.length] ?? one;
 
 export type DeployChoiceRow = ChoiceRow<DeployChoices>;
 

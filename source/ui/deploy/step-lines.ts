@@ -14,9 +14,9 @@ import {
 import { type DeployedCluster, type DeployState, listDeployedMachines } from '../../state/deploy/deploy-state.ts';
 import type { DeployedMachineRecord, DeployRecord } from '../../state/deploy/record.ts';
 import type { DeploySource } from '../core/screen.ts';
-import { type TaskPage, toKeyChoice } from '../pages/task-page.ts';
+import type { TaskPage } from '../pages/task-page.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
-import { factLines } from '../text/frame-lines.ts';
+import { factLines, toKeyChoice } from '../text/frame-lines.ts';
 import { blankLine, type Line } from '../text/lines.ts';
 import { alreadyInstalledText } from './deploy-view.ts';
 

@@ -80,7 +80,6 @@ const searchField: FieldDefinition = {
     else addTypedEntry(screen, field, 'extension');
   },
   cancelled: (screen) => updatePageView(screen, pageName, { filter: '' }),
-  confirms: () => false,
   movesRows: true,
 };
 
@@ -88,7 +87,6 @@ const kernelArgumentField: FieldDefinition = {
   label: () => ' add the kernel argument:',
   hint: () => 'e.g. intel_iommu=on',
   submit: (screen, field) => addTypedEntry(screen, field, 'argument'),
-  confirms: () => false,
 };
 
 function openUpgradeWizard(screen: Screen, proposal: SchematicProposal): void {

@@ -265,10 +265,9 @@ export function hasAmbiguousNames(names: readonly string[], columns: number): bo
 export function fitNodeNames(nodes: readonly NodeLabel[], columns: number, hasAddresses = false): readonly string[] {
   const names = nodes.map(({ name }) => truncateMiddle(name, columns));
   if (hasAddresses) return names;
-  const counts = new Map<string, number>();
-  for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
+  const uses = Map.groupBy(names, (name) => name);
   return nodes.map(({ address }, index) => {
     const name = names[index] ?? '';
-    return (counts.get(name) ?? 0) > 1 ? truncateMiddle(address, columns) : name;
+    return uses.get(name)?.length === 1 ? name : truncateMiddle(address, columns);
   });
 }

@@ -69,25 +69,17 @@ export interface HeaderContent {
   readonly parts: readonly HeaderPart[];
 }
 
-function optionalPart(kind: HeaderPart['kind'], side: HeaderSide, text: string | null, short?: string): HeaderPart[] {
+export function optionalPart(
+  kind: HeaderPart['kind'],
+  side: HeaderSide,
+  text: string | null,
+  short?: string,
+): HeaderPart[] {
   if (text === null) return [];
   return [short === undefined ? { kind, side, text } : { kind, side, text, short }];
 }
 
-export function upgradeHeaderPart(text: string, short: string): HeaderPart {
-  return { kind: 'upgrade', side: 'right', text, short };
-}
-
-/** Shows an action that is running, or finished but still open. */
-export function actionHeaderPart({ text, short }: { readonly text: string; readonly short: string }): HeaderPart {
-  return { kind: 'action', side: 'right', text, short };
-}
-
 export const practiceHeaderPart = (mark: string): HeaderPart => ({ kind: 'practice', side: 'left', text: mark });
-
-export function markedCountParts(count: number): readonly HeaderPart[] {
-  return optionalPart('marked', 'right', count === 0 ? null : `${count} marked`);
-}
 
 function versionParts(
   kind: 'talos' | 'kubernetes',

@@ -65,16 +65,16 @@ function healthTexts(state: ClusterState, health: Health): readonly (string | nu
     return [`${healthGlyphs.healthy} healthy nodes`, 'Kubernetes not reached'];
   }
   if (health === 'healthy' && listTroubledApps(state).length > 0) return [`${healthGlyphs.healthy} nodes healthy`];
-  const counts = new Map<Health, number>();
-  for (const node of selectNodes(state.nodes)) {
-    const nodeHealth = selectNodeVerdict(state, node.address).health;
-    counts.set(nodeHealth, (counts.get(nodeHealth) ?? 0) + 1);
-  }
+  const byHealth = Map.groupBy(selectNodes(state.nodes), ({ address }) => selectNodeVerdict(state, address).health);
   const count = (kind: Health): string =>
-    kind !== 'healthy' && counts.has(kind) ? `${healthGlyphs[kind]} ${counts.get(kind)}` : healthGlyphs[kind];
+    kind !== 'healthy' && byHealth.has(kind)
+      ? `${healthGlyphs[kind]} ${byHealth.get(kind)?.length}`
+      : healthGlyphs[kind];
   const describe = (kind: Health): string => `${count(kind)} ${kind}`;
-  const others = (['unhealthy', 'degraded', 'unknown'] as const).filter((kind) => kind !== health && counts.has(kind));
-  const awaited = health === 'unknown' && !counts.has(health) ? describeUnknownPart(state) : null;
+  const others = (['unhealthy', 'degraded', 'unknown'] as const).filter(
+    (kind) => kind !== health && byHealth.has(kind),
+  );
+  const awaited = health === 'unknown' && !byHealth.has(health) ? describeUnknownPart(state) : null;
   return [awaited ? `${count(health)} ${awaited}` : describe(health), others.map(describe).join('  ')];
 }
 

@@ -14,6 +14,7 @@ import { selectVerdictLookup, type VerdictLookup } from '../../state/problems.ts
 import { memoize, selectNodes } from '../../state/selectors.ts';
 import { parseRowFilter } from '../../text/row-filter.ts';
 import { healthText, roleText } from './cells.ts';
+import { nextInCycle } from './cycle.ts';
 
 /** The table sorts by one of these columns. `listed` is the order of the inventory. */
 export type SortColumn = 'listed' | 'health' | 'name' | 'talos' | 'cpu' | 'memory' | 'uptime';
@@ -97,8 +98,7 @@ export function isNodeSort(value: unknown): value is NodeSort {
 }
 
 export function cycleSortColumn({ column }: NodeSort): NodeSort {
-  const next = sortColumns[(sortColumns.indexOf(column) + 1) % sortColumns.length] ?? 'listed';
-  return { column: next, reversed: false };
+  return { column: nextInCycle(sortColumns, column), reversed: false };
 }
 
 export function reverseSort({ column, reversed }: NodeSort): NodeSort {

@@ -8,17 +8,16 @@ import { getUnfinishedAction } from '../actions/action-view.ts';
 import { findSelectedActionBlocker, runSelectedAction } from '../actions/actions-page.ts';
 import {
   copyStepCommandAction,
+  defineServiceAction,
   findActionConfirmBlocker,
   findActionEnterBlocker,
   findRunningActionBlocker,
-  findServiceActionBlocker,
   openActionConfirm,
   openActionListOrProgress,
   retryStepAction,
   showStepLogAction,
   skipStepAction,
   startAction,
-  startServiceAction,
 } from '../actions/commands.ts';
 import { getSingleTargetNode, markAllVisibleNodes, toggleNodeMark, toggleServiceMark } from '../actions/marks.ts';
 import { tabPages } from '../core/page-names.ts';
@@ -129,14 +128,11 @@ const nodeTableBindings = bindKeys('table', [
 
 function createServiceBinding(keys: readonly KeyName[], verb: ServiceVerb): KeyBinding {
   return {
-    name: `${verb}-service`,
+    ...defineServiceAction(verb),
     keys,
     focus: ['services'],
-    footer: verb,
     isRowAction: true,
     description: `${verb} the service, or all marked ones on all marked nodes; asks before each`,
-    unavailable: (screen) => findServiceActionBlocker(screen, verb),
-    run: (screen) => startServiceAction(screen, verb),
   };
 }
 

@@ -69,7 +69,7 @@ function createFieldFromDefinition<F extends FieldState>(
   change: (field: F | null) => void,
   isQuestion = false,
 ): ActiveField {
-  const isConfirmation = definition.confirms(field);
+  const isConfirmation = definition.confirms?.(field) === true;
   function setText(state: TextFieldState): void {
     const typed = { ...field, state, problem: null };
     change(typed);

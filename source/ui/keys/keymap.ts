@@ -1,6 +1,7 @@
 import { viewNames } from '../../views/views.ts';
-import { clearNodeMarks, clearServiceMarks, getOpenNodeAddress } from '../actions/marks.ts';
+import { getOpenNodeAddress } from '../actions/marks.ts';
 import {
+  closeDialog,
   cyclePane,
   findTableResizeBlocker,
   focusPane,
@@ -111,7 +112,7 @@ const coreBindings: readonly KeyBinding[] = [
     unavailable: ({ view }) =>
       view.getState().filter === '' && view.getState().marked.length === 0 ? 'nothing to clear' : null,
     run: (screen) => {
-      if (screen.view.getState().marked.length > 0) clearNodeMarks(screen);
+      if (screen.view.getState().marked.length > 0) screen.view.setState({ marked: [] });
       else screen.view.setState({ filter: '' });
     },
   },
@@ -133,7 +134,7 @@ const coreBindings: readonly KeyBinding[] = [
     footer: 'nodes',
     description: 'clear the marks, then go back to the nodes',
     run: (screen) => {
-      if (screen.view.getState().markedServices.length > 0) clearServiceMarks(screen);
+      if (screen.view.getState().markedServices.length > 0) screen.view.setState({ markedServices: [] });
       else focusPane(screen, 'table');
     },
   },
@@ -151,7 +152,7 @@ const coreBindings: readonly KeyBinding[] = [
     footer: 'back',
     description: 'go back to the nodes',
     practice: true,
-    run: (screen) => screen.view.setState({ dialog: 'none' }),
+    run: closeDialog,
   },
   {
     name: 'down',
@@ -299,7 +300,7 @@ const coreBindings: readonly KeyBinding[] = [
     focus: ['quit'],
     footer: 'stay',
     description: 'do not quit',
-    run: (screen) => screen.view.setState({ dialog: 'none' }),
+    run: closeDialog,
   },
   {
     name: 'palette',

@@ -1,5 +1,5 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
-import { focusPane } from '../core/commands.ts';
+import { closeDialog, focusPane } from '../core/commands.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import { bindKeys } from '../core/screen.ts';
 import type { KeyboardFocus } from '../core/view-state.ts';
@@ -32,7 +32,6 @@ import {
 import { openLogField } from '../logs/fields.ts';
 import { isEarlierBootShown, togglePreviousBoot } from '../logs/open-at.ts';
 import {
-  closeLogPicker,
   isTypingWord,
   movePickerCursor,
   openLogPicker,
@@ -374,7 +373,7 @@ const logPickerBindings = bindKeys('sources', [
     keys: ['escape'],
     footer: 'back',
     description: 'cancel',
-    run: closeLogPicker,
+    run: closeDialog,
   },
   definePickerMove(['down', 'ctrl+n'], 'move down', () => 1),
   definePickerMove(['up', 'ctrl+p'], 'move up', () => -1),

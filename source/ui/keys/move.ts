@@ -1,7 +1,7 @@
+import { getSelectedServiceId } from '../actions/marks.ts';
 import { type PageName, pageNames } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
-import { getServiceCursorIndex } from '../core/services.ts';
-import { getFocus, getSelectedService, type KeyboardFocus, moveSelection } from '../core/view-state.ts';
+import { getFocus, type KeyboardFocus, moveSelection } from '../core/view-state.ts';
 import type { Pane } from '../format/layout.ts';
 import { pauseAtNewestLine, updateLogView } from '../logs/commands.ts';
 import { repeatWithEarlierLines } from '../logs/look-back.ts';
@@ -15,11 +15,9 @@ function moveNodeCursor(screen: Screen, steps: number): void {
 }
 
 function moveServiceCursor(screen: Screen, steps: number): void {
-  const services = screen.shownServices();
-  const chosen = getSelectedService(screen.view.getState(), screen.selectedId() ?? undefined);
-  const at = getServiceCursorIndex(services, chosen) + steps;
-  const next = services[Math.min(services.length - 1, Math.max(0, at))];
-  if (next) screen.view.setState({ service: next.id });
+  const ids = screen.shownServices().map(({ id }) => id);
+  const service = moveSelection(ids, getSelectedServiceId(screen), steps);
+  if (service !== null) screen.view.setState({ service });
 }
 
 /** This is more steps than any list has rows, so it moves to the first or last row. */

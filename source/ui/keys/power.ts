@@ -1,4 +1,5 @@
 import type { PaletteEntryNames } from '../../views/view.ts';
+import { getTargetAddresses } from '../actions/marks.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import { bindKeys } from '../core/screen.ts';
 import type { KeyName } from '../input/keys.ts';
@@ -15,7 +16,7 @@ import {
   findPowerStartBlocker,
   getSelectedOption,
   goToNextPowerFinding,
-  openPowerPage,
+  openPowerPageFor,
   refreshPowerPlan,
   showPowerPart,
   showRunPage,
@@ -23,6 +24,7 @@ import {
 } from '../power/commands.ts';
 import { isPowerPlanShown, powerOverrides } from '../power/power-page.ts';
 import type { PowerKind } from '../power/tasks.ts';
+import { defaultTasksByKind } from '../power/tasks.ts';
 import { chooseTarget } from '../upgrade/commands.ts';
 
 /** The key only opens the plan page and changes nothing on the nodes. */
@@ -41,7 +43,7 @@ function createOpenPageBinding(
     description,
     searchNames,
     unavailable: (screen) => findPowerPageBlocker(screen, kind),
-    run: (screen) => openPowerPage(screen, kind),
+    run: (screen) => openPowerPageFor(screen, defaultTasksByKind[kind], getTargetAddresses(screen)),
   };
 }
 

@@ -9,6 +9,7 @@ import {
 } from '../../views/tabs/resource-table.ts';
 import type { TabChoices } from '../../views/tabs/tab.ts';
 import { bindKeys, defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
+import { nextInCycle } from '../format/cycle.ts';
 import { getPageViewState, updatePageView } from '../pages/commands.ts';
 import { updateTabChoices } from '../tabs/commands.ts';
 import { getSelectedSheetRow, getTabSheet } from '../tabs/tab-state.ts';
@@ -66,9 +67,7 @@ const processSortOrders: readonly ProcessSortKey[] = ['cpu', 'memory', 'pid', 'c
 
 function cycleProcessSort(screen: Screen): void {
   const { sort } = screen.view.getState().node.choices.processes;
-  updateTabChoices(screen, 'processes', {
-    sort: processSortOrders[(processSortOrders.indexOf(sort) + 1) % processSortOrders.length] ?? 'cpu',
-  });
+  updateTabChoices(screen, 'processes', { sort: nextInCycle(processSortOrders, sort) });
 }
 
 export const processesBindings = bindKeys('node-processes', [

@@ -1,7 +1,7 @@
 import { createContainerLogSource, createServiceLogSource } from '../../domain/logs/source.ts';
 import type { ServiceVerb } from '../../domain/talos/service-verbs.ts';
 import type { LinkTarget, SheetRow } from '../../views/sheet.ts';
-import { findServiceActionBlocker, startServiceAction } from '../actions/commands.ts';
+import { defineServiceAction } from '../actions/commands.ts';
 import { bindKeys, defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { explainNoServices } from '../core/services.ts';
 import { getPageViewState, updatePageView } from '../pages/commands.ts';
@@ -26,15 +26,8 @@ const withSelectedService = (act: (screen: Screen, service: string) => void) =>
 const getOpenNodeAddress = (screen: Screen): string => screen.view.getState().node.address ?? '';
 
 function createServiceBinding(key: string, verb: ServiceVerb): KeyBinding {
-  return {
-    name: `${verb}-service`,
-    keys: [key],
-    focus: ['node-services'],
-    footer: verb,
-    description: `${verb} the selected service; asks first`,
-    unavailable: (screen) => findServiceActionBlocker(screen, verb),
-    run: (screen) => startServiceAction(screen, verb),
-  };
+  const description = `${verb} the selected service; asks first`;
+  return { ...defineServiceAction(verb), keys: [key], focus: ['node-services'], description };
 }
 
 export const servicesTabBindings = bindKeys('node-services', [

@@ -1,5 +1,4 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
-import type { PaletteEntryNames } from '../../views/view.ts';
 import { type WizardPage, wizardPages, wizardStepPageNames } from '../core/page-names.ts';
 import { bindKeys, defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { cycleOrEditChoice } from '../pages/choice-rows.ts';
@@ -44,23 +43,13 @@ import { discardKubernetesPlan, getKubernetesPlan, getWizardPlan } from '../upgr
 import { findWizardStartBlocker, getLeadingKubernetesStep } from '../upgrade/plan-choices.ts';
 import { getCheckAtCursor, preflightOverrides } from '../upgrade/preflight-page.ts';
 
-const descriptionByPage: Readonly<Record<WizardPage, string>> = {
-  target: 'go to page 1: target',
-  nodes: 'go to page 2: the plan',
-  preflight: 'go to page 3: checks',
-  commands: 'go to page 4: commands',
-  run: 'go to page 5: run',
+const textsByPage: Readonly<Record<WizardPage, Pick<KeyBinding, 'description' | 'searchNames'>>> = {
+  target: { description: 'go to page 1: target', searchNames: ['target'] },
+  nodes: { description: 'go to page 2: the plan', searchNames: ['node order'] },
+  preflight: { description: 'go to page 3: checks', searchNames: ['checks', 'preflight'] },
+  commands: { description: 'go to page 4: commands', searchNames: ['commands'] },
+  run: { description: 'go to page 5: run', searchNames: ['run'] },
 };
-
-const searchNamesByPage: Readonly<Record<WizardPage, PaletteEntryNames>> = {
-  target: ['target'],
-  nodes: ['node order'],
-  preflight: ['checks', 'preflight'],
-  commands: ['commands'],
-  run: ['run'],
-};
-
-const findNextPageBlocker = (screen: Screen): string | null => findPageTurnBlocker(screen, 1);
 
 /** Starts the run, or plans the Kubernetes upgrade that Talos needs first. */
 function startUpgrade(screen: Screen): void {
@@ -298,7 +287,7 @@ const navigationBindings = bindKeys(wizardStepPageNames, [
   {
     keys: ['tab', 'right'],
     description: 'go to the next page',
-    unavailable: findNextPageBlocker,
+    unavailable: (screen) => findPageTurnBlocker(screen, 1),
     run: (screen) => goToAdjacentPage(screen, 1),
   },
   {
@@ -312,8 +301,7 @@ const navigationBindings = bindKeys(wizardStepPageNames, [
       keys: [String(index + 1)],
       focus: [...wizardStepPageNames, 'sheet'],
       footer: null,
-      description: descriptionByPage[page],
-      searchNames: searchNamesByPage[page],
+      ...textsByPage[page],
       isPage: true,
       run: (screen) => goToWizardPage(screen, page),
     }),

@@ -4,9 +4,9 @@ import type { KubeconfigWriteOptions } from '../../domain/kubeconfig/types.ts';
 import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { KubeconfigFormValues } from '../core/data-sources.ts';
-import { initialKubeconfigView, type KubeconfigView, type PageField } from '../core/page-states.ts';
+import { initialKubeconfigView, type KubeconfigView } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { type ChoiceRow, submitChoiceField } from '../pages/choice-rows.ts';
+import type { ChoiceRow } from '../pages/choice-rows.ts';
 import { getPageViewState, openPage, openPageField } from '../pages/commands.ts';
 
 const toFormValues = ({ paths, options }: KubeconfigView): KubeconfigFormValues => ({
@@ -156,10 +156,4 @@ export function confirmAndWriteKubeconfig(screen: Screen): void {
   const { preview: inspection } = screen.sources.files.kubeconfig.getState();
   if (inspection?.plan?.replaces) openPageField(screen, 'kubeconfig', 'confirm');
   else void writeKubeconfigNow(screen);
-}
-
-export function submitKubeconfigField(screen: Screen, field: PageField): void {
-  submitChoiceField(screen, 'kubeconfig', kubeconfigSettingRows(screen), field, (change) =>
-    updateKubeconfigView(screen, change),
-  );
 }

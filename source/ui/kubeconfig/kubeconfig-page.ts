@@ -12,7 +12,7 @@ import { selectMemberLists, selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Screen } from '../core/screen.ts';
 import { bindKeys } from '../core/screen.ts';
-import { choiceLines, cycleOrEditChoice, findChoiceBlocker } from '../pages/choice-rows.ts';
+import { choiceLines, createChoiceBinding, defineChoiceField } from '../pages/choice-rows.ts';
 import { combineFieldsByKind } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
@@ -24,7 +24,6 @@ import {
   getSelectedSetting,
   kubeconfigSettingRows,
   openKubeconfigPage,
-  submitKubeconfigField,
   updateKubeconfigView,
   writeKubeconfigNow,
 } from './commands.ts';
@@ -141,16 +140,7 @@ const kubeconfigBindings = bindKeys('kubeconfig', [
     unavailable: findKubeconfigBlocker,
     run: openKubeconfigPage,
   },
-  {
-    keys: ['enter', ' '],
-    footer: 'change',
-    description: 'edit this row, or switch its value',
-    unavailable: (screen) => findChoiceBlocker(getSelectedSetting(screen)),
-    run(screen) {
-      const setting = getSelectedSetting(screen);
-      if (setting) cycleOrEditChoice(screen, 'kubeconfig', setting, (change) => updateKubeconfigView(screen, change));
-    },
-  },
+  createChoiceBinding('kubeconfig', getSelectedSetting, updateKubeconfigView),
   {
     name: 'write',
     keys: ['w'],
@@ -169,10 +159,8 @@ export const kubeconfigPage: PageDefinition = {
   field: combineFieldsByKind(
     { confirm: replaceConfirmField },
     {
+      ...defineChoiceField('kubeconfig', kubeconfigSettingRows, updateKubeconfigView),
       label: (_, { kind }) => (kind === 'path' ? ' File:' : ' Context name:'),
-      hint: () => 'Esc cancels',
-      submit: submitKubeconfigField,
-      confirms: () => false,
     },
   ),
   onClose: (screen) => screen.sources.files.kubeconfig.close(),

@@ -202,5 +202,4 @@ export const logFieldDefinition: FieldDefinition<LogField> = {
     if (recalled) applyTypedText(screen, recalled);
   },
   cancelled: (screen, { before }) => updateLogView(screen, { ...before, seeking: null }),
-  confirms: () => false,
 };

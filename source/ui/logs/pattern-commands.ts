@@ -8,6 +8,7 @@ import { createEarlierBootLogSource } from '../../domain/logs/source.ts';
 import { parseTimeInput } from '../../domain/logs/times.ts';
 import { hasWordStart, splitFilterWords } from '../../text/row-filter.ts';
 import type { Screen } from '../core/screen.ts';
+import { nextInCycle } from '../format/cycle.ts';
 import { closePage, closePageField, getPageViewState, showFieldError, updatePageView } from '../pages/commands.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { getLogView, updateLogView } from './commands.ts';
@@ -70,8 +71,7 @@ export function hidePattern(screen: Screen): void {
 }
 
 export function cyclePatternOrder(screen: Screen): void {
-  const next = patternOrders[patternOrders.indexOf(getLogView(screen).patternOrder) + 1];
-  updateLogView(screen, { patternOrder: next ?? patternOrders[0] });
+  updateLogView(screen, { patternOrder: nextInCycle(patternOrders, getLogView(screen).patternOrder) });
   updatePageView(screen, 'patterns', { cursor: null });
 }
 
@@ -96,7 +96,6 @@ const momentHint = 'upgrade, boot, or a time such as 04:20 or 10m';
 export const newSinceField: FieldDefinition = {
   label: () => ' mark what is new since:',
   hint: () => momentHint,
-  confirms: () => false,
   submit(screen, field) {
     const newSince = parseMoment(field.state.text, screen.now());
     if (newSince === null) return showFieldError(screen, 'patterns', field, `use ${momentHint}`);

@@ -18,10 +18,6 @@ export function openLogPicker(screen: Screen): void {
   preloadContainers(screen);
 }
 
-export function closeLogPicker(screen: Screen): void {
-  screen.view.setState({ dialog: 'none' });
-}
-
 export function movePickerCursor(screen: Screen, steps: number): void {
   const last = Math.max(0, screen.choices().length - 1);
   const { cursor } = screen.view.getState().picker;

@@ -7,6 +7,7 @@ import type { Explanation, LeadApp } from '../../domain/problems/explain/explana
 import type { ShownExplanation } from '../core/shown-explanation.ts';
 import { describeFix } from '../doctor/describe-fix.ts';
 import { canRunStep, listStepsToRun } from '../doctor/fix.ts';
+import { toKeyChoice } from '../text/frame-lines.ts';
 import { findTextToCopy } from './explanation-keys.ts';
 
 export interface ChoiceKeys {
@@ -15,18 +16,11 @@ export interface ChoiceKeys {
   readonly muteKey: string | null;
 }
 
-const toChoice = (key: string, goal: string, cost = '', isRecommended = false): KeyChoice => ({
-  key,
-  goal,
-  cost,
-  isRecommended,
-});
-
 function listRepairChoices({ advice, problem }: ShownExplanation, keys: ChoiceKeys): readonly KeyChoice[] {
   const [first, ...others] = listStepsToRun(advice.steps);
   if (!first || keys.fixKey === null) return [];
   const { goal, cost } = describeFix(first, others.length + 1);
-  return [toChoice(keys.fixKey, goal, cost, !problem.remedy?.isCauseUnknown && !getAction(first).needsDecision)];
+  return [toKeyChoice(keys.fixKey, goal, cost, !problem.remedy?.isCauseUnknown && !getAction(first).needsDecision)];
 }
 
 /** A repair shows its own command before it runs. */
@@ -38,19 +32,22 @@ export function isLeftToRepair({ advice, isQuorumLost }: ShownExplanation, { fix
 
 function toAppChoice({ app, isCause }: LeadApp): KeyChoice {
   const goal = isCause ? `look at ${parseWorkloadKey(app.key).name}` : 'see the failing apps';
-  return toChoice(keyLabel('apps', 'p'), goal, isCause ? 'its pods, events and logs' : '');
+  return toKeyChoice(keyLabel('apps', 'p'), goal, isCause ? 'its pods, events and logs' : '');
 }
 
 function toRunChoice(nodeToUncordon: string | undefined): KeyChoice {
   const key = keyLabel('upgrade', 'u');
-  if (!nodeToUncordon) return toChoice(key, 'open the run', 'asks before it goes on', true);
-  return toChoice(key, `uncordon ${nodeToUncordon}`, 'opens the run, which checks it first', true);
+  if (!nodeToUncordon) return toKeyChoice(key, 'open the run', 'asks before it goes on', true);
+  return toKeyChoice(key, `uncordon ${nodeToUncordon}`, 'opens the run, which checks it first', true);
 }
 
 function listAccessChoices({ accessFailure }: Explanation): readonly KeyChoice[] {
-  const retry = toChoice(keyLabel('refresh', 'r'), 'try again now');
+  const retry = toKeyChoice(keyLabel('refresh', 'r'), 'try again now');
   if (accessFailure?.kind !== 'certificate-expired') return [retry];
-  return [toChoice(keyLabel('renew-certificate', 'N'), 'show the command', 'with this cluster’s paths', true), retry];
+  return [
+    toKeyChoice(keyLabel('renew-certificate', 'N'), 'show the command', 'with this cluster’s paths', true),
+    retry,
+  ];
 }
 
 /** Talos' community cannot help with the user's own application. */
@@ -66,15 +63,17 @@ export function listExplanationChoices(explanation: ShownExplanation, keys: Choi
   const choices = nodeToUncordon ? [toRunChoice(nodeToUncordon), ...repairs] : [...repairs];
   const toCopy = findTextToCopy(explanation);
   if (toCopy && !isLeftToRepair(explanation, keys))
-    choices.push(toChoice(keyLabel('copy', 'y'), `copy the ${toCopy.kind}`));
+    choices.push(toKeyChoice(keyLabel('copy', 'y'), `copy the ${toCopy.kind}`));
   if (lead?.isCause) choices.push(toAppChoice(lead));
   if (isQuorumLost)
-    choices.push(toChoice(keyLabel('restore', 'V'), 'restore a snapshot', 'only if those members are gone for good'));
+    choices.push(
+      toKeyChoice(keyLabel('restore', 'V'), 'restore a snapshot', 'only if those members are gone for good'),
+    );
   if (hasUnfinishedRun && !nodeToUncordon) choices.push(toRunChoice(nodeToUncordon));
   if (keys.muteKey !== null && findMuteBlocker(problem, false) === null)
-    choices.push(toChoice(keys.muteKey, 'mute', 'until it ends or gets worse'));
+    choices.push(toKeyChoice(keys.muteKey, 'mute', 'until it ends or gets worse'));
   if (lead && !lead.isCause) choices.push(toAppChoice(lead));
   if (needsHelp(explanation))
-    choices.push(toChoice(keyLabel('share', 'H'), 'ask for help', 'writes a report that you can paste'));
+    choices.push(toKeyChoice(keyLabel('share', 'H'), 'ask for help', 'writes a report that you can paste'));
   return choices.map((choice, index) => (index === 0 ? choice : { ...choice, isRecommended: false }));
 }

@@ -81,7 +81,7 @@ export function combineFieldsByKind(
     submit: (screen, field) => definitionFor(field).submit(screen, field),
     typed: (screen, field) => definitionFor(field).typed?.(screen, field),
     cancelled: (screen, field) => definitionFor(field).cancelled?.(screen, field),
-    confirms: (field) => definitionFor(field).confirms(field),
+    confirms: (field) => definitionFor(field).confirms?.(field) === true,
     isUndoable: (field) => definitionFor(field).isUndoable?.(field) === true,
   };
 }
@@ -94,7 +94,6 @@ export function defineFilterField(page: PageName): FieldDefinition {
     typed: (screen, { state }) => updatePageView(screen, page, { filter: state.text }),
     submit: (screen) => closePageField(screen, page),
     cancelled: (screen) => updatePageView(screen, page, { filter: '' }),
-    confirms: () => false,
   };
 }
 

@@ -47,7 +47,7 @@ export interface FieldDefinition<F extends FieldState = PageField> {
   /** Called when the user leaves the field with Esc. */
   cancelled?(screen: Screen, field: F): void;
   /** Returns true for a confirmation field, which ignores pasted text and any Enter that arrives with other keys. */
-  confirms(field: F): boolean;
+  confirms?(field: F): boolean;
   /**
    * Returns true if confirming changes nothing yet and can be undone. Enter then counts even if it comes with other
    * keys.
@@ -77,3 +77,5 @@ export interface PageDefinition extends PageControls {
   last?(screen: Screen, columns: number): readonly Line[];
   readonly field?: FieldDefinition;
 }
+
+export const emptyContent: PageContent = { head: [], rows: [], keys: [], title: '', details: [] };

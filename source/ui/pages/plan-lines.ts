@@ -6,7 +6,8 @@ import type { NodePlan, PathStep, TalosUpgradeStep, UpgradePath, UpgradePlan } f
 import type { Finding } from '../../domain/preflight/survey.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { checkCountsText, countChecks, findingText, findMissingName, isOpenBlocker } from '../../views/check-text.ts';
-import { type Line, labelledLines, statusGlyphs, type Tone, wrapHanging } from '../text/lines.ts';
+import { toKeyChoice } from '../text/frame-lines.ts';
+import { type Line, labelledLines, labelledListLines, statusGlyphs, type Tone, wrapHanging } from '../text/lines.ts';
 
 /** @param name - the name of the affected node, or null if the node is obvious */
 export function findingLines(finding: Finding, name: string | null, columns: number): readonly Line[] {
@@ -134,11 +135,6 @@ const confirmationHints: Readonly<Record<PowerNodePlan['confirmation'], string>>
   cluster: 'type the cluster’s name, because this destroys the cluster',
 };
 
-/** Only the first sentence gets the label. */
-export function labelledListLines(label: string, sentences: readonly string[], columns: number): readonly Line[] {
-  return sentences.flatMap((sentence, index) => labelledLines(index === 0 ? label : '', sentence, columns));
-}
-
 /** What stays up while a node is down, why it has its place in the order, and how it is confirmed. */
 export const nodeTurnLines = ({ meanwhile, place, confirmation }: NodePlan | PowerNodePlan, columns: number) => [
   ...labelledListLines('while down', meanwhile, columns),
@@ -150,13 +146,6 @@ export const nodeTurnLines = ({ meanwhile, place, confirmation }: NodePlan | Pow
     confirmation === 'cluster' ? 'warning' : 'dim',
   ),
 ];
-
-export const toChoice = (key: string, goal: string, cost = ''): KeyChoice => ({
-  key,
-  goal,
-  cost,
-  isRecommended: false,
-});
 
 /** On an option, Enter changes its value. */
 export const getChecksKey = (isOnOption: boolean): string => (isOnOption ? '3' : formatKey('enter'));
@@ -170,8 +159,8 @@ export function listPlanChoices(
   const blockers = checks.flatMap(({ findings }) => findings.filter(isOpenBlocker));
   if (blockers.length > 0) {
     const canOverride = blockers.every((blocker) => blocker.canOverride);
-    return [toChoice(checksKey, 'see the checks', canOverride ? 'for details, or to override' : 'for details')];
+    return [toKeyChoice(checksKey, 'see the checks', canOverride ? 'for details, or to override' : 'for details')];
   }
-  const seeChecks = toChoice(checksKey, 'see the checks', checkCountsText(checks));
-  return verdict === 'ready' ? [toChoice(keyLabel('start-run', 'R'), 'start', startText), seeChecks] : [seeChecks];
+  const seeChecks = toKeyChoice(checksKey, 'see the checks', checkCountsText(checks));
+  return verdict === 'ready' ? [toKeyChoice(keyLabel('start-run', 'R'), 'start', startText), seeChecks] : [seeChecks];
 }

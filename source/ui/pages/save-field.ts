@@ -30,6 +30,5 @@ export function defineSaveField(
     label: () => ` write ${contentName} to:`,
     hint: () => 'Esc cancels',
     submit: (screen, field) => void save(screen, field),
-    confirms: () => false,
   };
 }

@@ -20,13 +20,6 @@ export interface TaskPage extends Pick<PageContent, 'title' | 'details'> {
   readonly choices?: readonly KeyChoice[];
 }
 
-export const toKeyChoice = (key: string, goal: string, cost = ''): KeyChoice => ({
-  key,
-  goal,
-  cost,
-  isRecommended: false,
-});
-
 export const toUntimedStep = (name: string, state: ProgressPhase['state']): ProgressPhase => ({
   name,
   state,

@@ -1,8 +1,7 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { UpgradeChoices, UpgradePlan } from '../../domain/preflight/plan.ts';
-import type { PlanSurvey } from '../../domain/preflight/survey.ts';
-import type { ClusterState } from '../../state/cluster.ts';
 import { stillLookingText } from '../../state/run/run-view.ts';
+import { createResultCache } from '../core/cache.ts';
 import { isWizardPage, type PageName, type WizardPage } from '../core/page-names.ts';
 import { initialPageViewState, type UpgradeViewState } from '../core/page-states.ts';
 import type { Screen, UpgradeSource } from '../core/screen.ts';
@@ -41,14 +40,6 @@ export function goToWizardPage(screen: Screen, page: WizardPage): void {
 export const findReadOnlyBlocker = (screen: Screen): string | null =>
   screen.cluster().readOnly ? 'this context is read-only' : null;
 
-interface CachedPlan {
-  readonly cluster: ClusterState;
-  readonly survey: PlanSurvey;
-  readonly choices: UpgradeChoices;
-  readonly unknownNodes: UpgradeViewState['unknownNodes'];
-  readonly plan: UpgradePlan;
-}
-
 /**
  * The plan is rebuilt only if the cluster, the survey or a choice changes. It does not count as ready until the nodes
  * named on the command line are found, because until then it includes all nodes.
@@ -57,22 +48,13 @@ export function createPlanReader(
   cluster: ClusterSource,
   upgrade: UpgradeSource,
 ): (view: Pick<UpgradeViewState, 'choices' | 'unknownNodes'>) => UpgradePlan {
-  let cached: CachedPlan | null = null;
-  return ({ choices, unknownNodes }) => {
-    const inputs = { cluster: cluster.getState(), survey: upgrade.survey.getState(), choices, unknownNodes };
-    const isSame =
-      cached !== null &&
-      cached.cluster === inputs.cluster &&
-      cached.survey === inputs.survey &&
-      cached.choices === inputs.choices &&
-      cached.unknownNodes === unknownNodes;
-    if (cached === null || !isSame) {
+  const cachePlan = createResultCache<UpgradePlan>();
+  return ({ choices, unknownNodes }) =>
+    cachePlan(upgrade, [cluster.getState(), upgrade.survey.getState(), choices, unknownNodes], () => {
       const plan = upgrade.plan(choices);
       const verdict = plan.verdict === 'ready' ? (unknownNodes?.verdict ?? 'ready') : plan.verdict;
-      cached = { ...inputs, plan: { ...plan, verdict } };
-    }
-    return cached.plan;
-  };
+      return { ...plan, verdict };
+    });
 }
 
 export function findRunStartBlocker(screen: Screen): string | null {

@@ -96,7 +96,6 @@ export const palettePage: PageDefinition = {
     typed: (screen, { state }) => updatePageView(screen, 'palette', { filter: state.text, cursor: null }),
     submit: runSelectedEntry,
     cancelled: closePage,
-    confirms: () => false,
     movesRows: true,
   },
 };

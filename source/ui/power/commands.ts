@@ -4,9 +4,8 @@ import type { UpgradeTarget } from '../../domain/talos/image-reference.ts';
 import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import { stillLookingText } from '../../state/run/run-view.ts';
 import { getTargetAddresses } from '../actions/marks.ts';
-import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { cycleOrEditChoice, findChoiceBlocker, submitChoiceField } from '../pages/choice-rows.ts';
+import { cycleOrEditChoice, findChoiceBlocker } from '../pages/choice-rows.ts';
 import { getPageViewState, openPage, updatePageView } from '../pages/commands.ts';
 import { findVerdictBlocker } from '../pages/plan-lines.ts';
 import { findManifestsRunBlocker, getRunProgress, isOwnRunInProgress } from '../pages/run-view.ts';
@@ -15,7 +14,7 @@ import { listUnfoldedChecks } from '../text/check-lines.ts';
 import { listPowerOptions, type PowerOption } from './options.ts';
 import { getPowerPageData } from './plan.ts';
 import { getPowerRows, getSelectedPowerRow, isOnPlan, type PowerRow } from './rows.ts';
-import { defaultTasksByKind, type PowerKind } from './tasks.ts';
+import type { PowerKind } from './tasks.ts';
 
 function describeExistingRun(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
@@ -32,11 +31,7 @@ export function findPowerPageBlocker(screen: Screen, kind: PowerKind): string | 
   return getTargetAddresses(screen).length === 0 ? 'no nodes to show' : null;
 }
 
-/** Opens the page for the target nodes, starts reading the plan's data and looks for an unfinished run. */
-export function openPowerPage(screen: Screen, kind: PowerKind): void {
-  openPowerPageFor(screen, defaultTasksByKind[kind], getTargetAddresses(screen));
-}
-
+/** Opens the page, starts reading the plan's data and looks for an unfinished run. */
 export function openPowerPageFor(screen: Screen, task: PowerTask, addresses: readonly string[]): void {
   const request = { task, addresses, overrides: [] };
   screen.sources.power.prepare(request);
@@ -100,11 +95,9 @@ export function changePowerOption(screen: Screen, direction: 1 | -1): void {
   if (option) cycleOrEditChoice(screen, 'power', option, set, direction);
 }
 
-/** Applies the list of user disks that was typed. */
-export function submitPowerOption(screen: Screen, field: PageField): void {
+export function listCurrentPowerOptions(screen: Screen): readonly PowerOption[] {
   const current = getPowerPageData(screen);
-  const options = current ? listPowerOptions(current.request.task, current.capabilities) : [];
-  submitChoiceField(screen, 'power', options, field, (newTask) => setPowerTask(screen, newTask));
+  return current ? listPowerOptions(current.request.task, current.capabilities) : [];
 }
 
 export function findPowerStartBlocker(screen: Screen): string | null {

@@ -3,12 +3,10 @@ import { getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts
 import { isEtcdApart } from '../../domain/power/node-wipe.ts';
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
 import { chooseTalosctl, isOnlyNode, onlyNodeMessage } from '../../domain/preflight/planned-commands.ts';
-import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import { compareMinors, getMinorVersion } from '../../domain/talos/minor-versions.ts';
 import { firstMinorWith } from '../../domain/talos/talos-features.ts';
-import type { ClusterState } from '../../state/cluster.ts';
-import type { RunView } from '../../state/run/run-view.ts';
 import { selectEtcd, selectNodes } from '../../state/selectors.ts';
+import { createResultCache } from '../core/cache.ts';
 import type { PowerViewState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 
@@ -74,12 +72,7 @@ export interface PowerPageData {
   readonly plan: PowerPlan;
 }
 
-interface CachedPageData {
-  readonly from: readonly [ClusterState, PlanSurvey, RunView, PowerViewState];
-  readonly now: PowerPageData;
-}
-
-const pageDataCache = new WeakMap<Screen, CachedPageData>();
+const cachePageData = createResultCache<PowerPageData>();
 
 /** A reboot drains the node first if that is possible, unless the user has set the drain option. */
 function applyDrainDefault(
@@ -96,12 +89,9 @@ export function getPowerPageData(screen: Screen): PowerPageData | null {
   const { power } = screen.view.getState();
   if (power === null) return null;
   const { survey, run } = screen.upgrade;
-  const from: CachedPageData['from'] = [screen.cluster(), survey.getState(), run.getState(), power];
-  const last = pageDataCache.get(screen);
-  if (last?.from.every((part, index) => part === from[index])) return last.now;
-  const capabilities = getPowerCapabilities(screen, power.request.addresses);
-  const request = applyDrainDefault(power, capabilities);
-  const now = { request, capabilities, plan: screen.sources.power.plan(request) };
-  pageDataCache.set(screen, { from, now });
-  return now;
+  return cachePageData(screen, [screen.cluster(), survey.getState(), run.getState(), power], () => {
+    const capabilities = getPowerCapabilities(screen, power.request.addresses);
+    const request = applyDrainDefault(power, capabilities);
+    return { request, capabilities, plan: screen.sources.power.plan(request) };
+  });
 }

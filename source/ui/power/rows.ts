@@ -95,10 +95,7 @@ export const isOnPlan = ({ kind }: PowerRow): boolean => kind === 'story' || kin
 const getRowCache = memoize((_: PowerPageData) => new Map<number, readonly PowerRow[]>());
 
 export function getPowerRows(data: PowerPageData, columns: number): readonly PowerRow[] {
-  const cache = getRowCache(data);
-  const rows = cache.get(columns) ?? buildRows(data, columns);
-  cache.set(columns, rows);
-  return rows;
+  return getRowCache(data).getOrInsertComputed(columns, () => buildRows(data, columns));
 }
 
 /** Without a selection, the cursor is on what a reset wipes, or else on the first node. */

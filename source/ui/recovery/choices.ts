@@ -11,8 +11,8 @@ import { selectAdvise } from '../../state/advice.ts';
 import { findNodeRemains, selectEtcd } from '../../state/selectors.ts';
 import { findRunningActionBlocker } from '../actions/commands.ts';
 import type { Screen } from '../core/screen.ts';
-import { toKeyChoice } from '../pages/task-page.ts';
 import { getViewRowAtCursor } from '../pages/view-table.ts';
+import { toKeyChoice } from '../text/frame-lines.ts';
 import { getRecoverySession, startRecovery } from './commands.ts';
 
 /** Reports at once any blocker that the live view knows of. The session checks everything again. */

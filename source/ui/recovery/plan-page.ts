@@ -7,12 +7,12 @@ import { selectAdvise } from '../../state/advice.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { truncateMiddle } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
-import { type ChoiceRow, choiceDetailLines, choiceLines, submitChoiceField } from '../pages/choice-rows.ts';
+import { type ChoiceRow, choiceDetailLines, choiceLines, defineChoiceField } from '../pages/choice-rows.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import type { PageDefinition } from '../pages/page.ts';
-import { continueRowKey, defineTaskPage, type TaskPage, toKeyChoice } from '../pages/task-page.ts';
+import { continueRowKey, defineTaskPage, type TaskPage } from '../pages/task-page.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
-import { factLines } from '../text/frame-lines.ts';
+import { factLines, toKeyChoice } from '../text/frame-lines.ts';
 import type { RecoveryDraft } from './commands.ts';
 import { stepNameByPhase } from './session-lines.ts';
 
@@ -136,10 +136,7 @@ function buildPlanPage(screen: Screen, columns: number): TaskPage {
 export const recoveryPlanPage: PageDefinition = {
   ...defineTaskPage('recovery-plan', buildPlanPage),
   field: {
+    ...defineChoiceField('recovery-plan', listDraftRows, ({ sources }, draft) => sources.recovery.setDraft(draft)),
     label: (screen) => ` ${getSelectedDraftRow(screen)?.label}:`,
-    hint: () => 'Esc cancels',
-    submit: (screen, field) =>
-      submitChoiceField(screen, 'recovery-plan', listDraftRows(screen), field, screen.sources.recovery.setDraft),
-    confirms: () => false,
   },
 };

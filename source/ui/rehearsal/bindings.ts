@@ -1,4 +1,5 @@
 import { pluralize } from '../../domain/base/count-text.ts';
+import { closeDialog } from '../core/commands.ts';
 import { type FaultPickerState, initialFaultPicker } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { bindKeys } from '../core/screen.ts';
@@ -92,10 +93,6 @@ function applyChosenFaults(screen: Screen): void {
   screen.upgrade.refresh();
 }
 
-function closeFaultPicker(screen: Screen): void {
-  screen.view.setState({ dialog: 'none' });
-}
-
 /** The fault picker is the first page of a practice upgrade. */
 export const faultPickerBindings = bindKeys('rehearsal', [
   {
@@ -134,6 +131,6 @@ export const faultPickerBindings = bindKeys('rehearsal', [
     footer: 'no faults',
     description: 'start without faults',
     practice: true,
-    run: closeFaultPicker,
+    run: closeDialog,
   },
 ]);

@@ -7,6 +7,7 @@ import type { OfferedChoice } from '../../domain/run/types.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import type { Screen } from '../core/screen.ts';
 import { getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
+import { toKeyChoice } from '../text/frame-lines.ts';
 import { findDismissBlocker, findGoBackBlocker, findRunControlBlocker, findRunUncordonBlocker } from './commands.ts';
 
 /** If the user's own keys have taken an action's key, the palette still finds the action. */
@@ -80,6 +81,5 @@ export function listKeyChoices(screen: Screen, run: RunProgress, { choices }: Ru
   if (findRunControlBlocker(screen) !== null) return [];
   const keyed = choices.map((offer) => ({ ...offer, key: getChoiceKey(screen, offer.choice) }));
   if (run.state.phase !== 'failed' || choices.length !== 1) return keyed;
-  const help = { goal: 'ask for help', cost: 'writes a report that you can paste', isRecommended: false };
-  return [...keyed, { ...help, key: getActionKey(screen, 'share') }];
+  return [...keyed, toKeyChoice(getActionKey(screen, 'share'), 'ask for help', 'writes a report that you can paste')];
 }

@@ -20,6 +20,7 @@ import type { RunProgress } from '../../state/run/run-view.ts';
 import { padEnd, padStart } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import type { PageContent } from '../pages/page.ts';
+import { emptyContent } from '../pages/page.ts';
 import { findingLines } from '../pages/plan-lines.ts';
 import { getRunProgress } from '../pages/run-view.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
@@ -144,9 +145,7 @@ function listDetails(screen: Screen, run: RunProgress, columns: number): readonl
 export function runDetailsContent(screen: Screen, columns: number): PageContent {
   const run = getRunProgress(screen.upgrade.run.getState());
   return {
-    head: [],
-    rows: [],
-    keys: [],
+    ...emptyContent,
     title: 'details',
     details: joinParagraphs(run ? listDetails(screen, run, columns) : []),
   };

@@ -1,5 +1,6 @@
 import type { Screen } from '../core/screen.ts';
 import type { PageDefinition } from '../pages/page.ts';
+import { emptyContent } from '../pages/page.ts';
 import { getRunProgress } from '../pages/run-view.ts';
 import { getUpgradeView } from '../pages/upgrade-view.ts';
 import { blankLine } from '../text/lines.ts';
@@ -22,7 +23,7 @@ function measureScrolling(screen: Screen, columns: number, rows: number): Pick<R
 const baseRunPage: PageDefinition = {
   content(screen, columns) {
     const { height } = measureScrolling(screen, columns, screen.layout().page);
-    return { head: [], rows: [], keys: [], title: '', details: Array.from({ length: height }, () => blankLine) };
+    return { ...emptyContent, details: Array.from({ length: height }, () => blankLine) };
   },
   detailRows: (screen, columns, rows) => measureScrolling(screen, columns, rows).visibleRows,
   onClose: cleanUpWizard,

@@ -7,14 +7,12 @@ import { practiceBadgeText, type Screen } from '../core/screen.ts';
 import { useCluster, useView } from '../core/stores.tsx';
 import { stylesByTone } from '../core/theme.ts';
 import {
-  actionHeaderPart,
   type FittedHeaderPart,
   fitHeaderParts,
-  markedCountParts,
+  optionalPart,
   practiceHeaderPart,
   selectHeader,
   separatorByHeaderSide,
-  upgradeHeaderPart,
 } from '../format/header.ts';
 import { isWizardOpen } from '../pages/upgrade-view.ts';
 import { describeRunForHeader } from '../run/notices.ts';
@@ -59,9 +57,9 @@ export function Header({ columns, screen }: HeaderProps): ReactElement {
   // A run or action is omitted while its own page is open, because that page shows more detail.
   const parts = [
     ...(screen.faults === null ? [] : [practiceHeaderPart(practiceBadgeText)]),
-    ...(marked === 0 ? [] : markedCountParts(marked)),
-    ...(isOpen || runText === null ? [] : [upgradeHeaderPart(runText, shortRunText ?? runText)]),
-    ...(isActionOpen || action === null ? [] : [actionHeaderPart(action)]),
+    ...optionalPart('marked', 'right', marked === 0 ? null : `${marked} marked`),
+    ...optionalPart('upgrade', 'right', isOpen ? null : runText, shortRunText ?? undefined),
+    ...(isActionOpen || action === null ? [] : optionalPart('action', 'right', action.text, action.short)),
     ...content.parts,
   ];
   const placed = fitHeaderParts(parts, columns);

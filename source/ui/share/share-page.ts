@@ -12,6 +12,7 @@ import { bindKeys } from '../core/screen.ts';
 import { buildTimestampedFileName } from '../format/file-name.ts';
 import { getPageViewState, getTopPage, openPage, openPageField } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
+import { emptyContent } from '../pages/page.ts';
 import { getActiveRunNode, getRunProgress } from '../pages/run-view.ts';
 import { defineSaveField } from '../pages/save-field.ts';
 import { getViewRowAtCursor } from '../pages/view-table.ts';
@@ -85,7 +86,7 @@ function buildShareContent(screen: Screen, columns: number): PageContent {
     const answer: Answer = problem
       ? { mood: 'failure', text: problem }
       : { mood: 'plain', text: 'Reading logs and settings for a report …' };
-    return { answer, head: [], rows: [], keys: [], title: '', details: [] };
+    return { ...emptyContent, answer };
   }
   const { cursor, isWhole } = getPageViewState(screen, 'share');
   const { rows, keys } = layoutDraft(draft, columns);

@@ -17,13 +17,7 @@ import type { SupportBundlePlan, SupportBundleRequest } from '../core/data-sourc
 import type { Screen } from '../core/screen.ts';
 import { bindKeys } from '../core/screen.ts';
 import { fitNodeNames } from '../format/cells.ts';
-import {
-  type ChoiceRow,
-  choiceLines,
-  cycleOrEditChoice,
-  findChoiceBlocker,
-  submitChoiceField,
-} from '../pages/choice-rows.ts';
+import { type ChoiceRow, choiceLines, createChoiceBinding, defineChoiceField } from '../pages/choice-rows.ts';
 import { getPageViewState, openPage } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
@@ -249,16 +243,7 @@ const supportBindings = bindKeys('support', [
         : findPermissionBlocker(screen.cluster(), 'support'),
     run: openSupportPage,
   },
-  {
-    keys: ['enter', ' '],
-    footer: 'change',
-    description: 'edit this row, or switch its value',
-    unavailable: (screen) => findChoiceBlocker(getSelectedSetting(screen)),
-    run(screen) {
-      const setting = getSelectedSetting(screen);
-      if (setting) cycleOrEditChoice(screen, 'support', setting, (request) => setSupportSettings(screen, request));
-    },
-  },
+  createChoiceBinding('support', getSelectedSetting, setSupportSettings),
   {
     name: 'write',
     keys: ['w'],
@@ -274,14 +259,6 @@ export const supportPage: PageDefinition = {
   source: ({ sources }) => ({ store: sources.files.support }),
   bindings: supportBindings,
   content: buildSupportContent,
-  field: {
-    label: () => ' Directory:',
-    hint: () => 'Esc cancels',
-    submit: (screen, field) =>
-      submitChoiceField(screen, 'support', listSettingRows(screen), field, (request) =>
-        setSupportSettings(screen, request),
-      ),
-    confirms: () => false,
-  },
+  field: { ...defineChoiceField('support', listSettingRows, setSupportSettings), label: () => ' Directory:' },
   onClose: handlePageClose,
 };

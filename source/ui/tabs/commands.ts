@@ -5,6 +5,7 @@ import { tabNames } from '../../views/tabs/tabs.ts';
 import { getTabForPage, tabPages, toTabPageName } from '../core/page-names.ts';
 import type { NodeScreenState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
+import { nextInCycle } from '../format/cycle.ts';
 import { resumeFollowing, updateLogView } from '../logs/commands.ts';
 import { closeAllPages, getPageViewState, getTopPage, openFilterField, openPage } from '../pages/commands.ts';
 import { listTabCommands } from './tab-state.ts';
@@ -56,10 +57,8 @@ export function hideTabSecrets(screen: Screen): void {
   if (hidden !== choices) updateNodeScreen(screen, { choices: hidden });
 }
 
-export function cycleTab(screen: Screen, steps: number): void {
-  const at = tabNames.indexOf(getVisibleTab(screen) ?? 'overview');
-  const next = tabNames[(at + steps + tabNames.length) % tabNames.length];
-  if (next) showTab(screen, next);
+export function cycleTab(screen: Screen, direction: 1 | -1): void {
+  showTab(screen, nextInCycle(tabNames, getVisibleTab(screen) ?? 'overview', direction));
 }
 
 /** Shows the same tab for the next or previous node in the table. */

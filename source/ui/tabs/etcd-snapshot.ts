@@ -46,7 +46,6 @@ export const snapshotPathField: FieldDefinition = {
   label: (screen) => ` save etcd snapshot from ${pickSnapshotMember(screen)?.name ?? '–'} to:`,
   hint: () => 'path on this machine; never overwrites a file',
   submit: (screen, submitted) => void submitSnapshot(screen, submitted),
-  confirms: () => false,
 };
 
 export const snapshotBinding: KeyBinding = {

@@ -11,6 +11,7 @@ import { getPartReading } from '../../state/tabs/tab-store.ts';
 import { fileNameToRowKey, findOpenBlocker, getEntryRowKey, resolveEntryPath } from '../../views/tabs/file-entries.ts';
 import type { TabChoices } from '../../views/tabs/tab.ts';
 import { bindKeys, defineKeyAction, type Screen } from '../core/screen.ts';
+import { nextInCycle } from '../format/cycle.ts';
 import { closePageField, openPageField, updatePageView } from '../pages/commands.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { getVisibleTab, updateTabChoices } from './commands.ts';
@@ -50,7 +51,6 @@ export const goToPathField: FieldDefinition = {
     const typed = resolveTypedPath(path, state.text.trim());
     if (typed !== path) showFolder(screen, typed);
   },
-  confirms: () => false,
 };
 
 const fileSortOrders: readonly FileSortKey[] = ['name', 'size', 'time'];
@@ -106,13 +106,6 @@ function toggleUsage(screen: Screen): void {
   updateFilesChoices(screen, isList ? { mode: 'usage', sort: 'size' } : { mode: 'list', sort: 'name' });
 }
 
-function cycleFileSort(screen: Screen): void {
-  const { sort } = getFilesChoices(screen);
-  updateFilesChoices(screen, {
-    sort: fileSortOrders[(fileSortOrders.indexOf(sort) + 1) % fileSortOrders.length] ?? 'name',
-  });
-}
-
 export const filesBindings = bindKeys(filesPageName, [
   {
     keys: ['enter'],
@@ -157,6 +150,6 @@ export const filesBindings = bindKeys(filesPageName, [
     keys: ['s'],
     footer: 'sort',
     description: 'sort by name, size or time',
-    run: cycleFileSort,
+    run: (screen) => updateFilesChoices(screen, { sort: nextInCycle(fileSortOrders, getFilesChoices(screen).sort) }),
   },
 ]);

@@ -1,6 +1,7 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { displayWidth } from '../../text/width.ts';
 import { type DetailLine, type SheetRow, type SheetSection, splitDetailLines } from '../../views/sheet.ts';
+import { createResultCache } from '../core/cache.ts';
 import { columnGap, formatCell, layoutColumns, type PlacedColumn } from '../text/columns.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
 import { defaultLabelWidth, type Line, labelledLines, span, wrapHanging } from '../text/lines.ts';
@@ -22,25 +23,17 @@ export interface SectionLines {
   readonly rows: readonly Line[];
 }
 
-interface CachedSectionLines {
-  readonly room: number;
-  readonly others: readonly SheetSection[];
-  readonly lines: SectionLines;
-}
-
 /** A directory may have 20,000 entries, so they are measured once per change instead of on every key press. */
-const sectionLinesCache = new WeakMap<SheetSection, CachedSectionLines>();
+const cacheSectionLines = createResultCache<SectionLines>();
 
 const noOtherSections: readonly SheetSection[] = [];
 
 /** @param others - all sections of the sheet; sections with the same columns are aligned with each other */
 export function getSectionLines(section: SheetSection, maxWidth: number, others = noOtherSections): SectionLines {
-  const before = sectionLinesCache.get(section);
-  if (before?.room === maxWidth && before.others === others) return before.lines;
-  const sameColumnSections = others.filter((other) => other !== section && other.columns === section.columns);
-  const lines = buildSectionLines(section, maxWidth, sameColumnSections);
-  sectionLinesCache.set(section, { room: maxWidth, others, lines });
-  return lines;
+  return cacheSectionLines(section, [maxWidth, others], () => {
+    const sameColumnSections = others.filter((other) => other !== section && other.columns === section.columns);
+    return buildSectionLines(section, maxWidth, sameColumnSections);
+  });
 }
 
 function buildSectionLines(

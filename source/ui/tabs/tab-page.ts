@@ -15,7 +15,7 @@ import { type TabPage, toTabPageName } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { combineFieldsByKind, defineFilterField, getPageViewState } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { blankLine, type Line, labelledLines, span, statusGlyphs, toLine, wrapHanging } from '../text/lines.ts';
+import { blankLine, type Line, labelledListLines, span, statusGlyphs, toLine, wrapHanging } from '../text/lines.ts';
 import { hideTabSecrets } from './commands.ts';
 import { snapshotPathField } from './etcd-snapshot.ts';
 import { goToPathField } from './files-bindings.ts';
@@ -195,9 +195,8 @@ function emptyReasonLines(screen: Screen, tab: TabName, at: TabPageRow | undefin
 
 /** A heading, or the text of an empty section, has the tab's commands as its details. */
 function commandDetailLines(screen: Screen, tab: TabName, columns: number): readonly Line[] {
-  return listTabCommands(screen, tab).flatMap((command, at) =>
-    labelledLines(at === 0 ? 'read from' : '', `talosctl ${quoteForShell(command)}`, columns),
-  );
+  const commands = listTabCommands(screen, tab).map((command) => `talosctl ${quoteForShell(command)}`);
+  return labelledListLines('read from', commands, columns);
 }
 
 /** The pane shows only what the row does not. The full details cover the row, so they show everything. */

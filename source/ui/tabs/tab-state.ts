@@ -7,6 +7,7 @@ import { filterSheet, type Sheet, type SheetRow, type TabName } from '../../view
 import { getPart, getPartCommand } from '../../views/tabs/part-requests.ts';
 import type { TabInput } from '../../views/tabs/tab.ts';
 import { tabsByName } from '../../views/tabs/tabs.ts';
+import { createResultCache } from '../core/cache.ts';
 import { getTabForPage, toTabPageName } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
@@ -38,13 +39,8 @@ function buildTabInput(screen: Screen): TabInput | null {
   };
 }
 
-interface CachedSheet {
-  readonly inputs: readonly unknown[];
-  readonly sheet: Sheet | null;
-}
-
 /** A sheet is cached until one of its inputs changes. */
-const sheetCache = new WeakMap<Screen, CachedSheet>();
+const cacheSheet = createResultCache<Sheet | null>();
 
 /** Returns the tab's sheet with the filter applied, or null if no node is open. */
 export function getTabSheet(screen: Screen, tab: TabName): Sheet | null {
@@ -58,12 +54,10 @@ export function getTabSheet(screen: Screen, tab: TabName): Sheet | null {
     screen.sources.tabs.getState(),
     getConfigComparison(screen, node.address),
   ];
-  const before = sheetCache.get(screen);
-  if (before?.inputs.every((one, at) => one === inputs[at])) return before.sheet;
-  const input = buildTabInput(screen);
-  const sheet = input === null ? null : filterSheet(tabsByName[tab].sheet(input), filter);
-  sheetCache.set(screen, { inputs, sheet });
-  return sheet;
+  return cacheSheet(screen, inputs, () => {
+    const input = buildTabInput(screen);
+    return input === null ? null : filterSheet(tabsByName[tab].sheet(input), filter);
+  });
 }
 
 /** Returns the talosctl commands behind the tab, as typed after `talosctl -n NODE`. */

@@ -110,3 +110,10 @@ export function keyChoiceLines(choices: readonly KeyChoice[], columns: number): 
     );
   });
 }
+
+export const toKeyChoice = (key: string, goal: string, cost = '', isRecommended = false): KeyChoice => ({
+  key,
+  goal,
+  cost,
+  isRecommended,
+});

@@ -93,3 +93,7 @@ export const joinParagraphs = (parts: readonly (readonly Line[])[]): readonly Li
 
 export const bulletLines = (texts: readonly string[], columns: number, bullet: string, tone: Tone): readonly Line[] =>
   texts.flatMap((text) => wrapHanging(` ${bullet} `, text, columns, tone));
+
+/** Only the first text gets the label. */
+export const labelledListLines = (label: string, texts: readonly string[], columns: number): readonly Line[] =>
+  texts.flatMap((text, index) => labelledLines(index === 0 ? label : '', text, columns));

@@ -22,7 +22,6 @@ export const upgradeTargetField: FieldDefinition = {
     chooseTarget(screen, target);
     goToAdjacentPage(screen, 1);
   },
-  confirms: () => false,
 };
 
 export const pullConfirmField = defineConfirmField('pull', {

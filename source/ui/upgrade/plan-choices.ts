@@ -3,9 +3,10 @@ import type { KeyChoice } from '../../domain/base/frame.ts';
 import { isTargetSet, type KubernetesUpgradeStep } from '../../domain/preflight/plan.ts';
 import { getPreparation } from '../../domain/preflight/preparation.ts';
 import type { Screen } from '../core/screen.ts';
-import { listPlanChoices, toChoice } from '../pages/plan-lines.ts';
+import { listPlanChoices } from '../pages/plan-lines.ts';
 import { findRunStartBlocker } from '../pages/upgrade-view.ts';
 import { findPowerStartBlocker } from '../power/commands.ts';
+import { toKeyChoice } from '../text/frame-lines.ts';
 import { findKubernetesBlocker } from './kubernetes/commands.ts';
 import { getKubernetesPlan, getWizardPlan } from './kubernetes/planned-upgrade.ts';
 
@@ -31,7 +32,7 @@ export function listUpgradeChoices(screen: Screen): readonly KeyChoice[] {
   const choices = listPlanChoices(plan, refusal ?? describeStart(screen), formatKey('enter'));
   if (plan.verdict === 'ready') return choices;
   const needsTarget = 'target' in plan && !isTargetSet(plan.target);
-  if (needsTarget || plan.verdict === 'nothing to do') return [toChoice('1', 'choose a version'), ...choices];
+  if (needsTarget || plan.verdict === 'nothing to do') return [toKeyChoice('1', 'choose a version'), ...choices];
   if (getKubernetesPlan(screen) || !getLeadingKubernetesStep(screen)) return choices;
-  return [toChoice(keyLabel('start-run', 'R'), 'upgrade Kubernetes', refusal ?? 'opens its plan'), ...choices];
+  return [toKeyChoice(keyLabel('start-run', 'R'), 'upgrade Kubernetes', refusal ?? 'opens its plan'), ...choices];
 }

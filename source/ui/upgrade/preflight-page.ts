@@ -8,6 +8,7 @@ import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { checkDetailLines, defineOverrides } from '../pages/override.ts';
 import type { PageContent } from '../pages/page.ts';
+import { emptyContent } from '../pages/page.ts';
 import {
   checkSentenceLines,
   foldedRowText,
@@ -90,9 +91,7 @@ function withCurrentConnection(screen: Screen, planned: PlannedCommand): Planned
 export function pullPromptContent(screen: Screen, columns: number): PageContent {
   const pulls = listRemainingPulls(screen.plan(), screen.upgrade.survey.getState());
   return {
-    head: [],
-    rows: [],
-    keys: [],
+    ...emptyContent,
     answer: { mood: 'plain', text: `Pull the image on ${pluralize(pulls.length, 'node')}?` },
     title: 'if you confirm',
     details: [

@@ -1,6 +1,6 @@
 import type { UpgradePath } from '../../domain/preflight/plan.ts';
 import { findRelease, type ReleaseTable, type TalosRelease } from '../../domain/talos/releases.ts';
-import { type Line, labelledLines } from '../text/lines.ts';
+import { type Line, labelledLines, labelledListLines } from '../text/lines.ts';
 
 const formatRange = ({ kubernetesRange: range }: TalosRelease): string =>
   range ? `${range.oldest} to ${range.newest}` : 'unknown';
@@ -22,9 +22,7 @@ export function releaseLines({ steps }: UpgradePath, releases: ReleaseTable, col
   const to = talos.at(-1)?.to;
   if (!from || !to || from === to) return [];
   return [
-    ...listChanges(findRelease(releases, from), findRelease(releases, to)).flatMap((text, index) =>
-      labelledLines(index === 0 ? 'changes' : '', text, columns),
-    ),
+    ...labelledListLines('changes', listChanges(findRelease(releases, from), findRelease(releases, to)), columns),
     ...labelledLines('notes', `https://github.com/siderolabs/talos/releases/tag/${to}`, columns, 'dim'),
   ];
 }

@@ -229,19 +229,16 @@ function targetListLines(screen: Screen): readonly Line[] {
 
 /** Returns e.g. "Talos v1.13.1 on 2 nodes, v1.12.11 on intel". */
 function runningVersionsText(nodes: readonly NodeRecord[], program: 'Talos' | 'Kubernetes'): string {
-  const names = new Map<string, readonly string[]>();
-  for (const node of nodes) {
+  const byVersion = Map.groupBy(nodes, (node) => {
     const [known, loaded] =
       program === 'Talos'
         ? [getTalosVersion(node), node.facts.version]
         : [getKubernetesVersion(node), node.facts.kubernetesVersion];
-    const version = known ?? (isBeingRead(node, loaded) ? 'loading' : 'unknown');
-    names.set(version, [...(names.get(version) ?? []), nodeName(node)]);
-  }
-  const parts = [...names].map(([version, on]) => {
-    if (on.length === nodes.length)
-      return `${version} on ${on.length === 1 ? on[0] : formatAllCount(on.length, 'node')}`;
-    return `${version} on ${on.length === 1 ? on[0] : `${on.length} nodes`}`;
+    return known ?? (isBeingRead(node, loaded) ? 'loading' : 'unknown');
+  });
+  const parts = [...byVersion].map(([version, on]) => {
+    const count = on.length === nodes.length ? formatAllCount(on.length, 'node') : `${on.length} nodes`;
+    return `${version} on ${on.length === 1 ? on.map(nodeName).join() : count}`;
   });
   return `${program} ${parts.join(', ') || 'unknown'}`;
 }

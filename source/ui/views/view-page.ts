@@ -6,12 +6,11 @@ import { getViewDefinition, type ViewName } from '../../views/views.ts';
 import type { Screen } from '../core/screen.ts';
 import { defineFilterField, getPageViewState } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { toKeyChoice } from '../pages/task-page.ts';
 import { getFilteredViewTable, getViewInput, getViewRowAtCursor } from '../pages/view-table.ts';
 import { withoutShownDetails, withoutShownTitle } from '../tabs/row-details.ts';
 import { cursorIndentSpan, getSectionLines, getTableWidth, sheetDetailLines } from '../tabs/sheet-lines.ts';
 import type { PlacedColumn } from '../text/columns.ts';
-import { keyChoiceLines, sectionLine } from '../text/frame-lines.ts';
+import { keyChoiceLines, sectionLine, toKeyChoice } from '../text/frame-lines.ts';
 import { blankLine, type Line, wrapHanging } from '../text/lines.ts';
 import { previewViewAction } from './commands.ts';
 

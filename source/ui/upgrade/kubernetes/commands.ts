@@ -86,5 +86,4 @@ export const kubernetesVersionField: FieldDefinition = {
     closePageField(screen, 'target');
     planPathTo(screen, target.to);
   },
-  confirms: () => false,
 };

@@ -10,9 +10,10 @@ import { bindKeys, defineKeyAction, type Screen } from '../../core/screen.ts';
 import { openPage, openPageField, updatePageView } from '../../pages/commands.ts';
 import { defineConfirmField } from '../../pages/confirm-field.ts';
 import type { PageDefinition } from '../../pages/page.ts';
-import { defineTaskPage, type TaskPage, toKeyChoice } from '../../pages/task-page.ts';
+import { defineTaskPage, type TaskPage } from '../../pages/task-page.ts';
 import { getActiveRecovery } from '../../recovery/commands.ts';
 import { fullCommandLines } from '../../text/command-lines.ts';
+import { toKeyChoice } from '../../text/frame-lines.ts';
 import { blankLine, type Line, wrapHanging } from '../../text/lines.ts';
 import { findKubernetesBlocker } from './commands.ts';
 
