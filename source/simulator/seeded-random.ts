@@ -18,3 +18,14 @@ export function pickBySeed<T>(choices: readonly T[], seed: number): T {
   if (first === undefined) throw new RangeError('nothing to choose from');
   return choices[seed % choices.length] ?? first;
 }
+
+/** Returns eight hexadecimal digits, which are always the same for the same parts. */
+export const seededHex = (...parts: readonly (string | number)[]): string =>
+  seededRandom(...parts)
+    .toString(16)
+    .padStart(8, '0');
+
+export function seededUuid(...parts: readonly (string | number)[]): string {
+  const digits = [0, 1, 2, 3].map((index) => seededHex(...parts, index)).join('');
+  return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12})$/, '$1-$2-4$3-a$4-$5');
+}

@@ -2,7 +2,7 @@ import type { NodeState, World } from '../cluster/world-state.ts';
 import type { LogGenerator } from '../logs/log-texts.ts';
 import { getBusySeconds } from '../meters/load.ts';
 import { tupprId } from '../other-upgrader/state.ts';
-import { pickBySeed, seededRandom } from '../seeded-random.ts';
+import { pickBySeed, seededHex, seededRandom } from '../seeded-random.ts';
 import { minuteMs, secondMs } from '../units.ts';
 import { isTiedToNode } from './schedule.ts';
 import type { ApplicationPod, SimulatedApplication } from './types.ts';
@@ -117,7 +117,7 @@ export function createApplicationLog(
 }
 
 export function getContainerHash({ node }: NodeState, pod: string): string {
-  const parts = [1, 2].map((part) => seededRandom(node.nodeId, pod, part).toString(16).padStart(8, '0'));
+  const parts = [1, 2].map((part) => seededHex(node.nodeId, pod, part));
   return parts.join('').slice(0, 12);
 }
 

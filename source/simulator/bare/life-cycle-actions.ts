@@ -33,10 +33,13 @@ export type ControlPlaneComponents = Readonly<
   >
 >;
 
-/** Records that a waiting machine received its configuration. The times are in ms after `at`. */
-export interface ConfigureAction {
+export interface MachineAction {
   readonly at: number;
   readonly node: string;
+}
+
+/** Records that a waiting machine received its configuration. The times are in ms after `at`. */
+export interface ConfigureAction extends MachineAction {
   readonly configured: SimulatedConfiguration;
   /** A name such as "nvme0n1". If it is null, installation fails and the machine waits again. */
   readonly disk: string | null;
@@ -49,9 +52,7 @@ export interface ConfigureAction {
 }
 
 /** Records that etcd on this control plane was told to start a new cluster. */
-export interface BootstrapAction {
-  readonly at: number;
-  readonly node: string;
+export interface BootstrapAction extends MachineAction {
   readonly bootstrapped: true;
   /** If etcd was restored from a snapshot, this is the snapshot's revision. */
   readonly restored?: number;
@@ -62,39 +63,29 @@ export interface BootstrapAction {
 export type PowerDownKind = 'reboot' | 'shutdown' | 'reset';
 
 /** Records that a machine goes down and stays off until switched on, or hangs while going down. */
-export interface PowerDownAction {
-  readonly at: number;
-  readonly node: string;
+export interface PowerDownAction extends MachineAction {
   readonly descent: PowerDownKind;
   /** When the machine is off, in ms after `at`. It is null if the machine hangs and stays up. */
   readonly off: number | null;
 }
 
 /** Records that Talos cordoned the node itself, and will uncordon it after the next boot. */
-interface SelfCordonAction {
-  readonly at: number;
-  readonly node: string;
+interface SelfCordonAction extends MachineAction {
   readonly ownCordon: true;
 }
 
-interface WipeAction {
-  readonly at: number;
-  readonly node: string;
+interface WipeAction extends MachineAction {
   readonly wiped: readonly string[];
 }
 
 /** Records the removal of an etcd member. `node` is the machine that received the request. */
-interface MemberRemovedAction {
-  readonly at: number;
-  readonly node: string;
+interface MemberRemovedAction extends MachineAction {
   /** The member ID, as 16 hexadecimal digits. */
   readonly removedMember: string;
 }
 
 /** The machine's Node object was deleted in Kubernetes. */
-interface NodeDeletedAction {
-  readonly at: number;
-  readonly node: string;
+interface NodeDeletedAction extends MachineAction {
   readonly nodeDeleted: true;
 }
 

@@ -1,6 +1,7 @@
 import type {
   ConfigureAction,
   LifeCycleAction,
+  MachineAction,
   PowerDownAction,
   PowerDownKind,
   SimulatedConfiguration,
@@ -21,9 +22,7 @@ export interface SchematicAction {
 }
 
 /** Records that a node accepted a machine configuration. */
-export interface ApplyAction {
-  readonly at: number;
-  readonly node: string;
+export interface ApplyAction extends MachineAction {
   readonly applied: SimulatedConfiguration;
   /** `no-reboot` is saved and active at once, `staged` is active after the next boot, and `try` is temporary. */
   readonly mode: 'no-reboot' | 'staged' | 'try';
@@ -38,9 +37,7 @@ export interface ApplyAction {
 }
 
 /** Records that the configuration on trial stays active, and is not reverted before the next boot. */
-interface KeepTrialAction {
-  readonly at: number;
-  readonly node: string;
+interface KeepTrialAction extends MachineAction {
   readonly keepsTrial: true;
 }
 
@@ -66,18 +63,14 @@ type NodeAction =
   | LifeCycleAction;
 
 /** The machine runs this image from its next boot on. Null means the image from before the last upgrade. */
-export interface InstallAction {
-  readonly at: number;
-  readonly node: string;
+export interface InstallAction extends MachineAction {
   readonly install: string | null;
   /** The installer runs from this time until `at`. */
   readonly startedAt?: number;
 }
 
 /** A machine goes down and boots. The times are in ms after `at`. */
-export interface RebootAction {
-  readonly at: number;
-  readonly node: string;
+export interface RebootAction extends MachineAction {
   readonly reboot: RebootOutcome;
   readonly away: number;
   readonly booting: number;
@@ -94,16 +87,12 @@ export type RebootOutcome =
   'well' | 'never' | 'rolled back' | 'old chosen' | 'not ready' | 'etcd lost' | 'maintenance' | 'stuck';
 
 /** Records that the machine's web pod was evicted. It comes back when the machine is uncordoned. */
-interface EvictAction {
-  readonly at: number;
-  readonly node: string;
+interface EvictAction extends MachineAction {
   readonly evicted: true;
 }
 
 /** Records the eviction of one pod of an application or a storage system. */
-interface EvictPodAction {
-  readonly at: number;
-  readonly node: string;
+interface EvictPodAction extends MachineAction {
   /** This has the form `NAMESPACE/NAME`. */
   readonly evictedPod: string;
   /** Set if it was deleted, which asks no budget. */
@@ -111,39 +100,29 @@ interface EvictPodAction {
 }
 
 /** Records that an application's pod was taken from its ReplicaSet, or given back. */
-interface ReleasePodAction {
-  readonly at: number;
-  readonly node: string;
+interface ReleasePodAction extends MachineAction {
   /** This has the form `NAMESPACE/NAME`. */
   readonly releasedPod: string;
   readonly isReleased: boolean;
 }
 
 /** Records a node's new taints. `isTainted` is that of a drain, which makes pods prefer other nodes. */
-interface TaintAction {
-  readonly at: number;
-  readonly node: string;
+interface TaintAction extends MachineAction {
   readonly isTainted: boolean;
   readonly isOutOfService?: true;
 }
 
 /** Records what talos-tui has noted on a Node for colleagues. */
-interface NoteAction {
-  readonly at: number;
-  readonly node: string;
+interface NoteAction extends MachineAction {
   readonly workNotes: string;
 }
 
 /** Records that the machine's etcd member gave up its leadership. */
-export interface ForfeitLeaderAction {
-  readonly at: number;
-  readonly node: string;
+export interface ForfeitLeaderAction extends MachineAction {
   readonly forfeit: true;
 }
 
-export interface ServiceAction {
-  readonly at: number;
-  readonly node: string;
+export interface ServiceAction extends MachineAction {
   /** A service ID such as "kubelet". */
   readonly service: string;
   readonly verb: ServiceVerb;
@@ -155,26 +134,20 @@ export interface ServiceAction {
 }
 
 /** Records that a service's health check timed out. It passes again after `lasts` ms. */
-export interface HealthTimeoutAction {
-  readonly at: number;
-  readonly node: string;
+export interface HealthTimeoutAction extends MachineAction {
   readonly timedOut: 'apid' | 'containerd' | 'cri' | 'kubelet';
   readonly lasts: number;
 }
 
 /** Records that the machine's etcd database released its unused space. */
-interface DefragmentAction {
-  readonly at: number;
-  readonly node: string;
+interface DefragmentAction extends MachineAction {
   readonly defragmented: true;
 }
 
 /** Records that an image was pulled. `node` is an address. */
-export interface PullAction {
-  readonly at: number;
+export interface PullAction extends MachineAction {
   readonly image: string;
   readonly namespace: 'cri' | 'system';
-  readonly node: string;
 }
 
 export function isPullAction(action: RecordedAction): action is PullAction {

@@ -37,12 +37,11 @@ type FaultIndex = ReadonlyMap<FaultName, ReadonlySet<string | null>>;
 const faultIndexCache = new WeakMap<readonly ActiveFault[], FaultIndex>();
 
 function getFaultIndex(faults: readonly ActiveFault[]): FaultIndex {
-  const known = faultIndexCache.get(faults);
-  if (known) return known;
-  const index = new Map<FaultName, Set<string | null>>();
-  for (const { name, node } of faults) index.getOrInsertComputed(name, () => new Set()).add(node);
-  faultIndexCache.set(faults, index);
-  return index;
+  return faultIndexCache.getOrInsertComputed(faults, () => {
+    const index = new Map<FaultName, Set<string | null>>();
+    for (const { name, node } of faults) index.getOrInsertComputed(name, () => new Set()).add(node);
+    return index;
+  });
 }
 
 /** A fault applies to a node if it names that node or the whole cluster. */

@@ -1,8 +1,8 @@
 import { getPodCpuSeconds, getPodMemoryBytes } from '../applications/runtime.ts';
-import { requestAllNodes, type TalosctlCall } from '../call.ts';
+import type { TalosctlCall } from '../call.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
 import { listSimulatedContainers } from '../machine/containers.ts';
-import { printNodeTable } from '../output/node-table.ts';
+import { printRowsOfAllNodes } from '../output/node-table.ts';
 
 const containersHeader = ['NODE', 'NAMESPACE', 'ID', 'IMAGE', 'PID', 'STATUS'];
 const pauseImage = 'registry.k8s.io/pause:3.10';
@@ -13,17 +13,11 @@ const firstContainerPid = 1800;
 const pidStep = 53;
 
 /** Simulates `containers [-k]`. With `-k`, each pod's sandbox is listed above its containers. */
-export async function simulateContainers(call: TalosctlCall): Promise<number> {
+export function simulateContainers(call: TalosctlCall): Promise<number> {
   const buildRows = call.line.kubernetes ? buildKubeContainerRows : buildSystemContainerRows;
-  const responses = await requestAllNodes(call, 'error getting container list', (state) =>
+  return printRowsOfAllNodes(call, 'error getting container list', containersHeader, (state) =>
     buildRows(call.world, state),
   );
-  if (!responses) return 1;
-  await printNodeTable(call, [
-    containersHeader,
-    ...responses.flatMap(({ target, value }) => value.map((row) => [target, ...row])),
-  ]);
-  return 0;
 }
 
 function buildKubeContainerRows(world: World, state: NodeState): readonly (readonly string[])[] {
@@ -95,11 +89,8 @@ function buildSystemStatsRows(world: World, state: NodeState): readonly (readonl
   return listSystemContainers(state).map((name, at) => ['system', ...buildStatsRow(name, at, world, state)]);
 }
 
-export async function simulateStats(call: TalosctlCall): Promise<number> {
+export function simulateStats(call: TalosctlCall): Promise<number> {
   const buildRows = call.line.kubernetes ? buildKubeStatsRows : buildSystemStatsRows;
-  const responses = await requestAllNodes(call, 'error getting stats', (state) => buildRows(call.world, state));
-  if (!responses) return 1;
-  const rows = responses.flatMap(({ target, value }) => value.map((row) => [target, ...row]));
-  await printNodeTable(call, [['NODE', 'NAMESPACE', 'ID', 'MEMORY(MB)', 'CPU'], ...rows]);
-  return 0;
+  const header = ['NODE', 'NAMESPACE', 'ID', 'MEMORY(MB)', 'CPU'];
+  return printRowsOfAllNodes(call, 'error getting stats', header, (state) => buildRows(call.world, state));
 }

@@ -6,7 +6,7 @@ import type { NodeState, World } from '../cluster/world-state.ts';
 import { listSimulatedContainers } from '../machine/containers.ts';
 import { getPartitionDevice, getSimulatedSystemDisk, listPartitions } from '../machine/disks.ts';
 import { formatGoTable, humanizeBytes } from '../output/go-format.ts';
-import { printNodeTable } from '../output/node-table.ts';
+import { printRowsOfAllNodes } from '../output/node-table.ts';
 import { getClaimVolumeName } from '../storage/workloads.ts';
 import { getFakeImageDigest } from '../upgrade/images.ts';
 
@@ -44,16 +44,11 @@ interface Mount {
   readonly path: string;
 }
 
-export async function simulateMounts(call: TalosctlCall): Promise<number> {
-  const responses = await requestAllNodes(call, 'error getting interfaces', (state) => [
-    ...listBaseMounts(state),
-    ...listFullVolumes(state),
-    ...(state.hasVaryingLoad ? listRuntimeMounts(call.world, state) : []),
-  ]);
-  if (!responses) return 1;
-  const rows = responses.flatMap(({ target, value }) => value.map((mount) => [target, ...formatMountCells(mount)]));
-  await printNodeTable(call, [mountHeader, ...rows]);
-  return 0;
+export function simulateMounts(call: TalosctlCall): Promise<number> {
+  return printRowsOfAllNodes(call, 'error getting interfaces', mountHeader, (state) => {
+    const runtimeMounts = state.hasVaryingLoad ? listRuntimeMounts(call.world, state) : [];
+    return [...listBaseMounts(state), ...listFullVolumes(state), ...runtimeMounts].map(formatMountCells);
+  });
 }
 
 function listBaseMounts({ installed }: NodeState): readonly Mount[] {

@@ -1,6 +1,6 @@
-import { requestAllNodes, type TalosctlCall } from '../call.ts';
+import type { TalosctlCall } from '../call.ts';
 import { getSimulatedMemoryUsage } from '../machine/kernel.ts';
-import { printNodeTable } from '../output/node-table.ts';
+import { printRowsOfAllNodes } from '../output/node-table.ts';
 import { getClockLagMs } from '../resources/resource-specs.ts';
 import { seededRandom } from '../seeded-random.ts';
 
@@ -11,35 +11,26 @@ function formatGoTime(milliseconds: number, nanoseconds: number): string {
 }
 
 /** Simulates `time`. With `life` on, clocks are off by a few ms. In the recordings they are exact. */
-export async function simulateTime(call: TalosctlCall): Promise<number> {
+export function simulateTime(call: TalosctlCall): Promise<number> {
   const { now } = call.world;
-  const responses = await requestAllNodes(call, 'error fetching time', (state) => {
+  const header = ['NODE', 'NTP-SERVER', 'NODE-TIME', 'NTP-SERVER-TIME'];
+  return printRowsOfAllNodes(call, 'error fetching time', header, (state) => {
     const { node, hasVaryingLoad } = state;
     const random = seededRandom(node.nodeId, 'time', Math.floor(now / 64_000));
     const nodeNanos = (random % 99_999) * 10 + 1;
     const offsetMs = (hasVaryingLoad ? (random % 9) - 4 : 0) - getClockLagMs(state);
-    return [formatGoTime(now + offsetMs, nodeNanos), formatGoTime(now, nodeNanos + 210)] as const;
+    return [['time.cloudflare.com', formatGoTime(now + offsetMs, nodeNanos), formatGoTime(now, nodeNanos + 210)]];
   });
-  if (!responses) return 1;
-  const rows = responses.map(({ target, value }) => [target, 'time.cloudflare.com', ...value]);
-  await printNodeTable(call, [['NODE', 'NTP-SERVER', 'NODE-TIME', 'NTP-SERVER-TIME'], ...rows]);
-  return 0;
 }
 
 const memoryHeader = ['NODE', 'TOTAL', 'USED', 'FREE', 'SHARED', 'BUFFERS', 'CACHE', 'AVAILABLE'];
 
 /** Simulates `memory`, which prints a table in MiB. */
-export async function simulateMemory(call: TalosctlCall): Promise<number> {
-  const responses = await requestAllNodes(call, 'error getting memory stats', (state) =>
-    getSimulatedMemoryUsage(state, call.world.now),
-  );
-  if (!responses) return 1;
-  const rows = responses.map(({ target, value }) => {
-    const { total, free, shared, buffers, cached, available } = value;
+export function simulateMemory(call: TalosctlCall): Promise<number> {
+  return printRowsOfAllNodes(call, 'error getting memory stats', memoryHeader, (state) => {
+    const { total, free, shared, buffers, cached, available } = getSimulatedMemoryUsage(state, call.world.now);
     const used = total - free - cached - buffers;
     const numbers = [total, used, free, shared, buffers, cached, available];
-    return [target, ...numbers.map((kilobytes) => String(Math.floor(kilobytes / 1024)))];
+    return [numbers.map((kilobytes) => String(Math.floor(kilobytes / 1024)))];
   });
-  await printNodeTable(call, [memoryHeader, ...rows]);
-  return 0;
 }

@@ -3,7 +3,7 @@ import type { EtcdMembership, FaultPeriod, RecordedAction, TimeInterval } from '
 import type { ActiveFault } from '../cluster/fault-catalogue.ts';
 import { getReachability, isFaultActive } from '../cluster/faults.ts';
 import { parseMinorVersion, type Scenario } from '../cluster/scenario.ts';
-import { seededRandom } from '../seeded-random.ts';
+import { seededHex } from '../seeded-random.ts';
 
 export function getInitialMemberships({ nodes, bare, faults, startedAt }: Scenario): readonly EtcdMembership[] {
   const state = bare === undefined ? 'member' : 'removed';
@@ -102,7 +102,7 @@ function withoutMember(one: EtcdMembership, id: string): EtcdMembership {
 }
 
 function applyWipe({ address, id, state, stale }: EtcdMembership, at: number): EtcdMembership {
-  const digits = [1, 2].map((part) => seededRandom(address, at, part).toString(16).padStart(8, '0'));
+  const digits = [1, 2].map((part) => seededHex(address, at, part));
   return {
     address,
     id: digits.join(''),

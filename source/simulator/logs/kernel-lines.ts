@@ -1,12 +1,11 @@
 import type { SimulatedNode } from '../cluster/scenario.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
 import { listSimulatedContainers } from '../machine/containers.ts';
-import { seededRandom } from '../seeded-random.ts';
+import { seededUuid } from '../seeded-random.ts';
 
 /** @param pod - the pod's name in the form `NAMESPACE/POD` */
 export function getSimulatedPodUid({ nodeId }: SimulatedNode, pod: string): string {
-  const digits = [0, 1, 2, 3].map((part) => seededRandom(nodeId, pod, part).toString(16).padStart(8, '0')).join('');
-  return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12})$/, '$1-$2-4$3-a$4-$5');
+  return seededUuid(nodeId, pod);
 }
 
 export interface SimulatedLogLine {

@@ -1,7 +1,7 @@
 import { listPodsAt } from '../applications/schedule.ts';
 import { parseMinorVersion } from '../cluster/scenario.ts';
 import type { NodeState } from '../cluster/world-state.ts';
-import { pickBySeed, seededRandom } from '../seeded-random.ts';
+import { pickBySeed, seededHex, seededRandom } from '../seeded-random.ts';
 import { minuteMs, secondMs } from '../units.ts';
 
 /** Returns three made-up digits, which are always the same for the same time. */
@@ -63,7 +63,7 @@ export interface LogGenerator {
 }
 
 const createSeededUuid = (seed: number) => {
-  const digits = [1, 2, 3, 4].map((part) => seededRandom(seed, part).toString(16).padStart(8, '0')).join('');
+  const digits = [1, 2, 3, 4].map((part) => seededHex(seed, part)).join('');
   return digits.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5');
 };
 

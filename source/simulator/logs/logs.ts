@@ -202,14 +202,14 @@ function mergeLogSources(eventLines: readonly SimulatedLogLine[], allSeries: rea
     between: (from, to, maxLines = maxRetainedLogLines) =>
       merged([
         eventLines.filter(({ at }) => at > from && at <= to),
-        ...allSeries.map((series) => getLinesBetween(series, from, to, maxLines)),
+        ...allSeries.map((series) => collectLinesBackwards(series, to, maxLines, from)),
       ]).slice(-maxLines),
     tail: (count, to) => {
       const limit = Math.min(count, maxRetainedLogLines);
       if (limit === 0) return [];
       const lines = [
         eventLines.filter(({ at }) => at <= to),
-        ...allSeries.map((series) => getLastLines(series, limit, to)),
+        ...allSeries.map((series) => collectLinesBackwards(series, to, limit, Number.NEGATIVE_INFINITY)),
       ];
       return merged(lines).slice(-limit);
     },
@@ -226,19 +226,6 @@ interface LogLineSeries {
   readonly since: number;
 }
 
-function getLinesBetween(
-  series: LogLineSeries,
-  from: number,
-  to: number,
-  maxLines: number,
-): readonly SimulatedLogLine[] {
-  return collectLinesBackwards(series, to, maxLines, Math.max(from, series.since - 1));
-}
-
-function getLastLines(series: LogLineSeries, count: number, to: number): readonly SimulatedLogLine[] {
-  return collectLinesBackwards(series, to, count, series.since - 1);
-}
-
 /** Collects up to `count` lines from `to` back to `after` (exclusive), and returns them oldest first. */
 function collectLinesBackwards(
   series: LogLineSeries,
@@ -249,7 +236,7 @@ function collectLinesBackwards(
   const lines: SimulatedLogLine[] = [];
   for (let number = series.lastBy(to); lines.length < count; number -= 1) {
     const at = series.at(number);
-    if (at <= after) break;
+    if (at <= Math.max(after, series.since - 1)) break;
     const line = at <= to ? series.line(number) : null;
     if (line) lines.push(line);
   }

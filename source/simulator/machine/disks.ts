@@ -1,6 +1,6 @@
 import type { AttachedDisk, SimulatedDisk } from '../cluster/scenario.ts';
 import type { NodeState } from '../cluster/world-state.ts';
-import { seededRandom } from '../seeded-random.ts';
+import { seededHex, seededRandom } from '../seeded-random.ts';
 import type { EffectiveInstallation } from '../upgrade/effective-installation.ts';
 
 export interface SystemPartition {
@@ -54,7 +54,7 @@ export function getPartitionDevice({ disk, index }: SystemPartition): string {
 /** A file system gets a new UUID when it is made again. `name` is a partition's label or a disk's path. */
 export function getFileSystemUuid({ node, wipes }: Pick<NodeState, 'node' | 'wipes'>, name: string): string {
   const count = wipes.filter((wiped) => wiped === name).length;
-  const digits = seededRandom(node.address, name).toString(16).padStart(8, '0');
+  const digits = seededHex(node.address, name);
   return `${digits}-0000-4000-8000-${String(count).padStart(12, '0')}`;
 }
 
@@ -100,7 +100,7 @@ export function listUserDisks({
     isRotational: true,
     busPath: '/pci0000:00/0000:00:17.0/ata3/host2/target2:0:0/2:0:0:0',
     serial: `WD-${seededRandom(node.address, id).toString(36).toUpperCase()}`,
-    wwid: `naa.50014ee2${seededRandom(node.address, id, 'wwid').toString(16).padStart(8, '0')}`,
+    wwid: `naa.50014ee2${seededHex(node.address, id, 'wwid')}`,
   }));
 }
 
@@ -113,7 +113,7 @@ export function getSimulatedSystemDisk({ node, installed }: Pick<NodeState, 'nod
     : id.startsWith('vd')
       ? diskModelsByPrefix.vd
       : diskModelsByPrefix.sd;
-  const digits = (field: string) => seededRandom(node.address, field).toString(16).padStart(8, '0');
+  const digits = (field: string) => seededHex(node.address, field);
   return {
     ...kind,
     id,

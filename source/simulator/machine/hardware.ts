@@ -5,7 +5,7 @@ import {
   type ResourceBuildersByType,
   type SimulatedResource,
 } from '../resources/resource-specs.ts';
-import { pickBySeed, seededRandom } from '../seeded-random.ts';
+import { pickBySeed, seededHex, seededRandom } from '../seeded-random.ts';
 
 /** Splits text such as "0x1002 AMD" at the first space. */
 function splitIdAndName(text: string): readonly [id: string, name: string] {
@@ -36,7 +36,7 @@ export function getSystemInformation({ node }: NodeState): SystemInformation {
     return { manufacturer, productName, processor, serialnumber, uuid };
   }
   if (node.address === '192.168.1.101') return ryzenSystemInformation;
-  const hex = (part: number): string => seededRandom(node.nodeId, 'machine', part).toString(16).padStart(8, '0');
+  const hex = (part: number): string => seededHex(node.nodeId, 'machine', part);
   // Only the first model has an Intel GPU.
   const model = node.hostname === 'intel' ? 0 : seededRandom(node.nodeId, 'make');
   const [manufacturer, productName, processor] =

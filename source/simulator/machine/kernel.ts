@@ -2,7 +2,7 @@ import { getPodCpuSeconds, getPodMemoryBytes } from '../applications/runtime.ts'
 import { listPodsAt } from '../applications/schedule.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
 import { getBusySeconds, getUsedMemoryShare } from '../meters/load.ts';
-import { seededRandom } from '../seeded-random.ts';
+import { seededUuid } from '../seeded-random.ts';
 
 const defaultKernelArguments =
   'console=tty0 init_on_alloc=1 slab_nomerge= pti=on consoleblank=0 nvme_core.io_timeout=4294967295 ' +
@@ -23,10 +23,7 @@ export function formatProcCmdline({ scenario }: World, { installed }: NodeState)
 
 /** Returns a version 4 UUID that changes with every boot. */
 export function getSimulatedBootId({ node, bootedAt }: NodeState): string {
-  const digits = [0, 1, 2, 3]
-    .map((part) => seededRandom(node.address, bootedAt, part).toString(16).padStart(8, '0'))
-    .join('');
-  return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12})$/, '$1-$2-4$3-a$4-$5');
+  return seededUuid(node.address, bootedAt);
 }
 
 /** The load average fluctuates only with `life` on. */

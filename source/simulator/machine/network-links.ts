@@ -1,6 +1,6 @@
 import type { NetworkCard, NetworkPort, SimulatedLink } from '../cluster/scenario.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
-import { seededRandom } from '../seeded-random.ts';
+import { seededHex, seededRandom } from '../seeded-random.ts';
 import { listSimulatedContainers } from './containers.ts';
 
 /** These values come from the recordings. */
@@ -55,8 +55,7 @@ export function listHostLinks(state: NodeState): readonly SimulatedLink[] {
   return isBond ? [...links, bond] : links;
 }
 
-export const getVethName = ({ node }: NodeState, pod: string): string =>
-  `veth${seededRandom(node.address, pod).toString(16).padStart(8, '0')}`;
+export const getVethName = ({ node }: NodeState, pod: string): string => `veth${seededHex(node.address, pod)}`;
 
 const hostNetworkPodPattern = /^kube-system\/(kube-(flannel|proxy|apiserver|controller-manager|scheduler))/;
 

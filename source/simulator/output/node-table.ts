@@ -1,5 +1,6 @@
-import { findNodeState, getTargetNodes, type TalosctlCall } from '../call.ts';
+import { findNodeState, getTargetNodes, requestAllNodes, type TalosctlCall } from '../call.ts';
 import { isTalosctlAtLeast } from '../cluster/scenario.ts';
+import type { NodeState } from '../cluster/world-state.ts';
 import { formatGoTable } from './go-format.ts';
 
 const lateResponseMs = 650;
@@ -15,4 +16,18 @@ export async function printNodeTable(call: TalosctlCall, rows: readonly (readonl
   const isEarly = ([target = '']: readonly string[]): boolean => isSplit && !late.includes(target);
   if (late.length > 0) await call.wait(lateResponseMs);
   call.stdout(formatGoTable(rows.filter(isEarly)) + formatGoTable(rows.filter((row) => !isEarly(row))));
+}
+
+/** Asks every target node for its rows, and prints them after its name. Returns the exit code. */
+export async function printRowsOfAllNodes(
+  call: TalosctlCall,
+  errorPrefix: string,
+  header: readonly string[],
+  buildRows: (state: NodeState) => readonly (readonly string[])[],
+): Promise<number> {
+  const responses = await requestAllNodes(call, errorPrefix, buildRows);
+  if (!responses) return 1;
+  const rows = responses.flatMap(({ target, value }) => value.map((row) => [target, ...row]));
+  await printNodeTable(call, [header, ...rows]);
+  return 0;
 }

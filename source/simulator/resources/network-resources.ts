@@ -1,7 +1,7 @@
 import type { SimulatedLink } from '../cluster/scenario.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
 import { getGatewayAddress, getUplinkName, listSimulatedLinks } from '../machine/network-links.ts';
-import { seededRandom } from '../seeded-random.ts';
+import { seededHex, seededRandom } from '../seeded-random.ts';
 import { hourMs, minuteMs } from '../units.ts';
 import {
   buildUnchangedResource,
@@ -15,7 +15,7 @@ function makeMacAddress({ node }: NodeState, { name, kind, hardware }: Simulated
   if (name === 'lo') return '00:00:00:00:00:00';
   // A bond has the address of its first port.
   const from = kind === 'bond' ? 'eno1np0' : name;
-  const digits = [0, 1].map((part) => seededRandom(node.address, from, part).toString(16).padStart(8, '0')).join('');
+  const digits = [0, 1].map((part) => seededHex(node.address, from, part)).join('');
   const bytes = digits.slice(0, 10).match(/../g) ?? [];
   return [hardware || kind === 'bond' ? 'b4' : '0a', ...bytes].join(':');
 }

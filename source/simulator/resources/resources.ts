@@ -7,7 +7,7 @@ import { formatProcCmdline } from '../machine/kernel.ts';
 import { getFactorySchematicSpec, getNodeConfigurationText } from '../machine/machine-configuration.ts';
 import { listSimulatedServices } from '../machine/services.ts';
 import { buildStaticPodStatus } from '../machine/static-pods.ts';
-import { seededRandom } from '../seeded-random.ts';
+import { seededHex, seededRandom } from '../seeded-random.ts';
 import { hasRunningInstaller } from '../upgrade/releases.ts';
 import { configurationResources } from './configuration-resources.ts';
 import { diskResourcesByType } from './disk-resources.ts';
@@ -171,7 +171,7 @@ function buildOomActions(state: NodeState, { history }: World): readonly Simulat
 
 /** The factory signs all Secure Boot images with one key. Its 32 bytes are formatted as Talos prints them. */
 const factoryKeyFingerprint = [0, 1, 2, 3, 4, 5, 6, 7]
-  .map((part) => seededRandom('factory', 'pcr', part).toString(16).padStart(8, '0').toUpperCase())
+  .map((part) => seededHex('factory', 'pcr', part).toUpperCase())
   .join('')
   .replaceAll(/..(?=.)/g, '$&:');
 
