@@ -20,7 +20,7 @@ import { describeFileError } from '../../text/file-text.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { askAboutPatches } from '../shared/assign-patches.ts';
 import { askOnce, openDialogue } from '../shared/open-dialogue.ts';
-import { loadCommandSetup, openStdoutPrinter, printWarning, runAndExit } from '../shared/print.ts';
+import { openStdoutPrinter, printWarning, runWithCluster } from '../shared/print.ts';
 import { findNodesByName, readClusterOnce } from '../shared/read-cluster.ts';
 import { createSetupTerminal } from '../shared/setup-terminal.ts';
 import type { ConvertRequest } from './command.ts';
@@ -130,14 +130,10 @@ export async function runConvert(
   if (talosVersion !== null) {
     const setup = await resolveClusterSetup(program, program.demo, createSetupTerminal());
     shutdown.onCleanUp('files', setup.remove);
-    return runAndExit(
-      async () => finishConversion(setup, await prepareConversion(setup, { version: talosVersion }, { only })),
-      shutdown,
-    );
+    const exitCode = await finishConversion(setup, await prepareConversion(setup, { version: talosVersion }, { only }));
+    return shutdown.begin({ kind: 'quit', exitCode, message: null });
   }
-  const { setup, missing } = await loadCommandSetup(program, shutdown);
-  return runAndExit(async () => {
-    if (missing) return exitCodes.nothingRead;
+  return runWithCluster(program, shutdown, async (setup) => {
     const engine = await readClusterOnce(setup, shutdown);
     if (verify) {
       const { verifyAllConversions } = await import('../../program/convert/verify-conversion.ts');
@@ -146,5 +142,5 @@ export async function runConvert(
     }
     if (!dryRun) await askAboutGuessedPatches(engine, setup, shutdown);
     return finishConversion(setup, await prepareConversion(setup, engine, { only }));
-  }, shutdown);
+  });
 }

@@ -31,7 +31,7 @@ import { AppError, exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { PlainSession } from '../run/plain-session.ts';
 import { printWarning, writeToStream } from '../shared/print.ts';
-import { createOption } from '../shared/question.ts';
+import { createOption, createQuestion, isFirstOption } from '../shared/question.ts';
 import { runPlainUpgrade } from '../upgrade/plain/run.ts';
 import { type DryRunAdjustment, runUpgradeDryRun } from '../upgrade/run.ts';
 import type { ExtensionsRequest } from './command.ts';
@@ -123,15 +123,7 @@ async function confirmAndSendSchematics(
   const { factory, proposal, version, notes } = await buildProposal(request, setup, engine, given);
   const confirm = async (label: string, text: readonly string[]): Promise<boolean> => {
     const options = [createOption(label), createOption('quit')];
-    const answer = await dialogue.ask({
-      key: label,
-      text,
-      typed: null,
-      options,
-      other: null,
-      isByLabel: true,
-    });
-    return answer.kind === 'option' && answer.index === 0;
+    return isFirstOption(await dialogue.ask(createQuestion(label, text, options)));
   };
   await dialogue.print(formatSchematicProposal(proposal, false));
   if (listChangedSchematics(proposal).length === 0) {

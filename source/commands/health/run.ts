@@ -13,7 +13,7 @@ import { findHealthCheckBlocker } from '../../state/preflight/cluster-reader.ts'
 import { selectNodeNameLookup, selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
-import { loadCommandSetup, openStdoutPrinter, printWarning, runAndExit, type StdoutPrinter } from '../shared/print.ts';
+import { openStdoutPrinter, printWarning, runWithCluster, type StdoutPrinter } from '../shared/print.ts';
 import { isAnyNodeResponding } from '../shared/read-cluster.ts';
 import { describeUnchecked, readSnapshot } from '../shared/read-snapshot.ts';
 import { formatHealthCheck, formatHealthJson, type HealthOutcome, healthExitCode, healthSummary } from './output.ts';
@@ -120,9 +120,7 @@ function createLinePrinter(
  * @throws AppError `configuration` if there is no talosconfig
  */
 export async function runHealthCommand(program: ProgramOptions, talosOnly: boolean, shutdown: Shutdown): Promise<void> {
-  const { setup, missing } = await loadCommandSetup(program, shutdown);
-  await runAndExit(async () => {
-    if (missing) return exitCodes.nothingRead;
+  await runWithCluster(program, shutdown, async (setup) => {
     const printer = createLinePrinter(openStdoutPrinter(shutdown), shutdown);
     let health: HealthCheckOptions['health'] = null;
     const { engine, state } = await readSnapshot(setup, shutdown, (started) => {
@@ -136,5 +134,5 @@ export async function runHealthCommand(program: ProgramOptions, talosOnly: boole
     );
     await printer.done();
     return healthExitCode(outcome);
-  }, shutdown);
+  });
 }

@@ -11,7 +11,7 @@ import { refreshLiveData } from '../../state/preflight/read-live.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import type { DriftSource } from '../../ui/core/data-sources.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
-import { createOption, createQuestion } from '../shared/question.ts';
+import { createOption, createQuestion, isFirstOption } from '../shared/question.ts';
 import type { PlainSession } from './plain-session.ts';
 
 /** Lists the old versions that remain in the folder, with file and line, and without duplicates. */
@@ -94,7 +94,7 @@ async function confirmAndWriteVersions(
     ),
   ];
   const answer = await dialogue.ask(createQuestion('folder', text, [createOption('write'), createOption('leave')]));
-  if (answer.kind !== 'option' || answer.index !== 0) return null;
+  if (!isFirstOption(answer)) return null;
   const { isWritten, message } = await source.writeVersions();
   await dialogue.print([message]);
   await source.read();

@@ -97,8 +97,3 @@ export async function runWithCluster(
   const exitCode = typeof output === 'number' ? output : output.exitCode;
   shutdown.begin({ kind: 'quit', exitCode, message: null });
 }
-
-/** Exits with the code that `work` returns. main.ts handles any error that it throws. */
-export async function runAndExit(work: () => Promise<number>, shutdown: Shutdown): Promise<void> {
-  shutdown.begin({ kind: 'quit', exitCode: await work(), message: null });
-}

@@ -30,6 +30,8 @@ export type TypedAnswer =
   | { readonly kind: 'option'; readonly index: number }
   | { readonly kind: 'other'; readonly text: string };
 
+export const isFirstOption = (answer: TypedAnswer): boolean => answer.kind === 'option' && answer.index === 0;
+
 export const createOption = (label: string, text: string | null = null): QuestionOption => ({ label, text });
 
 /** A question whose options are chosen by their labels. */

@@ -4,7 +4,7 @@ import { offerManifestsUpdate } from '../../program/upgrade-k8s/manifests.ts';
 import type { PlainSession } from '../run/plain-session.ts';
 import { updateFolderAfterUpgrade } from '../run/update-folder.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
-import { createOption } from '../shared/question.ts';
+import { createOption, isFirstOption } from '../shared/question.ts';
 
 const createManifestsPrompter = (dialogue: Dialogue): ManifestsPrompter => ({
   print: dialogue.print,
@@ -18,7 +18,7 @@ const createManifestsPrompter = (dialogue: Dialogue): ManifestsPrompter => ({
       other: null,
       isByLabel: true,
     });
-    return word === null ? answer.kind === 'option' && answer.index === 0 : answer.kind === 'typed';
+    return word === null ? isFirstOption(answer) : answer.kind === 'typed';
   },
 });
 

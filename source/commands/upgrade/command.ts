@@ -3,7 +3,7 @@ import type { UpgradeOrder } from '../../domain/preflight/plan.ts';
 import type { UpgradeArgs } from '../../program/program-options.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
-import { requireCursorControl, requireTerminal, usageError } from '../usage.ts';
+import { rejectExtraArguments, requireCursorControl, requireTerminal, usageError } from '../usage.ts';
 import { parseRebootModeOption, rebootModeOption } from './reboot-mode.ts';
 
 const upgradeOrders: readonly UpgradeOrder[] = ['controlplanes-first', 'workers-first'];
@@ -53,10 +53,7 @@ function parseUpgradeRequest(
   words: readonly string[],
 ): UpgradeRequest {
   const { 'dry-run': dryRun = false, plain = false } = values;
-  if (words.length > 0) {
-    const text = JSON.stringify(sanitizeLine(words.join(' ')));
-    throw usageError(`upgrade does not take ${text}; give the version with --to, nodes with --nodes`);
-  }
+  rejectExtraArguments('upgrade', words, '; give the version with --to, nodes with --nodes');
   if (plain && dryRun) throw usageError('--plain does not work with --dry-run, which always prints lines');
   if (values.json && !dryRun) throw usageError('--json works only with --dry-run');
   return {

@@ -1,4 +1,5 @@
 import { getLastValue } from '../../domain/base/loaded.ts';
+import { getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { hasQuotedField } from '../../domain/preflight/older-talos.ts';
 import { isTargetSet, type UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
@@ -88,7 +89,7 @@ function resolveChoices({ upgrade, setup, target }: DryRunContext, state: Cluste
 /** As in the wizard, the default target is the newest release that the cluster can reach. */
 function withDefaultTarget(job: DryRunContext, state: ClusterState): DryRunContext {
   if (isTargetSet(job.target)) return job;
-  const versions = selectNodes(state.nodes).map(({ facts }) => getLastValue(facts.version)?.talosVersion ?? null);
+  const versions = selectNodes(state.nodes).map(getTalosVersion);
   const found = chooseDefaultTarget(versions, job.releases);
   if (found === null) return job;
   const { version, isNewer } = found;

@@ -1,5 +1,5 @@
 import { pluralize } from '../../../domain/base/count-text.ts';
-import { getLastValue } from '../../../domain/base/loaded.ts';
+import { getTalosVersion } from '../../../domain/cluster/nodes/node-facts.ts';
 import {
   isTargetSet,
   type NodePlan,
@@ -51,7 +51,7 @@ export async function askForTarget(context: PlanningContext, choices: UpgradeCho
   const { dialogue, upgrade, cluster } = context;
   if (isTargetSet(choices.target)) return choices;
   const nodes = selectNodes(cluster.getState().nodes);
-  const versions = nodes.map(({ facts }) => getLastValue(facts.version)?.talosVersion ?? null);
+  const versions = nodes.map(getTalosVersion);
   const suggested = suggestTargets(versions, upgrade.releases, await context.readFolderVersion?.());
   const survey = upgrade.survey.getState();
   const previous = findPreviousVersion(survey, nodes);
