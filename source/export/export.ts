@@ -4,14 +4,7 @@ import { expandPath, getStateFolder, type HostEnv } from '../config/paths.ts';
 import { createFileAtomically, makePrivateFolder, pathExists, replaceFileAtomically } from '../config/private-file.ts';
 import { buildClipboardSequence } from '../terminal/clipboard.ts';
 import { describeFileError, formatDisplayPath } from '../text/file-text.ts';
-import {
-  createPagerEditorOpener,
-  type ExportedLines,
-  type OpenerOptions,
-  type ProgramKind,
-  type RevisedText,
-  writeLines,
-} from './open-lines.ts';
+import { createPagerEditorOpener, type ExportedLines, type OpenerOptions, writeLines } from './open-lines.ts';
 import { copyWithProgram } from './system-clipboard.ts';
 
 const formatLineCount = (count: number): string => `${count} line${count === 1 ? '' : 's'}`;
@@ -87,45 +80,20 @@ async function copyText(
   return `copied ${count} ${note}; also in ${displayPath}`;
 }
 
-export interface Exporter {
-  /** Relative paths are resolved against this folder, e.g. "~/talos". */
-  readonly folder: string;
-  /**
-   * Copies the text to the terminal's clipboard and to a fallback file. Resolves to a sentence that says which of them
-   * worked and names what was copied (`label`, or else the number of lines).
-   */
-  copy(text: string, label?: string): Promise<string>;
-  /** Writes the lines to a new file, completely or not at all. They are consumed as fast as the disk allows. */
-  save(path: string, lines: ExportedLines): Promise<SaveResult>;
-  /**
-   * Opens the lines in $PAGER (else less, more) or in $VISUAL or $EDITOR (else vi, nano), which takes over the
-   * terminal. `at` is called once all lines are written and returns the 1-based line to start at. Resolves when the
-   * program exits, to an error message or null.
-   */
-  open(program: ProgramKind, lines: ExportedLines, title: string, at: () => number): Promise<string | null>;
-  /** Opens one of the user's files in the editor at this line. Resolves on exit, to an error message or null. */
-  edit(path: string, line: number): Promise<string | null>;
-  /** Lets the user change the lines in the editor, through a private temporary file. */
-  revise(lines: readonly string[], fileName: string, line: number): Promise<RevisedText>;
-  /** Stops the program that has the terminal, and deletes the temporary file. */
-  close(): Promise<void>;
-}
-
 interface ExporterOptions extends OpenerOptions {
   /** Writes an escape sequence to the terminal. The sequence must not move the cursor. */
   readonly write: (sequence: string) => void;
 }
 
-export function createExporter(options: ExporterOptions): Exporter {
+export function createExporter(options: ExporterOptions) {
   const { places, write } = options;
-  const opener = createPagerEditorOpener(options);
   return {
+    ...createPagerEditorOpener(options),
+    /** Relative paths are resolved against this folder, e.g. "~/talos". */
     folder: formatDisplayPath(places.workingDirectory, places.homeDirectory),
-    copy: (text, label) => copyText(places, text, write, label),
-    save: (path, lines) => saveLines(places, path, lines),
-    open: opener.open,
-    edit: opener.edit,
-    revise: opener.revise,
-    close: opener.close,
+    /** The result names what was copied: `label`, or else the number of lines. */
+    copy: (text: string, label?: string) => copyText(places, text, write, label),
+    /** The lines are consumed as fast as the disk allows. */
+    save: (path: string, lines: ExportedLines) => saveLines(places, path, lines),
   };
 }

@@ -83,7 +83,10 @@ async function readRevisedText(path: string, lines: readonly string[]): Promise<
 }
 
 interface Opener {
-  /** Resolves to an error message, or to null on success. */
+  /**
+   * Opens the lines in the pager or editor, which takes over the terminal. `startLine` is called once all lines are
+   * written and returns the 1-based line to start at. Resolves when the program exits, to an error message or null.
+   */
   open(program: ProgramKind, lines: ExportedLines, title: string, startLine: () => number): Promise<string | null>;
   /** Opens one of the user's files in the editor at this line. Resolves to an error message or null. */
   edit(path: string, line: number): Promise<string | null>;

@@ -40,7 +40,7 @@ interface SshFailureRule {
   readonly message: string;
   /** The rule applies only if the jump host was connected earlier. */
   readonly isAfterLogin?: true;
-  readonly hint: (destination: string) => string | null;
+  readonly hint?: (destination: string) => string;
   /** False if the user must act first, because repeated refused logins may lock the account. */
   readonly isRetryable: boolean;
 }
@@ -76,7 +76,6 @@ const sshFailureRules: readonly SshFailureRule[] = [
   {
     cause: 'cancelled',
     message: 'needs a login, which was cancelled',
-    hint: () => null,
     isRetryable: false,
   },
   {
@@ -97,7 +96,6 @@ const sshFailureRules: readonly SshFailureRule[] = [
     pattern: refusedLoginPattern,
     isAfterLogin: true,
     message: 'needs a new login',
-    hint: () => null,
     isRetryable: false,
   },
   {
@@ -129,20 +127,17 @@ const sshFailureRules: readonly SshFailureRule[] = [
   {
     pattern: /No route to host|Network is unreachable/i,
     message: 'cannot be reached: no route',
-    hint: () => null,
     isRetryable: true,
   },
   {
     pattern: /Connection refused/i,
     message: 'refuses the connection: no ssh server there',
-    hint: () => null,
     isRetryable: true,
   },
   {
     cause: 'silent',
     pattern: /timed out|Timeout, server/i,
     message: 'is not responding',
-    hint: () => null,
     isRetryable: true,
   },
 ];
@@ -172,7 +167,7 @@ export function classifySshFailure(
     return {
       kind: 'jump-host',
       message: `the jump host ${name} ${message}${cause === 'no-commands' ? quoted : ''}`,
-      hint: hint(name),
+      hint: hint?.(name) ?? null,
       isRetryable,
     };
   }

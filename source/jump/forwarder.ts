@@ -76,9 +76,7 @@ export async function openForwarder(dial: (to: string) => Duplex): Promise<Forwa
     async route(endpoint) {
       const host = toCanonicalHost(endpoint);
       if (!isLoopback(host)) return endpoint;
-      const relay = relays.get(endpoint) ?? openRelay(host, toDialAddress(endpoint));
-      relays.set(endpoint, relay);
-      return relay;
+      return relays.getOrInsertComputed(endpoint, () => openRelay(host, toDialAddress(endpoint)));
     },
     findRefusal: (endpoint) => refusals.get(toDialAddress(endpoint)) ?? null,
     close() {

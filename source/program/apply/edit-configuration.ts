@@ -6,7 +6,6 @@ import { findPendingConfig } from '../../state/apply/current-config.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { findConfigReadBlocker } from '../../state/drift/compare-nodes.ts';
 import type { ProgramRunner } from '../../talosctl/child-process.ts';
-import type { ConfigParseError } from '../../talosctl/parse/configuration-documents.ts';
 import { toEditableConfiguration } from '../../talosctl/parse/editable-configuration.ts';
 import type { PlaceholderSecrets } from '../../talosctl/parse/secret-placeholders.ts';
 import { restoreSecrets } from '../../talosctl/parse/with-secrets.ts';
@@ -16,7 +15,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ConfigurationEditor, EditorLauncher, EditResult } from '../../ui/core/data-sources.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import { hashEditBase, readEditFile, runEditSession } from './edit-session.ts';
+import { type ConfigurationErrors, hashEditBase, readEditFile, runEditSession } from './edit-session.ts';
 
 interface EditBaseline {
   /** The complete text, including secrets. */
@@ -25,8 +24,6 @@ interface EditBaseline {
   readonly secrets: PlaceholderSecrets;
   readonly platform: string | null;
 }
-
-type ConfigurationErrors = readonly ConfigParseError[];
 
 const createEndedEditResult = (sentence: string): EditResult => ({ kind: 'ended', sentence });
 

@@ -93,7 +93,7 @@ export async function deleteEditFile(file: string): Promise<void> {
   for (const one of [file, `${file}~`]) await rm(one, { force: true });
 }
 
-type ConfigurationErrors = readonly ConfigParseError[];
+export type ConfigurationErrors = readonly ConfigParseError[];
 
 interface EditSession {
   readonly file: string;

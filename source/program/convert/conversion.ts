@@ -3,6 +3,7 @@ import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { getBootMarker, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { listChangedFiles } from '../../domain/convert/conversion.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { hasFeature } from '../../domain/talos/talos-features.ts';
@@ -77,7 +78,7 @@ export function openConversionSource(
 
   const hasNewTalos = (): boolean =>
     selectNodes(engine.store.getState().nodes).some(
-      ({ facts }) => hasFeature('allDocuments', getLastValue(facts.version)?.talosVersion ?? null) === true,
+      (node) => hasFeature('allDocuments', getTalosVersion(node)) === true,
     );
 
   async function plan(isQuick: boolean): Promise<PreparedConversion> {

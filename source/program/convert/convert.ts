@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
-import { getLastValue } from '../../domain/base/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { type Conversion, type ConversionReport, listChangedFiles } from '../../domain/convert/conversion.ts';
 import { chooseTalosctl } from '../../domain/preflight/planned-commands.ts';
 import { firstMinorWith } from '../../domain/talos/talos-features.ts';
@@ -48,7 +48,6 @@ async function readSecurityStates({ feed, client }: Engine, nodes: readonly Node
 async function readConversionMachines(engine: Engine, signal: AbortSignal): Promise<ConversionMachines> {
   const state = engine.store.getState();
   const records = selectNodes(state.nodes);
-  const getVersion = ({ facts }: NodeRecord): string | null => getLastValue(facts.version)?.talosVersion ?? null;
   const security = await readSecurityStates(engine, records, signal);
   return {
     ...createRunningClusterAccess(state, engine),
@@ -57,12 +56,12 @@ async function readConversionMachines(engine: Engine, signal: AbortSignal): Prom
       // Talos omits the field if it is false.
       return {
         ...toMatchedNode(node),
-        version: getVersion(node),
+        version: getTalosVersion(node),
         bootsWithUki: own ? own.bootedWithUki === true : undefined,
       };
     }),
     unread: records
-      .filter((node) => getVersion(node) === null)
+      .filter((node) => getTalosVersion(node) === null)
       .map((node) => `${nodeName(node)}: ${node.contact.error?.message ?? 'its Talos version is unknown'}`),
   };
 }

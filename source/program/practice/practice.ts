@@ -158,17 +158,12 @@ export async function openPracticeClusters(demo: DemoChoice, faults: readonly st
     first,
     has: (context) => all.some(({ clusterName }) => clusterName === context),
     get(context) {
-      const known = opened.get(context);
-      if (known) return known;
-      const scenario = all.find(({ clusterName }) => clusterName === context);
-      if (!scenario || isRemoved) throw new AppError('configuration', 'There is no such practice cluster.');
-      const created = startPracticeCluster(
-        scenario,
-        [],
-        all.filter((one) => one !== scenario),
-      );
-      opened.set(context, created);
-      return created;
+      return opened.getOrInsertComputed(context, () => {
+        const scenario = all.find(({ clusterName }) => clusterName === context);
+        if (!scenario || isRemoved) throw new AppError('configuration', 'There is no such practice cluster.');
+        const neighbours = all.filter((one) => one !== scenario);
+        return startPracticeCluster(scenario, [], neighbours);
+      });
     },
     remove() {
       isRemoved = true;

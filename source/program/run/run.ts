@@ -12,7 +12,7 @@ import { hasRebooted } from '../../domain/run/verify/health.ts';
 import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
-import { createLateRunDriver, type LateRunDriver } from '../../state/run/late-driver.ts';
+import { createLateRunDriver } from '../../state/run/late-driver.ts';
 import type { RunDriver } from '../../state/run/run-driver.ts';
 import { updateStore } from '../../state/store.ts';
 import { applyLastRun, applyTakenDown } from '../../state/updates.ts';
@@ -141,29 +141,6 @@ function isRunInProgress(runner: RunDriver): boolean {
   return view.kind === 'ours' && view.run.state.phase !== 'ended';
 }
 
-/** Exposes the run to screens and commands. @param begin - starts an upgrade */
-function createRunSource(
-  { engine, setup: { stateFolder } }: OpenRunOptions,
-  runner: LateRunDriver,
-  begin: RunSource['begin'],
-): RunSource {
-  const { getState, subscribe, confirm, choose, pause, resume, collectSupport, dismiss, leftRunning } = runner;
-  return {
-    getState,
-    subscribe,
-    unfinished: createUnfinishedRunCheck(engine, stateFolder),
-    open: createUnfinishedRunOpener(engine, runner),
-    begin,
-    confirm,
-    choose,
-    pause,
-    resume,
-    collectSupport,
-    dismiss,
-    leftRunning,
-  };
-}
-
 /** Connects runs to the live view, and builds their plans. */
 export function openRun(options: OpenRunOptions): RunServices {
   const { engine, setup, releases } = options;
@@ -217,7 +194,12 @@ export function openRun(options: OpenRunOptions): RunServices {
   }
 
   return {
-    run: createRunSource(options, runner, begin),
+    run: {
+      ...runner,
+      unfinished: createUnfinishedRunCheck(engine, stateFolder),
+      open: createUnfinishedRunOpener(engine, runner),
+      begin,
+    },
     power: {
       plan: (request) => buildPowerPlan(buildInput(powerChoices), request),
       prepare: configurations.prepare,

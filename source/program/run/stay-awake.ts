@@ -6,9 +6,9 @@ import type { ExitWait, RunProgress, RunView } from '../../state/run/run-view.ts
 const isAtWork = ({ state, report }: RunProgress): boolean =>
   state.phase === 'working' || (state.phase === 'ended' && report === null && shouldUncordonOnAbort(state));
 
-export const withComputerAwake = (wait: ExitWait, hold: () => () => void = keepAwake): ExitWait => ({
+export const withComputerAwake = (wait: ExitWait): ExitWait => ({
   ...wait,
-  run: (signal, report) => wait.run(signal, report).finally(hold()),
+  run: (signal, report) => wait.run(signal, report).finally(keepAwake()),
 });
 
 /** A sleeping computer guards no quorum, and leaves a drained node waiting. Returns a function that stops it. */

@@ -5,13 +5,10 @@ import { selectNodes } from '../../state/selectors.ts';
 import { updateStore } from '../../state/store.ts';
 import type { Engine } from '../engine.ts';
 
+export type RunEngine = Pick<Engine, 'store' | 'surveyStore' | 'feed' | 'client'>;
+
 /** Tries each responding node in turn, because one node may refuse while the others do not. */
-export async function loadClusterIdIntoSurvey({
-  store,
-  surveyStore,
-  feed,
-  client,
-}: Pick<Engine, 'store' | 'surveyStore' | 'feed' | 'client'>): Promise<void> {
+export async function loadClusterIdIntoSurvey({ store, surveyStore, feed, client }: RunEngine): Promise<void> {
   const responding = selectNodes(store.getState().nodes).filter(({ contact }) => contact.state === 'answering');
   for (const { address } of responding) {
     const value = (await feed.request(address, client.readOne('clusterId'))).values.get(address);
@@ -23,6 +20,18 @@ export async function loadClusterIdIntoSurvey({
     }));
     return;
   }
+}
+
+/** Returns a function that loads the cluster ID and then calls `onEnd`. It does nothing while a request is open. */
+export function createClusterIdRequester(engine: RunEngine, onEnd?: () => void): () => Promise<void> {
+  let isRequesting = false;
+  return async () => {
+    if (isRequesting) return;
+    isRequesting = true;
+    await loadClusterIdIntoSurvey(engine).catch(() => {});
+    isRequesting = false;
+    onEnd?.();
+  };
 }
 
 const retryIntervalMs = 3000;
@@ -48,12 +57,9 @@ export function createUnfinishedRunOpener(
       stop();
       runner.open(id);
     };
-    let isRequesting = false;
-    const timer = setInterval(async () => {
-      if (isRequesting || surveyStore.getState().cluster.clusterId.status === 'loading') return;
-      isRequesting = true;
-      await loadClusterIdIntoSurvey(engine).catch(() => {});
-      isRequesting = false;
+    const requestId = createClusterIdRequester(engine);
+    const timer = setInterval(() => {
+      if (surveyStore.getState().cluster.clusterId.status !== 'loading') void requestId();
     }, retryIntervalMs);
     const unsubscribe = surveyStore.subscribe(openIfIdKnown);
     const stop = (): void => {
@@ -70,22 +76,12 @@ export function createUnfinishedRunOpener(
  * confirm it, because another cluster may have had the same name.
  */
 export function createUnfinishedRunCheck(
-  engine: Pick<Engine, 'store' | 'surveyStore' | 'feed' | 'client'>,
+  engine: RunEngine,
   stateFolder: string,
 ): (clusterName: string) => string | null {
-  const { surveyStore } = engine;
-  const clusterId = (): string | null => getLastValue(surveyStore.getState().cluster.clusterId);
-  let isRequesting = false;
-
-  async function requestId(): Promise<void> {
-    if (isRequesting) return;
-    isRequesting = true;
-    await loadClusterIdIntoSurvey(engine).catch(() => {});
-    isRequesting = false;
-  }
-
+  const requestId = createClusterIdRequester(engine);
   return (clusterName) => {
-    const id = clusterId();
+    const id = getLastValue(engine.surveyStore.getState().cluster.clusterId);
     const text = describeUnfinishedRun(stateFolder, clusterName, id);
     if (text !== null && id === null) void requestId();
     return text;

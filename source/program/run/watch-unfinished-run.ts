@@ -9,12 +9,10 @@ import {
 } from '../../state/run/open-runs.ts';
 import type { RunDriver } from '../../state/run/run-driver.ts';
 import type { Engine } from '../engine.ts';
-import { loadClusterIdIntoSurvey } from './unfinished-run.ts';
+import { createClusterIdRequester, loadClusterIdIntoSurvey, type RunEngine } from './unfinished-run.ts';
 
 /** Nothing announces that another talos-tui has died. */
 const checkIntervalMs = 5000;
-
-type RunEngine = Pick<Engine, 'store' | 'surveyStore' | 'feed' | 'client'>;
 
 const getClusterId = ({ surveyStore }: RunEngine) => getLastValue(surveyStore.getState().cluster.clusterId);
 
@@ -48,15 +46,9 @@ export function watchUnfinishedRun(
 ): void {
   const { store } = engine;
   const listOpenJournals = createOpenJournalLister(stateFolder);
-  let isRequestingId = false;
-
-  async function requestId(): Promise<void> {
-    if (isRequestingId) return;
-    isRequestingId = true;
-    await loadClusterIdIntoSurvey(engine).catch(() => {});
-    isRequestingId = false;
+  const requestId = createClusterIdRequester(engine, () => {
     if (getClusterId(engine) !== null) update();
-  }
+  });
 
   function find(): UnfinishedRun | undefined {
     const view = runner?.getState();

@@ -75,12 +75,7 @@ function memoize(compute: (first: string, second: string) => string): (first: st
   const cache = new Map<string, string>();
   return (first, second) => {
     const key = `${first}|${second}`;
-    let value = cache.get(key);
-    if (value === undefined) {
-      value = compute(first, second);
-      cache.set(key, value);
-    }
-    return value;
+    return cache.getOrInsertComputed(key, () => compute(first, second));
   };
 }
 

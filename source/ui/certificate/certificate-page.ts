@@ -10,8 +10,7 @@ import { getClusterDisplayName, type KeyBinding, type Screen } from '../core/scr
 import type { KeyboardFocus } from '../core/view-state.ts';
 import { openPage, openPageField } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
-import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { emptyContent } from '../pages/page.ts';
+import { emptyContent, type PageContent, type PageDefinition } from '../pages/page.ts';
 import { compactCommandLines, fullCommandLines } from '../text/command-lines.ts';
 import { factLines, sectionLine } from '../text/frame-lines.ts';
 import { blankLine, type Line, statusGlyphs, toLine, wrapHanging } from '../text/lines.ts';

@@ -1,8 +1,7 @@
 import type { ContextEntry } from '../../domain/contexts/types.ts';
 import { shouldUncordonOnQuit } from '../../domain/run/drain/own-cordon.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { Screen } from '../core/screen.ts';
-import { bindKeys } from '../core/screen.ts';
+import { bindKeys, type Screen } from '../core/screen.ts';
 import { closeAllPages } from '../pages/commands.ts';
 import { isOwnRunInProgress } from '../pages/run-view.ts';
 import { getViewRowAtCursor } from '../pages/view-table.ts';

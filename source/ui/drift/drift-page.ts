@@ -13,8 +13,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { formatUntrustedCommand, trustPromptDetails } from '../../views/drift/drift.ts';
 import type { DriftRow } from '../../views/drift/drift-rows.ts';
 import type { DetailLine } from '../../views/sheet.ts';
-import type { Screen } from '../core/screen.ts';
-import { bindKeys } from '../core/screen.ts';
+import { bindKeys, type Screen } from '../core/screen.ts';
 import {
   clearFieldWithError,
   closePageField,

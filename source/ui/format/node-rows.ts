@@ -1,9 +1,9 @@
 import { parseBootTime } from '../../domain/base/age.ts';
-import { getLastValue } from '../../domain/base/loaded.ts';
 import { compareNames, sortByKey } from '../../domain/base/order.ts';
 import type { NodeInventory } from '../../domain/cluster/inventory/inventory.ts';
 import { hasMatchingLabels, parseNodeSelector } from '../../domain/cluster/inventory/selection.ts';
 import { getBootMarker, getHostname, getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
 import { getHealthSeverity } from '../../domain/cluster/status/health.ts';
 import type { LabelSelector } from '../../domain/kubernetes/label-selector.ts';
@@ -73,12 +73,7 @@ const sortRulesByColumn: Readonly<Record<SortColumn, SortRule>> = {
     compareNumbers,
   ),
   name: createSortRule('by name', 'smallest', (node) => getHostname(node) ?? node.address, compareNames),
-  talos: createSortRule(
-    'by Talos version',
-    'smallest',
-    (node) => getLastValue(node.facts.version)?.talosVersion ?? null,
-    compareVersions,
-  ),
+  talos: createSortRule('by Talos version', 'smallest', getTalosVersion, compareVersions),
   cpu: createSortRule('by CPU', 'largest', (node) => node.shown.cpuPercent, compareNumbers),
   memory: createSortRule(
     'by memory',

@@ -1,5 +1,4 @@
-import type { Screen } from '../core/screen.ts';
-import { bindKeys } from '../core/screen.ts';
+import { bindKeys, type Screen } from '../core/screen.ts';
 import { cycleLogLevel, getLogView, updateLogView } from '../logs/commands.ts';
 import { cyclePatternOrder, hidePattern, listShownPatterns, showPatternLines } from '../logs/pattern-commands.ts';
 import { openFilterField, openPageField } from '../pages/commands.ts';

@@ -1,7 +1,6 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { closeDialog, focusPane } from '../core/commands.ts';
-import type { KeyBinding, Screen } from '../core/screen.ts';
-import { bindKeys } from '../core/screen.ts';
+import { bindKeys, type KeyBinding, type Screen } from '../core/screen.ts';
 import type { KeyboardFocus } from '../core/view-state.ts';
 import {
   clearNextLogSetting,

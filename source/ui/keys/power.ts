@@ -1,7 +1,6 @@
 import type { PaletteEntryNames } from '../../views/view.ts';
 import { getTargetAddresses } from '../actions/marks.ts';
-import type { KeyBinding, Screen } from '../core/screen.ts';
-import { bindKeys } from '../core/screen.ts';
+import { bindKeys, type KeyBinding, type Screen } from '../core/screen.ts';
 import type { KeyName } from '../input/keys.ts';
 import { goToWizardPage, openWizard } from '../pages/upgrade-view.ts';
 import {
@@ -23,8 +22,7 @@ import {
   startPowerRun,
 } from '../power/commands.ts';
 import { isPowerPlanShown, powerOverrides } from '../power/power-page.ts';
-import type { PowerKind } from '../power/tasks.ts';
-import { defaultTasksByKind } from '../power/tasks.ts';
+import { defaultTasksByKind, type PowerKind } from '../power/tasks.ts';
 import { chooseTarget } from '../upgrade/commands.ts';
 
 /** The key only opens the plan page and changes nothing on the nodes. */

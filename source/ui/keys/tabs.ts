@@ -1,7 +1,6 @@
 import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
 import { tabPages } from '../core/page-names.ts';
-import type { KeyBinding, Screen } from '../core/screen.ts';
-import { bindKeys } from '../core/screen.ts';
+import { bindKeys, type KeyBinding, type Screen } from '../core/screen.ts';
 import {
   copyTabCommands,
   cycleOpenNode,

@@ -1,5 +1,6 @@
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { isEtcdApart } from '../../domain/power/node-wipe.ts';
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
 import { chooseTalosctl, isOnlyNode, onlyNodeMessage } from '../../domain/preflight/planned-commands.ts';
@@ -29,7 +30,7 @@ function isOlderThanMinor(version: string | null, minor: string): boolean {
 
 function getTalosctlVersion(screen: Screen, node: NodeRecord): string | null {
   const { programs } = screen.upgrade.survey.getState().cluster;
-  const version = getLastValue(node.facts.version)?.talosVersion ?? null;
+  const version = getTalosVersion(node);
   return getLastValue(chooseTalosctl(version, programs).version);
 }
 
@@ -48,9 +49,7 @@ function findForceBlocker(screen: Screen, nodes: readonly NodeRecord[]): string 
   const force = firstMinorWith.forcedReboot;
   const program = nodes.map((node) => getTalosctlVersion(screen, node)).find((one) => isOlderThanMinor(one, force));
   if (program != null) return `talosctl ${program} does not support it, ${force} does`;
-  const system = nodes
-    .map(({ facts }) => getLastValue(facts.version)?.talosVersion ?? null)
-    .find((one) => isOlderThanMinor(one, force));
+  const system = nodes.map(getTalosVersion).find((one) => isOlderThanMinor(one, force));
   return system == null ? null : `Talos ${system} does not support it, ${force} does`;
 }
 

@@ -1,8 +1,7 @@
 import { pluralize } from '../../domain/base/count-text.ts';
 import { closeDialog } from '../core/commands.ts';
 import { type FaultPickerState, initialFaultPicker } from '../core/page-states.ts';
-import type { Screen } from '../core/screen.ts';
-import { bindKeys } from '../core/screen.ts';
+import { bindKeys, type Screen } from '../core/screen.ts';
 import {
   buildFaultPickerRows,
   cycleFaultTarget,

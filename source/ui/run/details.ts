@@ -19,8 +19,7 @@ import { formatSummaryItem, summarizeRun } from '../../state/run/run-summary.ts'
 import type { RunProgress } from '../../state/run/run-view.ts';
 import { padEnd, padStart } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
-import type { PageContent } from '../pages/page.ts';
-import { emptyContent } from '../pages/page.ts';
+import { emptyContent, type PageContent } from '../pages/page.ts';
 import { findingLines } from '../pages/plan-lines.ts';
 import { getRunProgress } from '../pages/run-view.ts';
 import { fullCommandLines } from '../text/command-lines.ts';

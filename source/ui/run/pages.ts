@@ -1,6 +1,5 @@
 import type { Screen } from '../core/screen.ts';
-import type { PageDefinition } from '../pages/page.ts';
-import { emptyContent } from '../pages/page.ts';
+import { emptyContent, type PageDefinition } from '../pages/page.ts';
 import { getRunProgress } from '../pages/run-view.ts';
 import { getUpgradeView } from '../pages/upgrade-view.ts';
 import { blankLine } from '../text/lines.ts';

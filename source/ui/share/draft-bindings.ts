@@ -1,7 +1,6 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { type ReportDraft, toggleDraftLine, undoDraftChange, withEditedText } from '../../domain/share/draft.ts';
-import type { Screen } from '../core/screen.ts';
-import { bindKeys } from '../core/screen.ts';
+import { bindKeys, type Screen } from '../core/screen.ts';
 import { getPageViewState, openPage } from '../pages/commands.ts';
 import {
   defineDraftAction,

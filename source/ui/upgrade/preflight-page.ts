@@ -7,8 +7,7 @@ import { statusGlyphs } from '../../views/check-text.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { checkDetailLines, defineOverrides } from '../pages/override.ts';
-import type { PageContent } from '../pages/page.ts';
-import { emptyContent } from '../pages/page.ts';
+import { emptyContent, type PageContent } from '../pages/page.ts';
 import {
   checkSentenceLines,
   foldedRowText,

@@ -5,6 +5,7 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { quoteForShell } from '../../domain/base/shell-quote.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { formatAssignments, formatConfigSnippet, type PatchAssignments } from '../../domain/drift/assignment.ts';
 import { type ConfigDifference, formatConfigLocation, type KeyPathSegment } from '../../domain/drift/difference.ts';
 import {
@@ -194,8 +195,7 @@ const valueDetail = (label: string, value: unknown): DetailLine =>
     ? { label, text: 'does not have it', tone: 'dim' }
     : { label, text: configValueLines(value).join('\n'), kind: 'value' };
 
-const getNodeTalosVersion = (node: NodeRecord | undefined): string | null =>
-  node ? (getLastValue(node.facts.version)?.talosVersion ?? null) : null;
+const getNodeTalosVersion = (node: NodeRecord | undefined): string | null => (node ? getTalosVersion(node) : null);
 
 /** @param file - the fallback if the value's location is unknown; empty if the file is named elsewhere */
 function differenceDetails(

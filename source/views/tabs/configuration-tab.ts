@@ -1,6 +1,7 @@
 import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
+import { getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { type ConfigDifference, formatKeyPath, type KeyPathSegment } from '../../domain/drift/difference.ts';
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
 import { explainDifference } from '../../domain/drift/meaning.ts';
@@ -142,7 +143,7 @@ export const configurationTab: TabDefinition = {
     const lines = getVisibleLines(input);
     const marks = findDifferingLines(input, lines);
     const rows = yamlRows(lines);
-    const version = getLastValue(node.facts.version)?.talosVersion ?? null;
+    const version = getTalosVersion(node);
     const configuration = getLastValue(read('machineConfiguration').loaded);
     return {
       summary:

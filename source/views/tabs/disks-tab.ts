@@ -8,6 +8,7 @@ import {
   type VolumeStatus,
 } from '../../domain/cluster/nodes/disks.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { type FileSystem, getFullnessExemption, listFileSystems } from '../../domain/talos/file-systems.ts';
 import { hasFeature } from '../../domain/talos/talos-features.ts';
 import { explainMissingValue } from '../format.ts';
@@ -104,7 +105,7 @@ const legacyDiskTableParts = [partRequest('diskTable')];
 
 /** Talos before 1.8 only has a simple table of disks. If the version is unknown, request both. */
 function selectDiskParts(node: NodeRecord | null): readonly PartRequest[] {
-  const version = (node && getLastValue(node.facts.version)?.talosVersion) ?? null;
+  const version = node ? getTalosVersion(node) : null;
   const hasResources = hasFeature('diskResources', version);
   if (hasResources === null) return [...diskResourceParts, ...legacyDiskTableParts];
   if (hasFeature('diskHealth', version)) return [...diskResourceParts, partRequest('diskHealth')];

@@ -3,6 +3,7 @@ import { formatBytes } from '../../domain/base/bytes.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastList, getLastValue, getLoadError } from '../../domain/base/loaded.ts';
+import { getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import {
   buildLinkTree,
   computeDeviceRates,
@@ -285,9 +286,7 @@ export const networkTab: TabDefinition = {
   parts: ({ network }, node) => [
     partRequest('links'),
     partRequest('deviceCounters'),
-    ...(hasFeature('lldpNeighbors', (node && getLastValue(node.facts.version)?.talosVersion) ?? null)
-      ? [partRequest('neighbors')]
-      : []),
+    ...(hasFeature('lldpNeighbors', node ? getTalosVersion(node) : null) ? [partRequest('neighbors')] : []),
     partRequest('addresses'),
     partRequest('routes'),
     partRequest('resolvers'),

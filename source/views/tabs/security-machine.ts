@@ -1,6 +1,7 @@
 import type { Advise } from '../../domain/advice/steps.ts';
 import { getLastValue, type Loaded } from '../../domain/base/loaded.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { toReadStep } from '../../domain/doctor/finding.ts';
 import {
   fillOmittedSecurityFields,
@@ -12,8 +13,7 @@ import {
 } from '../../domain/tabs/security.ts';
 import { isAtLeastMinor } from '../../domain/talos/minor-versions.ts';
 import { selectAdvise } from '../../state/advice.ts';
-import type { TonedText } from '../format.ts';
-import { describeLoadedValue, explainMissingValue } from '../format.ts';
+import { describeLoadedValue, explainMissingValue, type TonedText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
 import { getPartRequestKey, type PartRequest, partRequest } from './part-requests.ts';
 import type { TabInput } from './tab.ts';
@@ -92,10 +92,8 @@ interface VersionedSecurityState {
 /** Fills in the fields that the node's Talos version leaves out. Returns null until the state is read. */
 export function getSecurityState({ read, node }: TabInput): SecurityState | null {
   const state = getLastValue(read('securityState').loaded);
-  return state && fillOmittedSecurityFields(state, getNodeTalosVersion(node));
+  return state && fillOmittedSecurityFields(state, getTalosVersion(node));
 }
-
-const getNodeTalosVersion = ({ facts }: NodeRecord): string | null => getLastValue(facts.version)?.talosVersion ?? null;
 
 /** Describes a field that older Talos versions do not report. On those versions it is shown as unknown. */
 function describeVersionedField<K extends keyof typeof minTalosVersionByField>(
@@ -237,7 +235,7 @@ export function bootAndKernelSection(input: TabInput, { part }: PartRequest): Se
               details: [],
             },
           ]
-        : securityStateItems({ state, talosVersion: getNodeTalosVersion(node) })),
+        : securityStateItems({ state, talosVersion: getTalosVersion(node) })),
       kernelArgumentsItem(kernel.loaded, node, isFile ? 'read /proc/cmdline' : 'get cmdline'),
     ].map((line) => securityItemRow(line, node, selectAdvise(input.cluster))),
     from: [getPartRequestKey('securityState'), getPartRequestKey(part)],

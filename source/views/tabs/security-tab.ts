@@ -2,6 +2,7 @@ import type { Advise } from '../../domain/advice/steps.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { type ReleaseNotice, shouldShowNotice } from '../../domain/releases/notices.ts';
 import { describeReleaseListDate, describeVersionState } from '../../domain/releases/version-lag.ts';
 import { hasFeature } from '../../domain/talos/talos-features.ts';
@@ -33,7 +34,7 @@ function selectPartsForVersion(node: NodeRecord | null): {
   readonly kernel: PartRequest;
   readonly volumes: PartRequest;
 } {
-  const version = (node && getLastValue(node.facts.version)?.talosVersion) ?? null;
+  const version = node ? getTalosVersion(node) : null;
   return {
     kernel: hasFeature('cmdlineResource', version) === false ? kernelArgsFilePart : kernelArgsResourcePart,
     volumes: hasFeature('diskResources', version) === false ? mountEncryptionPart : volumeEncryptionPart,
