@@ -8,14 +8,6 @@ import { lookUpMachines, resolveNodeAddresses } from './machine-names.ts';
 import { readRememberedCluster } from './remembered-file.ts';
 import { readRememberedLabels, rememberLabels } from './remembered-labels.ts';
 
-interface SelectedNodes {
-  /** The names and addresses as they were typed, and an address for each node that a selector matches. */
-  readonly words: readonly string[];
-  /** By address. */
-  readonly names: ReadonlyMap<string, string>;
-  readonly warnings: readonly string[];
-}
-
 /** @throws AppError if the labels are unknown, or too old for a change */
 async function recallLabels(setup: ClusterSetup, reason: string, isForChange: boolean): Promise<readonly NodeLabels[]> {
   const remembered = isForChange ? [] : await readRememberedLabels(setup);
@@ -28,11 +20,7 @@ async function recallLabels(setup: ClusterSetup, reason: string, isForChange: bo
  * Replaces each label selector with its nodes, once, so that a later change of labels changes no plan.
  * @throws AppError `configuration` for a selector that is invalid or matches nothing
  */
-export async function resolveSelectors(
-  setup: ClusterSetup,
-  typed: readonly string[],
-  purpose: 'look' | 'change',
-): Promise<SelectedNodes> {
+export async function resolveSelectors(setup: ClusterSetup, typed: readonly string[], purpose: 'look' | 'change') {
   const remembered = readRememberedCluster(setup.stateFolder, setup.settings).nodes;
   const { machines, objects } = await lookUpMachines({ ...setup, remembered });
   const isFresh = !('problem' in objects);
@@ -47,7 +35,9 @@ export async function resolveSelectors(
     return matches.map(({ address }) => address);
   });
   return {
+    /** The names and addresses as they were typed, and an address for each node that a selector matches. */
     words: [...new Set(words)],
+    /** By address. */
     names: new Map(machines.map((machine) => [machine.address, nodeName(machine)])),
     warnings: isFresh ? [] : ['Kubernetes cannot be read, so the nodes are chosen by the labels that were last seen'],
   };

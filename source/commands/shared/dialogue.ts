@@ -43,12 +43,6 @@ interface InputBurst<Tag> {
   readonly lines: readonly string[];
 }
 
-interface LineReader {
-  /** Discards an unfinished line. Returns true if there was one. */
-  readonly forget: () => boolean;
-  readonly stop: () => void;
-}
-
 /**
  * Lines that arrive within this time of each other count as pasted. A terminal in line mode delivers pasted lines
  * one by one, and a slow serial line adds a delay between them, but nobody types this fast.
@@ -67,7 +61,7 @@ function createLineReader<Tag>(
   tag: () => Tag,
   onBurst: (burst: InputBurst<Tag>) => void,
   onEnd: () => void,
-): LineReader {
+) {
   let partialLine = '';
   let partialLineTag: { readonly tag: Tag } | null = null;
   let burst: InputBurst<Tag> | null = null;
@@ -94,6 +88,7 @@ function createLineReader<Tag>(
     onEnd();
   });
   return {
+    /** Discards an unfinished line. Returns true if there was one. */
     forget() {
       const hadPartialLine = partialLine !== '';
       partialLine = '';

@@ -50,15 +50,6 @@ const listAlarmKeys = (state: ClusterState): readonly string[] =>
     excuse === null && severity !== 'unknown' && !isOld ? key : [],
   );
 
-interface ProblemFollower {
-  isUserSelection(): boolean;
-  noteKeyPress(): void;
-  /** Call this after every change to the cluster state. */
-  follow(): void;
-  /** Returns the log to show instead of the selected node's log, or null. */
-  otherLog(): LogSource | null;
-}
-
 /**
  * Selects the node with the worst new problem and shows the relevant log. A node that the user selects stays until
  * another problem begins, and any node stays selected after its problem is over.
@@ -67,7 +58,7 @@ export function createProblemFollower(
   view: ViewStore,
   cluster: () => ClusterState,
   { explanation, selectedId, now, later }: Pick<Screen, 'explanation' | 'selectedId' | 'now' | 'later'>,
-): ProblemFollower {
+) {
   let peerLog: LogSource | null = null;
   let explanationLog: LogSource | null = null;
   let followed: string | null = null;
@@ -124,11 +115,13 @@ export function createProblemFollower(
   }
 
   return {
+    /** Call this after every change to the cluster state. */
     follow,
     noteKeyPress() {
       keyPressedAt = now();
     },
     isUserSelection: () => hasUserSelected,
+    /** Returns the log to show instead of the selected node's log, or null. */
     otherLog() {
       const { pane, service, log, shownLog } = view.getState();
       if (pane === 'services' || service !== null) return null;

@@ -48,18 +48,12 @@ function preflightStatusLines({ plan }: LastPrintedPlan): readonly string[] {
   return [reading.length > 0 ? `still loading: ${reading.join(', ')}` : longVerdictLabel(plan).text];
 }
 
-interface CheckWatcher {
-  /** Resolves once every check has a result, or after the timeout. */
-  readonly known: Promise<void>;
-  readonly stop: () => void;
-}
-
 /** Prints each check when its result is known or changes, until stopped. */
 function watchChecks(
   { dialogue, upgrade, cluster }: PlanningContext,
   choices: UpgradeChoices,
   printed: LastPrintedPlan,
-): CheckWatcher {
+) {
   const { promise: known, resolve } = Promise.withResolvers<void>();
   let timer: NodeJS.Timeout | null = null;
   const heartbeat = setInterval(() => void dialogue.print(preflightStatusLines(printed)), heartbeatIntervalMs);
@@ -85,6 +79,7 @@ function watchChecks(
   dialogue.setStatusLines(() => preflightStatusLines(printed));
   printChanges();
   return {
+    /** Resolves once every check has a result, or after the timeout. */
     known,
     stop() {
       for (const one of [timer, heartbeat, deadline]) clearTimeout(one ?? undefined);
