@@ -6,7 +6,7 @@ const times = 5;
 /** From a service that crashes to its node's row that says so, and back, by way of the events of Talos. */
 export function events(): Promise<readonly Figure[]> {
   return withLab({}, async ({ terminal, practice, whenQuiet }) => {
-    await terminal.waitFor(/etcd 3\/3 *\n ● .*healthy/);
+    await terminal.waitFor(/etcd 3\/3 *\n [●○] .*healthy/);
     const fault = { name: 'service-failed', node: 'm1mac' } as const;
     const crashed: number[] = [];
     const recovered: number[] = [];

@@ -15,7 +15,7 @@ export async function fleet(): Promise<readonly Figure[]> {
     const elapsed = (): number => performance.now() - startedAt;
     await terminal.waitFor(/10\.64\.0\.1 .*healthy/);
     const firstRow = elapsed();
-    await terminal.waitFor(/nodes 500\/500.*\n ● .*healthy/, { timeoutMs: 60_000 });
+    await terminal.waitFor(/nodes 500\/500.*\n [●○] .*healthy/, { timeoutMs: 60_000 });
     const allHealthy = elapsed();
     terminal.write('G');
     await terminal.waitFor(lastRowWhole, { timeoutMs: 60_000 });

@@ -26,7 +26,7 @@ export async function keys(): Promise<readonly Figure[]> {
 
 /** Every row is there, and the first round is about to begin. */
 async function whenWhole({ terminal }: Lab): Promise<void> {
-  await terminal.waitFor(/nodes 500\/500.*\n ● .*healthy/, { timeoutMs: 60_000 });
+  await terminal.waitFor(/nodes 500\/500.*\n [●○] .*healthy/, { timeoutMs: 60_000 });
   await terminal.waitFor(getFleetHostname(12), { timeoutMs: 30_000 });
 }
 

@@ -52,7 +52,7 @@ async function changed({ terminal, practice }: Lab): Promise<Figure> {
 
 async function scrolled(): Promise<Figure> {
   return withLab({ scenario: createFleetScenario(500, Date.now()) }, async ({ terminal, whenQuiet }) => {
-    await terminal.waitFor(/nodes 500\/500.*\n ● .*healthy/, { timeoutMs: minuteMs });
+    await terminal.waitFor(/nodes 500\/500.*\n [●○] .*healthy/, { timeoutMs: minuteMs });
     await terminal.waitFor(getFleetHostname(12), { timeoutMs: minuteMs });
     await whenQuiet();
     const bytes = await bytesOf(terminal, async () => {

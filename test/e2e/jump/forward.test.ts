@@ -72,11 +72,11 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('the local talosctl in forw
     jump.onlyForward();
     await restart();
     const terminal = open();
-    await terminal.waitFor(/via jump.*nodes 3\/3.*\n ● .*healthy/);
+    await terminal.waitFor(/via jump.*nodes 3\/3.*\n [●○] .*healthy/);
     jump.stop();
     await terminal.waitFor(/nodes \?\/3.*\n ✖ jump host lost/);
     await jump.start();
-    await terminal.waitFor(/via jump.*nodes 3\/3.*\n ● .*healthy/);
+    await terminal.waitFor(/via jump.*nodes 3\/3.*\n [●○] .*healthy/);
     terminal.write('q');
     expect((await terminal.waitForExit()).exitCode).toBe(0);
     await eventually(() => expect(jump.isUsed()).toBe(false));

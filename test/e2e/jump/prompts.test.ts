@@ -61,7 +61,7 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('a prompt of ssh', () => {
       jump.protectKey(passphrase);
       const terminal = open('--jump-mode', mode);
       await typePassphrase(terminal);
-      await terminal.waitFor(/via jump.*\n ● .*healthy/);
+      await terminal.waitFor(/via jump.*\n [●○] .*healthy/);
       jump.cut();
       await terminal.waitFor(/press r to/);
       terminal.write('r');
@@ -71,7 +71,7 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('a prompt of ssh', () => {
       await eventually(() => expect(listSshProcesses(jump)).toEqual([]));
       terminal.write('r');
       await typePassphrase(terminal, /(Logging in to jump again.*){2}Enter passphrase/s);
-      await terminal.waitFor(/via jump.*\n ● .*healthy/);
+      await terminal.waitFor(/via jump.*\n [●○] .*healthy/);
     },
   );
 });

@@ -49,7 +49,7 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('the live view through a ju
     const { jump, lab } = await openJumpLab();
     async function open() {
       const opened = lab.open(['--jump', jump.destination], { columns: 200 });
-      await opened.waitFor(/via jump.*nodes 3\/3.*\n ● .*healthy/);
+      await opened.waitFor(/via jump.*nodes 3\/3.*\n [●○] .*healthy/);
       expect(jump.left()).toHaveLength(1);
       return opened;
     }
@@ -68,7 +68,7 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('the live view through a ju
     expect(terminal.text()).toMatch(/m1mac .*○ was healthy/);
     lab.fault('cordoned:intel');
     await jump.start();
-    await terminal.waitFor(/via jump.*\n ● .*healthy[\s\S]*intel .*cordoned/);
+    await terminal.waitFor(/via jump.*\n [●○] .*healthy[\s\S]*intel .*cordoned/);
     await terminal.waitFor(/kubelet log · following/);
 
     jump.freeze();
@@ -76,7 +76,7 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('the live view through a ju
     // The manual promises this time.
     await terminal.waitFor(lostPattern, { timeoutMs: 30_000 });
     await jump.start();
-    await terminal.waitFor(/via jump.*\n ● .*healthy/);
+    await terminal.waitFor(/via jump.*\n [●○] .*healthy/);
     await terminal.waitFor(/kubelet log · following/);
     terminal.write('q');
     expect(await terminal.waitForExit()).toEqual({ exitCode: 0, signal: 0 });
@@ -112,7 +112,7 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('the live view through a ju
       await terminal.waitFor(shown);
     }
     await typePassphrase(terminal);
-    await terminal.waitFor(/homelab .*via jump.*nodes 3\/3.*\n ● .*healthy/);
+    await terminal.waitFor(/homelab .*via jump.*nodes 3\/3.*\n [●○] .*healthy/);
     await press('C', /▸ \* homelab/);
     await press('j', /▸ +near/);
     await press('\r', /near .*nodes .\/1/);
@@ -122,7 +122,7 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('the live view through a ju
     await press('k', /▸ +homelab/);
     terminal.write('\r');
     await typePassphrase(terminal, /Enter passphrase.*Enter passphrase/s);
-    await terminal.waitFor(/via jump.*\n ● .*healthy[\s\S]*kubelet log · following/);
+    await terminal.waitFor(/via jump.*\n [●○] .*healthy[\s\S]*kubelet log · following/);
 
     // Ctrl+C ends neither the connection in a pager, nor the screen at the prompt.
     await press('l', /p pager/);

@@ -42,7 +42,7 @@ describe('a service that crashes', () => {
     lab.practice.clearFaults();
     await terminal.waitFor(healthyRow('192.168.1.102'));
     await terminal.waitFor(/^ services +● 11 healthy/m);
-    await terminal.waitFor(/^ ● The nodes are healthy/m);
+    await terminal.waitFor(/^ ○ The nodes are healthy/m);
     await quit(terminal);
   });
 });

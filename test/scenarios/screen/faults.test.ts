@@ -48,7 +48,7 @@ describe('a node that reboots', () => {
     await terminal.waitFor(healthyRow('192.168.1.102'));
     await terminal.waitFor(/intel .* <10 min$/m);
     expect(terminal.text()).not.toContain(noRoute);
-    await terminal.waitFor(/etcd 3\/3 *\n ● The nodes are healthy/);
+    await terminal.waitFor(/etcd 3\/3 *\n ○ The nodes are healthy/);
 
     await whenLogShown(terminal, 'intel · kubelet log · following');
     await expectHeard(lab, terminal, 'intel');
@@ -73,7 +73,7 @@ describe('a node that is unreachable at startup', () => {
     for (const address of others) expect(terminal.text()).toMatch(healthyRow(address));
     lab.practice.clearFaults();
     await whenHealthy(terminal);
-    await terminal.waitFor(/etcd 3\/3 *\n ● The nodes are healthy/);
+    await terminal.waitFor(/etcd 3\/3 *\n ○ The nodes are healthy/);
     expect(terminal.text()).not.toContain(error);
     await quit(terminal);
   });

@@ -18,7 +18,7 @@ async function loseNode(lab: Lab, notify: unknown): Promise<Terminal> {
     notify,
   });
   const terminal = lab.view();
-  await terminal.waitFor(/etcd 3\/3 *\n ● .*healthy/);
+  await terminal.waitFor(/etcd 3\/3 *\n ○ The nodes are healthy/);
   lab.fault('node-down:m1mac');
   return terminal;
 }

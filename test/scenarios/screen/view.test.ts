@@ -32,7 +32,7 @@ describe.each(sizes)('at %i×%i', (columns, rows) => {
   it('header, table and footer are there, and nothing is wider than the terminal', async () => {
     const terminal = await openView({ columns, rows });
     await terminal.waitFor(/etcd 3\/3/);
-    await terminal.waitFor(/^ ● The nodes are healthy/m);
+    await terminal.waitFor(/^ ○ The nodes are healthy/m);
     const screen = terminal.screen();
     expect(screen).toHaveLength(rows);
     expect(screen[0]).toMatch(/^ homelab .* nodes 3\/3 +apps \? +etcd 3\/3$/);
