@@ -176,10 +176,10 @@ function describeApps(cluster: ClusterState): Answer {
   if (down > 0)
     return { mood: 'failure', text: `${countApps(down)} down${degraded > 0 ? `, and ${degraded} degraded` : ''}.` };
   if (degraded > 0) return { mood: 'warning', text: `${countApps(degraded)} degraded.` };
-  const isAllUp = [...record.values()].every(({ state, isFiller }) => isFiller || state === 'up');
-  return isAllUp
-    ? { mood: 'healthy', text: 'Every application is up.' }
-    : { mood: 'plain', text: 'No application needs attention.' };
+  const unready = [...record.values()].filter(({ state, isFiller }) => !isFiller && state !== 'up');
+  if (unready.length === 0) return { mood: 'healthy', text: 'Every application is up.' };
+  const unmuted = unready.filter((app) => !isAppMuted(app, cluster)).length;
+  return { mood: 'plain', text: unmuted > 0 ? `${countApps(unmuted)} not ready.` : 'No application needs attention.' };
 }
 
 export const appsView: ViewDefinition<AppRow, AppListState> & CommandReport<AppListState> = {

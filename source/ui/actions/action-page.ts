@@ -42,7 +42,7 @@ const listEffects = ({ does, goal, outage }: ActionStep): readonly string[] =>
 
 function listQuestionFacts(step: ActionStep, isDrain: boolean): readonly Fact[] {
   const { stopOffer } = step;
-  const later = 'Nothing changes yet: you confirm the drain itself afterwards.';
+  const later = 'The pod stops only during the drain, which you confirm next.';
   return [
     ...(isDrain ? listOutageFacts(forecastForQuestion(step)) : []),
     toWholeFact('risk', 'warning', stopOffer ? [stopOffer.text] : listStepRisks(step)),

@@ -26,7 +26,7 @@ function timeRangeText({ at, endedAt, notBefore, isOngoing }: TimelineEntry): st
       ? formatDateAndTime(at)
       : `between ${formatDateAndTime(notBefore)} and ${formatDateAndTime(at)}`;
   if (isOngoing) return `${start}, ongoing`;
-  if (endedAt === null || formatDateAndTime(endedAt) === start) return start;
+  if (endedAt === null || formatDateAndTime(endedAt) === formatDateAndTime(at)) return start;
   const [day = '', minute] = formatDateAndTime(endedAt).split(' ');
   return `${start}, until ${formatDateAndTime(at).startsWith(day) ? minute : `${day} ${minute}`}`;
 }

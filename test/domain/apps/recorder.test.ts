@@ -258,3 +258,14 @@ it('stays in trouble if the restarted pod shows no crash, because its sandbox wa
   change(50, 'web-1', { problem: null, isInCrashLoop: false, crash: null });
   expect(app('web', 80)?.trouble).toBe('between crashes');
 });
+
+it('does not say that all is well while a rollout has no ready pod, unless its application is muted', () => {
+  const { own, change, at } = openRecorder(web);
+  own('web', { isRollingOut: true });
+  change(0, 'web-1', { problem: 'starting' });
+  const cluster = { ...clusterOf(homelabNodes), apps: ok(at(40)) };
+  const answer = (incidents?: ReturnType<typeof mutingApp>) =>
+    appsView.verdict({ cluster: { ...cluster, incidents }, viewState: initialAppList, nodes: [], now: 0 }).text;
+  expect(answer()).toBe('1 application is not ready.');
+  expect(answer(mutingApp(appKey('web')))).toBe('No application needs attention.');
+});

@@ -400,7 +400,9 @@ it('recommends no downgrade, whose plan would be blocked, if etcd has lost its q
     ...{ step: 'from 1.13', talosctl: '1.13.9', applications: [] },
     faults: [{ ...lasting('loses its quorum', '', [3, 'reboot', 0]), node: null }],
   });
-  expect(transcript).toMatch(/Stopped: etcd has no quorum.*what to do: Check whether .* can pull the etcd image/s);
+  expect(transcript).toMatch(
+    /Stopped: etcd has no quorum.*what to do: etcd has not started on .* its image can be pulled/s,
+  );
   expect(transcript).not.toContain('Recommended.');
 });
 

@@ -78,7 +78,7 @@ export const allCorruptRemedy =
 /** Explains an alarm and how to fix it, following "Maintenance" in etcd's operations guide. */
 export function getAlarmRemedy(alarm: string, hasMember = true): string {
   if (alarm === 'NOSPACE') {
-    return 'Defragment every member. Writes resume once you then disarm the alarm.';
+    return 'Defragment every member. Then disarm the alarm, so that writes resume.';
   }
   if (alarm === 'CORRUPT') {
     if (!hasMember) return unnamedCorruptionRemedy;

@@ -74,7 +74,7 @@ export function getNoSpaceRemedy(diagnosed: DiagnosedNode): Remedy {
     return { next: 'etcd has space again, but takes no writes until you disarm the alarm.', steps: [disarm] };
   const steps = [...defragment, disarm];
   if (action === 'defragment')
-    return { next: 'Free space in etcd first. Writes resume once you then disarm the alarm.', steps };
+    return { next: 'Defragment etcd to free space. Then disarm the alarm, so that writes resume.', steps };
   // Only a compaction frees what was deleted, and the API server starts each with a write (storage/etcd3/compact.go).
   return {
     next: `etcd is full of data. Delete unneeded objects, defragment and disarm the alarm: Kubernetes then frees their space within ten minutes. If the alarm comes back, ${raiseQuotaAdvice}.`,

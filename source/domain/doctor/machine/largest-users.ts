@@ -85,7 +85,7 @@ export function explainFullVar(getDetail: DiagnosedNode['getDetail']): Explanati
   const restBytes = (totalBytes ?? 0) - (availableBytes ?? 0) - sumBytes(sizes);
   if (!paths.includes('/var') && restBytes > 0) sizes.push({ name: 'other directories', bytes: restBytes });
   return {
-    next: 'Free some space, starting with the largest directory.',
+    next: 'Delete the pods that write the most, or data that you no longer need. The kubelet deletes unused images by itself.',
     evidence: [{ label: 'largest', text: formatLargest(sizes, formatBytes) }],
   };
 }

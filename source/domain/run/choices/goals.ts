@@ -105,7 +105,7 @@ export function describeGoal(
     ],
     skip: () => [
       `skip ${getRunUnit(state.plan.nodes) === 'step' ? 'this step' : name}`,
-      next ? `${next} is next` : 'the run ends',
+      next ? `${next} is next, if the checks pass` : 'the run ends',
     ],
     abort: () => ['end the run', describeEnding(state, turn)],
     'skip watch': () => ['skip the watch', 'a late crash may go unseen'],

@@ -70,7 +70,8 @@ const shortcuts: readonly OfferedChoice[] = ['skip watch', 'skip jobs', 'take ov
 const isLastResort = ({ choice, isRecommended }: Offer): boolean => choice === 'end talosctl' && !isRecommended;
 
 function pickOffers(state: RunState, offers: readonly Offer[], reported: ReportedProgress | null): readonly Offer[] {
-  if (findAbsence(state, reported)) return offers.filter(({ choice }) => choice === 'uncordon' || choice === 'abort');
+  if (findAbsence(state, reported))
+    return ['abort', 'uncordon'].flatMap((wanted) => offers.filter(({ choice }) => choice === wanted));
   if (!isStopped(state) && !state.finalProblems?.length)
     return offers.filter(({ choice }) => shortcuts.includes(choice));
   return offers
