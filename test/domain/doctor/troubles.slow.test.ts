@@ -294,7 +294,7 @@ function withBystanders(
     return [
       name,
       {
-        addresses: [{ address: `${address}/24`, link: link.name, scope: 'global' }],
+        addresses: [{ address: `${address}/24`, link: link.name, scope: 'global', flags: [] }],
         ...own,
         links: [...(own.links ?? [link]), spare],
         kernelLog: [...lines, ...(own.kernelLog ?? [])],
