@@ -49,6 +49,15 @@ function cannotBeScheduled(pod: AppPod, { listEvents, downNodes, isReported }: P
   return !events.some((event) => isAboutPod(pod, event) && ['TriggeredScaleUp', 'Nominated'].includes(event.reason));
 }
 
+/** Whether the kubelet has given an error for this pod since that time or longer, and has still not started it. */
+export const hasFailedToStartSince = (pod: AppPod, events: readonly PodWarning[], time: number): boolean =>
+  pod.phase === 'Pending' &&
+  pod.started === 0 &&
+  events.some(
+    (event) =>
+      isAboutPod(pod, event) && isStartFailure(event) && !delayPattern.test(event.message) && (event.at ?? 0) <= time,
+  );
+
 /** Whether Kubernetes says why this pod cannot start, and has had time to get over it. */
 export function hasLastingError(pod: AppPod, surroundings: PodSurroundings, now: number): boolean {
   const { problem, failing, createdAt, changedAt, node } = pod;
@@ -62,9 +71,7 @@ export function hasLastingError(pod: AppPod, surroundings: PodSurroundings, now:
     const probe = events.findLast((event) => event.reason === 'Unhealthy');
     return wrongProbePattern.test(probe?.message ?? '');
   }
-  const isLasting = (event: PodWarning): boolean =>
-    isStartFailure(event) && !delayPattern.test(event.message) && now - (event.at ?? 0) >= minuteMs;
-  return pod.phase === 'Pending' && pod.started === 0 && events.some(isLasting);
+  return hasFailedToStartSince(pod, events, now - minuteMs);
 }
 
 /** Whether any of an application's pods has one. Of those that wait, only the ones whose events are read count. */

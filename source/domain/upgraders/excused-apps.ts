@@ -1,3 +1,4 @@
+import { errorGraceMs, hasFailedToStartSince } from '../apps/stated-errors.ts';
 import type { Application, AppPod } from '../apps/types.ts';
 import { minuteMs } from '../base/duration.ts';
 
@@ -41,8 +42,16 @@ export function listExcusedApps(apps: readonly Application[], nodes: WorkedNames
 /** The kubelet's longest back-off is five minutes. */
 const recoveryLimitsMs = { usual: minuteMs, afterCrash: 6 * minuteMs };
 
+/** A volume may wait for a server that has only just returned. A sandbox needs nothing but its node, which has had its time. */
+function hasLastingSandboxError({ pods, events = [] }: Application, now: number): boolean {
+  const errors = events.filter(({ reason }) => reason === 'FailedCreatePodSandBox');
+  return pods.some((pod) => !pod.isNodeDown && hasFailedToStartSince(pod, errors, now - errorGraceMs));
+}
+
 /** An application gets time to recover once its excuse has ended, until it crashes again. */
-export function isRecovering({ pods }: Application, excusedAt: number, now: number): boolean {
+export function isRecovering(app: Application, excusedAt: number, now: number): boolean {
+  if (excusedAt < now && hasLastingSandboxError(app, now)) return false;
+  const { pods } = app;
   const crashes = pods.flatMap(({ problem, crash }) => (problem !== null && crash ? crash.at : []));
   const limitMs = recoveryLimitsMs[crashes.length > 0 ? 'afterCrash' : 'usual'];
   return now - excusedAt < limitMs && crashes.every((at) => at <= excusedAt + clientLeadMs);

@@ -103,3 +103,21 @@ it('returns the same record while nothing changes', () => {
   const record = toRecord(database());
   expect(judge(record, rebooting, minute(2))).toBe(judge(record, rebooting, minute(3)));
 });
+
+it.each([
+  ['FailedCreatePodSandBox', '401 Unauthorized', 0.5, true],
+  ['FailedCreatePodSandBox', '401 Unauthorized', 2, false],
+  ['FailedCreatePodSandBox', 'context deadline exceeded', 0.5, false],
+  ['FailedMount', 'mount.nfs: Connection refused', 0.5, false],
+])(
+  'with %s "%s" since minute %d, the alarm comes as soon as the node has had its time: %s',
+  (reason, message, at, expected) => {
+    const pod = waitingPod('intel', { phase: 'Pending', createdAt: minute(0) });
+    const [namespace = '', name] = pod.id.split('/');
+    const events = [{ namespace, object: `Pod/${name}`, reason, message, at: minute(at), lastAt: minute(3) }];
+    const record = toRecord(troubledApp(0, [pod], { events }));
+    const judge = createAppJudge();
+    expect(judge(record, starting, minute(3)).get(appKey('zigbee'))?.isTroubled).toBe(false);
+    expect(judge(record, clusterOf(upgradeNodes()), minute(3.1)).get(appKey('zigbee'))?.isTroubled).toBe(expected);
+  },
+);
