@@ -1,6 +1,6 @@
 /**
  * Each command beside the same job by hand. In `byHand`, `ALL`, `CP`, `ONE` and `LAST` choose the nodes of a talosctl
- * command, and `kubectl` begins one of kubectl. `EACH` runs it for each node, with that node's `FILE`. In a command,
+ * command, and `kubectl` begins one of kubectl. `EACH` runs it for each `NODE`, with that node's `FILE`. In a command,
  * `LAST` is the last node's name, `FOLDER` has those files, and `OUTPUT` is a file that does not exist yet.
  */
 export interface CommandRow {
@@ -25,8 +25,8 @@ export const commandRows: readonly CommandRow[] = [
   row('services', 5, 'ALL service'),
   row('services LAST', 4, 'LAST service'),
   row('apps', 8, 'kubectl get pods,deployments,daemonsets,statefulsets -A'),
-  row('drift --folder FOLDER', 9, 'EACH apply-config --dry-run -f FILE'),
-  more('apply --dry-run --folder FOLDER', 62, 'EACH apply-config --dry-run -f FILE'),
+  row('drift --folder FOLDER', 9, 'EACH -n NODE apply-config --dry-run -f FILE'),
+  more('apply --dry-run --folder FOLDER', 62, 'EACH -n NODE apply-config --dry-run -f FILE'),
   more('convert --dry-run --folder FOLDER', 22, 'EACH validate -m metal -c FILE'),
   row('support LAST -O OUTPUT', 21, 'LAST support -O OUTPUT'),
   row('etcd snapshot OUTPUT', 9, 'ONE etcd snapshot OUTPUT'),

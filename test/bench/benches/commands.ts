@@ -65,7 +65,7 @@ export async function commands(): Promise<readonly Figure[]> {
       const [first = '', ...words] = splitLine(line);
       if (first === 'EACH') {
         const runOn = (node: ListedNode) =>
-          run('talosctl', '-n', node.address, ...words.map((word) => (word === 'FILE' ? getFile(node) : word)));
+          run('talosctl', ...words.map((word) => ({ NODE: node.address, FILE: getFile(node) })[word] ?? word));
         return nodes.map(runOn).reduce((worst, result) => (worst.status === 0 ? result : worst));
       }
       const addresses = groups[first]?.map(({ address }) => address);
