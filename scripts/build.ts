@@ -121,11 +121,15 @@ await joinStages(
     ['source/commands/view/sources.ts'],
     ['source/commands/view/screen.ts'],
   ],
-  [['tabs'], ['logs'], ['views', 'actions', 'nodes', 'health', 'kubeconfig', 'timeline']].map((names) => [
-    'source/cli.ts',
-    'source/commands/main.ts',
-    ...names.map((name) => `source/commands/${name}/run.ts`),
-  ]),
+  [
+    ...[['tabs'], ['logs'], ['views', 'actions', 'nodes', 'health', 'kubeconfig', 'timeline']].map((names) => [
+      'source/cli.ts',
+      'source/commands/main.ts',
+      ...names.map((name) => `source/commands/${name}/run.ts`),
+    ]),
+    ['json', 'schema', 'problems', 'choice-case', 'resolve-config-file'].map((name) => `source/config/${name}.ts`),
+    ['source/kubernetes/cluster/read-kubernetes.ts'],
+  ],
 );
 // Programs of their own share no files with it.
 const { metafile: others } = await build({

@@ -89,7 +89,7 @@ function groupFiles(stages: readonly FileSet[], commands: readonly FileSet[]): r
  * finds them where they were, as files that only pass on the joined ones' exports.
  *
  * @param stages - the sources that begin each stage of the start, in order
- * @param commands - for each kind of command without a screen, the sources that it loads. Files are joined only if the same
+ * @param commands - for each kind of command without a screen, and each part that most load later, its sources. Files are joined only if the same
  * kinds need them, so no command loads what only others or the screen need.
  */
 export async function joinStages(
