@@ -218,6 +218,20 @@ describe('a reboot initiated by Talos', () => {
     expect(found?.cause.text).toBe('Talos rebooted itself: its boot failed, at startAllServices');
     expect(found?.cause.next).not.toMatch(/power|cooling|memory/);
   });
+
+  it.each([
+    ['an older Talos', { from: 'v1.13.3', to: 'v1.12.4', at: ago(10) }, 'warning'],
+    ['a newer Talos', { from: 'v1.12.4', to: 'v1.13.3', at: ago(10) }, 'notice'],
+    ['the Talos that it went back to yesterday', { from: 'v1.13.3', to: 'v1.12.4', at: ago(1440) }, 'notice'],
+  ])('after a failed upgrade, into %s', (_, change, severity) => {
+    const { cluster, viewState } = doctorInput({ cluster: withRyzen({}, { versionChange: { ...change, by: null } }) });
+    const failed = lastBoot('upgrade request received', 'upgrade sequence: 12 phase(s)', 'upgrade sequence: failed');
+    const stops = new Map([[addresses.ryzen, [{ ...failed, at: ago(10), version: null }] as never]]);
+    const { groups, notices } = selectDiagnosis(cluster, { ...viewState, stops });
+    const found = [...groups, ...notices].find(({ cause }) => cause.name === 'reboots')?.cause;
+    expect(found?.severity).toBe(severity);
+    expect(found?.text.startsWith('Talos fell back from v1.13.3 to v1.12.4')).toBe(severity === 'warning');
+  });
 });
 
 describe('muting', () => {

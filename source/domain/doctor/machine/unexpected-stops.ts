@@ -6,7 +6,9 @@ import { getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { isInstallationOnly, type PastChange } from '../../cluster/history/history.ts';
 import { getKubernetesName } from '../../cluster/inventory/kubernetes-nodes.ts';
+import type { NodeRecord } from '../../cluster/nodes/node.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
+import { compareVersions } from '../../talos/versions.ts';
 import { captureKernelLogHint, failedBootHint } from '../../timeline/absence-entries.ts';
 import type { KnownBoot } from '../../timeline/known-boots.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
@@ -29,6 +31,18 @@ const singleStopTemplate = {
 /** Talos gives up on a boot after 70 minutes, so a machine in such a loop reboots within this time. */
 const bootTimeoutMs = 75 * minuteMs;
 
+/** After a failed upgrade, Talos boots its other installation, which may be older than the one that ran. */
+function describeFallback({ versionChange }: NodeRecord, boot: KnownBoot) {
+  const { from = null, to = '', at = 0 } = versionChange ?? {};
+  const isSameBoot = Math.abs(at - boot.at) < bootTimeoutMs && to === (boot.version ?? to);
+  if (from === null || !isSameBoot || compareVersions(to, from) >= 0) return null;
+  return {
+    severity: 'warning',
+    text: withDetails(`Talos fell back from ${from} to ${to}`, boot.detail),
+    next: `${failedBootHint} Then upgrade it again.`,
+  } as const;
+}
+
 function findFailedBoots({ node, now }: DiagnosedNode, boots: readonly KnownBoot[]): Findings {
   const last = boots.at(-1);
   if (!last || now - last.at > bootTimeoutMs) return [];
@@ -43,6 +57,7 @@ function findFailedBoots({ node, now }: DiagnosedNode, boots: readonly KnownBoot
     next: failedBootHint,
     steps: [lookWithTalosTui('logs', node.address, '--previous')],
     since: last.at,
+    ...describeFallback(node, last),
   };
 }
 
