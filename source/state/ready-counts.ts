@@ -53,10 +53,13 @@ export function countReadyApps(state: ClusterState): ReadyCount {
 }
 
 export function countReadyVoters(state: ClusterState): ReadyCount {
-  const { members, quorum, list, isPending, notAllowed, healthyVoters } = selectEtcd(state);
+  const { members, quorum, list, isPending, notAllowed, alarms } = selectEtcd(state);
   if (!members || notAllowed) return unknownCount;
   // Without quorum and the member list, the count is a guess.
   const isDoubted = quorum?.held ? selectEtcdDoubt(state) !== null : list !== 'read';
   const isUnknown = state.linkOutage || isPending || !quorum || isDoubted;
-  return { ready: isUnknown ? null : healthyVoters, total: members.filter(({ learner }) => !learner).length };
+  const voters = members.filter(({ learner }) => !learner);
+  // A member with an alarm still votes, but it is not OK.
+  const ready = voters.filter(({ id, healthy }) => healthy && !alarms?.some(({ memberId }) => memberId === id)).length;
+  return { ready: isUnknown ? null : ready, total: voters.length };
 }

@@ -135,11 +135,11 @@ function joinEqualWarnings(plan: AnyPlan, warnings: readonly PlanWarning[]): rea
   });
 }
 
-/** A release on the path, a changed configuration, or a node that goes down undrained can each cause an outage. */
+/** A release on the path, a cordon, a changed configuration, or a node that goes down undrained can each cause an outage. */
 function isRisk(warning: PlanWarning, { kind, plan }: PlanPageInput): boolean {
   const { check } = warning;
   const hasGraveTopic = listFindingKeys(check, warning).some(({ id }) => isGrave(id));
-  if (isGrave(check) || hasGraveTopic || check === 'path' || plan.verdict === 'blocked') return true;
+  if (isGrave(check) || hasGraveTopic || ['path', 'cordons'].includes(check) || plan.verdict === 'blocked') return true;
   return kind !== 'talos' && (check === 'configuration' || check === 'kubernetes');
 }
 

@@ -20,6 +20,12 @@ it('shows a warning as a risk only if it is about an outage, the quorum or data'
   expect(listRisks(space, check('drain', [makeWarning('last', 'a pod is lost', null)]))).toEqual(['a pod is lost']);
 });
 
+it('shows a cordon as a risk, because pods may have nowhere to go', () => {
+  expect(listRisks(check('cordons', [makeWarning('cordoned', 'intel is cordoned', null)]))).toEqual([
+    'intel is cordoned',
+  ]);
+});
+
 it('keeps the other warnings in the costs of a printed plan', () => {
   expect(summarizeUpgradeCosts(planWith(space)).risks).toContain('little space is left');
 });

@@ -121,7 +121,7 @@ function nameContainerLogs(sources: readonly LogSource[], takenNames: readonly s
   const prefix = `${containers[0]?.workload}-`;
   const isOneWorkload = takenNames.length === 0 && texts.every((text) => text.startsWith(prefix));
   const shortTexts = abbreviate(texts, [
-    (text) => (isOneWorkload ? text.slice(prefix.length) : text.replace(/^(.{6}).{2,}(.{5})$/, '$1…$2')),
+    (text) => (isOneWorkload ? text.slice(prefix.length) : text.replace(/^(.{6}).{5,}(.{5})$/, '$1…$2')),
   ]);
   return containers.map(({ source, fullName }, index) => ({
     source,
@@ -181,9 +181,15 @@ export function describeSources(sources: readonly LogSource[], nodeNames: (addre
       sources.map((source) => (source.kind === 'container' ? splitContainerName(source).container : source.name)),
     ),
   ];
-  if (sources.length === 1) {
+  // The starts of one container are one log.
+  const logCount = countDistinct(
+    sources.map((one) =>
+      one.kind === 'container' ? `${one.address} ${splitContainerName(one).fullName}` : getLogSourceKey(one),
+    ),
+  );
+  if (logCount === 1) {
     return `${nodes[0]} · ${names[0]}${first.kind === 'events' ? '' : ' log'}`;
   }
   const nameList = names.length > maxListedNames ? '' : `: ${names.join(', ')}`;
-  return `${sources.length} logs${nameList} of ${formatNamesOrCount(nodes, 'nodes')}`;
+  return `${logCount} logs${nameList} of ${formatNamesOrCount(nodes, 'nodes')}`;
 }

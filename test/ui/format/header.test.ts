@@ -41,6 +41,13 @@ describe('the header', () => {
     expect(textOf(state, 56)).toBe('homelab | OK: | nodes 1/3 | apps ? | etcd 2/3');
   });
 
+  it('does not count an etcd member with an alarm as OK', () => {
+    const full = homelabNode('m1mac', {
+      etcdStatus: { ...etcdStatusOf('m1mac'), alarms: [{ memberId: memberId('m1mac'), alarm: 'NOSPACE' }] },
+    });
+    expect(textOf(clusterOf([...homelabNodes.slice(0, 2), full]), 56)).toContain('etcd 2/3');
+  });
+
   it('marks production before the name', () => {
     const state = clusterOf(homelabNodes, { production: true });
     expect(textOf(state, 40)).toBe('PRODUCTION | homelab | OK: | nodes 3/3');

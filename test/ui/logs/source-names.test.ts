@@ -115,6 +115,7 @@ describe('describeSources', () => {
     [[createServiceLogSource('a', 'etcd')], 'ryzen · etcd log'],
     [[createEventLogSource('a')], 'ryzen · events'],
     [[createContainerLogSource('a', pod('apiserver', '9a8'))], 'ryzen · apiserver log'],
+    [['9a8', 'b17'].map((id) => createContainerLogSource('a', pod('apiserver', id))), 'ryzen · apiserver log'],
     [[createServiceLogSource('a', 'etcd'), createServiceLogSource('b', 'etcd')], '2 logs: etcd of ryzen, intel'],
     [[createServiceLogSource('a', 'etcd'), createKernelLogSource('a')], '2 logs: etcd, kernel of ryzen'],
   ])('%j', (sources, words) => {
