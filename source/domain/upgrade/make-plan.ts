@@ -171,7 +171,11 @@ function planNodes(input: PlanInput, step: TalosUpgradeStep | null, goal: StepTa
     if (part === 'upgrade') return [];
     return [{ ...buildBaseNodePlan(input, node, part), place: explainSkip(part, getTalosVersion(node), goal) }];
   });
-  return [...upgraded, ...others];
+  // A node whose version is unknown blocks the plan, so it must not hide behind those that are left alone.
+  const { unknown = [], settled = [] } = Object.groupBy(others, ({ part }) =>
+    part === 'not known' ? 'unknown' : 'settled',
+  );
+  return [...upgraded, ...unknown, ...settled];
 }
 
 /** Returns true if every node is known to be at the target or to stay as it is. */

@@ -1,3 +1,4 @@
+import { joinFirst } from '../../domain/base/count-text.ts';
 import type { Fact } from '../../domain/base/frame.ts';
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import type { ImageChoice, NodePlan, UpgradePlan } from '../../domain/preflight/plan.ts';
@@ -86,11 +87,21 @@ const roleOrderLabels = {
 export const hasBothRoles = ({ nodes }: UpgradePlan): boolean =>
   new Set(nodes.filter(({ part }) => part === 'upgrade').map(({ role }) => role)).size > 1;
 
+const maxNamedPools = 4;
+
+/** In the order of their turns. */
+function listUpgradedPools(screen: Screen, { nodes }: UpgradePlan): readonly string[] {
+  const { byId } = screen.cluster().nodes;
+  return [...new Set(nodes.flatMap(({ address, part }) => (part === 'upgrade' && byId[address]?.pool) || []))];
+}
+
 function listChosenFacts(screen: Screen, plan: UpgradePlan): readonly Fact[] {
   const { order, sequence, canary } = screen.view.getState().upgrade.choices;
   const edits = plan.nodes.flatMap(({ image }) => image?.edits ?? []).map((edit) => describeSchematicEdits([edit]));
   const phrases: string[] = [];
   if (hasBothRoles(plan)) phrases.push(roleOrderLabels[order]);
+  const pools = listUpgradedPools(screen, plan);
+  if (pools.length > 1) phrases.push(`pool by pool (${joinFirst(pools, maxNamedPools)})`);
   if (sequence.length > 0) phrases.push('moved by hand');
   if (canary !== null) phrases.push(`${screen.nodeName(canary)} as canary`);
   return [

@@ -97,6 +97,13 @@ describe('a selection', () => {
     expect(terminal.text().match(/ \d+ (?:worker|control)-\d+/g)).toEqual([' 1 worker-007']);
   });
 
+  it('names its pools in the plan, and shows a silent node before those that are excluded', async () => {
+    const args = ['upgrade', '--to', 'v1.13.9', '-l', 'pool in (gpu,storage)'];
+    await (await openPools()).view({ ...size, args }).waitFor(/order +pool by pool \(storage, gpu\)/);
+    const blocked = (await openPools('node-down:worker-009')).view({ ...size, args });
+    await blocked.waitFor(/Blocked.*worker-007[^\n]*\n[^\n]*worker-009 /s);
+  });
+
   it('does not resume a run of other nodes', async () => {
     const lab = await openPools();
     const upgrade = ['upgrade', '--plain', '--to', 'v1.13.9'];
