@@ -120,7 +120,9 @@ function listWarnings({ checks, verdict }: AnyPlan, blocked: ReadonlySet<string>
     )
     // Every plan of this cluster has the same warning about its endpoint.
     .toSorted((a, b) => Number(a.check === 'cluster-endpoint') - Number(b.check === 'cluster-endpoint'));
-  return [...all.filter(isUrgent), ...others];
+  // What a wipe destroys cannot be undone, so it is the last to be cut.
+  const urgent = all.filter(isUrgent).toSorted((a, b) => Number(b.check === 'wipe') - Number(a.check === 'wipe'));
+  return [...urgent, ...others];
 }
 
 /** Nodes with the same warning share one item. */

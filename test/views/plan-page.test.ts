@@ -26,6 +26,14 @@ it('shows a cordon as a risk, because pods may have nowhere to go', () => {
   ]);
 });
 
+it('shows what a wipe destroys before the other risks', () => {
+  const quorum = check('quorum', [makeWarning('margin', 'etcd cannot lose another', null)]);
+  const wipe = { ...quorum, id: 'wipe' as never, findings: [makeWarning('local', 'a volume is destroyed', null)] };
+  const plan = { ...planWith(), checks: [quorum, wipe] };
+  const { facts } = buildPlanPage({ kind: 'talos', plan, duration: null });
+  expect(facts[0]?.items).toEqual(['a volume is destroyed', 'etcd cannot lose another']);
+});
+
 it('keeps the other warnings in the costs of a printed plan', () => {
   expect(summarizeUpgradeCosts(planWith(space)).risks).toContain('little space is left');
 });

@@ -30,7 +30,7 @@ function explainMissingLines(
   if (waiting.length > 0)
     return {
       mood: 'unknown',
-      text: `Waiting for a match: no container of ${formatNameList(waiting.map(formatSelection))} is running.`,
+      text: `Waiting for a container of ${formatNameList(waiting.map(formatSelection))} to start.`,
     };
   return null;
 }

@@ -152,7 +152,7 @@ const troubles: readonly (readonly [name: string, first: string, wanted: Case])[
   ],
   [
     'etcd-join',
-    'ryzen: its etcd is not a member yet',
+    'ryzen: etcd has not joined yet',
     { cluster: withService(service('etcd', 'Preparing', 'Running pre state')) },
   ],
   [

@@ -45,7 +45,7 @@ it('follows a Deployment across a rollout, and keeps the pause and the filter', 
 
 it('waits for a typed workload that has no pod', async () => {
   const { terminal } = await openHomelab();
-  await press(terminal, 'Ldeploy/cart\r', 'Waiting for a match: no container of deploy/cart is running.');
+  await press(terminal, 'Ldeploy/cart\r', 'Waiting for a container of deploy/cart to start.');
 });
 
 it('shows what all nodes logged around a crash in the timeline, also before the reboot', async () => {

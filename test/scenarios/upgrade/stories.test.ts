@@ -401,7 +401,7 @@ it('recommends no downgrade, whose plan would be blocked, if etcd has lost its q
     faults: [{ ...lasting('loses its quorum', '', [3, 'reboot', 0]), node: null }],
   });
   expect(transcript).toMatch(
-    /Stopped: etcd has no quorum.*what to do: etcd has not started on .* its image can be pulled/s,
+    /Stopped: etcd has no quorum.*what to do: etcd has not started on .* image can be pulled/s,
   );
   expect(transcript).not.toContain('Recommended.');
 });

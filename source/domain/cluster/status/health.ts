@@ -173,6 +173,9 @@ function getFindingKey(symptom: NodeSymptom): string {
   }
 }
 
+/** Talos' names for what it waits for would not say that anything is wrong. */
+const conditionLabels: Readonly<Record<string, string>> = { services: 'unready service' };
+
 /** The text is kept short for the node list. */
 function toSymptomReason(symptom: NodeSymptom): HealthReason {
   switch (symptom.kind) {
@@ -185,7 +188,7 @@ function toSymptomReason(symptom: NodeSymptom): HealthReason {
       return toServiceReason(symptom.service);
     case 'condition': {
       const { name, reason } = symptom;
-      const own = createHealthReason(`condition ${name}`, name, reason);
+      const own = createHealthReason(`condition ${name}`, conditionLabels[name] ?? name, reason);
       if (name === 'staticPods') return { ...own, ...compactStaticPods(reason) };
       return reason.startsWith(`${name} `) ? { ...own, clause: getFirstClause(reason), text: reason } : own;
     }

@@ -49,7 +49,7 @@ function getWipedMembersRemedy(missing: readonly DiagnosedNode[]): Partial<Pick<
   if (missing.length === 0 || !missing.every(({ node }) => !isUnresponsive(node) && isEtcdWaitingToJoin(node)))
     return {};
   return {
-    next: `etcd has not started on ${formatNameList(missing.map(({ node }) => nodeName(node)))}. If its data there was wiped, only a snapshot helps, because nothing can join without a quorum. Otherwise check that its image can be pulled.`,
+    next: `etcd has not started on ${formatNameList(missing.map(({ node }) => nodeName(node)))}. If the data there was wiped, only a snapshot helps, because nothing can join without a quorum. Otherwise check that etcd’s image can be pulled.`,
     steps: [{ action: 'restore' }],
   };
 }

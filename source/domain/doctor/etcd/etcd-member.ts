@@ -139,7 +139,7 @@ function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): Findi
     name: 'etcd-join',
     key: since === null ? learnerKey : memberKey,
     severity: isLate && since !== null ? 'bad' : 'warning',
-    text: since === null ? `its etcd member ${learnerProblem.wording}, without a vote` : 'its etcd is not a member yet',
+    text: since === null ? `its etcd member ${learnerProblem.wording}, without a vote` : 'etcd has not joined yet',
     next: isLate
       ? 'Check that this node and the other control planes can reach each other on port 2380.'
       : learnerProblem.next,

@@ -140,8 +140,10 @@ function describeNodes(group: Group<ClusterProblem>, isBrief: boolean, before: r
 
 function describeApps(group: Group<ClusterProblem>): Headline {
   const named = canNameAll(withoutNamespaces(listNames(group, 'app'))) ? group : [];
+  // A CronJob's name, such as "backup", would be taken for the thing itself.
+  const kind = group.length === 1 && group[0].isRecurring ? 'the CronJob ' : '';
   return {
-    text: `${describeNames(group, 'is', 'are')} ${group[0].short}`,
+    text: `${kind}${describeNames(group, 'is', 'are')} ${group[0].short}`,
     statedKeys: toKeys(named.filter(({ appCause }) => !appCause)),
     downApps: listDownApps(named),
   };
@@ -207,7 +209,7 @@ function listClauses(groups: readonly Group<ClusterProblem>[], isBrief: boolean)
 }
 
 /**
- * A lost quorum and lost data come first. Two problems are always named, and further ones counted if they do not fit.
+ * A lost quorum and lost data come first. Two problems are always named; of more, those that do not fit are counted.
  * @param problems - the worst first
  */
 export function describeProblems(problems: readonly ClusterProblem[], maxLength: number): Headline {
@@ -215,7 +217,7 @@ export function describeProblems(problems: readonly ClusterProblem[], maxLength:
   const groups = groupBy(sorted, getGroupKey);
   const brief = listClauses(groups, true);
   const candidates = [describeInFull(groups), joinClauses(listClauses(groups, false), '; '), joinClauses(brief, '; ')];
-  for (let count = brief.length - 1; count >= 2; count -= 1) {
+  for (let count = brief.length - 1; count >= (brief.length > 2 ? 1 : 2); count -= 1) {
     const rest = { ...noHeadline, text: pluralize(brief.length - count, 'more problem') };
     candidates.push(joinClauses([...brief.slice(0, count), rest], '; '));
   }

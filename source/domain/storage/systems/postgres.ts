@@ -24,7 +24,7 @@ const moveInstanceRemedy = `move an instance to another node, or ${disableBudget
 
 /** A deleted primary begins with PostgreSQL's smart shutdown (instance_manager.md in CloudNativePG). */
 const describeShutdown = ({ smartShutdownSeconds }: PostgresDatabase): string =>
-  `refuses new clients at once, and waits up to ${smartShutdownSeconds} s for the others`;
+  `refuses new clients at once, and waits up to ${smartShutdownSeconds} s for those that are connected`;
 
 function findFenceBlocker(database: PostgresDatabase): DrainBlocker | null {
   const names = listFencedNames(database);

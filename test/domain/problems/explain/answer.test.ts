@@ -50,6 +50,27 @@ it.each<[string, string, Partial<HealthyAnswerSources>]>([
     'warning',
     { problems: [clock, disk, ...others.map((name) => problemOn(`worker-with-${name}`, name))] },
   ],
+  [
+    'intel is not responding; 2 more problems.',
+    'failure',
+    {
+      problems: [down, ...['clock', 'disk-full'].map((name) => problemOn(`${'w'.repeat(50)}-${name}`, name as never))],
+    },
+  ],
+  [
+    'The CronJob backup is failing.',
+    'warning',
+    {
+      problems: [
+        {
+          ...problemOn('', 'application'),
+          subject: { kind: 'app', name: 'a/backup' },
+          short: 'failing',
+          isRecurring: true,
+        },
+      ],
+    },
+  ],
   ['a and b are not responding.', 'failure', { problems: ['a', 'b'].map(on) }],
   ['3 nodes are not responding.', 'failure', { problems: ['a', 'b', 'c'].map(on) }],
 ])('answers: %s', (text, mood, sources) => {

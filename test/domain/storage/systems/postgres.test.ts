@@ -80,7 +80,7 @@ it('a single-instance database blocks the drain, and a remedy is suggested', () 
     budget: 'data/shop-primary',
     message: 'CloudNativePG will block the drain of ryzen: the database data/shop has only one instance',
     remedy:
-      'add a second instance, set spec.enablePDB to false, or override this: the drain then stops it gracefully. It refuses new clients at once, and waits up to 180 s for the others',
+      'add a second instance, set spec.enablePDB to false, or override this: the drain then stops it gracefully. It refuses new clients at once, and waits up to 180 s for those that are connected',
     stoppablePod: 'data/shop-1',
   });
 });
