@@ -89,7 +89,7 @@ describe('--json, while the machines boot', () => {
         reasons: [
           'stage booting',
           'etcd preparing: Running pre state',
-          'services: etcd not running, kubelet not running',
+          'unready services: etcd not running, kubelet not running',
         ],
       });
     }

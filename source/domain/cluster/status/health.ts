@@ -174,7 +174,7 @@ function getFindingKey(symptom: NodeSymptom): string {
 }
 
 /** Talos' names for what it waits for would not say that anything is wrong. */
-const conditionLabels: Readonly<Record<string, string>> = { services: 'unready service' };
+const conditionLabels: Readonly<Record<string, string>> = { services: 'unready services' };
 
 /** The text is kept short for the node list. */
 function toSymptomReason(symptom: NodeSymptom): HealthReason {
