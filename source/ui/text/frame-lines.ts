@@ -48,6 +48,15 @@ function wrapItems({ items, isList, mood }: Fact<string>, count: number, width: 
   return shown.flatMap((text, at) => wrapText(mark + text + (more && at === count - 1 ? ` (${more})` : ''), width));
 }
 
+/** A program's error has its cause at the end, so that gets half of the rows. */
+function keepBothEnds(lines: readonly string[], width: number, rows: number, more: string): readonly string[] {
+  const tailRows = more === '' ? Math.floor((rows - 1) / 2) : 0;
+  const head = lines.slice(0, rows - 1 - tailRows);
+  const tailStart = lines.length - tailRows;
+  const middle = truncateMiddle(lines.slice(head.length, tailStart).join(' '), width - more.length);
+  return [...head, middle + more, ...lines.slice(tailStart)];
+}
+
 function fitItems(fact: Fact<string>, width: number, rows: number): readonly string[] {
   const { items, keep = 0 } = fact;
   const all = wrapItems(fact, items.length, width);
@@ -59,8 +68,8 @@ function fitItems(fact: Fact<string>, width: number, rows: number): readonly str
   const first = wrapItems({ ...fact, items: items.slice(0, 1) }, 1, width);
   const rest = fact.isList ? `, +${items.length - 1}` : ` (+${items.length - 1})`;
   const more = items.length > 1 ? rest : '';
-  const cut = fact.keepsEnd ? truncateMiddle : truncate;
-  return [...first.slice(0, rows - 1), cut(first.slice(rows - 1).join(' '), width - more.length) + more];
+  if (fact.keepsEnd) return keepBothEnds(first, width, rows, more);
+  return [...first.slice(0, rows - 1), truncate(first.slice(rows - 1).join(' '), width - more.length) + more];
 }
 
 /** Each fact gets a row, and all that it must keep, even beyond `rows`. Further rows are shared in turn. */
