@@ -1,10 +1,16 @@
 import { type Advise, lookWithTalosctl } from '../advice/steps.ts';
 import { toCanonicalHost } from '../base/address.ts';
 import { formatTimeSince } from '../base/age.ts';
+import { minuteMs } from '../base/duration.ts';
 import { getLastValue, getLoadError } from '../base/loaded.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { getTalosVersion } from '../cluster/nodes/node-facts.ts';
-import { explainStuckBoot, isTransitionalStage, stuckBootRemedy } from '../cluster/status/transitions.ts';
+import {
+  explainStuckBoot,
+  isTransitionalStage,
+  maxBootDurationMs,
+  stuckBootRemedy,
+} from '../cluster/status/transitions.ts';
 import { isFullVersion } from '../talos/minor-versions.ts';
 import { createGroupFinding, type NodeLabel } from './answers.ts';
 import { getVirtualIps } from './endpoint.ts';
@@ -163,5 +169,10 @@ export function checkStage(record: NodeRecord, now: number, policy: NodeDownPoli
   if (!isTransitionalStage(stage) && !policy.needsWorkingNode) return [];
   const reason = `${name} is ${isTransitionalStage(stage) ? stage : `in stage ${stage}`}`;
   const about = { address, key: policy.needsWorkingNode ? undefined : `stage/${stage}` };
-  return [makeFinding('blocked', reason, 'wait until it is running, or find out who is working on it', about)];
+  // A boot that waits for a failing service never ends, but it blocks only until it counts as stuck.
+  const remedy =
+    stage === 'booting'
+      ? `wait until it is running, or has been booting for ${maxBootDurationMs / minuteMs} minutes`
+      : 'wait until it is running, or find out who is working on it';
+  return [makeFinding('blocked', reason, remedy, about)];
 }

@@ -231,7 +231,7 @@ const rulesByName = {
   setting: defineKind('degraded', 'warn', 'ignore', 'ignore', { brief: 'a setting does not work' }),
   'etcd-split': defineKind('unhealthy', 'warn', 'ignore', 'ignore', { brief: 'etcd has split', tab: 'etcd' }),
   'etcd-data': defineKind('unhealthy', 'guard', 'ignore', 'ignore', {
-    brief: 'etcd’s data is damaged',
+    brief: 'etcd cannot use its data',
     causes: [...diskCauses, 'disk-full'],
     tab: 'etcd',
   }),

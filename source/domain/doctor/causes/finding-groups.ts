@@ -16,7 +16,7 @@ import {
   followErrorToSettings,
   quotesSettingValue,
   type SettingSources,
-  withMissingSettingRemedy,
+  withSettingRemedy,
 } from '../leads/error-settings.ts';
 import { withOpenRestart } from '../machine/open-restart.ts';
 import { type CauseWithEffects, mayExplain, withoutRefutedStart } from './causes.ts';
@@ -158,7 +158,7 @@ function withQuotes(
     ...(same.some(isProblemFinding) || hasEffects ? followErrorToSettings(same[0], cluster) : []),
     ...[...new Set(quotes)].slice(0, maxNoticesQuoted).map((text) => ({ label: 'notice', text })),
   ];
-  return withMissingSettingRemedy(
+  return withSettingRemedy(
     quoted.length === 0 ? cause : { ...cause, evidence: [...(cause.evidence ?? []), ...quoted] },
   );
 }

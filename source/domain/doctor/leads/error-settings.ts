@@ -167,10 +167,16 @@ export function followErrorToSettings(
   ];
 }
 
-/** A name that a setting lacks is a cause, unless the finding knows a better one. */
-export function withMissingSettingRemedy(finding: DoctorFinding): DoctorFinding {
+/** A name that a setting lacks is a cause, and a setting that the error names is a lead, unless the finding knows better. */
+export function withSettingRemedy(finding: DoctorFinding): DoctorFinding {
   const { isCauseUnknown, evidence = [] } = finding;
-  if (!isCauseUnknown || !evidence.some(({ label }) => label === labels.missing)) return finding;
+  if (!isCauseUnknown) return finding;
+  if (!evidence.some(({ label }) => label === labels.missing)) {
+    const isNamed = evidence.some(({ label }) => label === labels.node);
+    return isNamed
+      ? { ...finding, next: `${finding.next} If the setting that the error names is new, undo it.` }
+      : finding;
+  }
   const substitute = evidence.find(({ label }) => label === labels.substitute);
   const next =
     substitute?.text ?? 'Add what is missing to the machine config. For a path, a directory above it will do.';

@@ -57,7 +57,7 @@ export function checkClientCertificate(
 const totalSilence: Failure = {
   kind: 'unavailable',
   message: 'no machine responds',
-  hint: 'Check the endpoint and the network from here, e.g. a VPN, and whether this computer is too busy.',
+  hint: 'Check the endpoint and the network from here, e.g. a VPN, and then whether the machines run.',
 };
 
 const summariesByKind: Readonly<Partial<Record<Failure['kind'], string>>> = {

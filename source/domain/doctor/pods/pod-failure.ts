@@ -123,7 +123,7 @@ function getPodRemedy({ waiting, lastExit, running }: PodFailure, hasCrashed: bo
       'Check the load of the node, and the events of the pod. An exit without an error often follows a failed liveness probe.',
     );
   }
-  if (hasCrashed) return admitNoCure('Check the pod’s settings, because a restart will not help.');
+  if (hasCrashed) return admitNoCure('The end of its log says why it exits. A restart will not help.');
   return admitNoCause(
     running
       ? 'The pod runs, but fails its readiness probe. Check what it connects to.'

@@ -5,7 +5,7 @@ import type { DoctorFinding } from '../../../../source/domain/doctor/finding.ts'
 import {
   followErrorToSettings,
   listNodesToLocate,
-  withMissingSettingRemedy,
+  withSettingRemedy,
 } from '../../../../source/domain/doctor/leads/error-settings.ts';
 import { listNamedSettings, mentions } from '../../../../source/domain/doctor/leads/setting-names.ts';
 import { settingsReader } from '../../../../source/talosctl/configuration-client.ts';
@@ -137,11 +137,13 @@ describe('a name that a setting must hold', () => {
 
   it('becomes the remedy of a finding that has no cause', () => {
     const adviceFor = (label: string, more: Partial<DoctorFinding>) =>
-      withMissingSettingRemedy(
+      withSettingRemedy(
         failing('', { next: 'Look.', evidence: ['event', label].map((one) => ({ label: one, text: '' })), ...more }),
       ).next;
     expect(adviceFor('missing', { isCauseUnknown: true })).toMatch(/^Add what is missing/);
-    expect([adviceFor('setting', { isCauseUnknown: true }), adviceFor('missing', {})]).toEqual(['Look.', 'Look.']);
+    expect(adviceFor('setting', { isCauseUnknown: true })).toMatch(/^Look\. If the setting .* is new, undo it/);
+    expect(adviceFor('exited', { isCauseUnknown: true })).toBe('Look.');
+    expect([adviceFor('setting', {}), adviceFor('missing', {})]).toEqual(['Look.', 'Look.']);
   });
 
   it('is not missed if Talos provides it, or if another program needs it', () => {
@@ -188,7 +190,7 @@ describe('with the documents of Talos 1.14', () => {
     const finding = failing('hostPath type check failed: /var/notes is not a directory', { isCauseUnknown: true });
     const diagnosedNodes = [nodeWith(ok(read({}, { kind: 'KubeletConfig' })))];
     const evidence = followErrorToSettings(finding, { diagnosedNodes });
-    expect(withMissingSettingRemedy({ ...finding, evidence })).toMatchObject({
+    expect(withSettingRemedy({ ...finding, evidence })).toMatchObject({
       next: expect.stringContaining('UserVolumeConfig'),
       evidence: [{ text: 'the container lacks /var/notes, so the kubelet cannot see it' }],
     });
