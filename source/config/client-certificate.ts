@@ -21,8 +21,41 @@ const certificateLifetimeMs = 365 * dayMs;
 /** The certificate is backdated, so that a node whose clock is slightly behind accepts it immediately. */
 const maxClockSkewMs = 5 * minuteMs;
 
-/** Talos generates Ed25519 keys, but also accepts the others. */
-const supportedKeyTypes: readonly (string | undefined)[] = ['ed25519', 'ec', 'rsa'];
+interface ClientKey {
+  readonly publicKey: KeyObject;
+  /** The private key as Talos writes it. */
+  readonly pem: string;
+}
+
+/** Creates a key of the same kind as the CA's, as Talos does. Returns null for a kind that Talos does not use. */
+function createKeyLike({ asymmetricKeyType: type, asymmetricKeyDetails: details }: KeyObject): ClientKey | null {
+  const toClientKey = ({ publicKey, privateKey }: KeyPair, encoding: 'pkcs1' | 'pkcs8' | 'sec1'): ClientKey => ({
+    publicKey,
+    pem: privateKey.export({ type: encoding, format: 'pem' }).toString(),
+  });
+  switch (type) {
+    case 'ed25519': {
+      const { publicKey, pem } = toClientKey(generateKeyPairSync(type), 'pkcs8');
+      return { publicKey, pem: pem.replaceAll('PRIVATE KEY', 'ED25519 PRIVATE KEY') };
+    }
+    case 'ec':
+      return toClientKey(generateKeyPairSync(type, { namedCurve: details?.namedCurve ?? '' }), 'sec1');
+    case 'rsa':
+      return toClientKey(generateKeyPairSync(type, { modulusLength: details?.modulusLength ?? 0 }), 'pkcs1');
+    case 'ml-dsa-44':
+    case 'ml-dsa-65':
+    case 'ml-dsa-87':
+      // Node.js writes only the key's seed, which is the one form that talosctl reads.
+      return toClientKey(generateKeyPairSync(type), 'pkcs8');
+    default:
+      return null;
+  }
+}
+
+type KeyPair = Readonly<Record<'publicKey' | 'privateKey', KeyObject>>;
+
+/** A larger curve gets a longer hash, or the signature would be weaker than the key. */
+const hashByCurve: Readonly<Record<string, string>> = { secp384r1: 'SHA-384', secp521r1: 'SHA-512' };
 
 const toBase64 = (pem: string): string => Buffer.from(pem).toString('base64');
 
@@ -39,11 +72,16 @@ function loadCertificateAuthority({ crt, key }: TalosKeyPair) {
   } catch {
     throw invalidCaError('is not a valid certificate with a key');
   }
-  if (!supportedKeyTypes.includes(privateKey.asymmetricKeyType)) throw invalidCaError('has an unsupported type of key');
   if (!certificate.checkPrivateKey(privateKey)) throw invalidCaError('does not match its key');
+  const clientKey = createKeyLike(privateKey);
+  if (!clientKey) {
+    const reason = `the Talos CA in these secrets has an unsupported type of key, ${privateKey.asymmetricKeyType}`;
+    throw new AppError('configuration', reason, 'Create the talosconfig with talosctl gen config instead.');
+  }
   const { subjectName, publicKey } = new x509.X509Certificate(certificate.toString());
-  const algorithm = { hash: 'SHA-256', ...publicKey.algorithm };
-  return { issuer: subjectName, signingKey: privateKey.toCryptoKey(algorithm, false, ['sign']) };
+  const hash = hashByCurve[privateKey.asymmetricKeyDetails?.namedCurve ?? ''] ?? 'SHA-256';
+  const algorithm = { hash, ...publicKey.algorithm };
+  return { issuer: subjectName, signingKey: privateKey.toCryptoKey(algorithm, false, ['sign']), hash, clientKey };
 }
 
 /**
@@ -56,11 +94,13 @@ export async function signClientCertificate(
   roles: readonly string[],
   now: number,
 ): Promise<TalosKeyPair> {
-  const { publicKey, privateKey } = generateKeyPairSync('ed25519');
+  const { issuer, signingKey, hash, clientKey } = loadCertificateAuthority(authority);
   const certificate = await x509.X509CertificateGenerator.create({
-    ...loadCertificateAuthority(authority),
+    issuer,
+    signingKey,
+    signingAlgorithm: { ...signingKey.algorithm, hash },
     subject: roles.map((role) => ({ O: [role] })),
-    publicKey: publicKey.export({ type: 'spki', format: 'der' }),
+    publicKey: clientKey.publicKey.export({ type: 'spki', format: 'der' }),
     notBefore: new Date(now - maxClockSkewMs),
     notAfter: new Date(now + certificateLifetimeMs),
     extensions: [
@@ -68,6 +108,5 @@ export async function signClientCertificate(
       new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.clientAuth]),
     ],
   });
-  const key = privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
-  return { crt: toBase64(`${certificate.toString()}\n`), key: toBase64(key.replaceAll('PRIVATE', 'ED25519 PRIVATE')) };
+  return { crt: toBase64(`${certificate.toString()}\n`), key: toBase64(clientKey.pem) };
 }

@@ -2,7 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { signClientCertificate } from '../../source/config/client-certificate.ts';
 import { parseClientCertificate } from '../../source/config/talosconfig.ts';
-import { authorities } from '../helpers/talos-authority.ts';
+import { authorities, talosAuthorityByKind } from '../helpers/talos-authority.ts';
 
 const decoded = (text: string): string => Buffer.from(text, 'base64').toString();
 
@@ -19,6 +19,24 @@ it.each([
   expect(certificate.checkPrivateKey(createPrivateKey(decoded(key).replaceAll('ED25519 ', '')))).toBe(true);
   expect([certificate.ca, certificate.keyUsage]).toEqual([false, ['1.3.6.1.5.5.7.3.2']]);
   expect(parseClientCertificate(crt)).toEqual({ roles, notAfter: Date.parse(end) });
+});
+
+it.each([
+  ['ed25519', authorities.os, 'ED25519 PRIVATE KEY', 'ED25519'],
+  ['P-384', talosAuthorityByKind.p384, 'EC PRIVATE KEY', 'ecdsa-with-SHA384'],
+  ['ML-DSA', talosAuthorityByKind.pqc, 'PRIVATE KEY', 'ML-DSA-65'],
+])('gives the certificate a key of the same kind as a CA with %s', async (_, pair, label, signature) => {
+  const { crt, key } = await signClientCertificate(pair, ['os:admin'], Date.parse('2027-01-01'));
+  const authority = new X509Certificate(decoded(pair.crt));
+  const certificate = new X509Certificate(decoded(crt));
+  expect(certificate.verify(authority.publicKey)).toBe(true);
+  expect(certificate.signatureAlgorithm).toBe(signature);
+  expect(certificate.publicKey.asymmetricKeyType).toBe(authority.publicKey.asymmetricKeyType);
+  expect(certificate.publicKey.asymmetricKeyDetails).toEqual(authority.publicKey.asymmetricKeyDetails);
+  expect(decoded(key)).toContain(`-----BEGIN ${label}-----`);
+  // talosctl reads only the short form of an ML-DSA key, its seed.
+  expect(decoded(key)).toHaveLength(decoded(pair.key).length);
+  expect(parseClientCertificate(crt)?.roles).toEqual(['os:admin']);
 });
 
 it('refuses to sign with a damaged or mismatched CA key', async () => {

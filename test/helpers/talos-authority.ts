@@ -9,3 +9,8 @@ export const recordedSecretsFile = 'test/fixtures/folders/topf/secrets.yaml';
 export const authorities: Readonly<Record<'os' | 'etcd' | 'k8s', TalosKeyPair>> = parse(
   readFileSync(recordedSecretsFile, 'utf8'),
 ).certs;
+
+/** Talos CAs from the library behind `talosctl gen secrets` 1.15.0, without and with `--with-pqc`. No cluster has used them. */
+export const talosAuthorityByKind: Readonly<Record<'p384' | 'pqc', TalosKeyPair>> = parse(
+  readFileSync('test/fixtures/talos-authorities.yaml', 'utf8'),
+);

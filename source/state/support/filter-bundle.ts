@@ -13,7 +13,7 @@ const maxBusyMs = 20;
 const linesPerTurn = 500;
 
 /** A private key spans several lines, which a message does not. */
-const privateKeyPattern = /-----BEGIN [A-Z ]{0,30}PRIVATE KEY-----[^-]{0,20000}/g;
+const privateKeyPattern = /-----BEGIN [A-Z\d ]{0,30}PRIVATE KEY-----[^-]{0,20000}/g;
 
 async function filterLog(text: string, takeTurn: () => Promise<void>): Promise<string> {
   const lines = text.replace(privateKeyPattern, '[hidden]').split('\n');

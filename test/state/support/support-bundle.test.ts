@@ -107,7 +107,7 @@ describe('a bundle', () => {
       'kubernetesResources/systemPods.yaml': `items:\n- metadata: {name: ${longName}}\n  ${pod}`,
       processes: 'PID      STATE   COMMAND\n   412   S       /bin/mqtt -P sunflower\nsunflower\n',
       'service-logs/kubelet.log':
-        'up\nlogin with password=sunflower\n-----BEGIN EC PRIVATE KEY-----\nsunflower\n-----END',
+        'up\nlogin with password=sunflower\n-----BEGIN EC PRIVATE KEY-----\nsunflower\n-----END\n-----BEGIN ED25519 PRIVATE KEY-----\nsunflower\n-----END',
     };
     const { options } = talosctl(async (call) => {
       const files = Object.entries(textsByName).map(([name, text]) => ({ name: `${intel}/${name}`, text }));
