@@ -179,7 +179,9 @@ function evaluateServiceTaint(name: string, isWanted: boolean, observation: Eval
   const { outOfService } = observation.now;
   if (!outOfService) return goalPending('the Kubernetes API does not list its nodes');
   if (outOfService.includes(name) !== isWanted) return goalPending('its taints have not changed yet');
-  const text = isWanted ? 'the node is out of service; its pods move within a minute' : 'the node is in service';
+  const text = isWanted
+    ? 'the node is out of service; Kubernetes now deletes its pods, unless they tolerate the taint'
+    : 'the node is in service';
   return goalReached(withLostResponsePrefix(text, observation));
 }
 

@@ -4,6 +4,7 @@ import { isClientSideFailure } from '../base/failure.ts';
 import { getLastValue } from '../base/loaded.ts';
 import { failureThreshold, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { showsSignOfLife } from '../cluster/nodes/node-facts.ts';
+import { canTolerate } from '../forecast/node-rules.ts';
 import { formatOutOfServiceTaint, outOfServiceTaint } from '../kubernetes/drain-marks.ts';
 import { requestForecast } from '../preflight/availability.ts';
 import type { PlanInput } from '../preflight/plan.ts';
@@ -56,6 +57,16 @@ function warnOfBarePods({ survey }: PlanInput, name: string): readonly string[] 
     : [`without a controller, so gone for good: ${formatNameList(pods.map(({ pod }) => pod))}`];
 }
 
+/** Kubernetes deletes no pod that tolerates the taint. A DaemonSet's pod would not move anyway. */
+function warnOfTolerantPods({ survey }: PlanInput, name: string): readonly string[] {
+  const pods = (getLastValue(survey.cluster.kubernetes)?.placement?.pods ?? []).filter(
+    (pod) => pod.node === name && !pod.isDaemon && !pod.isTerminating && canTolerate(pod, outOfServiceTaint),
+  );
+  if (pods.length === 0) return [];
+  const names = formatNameList(pods.map((pod) => pod.name));
+  return [`the taint does not move pods that tolerate it, so delete these afterwards: ${names}`];
+}
+
 export function planOutOfService(input: PlanInput, address: string): ActionStep {
   return planNodeObjectStep(input, 'out of service', 'taint of', address, (node, name) => ({
     instead: input.advise(asPlanned('kubectl', 'taint', 'nodes', name, formatOutOfServiceTaint(true))),
@@ -68,6 +79,7 @@ export function planOutOfService(input: PlanInput, address: string): ActionStep 
     warnings: [
       `if ${name} is only cut off, two pods write to one volume and can corrupt it; make sure that it is powered off`,
       ...warnOfBarePods(input, name),
+      ...warnOfTolerantPods(input, name),
     ],
   }));
 }

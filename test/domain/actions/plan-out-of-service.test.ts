@@ -3,7 +3,8 @@ import { findInServiceBlockers, findOutOfServiceBlockers } from '../../../source
 import type { FailureKind } from '../../../source/domain/base/failure.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { outOfServiceTaint } from '../../../source/domain/kubernetes/drain-marks.ts';
-import { failingContact, homelabNode } from '../../helpers/nodes.ts';
+import { failingContact, homelabNode, ok } from '../../helpers/nodes.ts';
+import { controlledBy, podObject, readPlacementOf } from '../../helpers/scheduling.ts';
 import { inputOf, intel, m1mac, silent, stepOf } from './lab.ts';
 
 const plan = (kind: 'out of service' | 'in service', changes: Partial<NodeRecord>) =>
@@ -47,6 +48,23 @@ describe('the out-of-service taint', () => {
     expect(stepOf({ kind, address: '192.0.2.9' }).blocked).toHaveLength(1);
     const input = inputOf({ m1mac: homelabNode('m1mac', {}, silent) }, { readOnly: true });
     expect(stepOf({ kind, address: m1mac }, input).blocked).toEqual([expect.stringMatching(/read.only/)]);
+  });
+
+  it('names the pods that it does not move, because they tolerate it', async () => {
+    const tolerating = (toleration: object) => ({ tolerations: [{ operator: 'Exists', ...toleration }] });
+    const placement = await readPlacementOf([
+      podObject('all-1', 'm1mac', tolerating({})),
+      podObject('agent-1', 'm1mac', tolerating({}), controlledBy('DaemonSet')),
+      podObject('usual-1', 'm1mac', tolerating({ key: 'node.kubernetes.io/unreachable', effect: 'NoExecute' })),
+      podObject('placed-1', 'm1mac', tolerating({ effect: 'NoSchedule' })),
+      podObject('elsewhere-1', 'intel', tolerating({})),
+    ]);
+    const input = inputOf({ m1mac: homelabNode('m1mac', {}, silent) });
+    const kubernetes = ok({ nodes: [], evictable: {}, blocked: [], placement });
+    const survey = { ...input.survey, cluster: { ...input.survey.cluster, kubernetes } };
+    expect(stepOf({ kind: 'out of service', address: m1mac }, { ...input, survey }).warnings.at(-1)).toBe(
+      'the taint does not move pods that tolerate it, so delete these afterwards: default/all-1',
+    );
   });
 
   it('can be lifted at any time, with a warning if the node is still away', () => {

@@ -29,6 +29,16 @@ function needsTaintToMove({ key }: Application, pod: AppPod, claims: readonly Vo
   return isHeld && classes.every((name) => name !== undefined && !localClassPattern.test(name));
 }
 
+function describeMarkedNode(name: string, apps: PodSources['apps']): string {
+  const left = [...(apps?.values() ?? [])].filter(
+    ({ key, pods }) =>
+      !isOfKind(key, 'DaemonSet') && pods.some((pod) => pod.node === name && !pod.isStatic && !pod.isLeaving),
+  );
+  if (left.length === 0) return 'The node is marked out of service. Repair the machine, or replace it.';
+  const names = formatNameList(left.map(({ key }) => getAppName(key)));
+  return `The node is marked out of service, but still has pods of ${names}. A pod that tolerates the taint moves only if you delete it. Then repair the machine, or replace it.`;
+}
+
 /** Advises the taint for a silent machine whose pods could run elsewhere, but never will without it. */
 export function adviseOutOfService(
   { node, object, isObjectStale, withoutCredentials }: DiagnosedNode,
@@ -36,8 +46,7 @@ export function adviseOutOfService(
 ): Pick<FindingDraft, 'next' | 'steps'> | null {
   const isAlive = showsSignOfLife(node) || (withoutCredentials != null && withoutCredentials !== 'silent');
   if (!object?.isSilent || isObjectStale || isAlive) return null;
-  if (object.taints?.includes(outOfServiceTaint.key))
-    return { next: 'The node is marked out of service, so its pods run elsewhere. Repair the machine, or replace it.' };
+  if (object.taints?.includes(outOfServiceTaint.key)) return { next: describeMarkedNode(object.name, apps) };
   const stuck = [...(apps?.values() ?? [])].filter((app) =>
     app.pods.some((pod) => pod.node === object.name && needsTaintToMove(app, pod, claims)),
   );
