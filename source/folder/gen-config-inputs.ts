@@ -21,11 +21,12 @@ function hasDefaultsOfMinor15(documents: ConfigDocuments): boolean {
   if (!hasKind(documents, 'KubeClusterConfig')) return false;
   const optional = [
     hasKind(documents, 'DiskSMARTConfig'),
+    hasKind(documents, 'WorkloadResourceConfig'),
     getDocumentValue(documents, 'KubePrismConfig', 'readinessCheck') !== undefined,
   ];
   return getConfigFacts(documents).role === 'controlplane'
     ? hasKind(documents, 'EtcdCAConfig') && optional.some(Boolean)
-    : createFeatureTest('trustdCheckExtKeyUsage')(documents) && optional.every(Boolean);
+    : createFeatureTest('trustdCheckExtKeyUsage')(documents) && optional.filter(Boolean).length >= 2;
 }
 
 /**

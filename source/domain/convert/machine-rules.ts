@@ -24,7 +24,7 @@ import {
 
 /** Talos writes these files in /etc itself, so EtcFileConfig rejects them (types/runtime/etc_file.go). */
 const managedEtcFilePattern =
-  /^(?:resolv\.conf|hosts|machine-id|extensions\.yaml|localtime|os-release|xattr\.conf|(?:apparmor(?:\.d)?|ca-certificates|cni|cri|iscsi|kubernetes|lvm|nvme|pki|selinux|ssl)(?:\/.*)?)$/;
+  /^(?:resolv\.conf|hosts|machine-id|extensions\.yaml|localtime|os-release|xattr\.conf|iscsi(?:\/initiatorname\.iscsi)?|nvme(?:\/host(?:id|nqn))?|(?:apparmor(?:\.d)?|ca-certificates|cni|cri|kubernetes|lvm|pki|selinux|ssl)(?:\/.*)?)$/;
 const runtimeSpecPath = 'machine.baseRuntimeSpecOverrides';
 const criCustomizationFile = '/etc/cri/conf.d/20-customization.part';
 

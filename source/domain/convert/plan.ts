@@ -1,4 +1,5 @@
 import type { NodeRole } from '../cluster/nodes/node.ts';
+import { getValueLabel, listNewerFields, listUnknownFields } from '../preflight/config-fields.ts';
 import { findUnsupportedKinds } from '../preflight/documents.ts';
 import { getMinorVersion, isAtLeastMinor } from '../talos/minor-versions.ts';
 import { conflictingPathsByKind } from '../talos/setting-table.ts';
@@ -87,24 +88,31 @@ function areAllBootedWithUki(users: readonly MachineToConvert[]): boolean | null
   return users.every(({ bootsWithUki }) => bootsWithUki) || null;
 }
 
+/** Returns the version and what it lacks, e.g. "1.13, which does not know KubeletConfig", or null. */
+function findVersionProblem({ subsystem, documents }: ConversionAttempt, version: string): string | null {
+  const minor = getMinorVersion(version) ?? version;
+  const kinds = documents.map((document) => document.kind);
+  const [kind] = findUnsupportedKinds(kinds, version);
+  if (kind !== undefined) return `${minor}, which does not know ${kind}`;
+  if (subsystem.since !== undefined && isAtLeastMinor(subsystem.since, version) === false)
+    return `${minor}, and this needs ${subsystem.since}`;
+  const names = documents.map((document) => ({ ...document, value: { name: document.name } }));
+  const newerNames = listNewerFields(names).filter((field) => field.path.length > 0 && getValueLabel(field));
+  const [refused] = listUnknownFields(newerNames, version);
+  return refused ? `${version}, whose ${refused.kind} refuses ${getValueLabel(refused)}` : null;
+}
+
 /** Returns the reason why the machines that use the file cannot accept the new form, or null. */
-function findMachineBlocker(
-  { subsystem, documents }: ConversionAttempt,
-  users: readonly MachineToConvert[],
-): string | null {
+function findMachineBlocker(attempt: ConversionAttempt, users: readonly MachineToConvert[]): string | null {
   if (users.length === 0) return 'no machine uses this file, so the Talos version is unknown';
   const unknown = users.find(({ version }) => version === null);
   if (unknown) return `the Talos version of ${unknown.name} is unknown: --offline VERSION sets it`;
-  const kinds = documents.map(({ kind }) => kind);
   for (const { name, version } of users) {
-    const [kind] = findUnsupportedKinds(kinds, version);
-    const isOld = subsystem.since !== undefined && isAtLeastMinor(subsystem.since, version) === false;
-    const talos = `${name} runs Talos ${getMinorVersion(version ?? '') ?? version}`;
-    if (kind !== undefined) return `${talos}, which does not know ${kind}`;
-    if (isOld) return `${talos}, and this needs ${subsystem.since}`;
+    const problem = findVersionProblem(attempt, version ?? '');
+    if (problem !== null) return `${name} runs Talos ${problem}`;
   }
   const role = getCommonRole(users);
-  if (!subsystem.isForControlPlanes || role === 'controlplane') return null;
+  if (!attempt.subsystem.isForControlPlanes || role === 'controlplane') return null;
   return role === 'worker'
     ? 'it has no effect on workers'
     : 'workers also use this file, and refuse its documents: move it to a file for control planes';

@@ -118,7 +118,7 @@ export function verifyConversion(
 }
 
 /** This version supports every document that the rules produce. */
-const newestTalosVersion = 'v1.14.0';
+const newestTalosVersion = 'v1.14.9';
 
 /**
  * Plans converting those subsystems of the node that the folder already has in the new form only. Returns null if

@@ -1,5 +1,5 @@
 import { isPlainObject } from '../base/plain-object.ts';
-import { getFieldsForKind, type KnownConfigField } from '../tabs/known-fields.ts';
+import { getFieldsForDocuments, type KnownConfigField } from '../tabs/known-fields.ts';
 import { hiddenSecretText, redactField } from '../tabs/secrets.ts';
 import type { ConfigDifference, ConfigDocument, KeyPathSegment } from './difference.ts';
 import { pairListEntries } from './merge-patches.ts';
@@ -123,7 +123,7 @@ function createDifference(
 
 /** Reports a value that only one side has, at the innermost field that contains all of it. */
 function diffOneSided(value: unknown, location: CompareContext, isInFolder: boolean): readonly ConfigDifference[] {
-  if (isPlainObject(value)) {
+  if (isPlainObject(value) && !location.field.hasSecretKeys) {
     const entries = Object.entries(value).filter(([key, one]) => !isEffectivelyUnset(one, enterField(location, key)));
     const [only, ...more] = entries;
     if (only && more.length === 0) return diffOneSided(only[1], enterField(location, only[0]), isInFolder);
@@ -188,7 +188,11 @@ function diffFields(
 /** Differences follow the folder's order. Fields that only the node has come last. */
 function diffValues(folder: unknown, node: unknown, location: CompareContext): readonly ConfigDifference[] {
   if (isEquivalent(folder, node, location)) return [];
-  if (isPlainObject(folder) && isPlainObject(node)) return diffFields(folder, node, location);
+  if (isPlainObject(folder) && isPlainObject(node)) {
+    const differences = diffFields(folder, node, location);
+    const isWhole = location.field.hasSecretKeys && differences.length > 0;
+    return isWhole ? [createDifference(location, folder, node)] : differences;
+  }
   if (folder === undefined || folder === null) return diffOneSided(node, location, false);
   if (node === undefined || node === null) return diffOneSided(folder, location, true);
   if (isPlainObject(folder) || isPlainObject(node)) return [createDifference(location, folder, node)];
@@ -217,7 +221,7 @@ export function compareConfigurations(
     const document = one ?? other;
     if (!document) return [];
     const { kind, name } = document;
-    const field = getFieldsForKind(kind === 'v1alpha1' ? null : kind);
+    const field = getFieldsForDocuments(kind === 'v1alpha1' ? null : kind, [one?.value, other?.value]);
     const holder = {
       field: { rule: 'shown', fields: new Map([['document', field]]) },
       key: 'document',

@@ -1,7 +1,6 @@
 import type { ConfigDifference, ConfigDocuments, KeyPathSegment } from '../drift/difference.ts';
 import { getMinorVersion, isStableVersion } from '../talos/minor-versions.ts';
 import { compareVersions } from '../talos/versions.ts';
-import { announcedFields } from './announced-fields.ts';
 import { hiddenFields } from './hidden-fields.ts';
 import { newerValues } from './newer-values.ts';
 import { lastCoveredReleases, publishedFields } from './published-fields.ts';
@@ -38,7 +37,7 @@ function parseTable(text: string): FieldTable {
 let parsed: FieldTable | undefined;
 
 function getTable(): FieldTable {
-  parsed ??= parseTable(announcedFields + publishedFields + hiddenFields);
+  parsed ??= parseTable(publishedFields + hiddenFields);
   return parsed;
 }
 

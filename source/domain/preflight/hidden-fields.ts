@@ -6,6 +6,8 @@ export const hiddenFields = `
 : EventSinkConfig@v1.6.0 KmsgLogConfig@v1.6.0 SideroLinkConfig@v1.6.0
 : NetworkDefaultActionConfig@v1.6.0 NetworkRuleConfig@v1.6.0
 : ImageVerificationConfig@v1.13.0
+ContainerConfig.dependsOn: network@v1.15.0
+ContainerConfig.lifecycle.dependsOn: networks
 ImageVerificationConfig: apiVersion kind rules
 ImageVerificationConfig.rules: deny image keyless publicKey skip
 ImageVerificationConfig.rules.keyless: issuer subject subjectRegex

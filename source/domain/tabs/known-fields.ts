@@ -1,18 +1,23 @@
+import { isPlainObject } from '../base/plain-object.ts';
+
 /**
- * This file lists the fields of each document kind in a machine configuration, and which may be shown. The list comes
- * from pkg/machinery/config/schemas/config.schema.json of Talos 1.7 to 1.14, plus old names that Talos still obeys.
- * For 1.15, it has the sources of announced-fields.ts. Other fields stay hidden until they are added here.
- * In the notation, `a` may be shown, `a!` is secret, and `a~` holds arbitrary fields that are checked by name and
- * value. `a(b c)` has subfields, `a!(b c)` is secret except for them, and `*` matches any name. Lists are not marked.
+ * Which fields of a machine configuration may be shown. No schema says that, so each field is decided here, and a test
+ * fails while published-fields.ts has one that is missing. All that Talos redacts (`Redact` in pkg/machinery/config/types)
+ * is secret, and so is free text that often holds a secret. A field that is not listed stays hidden.
+ * In the notation, `a` may be shown, `a!` is secret, `a#` is secret even in its keys, and `a~` holds arbitrary fields that
+ * are checked by name and value. `a(b c)` has subfields, `a!(b c)` is secret except for them, and `*` matches any name.
+ * Lists are not marked.
  */
 const linkFields =
-  'up mtu addresses(address routePriority) routes(destination gateway source metric mtu table) multicast';
+  'up mtu addresses(address routePriority scope) routes(destination gateway source metric mtu table) multicast';
 const trimFields = 'interval chunkSize chunkDelay minLength';
 const encryptionFields =
   'encryption(provider keys(slot static(passphrase!) nodeID kms(endpoint) tpm(checkSecurebootStatusOnEnroll options(pcrs)) lockToState) cipher keySize blockSize options allowDiscards)';
 
+const dependencyFields = 'dependsOn(paths network networks time containers~)';
+
 const configFieldSpec = `
-v1alpha1: version debug machine(type token! ca(crt~ key!) acceptedCAs(crt~) certSANs
+v1alpha1: version debug persist machine(type token! ca(crt~ key!) acceptedCAs(crt~) certSANs
   controlPlane(controllerManager(disabled) scheduler(disabled)) kubelet(image clusterDNS extraArgs~
   extraMounts(destination type source options uidMappings(containerID hostID size) gidMappings(containerID
   hostID size)) extraConfig~ credentialProviderConfig! defaultRuntimeSeccompProfileEnabled registerWithFQDN
@@ -32,7 +37,7 @@ v1alpha1: version debug machine(type token! ca(crt~ key!) acceptedCAs(crt~) cert
   kubespan(enabled advertiseKubernetesNetworks allowDownPeerBypass harvestExtraEndpoints mtu
   filters(endpoints excludeAdvertisedNetworks)) disableSearchDomain) install(disk diskSelector(size name
   model serial modalias uuid wwid type busPath) extraKernelArgs~ image wipe legacyBIOSSupport
-  grubUseUKICmdline extensions(image)) files(content! permissions path op) env! time(disabled servers
+  grubUseUKICmdline bootloader extensions(image)) files(content! permissions path op) env! time(disabled servers
   bootTimeout) sysctls(*) sysfs(*) registries(mirrors(*(endpoints overridePath skipFallback))
   config(*(tls(clientIdentity(crt~ key!) ca~ insecureSkipVerify) auth!))) systemDiskEncryption(state(provider
   keys(static(passphrase!) nodeID kms(endpoint) slot tpm(checkSecurebootStatusOnEnroll)) cipher keySize
@@ -57,21 +62,25 @@ v1alpha1: version debug machine(type token! ca(crt~ key!) acceptedCAs(crt~) cert
   allowSchedulingOnMasters allowSchedulingOnControlPlanes)
 BGPInstanceConfig: vrf localASN routerID routeSource advertise multipath maxPaths installRoutes
   importRoutes(bgpInstance prefixes) neighbors(address link peerASN localASN passive holdTime authPassword!
-  bfd(transmitInterval receiveInterval detectMultiplier))
+  ebgpMultiHop gracefulRestart(enabled notification) bfd(transmitInterval receiveInterval detectMultiplier))
 BlackholeRouteConfig: metric
 BondConfig: hardwareAddr links bondMode miimon updelay downdelay useCarrier xmitHashPolicy arpInterval
   arpIpTargets nsIp6Targets arpValidate arpAllTargets lacpRate failOverMac adSelect adActorSysPrio
-  adUserPortKey adLACPActive primaryReselect resendIGMP minLinks lpInterval packetsPerSlave numPeerNotif
+  adUserPortKey adLACPActive primary primaryReselect resendIGMP minLinks lpInterval packetsPerSlave numPeerNotif
   tlbLogicalLb allSlavesActive peerNotifDelay missedMax ${linkFields}
 BridgeConfig: hardwareAddr links stp(enabled) vlan(filtering) ${linkFields}
+CPUPartitionConfig: init(cpus) system(cpus) podruntime(cpus) kubepods(cpus) taloscontainers(cpus)
+  virtualMachines(cpus slices(name cpus exclusive))
 CPUScalingConfig: selector(match) governor energyPerformancePreference minFrequencyKhz maxFrequencyKhz
 CRIBaseRuntimeSpecConfig: overrides~
 CRICustomizationConfig: content!
 ContainerConfig: image entrypoint! args! workingDir runAs(uid gid) environment! mounts(userVolume(name
-  destination options) volume(name destination) tmpfs(destination size options) hostPath(source destination options))
-  security(profile capabilities(add drop) seccompProfile(type)) network(mode) resources(limits(cpu memory swap))
-  dependsOn(paths network networks time containers) lifecycle(restart(policy maxRetries delay maxDelay) stopTimeout
-  dependsOn(network time containers(name condition)))
+  destination options) volume(name destination options) tmpfs(destination size options) hostPath(source destination
+  options)) devices(rawVolume(name destination)) security(profile capabilities(add drop) machinedAccess readOnlyRootFS
+  seccompProfile(type localhostProfile)) network(mode) resources(limits(cpu memory swap)) ${dependencyFields}
+  lifecycle(restart(policy maxRetries delay maxDelay) stopTimeout ${dependencyFields} healthCheck(tcp(port)
+  http(port path) grpc(port service) initialDelay interval timeout failureThreshold))
+ContentLibraryConfig: backing(volume)
 DHCPv4Config: routeMetric ignoreHostname clientIdentifier duidRaw ignoreRoutes
 DHCPv6Config: routeMetric ignoreHostname clientIdentifier duidRaw
 DiscoveryIdentityConfig: clusterID! clusterSecret!
@@ -83,7 +92,7 @@ EtcFileConfig: mode contents!
 EtcdCAConfig: issuingCA(cert~ key!) acceptedCAs~
 EtcdMemberConfig: image extraArgs~ advertisedSubnets listenSubnets
 EthernetConfig: features(*) rings(rx tx rx-mini rx-jumbo rx-buf-len cqe-size tx-push rx-push tx-push-buf-len
-  tcp-data-split) channels(rx tx other combined) wakeOnLan flowControl(rx tx autoneg)
+  tcp-data-split) channels(rx tx other combined) wakeOnLan flowControl(rx tx autoneg) selector(match)
 EventSinkConfig: endpoint
 ExistingVolumeConfig: discovery(volumeSelector(match)) mount(readOnly disableAccessTime secure) trim(enabled
   ${trimFields}) scrub(enabled interval)
@@ -98,6 +107,8 @@ HTTPProbeConfig: interval failureThreshold url timeout
 HostnameConfig: auto hostname
 ImageCacheConfig: local(enabled)
 ImageVerificationConfig: rules(image skip deny keyless(issuer subject subjectRegex) publicKey(certificate~))
+InlineDataVolumeConfig: secret files(*(mode contents!))
+InlineDataVolumeConfig with secret: secret files#
 KernelModuleConfig: parameters
 KmsgLogConfig: url extraTags!
 KubeAPIServerCAConfig: issuingCA(cert~ key!) acceptedCAs~
@@ -115,7 +126,7 @@ KubeCredentialProviderConfig: configuration! configFiles(name content!)
 KubeEtcdEncryptionConfig: config!
 KubeExternalManifestConfig: headers! url
 KubeFlannelCNIConfig: backendType backendPort backendMTU backendExtraConfig! resources~ extraArgs~
-  kubeNetworkPoliciesEnabled kubeNetworkPoliciesArgs~
+  kubeNetworkPoliciesEnabled kubeNetworkPoliciesArgs~ healthzPort
 KubeInlineManifestConfig: manifest!
 KubeNetworkConfig: dnsDomain podSubnets serviceSubnets nodeCIDRMaskSizeIPv4 nodeCIDRMaskSizeIPv6
 KubeNodeConfig: skipNodeRegistration registerWithFQDN nodeIP(validSubnets) labels(*) annotations~ taints(*)
@@ -147,13 +158,14 @@ RegistryAuthConfig: username password! auth! identityToken!
 RegistryMirrorConfig: endpoints(url overridePath) skipFallback
 RegistryTLSConfig: clientIdentity(crt~ key! cert~) ca~ insecureSkipVerify
 ResolverConfig: nameservers(address protocol tlsServerName) searchDomains(domains disableDefault)
-  hostDNS(enabled forwardKubeDNSToHost resolveMemberNames)
+  hostDNS(enabled forwardKubeDNSToHost resolveMemberNames logLevel)
 RoutingRuleConfig: src dst table action iifName oifName fwMark fwMask
 SeccompProfileConfig: profile~
 SecurityProfileConfig: workloadIsolation selinuxCategories ignoreCtrlAltDelete
 SideroLinkConfig: apiUrl uniqueToken!
 StaticEndpointsConfig: addresses hostnames
 StaticHostConfig: hostnames
+StoragePoolConfig: volume(name)
 SwapVolumeConfig: provisioning(diskSelector(match) grow minSize maxSize) ${encryptionFields}
 SysctlConfig: params(*)
 SysfsConfig: params(*)
@@ -163,19 +175,26 @@ TrustedRootsConfig: certificates~
 UdevRulesConfig: rules
 UnattendedInstallConfig: reboot installer(image) provisioning(diskSelector(match) wipe)
 UserVolumeConfig: provisioning(diskSelector(match) grow minSize maxSize) filesystem(type projectQuotaSupport
-  xfs(minAllocationGroupSize)) ${encryptionFields} volumeType mount(disableAccessTime secure) trim(enabled
-  ${trimFields}) scrub(enabled interval)
+  xfs(minAllocationGroupSize)) ${encryptionFields} volumeType mount(disableAccessTime secure owner group mode)
+  trim(enabled ${trimFields}) scrub(enabled interval)
 VLANConfig: vlanID vlanMode parent ${linkFields}
 VRFConfig: hardwareAddr links table ${linkFields}
 VXLANConfig: id local group parent port learning hardwareAddr ${linkFields}
 VethConfig: peer(name ${linkFields}) ${linkFields}
-VirtualMachineProfileConfig: machine cpu(mode model fallback features(name policy))
+VirtualMachineConfig: powerState profile cpu(count limit slice topology(sockets cores threads pinning(emulator
+  vcpus(vcpu cpus)))) memory(size ballooning(enabled) numa(mode nodes)) firmware(type secureBoot(enabled))
+  disks(name type bus format pool size bootOrder provision(blank fromImage(library file digest)))
+  networking(interfaces(name link attachment hardwareAddr trustGuestRxFilters)) console(serial(enabled) vnc(enabled))
+  video(model vramMiB) guest(agent(enabled) cloudInit(pool metaData~ networkConfig! userData!))
+VirtualMachineProfileConfig: machine cpu(mode model fallback features(name policy)) timers(hpet(enabled)
+  pit(tickPolicy) rtc(tickPolicy))
 VolumeConfig: provisioning(diskSelector(match) grow minSize maxSize) ${encryptionFields} mount(secure
   disableAccessTime) filesystem(xfs(minAllocationGroupSize)) trim(enabled ${trimFields}) scrub(enabled interval)
 WatchdogTimerConfig: device timeout
 WireguardConfig: privateKey! listenPort firewallMark peers(publicKey presharedKey! endpoint
   persistentKeepaliveInterval allowedIPs) ${linkFields}
-WorkloadResourceConfig: kubepods(memory(limit)) taloscontainers(memory(limit)) virtualMachines(memory(limit))
+WorkloadResourceConfig: reserved(memory) kubepods(memory(limit)) taloscontainers(memory(limit))
+  virtualMachines(memory(limit))
 ZswapConfig: maxPoolPercent shrinkerEnabled
 `;
 
@@ -184,9 +203,11 @@ export interface KnownConfigField {
   readonly rule: 'shown' | 'secret' | 'any';
   /** The subfields, or null if there are none. For a secret field, only those that may be shown are listed. */
   readonly fields: ReadonlyMap<string, KnownConfigField> | null;
+  /** The keys below it are secret too, so it is only shown and compared as a whole. */
+  readonly hasSecretKeys?: true;
 }
 
-const ruleBySuffix: Readonly<Record<string, KnownConfigField['rule']>> = { '!': 'secret', '~': 'any' };
+const ruleBySuffix: Readonly<Record<string, KnownConfigField['rule']>> = { '!': 'secret', '#': 'secret', '~': 'any' };
 
 /** Parses `a b! c(d e)` up to the closing bracket. `words` is reversed, and is consumed from its end. */
 function parseFields(words: string[]): ReadonlyMap<string, KnownConfigField> {
@@ -198,6 +219,7 @@ function parseFields(words: string[]): ReadonlyMap<string, KnownConfigField> {
     fields.set(rule === 'shown' ? word : word.slice(0, -1), {
       rule,
       fields: isOpen ? parseFields(words) : null,
+      ...(word.endsWith('#') && { hasSecretKeys: true }),
     });
   }
   return fields;
@@ -224,4 +246,10 @@ const unknownKindFields = parseKindEntry('unknown:')[1];
 /** @param kind - null for the main v1alpha1 document, which has no kind */
 export function getFieldsForKind(kind: unknown): KnownConfigField {
   return fieldsByKind.get(kind === null ? 'v1alpha1' : String(kind)) ?? unknownKindFields;
+}
+
+/** With `secret: true`, a document may hide more. For a comparison, `documents` has both sides. */
+export function getFieldsForDocuments(kind: unknown, documents: readonly unknown[]): KnownConfigField {
+  const isSecret = documents.some((document) => isPlainObject(document) && Boolean(document.secret));
+  return (isSecret ? fieldsByKind.get(`${String(kind)} with secret`) : undefined) ?? getFieldsForKind(kind);
 }

@@ -1,7 +1,7 @@
 import type { PlainObject } from '../base/plain-object.ts';
 import { isSecretFieldName, isSecretFlag } from '../secrets/secret-names.ts';
 import { containsSecret, isLikelySecret } from '../secrets/secret-values.ts';
-import { getFieldsForKind, type KnownConfigField } from './known-fields.ts';
+import { getFieldsForDocuments, type KnownConfigField } from './known-fields.ts';
 
 export const hiddenSecretText = '●●● hidden';
 
@@ -75,6 +75,7 @@ function redactSubfields(value: unknown, field: KnownConfigField, placeholder: s
 
 /** @param placeholder - replaces the values of unknown fields */
 function redactValue(value: unknown, field: KnownConfigField, placeholder: string): unknown {
+  if (field.hasSecretKeys) return hiddenSecretText;
   if (field.rule === 'any') return withoutLikelySecrets(value);
   if (field.fields !== null)
     return redactSubfields(value, field, field.rule === 'secret' ? hiddenSecretText : placeholder);
@@ -97,7 +98,7 @@ export function redactField(parent: KnownConfigField, key: string, value: unknow
  */
 export function withoutSecrets(document: unknown): unknown {
   const kind = isFieldMap(document) && 'kind' in document ? document.kind : null;
-  return redactValue(document, getFieldsForKind(kind), hiddenUnknownFieldText);
+  return redactValue(document, getFieldsForDocuments(kind, [document]), hiddenUnknownFieldText);
 }
 
 /** Holds a machine configuration as lines, with and without its secrets. Neither has control characters. */

@@ -62,8 +62,7 @@ type ReleaseRow = readonly [
 /**
  * Patches, dates, etcd and default Kubernetes versions come from the siderolabs/talos release notes. Kubernetes ranges
  * and oldest sources are what the installers enforce (pkg/machinery/compatibility/talos1NN). For 1.14, the
- * documentation starts the range at Kubernetes 1.33, but the source starts it at 1.32. For 1.15, etcd and the ranges
- * are those of v1.15.0-beta.1, and the default Kubernetes version is assumed from it.
+ * documentation starts the range at Kubernetes 1.33, but the source starts it at 1.32.
  */
 const builtInReleaseRows: readonly ReleaseRow[] = [
   ['1.5', 'v1.5.6', '2024-02-02', null, null, null, null, null],
@@ -75,7 +74,7 @@ const builtInReleaseRows: readonly ReleaseRow[] = [
   ['1.11', 'v1.11.6', '2025-12-16', '3.6', 'v1.34.1', '1.29', '1.34', '1.9'],
   ['1.12', 'v1.12.12', '2026-09-04', '3.6', 'v1.35.8', '1.30', '1.35', '1.10'],
   ['1.13', 'v1.13.14', '2026-12-17', '3.6', 'v1.36.3', '1.31', '1.36', '1.11'],
-  ['1.14', 'v1.14.9', null, '3.7', 'v1.37.1', '1.32', '1.37', '1.12'],
+  ['1.14', 'v1.14.9', '2026-12-21', '3.7', 'v1.37.1', '1.32', '1.37', '1.12'],
   ['1.15', 'v1.15.0', '2026-12-23', '3.7', 'v1.38.0', '1.33', '1.38', '1.13'],
 ];
 

@@ -20,8 +20,9 @@ const klogFlags = `add-dir-header alsologtostderr log-backtrace-at log-dir log-f
 
 /**
  * A test checks the entries for 1.30 to 1.34 against the real programs. For other minors, the gates come from
- * Kubernetes' "Feature Gates (removed)" and its source, and the flags from its release notes, as does all of 1.37. The
- * APIs come from its "Deprecated API Migration Guide".
+ * Kubernetes' "Feature Gates (removed)" and its source, and the flags from its release notes, as does all of 1.37. 1.38
+ * is what siderolabs/go-kubernetes lists from the notes of v1.38.0-beta.0. The APIs come from Kubernetes' "Deprecated
+ * API Migration Guide".
  */
 export const removedFeaturesByMinor: Readonly<Record<string, RemovedFeatures>> = {
   '1.25': {
@@ -184,5 +185,12 @@ export const removedFeaturesByMinor: Readonly<Record<string, RemovedFeatures>> =
       StreamingCollectionEncodingToProtobuf WorkloadAwarePreemption`,
     apis: ['scheduling.k8s.io/v1alpha2 Workload', 'scheduling.k8s.io/v1alpha2 PodGroup'],
     lost: ['scheduling.k8s.io/v1alpha2/workloads', 'scheduling.k8s.io/v1alpha2/podgroups'],
+  },
+  '1.38': {
+    gates: `AggregatedDiscoveryRemoveBetaType AllowOverwriteTerminationGracePeriodSeconds
+      CRDValidationRatcheting CustomResourceFieldSelectors DynamicResourceAllocation ExecProbeTimeout
+      KubeletTracing MatchLabelKeysInPodAffinity NodeSwap PodGroupPreemptionPolicy PodSchedulingReadiness
+      RecoverVolumeExpansionFailure SeparateTaintEvictionController ServiceAccountTokenPodNodeInfo
+      SupplementalGroupsPolicy SystemdWatchdog WinDSR WinOverlay WindowsHostNetwork`,
   },
 };

@@ -5,8 +5,8 @@ import { firstMinorWith } from '../talos/talos-features.ts';
 export interface ExtensionNeeds {
   /** The extension's service waits for the ExtensionServiceConfig with this name. */
   readonly serviceConfig?: string;
-  /** The service waits for this file below /etc. */
-  readonly etcFile?: string;
+  /** The service waits for these files below /etc. */
+  readonly etcFiles?: readonly string[];
   /** The service waits for the user volume with this name. */
   readonly userVolume?: string;
   readonly modules?: readonly string[];
@@ -20,8 +20,14 @@ export interface ExtensionNeeds {
 
 const nvidiaModules = ['nvidia', 'nvidia_uvm', 'nvidia_drm', 'nvidia_modeset'];
 
-const listNvidiaNeeds = (branch: string): readonly (readonly [string, ExtensionNeeds])[] => {
-  const oneOf = [`nonfree-kmod-nvidia-${branch}`, `nvidia-open-gpu-kernel-modules-${branch}`];
+const openNvidiaDriver = 'nvidia-open-gpu-kernel-modules';
+const nvidiaDrivers = ['nonfree-kmod-nvidia', openNvidiaDriver];
+
+const listNvidiaNeeds = (
+  branch: string,
+  drivers: readonly string[],
+): readonly (readonly [string, ExtensionNeeds])[] => {
+  const oneOf = drivers.map((driver) => `${driver}-${branch}`);
   const serviceNeeds = { modules: nvidiaModules, oneOf, waits: true } as const;
   return [
     ...oneOf.map((driver) => [driver, { modules: nvidiaModules }] as const),
@@ -45,11 +51,14 @@ const extensionsNeedingConfig = [
 export const needsByExtension: ReadonlyMap<string, ExtensionNeeds> = new Map<string, ExtensionNeeds>([
   ...extensionsNeedingConfig.map((name) => [name, { serviceConfig: name }] as const),
   ...['btrfs', 'drbd', 'thunderbolt'].map((name) => [name, { modules: [name] }] as const),
-  ...listNvidiaNeeds('lts'),
-  ...listNvidiaNeeds('production'),
+  ...listNvidiaNeeds('lts', nvidiaDrivers),
+  ...listNvidiaNeeds('production', nvidiaDrivers),
+  ...listNvidiaNeeds('new-feature', [openNvidiaDriver]),
   ['binfmt-misc', { modules: ['binfmt_misc'] }],
-  ['multipath-tools', { etcFile: 'multipath.conf', modules: ['dm_multipath'] }],
-  ['cachefilesd', { etcFile: 'cachefilesd.conf', userVolume: 'fscache', modules: ['cachefiles'], waits: true }],
+  ['multipath-tools', { etcFiles: ['multipath.conf'], modules: ['dm_multipath'] }],
+  ['cachefilesd', { etcFiles: ['cachefilesd.conf'], userVolume: 'fscache', modules: ['cachefiles'], waits: true }],
+  ['nfs-server', { etcFiles: ['exports', 'netconfig'], modules: ['nfsd'], oneOf: ['nfs-utils'], waits: true }],
+  ['libvirtd', { etcFiles: ['passwd', 'group'] }],
   ['zfs', { modules: ['zfs'], waits: true }],
   ['qemu-guest-agent', { device: 'a virtual machine whose QEMU guest agent option is on' }],
   ['hyperv-guest-agent', { modules: ['hv_utils'], device: 'a Hyper-V virtual machine' }],
@@ -64,7 +73,7 @@ const awaitedKinds = [
     field: 'serviceConfigs',
     since: firstMinorWith.extensionServiceConfig,
   },
-  { need: 'etcFile', key: 'file', label: 'an EtcFileConfig', field: 'etcFiles', since: firstMinorWith.etcFileConfig },
+  { need: 'etcFiles', key: 'file', label: 'an EtcFileConfig', field: 'etcFiles', since: firstMinorWith.etcFileConfig },
   {
     need: 'userVolume',
     key: 'volume',
@@ -77,9 +86,9 @@ const awaitedKinds = [
 /** Lists the documents of the machine configuration without which the extension holds up the boot of this Talos. */
 export const listAwaitedDocuments = (extension: string, version: string | null) =>
   awaitedKinds.flatMap(({ need, label, ...kind }) => {
-    const name = needsByExtension.get(extension)?.[need];
-    if (name === undefined || isAtLeastMinor(kind.since, version) === false) return [];
-    return [{ ...kind, name, text: `${label} named ${name}` }];
+    if (isAtLeastMinor(kind.since, version) === false) return [];
+    const names = [needsByExtension.get(extension)?.[need] ?? []].flat();
+    return names.map((name) => ({ ...kind, name, text: `${label} named ${name}` }));
   });
 
 /** Describes everything that the boot waits for because of this extension. */

@@ -37,6 +37,20 @@ const longhorn = kubelet({ extraMounts: [{ source: '/var/lib/longhorn' }] });
 const noMounts = 'kubelet: machine.kubelet.extraMounts has no equivalent in the new form';
 
 describe('converting to the new form', () => {
+  it.each([
+    ['iscsi/iscsid.conf', 'v1.14.8', 'files'],
+    [
+      'iscsi/iscsid.conf',
+      'v1.14.7',
+      'files: a runs Talos v1.14.7, whose EtcFileConfig refuses a file in iscsi/ or nvme/',
+    ],
+    ['nvme/hostid', 'v1.15.0', expect.stringContaining('has no equivalent')],
+  ])('decides on /etc/%s for Talos %s', (name, version, result) => {
+    const files = [{ op: 'create', path: `/etc/${name}`, content: 'a', permissions: 0o644 }];
+    const plan = planned([file('all', { machine: { files } })], [machine('a', ['all'], { version })]);
+    expect(plan).toEqual({ all: [result] });
+  });
+
   it("converts a subsystem in all of a machine's files or in none", () => {
     const files = [file('all.yaml', kubelet()), file('a.yaml', longhorn), file('b.yaml', kubelet())];
     const a = machine('a', ['all.yaml', 'a.yaml']);

@@ -17,9 +17,7 @@ it.each(generated.flatMap((version) => ['controlplane', 'worker'].map((role) => 
   'accepts what Talos %s generates for a %s, from the first patch of its minor on',
   (version, role) => {
     const text = recorded(version, `${role}.yaml`);
-    expect(
-      [version, version.replace(/\.\d+$/, '.0').replace('rc.0', 'rc.1')].flatMap((one) => listUnknown(text, one)),
-    ).toEqual([]);
+    expect(listUnknown(text, version.replace(/^(v1\.\d+).*/, '$1.0'))).toEqual([]);
   },
 );
 
@@ -52,6 +50,19 @@ it.each([
   ],
   ['{kind: UserVolumeConfig, name: a, volumeType: disk}', 'UserVolumeConfig a: volumeType', 'v1.11.6', 'v1.12.0'],
   ['{kind: UserVolumeConfig, name: a, volumeType: disk}', 'UserVolumeConfig a', 'v1.9.6', 'v1.13.0'],
+  ['kind: InlineDataVolumeConfig', 'InlineDataVolumeConfig', 'v1.14.9', 'v1.15.0'],
+  [
+    '{kind: KubePrismConfig, port: 7445, readinessCheck: true}',
+    'KubePrismConfig: readinessCheck',
+    'v1.14.9',
+    'v1.15.0',
+  ],
+  [
+    '{kind: ContainerConfig, name: a, dependsOn: {network: [b]}}',
+    'ContainerConfig a: dependsOn.network',
+    'v1.14.9',
+    'v1.15.0',
+  ],
   ['kind: KubeSpanEndpointsConfig', 'KubeSpanEndpointsConfig', 'v1.7.7', 'v1.8.0'],
 ])('finds what is new in %s', (text, field, before, since) => {
   expect([listUnknown(text, before), listUnknown(text, since)]).toEqual([[field], []]);
@@ -82,13 +93,14 @@ it('looks through a merge key', () => {
 });
 
 it('reports a field that no release has, but nothing below it', () => {
-  expect(listUnknown('machine: {later: {secret: a}}', 'v1.14.0-rc.1')).toEqual(['machine.later']);
+  expect(listUnknown('machine: {later: {secret: a}}', 'v1.15.0')).toEqual(['machine.later']);
 });
 
 it.each([
   ['v1.6.0', 'release'],
   ['v1.13.9', 'release'],
-  ['v1.14.0-rc.1', 'release'],
+  ['v1.14.9', 'release'],
+  ['v1.15.0', 'release'],
   ['v1.13.99', 'minor'],
   ['v1.13.0-beta.1', 'minor'],
   ['v1.5.5', 'nothing'],

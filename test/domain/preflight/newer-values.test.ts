@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
+import type { TalosKeyPair } from '../../../source/config/client-certificate.ts';
 import { listNewerFields, listUnknownFields } from '../../../source/domain/preflight/config-fields.ts';
 import { newerValues } from '../../../source/domain/preflight/newer-values.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
+import { talosAuthorityByKind } from '../../helpers/talos-authority.ts';
 
 const count = (text: string, version: string): number =>
   listUnknownFields(listNewerFields(documentsOf(text)), version).length;
@@ -40,6 +42,25 @@ it.each([
   [hostname, 'null', 'a', 'v1.12.8', 'v1.12.9'],
   [hostname, '""', 'a', 'v1.13.2', 'v1.13.3'],
   ['{kind: UserVolumeConfig, filesystem: {type: $}}', 'btrfs', 'ext4', 'v1.13.9', 'v1.14.0'],
+  [
+    '{kind: RAIDArrayConfig, provisioning: {volumeSelector: {match: $}}}',
+    'volume_id == "a"',
+    'disk.size > 1u',
+    'v1.14.0',
+    'v1.14.1',
+  ],
+  ['{kind: EtcFileConfig, name: $}', 'iscsi/iscsid.conf', 'exports', 'v1.14.7', 'v1.14.8'],
+  ['{kind: UserVolumeConfig, volumeType: $}', 'tmpfs', 'directory', 'v1.14.9', 'v1.15.0'],
+  ['{kind: UserVolumeConfig, volumeType: $, provisioning: {grow: true}}', 'disk', 'partition', 'v1.14.9', 'v1.15.0'],
+  [
+    '{kind: ExistingVolumeConfig, discovery: {volumeSelector: {match: $}}}',
+    'boot_disk.orValue(true)',
+    'disk.cdrom',
+    'v1.14.9',
+    'v1.15.0',
+  ],
+  [selector, 'disk.device_mapper_kind == "mpath"', 'system_disk', 'v1.14.9', 'v1.15.0'],
+  ['{kind: ContainerConfig, dependsOn: {containers: [$]}}', '{name: a}', 'a', 'v1.14.9', 'v1.15.0'],
 ])('finds in %s that %s is newer than %s', (text, newer, older, before, since) => {
   const [withNewer = '', withOlder = ''] = [newer, older].map((value) => text.replace('$', value));
   expect([count(withNewer, before), count(withNewer, since), count(withOlder, before)]).toEqual([1, 0, 0]);
@@ -53,4 +74,11 @@ it.each(newerValues)('reaches the field of $id', ({ field }) => {
   const [kind = '', ...path] = field.split('.');
   const value = path.reduceRight<Record<string, unknown>>((inner, key) => ({ [key]: inner }), {});
   expect(listUnknownFields(listNewerFields([{ kind, name: null, value }]), 'v1.14.0')).toEqual([]);
+});
+
+it('knows that only Talos 1.15 reads a post-quantum CA', () => {
+  const withCa = ({ crt }: TalosKeyPair): string => `machine: {ca: {crt: ${crt}}}`;
+  expect(count(withCa(talosAuthorityByKind.pqc), 'v1.14.9')).toBe(1);
+  expect(count(withCa(talosAuthorityByKind.pqc), 'v1.15.0')).toBe(0);
+  expect(count(withCa(talosAuthorityByKind.p384), 'v1.14.9')).toBe(0);
 });

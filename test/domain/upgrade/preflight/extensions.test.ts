@@ -89,6 +89,14 @@ describe('extension requirements in the target version', () => {
     expect(add('multipath-tools', {}, 'v1.13.9')).toEqual(['passed']);
     expect(add('multipath-tools', { serviceConfigs: ['multipathd'] })).toEqual(['blocked', 'multipath-tools/file']);
     expect(add('multipath-tools', { etcFiles: ['multipath.conf'] })).toEqual(['passed']);
+    expect(add('libvirtd', { etcFiles: ['passwd'] })).toEqual(['blocked', 'libvirtd/file']);
+    expect(add('libvirtd', { etcFiles: ['passwd', 'group'] })).toEqual(['passed']);
+    expect(add('nfs-server', { etcFiles: ['exports'], kernelModules: [] })).toEqual([
+      'blocked',
+      'nfs-server/file',
+      'nfs-server/modules',
+      'nfs-server/driver',
+    ]);
     expect(add('cachefilesd', { kernelModules: [] })).toEqual([
       'blocked',
       'cachefilesd/file',
