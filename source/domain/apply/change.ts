@@ -23,7 +23,7 @@ type RetainedPaths = readonly string[];
 /** Talos accepts the change, and its harm shows only when try mode can no longer undo it. */
 export interface ChangeBlocker {
   /** This is what `--override` takes. */
-  readonly key: 'boot-failure' | 'cluster-network';
+  readonly key: 'boot-failure' | 'cluster-network' | 'ca-change';
   /** It follows the node's name. */
   readonly reason: string;
   readonly remedy: string;

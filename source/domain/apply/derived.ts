@@ -19,9 +19,9 @@ const resourceTypesByFieldPattern: readonly (readonly [place: RegExp, types: str
   [matchSettings('time'), 'timeserverstatuses'],
   [matchSettings('interfaces', 'kubeSpan'), networkResourceTypes],
   [/^v1alpha1 machine\.features\.nodeAddressSortAlgorithm\b/, networkResourceTypes],
-  [/^(BGPInstance|BlackholeRoute|Ethernet|VRF|Veth)Config\b/, networkResourceTypes],
+  [/^(BGPInstance|BlackholeRoute|Ethernet|MacVLAN|VRF|VXLAN|Veth)Config\b/, networkResourceTypes],
   [/^RoutingRuleConfig\b/, 'routingrulestatuses'],
-  [/^Network(DefaultAction|Rule)Config\b/, 'nftableschains'],
+  [/^Network(DefaultAction|LinkIngress|Rule)Config\b/, 'nftableschains'],
   [matchSettings('runtimeSpec', 'files', 'hosts'), 'etcfilestatuses'],
   [/^(CRI\w+|TrustedRoots)Config\b/, 'etcfilestatuses'],
   [matchSettings('registries'), 'etcfilestatuses registryconfigs'],
@@ -35,7 +35,7 @@ const resourceTypesByFieldPattern: readonly (readonly [place: RegExp, types: str
   [matchSettingsOrParents('controllerManager', 'scheduler', 'endpoint', 'apiServerPort'), controlPlaneTypes],
   [matchSettingsOrParents('clusterName', 'clusterNetwork', 'cloudProvider', 'kubeconfigLifetime'), controlPlaneTypes],
   [
-    matchSettings('kubernetesCa', 'aggregatorCa', 'serviceAccount', 'secretsEncryption', 'joinToken'),
+    matchSettings('kubernetesCa', 'aggregatorCa', 'etcdCa', 'serviceAccount', 'secretsEncryption', 'joinToken'),
     controlPlaneTypes,
   ],
   // KubePrism changes the control plane pods' kubeconfigs, and `skipNodeRegistration` their advertised address.

@@ -50,19 +50,26 @@ const installFieldPattern = matchSettings('install');
 const rebootFieldPatterns: readonly RegExp[] = [
   // These are read when a service starts, and a change restarts no service.
   /^v1alpha1 debug\b/,
-  matchSettings('etcd', 'environment'),
+  matchSettings('environment'),
   // These are only applied during the boot sequence.
   /^v1alpha1 machine\.(type|disks)\b/,
   matchPlaces(getOldPlace('files')),
-  /^SecurityProfileConfig\b/,
+  /^SecurityProfileConfig\b(?! ignoreCtrlAltDelete)/,
+  /^CPUPartitionConfig\b/,
   // A loaded module keeps its parameters.
   matchSettings('moduleParameters'),
   // A ready volume is not opened, grown or formatted again, and the system volumes always exist.
   /^v1alpha1 machine\.features\.diskQuotaSupport\b/,
   matchSettings('diskEncryption'),
   /^VolumeConfig$/,
-  /^(Raw|Swap|User)?VolumeConfig (provisioning|filesystem|encryption)\b/,
+  /^(Raw|Swap|User)?VolumeConfig (volumeType|provisioning|filesystem|encryption)\b/,
+  matchPlaces({ kind: 'ExistingVolumeConfig', path: ['discovery'] }),
 ];
+
+const etcdFieldPattern = matchSettings('etcd');
+
+/** From this minor on, Talos restarts etcd for a new image, flag or CA. Before, etcd reads them only at boot. */
+const firstMinorRestartingEtcd = 15;
 
 /** Up to Talos 1.13, containerd is not restarted, and it reads registry credentials only when it starts. */
 const registryAuthPattern = matchSettings('registryLogin');
@@ -85,6 +92,7 @@ export function parseTalosMinor(version: string | null): number | null {
 function getFieldTiming(fieldPath: string, minor: number | null): EffectTiming {
   if (fieldPath.startsWith('running') || installFieldPattern.test(fieldPath)) return 'upgrade';
   if (rebootFieldPatterns.some((pattern) => pattern.test(fieldPath))) return 'reboot';
+  if (etcdFieldPattern.test(fieldPath)) return (minor ?? 0) >= firstMinorRestartingEtcd ? 'at once' : 'reboot';
   if ((minor ?? lastMinorWithAllowlist) > lastMinorWithAllowlist) return 'at once';
   return registryAuthPattern.test(fieldPath) || isRefusedWithoutReboot(fieldPath, minor ?? lastMinorWithAllowlist)
     ? 'reboot'
@@ -130,6 +138,23 @@ export function getEffectTiming(difference: PartialDifference, talosVersion: str
   if (isRemoved && fieldPaths.some((field) => kernelFieldPattern.test(field))) return 'reboot';
   const timings = fieldPaths.map((fieldPath) => getFieldTiming(fieldPath, parseTalosMinor(talosVersion)));
   return timingsByPriority.find((effect) => timings.includes(effect)) ?? 'at once';
+}
+
+/** Whether a control plane restarts its etcd as soon as it gets this change. */
+export const isEtcdRestarted = (difference: PartialDifference, talosVersion: string | null): boolean =>
+  (parseTalosMinor(talosVersion) ?? 0) >= firstMinorRestartingEtcd &&
+  listChangedFields(difference).some((field) => etcdFieldPattern.test(field));
+
+/** A running guest keeps its hardware profile. */
+const guestProfilePattern = matchPlaces(
+  { kind: 'VirtualMachineProfileConfig', path: [] },
+  { kind: 'VirtualMachineConfig', path: ['profile'] },
+);
+
+function describeTiming(difference: ConfigDifference, talosVersion: string | null): string {
+  if (isEtcdRestarted(difference, talosVersion)) return 'restarts etcd, so change one control plane at a time';
+  if (guestProfilePattern.test(formatFieldKey(difference))) return 'takes effect when a virtual machine next starts';
+  return timingLabels[getEffectTiming(difference, talosVersion)];
 }
 
 const versionPattern = /^v?\d+\.\d+\.\d+/;
@@ -195,7 +220,7 @@ export function explainDifference(difference: ConfigDifference, talosVersion: st
     ...(subject === undefined ? [] : [subject]),
     ...(side === null ? [] : [side]),
     ...(older === null ? [] : [olderSideMessages[older]]),
-    timingLabels[getEffectTiming(difference, talosVersion)],
+    describeTiming(difference, talosVersion),
   ];
 }
 

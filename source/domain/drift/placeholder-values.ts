@@ -17,7 +17,7 @@ function parseInteger(text: string): number | null {
 }
 
 /** Text that is not base64-encoded PEM is returned unchanged. */
-function decodeBase64Pem(text: string): string {
+export function decodeBase64Pem(text: string): string {
   if (!text.startsWith('LS0tLS1CRUdJTi')) return text;
   try {
     return atob(text.replace(/\s/g, ''));

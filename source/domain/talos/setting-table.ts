@@ -128,6 +128,7 @@ const since15 = {
 } as const;
 
 const unmoved = {
+  talosCa: ['machine.ca', 'machine.acceptedCAs'],
   talosApiNames: ['machine.certSANs'],
   joinToken: ['cluster.token'],
   cloudProvider: ['cluster.externalCloudProvider'],

@@ -1,5 +1,6 @@
-import { createHash } from 'node:crypto';
+import { createHash, X509Certificate } from 'node:crypto';
 import pLimit from 'p-limit';
+import { listAuthorityBlockers } from '../../domain/apply/authorities.ts';
 import type { ChangeBlocker, ConfigChangeStatus } from '../../domain/apply/change.ts';
 import { listClusterNetworkBlockers } from '../../domain/apply/cluster-network.ts';
 import { chooseApplyMethod } from '../../domain/apply/differences.ts';
@@ -9,13 +10,14 @@ import { getLastValue } from '../../domain/base/loaded.ts';
 import { isPlainObject } from '../../domain/base/plain-object.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
-import { getDocumentValue } from '../../domain/drift/configuration-facts.ts';
+import { getConfigFacts, getDocumentValue } from '../../domain/drift/configuration-facts.ts';
 import {
   type ConfigDifference,
   type ConfigDocument,
   type ConfigDocuments,
   formatConfigLocation,
 } from '../../domain/drift/difference.ts';
+import { isEtcdRestarted } from '../../domain/drift/meaning.ts';
 import { isValuePlaceholder, type PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
 import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { findUnsupportedKinds } from '../../domain/preflight/documents.ts';
@@ -232,6 +234,16 @@ function describeMovedSettings(inForm: ConfigDocuments, kept: ConfigDocuments): 
 const isRemoval = ({ folder, node, path }: ConfigDifference): boolean =>
   folder === undefined || (typeof path.at(-1) === 'object' && node !== undefined && typeof node !== 'object');
 
+function validFromOf(pem: string): number | null {
+  try {
+    return new X509Certificate(pem).validFromDate.getTime();
+  } catch {
+    return null;
+  }
+}
+
+const etcdRestartNote = 'etcd restarts with this change, and again if it reverts';
+
 export const sanitizeBlocker = (blocker: ChangeBlocker): ChangeBlocker => ({
   ...blocker,
   reason: sanitizeLine(blocker.reason),
@@ -264,9 +276,13 @@ export function prepareConfigChange(
   }
   const method = chooseApplyMethod(all, talosVersion);
   const lines = [...differences.map(formatDifference), ...describeMovedSettings(inForm, kept)];
+  const isWorker = getConfigFacts(kept).role === 'worker';
+  const restartsEtcd =
+    method === 'trial' && !isWorker && valueDifferences.some((difference) => isEtcdRestarted(difference, talosVersion));
   const blockers = [
     ...listLockedVolumes(kept, read.documents),
     ...listClusterNetworkBlockers(kept, read.documents),
+    ...listAuthorityBlockers(kept, read.documents, { publicKeyOf, validFromOf }),
   ].map(sanitizeBlocker);
   return {
     status: {
@@ -274,7 +290,7 @@ export function prepareConfigChange(
       change: {
         differences,
         lines,
-        notes,
+        notes: restartsEtcd ? [...notes, etcdRestartNote] : notes,
         ...(blockers.length > 0 && { blockers }),
         stays,
         method,

@@ -1,5 +1,10 @@
 import type { Advise } from '../../domain/advice/steps.ts';
 import { listBootFailures, listPathsToCheck } from '../../domain/apply/boot-failures.ts';
+import {
+  describeForeignMirrors,
+  isRewritingRegistryHosts,
+  registryHostsPath,
+} from '../../domain/apply/foreign-mirrors.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { getKubernetesVersion, isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
@@ -26,7 +31,7 @@ import {
 } from './current-config.ts';
 import type { CurrentNodeConfig, MatchedFolder, ProposedConfig, UnreadyStatus } from './from-folder.ts';
 import { type ConfigValidator, type PreparedChange, prepareConfigChange, sanitizeBlocker } from './make-change.ts';
-import { type PathReadOptions, readPaths } from './read-paths.ts';
+import { type PathReadOptions, readDirectoryNames, readPaths } from './read-paths.ts';
 
 /** talosctl reads the nodes one by one, at about 20 kB each, so a call for more nodes is too slow on a poor link. */
 const maxNodesPerConfigRead = 10;
@@ -117,6 +122,21 @@ async function withFileBlockers(
   return { ...prepared, status: { kind: 'ready', change: { ...change, blockers } } };
 }
 
+async function withMirrorWarning(
+  options: ConfigPreparerOptions,
+  prepared: PreparedChange,
+  node: NodeRecord,
+  current: CurrentNodeConfig,
+  signal: AbortSignal,
+): Promise<PreparedChange> {
+  const { change } = prepared.status;
+  if (!isRewritingRegistryHosts(change, getLastValue(node.facts.version)?.talosVersion ?? null)) return prepared;
+  const found = await readDirectoryNames(options, node.address, registryHostsPath, signal);
+  const note = describeForeignMirrors(getPersistedDocuments(current) ?? [], found);
+  if (note === null) return prepared;
+  return { ...prepared, status: { kind: 'ready', change: { ...change, notes: [...change.notes, note] } } };
+}
+
 /** A folder or an edit can change the Kubernetes version too, so it needs the same checks as an upgrade. */
 async function checkKubernetesVersions(
   { cluster }: ConfigPreparerOptions,
@@ -178,7 +198,8 @@ async function buildNodeChange(
   });
   if (!('status' in change)) return change;
   const checked = await withFileBlockers(options, change, node.address, current, signal);
-  return validateChange(options, checked, { node, kept: current.kept }, signal);
+  const warned = await withMirrorWarning(options, checked, node, current, signal);
+  return validateChange(options, warned, { node, kept: current.kept }, signal);
 }
 
 /** Returns why a node is not responding, or null if it responds or has only missed its last response. */

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { chooseApplyMethod } from '../../../source/domain/apply/differences.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import type { ConfigDifference } from '../../../source/domain/drift/difference.ts';
-import { getEffectTiming, getFolderVersionUpdate } from '../../../source/domain/drift/meaning.ts';
+import { explainDifference, getEffectTiming, getFolderVersionUpdate } from '../../../source/domain/drift/meaning.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
 
 const compared = (folder: string, node: string): readonly ConfigDifference[] =>
@@ -20,6 +20,8 @@ describe('when a change to the v1alpha1 document takes effect', () => {
     ['machine.nodeAnnotations.a', 'v1.6.4', 'reboot'],
     ['machine.nodeAnnotations.a', 'v1.10.0', 'at once'],
     ['cluster.etcd.extraArgs', 'v1.14.7', 'reboot'],
+    ['cluster.etcd.extraArgs', 'v1.15.0', 'at once'],
+    ['cluster.etcd.extraArgs', null, 'reboot'],
     ['cluster.apiServer.image', 'v1.14.7', 'at once'],
     // 1.14 does these while it runs.
     ['machine.udev.rules', 'v1.13.3', 'reboot'],
@@ -58,6 +60,34 @@ describe('when a change to another document takes effect', () => {
     ['UnattendedInstallConfig', 'installer', 'upgrade'],
   ])('%s %s on Talos 1.14: %s', (kind, field, effect) => {
     expect(getEffectTiming({ kind, path: [field] }, 'v1.14.0')).toBe(effect);
+  });
+});
+
+describe('on Talos 1.15', () => {
+  it.each([
+    ['EtcdMemberConfig', ['extraArgs'], 'at once'],
+    ['EtcdCAConfig', ['acceptedCAs'], 'at once'],
+    ['CPUPartitionConfig', [], 'reboot'],
+    ['CPUPartitionConfig', ['kubepods', 'cpus'], 'reboot'],
+    ['CPUScalingConfig', ['governor'], 'at once'],
+    ['WorkloadResourceConfig', ['reserved', 'memory'], 'at once'],
+    ['SecurityProfileConfig', ['selinuxCategories'], 'reboot'],
+    ['SecurityProfileConfig', ['ignoreCtrlAltDelete'], 'at once'],
+    ['UserVolumeConfig', ['volumeType'], 'reboot'],
+    ['UserVolumeConfig', ['mount', 'owner'], 'at once'],
+    ['ExistingVolumeConfig', ['discovery'], 'reboot'],
+    ['ContainerConfig', ['image'], 'at once'],
+  ])('%s %s takes effect: %s', (kind, path, effect) => {
+    expect(getEffectTiming({ kind, path }, 'v1.15.0')).toBe(effect);
+  });
+
+  it.each([
+    ['cluster: {etcd: {extraArgs: {a: $}}}', 'v1.15.0', 'restarts etcd, so change one control plane at a time'],
+    ['cluster: {etcd: {extraArgs: {a: $}}}', 'v1.14.9', 'needs a reboot to take effect'],
+    ['{kind: VirtualMachineConfig, name: a, profile: $}', 'v1.15.0', 'takes effect when a virtual machine next starts'],
+  ])('explains %s on %s', (text, version, explanation) => {
+    const differences = compared(text.replace('$', 'b'), text.replace('$', 'c'));
+    expect(differences.map((difference) => explainDifference(difference, version).at(-1))).toEqual([explanation]);
   });
 });
 

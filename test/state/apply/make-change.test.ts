@@ -3,6 +3,7 @@ import { listAffectedStaticPods } from '../../../source/domain/apply/derived.ts'
 import { prepareConfigChange } from '../../../source/state/apply/make-change.ts';
 import { computeConfigDigest } from '../../../source/talosctl/parse/configuration-digest.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
+import { authorities, talosAuthorityByKind } from '../../helpers/talos-authority.ts';
 
 const node = 'machine:\n  type: worker\n  token: FAKE-SECRET.a\n  sysctls: {vm.swappiness: "60"}\n';
 const make = (text: string, { talosVersion = 'v1.13.3', notes = [] as string[] } = {}) =>
@@ -73,6 +74,37 @@ describe('a new configuration', () => {
     expect(make(`${node}cluster: {network: {podSubnets: [10.42.0.0/16]}}\n`)).toMatchObject({
       status: { change: { notes: [], blockers: [{ key: 'cluster-network' }] } },
     });
+  });
+
+  it('has a blocker if it brings back the CA from before a rotation', () => {
+    const withCa = ({ crt }: { crt: string }): string => `${node}  ca: {crt: ${crt}}\n`;
+    const kept = documentsOf(withCa(talosAuthorityByKind.p384));
+    const made = prepareConfigChange({
+      text: withCa(authorities.os),
+      kept,
+      talosVersion: 'v1.15.0',
+      notes: [],
+      publicKeyOf,
+    });
+    expect(made).toMatchObject({
+      status: { change: { blockers: [{ key: 'ca-change', reason: expect.stringContaining('an older Talos CA') }] } },
+    });
+  });
+
+  it.each([
+    ['v1.15.0', 'trial', ['etcd restarts with this change, and again if it reverts']],
+    ['v1.14.9', 'staged', []],
+  ])('with a new flag for etcd is applied on %s as %s', (talosVersion, method, notes) => {
+    const withQuota = (bytes: number): string =>
+      `machine: {type: controlplane}\ncluster: {etcd: {extraArgs: {quota-backend-bytes: "${bytes}"}}}`;
+    const made = prepareConfigChange({
+      text: withQuota(2),
+      kept: documentsOf(withQuota(1)),
+      talosVersion,
+      notes: [],
+      publicKeyOf,
+    });
+    expect(made).toMatchObject({ status: { change: { method, notes } } });
   });
 
   it('is skipped if it differs only in comments or formatting', () => {

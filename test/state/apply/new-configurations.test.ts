@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { type ConfigPreparerOptions, createConfigPreparer } from '../../../source/state/apply/new-configurations.ts';
@@ -97,3 +97,28 @@ it('blocks an edit that changes the Kubernetes minor version, and suggests upgra
     [answering]: { kind: 'blocked', remedy: expect.stringContaining('upgrade-k8s') },
   });
 });
+
+it.each([
+  [
+    'v1.15.0',
+    ['_default'],
+    [expect.stringContaining('deletes the registry mirrors that it did not write (_default)')],
+    2,
+  ],
+  ['v1.15.0', [], [], 2],
+  ['v1.14.9', ['_default'], [], 1],
+])(
+  'on Talos %s with the registry hosts %j, warns only if a change deletes some',
+  async (talosVersion, names, notes, calls) => {
+    const node = makeNode(answering, { version: { talosVersion, platform: 'metal' } as never });
+    const config = { text: own, documents: documentsOf(own), updatedAt: 0 };
+    const answers = [
+      { active: config, disk: config },
+      { isFolder: true, entries: names.map((name) => ({ name })) },
+    ];
+    const readFromNodes = vi.fn(async () => ({ values: new Map([[answering, answers.shift()]]), errors: new Map() }));
+    const { make } = open({ cluster: createStore(() => clusterOf([node])), channel: { readFromNodes } as never });
+    expect(await make(answering)).toMatchObject({ [answering]: { change: { notes } } });
+    expect(readFromNodes).toHaveBeenCalledTimes(calls);
+  },
+);
