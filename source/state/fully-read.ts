@@ -1,4 +1,5 @@
 import { getLastValue } from '../domain/base/loaded.ts';
+import { needsEtcdMembership } from '../domain/cluster/etcd/activity.ts';
 import { factNames, failureThreshold, getNodeRole, type NodeRecord } from '../domain/cluster/nodes/node.ts';
 import { usualPatienceMs } from '../domain/cluster/nodes/node-facts.ts';
 import type { ClusterState } from './cluster.ts';
@@ -9,6 +10,7 @@ import type { ClusterStore } from './store.ts';
 function isNodeFullyRead(node: NodeRecord, needs: Needs): boolean {
   if (node.contact.failures >= failureThreshold) return true;
   if (node.contact.state !== 'answering') return false;
+  if (needsEtcdMembership(node) && !node.etcdMembership) return false;
   const isControlPlane = getNodeRole(node) === 'controlplane';
   return factNames.every((fact) => {
     if (!isFactNeeded(needs, fact)) return true;

@@ -2,12 +2,13 @@ import { isDeepStrictEqual } from 'node:util';
 import type { AppCheck } from '../domain/apps/app-checks.ts';
 import type { Failure } from '../domain/base/failure.ts';
 import { forgetAtBoot, type ReadResult, withResult } from '../domain/base/freshness.ts';
-import { getLastList, getLastValue, type Loaded, withError, withValue } from '../domain/base/loaded.ts';
+import { getLastList, getLastValue, type Loaded, loadingState, withError, withValue } from '../domain/base/loaded.ts';
+import { isEtcdNotRunning } from '../domain/cluster/etcd/activity.ts';
 import { mergeInventory } from '../domain/cluster/inventory/inventory.ts';
 import { createLabelLookup, type NodeLabels } from '../domain/cluster/inventory/pools.ts';
 import { withSharedNames } from '../domain/cluster/inventory/shared-hostnames.ts';
 import { getCpuPercent } from '../domain/cluster/nodes/cpu.ts';
-import type { EtcdStatus } from '../domain/cluster/nodes/node.ts';
+import type { EtcdMembership, EtcdStatus } from '../domain/cluster/nodes/node.ts';
 import {
   type ContactStatus,
   type FactName,
@@ -56,9 +57,29 @@ function withResourceUsage(node: NodeRecord, fact: FactName, value: unknown): No
 
 function forgetEarlierBoot(before: NodeRecord, now: NodeRecord): NodeRecord {
   if (!hasNewBootMarker(before, now)) return now;
-  const { apiServer: _, isTakenDown: __, idleComponents: ___, ...node } = now;
+  const { apiServer: _, isTakenDown: __, idleComponents: ___, etcdMembership: ____, ...node } = now;
   const shown = { ...now.shown, cpuPercent: null };
   return { ...node, cpuPercent: null, shown, facts: forgetAtBoot(now.facts, getReadingTerms) };
+}
+
+/** What Talos said before etcd ran must not explain its next stop. */
+function forgetOutdatedMembership(node: NodeRecord): NodeRecord {
+  if (!node.etcdMembership || isEtcdNotRunning(node)) return node;
+  const { etcdMembership: _, ...rest } = node;
+  return rest;
+}
+
+export function applyEtcdMembership(
+  state: ClusterState,
+  address: string,
+  result: ReadResult<EtcdMembership | null>,
+  at: number,
+): ClusterState {
+  const node = state.nodes.byId[address];
+  if (!node || !isEtcdNotRunning(node)) return state;
+  const etcdMembership = withResult(node.etcdMembership ?? loadingState, result, at, isDeepStrictEqual);
+  const isUnchanged = etcdMembership === node.etcdMembership || etcdMembership.status === 'loading';
+  return isUnchanged ? state : withUpdatedNodes(state, [{ ...node, etcdMembership }]);
 }
 
 /** Times this close count as equal, because Talos reports ages in whole seconds and responses take time. */
@@ -110,7 +131,7 @@ export function applyReading<K extends FactName>(
       fact,
       withValue(previous, withHistory(node, fact, value, at), at, getFactComparator(fact)),
     );
-    changed.push(forgetEarlierBoot(node, next));
+    changed.push(forgetEarlierBoot(node, forgetOutdatedMembership(next)));
   }
   for (const [address, problem] of errors) {
     const node = state.nodes.byId[address];

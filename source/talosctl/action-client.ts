@@ -39,7 +39,10 @@ const talosRejectionPattern = /rpc error: code = (?!Unavailable|DeadlineExceeded
 
 /** A control plane refuses `bootstrap` with these messages (machined's v1alpha1_server.go). */
 const bootstrapErrorPatterns: readonly (readonly [RegExp, FailureKind])[] = [
-  [/bootstrap is not available yet|time is not in sync yet|not ready for recovery yet/, 'too-early'],
+  [
+    /bootstrap is not available yet|time is not in sync yet|not ready for recovery yet|etcd is not ready yet|not allowed during unattended install/,
+    'too-early',
+  ],
   [/etcd data directory is not empty/, 'bootstrapped'],
 ];
 

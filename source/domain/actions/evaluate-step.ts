@@ -1,10 +1,13 @@
 import { formatBytes } from '../base/bytes.ts';
 import { keyLabel } from '../base/custom-keys.ts';
 import { formatDuration, minuteMs } from '../base/duration.ts';
-import { hasGivenUpJoining } from '../cluster/etcd/bootstrap.ts';
+import { loadingState } from '../base/loaded.ts';
+import { describeEtcdActivity, type EtcdActivity, isWaitingToJoin } from '../cluster/etcd/activity.ts';
 import type { TalosService } from '../cluster/nodes/node.ts';
-import { formatLastEvent, hasServiceFailed } from '../cluster/status/health.ts';
+import { formatServiceEvent, hasServiceFailed } from '../cluster/nodes/service-state.ts';
+import { formatLastEvent } from '../cluster/status/health.ts';
 import type { ServiceVerb } from '../talos/service-verbs.ts';
+import type { StepObservation } from './observation.ts';
 import { type EvaluationContext, goalFailed, goalPending, goalReached, type StepEvaluation } from './observation.ts';
 import type { ActionRequest, ActionStep, ServiceTarget } from './types.ts';
 
@@ -86,12 +89,6 @@ const servicesWithHealthCheck: readonly string[] = ['etcd', 'kubelet'];
 /** The tolerance is needed because Talos reports ages in whole seconds. */
 const timestampToleranceMs = 1500;
 
-/** Returns text such as "Preparing: Running pre state". */
-function describeServiceEvent({ state, message }: TalosService): string {
-  if (message === '') return state;
-  return message.startsWith(`${state}: `) ? message : `${state}: ${message}`;
-}
-
 /**
  * Returns true if the service changed state after the observation made before the command. Without that observation,
  * or after a lost response, it must have changed after the command started, which relies on the node's clock.
@@ -115,7 +112,7 @@ function evaluateServiceStop(service: TalosService): StepEvaluation {
   if (state === 'Finished' || state === 'Skipped') return goalReached(`${id} is stopped`);
   return state === 'Failed'
     ? goalReached(`${id} is stopped, but failed: ${service.message}`)
-    : goalPending(describeServiceEvent(service));
+    : goalPending(formatServiceEvent(service));
 }
 
 /** Returns text such as "kubelet is running and healthy". */
@@ -135,9 +132,9 @@ function evaluateStart(service: TalosService, verb: ServiceVerb, observation: Ev
   const isOld = hasChangedBeforeCommand(service, observation);
   if (hasServiceFailed(service) && !isOld) return goalFailed(`${id} failed: ${formatLastEvent(service)}; ${logHint}`);
   if (isOld && (verb === 'restart' || state !== 'Running')) {
-    return goalPending(`${id} has not changed yet: ${describeServiceEvent(service)}`);
+    return goalPending(`${id} has not changed yet: ${formatServiceEvent(service)}`);
   }
-  if (state !== 'Running') return goalPending(describeServiceEvent(service));
+  if (state !== 'Running') return goalPending(formatServiceEvent(service));
   // The restart cannot be confirmed, because the response was lost and the service reports no time of change.
   if (observation.isLost && verb === 'restart' && service.changedAt === null) {
     return goalPending(`${id} is running; unknown whether it was restarted`);
@@ -146,7 +143,7 @@ function evaluateStart(service: TalosService, verb: ServiceVerb, observation: Ev
   if (health === '?' && !servicesWithHealthCheck.includes(id) && observation.heldMs >= minUncheckedUptimeMs)
     return goalReached(describeServiceSuccess(service, verb, observation));
   return goalPending(
-    health === '?' ? `${describeServiceEvent(service)}; its health is still unknown` : describeServiceEvent(service),
+    health === '?' ? `${formatServiceEvent(service)}; its health is still unknown` : formatServiceEvent(service),
   );
 }
 
@@ -195,7 +192,7 @@ function evaluateDrain(name: string, { now }: EvaluationContext): StepEvaluation
 
 /** After this long, an etcd that is still Preparing has no data, and an etcd that cannot run has exited. */
 const etcdSettleTimeMs = 10_000;
-/** A reset counts as hung if etcd has been stopped for this long and the machine still has not restarted. */
+/** A reset counts as hung if the machine responds and its etcd has neither run nor waited to join for this long. */
 const resetHangTimeoutMs = 5 * minuteMs;
 
 function evaluateRestartWait(stoppedMs: number): StepEvaluation {
@@ -203,27 +200,43 @@ function evaluateRestartWait(stoppedMs: number): StepEvaluation {
   return goalFailed(`not wiped: etcd has stopped, but it has not restarted for ${formatDuration(stoppedMs)}`);
 }
 
+const getObservedEtcd = ({ service, etcdReadings }: StepObservation): EtcdActivity =>
+  describeEtcdActivity(
+    etcdReadings ?? { services: service ? [service] : [], membership: loadingState, talosVersion: null },
+  );
+
 /** Passes if the node has restarted and etcd has no data. Both are checked, as a failed wipe also restarts the node. */
 function evaluateEtcdWipe(observation: EvaluationContext): StepEvaluation {
   const { now, heldMs } = observation;
   const { answers, service } = now;
   if (!answers) return goalPending('the node is restarting');
-  if (service === null) return goalPending('the node is starting');
-  const { state } = service;
-  const isSettled = heldMs >= etcdSettleTimeMs;
-  const isEmpty = state === 'Preparing' || hasGivenUpJoining(service);
-  if (isEmpty && isSettled && !hasChangedBeforeCommand(service, observation)) {
-    return goalReached('the etcd data is wiped, and etcd is waiting');
+  const etcd = getObservedEtcd(now);
+  const wiped = goalReached('the etcd data is wiped, and etcd is waiting');
+  if (etcd.kind === 'empty') return wiped;
+  if (service === null) {
+    if (heldMs < resetHangTimeoutMs) return goalPending(`the node is starting; etcd: ${etcd.text}`);
+    return goalFailed(`it is back, but nothing shows that etcd is wiped: ${etcd.text}`);
   }
+  const isSettled = heldMs >= etcdSettleTimeMs;
+  if (isWaitingToJoin(etcd) && isSettled && !hasChangedBeforeCommand(service, observation)) return wiped;
   const hasNewState = isSettled && hasChangedSinceCommand(service, observation);
-  if (state === 'Running' && hasNewState) {
+  if (etcd.kind === 'running' && hasNewState) {
     return goalFailed('it has restarted, and etcd has data: it was not wiped, or has rejoined');
   }
-  if (state === 'Failed' && hasNewState) return goalFailed(`etcd: ${describeServiceEvent(service)}`);
-  if (state === 'Finished') return evaluateRestartWait(heldMs);
+  if (service.state === 'Failed' && hasNewState) return goalFailed(`etcd: ${etcd.text}`);
+  if (etcd.kind === 'stopped') return evaluateRestartWait(heldMs);
   return goalPending(
-    state === 'Preparing' && !isSettled ? 'checking that etcd has no data' : `etcd: ${describeServiceEvent(service)}`,
+    etcd.kind === 'pulling or empty' && !isSettled ? 'checking that etcd has no data' : `etcd: ${etcd.text}`,
   );
+}
+
+/** `talosctl bootstrap` returns before Talos opens the snapshot. The error of an earlier try stays until one succeeds. */
+function evaluateEtcdStart(observation: EvaluationContext): StepEvaluation {
+  const { now, before } = observation;
+  if (!now.answers || now.service !== null) return evaluateServiceAction('etcd', 'start', observation);
+  const { restoreError, text } = getObservedEtcd(now);
+  const isNewError = restoreError !== undefined && restoreError !== (before && getObservedEtcd(before).restoreError);
+  return isNewError ? goalFailed(text) : goalPending(`etcd has not started yet: ${text}`);
 }
 
 function evaluateEtcdStopped({ now: { answers, service } }: EvaluationContext): StepEvaluation {
@@ -279,7 +292,7 @@ export function evaluateActionStep(
       return request.isCorrupt ? evaluateEtcdStopped(observation) : evaluateEtcdWipe(observation);
     case 'restore etcd':
     case 'bootstrap':
-      return evaluateServiceAction('etcd', 'start', observation);
+      return evaluateEtcdStart(observation);
   }
 }
 

@@ -1,3 +1,4 @@
+import type { EtcdReadings } from '../cluster/etcd/activity.ts';
 import type { EtcdMemberCondition } from '../cluster/etcd/etcd.ts';
 import type { EtcdAlarm, EtcdStatus, TalosService } from '../cluster/nodes/node.ts';
 
@@ -8,6 +9,8 @@ export interface StepObservation {
   /** True if the node that receives the command responds. */
   readonly answers: boolean;
   readonly service: TalosService | null;
+  /** Set if the service is etcd. */
+  readonly etcdReadings?: EtcdReadings;
   readonly status: EtcdStatus | null;
   readonly members: readonly EtcdMemberCondition[] | null;
   readonly leaderId: string | null;

@@ -1,6 +1,6 @@
 import { formatTimeSince } from '../base/age.ts';
 import { minuteMs } from '../base/duration.ts';
-import { getLastValue } from '../base/loaded.ts';
+import { getEtcdActivity } from '../cluster/etcd/activity.ts';
 import { type EtcdMemberCondition, findEtcdMemberId } from '../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../cluster/etcd/quorum.ts';
 import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
@@ -86,9 +86,9 @@ function findNodeToRemove(input: PlanInput, { voters }: KnownEtcdMembers, member
 }
 
 /** Returns true if etcd is certainly not running on the node, because its data was wiped or it cannot start. */
-function isEtcdCertainlyStopped({ facts }: NodeRecord): boolean {
-  const service = getLastValue(facts.services)?.find(({ id }) => id === 'etcd');
-  const isStopped = facts.services.status === 'ok' && service?.state !== 'Running';
+function isEtcdCertainlyStopped(node: NodeRecord): boolean {
+  const { facts } = node;
+  const isStopped = facts.services.status === 'ok' && getEtcdActivity(node).kind !== 'running';
   const hasNoMember = facts.etcdMemberId.status === 'ok' && facts.etcdMemberId.value === null;
   return isStopped && hasNoMember && facts.etcdStatus.status !== 'ok';
 }

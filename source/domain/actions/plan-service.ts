@@ -1,6 +1,6 @@
 import { getLastList, getLastValue } from '../base/loaded.ts';
 import { getNodeRole, type NodeRecord, type TalosService } from '../cluster/nodes/node.ts';
-import { hasServiceFailed } from '../cluster/status/health.ts';
+import { hasServiceFailed } from '../cluster/nodes/service-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { explainUnsupportedVerb, type ServiceVerb } from '../talos/service-verbs.ts';
 import {

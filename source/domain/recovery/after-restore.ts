@@ -1,9 +1,9 @@
 import { getLastValue } from '../base/loaded.ts';
-import { getEtcdService, hasGivenUpJoining } from '../cluster/etcd/bootstrap.ts';
+import { getEtcdActivity } from '../cluster/etcd/activity.ts';
 import { getFreshEtcdStatus } from '../cluster/etcd/etcd.ts';
 import { groupControlPlanes } from '../cluster/etcd/etcd-members.ts';
 import { getNodeRole, type NodeRecord } from '../cluster/nodes/node.ts';
-import { hasServiceFailed } from '../cluster/status/health.ts';
+import { hasServiceFailed } from '../cluster/nodes/service-state.ts';
 import {
   getMsSinceProgress,
   type JoinProblem,
@@ -40,8 +40,7 @@ const listStaleKubeletNodes = (nodes: readonly NodeRecord[], restoredAt: number)
   });
 
 function findJoinProblem(node: NodeRecord, waitedMs: number): JoinProblem | null {
-  const service = getEtcdService(node);
-  if (service && hasGivenUpJoining(service)) return 'gave up';
+  if (getEtcdActivity(node).kind === 'gave up') return 'gave up';
   // A voter that follows another leader, or none, for longer than an election takes must have old data.
   if (isVoter(node)) return waitedMs < restoreTimeoutsMs.broken ? null : 'old data';
   return waitedMs < restoreTimeoutsMs.join ? null : 'late';

@@ -1,8 +1,7 @@
 import { getLastValue, loadingState } from '../base/loaded.ts';
-import { getEtcdService, hasGivenUpJoining } from '../cluster/etcd/bootstrap.ts';
+import { type EtcdActivity, type EtcdActivityKind, getEtcdActivity } from '../cluster/etcd/activity.ts';
 import { getFreshEtcdStatus, hasEtcdPartition } from '../cluster/etcd/etcd.ts';
-import type { NodeRecord, TalosService } from '../cluster/nodes/node.ts';
-import { hasServiceFailed } from '../cluster/status/health.ts';
+import type { NodeRecord } from '../cluster/nodes/node.ts';
 import { compareMinors, getMinorVersion } from '../talos/minor-versions.ts';
 import { firstMinorWith } from '../talos/talos-features.ts';
 import { type ControlPlaneDetails, type RestoreObservation, restoreTimeoutsMs } from './restore-state.ts';
@@ -13,12 +12,12 @@ export type ControlPlaneEtcdState =
   | 'leaving'
   /** etcd is waiting for something else, e.g. the network. */
   | 'starting'
-  /** Talos is pulling the etcd image, which it does first whether or not there is data. */
+  /** Talos is pulling the etcd image. Before 1.15, it does that first whether or not there is data. */
   | 'pulling'
   | 'pull failed'
   /** etcd has no data and is waiting for a cluster to join or for a bootstrap. */
   | 'empty'
-  /** etcd is preparing, but the image list cannot be read, so it may be `pulling` or `empty`. */
+  /** A reading is missing that would tell whether etcd has data. */
   | 'unread'
   /** etcd has data and reports its status. */
   | 'reports'
@@ -42,13 +41,6 @@ export const getControlPlaneDetails = (
   { address }: NodeRecord,
 ): ControlPlaneDetails => details.get(address) ?? unreadControlPlaneDetails;
 
-/**
- * Talos restarts etcd every 5 s, and reports `Waiting` in between (system/runner/restart/restart.go). The etcd of a
- * removed member exits with 0.
- */
-export const isServiceCrashing = (service: TalosService): boolean =>
-  service.state === 'Waiting' && (hasServiceFailed(service) || service.message.includes('exited without error'));
-
 /** containerd may list the image under a longer name or by digest alone. An upgrade leaves the old image behind. */
 export function hasEtcdImage(images: readonly string[], expected: string | null): boolean {
   const [name = '', digest] = expected?.split('@') ?? ['etcd'];
@@ -65,12 +57,22 @@ export function isEtcdEmptyInLog(kernelLog: readonly string[]): boolean {
   return waits > kernelLog.findLastIndex((line) => line.includes('service[etcd]('));
 }
 
-/** The messages come from `PreFunc` in Talos' system/services/etcd.go. */
-function classifyEtcdFailure(service: TalosService): ControlPlaneEtcdState {
-  if (hasGivenUpJoining(service)) return 'empty';
-  if (service.message.includes('failed to pull image')) return 'pull failed';
-  return service.message.includes('error recovering from the snapshot') ? 'restore failed' : 'crashes';
-}
+const statesByActivity: Readonly<Record<Exclude<EtcdActivityKind, 'pulling or empty'>, ControlPlaneEtcdState>> = {
+  unknown: 'unread',
+  starting: 'starting',
+  pulling: 'pulling',
+  empty: 'empty',
+  'gave up': 'empty',
+  // Without a quorum nobody removes the learner, so only a wipe gets rid of its data.
+  rejoining: 'crashes',
+  running: 'mute',
+  crashing: 'crashes',
+  'pull failed': 'pull failed',
+  'restore failed': 'restore failed',
+  failed: 'crashes',
+  stopping: 'mute',
+  stopped: 'mute',
+};
 
 /**
  * An etcd with data is also briefly `Preparing`, so the state means "empty" only after this time. The wipe step waits
@@ -82,20 +84,19 @@ export function getNodeEtcdState(observation: RestoreObservation, node: NodeReco
   const stage = getLastValue(node.facts.machineStatus)?.stage ?? '';
   if (['resetting', 'rebooting', 'shutting down', 'upgrading'].includes(stage)) return 'leaving';
   if (getFreshEtcdStatus(node) !== null) return 'reports';
-  const service = getEtcdService(node);
-  if (!service) return getLastValue(node.facts.services) ? 'starting' : 'unread';
-  if (isServiceCrashing(service)) return 'crashes';
-  if (service.state === 'Failed') return classifyEtcdFailure(service);
-  if (['Initialized', 'Starting', 'Waiting'].includes(service.state)) return 'starting';
-  return service.state === 'Preparing' ? classifyPreparingEtcd(observation, node, service) : 'mute';
+  const activity = getEtcdActivity(node);
+  return activity.kind === 'pulling or empty'
+    ? classifyPreparingEtcd(observation, node, activity)
+    : statesByActivity[activity.kind];
 }
 
+/** Before Talos 1.15, only the image list and etcd's directory tell the two apart. */
 function classifyPreparingEtcd(
   observation: RestoreObservation,
   node: NodeRecord,
-  service: TalosService,
+  { since }: EtcdActivity,
 ): ControlPlaneEtcdState {
-  const isNew = service.changedAt !== null && Math.abs(observation.now - service.changedAt) < preparingGraceMs;
+  const isNew = since !== null && Math.abs(observation.now - since) < preparingGraceMs;
   if (isNew && !isRestartingAfterWipe(observation, node)) return 'starting';
   const { hasImage, hasKeptData } = getControlPlaneDetails(observation, node);
   if (hasImage === null) return 'unread';
@@ -119,3 +120,5 @@ export const isWaitingForTimeSync = ({ facts }: NodeRecord): boolean =>
 /** Whether the node was wiped so recently that it may still be restarting. */
 export const isRestartingAfterWipe = ({ now, orders }: RestoreObservation, { address }: NodeRecord): boolean =>
   now - (orders.wipes.get(address) ?? Number.NEGATIVE_INFINITY) < restoreTimeoutsMs.restart;
+
+export const hasRestoreFailed = (node: NodeRecord): boolean => getEtcdActivity(node).restoreError !== undefined;

@@ -12,6 +12,7 @@ import {
   getControlPlaneDetails,
   getNodeEtcdState,
   hasOwnEtcdVolume,
+  hasRestoreFailed,
   isRestartingAfterWipe,
   isWaitingForTimeSync,
 } from './control-plane-state.ts';
@@ -148,6 +149,7 @@ function filterRecentlyRestored(
 /** A freshly restored etcd needs time to elect a leader, and must not be wiped unless it has failed. */
 function waitForRestoredEtcd({ observation, memory, where, withData }: RestoreContext): RestoreStep | null {
   const controlPlanes = filterRecentlyRestored(observation, where('reports', 'mute'), restoreTimeoutsMs.settle);
+  const waiting = where('empty').filter((node) => !hasRestoreFailed(node));
   const limitMs = memory.isRestored ? restoreTimeoutsMs.broken : restoreTimeoutsMs.join;
   return findFirstApplicableStep(
     getMsSinceProgress(observation, memory) < limitMs
@@ -155,7 +157,7 @@ function waitForRestoredEtcd({ observation, memory, where, withData }: RestoreCo
       : { kind: 'leaderless', controlPlanes },
     createWaitStep(
       'order',
-      withData.length > 0 ? [] : filterRecentlyRestored(observation, where('empty'), restoreTimeoutsMs.order),
+      withData.length > 0 ? [] : filterRecentlyRestored(observation, waiting, restoreTimeoutsMs.order),
     ),
   );
 }

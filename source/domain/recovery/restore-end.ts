@@ -6,7 +6,7 @@ import { hasSingleControlPlane } from '../cluster/etcd/etcd-members.ts';
 import { joinNodeNames, nodeName } from '../cluster/nodes/node.ts';
 import type { RecoveryUiMode } from './guide.ts';
 import type { RestoreObservation, RestoreOutcome } from './restore-state.ts';
-import { listEtcdServiceMessages, toEtcdLogLine, toRebootLine } from './restore-text.ts';
+import { listEtcdActivities, toEtcdLogLine, toRebootLine } from './restore-text.ts';
 import { getRecoveryKeyLabel } from './session.ts';
 
 type RestoreEndOfKind<Kind extends RestoreOutcome['kind']> = Extract<RestoreOutcome, { readonly kind: Kind }>;
@@ -40,7 +40,7 @@ function describeRestoreBlocker(
       ];
     case 'pull failed':
       return [
-        ...listEtcdServiceMessages(controlPlanes),
+        ...listEtcdActivities(controlPlanes),
         `etcd cannot start without its image. Repair the registry, mirror or DNS server and reboot, then ${again}:`,
         ...controlPlanes.map((node) => toRebootLine(advise, node)),
       ];

@@ -3,7 +3,7 @@ import { toCanonicalHost } from '../base/address.ts';
 import { formatTimeSince } from '../base/age.ts';
 import { pluralize } from '../base/count-text.ts';
 import type { MessageLine } from '../base/lines.ts';
-import { getEtcdService } from '../cluster/etcd/bootstrap.ts';
+import { getEtcdActivity } from '../cluster/etcd/activity.ts';
 import { getCorruptionScope, groupControlPlanes } from '../cluster/etcd/etcd-members.ts';
 import { unnamedCorruptionRemedy } from '../cluster/etcd/etcd-text.ts';
 import { joinNodeNames, type NodeRecord, nameWithAddress, nodeName, toStepNode } from '../cluster/nodes/node.ts';
@@ -11,6 +11,7 @@ import {
   getControlPlaneDetails,
   getNodeEtcdState,
   hasOwnEtcdVolume,
+  hasRestoreFailed,
   isRestartingAfterWipe,
 } from './control-plane-state.ts';
 import type { RecoveryUiMode } from './guide.ts';
@@ -46,8 +47,8 @@ export const toRebootLine = (advise: Advise, node: NodeRecord): MessageLine => (
 
 export type RestoreStepOfKind<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
 
-export const listEtcdServiceMessages = (planes: readonly NodeRecord[]): readonly string[] =>
-  planes.map((node) => `${nodeName(node)}: ${getEtcdService(node)?.message ?? 'etcd is not listed yet'}`);
+export const listEtcdActivities = (planes: readonly NodeRecord[]): readonly string[] =>
+  planes.map((node) => `${nodeName(node)}: ${getEtcdActivity(node).text}`);
 
 export function describeRestoreWait({ what, controlPlanes }: RestoreStepOfKind<'wait'>): string {
   const names = joinNodeNames(controlPlanes);
@@ -55,7 +56,7 @@ export function describeRestoreWait({ what, controlPlanes }: RestoreStepOfKind<'
     case 'restart':
       return `waiting for ${names} to restart`;
     case 'start':
-      return `waiting for etcd to start on ${listEtcdServiceMessages(controlPlanes).join('; ')}`;
+      return `waiting for etcd to start on ${listEtcdActivities(controlPlanes).join('; ')}`;
     case 'clock':
       return `waiting for time sync on ${names}: etcd does not start without it, so check the time server`;
     case 'image':
@@ -113,7 +114,7 @@ function formatRiskWarning(
         `etcd crashes or does not respond on ${names}.`,
         ...controlPlanes.flatMap((node) => {
           const { crashLine } = getControlPlaneDetails(observation, node);
-          return crashLine === null ? listEtcdServiceMessages([node]) : [`${nodeName(node)}: ${crashLine}`];
+          return crashLine === null ? listEtcdActivities([node]) : [`${nodeName(node)}: ${crashLine}`];
         }),
         'A restore repairs a damaged database, but not a wrong etcd setting, or a full or failing disk. Check the log first:',
         ...controlPlanes.slice(0, 1).map((node) => toEtcdLogLine(advise, node)),
@@ -213,13 +214,17 @@ export const describeFailedSave = (plane: NodeRecord, advise: Advise): readonly 
 ];
 
 /** Reports each control plane on which a restore has failed, no matter who started it. */
-export const describeFailedRestores = (observation: RestoreObservation): readonly string[] =>
-  groupControlPlanes(observation.nodes)
-    .responding.filter((node) => getNodeEtcdState(observation, node) === 'restore failed')
-    .flatMap((node) => [
-      `etcd on ${nodeName(node)} could not be restored: ${getEtcdService(node)?.message}`,
-      'Fix that first. Part of the snapshot may be on its disk, so it must be wiped before the next try.',
-    ]);
+export function describeFailedRestores({ nodes }: RestoreObservation): readonly string[] {
+  return groupControlPlanes(nodes).responding.flatMap((node) => {
+    const { kind, restoreError } = getEtcdActivity(node);
+    if (restoreError === undefined) return [];
+    const remedy =
+      kind === 'empty'
+        ? 'Fix that first, or use another snapshot. The node has no etcd data, so it needs no wipe.'
+        : 'Fix that first. Part of the snapshot may be on its disk, so it must be wiped before the next try.';
+    return [`etcd on ${nodeName(node)} could not be restored: ${restoreError}`, remedy];
+  });
+}
 
 /** Explains why these control planes must be wiped again, and how urgent that is. */
 export function explainWipe(
@@ -248,7 +253,8 @@ export function findRestoreRetryReason(
     return back.length === 0 ? null : `etcd has data again on ${joinNodeNames(back)}.`;
   }
   const isEmpty = responding.some(
-    (node) => node.address === plane.address && getNodeEtcdState(observation, node) === 'empty',
+    (node) =>
+      node.address === plane.address && getNodeEtcdState(observation, node) === 'empty' && !hasRestoreFailed(node),
   );
   return isEmpty
     ? `etcd on ${nodeName(plane)} still has no data. A reboot interrupts the restore, so retry it on this control plane.`

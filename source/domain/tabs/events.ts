@@ -1,4 +1,4 @@
-import { hasServiceFailed } from '../cluster/status/health.ts';
+import { hasServiceFailed } from '../cluster/nodes/service-state.ts';
 
 export interface MachineEvent {
   readonly id: string;

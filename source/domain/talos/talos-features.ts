@@ -72,6 +72,8 @@ export const firstMinorWith = {
   /** The kubelet collects images from 75 % of the disk, not 85 %. */
   earlyImageCollection: '1.15',
   diskHealth: '1.15',
+  /** Talos reports etcd's membership, lists its service only once it has data, and retries it after a failure. */
+  etcdMembership: '1.15',
   lldpNeighbors: '1.15',
 } as const;
 

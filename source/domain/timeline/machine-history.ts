@@ -1,6 +1,7 @@
 import { getLastList } from '../base/loaded.ts';
 import type { NodeRecord } from '../cluster/nodes/node.ts';
-import { formatLastEvent, hasServiceFailed } from '../cluster/status/health.ts';
+import { hasServiceFailed } from '../cluster/nodes/service-state.ts';
+import { formatLastEvent } from '../cluster/status/health.ts';
 import { duplicateKillWindowMs } from './change-entries.ts';
 import { filterByKind, maxTimelineAgeMs, type NoteOfKind, type TimelineNote } from './notes.ts';
 import type { MemoryKill, PastBoot } from './types.ts';

@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { etcdDataPath, hasMemberData } from '../../domain/actions/plan-etcd-members.ts';
 import type { ReadingName, ReadingValues } from '../../domain/base/freshness.ts';
 import { loadingState } from '../../domain/base/loaded.ts';
-import { getEtcdService } from '../../domain/cluster/etcd/bootstrap.ts';
+import { getEtcdActivity } from '../../domain/cluster/etcd/activity.ts';
 import {
   getCorruptionScope,
   groupControlPlanes,
@@ -14,12 +14,7 @@ import {
 import type { DatedSnapshot } from '../../domain/cluster/etcd/snapshot-order.ts';
 import { getBootMarker, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { PendingConfiguration } from '../../domain/preflight/pending.ts';
-import {
-  getControlPlaneDetails,
-  hasEtcdImage,
-  isEtcdEmptyInLog,
-  isServiceCrashing,
-} from '../../domain/recovery/control-plane-state.ts';
+import { getControlPlaneDetails, hasEtcdImage, isEtcdEmptyInLog } from '../../domain/recovery/control-plane-state.ts';
 import { buildRestoreHistory, type RestoreCommandHistory } from '../../domain/recovery/restore-history.ts';
 import type { ControlPlaneDetails, RestoreObservation, RestoreProgress } from '../../domain/recovery/restore-state.ts';
 import { findNewerBackup, listClusterBackups } from '../../domain/recovery/snapshots.ts';
@@ -99,9 +94,8 @@ export function openRestoreReader(
   }
 
   async function readBootDetails(node: NodeRecord) {
-    const service = getEtcdService(node);
     // The key includes etcd's state, because volumes and etcd's image only become known during the boot.
-    const key = JSON.stringify([node.address, getBootMarker(node), service?.state]);
+    const key = JSON.stringify([node.address, getBootMarker(node), getEtcdActivity(node).kind]);
     const cached = detailsByBoot.get(key);
     if (cached) return cached;
     const [types, volumes, specs] = await Promise.all([
@@ -127,14 +121,14 @@ export function openRestoreReader(
   }
 
   async function readDetails(node: NodeRecord, isLost: boolean): Promise<readonly [string, ControlPlaneDetails]> {
-    const service = getEtcdService(node);
+    const { kind } = getEtcdActivity(node);
     const [fixed, configuration] = await Promise.all([
       readBootDetails(node),
       isLost && !isEtcdEmpty(node) ? readPendingConfiguration({ feed, client }, node, signal) : loadingState,
     ]);
-    const hasImage = service?.state === 'Preparing' ? await readHasImage(node, fixed.etcdImage) : null;
+    const hasImage = kind === 'pulling or empty' ? await readHasImage(node, fixed.etcdImage) : null;
     const hasKeptData = hasImage === true && hasMemberData(await read(node, 'list', etcdDataPath));
-    const log = service && isServiceCrashing(service) ? await read(node, 'etcdLog') : null;
+    const log = kind === 'crashing' ? await read(node, 'etcdLog') : null;
     // The panic line is preferred to the last line, because a stack trace follows it.
     const crashLine = log?.findLast((line) => /^panic: |"level":"(fatal|panic)"/.test(line)) ?? log?.at(-1) ?? null;
     return [node.address, { ...fixed, hasImage, hasKeptData, crashLine, configuration }];

@@ -15,6 +15,7 @@ import {
 } from '../../domain/recovery/restore-state.ts';
 import {
   confirmationByRisk,
+  describeFailedRestores,
   describeFailedSave,
   describeKubeletRestarts,
   describeRestoreWait,
@@ -139,6 +140,8 @@ async function recoverEtcd(
   const snapshot = saved ? await openSavedSnapshot(context, saved.file) : context.snapshot;
   if (!snapshot) return null;
   const { file, isCopy } = snapshot;
+  const failures = describeFailedRestores(observation);
+  if (failures.length > 0) await work.guide.notify('info', ...failures);
   work.guide.setActivity(`working on the restore on ${nodeName(controlPlane)}`);
   if (await confirmAndApplyChange(work, { kind: 'restore etcd', address: controlPlane.address, file, isCopy })) {
     return { ...memory, confirmedWipes: null, isRestored: true };

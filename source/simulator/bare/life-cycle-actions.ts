@@ -60,6 +60,11 @@ export interface BootstrapAction extends MachineAction {
   readonly isBroken?: true;
 }
 
+/** Records a restore that Talos 1.15 could not do. It leaves no data behind. */
+interface FailedRestoreAction extends MachineAction {
+  readonly restoreError: string;
+}
+
 export type PowerDownKind = 'reboot' | 'shutdown' | 'reset';
 
 /** Records that a machine goes down and stays off until switched on, or hangs while going down. */
@@ -90,4 +95,5 @@ interface NodeDeletedAction extends MachineAction {
 }
 
 /** These actions happen at a single moment, unlike faults, which come and go. */
-export type LifeCycleAction = SelfCordonAction | WipeAction | MemberRemovedAction | NodeDeletedAction | BootstrapAction;
+export type LifeCycleAction =
+  SelfCordonAction | WipeAction | MemberRemovedAction | NodeDeletedAction | BootstrapAction | FailedRestoreAction;

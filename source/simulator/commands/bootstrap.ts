@@ -16,6 +16,7 @@ import {
   parseSimulatedSnapshot,
   type SimulatedEtcdData,
 } from '../etcd/etcd-data.ts';
+import { hasEtcdControllers } from '../etcd/membership-status.ts';
 import { formatMultiError } from '../output/go-format.ts';
 import { buildRebootAction } from '../power/await-reboot.ts';
 
@@ -92,6 +93,10 @@ function recordRestore(call: TalosctlCall, state: NodeState, { data, isValid: is
     const message = `Failed to run pre stage: error recovering from the snapshot: ${reason}`;
     const settles = Math.round(restoreFailureDelayMs * scenario.pace);
     call.record({ at, clear: 'restore-fails', node: null });
+    if (hasEtcdControllers(state)) {
+      call.record({ at, node, restoreError: reason });
+      return;
+    }
     call.record({ at, node, bootstrapped: true, isBroken: true });
     call.record({ at, node, service: 'etcd', verb: 'start', ending: 'failed', settles, message });
     return;
@@ -118,8 +123,10 @@ function findUploadError({ now, scenario }: World, state: NodeState | RpcFailure
 }
 
 /** Checks in the same order as Talos. Like Talos, it does not look at the other control planes. */
-function findBootstrapRefusal(world: World, { node, booting, etcdWaits, clockOff }: NodeState): string | null {
+function findBootstrapRefusal(world: World, state: NodeState): string | null {
+  const { node, booting, etcdWaits, clockOff } = state;
   if (getClientRole(world) !== 'os:admin') return formatRpcError('PermissionDenied', 'not authorized');
+  if (booting && hasEtcdControllers(state)) return formatRpcError('FailedPrecondition', 'etcd is not ready yet');
   if (booting) return formatRpcError('FailedPrecondition', 'bootstrap is not available yet');
   if (node.role !== 'controlplane') {
     return formatRpcError('Unimplemented', 'bootstrap is only available on control plane nodes');

@@ -2,6 +2,7 @@ import type { HealthTimeoutAction } from '../cluster/actions.ts';
 import { healthTimeoutErrors } from '../cluster/health-timeouts.ts';
 import type { SimulatedNode } from '../cluster/scenario.ts';
 import type { NodeState, ServiceEvent, ServiceTransition } from '../cluster/world-state.ts';
+import { isEtcdUnlisted } from '../etcd/membership-status.ts';
 import { seededRandom } from '../seeded-random.ts';
 import { restartDelaysMs } from './service-restarts.ts';
 
@@ -64,6 +65,9 @@ function listServiceDefinitions({ role, extensions }: SimulatedNode): readonly S
   return [...own, ...added].toSorted((a, b) => (a.id < b.id ? -1 : 1));
 }
 
+const listRegisteredServices = (state: NodeState): readonly ServiceDefinition[] =>
+  listServiceDefinitions(state.node).filter(({ id }) => id !== 'etcd' || !isEtcdUnlisted(state));
+
 function defineExtensionService(id: string, index: number): ServiceDefinition {
   return {
     id,
@@ -81,7 +85,7 @@ export function listServiceIds(node: SimulatedNode): readonly string[] {
 
 /** Returns a node's services in talosctl's order, each with its newest event first. */
 export function listSimulatedServices(state: NodeState, now: number): readonly SimulatedService[] {
-  return listServiceDefinitions(state.node).map((entry) => buildService(entry, state, now));
+  return listRegisteredServices(state).map((entry) => buildService(entry, state, now));
 }
 
 function buildService({ id }: ServiceDefinition, state: NodeState, now: number): SimulatedService {
@@ -128,7 +132,7 @@ const imagePullTimeoutMs = 20 * 60_000;
 
 /** Returns the start-up events that the service has reached since the last boot, newest first. */
 export function listServiceBootEvents(state: NodeState, id: string): readonly ServiceEvent[] {
-  const entry = listServiceDefinitions(state.node).find((candidate) => candidate.id === id);
+  const entry = listRegisteredServices(state).find((candidate) => candidate.id === id);
   if (!entry) return [];
   const all = buildStartupEvents(entry, state.bootedAt);
   const end = findStuckServiceState(state, id);

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { isFaultActive } from '../cluster/faults.ts';
 import type { SimulatedNode } from '../cluster/scenario.ts';
 import type { NodeState, ResourceRevision, World } from '../cluster/world-state.ts';
+import { hasEtcdControllers } from '../etcd/membership-status.ts';
 import { type NodeConfigurationState, withActiveConfiguration } from '../machine/configuration-history.ts';
 import { getProcessorTime, getSimulatedMemoryUsage, getStatsSample } from '../machine/kernel.ts';
 import { hourMs } from '../units.ts';
@@ -63,13 +64,14 @@ export function buildMachineStatus(state: NodeState): SimulatedResource {
 }
 
 /** With any of these faults, the machine waits for a service forever and stays in the booting stage. */
-const bootStallingFaults = ['extension-waits', 'image-missing', 'etcd-not-joining'] as const;
+const bootStallingFaults = ['extension-waits', 'image-missing'] as const;
 
 function getMachineStage(state: NodeState): string {
   const { booting, rebooting, goingDown, reachability, withoutCluster } = state;
   if (reachability === 'maintenance') return 'maintenance';
-  if (bootStallingFaults.some(state.has)) return 'booting';
-  if (booting || (withoutCluster && !goingDown && !rebooting)) return 'booting';
+  if (booting || bootStallingFaults.some(state.has)) return 'booting';
+  const isWithoutEtcd = state.has('etcd-not-joining') || (withoutCluster && !goingDown && !rebooting);
+  if (isWithoutEtcd && !hasEtcdControllers(state)) return 'booting';
   return goingDown ?? (rebooting ? 'rebooting' : 'running');
 }
 

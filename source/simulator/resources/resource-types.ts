@@ -55,6 +55,7 @@ const unlistedTypeRecords: readonly string[] = [
   'BootedEntries.talos.dev|BootedEntry|runtime|bootedentry be bes|Booted Entry={.bootedEntry}',
   'ServicePIDs.runtime.talos.dev|ServicePID|runtime|servicepid spid spids|PID={.pid}',
   'DNSUpstreams.net.talos.dev|DNSUpstream|network||Healthy={.healthy};Address={.addr}',
+  'EtcdMembershipStatuses.etcd.talos.dev|EtcdMembershipStatus|etcd|etcdmembershipstatus|Phase={.phase};Member ID={.memberID};Error={.error}',
   'EtcFileStatuses.files.talos.dev|EtcFileStatus|files||',
   'ImageFactorySchematics.runtime.talos.dev|ImageFactorySchematic|runtime||',
   'KernelParamSpecs.runtime.talos.dev|KernelParamSpec|runtime||',

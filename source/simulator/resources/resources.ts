@@ -2,6 +2,7 @@ import { isFaultActive } from '../cluster/faults.ts';
 import { findFaultIntervals } from '../cluster/periods.ts';
 import { parseMinorVersion } from '../cluster/scenario.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
+import { getMembershipSpec } from '../etcd/membership-status.ts';
 import { hardwareResourcesByType } from '../machine/hardware.ts';
 import { formatProcCmdline } from '../machine/kernel.ts';
 import { getFactorySchematicSpec, getNodeConfigurationText } from '../machine/machine-configuration.ts';
@@ -52,6 +53,10 @@ const resourceBuildersByType: ResourceBuildersByType = {
     return memberID === null || state.booting || state.etcdLost
       ? []
       : [buildUnchangedResource(state, 'local', { memberID })];
+  },
+  etcdmembershipstatuses: (state, world) => {
+    const spec = getMembershipSpec(state, world);
+    return spec === null ? [] : [buildUnchangedResource(state, 'etcd', spec)];
   },
   nodestatuses: (state) => (state.nodeDeleted || state.isApiServerLate ? [] : [buildNodeStatus(state)]),
   nodenames: (state) => [
@@ -136,6 +141,7 @@ const firstMinorByType: Readonly<Record<string, number>> = {
   oomactions: 12,
   servicepids: 13,
   imagefactoryschematics: 14,
+  etcdmembershipstatuses: 15,
 };
 
 /** As in the recordings, a service that is not running has no resource. */

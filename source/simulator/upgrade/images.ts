@@ -12,6 +12,7 @@ import { keepMachineBusy, overloadedPullMs } from '../cluster/overload.ts';
 import { isTalosctlAtLeast, parseMinorVersion } from '../cluster/scenario.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
 import { hasNewerEtcd } from '../etcd/etcd-member.ts';
+import { isEtcdUnlisted } from '../etcd/membership-status.ts';
 import { listSimulatedContainers } from '../machine/containers.ts';
 import { sha256 } from '../output/checksums.ts';
 import { formatGoTable, formatResourceTimestamp, humanizeBytes } from '../output/go-format.ts';
@@ -66,7 +67,7 @@ export function listSimulatedImages(
       'registry.k8s.io/pause:3.10',
       ...listWorkloadImages(world, state),
     ],
-    system: [...(isControlPlane ? [getEtcdImage(state)] : []), kubelet],
+    system: [...(isControlPlane && !isEtcdUnlisted(state) ? [getEtcdImage(state)] : []), kubelet],
   }[namespace];
   const isRetained = (at: number): boolean => namespace === 'cri' || world.now - at < maxUnusedImageAgeMs;
   const pulled = world.pulled.filter(

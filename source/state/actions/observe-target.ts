@@ -2,9 +2,12 @@ import { describeStepTimeout, evaluateActionStep, findServiceTarget } from '../.
 import { createEmptyObservation, type StepObservation } from '../../domain/actions/observation.ts';
 import { isOutOfService } from '../../domain/actions/plan-out-of-service.ts';
 import type { ActionEffect, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
+import { describeEtcdActivity, isEtcdKnownNotToRun } from '../../domain/cluster/etcd/activity.ts';
 import { summarizeEtcd } from '../../domain/cluster/etcd/etcd.ts';
 import { getNodeRole } from '../../domain/cluster/nodes/node.ts';
+import { getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { abortableDelay, detectSleep } from '../pause.ts';
+import { completeEtcdReadings } from '../read-membership.ts';
 import { selectNodes } from '../selectors.ts';
 import { withOnlyEtcdStatuses } from '../updates.ts';
 import { isNodeObjectAction, readNodeObjects } from './node-objects.ts';
@@ -16,17 +19,20 @@ async function observeService(
   service: string,
   signal: AbortSignal,
 ): Promise<StepObservation> {
-  const { feed, client, limits, now } = options;
-  const { values } = await feed.readFromNodes([address], (nodes, via) => client.read('services', nodes, via), {
-    signal,
-    timeoutMs: limits.call,
-  });
+  const { cluster, feed, client, limits, now } = options;
+  const read = <K extends 'services' | 'etcdMembership'>(name: K) =>
+    feed.readFromNodes([address], (nodes, via) => client.read(name, nodes, via), { signal, timeoutMs: limits.call });
+  const { values } = await read('services');
   feed.note('services', values);
-  const services = values.get(address);
+  const services = values.get(address) ?? null;
+  const node = cluster.getState().nodes.byId[address];
+  const known = { services, talosVersion: node ? getTalosVersion(node) : null };
+  const etcdReadings = service === 'etcd' && (await completeEtcdReadings(known, () => read('etcdMembership')));
   return {
     ...createEmptyObservation(now()),
-    answers: services !== undefined,
+    answers: services !== null,
     service: services?.find(({ id }) => id === service) ?? null,
+    ...(etcdReadings && { etcdReadings }),
   };
 }
 
@@ -39,7 +45,7 @@ async function observeEtcd(
   const { cluster, feed, client, limits, now } = options;
   const others = selectNodes(cluster.getState().nodes)
     .filter((node) => node.address !== address && getNodeRole(node) === 'controlplane')
-    .filter(({ contact }) => contact.state === 'answering')
+    .filter((node) => node.contact.state === 'answering' && !isEtcdKnownNotToRun(node))
     .map((node) => node.address);
   const groups = [[address], others].filter((group) => group.length > 0);
   const until = { signal, timeoutMs: limits.call };
@@ -95,8 +101,9 @@ interface StepWatchInput {
 /** The returned function gives the time in ms for which the service has been observed unchanged. */
 function createUnchangedTimer(): (observation: StepObservation) => number {
   let last: { readonly text: string; readonly since: number } | null = null;
-  return ({ service, at }) => {
-    const text = service === null ? '' : [service.state, service.health, service.message].join('\n');
+  return ({ service, etcdReadings, at }) => {
+    const etcd = etcdReadings && describeEtcdActivity(etcdReadings).kind;
+    const text = [service?.state, service?.health, service?.message, etcd].join('\n');
     if (last?.text !== text) last = { text, since: at };
     return at - last.since;
   };

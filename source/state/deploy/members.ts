@@ -1,9 +1,9 @@
 import type { StoreApi } from 'zustand/vanilla';
 import { isSameHostName } from '../../domain/base/address.ts';
 import type { FailureKind } from '../../domain/base/failure.ts';
-import { hasGivenUpJoining } from '../../domain/cluster/etcd/bootstrap.ts';
+import { describeEtcdActivity, type EtcdActivity, isWaitingToJoin } from '../../domain/cluster/etcd/activity.ts';
 import type { MachineStatus, TalosService, UnmetCondition } from '../../domain/cluster/nodes/node.ts';
-import { hasServiceFailed } from '../../domain/cluster/status/health.ts';
+import { hasServiceFailed } from '../../domain/cluster/nodes/service-state.ts';
 import {
   debounceDeployState,
   type EtcdJoinState,
@@ -15,6 +15,7 @@ import type { ActionOutcome } from '../../talosctl/action-client.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { MaintenanceClient } from '../../talosctl/maintenance.ts';
 import type { RequestOptions } from '../../talosctl/reading.ts';
+import { completeEtcdReadings } from '../read-membership.ts';
 import type { DeployState, MemberObservation } from './deploy-state.ts';
 
 /** Only time and network count, because no service starts without them. Other conditions clear by themselves. */
@@ -47,11 +48,10 @@ const responseByFailureKind: Partial<Record<FailureKind, TalosconfigProbeResult>
   refused: 'refused',
 };
 
-function getEtcdServiceState(services: readonly TalosService[] | undefined): EtcdJoinState {
-  const etcd = services?.find(({ id }) => id === 'etcd');
-  if (!etcd) return null;
-  if (hasGivenUpJoining(etcd)) return 'timed out';
-  return etcd.state === 'Running' ? 'running' : etcd.state === 'Preparing' ? 'waiting' : null;
+function toJoinState(activity: EtcdActivity): EtcdJoinState {
+  if (activity.kind === 'gave up') return 'timed out';
+  if (activity.kind === 'running') return 'running';
+  return isWaitingToJoin(activity) ? 'waiting' : null;
 }
 
 export function createMemberClient(client: Pick<TalosClient, 'read' | 'bootstrap'>): MemberClient {
@@ -68,7 +68,10 @@ export function createMemberClient(client: Pick<TalosClient, 'read' | 'bootstrap
     services: readonly TalosService[] | undefined,
     callOptions: RequestOptions,
   ) {
-    const etcd = getEtcdServiceState(services);
+    const readings = await completeEtcdReadings({ services: services ?? null, talosVersion: null }, () =>
+      client.read('etcdMembership', [address], callOptions),
+    );
+    const etcd = toJoinState(describeEtcdActivity(readings));
     if (etcd !== 'running') voters.delete(address);
     if (etcd !== 'running' || voters.has(address)) return etcd;
     const status = (await client.read('etcdStatus', [address], callOptions)).values.get(address);

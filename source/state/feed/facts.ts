@@ -1,11 +1,9 @@
-import { getLoadError } from '../../domain/base/loaded.ts';
-import { getEtcdService, isEtcdNotRunning } from '../../domain/cluster/etcd/bootstrap.ts';
+import { getEtcdService, isEtcdKnownNotToRun, isEtcdNotRunning } from '../../domain/cluster/etcd/activity.ts';
 import {
   type FactName,
   type FactValues,
   getNodeRole,
   hasNewBootMarker,
-  isUpAndRunning,
   type NodeRecord,
 } from '../../domain/cluster/nodes/node.ts';
 import {
@@ -29,6 +27,7 @@ import { attributeFailure, type BlameOptions } from './blame.ts';
 import type { FailoverChannel } from './channel.ts';
 import type { ContactTracker } from './contacts.ts';
 import type { RollCall } from './roll-call.ts';
+import { etcdNotRunningFailure, listStoppedEtcdNodes, onEtcdStopped } from './stopped-etcd.ts';
 
 export interface FactReaderOptions extends BlameOptions {
   readonly channel: FailoverChannel;
@@ -46,21 +45,15 @@ export interface FactReaderOptions extends BlameOptions {
 
 const isReadInTurn = (part: FactName): boolean => getPartCommand({ part, args: [] })[0] === 'get';
 
-/** etcd runs only on control planes, so nodes with an unknown role are skipped. */
+/** etcd runs only on control planes, so nodes with an unknown role are skipped. So is one whose etcd does not run. */
 function shouldReadFact(node: NodeRecord, fact: FactName): boolean {
   if (node.contact.state !== 'answering') return false;
-  return fact !== 'etcdStatus' || getNodeRole(node) === 'controlplane';
+  return fact !== 'etcdStatus' || (getNodeRole(node) === 'controlplane' && !isEtcdKnownNotToRun(node));
 }
 
 /** `etcd status` waits forever for a frozen or stopped member, and meanwhile prints nothing about the others. */
 const isEtcdStatusLikelyToHang = (node: NodeRecord, fact: FactName): boolean =>
   fact === 'etcdStatus' && (isEtcdNotRunning(node) || getEtcdService(node)?.health === 'Fail');
-
-const isBoundToFail = (node: NodeRecord, fact: FactName): boolean =>
-  fact === 'etcdStatus' &&
-  !isUpAndRunning(node) &&
-  isEtcdNotRunning(node) &&
-  getLoadError(node.facts.etcdStatus) !== null;
 
 /** A failing etcd member gets a shorter timeout, because it either reports its status at once or not at all. */
 const getBatchTimeoutMs = (nodes: readonly NodeRecord[], fact: FactName, slowMs: number): number =>
@@ -123,10 +116,10 @@ export function createFactReader(options: FactReaderOptions): FactReader {
   const { store, channel, contacts, rollCall, pace } = options;
 
   function listReadableNodes(fact: FactName, addresses: readonly string[]): readonly NodeRecord[] {
-    const { nodes, allowance } = store.getState();
+    const { nodes } = store.getState();
     return addresses.flatMap((address) => {
       const node = nodes.byId[address];
-      return node && shouldReadFact(node, fact) && (allowance.early || !isBoundToFail(node, fact)) ? [node] : [];
+      return node && shouldReadFact(node, fact) ? [node] : [];
     });
   }
 
@@ -153,7 +146,9 @@ export function createFactReader(options: FactReaderOptions): FactReader {
     const timeoutMs = getBatchTimeoutMs(listReadableNodes(fact, batch), fact, slowMs);
     markRead(fact, batch);
     const via = { signal, timeoutMs, priority, onStart, isShared: true };
+    const unwatch = fact === 'etcdStatus' ? onEtcdStopped(store, batch, drop) : null;
     const reading = await channel.readFact(fact, batch, via);
+    unwatch?.();
     stop();
     if (reading.values.size === batch.length) recordDuration(options, kind, batch, reading);
     const timedOut = [...reading.errors].filter(([, error]) => isConnectionTimeout(error)).map(([address]) => address);
@@ -202,7 +197,14 @@ export function createFactReader(options: FactReaderOptions): FactReader {
         storeReading(options, fact, reading, requestedAt);
       },
     });
+    if (fact === 'etcdStatus') storeStoppedEtcd(addresses);
     return hasValue ?? true;
+  }
+
+  function storeStoppedEtcd(addresses: readonly string[] | undefined): void {
+    const errors = new Map(listStoppedEtcdNodes(store, addresses).map((address) => [address, etcdNotRunningFailure]));
+    if (errors.size > 0)
+      updateStore(store, (state) => applyReading(state, 'etcdStatus', new Map(), errors, Date.now()));
   }
 
   const listUnread: FactReader['listUnread'] = (fact, since, addresses = store.getState().nodes.ids) =>

@@ -37,6 +37,7 @@ import { createNodeProber, pollTransitioningNodes } from './probes.ts';
 import { createPreflightRefresher } from './read-now.ts';
 import { createRollCall, type RollCall } from './roll-call.ts';
 import { createRunNodeReads } from './run-node.ts';
+import { createStoppedEtcdReader, type StoppedEtcdReader } from './stopped-etcd.ts';
 
 export type { FailoverChannel };
 
@@ -96,6 +97,7 @@ interface FeedComponents {
   readonly contacts: ContactTracker;
   readonly facts: FactReader;
   readonly lists: ClusterListReader;
+  readonly stoppedEtcd: StoppedEtcdReader;
   readonly opening: StartupReader;
   readonly rollCall: RollCall;
   readonly events: EventFeed;
@@ -174,13 +176,15 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
   });
   const afterRun = createRunNodeReads(store, facts);
   const lists = createClusterListReader(common);
+  const stoppedEtcd = createStoppedEtcdReader({ ...common, facts });
   const noteMembers = (value: readonly DiscoveryMember[]): void => saveMemberList(options, value, askNew);
   const opening = createStartupReader({ store, client, channel, note: facts.note, noteMembers });
   const endpointChecker = createEndpointChecker(common);
   const reactions: EventReactions = createEventReactions(store, facts, budget, afterRun.read);
   const events = createEventFeed({ ...common, onEvents: reactions.add, onGap: () => readAfterGap({ budget, facts }) });
   const transitions = pollTransitioningNodes(store, (address) => probeInTurn({ budget, facts, contacts }, address));
-  const unwatchEtcd = watchEtcd(store, facts, () => void lists.readInTurn('etcdMembers').then(afterLists));
+  const etcdWatch = watchEtcd(store, facts, () => void lists.readInTurn('etcdMembers').then(afterLists));
+  const running = [arrivals, contacts, finder, events, reactions, transitions, budget, link, afterRun];
 
   const lateFacts = { ...facts, read: afterRun.read };
   const readArrived = createArrivalReader({ ...common, facts: lateFacts, lists, opening, afterLists });
@@ -207,6 +211,7 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     contacts,
     facts,
     lists,
+    stoppedEtcd,
     opening,
     rollCall,
     events,
@@ -215,12 +220,12 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     link,
     watchEndpoints: endpointChecker.watch,
     probeNewNodes: afterLists,
-    stop() {
-      unwatchEtcd();
-      for (const part of [arrivals, contacts, finder, events, reactions, transitions, budget, link, afterRun])
-        part.stop();
-    },
+    stop: () => stopAll([etcdWatch, stoppedEtcd, ...running]),
   };
+}
+
+function stopAll(parts: readonly { stop(): void }[]): void {
+  for (const part of parts) part.stop();
 }
 
 function saveMemberList(

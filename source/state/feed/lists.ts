@@ -1,4 +1,4 @@
-import { isEtcdNotRunning } from '../../domain/cluster/etcd/bootstrap.ts';
+import { isEtcdNotRunning } from '../../domain/cluster/etcd/activity.ts';
 import { getFreshEtcdStatus } from '../../domain/cluster/etcd/etcd.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
@@ -11,6 +11,7 @@ import { type ClusterStore, updateStore } from '../store.ts';
 import { applyClusterList, type ClusterListName, type ClusterListValue } from '../updates.ts';
 import type { CallBudget } from './budget.ts';
 import type { FailoverChannel } from './channel.ts';
+import { etcdNotRunningFailure, listStoppedEtcdNodes, onEtcdStopped } from './stopped-etcd.ts';
 
 /** Reads the cluster-wide lists. Every node has them, so reading one healthy node is enough. */
 export interface ClusterListReader {
@@ -44,6 +45,14 @@ function selectListSources(nodes: readonly NodeRecord[], name: ClusterListName):
  */
 const groupListSources = (order: readonly string[], name: ClusterListName): readonly (readonly string[])[] =>
   name === 'etcdMembers' ? [order.slice(0, 1), order.slice(1)] : order.map((node) => [node]);
+
+const toStoppedReading = (node: string): Reading<never> => ({
+  values: new Map<string, never>(),
+  errors: new Map([[node, { ...etcdNotRunningFailure, connection: false, isFromNode: true }]]),
+  endpointFailure: null,
+  endpointAnswered: false,
+  durationMs: 0,
+});
 
 export function createClusterListReader({
   store,
@@ -93,8 +102,18 @@ export function createClusterListReader({
     return false;
   }
 
+  /** Fails at once if the node's etcd does not run, or turns out not to. */
+  async function readEtcdMembers(node: string, via: RequestOptions): Promise<Reading<ClusterListValue<'etcdMembers'>>> {
+    if (listStoppedEtcdNodes(store, [node]).length > 0) return toStoppedReading(node);
+    const stopped = new AbortController();
+    const unwatch = onEtcdStopped(store, [node], () => stopped.abort());
+    const reading = await client.read('etcdMembers', [node], { ...via, signal: stopped.signal });
+    unwatch();
+    return stopped.signal.aborted && reading.values.size === 0 ? toStoppedReading(node) : reading;
+  }
+
   function readList(name: ClusterListName): Promise<boolean> {
-    return readWith(name, client.readOne(name));
+    return name === 'etcdMembers' ? readWith(name, readEtcdMembers) : readWith(name, client.readOne(name));
   }
 
   /** These hold each list's current read, and the follow-up read for callers that arrive during it. */
@@ -231,9 +250,11 @@ function watchEtcdTerm(store: ClusterStore, facts: EtcdStatusReader): () => void
   });
 }
 
-export function watchEtcd(store: ClusterStore, facts: EtcdStatusReader, readList: () => void): () => void {
+export function watchEtcd(store: ClusterStore, facts: EtcdStatusReader, readList: () => void): { stop(): void } {
   const stops = [watchEtcdList(store, readList), watchEtcdTerm(store, facts)];
-  return () => {
-    for (const stop of stops) stop();
+  return {
+    stop() {
+      for (const stop of stops) stop();
+    },
   };
 }

@@ -1,5 +1,5 @@
 import type { Failure } from '../../domain/base/failure.ts';
-import { isEtcdNotRunning } from '../../domain/cluster/etcd/bootstrap.ts';
+import { isEtcdNotRunning } from '../../domain/cluster/etcd/activity.ts';
 import { getFreshEtcdStatus } from '../../domain/cluster/etcd/etcd.ts';
 import { groupControlPlanes } from '../../domain/cluster/etcd/etcd-members.ts';
 import {
@@ -12,12 +12,13 @@ import {
 import { abortableDelay, raceWithAbort } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
-import { applyClusterList, applyReading } from '../updates.ts';
+import { applyClusterList } from '../updates.ts';
 import type { FactReader } from './arrivals.ts';
 import type { ContactTracker } from './contacts.ts';
 import { maxNodesInFirstRead } from './endpoints.ts';
 import type { ClusterListReader } from './lists.ts';
 import type { RollCall } from './roll-call.ts';
+import type { StoppedEtcdReader } from './stopped-etcd.ts';
 
 export interface ReadNowOptions {
   readonly store: ClusterStore;
@@ -25,6 +26,7 @@ export interface ReadNowOptions {
   readonly facts: FactReader;
   readonly lists: ClusterListReader;
   readonly rollCall: RollCall;
+  readonly stoppedEtcd: StoppedEtcdReader;
   readonly probeNewNodes: () => void;
 }
 
@@ -43,7 +45,6 @@ function isMemberIdConfirmed(node: NodeRecord | undefined): boolean {
   return getNodeRole(node) === 'worker' || getFreshEtcdStatus(node)?.memberId === node.facts.etcdMemberId.value;
 }
 
-const etcdNotRunningFailure: Failure = { kind: 'unavailable', message: 'the etcd service is not running', hint: null };
 const noLeaderFailure: Failure = { kind: 'unavailable', message: 'etcd has no leader', hint: null };
 
 /** `etcd status` and `etcd members` block until their timeout on a machine where etcd is not running. */
@@ -57,7 +58,7 @@ const canEtcdReadBlock = (node: NodeRecord): boolean =>
  * twice is marked as unresponsive and not read further.
  */
 export function createPreflightRefresher(options: ReadNowOptions) {
-  const { store, contacts, facts, lists, rollCall, probeNewNodes } = options;
+  const { store, contacts, facts, lists, rollCall, stoppedEtcd, probeNewNodes } = options;
 
   const nodeAt = (address: string): NodeRecord | undefined => store.getState().nodes.byId[address];
 
@@ -88,14 +89,7 @@ export function createPreflightRefresher(options: ReadNowOptions) {
     const addresses = nodes.map(({ address }) => address);
     const services = facts.read('services', addresses, 'guard');
     if (nodes.some(canEtcdReadBlock)) await services;
-    const off = addresses.filter((address) => {
-      const node = nodeAt(address);
-      return node?.facts.services.status === 'ok' && isEtcdNotRunning(node);
-    });
-    const errors = new Map(off.map((address) => [address, etcdNotRunningFailure]));
-    if (off.length > 0) updateStore(store, (state) => applyReading(state, 'etcdStatus', new Map(), errors, Date.now()));
-    const running = addresses.filter((address) => !errors.has(address));
-    await Promise.all([services, facts.read('etcdStatus', running, 'guard')]);
+    await Promise.all([services, facts.read('etcdStatus', addresses, 'guard')]);
   }
 
   /** Returns the addresses of the nodes that were read completely. */
@@ -122,6 +116,7 @@ export function createPreflightRefresher(options: ReadNowOptions) {
       facts.read('extensions', addresses),
       facts.read('etcdMemberId', unconfirmed, 'guard'),
     ]);
+    await stoppedEtcd.readMemberships();
     return addresses.filter((address) => {
       const node = nodeAt(address);
       return node !== undefined && isResponding(node);

@@ -1,3 +1,4 @@
+import { readEtcdMembership } from '../parse/etcd-membership.ts';
 import * as resources from '../parse/resources.ts';
 import * as parsers from '../parsers.ts';
 import { proxiedReader, resourceReader } from '../reading.ts';
@@ -45,6 +46,8 @@ export const liveReadings = {
   identity: defineReading(resourceReader('identity', resources.readNodeId), ofMachine),
   // Null if no etcd member runs on the node.
   etcdMemberId: defineResources('etcdmember', resources.readEtcdMemberId, ofMachine),
+  // Null before Talos 1.15.
+  etcdMembership: defineResources('etcdmembershipstatus', readEtcdMembership, { ifUnsupported: null }),
   cpu: defineReading(resourceReader('cpustat', resources.readCpu)),
   memory: defineReading(proxiedReader(['memory'], parsers.parseMemory)),
   members: defineResources('members', resources.readMembers, { priority: 'health' }),

@@ -1,7 +1,7 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import type { NodeRecord, TalosService } from '../../domain/cluster/nodes/node.ts';
-import { hasServiceFailed } from '../../domain/cluster/status/health.ts';
+import { hasServiceFailed } from '../../domain/cluster/nodes/service-state.ts';
 import type { ViewState } from '../core/view-state.ts';
 import { hasLogFilter } from './scanner.ts';
 

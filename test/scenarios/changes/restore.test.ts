@@ -7,7 +7,7 @@ import { buildSnapshotFile } from '../../../source/simulator/etcd/etcd-data.ts';
 import { parseFault } from '../../../source/simulator/practice/practice.ts';
 import { getPracticePaths } from '../../../source/simulator/practice/practice-folder.ts';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
-import { createCurrentCluster } from '../../helpers/current-cluster.ts';
+import { createCurrentCluster, createNewestCluster } from '../../helpers/current-cluster.ts';
 import { openLab, openLabWithKubernetes } from '../../helpers/lab.ts';
 import { scenarioStart } from '../../helpers/simulation/computer.ts';
 
@@ -66,6 +66,35 @@ it('restores an encrypted snapshot on Talos 1.14 exactly once, even if talos-tui
     ['intel', true],
     ['m1mac', false],
   ]);
+});
+
+async function wipeOnNewestTalos(...faults: string[]) {
+  const lab = openLab({ scenario: createNewestCluster() });
+  const { snapshot } = JSON.parse((await lab.run('etcd', 'snapshot', 'backups/', '--json')).stdout);
+  lab.fault('quorum-lost', ...faults);
+  const args = ['etcd', 'restore', snapshot.path];
+  const terminal = lab.view({ args });
+  await terminal.waitFor(/Type ryzen to wipe/);
+  await answerPlainly(terminal, /Type ryzen to wipe/, 'ryzen', /the node is restarting/);
+  return { lab, terminal, args };
+}
+
+it('restores on Talos 1.15, which lists no etcd service after the wipe', async () => {
+  const { lab, terminal } = await wipeOnNewestTalos();
+  await answerPlainly(terminal, /Type ryzen to restore etcd/, 'ryzen', /etcd is running and healthy/);
+  await terminal.waitFor(/etcd is restored, and all control planes that respond are members/);
+  expect((await terminal.waitForExit()).exitCode).toBe(0);
+  expect(lab.talosctl.calls().filter((call) => call.startsWith('reset '))).toHaveLength(1);
+});
+
+it('names a failed restore on Talos 1.15 at once, and tries again without another wipe', async () => {
+  const { lab, terminal, args } = await wipeOnNewestTalos('restore-fails:ryzen');
+  await answerPlainly(terminal, /Type ryzen to restore etcd/, 'ryzen', /no space left on device/);
+  expect((await terminal.waitForExit()).exitCode).toBe(1);
+
+  const second = lab.view({ args });
+  await answerPlainly(second, /Type ryzen to restore etcd/, 'ryzen', /etcd is running and healthy/);
+  expect(lab.talosctl.calls().filter((call) => call.startsWith('reset '))).toHaveLength(1);
 });
 
 it('confirms the wipes of several control planes together, and shows each again before it runs', async () => {

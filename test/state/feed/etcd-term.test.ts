@@ -14,7 +14,7 @@ const others = [inTerm('intel', 7), inTerm('m1mac', 7)];
 it('reads the other etcd members again, once, when one reports a new term', () => {
   const store = createClusterStore(clusterOf([]));
   const read = vi.fn();
-  const stop = watchEtcd(store, { read }, () => {});
+  const { stop } = watchEtcd(store, { read }, () => {});
   for (const term of [7, 8, 8]) store.setState({ nodes: clusterOf([inTerm('ryzen', term), ...others]).nodes });
   stop();
   expect(read.mock.calls).toEqual([['etcdStatus', others.map(({ address }) => address)]]);
@@ -35,7 +35,7 @@ it.each([
   });
   const store = createClusterStore({ ...clusterOf([before, ...others]), runNode: isInRun ? now.address : undefined });
   const readList = vi.fn();
-  const stop = watchEtcd(store, { read: vi.fn() }, readList);
+  const { stop } = watchEtcd(store, { read: vi.fn() }, readList);
   store.setState({ nodes: clusterOf([memberId ? now : { ...now, contact: failingContact(1) }, ...others]).nodes });
   stop();
   expect(readList).toHaveBeenCalledTimes(reads);

@@ -4,7 +4,7 @@ import { minuteMs } from '../../base/duration.ts';
 import type { NodeRecord } from '../nodes/node.ts';
 import { hasHealthCheckTimedOut } from '../status/flaps.ts';
 import { isServiceDown } from '../status/health.ts';
-import { getEtcdService } from './bootstrap.ts';
+import { getEtcdService } from './activity.ts';
 import type { EtcdSummary } from './etcd.ts';
 
 /** Why members that count as healthy may no longer be. It is only shown: plans and guards read etcd again. */

@@ -8,7 +8,8 @@ import {
   type NodeRecord,
   nodeName,
 } from '../nodes/node.ts';
-import { getEtcdService, hasNoEtcdYet, isEtcdWaitingToJoin } from './bootstrap.ts';
+import { getEtcdService, isEtcdWaitingToJoin } from './activity.ts';
+import { hasNoEtcdYet } from './bootstrap.ts';
 import { type EtcdMember, type EtcdSummary, findEtcdMemberId, getEtcdMemberName, getFreshEtcdStatus } from './etcd.ts';
 
 /** `not known` means that there is no evidence either way, or that the view of etcd is incomplete. */

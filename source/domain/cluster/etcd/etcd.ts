@@ -13,13 +13,8 @@ import {
   type NodeRecord,
   shutdownStages,
 } from '../nodes/node.ts';
-import {
-  awaitingBootstrapMessage,
-  bootstrapHint,
-  getEtcdService,
-  isAwaitingBootstrap,
-  isEtcdNotRunning,
-} from './bootstrap.ts';
+import { getEtcdService, isEtcdNotRunning } from './activity.ts';
+import { awaitingBootstrapMessage, bootstrapHint, isAwaitingBootstrap } from './bootstrap.ts';
 import { computeQuorum, type Quorum } from './quorum.ts';
 
 /** One row of `talosctl etcd members`. */

@@ -105,6 +105,17 @@ export interface EtcdStatus {
   readonly errors: readonly string[];
 }
 
+/** The result of `get etcdmembershipstatus`. */
+export interface EtcdMembership {
+  /** Talos' phases are preparing, joining, learner, member, leaving and left. `none` means that there is no resource. */
+  readonly phase: string;
+  readonly memberId: string | null;
+  /** Why the last attempt to join, leave or restore failed. */
+  readonly error: string | null;
+  /** When Talos began to prepare etcd in this boot, in epoch milliseconds by the node's clock. */
+  readonly since: number | null;
+}
+
 /** CPU seconds since boot, from `get cpustat`. Talos refreshes them every 30 s and increments `version`. */
 export interface CpuSample {
   /** Missing for a sample that was read from the kernel's own counters in /proc/stat. */
@@ -209,6 +220,8 @@ export interface NodeRecord {
   readonly labels?: Labels;
   /** Set on a worker if a label splits the workers into pools (see pools.ts). */
   readonly pool?: string;
+  /** Read only while etcd does not run. The value is null if the node's Talos is too old to report it. */
+  readonly etcdMembership?: Loaded<EtcdMembership | null>;
   /** Undefined on workers and until it has been read, and null if nothing is wrong. */
   readonly apiServer?: ApiServerProblem | null;
   /** Read together with `apiServer`. */

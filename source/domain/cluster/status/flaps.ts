@@ -1,7 +1,7 @@
 import { getLastList, getLoadError } from '../../base/loaded.ts';
-import { getEtcdService, isEtcdNotRunning } from '../etcd/bootstrap.ts';
+import { getEtcdService, isEtcdNotRunning } from '../etcd/activity.ts';
 import { isUnresponsive, type NodeRecord, type TalosService, type UnmetCondition } from '../nodes/node.ts';
-import { hasServiceFailed } from './health.ts';
+import { hasServiceFailed } from '../nodes/service-state.ts';
 
 /**
  * A flap is a failed health check of something that still runs. Talos gives most checks half a second, so a busy

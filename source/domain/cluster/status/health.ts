@@ -4,6 +4,7 @@ import { type Sentence, withDetails } from '../../base/sentence.ts';
 import { staticPodNames } from '../../logs/source.ts';
 import { describeApiServerProblem, getApiServerProblem } from '../nodes/api-server.ts';
 import { isUnresponsive, type NodeRecord, type TalosService } from '../nodes/node.ts';
+import { hasServiceFailed, restartMessagePattern } from '../nodes/service-state.ts';
 import { describeClockSkew } from './clocks.ts';
 
 /** docs/dev/health.md explains the health rules to users, and every row there has a test. */
@@ -72,13 +73,6 @@ export function countServices(services: readonly TalosService[]): { readonly up:
   const counted = services.filter((service) => !isServiceFinished(service));
   return { up: counted.filter(isServiceUp).length, total: counted.length };
 }
-
-/** Talos restarts a service that crashes, and lists it as Waiting in between, never as Failed (docs/dev/talos.md, "Reading"). */
-const restartMessagePattern = /Error running .*?, going to restart (?:forever|until it succeeds): /;
-
-/** Returns true if the service could not start or has crashed. */
-export const hasServiceFailed = ({ state, message }: Pick<TalosService, 'state' | 'message'>): boolean =>
-  state === 'Failed' || (state === 'Waiting' && restartMessagePattern.test(message));
 
 /** Returns the state in lower case, or "failed" for a service that has crashed. */
 export const formatServiceState = (service: TalosService): string =>

@@ -1,6 +1,6 @@
 import { minuteMs, secondMs } from '../../base/duration.ts';
 import type { TalosService } from '../nodes/node.ts';
-import { hasServiceFailed } from './health.ts';
+import { hasServiceFailed } from '../nodes/service-state.ts';
 
 /** A service that has run this long is unhealthy for another reason than its last crash. */
 const maxRestartMs = minuteMs;

@@ -1,7 +1,7 @@
 import type { AdviceStep } from '../../advice/steps.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
-import { getEtcdService, isEtcdWaitingToJoin } from '../../cluster/etcd/bootstrap.ts';
+import { getEtcdService, isEtcdWaitingToJoin } from '../../cluster/etcd/activity.ts';
 import { getFreshEtcdStatus, hasEtcdPartition } from '../../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../../cluster/etcd/quorum.ts';
 import { isUnresponsive, toStepNode } from '../../cluster/nodes/node.ts';

@@ -1,14 +1,14 @@
 import { pluralize } from '../../base/count-text.ts';
-import { getEtcdService } from '../../cluster/etcd/bootstrap.ts';
+import { getEtcdService } from '../../cluster/etcd/activity.ts';
 import { describeTooFewRead, type EtcdSummary } from '../../cluster/etcd/etcd.ts';
 import { describeUnknownEtcd } from '../../cluster/etcd/etcd-text.ts';
 import { computeQuorum } from '../../cluster/etcd/quorum.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
+import { hasServiceFailed } from '../../cluster/nodes/service-state.ts';
 import {
   createHealthReason,
   type HealthAssessment,
   type HealthReason,
-  hasServiceFailed,
   isServiceDown,
 } from '../../cluster/status/health.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';

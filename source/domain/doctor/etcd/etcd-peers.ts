@@ -1,6 +1,6 @@
 import { isIpAddress } from '../../base/address.ts';
 import { formatNameList } from '../../base/count-text.ts';
-import { getEtcdService } from '../../cluster/etcd/bootstrap.ts';
+import { getEtcdService } from '../../cluster/etcd/activity.ts';
 import { isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
 import { type DiagnosedNode, listKnownHosts, seesLeader } from '../diagnosed-node.ts';

@@ -1,5 +1,6 @@
 import type { NodeRecord, TalosService } from '../../cluster/nodes/node.ts';
-import { hasServiceFailed, isServiceDown } from '../../cluster/status/health.ts';
+import { hasServiceFailed } from '../../cluster/nodes/service-state.ts';
+import { isServiceDown } from '../../cluster/status/health.ts';
 import type { TalosMessage } from './talos-log.ts';
 
 // A controller does not log that it has recovered. So an error that it logged once counts only while the present confirms it.

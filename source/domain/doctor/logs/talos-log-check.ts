@@ -1,7 +1,7 @@
 import { hourMs, minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
-import { getEtcdService } from '../../cluster/etcd/bootstrap.ts';
+import { getEtcdService } from '../../cluster/etcd/activity.ts';
 import { isContainerNode } from '../../cluster/nodes/node.ts';
 import { decodeEscapes } from '../../logs/format-fields.ts';
 import { getMessageSignature } from '../../logs/pattern-key.ts';

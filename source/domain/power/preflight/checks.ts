@@ -1,4 +1,4 @@
-import { hasEtcdFailed } from '../../cluster/etcd/bootstrap.ts';
+import { hasEtcdFailedForGood } from '../../cluster/etcd/activity.ts';
 import { getNodeRole, isUnresponsive } from '../../cluster/nodes/node.ts';
 import { isControlPlane } from '../../cluster/nodes/node-facts.ts';
 import { apiServersPassedText, checkApiServers } from '../../preflight/api-servers.ts';
@@ -129,7 +129,7 @@ function runSharedRules(
     role: one.loss.role,
     isLast: isLastControlPlane(input, records, one.record, gone),
     losesMember: isEtcdMemberLost(task),
-    rebootsFailedEtcd: task.kind === 'reboot' && hasEtcdFailed(one.record),
+    rebootsFailedEtcd: task.kind === 'reboot' && hasEtcdFailedForGood(one.record),
     staysUp: isRebootFree(input, task, one.record.address),
   }));
   // Nothing else can report on the etcd of the only control plane, so it stays unknown for as long as that hangs.

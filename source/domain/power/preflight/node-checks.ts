@@ -1,6 +1,6 @@
 import { formatNameList } from '../../base/count-text.ts';
 import { getLastValue, getLoadError } from '../../base/loaded.ts';
-import { getEtcdService } from '../../cluster/etcd/bootstrap.ts';
+import { getEtcdService } from '../../cluster/etcd/activity.ts';
 import { isContainerNode, isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
 import { getTalosVersion } from '../../cluster/nodes/node-facts.ts';
 import { unmountTimeoutMs } from '../../cluster/status/transitions.ts';

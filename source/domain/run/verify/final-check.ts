@@ -1,8 +1,9 @@
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
 import { listNodesOutsideEtcd } from '../../cluster/nodes/node-facts.ts';
+import { hasServiceFailed } from '../../cluster/nodes/service-state.ts';
 import { hasHealthCheckTimedOut } from '../../cluster/status/flaps.ts';
-import { describeServiceProblem, hasServiceFailed } from '../../cluster/status/health.ts';
+import { describeServiceProblem } from '../../cluster/status/health.ts';
 import { type RunFinding, stopAfterPatience } from '../../comparison/findings.ts';
 import { explainUnknownEtcdState, listEtcdMemberProblems } from '../../doctor/etcd/etcd.ts';
 import { formatApiServerProblem } from '../../preflight/api-servers.ts';

@@ -1,6 +1,6 @@
 import { joinFirst } from '../../base/count-text.ts';
 import { getLastList, getLastValue, type Loaded, mapLoaded } from '../../base/loaded.ts';
-import { isEtcdNotRunning } from '../../cluster/etcd/bootstrap.ts';
+import { isEtcdNotRunning } from '../../cluster/etcd/activity.ts';
 import { type EtcdMember, findEtcdMemberId, summarizeEtcd } from '../../cluster/etcd/etcd.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
 import { usualPatienceMs } from '../../cluster/nodes/node-facts.ts';

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { TalosService } from '../../../../source/domain/cluster/nodes/node.ts';
-import { describeServiceProblem, hasServiceFailed } from '../../../../source/domain/cluster/status/health.ts';
+import { hasServiceFailed } from '../../../../source/domain/cluster/nodes/service-state.ts';
+import { describeServiceProblem } from '../../../../source/domain/cluster/status/health.ts';
 import { getServiceFindingLink } from '../../../../source/domain/doctor/machine/services.ts';
 
 const waiting = (message: string): TalosService => ({
