@@ -1,3 +1,4 @@
+import type { InstallationProgress } from './installation.ts';
 import { minuteMs } from '../base/duration.ts';
 import { describeRoute, type Route } from '../cluster/inventory/endpoint-failure.ts';
 import type { InsecureProbeResult } from '../cluster/nodes/machine.ts';
@@ -24,6 +25,7 @@ export type MachineDeployState =
   | 'member'
   | 'expired'
   | 'installing'
+  | 'install failed'
   | 'late'
   | 'returned'
   | 'foreign'
@@ -39,17 +41,18 @@ const installTimeoutMs = 15 * minuteMs;
 
 /**
  * @param configuredForMs - the time since talos-tui sent the configuration, or null if it has not
- * @param stage - the machine stage read with the talosconfig, or null if unknown
+ * @param installation - as the machine reports it, if it accepts the talosconfig
  */
 export function getMachineDeployState(
   withTalosconfig: TalosconfigProbeResult,
   withoutCredentials: InsecureProbeResult,
   configuredForMs: number | null,
-  stage: string | null = null,
+  installation: InstallationProgress['kind'] = 'installed',
 ): MachineDeployState {
   const installing = (configuredForMs ?? 0) > installTimeoutMs ? 'late' : 'installing';
-  // The stage is checked too, because a machine accepts the talosconfig before it has even pulled the installer.
-  if (withTalosconfig === 'answers') return stage === 'installing' ? installing : 'member';
+  // A machine accepts the talosconfig before it has even pulled the installer.
+  if (withTalosconfig === 'answers' && installation === 'failed') return 'install failed';
+  if (withTalosconfig === 'answers') return installation === 'installed' ? 'member' : installing;
   if (withTalosconfig === 'expired') return 'expired';
   if (withoutCredentials === 'answers' && configuredForMs === null) return 'waiting';
   if (withoutCredentials === 'answers') return (configuredForMs ?? 0) > maintenanceGraceMs ? 'returned' : 'installing';
@@ -88,6 +91,10 @@ export const deployStateTexts: Readonly<Record<MachineDeployState, DeployStateTe
     short: 'installing',
     long: 'It has its configuration and is installing Talos, then restarts. This takes a few minutes.',
   },
+  'install failed': {
+    short: 'installation failed',
+    long: 'It has its configuration, but could not install Talos. Fix the cause, then boot it from the stick or ISO again.',
+  },
   late: {
     short: 'not back after installing',
     long: 'It got its configuration more than 15 minutes ago, and is not a node yet. Check its console. If it shows another address, have your router give it this one again, then restart it. If Talos was on its disk before, it may have started from there: reset it.',
@@ -120,9 +127,10 @@ export const deployStateTexts: Readonly<Record<MachineDeployState, DeployStateTe
 
 /**
  * The state of etcd on a control plane, or null for a worker or if unknown. `waiting` awaits the bootstrap or other
- * members. `learner` has joined but cannot vote yet. `timed out` no longer tries to join, but accepts a bootstrap.
+ * members. `starting` belongs to a cluster, but does not run yet. `learner` has joined but cannot vote yet.
+ * `timed out` no longer tries to join, but accepts a bootstrap.
  */
-export type EtcdJoinState = 'waiting' | 'timed out' | 'learner' | 'running' | null;
+export type EtcdJoinState = 'waiting' | 'timed out' | 'starting' | 'learner' | 'running' | null;
 
 export interface DeployedMachine {
   readonly address: string;
@@ -132,6 +140,8 @@ export interface DeployedMachine {
   /** Talos reports that everything on the machine is running. */
   readonly isReady: boolean;
   readonly etcd: EtcdJoinState;
+  /** When it was sent its configuration, in ms since the epoch. */
+  readonly configuredAt?: number | null;
   /** The user chose to continue without this machine. */
   readonly isLeftOut: boolean;
 }
@@ -177,10 +187,22 @@ const joinHostnames = (machines: readonly DeployedMachine[]): string =>
   machines.map(({ hostname }) => hostname).join(', ');
 
 const isStuck = ({ situation }: DeployedMachine): boolean =>
-  ['returned', 'late', 'foreign', 'expired', 'too old', 'occupied', 'refused', 'silent'].includes(situation);
+  ['returned', 'install failed', 'late', 'foreign', 'expired', 'too old', 'occupied', 'refused', 'silent'].includes(
+    situation,
+  );
 
 export const listStuckMachines = (all: readonly DeployedMachine[]): readonly DeployedMachine[] =>
   all.filter((machine) => !machine.isLeftOut && isStuck(machine));
+
+/** An installation, a boot and the pull of etcd's image fit into this time. */
+const etcdTimeoutMs = 30 * minuteMs;
+
+function waitForEtcd(machines: readonly DeployedMachine[], text: string, now: number): DeployStep {
+  const overdue = machines.find(
+    ({ situation, configuredAt }) => situation === 'member' && now - (configuredAt ?? now) > etcdTimeoutMs,
+  );
+  return overdue ? { kind: 'stuck', address: overdue.address } : { kind: 'wait', text };
+}
 
 function getBootstrapStep(
   all: readonly DeployedMachine[],
@@ -192,6 +214,8 @@ function getBootstrapStep(
   if (bootstrap !== null && now - bootstrap.at < bootstrapTimeoutMs) {
     return { kind: 'wait', text: 'etcd is starting; this takes about a minute', isEtcdStarting: true };
   }
+  const starting = controlPlanes.filter(({ etcd }) => etcd === 'starting');
+  if (starting.length > 0) return waitForEtcd(starting, `Waiting until etcd runs on ${joinHostnames(starting)}`, now);
   const ready = controlPlanes.filter(({ etcd }) => etcd === 'waiting' || etcd === 'timed out');
   // A machine that got a bootstrap request may have started a cluster, so bootstrapping another is unsafe.
   const requestedAddresses = bootstrap ? [bootstrap.address, ...(bootstrap.earlier ?? [])] : [];
@@ -199,13 +223,13 @@ function getBootstrapStep(
   const unresolved = requested.filter((one) => !one.isLeftOut && !ready.includes(one));
   const first = requested.find((one) => ready.includes(one)) ?? ready[0];
   if (!first || unresolved.length > 0) {
-    return {
-      kind: 'wait',
-      text: `Waiting until ${joinHostnames(unresolved.length > 0 ? unresolved : controlPlanes)} can start etcd`,
-    };
+    const awaited = unresolved.length > 0 ? unresolved : controlPlanes;
+    return waitForEtcd(awaited, `Waiting until ${joinHostnames(awaited)} can start etcd`, now);
   }
   // A machine that is still installing cannot be running a cluster yet.
-  const silent = controlPlanes.filter((one) => !ready.includes(one) && one.situation !== 'installing');
+  const silent = controlPlanes.filter(
+    (machine) => !ready.includes(machine) && !['installing', 'install failed'].includes(machine.situation),
+  );
   const unknown = hasNewSecrets ? [] : [...silent.map(({ hostname }) => hostname), ...others];
   const before = requested.filter(({ isLeftOut }) => isLeftOut).map(({ hostname }) => hostname);
   return { kind: 'bootstrap', address: first.address, silent: unknown, alreadyBootstrapped: before };

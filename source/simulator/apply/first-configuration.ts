@@ -1,3 +1,4 @@
+import type { ConfigureAction } from '../bare/life-cycle-actions.ts';
 import { findBareMachine } from '../bare/machine-status.ts';
 import { selectInstallDisk, toSimulatedConfiguration } from '../bare/read-configuration.ts';
 import { failCall, type TalosctlCall } from '../call.ts';
@@ -46,6 +47,13 @@ const appliedWithoutRebootText = 'Applied configuration without a reboot';
 
 const formatInvalidArgument = (message: string): string => `rpc error: code = InvalidArgument desc = ${message}`;
 
+/** The errors are those of Talos' UnattendedInstallController. */
+function getUnattendedStatus(disk: string | null, isDiskMissing: boolean): NonNullable<ConfigureAction['unattended']> {
+  if (disk !== null) return { phase: 'installing' };
+  if (isDiskMissing) return { phase: 'pending', error: 'no disk matched the selector' };
+  return { phase: 'failed', error: 'failed to run installer: task "upgrade" failed: exit code 1' };
+}
+
 function recordInstall(call: TalosctlCall, node: SimulatedNode, documents: readonly YamlMapping[], text: string): void {
   const { world, line } = call;
   const { scenario } = world;
@@ -58,13 +66,18 @@ function recordInstall(call: TalosctlCall, node: SimulatedNode, documents: reado
   const disk = isGone || hasFault('install-fails') ? null : selectedDisk;
   // Without a disk, the machine waits for a while and then boots from the ISO again.
   const extraDelayMs = disk === null ? installDelaysMs.failed : 0;
+  const unattended =
+    documents.some(({ kind }) => kind === 'UnattendedInstallConfig') &&
+    getUnattendedStatus(disk, isGone || selectedDisk === null);
+  const staysUp = machine?.kind === 'halted' || (unattended && disk === null);
   call.record({
+    ...(unattended && { unattended }),
     at: now,
     node: node.address,
     configured: toSimulatedConfiguration(documents, text),
     disk,
     ...(isGone && selectedDisk !== null && { lostDisk: selectedDisk }),
-    away: machine?.kind === 'halted' ? null : after(installDelaysMs.away + extraDelayMs),
+    away: staysUp ? null : after(installDelaysMs.away + extraDelayMs),
     booting: after(installDelaysMs.booting + extraDelayMs),
     running: after(installDelaysMs.running + extraDelayMs),
   });

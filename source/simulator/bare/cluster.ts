@@ -10,6 +10,7 @@ interface ConfiguredMachine {
   readonly machine: BareMachine;
   readonly action: ConfigureAction;
   readonly bootedAt: number;
+  readonly isInstalling?: true;
 }
 
 const isBootstrapAction = (action: RecordedAction): action is BootstrapAction => 'bootstrapped' in action;
@@ -23,6 +24,9 @@ export function withFormedCluster(scenario: Scenario, actions: readonly Recorded
   if (bare === undefined) return scenario;
   const configured = bare.flatMap((machine): readonly ConfiguredMachine[] => {
     const status = getBareMachineStatus(machine, actions, now);
+    if (status.stage === 'installing' && status.action.unattended) {
+      return [{ machine, action: status.action, bootedAt: machine.node.bootedAt, isInstalling: true }];
+    }
     return status.stage === 'configured' ? [{ machine, ...status }] : [];
   });
   const bootstraps = actions.filter(isBootstrapAction).filter(({ at }) => at <= now);
@@ -53,7 +57,7 @@ function findNewestAuthority(
   return chosen?.action.configured.authority ?? null;
 }
 
-function toSimulatedNode({ machine, action, bootedAt }: ConfiguredMachine): SimulatedNode {
+function toSimulatedNode({ machine, action, bootedAt, isInstalling }: ConfiguredMachine): SimulatedNode {
   const { node } = machine;
   const { configured, disk } = action;
   const { installImage, virtualAddress, role } = configured;
@@ -75,6 +79,7 @@ function toSimulatedNode({ machine, action, bootedAt }: ConfiguredMachine): Simu
       ephemeral: { totalBytes, availableBytes: Math.floor(totalBytes * 0.97) },
     }),
     bootedAt,
+    ...(action.unattended && { unattendedInstall: isInstalling ? action.unattended : { phase: 'installed' } }),
     etcdMemberId: role === 'controlplane' ? node.etcdMemberId : null,
     sysctls: configured.sysctls,
     nodeLabels: configured.nodeLabels,

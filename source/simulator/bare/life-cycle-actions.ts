@@ -45,6 +45,8 @@ export interface ConfigureAction extends MachineAction {
   readonly disk: string | null;
   /** Names the selected install disk if it disappeared before the installation. */
   readonly lostDisk?: string;
+  /** Set if it has an UnattendedInstallConfig. It then responds while it installs, and stays up after a failure. */
+  readonly unattended?: { readonly phase: 'installing' | 'pending' | 'failed'; readonly error?: string };
   /** When the machine reboots, or null if it never gets that far. */
   readonly away: number | null;
   readonly booting: number;

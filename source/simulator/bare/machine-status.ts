@@ -7,7 +7,8 @@ import type { ConfigureAction } from './life-cycle-actions.ts';
 /** Says how far a machine has got in joining a cluster. */
 export type BareMachineStatus =
   | { readonly stage: 'other' | 'member' | 'waiting'; readonly lostDisk: string | null }
-  | { readonly stage: 'installing' | 'away' }
+  | { readonly stage: 'installing'; readonly action: ConfigureAction }
+  | { readonly stage: 'away' }
   | { readonly stage: 'configured'; readonly action: ConfigureAction; readonly bootedAt: number };
 
 export function getBareMachineStatus(
@@ -21,7 +22,7 @@ export function getBareMachineStatus(
   const last = configureActions.at(-1);
   if (last === undefined) return { stage: kind === 'halted' ? 'waiting' : kind, lostDisk: null };
   const { at, away, booting, disk, lostDisk = null } = last;
-  if (away === null || now < at + away) return { stage: 'installing' };
+  if (away === null || now < at + away) return { stage: 'installing', action: last };
   if (now < at + booting) return { stage: 'away' };
   return disk === null ? { stage: 'waiting', lostDisk } : { stage: 'configured', action: last, bootedAt: at + booting };
 }

@@ -118,6 +118,11 @@ const bytesByUnit: Readonly<Record<string, number>> = {
 
 function matchesDiskSelector(disk: AttachedDisk, name: string, value: unknown): boolean {
   const expected = String(value);
+  if (name === 'match') {
+    // The simulator knows only expressions such as `disk.serial == "S5GXNF0R"`.
+    const [, field = '', text] = /^disk\.(\w+) == "(.*)"$/.exec(expected) ?? [];
+    return matchesDiskSelector(disk, field === 'dev_path' ? 'name' : field, text);
+  }
   if (name === 'size') return matchesSizeCondition(disk.bytes, expected);
   if (name === 'type') return expected === getDiskType(disk);
   const attributes: Readonly<Record<string, string>> = {

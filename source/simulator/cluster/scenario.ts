@@ -124,6 +124,8 @@ export interface SimulatedNode {
   readonly nodeId: string;
   /** The ID has 16 hexadecimal digits. It is null on workers. */
   readonly etcdMemberId: string | null;
+  /** The spec of its UnattendedInstallStatus. */
+  readonly unattendedInstall?: { readonly phase: string; readonly error?: string };
   /** The node is healthy, but its rows of a table come late. See `printNodeTable`. */
   readonly isLate?: boolean;
   /** The value of `.machine.sysctls`. */

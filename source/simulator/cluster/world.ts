@@ -166,7 +166,7 @@ function buildNodeState(original: SimulatedNode, index: number, past: WorldHisto
     releases,
     hostname: now('garbage') ? makeMaliciousHostname(node.hostname) : node.hostname,
     reachability: getCurrentReachability(past, address),
-    booting: now('booting'),
+    booting: now('booting') || (node.unattendedInstall?.phase ?? 'installed') !== 'installed',
     rebooting: rebootingFaults.some(now) && !now('booting'),
     hangsSince: getHangStart(past, address, bootedAt),
     goingDown: getPowerDownStage(now),

@@ -5,7 +5,8 @@ import type { NodeState, World } from '../cluster/world-state.ts';
 export const hasEtcdControllers = ({ node }: NodeState): boolean => parseMinorVersion(node.talosVersion) >= 15;
 
 /** Such a node has not pulled etcd's image either. */
-export const isEtcdUnlisted = (state: NodeState): boolean => hasEtcdControllers(state) && state.etcdWaits;
+export const isEtcdUnlisted = (state: NodeState): boolean =>
+  hasEtcdControllers(state) && (state.etcdWaits || state.withoutCluster === 'etcd');
 
 /** A real machine without other members reports this. */
 const joinError = 'error getting etcd member list: context deadline exceeded';
@@ -22,7 +23,7 @@ function describeJoinError({ node, bootedAt }: NodeState, { actions, now }: Worl
 export function getMembershipSpec(state: NodeState, world: World): object | null {
   const memberID = state.node.etcdMemberId;
   if (memberID === null) return null;
-  if (state.booting && state.etcdWaits) return { phase: 'preparing' };
+  if (state.booting && (state.etcdWaits || state.withoutCluster === 'etcd')) return { phase: 'preparing' };
   if (state.etcdWaits) return { phase: 'joining', error: describeJoinError(state, world) };
   return { phase: state.learner ? 'learner' : 'member', memberID };
 }

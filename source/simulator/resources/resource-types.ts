@@ -69,6 +69,7 @@ const unlistedTypeRecords: readonly string[] = [
   'OperatorSpecs.net.talos.dev|OperatorSpec|network||',
   'PCIDevices.hardware.talos.dev|PCIDevice|hardware||Class={.class};Subclass={.subclass};Vendor={.vendor};Product={.product}',
   'StaticPods.kubernetes.talos.dev|StaticPod|k8s||',
+  'UnattendedInstallStatuses.runtime.talos.dev|UnattendedInstallStatus|runtime|unattendedinstallstatus|Phase={.phase}',
 ];
 
 interface PrintColumn {

@@ -58,6 +58,10 @@ const resourceBuildersByType: ResourceBuildersByType = {
     const spec = getMembershipSpec(state, world);
     return spec === null ? [] : [buildUnchangedResource(state, 'etcd', spec)];
   },
+  unattendedinstallstatuses: (state) => {
+    const spec = state.node.unattendedInstall;
+    return spec ? [buildUnchangedResource(state, 'unattended-install', spec)] : [];
+  },
   nodestatuses: (state) => (state.nodeDeleted || state.isApiServerLate ? [] : [buildNodeStatus(state)]),
   nodenames: (state) => [
     buildUnchangedResource(state, 'nodename', {
@@ -141,6 +145,7 @@ const firstMinorByType: Readonly<Record<string, number>> = {
   oomactions: 12,
   servicepids: 13,
   imagefactoryschematics: 14,
+  unattendedinstallstatuses: 14,
   etcdmembershipstatuses: 15,
 };
 

@@ -1,3 +1,4 @@
+import type { InstallationProgress } from '../../domain/deploy/installation.ts';
 import type { FormatStep } from '../../domain/advice/steps.ts';
 import type { Failure } from '../../domain/base/failure.ts';
 import type { UnmetCondition } from '../../domain/cluster/nodes/node.ts';
@@ -22,6 +23,9 @@ export interface MemberObservation {
   /** A condition that blocks readiness and will not clear by itself, or null if none is known. */
   readonly waitsFor: UnmetCondition | null;
   readonly etcd: EtcdJoinState;
+  /** What etcd is doing or waiting for, if it does not run. */
+  readonly etcdText?: string;
+  readonly installation?: InstallationProgress;
 }
 
 /** The last observed state of a machine. */
@@ -89,6 +93,7 @@ export const listDeployedMachines = ({ record, observations, busy }: DeployState
       hostname,
       role,
       isLeftOut,
+      configuredAt,
       situation,
       isReady: member?.isReady === true,
       etcd: role === 'controlplane' ? (member?.etcd ?? null) : null,

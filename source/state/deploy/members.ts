@@ -1,3 +1,5 @@
+import type { NodeRole } from '../../domain/cluster/nodes/node.ts';
+import { describeInstallation, type InstallationProgress } from '../../domain/deploy/installation.ts';
 import type { StoreApi } from 'zustand/vanilla';
 import { isSameHostName } from '../../domain/base/address.ts';
 import type { FailureKind } from '../../domain/base/failure.ts';
@@ -30,7 +32,7 @@ const findKubeletCrash = (services: readonly TalosService[] | undefined): UnmetC
 
 /** Talks to configured machines. Each one is its own endpoint, because no other machine may be running yet. */
 export interface MemberClient {
-  observe(address: string, signal: AbortSignal): Promise<MemberObservation>;
+  observe(address: string, signal: AbortSignal, role?: NodeRole): Promise<MemberObservation>;
   /**
    * Starts etcd on a control plane. This must happen only once per cluster.
    * @param others - the other machines' names. The address may now belong to one of them, and bootstrapping a second
@@ -51,7 +53,8 @@ const responseByFailureKind: Partial<Record<FailureKind, TalosconfigProbeResult>
 function toJoinState(activity: EtcdActivity): EtcdJoinState {
   if (activity.kind === 'gave up') return 'timed out';
   if (activity.kind === 'running') return 'running';
-  return isWaitingToJoin(activity) ? 'waiting' : null;
+  if (isWaitingToJoin(activity)) return 'waiting';
+  return activity.isMember ? 'starting' : null;
 }
 
 export function createMemberClient(client: Pick<TalosClient, 'read' | 'bootstrap'>): MemberClient {
@@ -65,24 +68,35 @@ export function createMemberClient(client: Pick<TalosClient, 'read' | 'bootstrap
 
   async function readEtcdState(
     address: string,
-    services: readonly TalosService[] | undefined,
+    services: readonly TalosService[] | null,
     callOptions: RequestOptions,
-  ) {
-    const readings = await completeEtcdReadings({ services: services ?? null, talosVersion: null }, () =>
-      client.read('etcdMembership', [address], callOptions),
-    );
-    const etcd = toJoinState(describeEtcdActivity(readings));
-    if (etcd !== 'running') voters.delete(address);
-    if (etcd !== 'running' || voters.has(address)) return etcd;
+  ): Promise<Pick<MemberObservation, 'etcd' | 'etcdText'>> {
+    const readMembership = () => client.read('etcdMembership', [address], callOptions);
+    const activity = describeEtcdActivity(await completeEtcdReadings({ services, talosVersion: null }, readMembership));
+    const etcd = toJoinState(activity);
+    if (etcd !== 'running') {
+      voters.delete(address);
+      return { etcd, etcdText: activity.joinError ? `${activity.text} (${activity.joinError})` : activity.text };
+    }
+    if (voters.has(address)) return { etcd };
     const status = (await client.read('etcdStatus', [address], callOptions)).values.get(address);
     // A member counts as a learner until it reports otherwise.
-    if (status?.learner !== false) return 'learner';
+    if (status?.learner !== false) return { etcd: 'learner' };
     voters.add(address);
-    return etcd;
+    return { etcd };
+  }
+
+  async function readInstallation(
+    address: string,
+    { stage }: MachineStatus,
+    callOptions: RequestOptions,
+  ): Promise<InstallationProgress> {
+    const { values } = await client.read('unattendedInstall', [address], callOptions);
+    return describeInstallation(stage, values.get(address));
   }
 
   return {
-    async observe(address, signal) {
+    async observe(address, signal, role) {
       const callOptions = via(address, readTimeoutMs, signal);
       const { values, errors, endpointFailure } = await client.read('machineStatus', [address], callOptions);
       const status = values.get(address);
@@ -91,14 +105,19 @@ export function createMemberClient(client: Pick<TalosClient, 'read' | 'bootstrap
         const response = (kind && responseByFailureKind[kind]) ?? 'silent';
         return { response, stage: null, isReady: false, waitsFor: null, etcd: null };
       }
-      const services = await client.read('services', [address], callOptions);
-      const crashed = findKubeletCrash(services.values.get(address));
+      const services = (await client.read('services', [address], callOptions)).values.get(address);
+      const crashed = findKubeletCrash(services);
+      const isReady = status.stage === 'running' && status.ready && crashed === null;
+      const etcdState =
+        role === 'worker' ? { etcd: null } : await readEtcdState(address, services ?? null, callOptions);
+      const isInstalled = isReady || (etcdState.etcd !== null && etcdState.etcd !== 'waiting');
       return {
         response: 'answers',
         stage: status.stage,
-        isReady: status.stage === 'running' && status.ready && crashed === null,
+        isReady,
         waitsFor: findBlockingCondition(status) ?? crashed,
-        etcd: await readEtcdState(address, services.values.get(address), callOptions),
+        ...etcdState,
+        installation: isInstalled ? { kind: 'installed' } : await readInstallation(address, status, callOptions),
       };
     },
     async bootstrap(address, signal, others) {
@@ -142,7 +161,8 @@ export function watchMachines(options: MachineWatchOptions): () => void {
   const missed = new Set<string>();
 
   async function observeMember(address: string): Promise<MemberObservation | null> {
-    const observation = (await options.members()?.observe(address, signal)) ?? null;
+    const role = store.getState().record?.machines.find((machine) => machine.address === address)?.role;
+    const observation = (await options.members()?.observe(address, signal, role)) ?? null;
     const last = store.getState().observations[address]?.member ?? null;
     const isSlow = last?.response === 'answers' && observation?.response === 'silent' && !missed.has(address);
     if (isSlow) missed.add(address);
@@ -172,8 +192,12 @@ export function watchMachines(options: MachineWatchOptions): () => void {
     const { record, machines, observations: before } = store.getState();
     const configuredAt = record?.machines.find((one) => one.address === address)?.configuredAt ?? null;
     const since = configuredAt === null ? null : now() - configuredAt;
-    const observed = getMachineDeployState(member?.response ?? 'unknown', insecureResponse, since, member?.stage);
-    const situation = debounceDeployState(before[address]?.situation, observed, insecureResponse);
+    const installation = member?.installation?.kind;
+    const observed = getMachineDeployState(member?.response ?? 'unknown', insecureResponse, since, installation);
+    const situation =
+      installation === 'installing'
+        ? observed
+        : debounceDeployState(before[address]?.situation, observed, insecureResponse);
     store.setState(({ observations }) => ({ observations: { ...observations, [address]: { situation, member } } }));
     const hasStarted = !machines[address] || !isWithoutConfiguration(before[address]?.situation);
     if (isWithoutConfiguration(situation) && hasStarted) await inspect(address);

@@ -6,7 +6,6 @@ import { toReadResults } from '../batches.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { applyEtcdMembership } from '../updates.ts';
-import type { FactReader } from './arrivals.ts';
 import type { FailoverChannel } from './channel.ts';
 
 /* `etcd status` and `etcd members` never return from a node whose etcd does not run, so Talos is asked instead. */
@@ -42,7 +41,7 @@ interface StoppedEtcdOptions {
   readonly store: ClusterStore;
   readonly channel: FailoverChannel;
   readonly client: TalosClient;
-  readonly facts: FactReader;
+  readonly facts: { read(fact: 'services' | 'etcdStatus', addresses: readonly string[]): Promise<unknown> };
 }
 
 export function createStoppedEtcdReader({ store, channel, client, facts }: StoppedEtcdOptions): StoppedEtcdReader {

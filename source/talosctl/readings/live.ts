@@ -1,3 +1,4 @@
+import { readUnattendedInstall } from '../parse/unattended-install.ts';
 import { readEtcdMembership } from '../parse/etcd-membership.ts';
 import * as resources from '../parse/resources.ts';
 import * as parsers from '../parsers.ts';
@@ -48,6 +49,8 @@ export const liveReadings = {
   etcdMemberId: defineResources('etcdmember', resources.readEtcdMemberId, ofMachine),
   // Null before Talos 1.15.
   etcdMembership: defineResources('etcdmembershipstatus', readEtcdMembership, { ifUnsupported: null }),
+  // Null before Talos 1.14, and without an UnattendedInstallConfig.
+  unattendedInstall: defineResources('unattendedinstallstatus', readUnattendedInstall, { ifUnsupported: null }),
   cpu: defineReading(resourceReader('cpustat', resources.readCpu)),
   memory: defineReading(proxiedReader(['memory'], parsers.parseMemory)),
   members: defineResources('members', resources.readMembers, { priority: 'health' }),

@@ -55,9 +55,14 @@ function describeWait(
     (record?.machines ?? []).some(
       ({ address, isLeftOut }) => !isLeftOut && observations[address]?.situation === 'installing',
     );
+  const etcdTexts = (record?.machines ?? []).flatMap(({ address, hostname, isLeftOut }) => {
+    const { situation, member } = observations[address] ?? {};
+    if (isLeftOut || situation !== 'member' || !member?.etcdText || member.waitsFor) return [];
+    return `etcd on ${hostname}: ${member.etcdText}`;
+  });
   const facts: readonly Fact[] = [
     { label: 'waiting', mood: 'warning', items: warnings },
-    { label: 'now', mood: 'plain', items: isInstalling ? [installingText] : [] },
+    { label: 'now', mood: 'plain', items: isInstalling ? [installingText] : etcdTexts },
   ];
   return {
     answer: { mood: warnings.length > 0 ? 'warning' : 'planned', text: `${message}.` },
@@ -72,9 +77,9 @@ function describeStuckMachine(
   columns: number,
   source: StepSource,
 ): TaskPage {
-  const situation = observations[address]?.situation;
+  const { situation, member } = observations[address] ?? {};
   const page = { answer: { mood: 'warning', text: `${hostname} needs attention.` }, title: 'what happened' } as const;
-  if (record && situation === 'member' && observations[address]?.member?.etcd === 'timed out') {
+  if (record && situation === 'member' && member?.etcd === 'timed out') {
     const facts: readonly Fact[] = [
       { label: 'cause', mood: 'plain', items: ['its etcd stopped trying to join after 30 minutes'] },
       { label: 'what to do', mood: 'plain', items: ['reboot it in another terminal, so that it tries again'] },
@@ -88,13 +93,25 @@ function describeStuckMachine(
       ),
     };
   }
+  if (record && situation === 'member') {
+    const cause = member?.waitsFor?.reason ?? `etcd: ${member?.etcdText ?? 'the machine is not responding'}`;
+    const facts: readonly Fact[] = [
+      { label: 'now', mood: 'plain', items: ['Its etcd has not started 30 minutes after it got its configuration.'] },
+      { label: 'cause', mood: 'warning', items: [cause] },
+      { label: 'what to do', mood: 'plain', items: ['Ask the doctor in another terminal. This continues by itself.'] },
+    ];
+    const command = source.getCluster(record).formatStep(lookWithTalosTui('doctor', address));
+    return { ...page, details: factsAndCommandLines(facts, command, columns) };
+  }
   const isBack = situation === 'returned';
+  const installErrors = member?.installation?.kind === 'failed' ? [member.installation.error] : [];
+  const isResponding = isBack || situation === 'install failed';
   const machine = machines[address];
   const isDiskMissing = isBack && machine && diskMark !== null && !hasDisk(machine, diskMark);
   const facts: readonly Fact[] = [
     { label: 'now', mood: 'plain', items: situation ? [explainDeployState(situation, source.routeTo?.(address))] : [] },
-    { label: 'cause', mood: 'warning', items: isDiskMissing ? [describeMissingDisk(hostname)] : [] },
-    { label: 'then', mood: 'plain', items: isBack ? [] : [`This continues as soon as ${hostname} responds.`] },
+    { label: 'cause', mood: 'warning', items: isDiskMissing ? [describeMissingDisk(hostname)] : installErrors },
+    { label: 'then', mood: 'plain', items: isResponding ? [] : [`This continues as soon as ${hostname} responds.`] },
   ];
   const choices: KeyChoice[] = [];
   if (isBack)

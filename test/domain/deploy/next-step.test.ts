@@ -34,6 +34,24 @@ describe('the next step', () => {
     });
   });
 
+  it('bootstraps nothing while Talos says that a control plane already belongs to a cluster', () => {
+    const step = decideNextDeployStep([machine('a'), machine('b', { etcd: 'starting' })], fresh, now);
+    expect(step).toEqual({ kind: 'wait', text: 'Waiting until etcd runs on b' });
+  });
+
+  it('stops waiting for etcd 30 minutes after the configuration', () => {
+    const machines = [machine('a', { etcd: null, configuredAt: now })];
+    expect(decideNextDeployStep(machines, fresh, now + 30 * 60_000).kind).toBe('wait');
+    expect(decideNextDeployStep(machines, fresh, now + 31 * 60_000)).toEqual({ kind: 'stuck', address: 'a' });
+  });
+
+  it('a failed installation needs attention, and does not hold up the bootstrap of another machine', () => {
+    const failed = machine('b', { situation: 'install failed', etcd: null });
+    expect(decideNextDeployStep([failed], fresh, now)).toEqual({ kind: 'stuck', address: 'b' });
+    const step = decideNextDeployStep([machine('a'), failed], { ...fresh, hasNewSecrets: false }, now);
+    expect(step).toMatchObject({ kind: 'bootstrap', address: 'a', silent: [] });
+  });
+
   it('bootstraps a control plane whose etcd timed out, then reports the others as stuck', () => {
     const a = machine('a', { etcd: 'timed out' });
     const b = machine('b', { etcd: 'timed out' });

@@ -23,9 +23,11 @@ it.each([
   ['installing', 10_000, 'installing'],
   ['installing', null, 'installing'],
   ['installing', 16 * 60_000, 'late'],
-  ['booting', 10_000, 'member'],
-])('a machine that accepts the talosconfig in the stage %s after %s ms is %s', (stage, since, situation) => {
-  expect(getMachineDeployState('answers', 'configured', since, stage)).toBe(situation);
+  ['unknown', 10_000, 'installing'],
+  ['failed', 10_000, 'install failed'],
+  ['installed', 10_000, 'member'],
+] as const)('a machine that accepts the talosconfig with the installation %s after %s ms is %s', (installation, since, situation) => {
+  expect(getMachineDeployState('answers', 'configured', since, installation)).toBe(situation);
 });
 
 it('an installed machine does not revert to "installing" after a missed request', () => {

@@ -124,6 +124,43 @@ describe('talos-tui deploy', () => {
     expect(readdirSync(sandbox.temporary).filter((name) => name.startsWith('talos-tui-'))).toEqual([]);
   });
 
+  async function configureOn(version: '1.14.9' | '1.15.0', ...faults: string[]) {
+    const scenario = loopbackMachines(1);
+    const bare = (scenario.bare ?? []).map((machine) => ({
+      ...machine,
+      node: { ...machine.node, talosVersion: `v${version}` },
+    }));
+    const { sandbox, talosctl } = openLab({ faults, scenario: { ...scenario, bare, talosctlVersion: version } });
+    sandbox.configure({ talosctl: { path: talosctl.path }, upgrade: { imageFactory: await serveImageFactory() } });
+    const terminal = openProgram(sandbox, ['deploy', '127.0.0.101'], { columns: 80, rows: 24 });
+    await toFolder(terminal);
+    await writeFolder(terminal);
+    await confirm(terminal, 'control-1 gets its configuration', 'control-1');
+    return { terminal, talosctl };
+  }
+
+  it.each(['1.14.9', '1.15.0'] as const)('installs and bootstraps Talos %s', async (version) => {
+    const { terminal, talosctl } = await configureOn(version);
+    await terminal.waitFor(
+      () => talosctl.calls().filter((call) => call.includes('unattendedinstallstatus')).length > 1,
+    );
+    expect(terminal.text()).toMatch(/control plane +installing/);
+    expect(terminal.text()).not.toContain('✔ install Talos');
+    await confirm(terminal, 'control-1 starts etcd', 'control-1');
+    await terminal.waitFor('The cluster is running');
+  });
+
+  it.each([
+    ['1.14.9', 'install-fails', 'failed to run installer'],
+    ['1.15.0', 'install-fails', 'failed to run installer'],
+    ['1.15.0', 'install-disk-gone', 'no disk matched the selector'],
+  ] as const)('names the failed installation of Talos %s with %s', async (version, fault, cause) => {
+    const { terminal } = await configureOn(version, `${fault}:127.0.0.101`);
+    await terminal.waitFor(cause);
+    expect(terminal.text()).toContain('control-1 needs attention');
+    expect(terminal.text()).toContain('installation failed');
+  });
+
   it('continues if someone else has already bootstrapped the cluster', async () => {
     const args = ['deploy', '--demo=bare', '--fault', 'bootstrapped-before', '192.168.1.101'];
     const terminal = openProgram(openSandbox(), args, size);

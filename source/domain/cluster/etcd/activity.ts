@@ -38,6 +38,8 @@ export interface EtcdActivity {
   readonly joinError?: string;
   /** Why the last restore failed. */
   readonly restoreError?: string;
+  /** Talos says that the node belongs to a cluster, although its etcd may not run yet. */
+  readonly isMember?: true;
   /** Talos starts a failed etcd again by itself, so no reboot is needed. */
   readonly isRetried?: true;
 }
@@ -64,12 +66,17 @@ const isCrashing = (service: TalosService): boolean =>
   hasServiceFailed(service) || service.message.includes('exited without error');
 
 function describeService(service: TalosService, hasMembership: boolean): EtcdActivity {
-  const common = { text: formatServiceEvent(service), since: service.changedAt };
+  const common = {
+    text: formatServiceEvent(service),
+    since: service.changedAt,
+    ...(hasMembership && { isMember: true as const }),
+  };
   switch (service.state) {
     case 'Running':
       return { ...common, kind: 'running' };
     case 'Preparing':
-      return { ...common, kind: hasMembership ? 'pulling' : 'pulling or empty' };
+      if (!hasMembership) return { ...common, kind: 'pulling or empty' };
+      return { ...common, kind: 'pulling', text: 'Talos is pulling its image' };
     case 'Failed':
       return { ...common, ...classifyFailure(service.message), ...(hasMembership && { isRetried: true }) };
     case 'Waiting':
@@ -89,7 +96,12 @@ const restoreErrorPattern = /^failed to recover etcd from the snapshot: (.*?)(?:
 
 function describeJoining({ memberId, error, since }: EtcdMembership): EtcdActivity {
   if (memberId !== null) {
-    return { kind: 'rejoining', text: `its interrupted join is being undone${error ? `: ${error}` : ''}`, since };
+    return {
+      kind: 'rejoining',
+      text: `its interrupted join is being undone${error ? `: ${error}` : ''}`,
+      since,
+      isMember: true,
+    };
   }
   const [, restoreError, laterError] = restoreErrorPattern.exec(error ?? '') ?? [];
   if (restoreError === undefined) {
@@ -112,7 +124,7 @@ function describeMembership(membership: EtcdMembership): EtcdActivity {
       return describeJoining(membership);
     case 'learner':
     case 'member':
-      return { kind: 'starting', text: 'Talos is about to start it', since };
+      return { kind: 'starting', text: 'Talos is about to start it', since, isMember: true };
     case 'leaving':
       return { kind: 'stopping', text: 'it is leaving the cluster', since };
     case 'left':
