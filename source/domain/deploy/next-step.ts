@@ -216,7 +216,10 @@ function getBootstrapStep(
   }
   const starting = controlPlanes.filter(({ etcd }) => etcd === 'starting');
   if (starting.length > 0) return waitForEtcd(starting, `Waiting until etcd runs on ${joinHostnames(starting)}`, now);
-  const ready = controlPlanes.filter(({ etcd }) => etcd === 'waiting' || etcd === 'timed out');
+  // etcd may already wait on a machine whose installation is not over, and the reboot would lose its bootstrap.
+  const ready = controlPlanes.filter(
+    ({ situation, etcd }) => situation === 'member' && (etcd === 'waiting' || etcd === 'timed out'),
+  );
   // A machine that got a bootstrap request may have started a cluster, so bootstrapping another is unsafe.
   const requestedAddresses = bootstrap ? [bootstrap.address, ...(bootstrap.earlier ?? [])] : [];
   const requested = all.filter(({ address }) => requestedAddresses.includes(address));

@@ -46,7 +46,8 @@ describe('the next step', () => {
   });
 
   it('a failed installation needs attention, and does not hold up the bootstrap of another machine', () => {
-    const failed = machine('b', { situation: 'install failed', etcd: null });
+    const failed = machine('b', { situation: 'install failed', etcd: 'waiting' });
+    expect(decideNextDeployStep([machine('b', { situation: 'installing' })], fresh, now).kind).toBe('wait');
     expect(decideNextDeployStep([failed], fresh, now)).toEqual({ kind: 'stuck', address: 'b' });
     const step = decideNextDeployStep([machine('a'), failed], { ...fresh, hasNewSecrets: false }, now);
     expect(step).toMatchObject({ kind: 'bootstrap', address: 'a', silent: [] });
