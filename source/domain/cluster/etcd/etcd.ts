@@ -13,7 +13,7 @@ import {
   type NodeRecord,
   shutdownStages,
 } from '../nodes/node.ts';
-import { getEtcdService, isEtcdNotRunning } from './activity.ts';
+import { getEtcdActivity, isEtcdNotRunning } from './activity.ts';
 import { awaitingBootstrapMessage, bootstrapHint, isAwaitingBootstrap } from './bootstrap.ts';
 import { computeQuorum, type Quorum } from './quorum.ts';
 
@@ -132,7 +132,7 @@ export function getEtcdMemberName(member: EtcdMember, members: readonly EtcdMemb
 function hasEtcdGoneDown(node: NodeRecord): boolean {
   if (node.isTakenDown) return true;
   if (!shutdownStages.includes(getLastValue(node.facts.machineStatus)?.stage ?? '')) return false;
-  return node.contact.failures > 0 || getEtcdService(node)?.state === 'Finished';
+  return node.contact.failures > 0 || getEtcdActivity(node).kind === 'stopped';
 }
 
 /** Returns the etcd status if the node responds, the last read succeeded, and etcd has not gone down since. */

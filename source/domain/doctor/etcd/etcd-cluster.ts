@@ -1,3 +1,4 @@
+import { getEtcdActivity } from '../../cluster/etcd/activity.ts';
 import { toCanonicalHost } from '../../base/address.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { getLastValue } from '../../base/loaded.ts';
@@ -49,10 +50,11 @@ function findVoterIdsInLogs(running: readonly DiagnosedNode[]): ReadonlySet<stri
 function getWipedMembersRemedy(missing: readonly DiagnosedNode[]): Partial<Pick<DoctorFinding, 'next' | 'steps'>> {
   if (missing.length === 0 || !missing.every(({ node }) => !isUnresponsive(node) && isEtcdWaitingToJoin(node)))
     return {};
-  return {
-    next: `etcd has not started on ${formatNameList(missing.map(({ node }) => nodeName(node)))}. If the data there was wiped, only a snapshot helps, because nothing can join without a quorum. Otherwise check that etcd’s image can be pulled.`,
-    steps: [{ action: 'restore' }],
-  };
+  const names = formatNameList(missing.map(({ node }) => nodeName(node)));
+  const next = missing.every(({ node }) => getEtcdActivity(node).kind === 'empty')
+    ? `etcd has no data on ${names}, and nothing can join without a quorum, so only a snapshot helps.`
+    : `etcd has not started on ${names}. If the data there was wiped, only a snapshot helps, because nothing can join without a quorum. Otherwise check that etcd’s image can be pulled.`;
+  return { next, steps: [{ action: 'restore' }] };
 }
 
 /** A cluster whose etcd was seen running must not be taken for a new one, which needs a bootstrap. */

@@ -1,7 +1,7 @@
 import type { AdviceStep } from '../../advice/steps.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
-import { getEtcdService, isEtcdWaitingToJoin } from '../../cluster/etcd/activity.ts';
+import { getEtcdActivity, getEtcdService, isEtcdWaitingToJoin } from '../../cluster/etcd/activity.ts';
 import { getFreshEtcdStatus, hasEtcdPartition } from '../../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../../cluster/etcd/quorum.ts';
 import { isUnresponsive, toStepNode } from '../../cluster/nodes/node.ts';
@@ -64,7 +64,7 @@ const hasQuorumWithoutMember = ({ etcd }: DiagnosedNode): boolean => etcd.list =
 
 /** Talos stops etcd only when its member leaves, and then deletes its data (LeaveCluster in internal/pkg/etcd). */
 export function getLeftEtcdRemedy({ node }: DiagnosedNode): Remedy | null {
-  if (getEtcdService(node)?.state !== 'Finished') return null;
+  if (getEtcdActivity(node).kind !== 'stopped') return null;
   return {
     next: 'Reboot the node, so that it joins etcd again, or reset it to retire it. Leaving has deleted its copy.',
     steps: [{ action: 'reboot', node: toStepNode(node) }],

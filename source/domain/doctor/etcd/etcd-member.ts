@@ -1,15 +1,20 @@
+import type { AdviceStep } from '../../advice/steps.ts';
 import { lookWithTalosctl } from '../../advice/steps.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
-import { getLoadError } from '../../base/loaded.ts';
+import { getLastValue, getLoadError, loadingState } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
-import { getEtcdService, isEtcdWaitingToJoin } from '../../cluster/etcd/activity.ts';
+import {
+  type EtcdActivityKind,
+  getEtcdActivity,
+  getEtcdService,
+  isEtcdWaitingToJoin,
+} from '../../cluster/etcd/activity.ts';
 import type { EtcdMemberCondition } from '../../cluster/etcd/etcd.ts';
 import { getFreshEtcdStatus } from '../../cluster/etcd/etcd.ts';
 import type { EtcdMemberView } from '../../cluster/etcd/etcd-members.ts';
 import { etcdNotAllowedMessage, isCorruptEverywhere } from '../../cluster/etcd/etcd-text.ts';
 import { getHostname, getNodeRole, isUnresponsive, type NodeRecord, toStepNode } from '../../cluster/nodes/node.ts';
-import { hasServiceFailed } from '../../cluster/nodes/service-state.ts';
 import { isEtcdStartBlocker } from '../causes/dependence.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { Remedy } from '../finding.ts';
@@ -41,11 +46,12 @@ const joinTimeoutMs = 5 * minuteMs;
 export const isWithinJoinTimeout = ({ since }: DoctorFinding, now: number): boolean =>
   since == null || now - since <= joinTimeoutMs;
 
+const preparingKinds: readonly EtcdActivityKind[] = ['starting', 'pulling', 'pulling or empty', 'empty', 'rejoining'];
+
 /** Returns when etcd started preparing to join, or null if it is not preparing. */
 function getPreparingSince({ node }: DiagnosedNode): number | null {
-  const service = getEtcdService(node);
-  if (!service || hasServiceFailed(service)) return null;
-  return /^(Preparing|Waiting|Starting)$/.test(service.state) ? service.changedAt : null;
+  const { kind, since } = getEtcdActivity(node);
+  return preparingKinds.includes(kind) ? since : null;
 }
 
 /** An etcd that has data starts within this time. */
@@ -54,10 +60,11 @@ const etcdStartTimeoutMs = 2 * minuteMs;
 const getLatestPreparation = (controlPlanes: readonly DiagnosedNode[]): number =>
   Math.max(...controlPlanes.map((one) => getPreparingSince(one) ?? 0));
 
-/** Whether every control plane responds, and has waited for longer than an etcd with data takes to start. */
+/** Whether every control plane responds, and says that it has no data or has waited for longer than one with data. */
 export const isEtcdOverdueEverywhere = (controlPlanes: readonly DiagnosedNode[]): boolean =>
   controlPlanes.every(({ node }) => node.contact.state === 'answering' && isEtcdWaitingToJoin(node)) &&
-  controlPlanes.some(({ now }) => now - getLatestPreparation(controlPlanes) > etcdStartTimeoutMs);
+  (controlPlanes.every(({ node }) => getEtcdActivity(node).kind === 'empty') ||
+    controlPlanes.some(({ now }) => now - getLatestPreparation(controlPlanes) > etcdStartTimeoutMs));
 
 /** Reports a cluster in which no control plane has etcd data, so each one waits for the others. */
 export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): DoctorCheck {
@@ -88,13 +95,19 @@ export function withoutUntimelyBootstrap(findings: readonly DoctorFinding[]): re
   });
 }
 
+/** From Talos 1.15 on, the attempts are no longer in the kernel log. */
+const lookAtJoinAttempts = (node: NodeRecord): AdviceStep =>
+  getLastValue(node.etcdMembership ?? loadingState)
+    ? lookWithTalosctl(node.address, 'get', 'etcdmembershipstatus')
+    : lookWithTalosctl(node.address, 'dmesg');
+
 /**
  * A node that has its data needs its member, and may only wait for etcd's image. One without data replaces the member
  * that has its host name by itself (`addMember` in Talos' services/etcd.go).
  */
 function adviseOnOldMember(node: NodeRecord, { id, name }: EtcdMemberCondition): Remedy & Partial<FindingDraft> {
   const text = `its etcd has not started, and the others still list it as member ${id}`;
-  const look = lookWithTalosctl(node.address, 'dmesg');
+  const look = lookAtJoinAttempts(node);
   if (name === getHostname(node)) {
     const next =
       'Keep the member, and check what etcd is waiting for: its image, or the other control planes on port 2379. If the machine has lost its data, Talos replaces the member by itself.';
@@ -125,15 +138,16 @@ function getJoinRemedy(diagnosed: DiagnosedNode): Remedy & Partial<FindingDraft>
     };
   }
   return {
-    next: 'Check that the node can reach the other control planes on ports 2379 and 2380. Talos logs each attempt to join in the kernel log.',
-    steps: [lookWithTalosctl(node.address, 'dmesg')],
+    next: 'Check that the node can reach the other control planes on ports 2379 and 2380. Talos reports each attempt to join.',
+    steps: [lookAtJoinAttempts(node)],
   };
 }
 
 function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): FindingDraft {
   const { node, now } = diagnosed;
   // A member is a learner from the moment its etcd starts.
-  const startedAt = since ?? getEtcdService(node)?.changedAt ?? null;
+  const activity = getEtcdActivity(node);
+  const startedAt = since ?? activity.since;
   const isLate = startedAt !== null && now - startedAt > joinTimeoutMs;
   return {
     name: 'etcd-join',
@@ -145,6 +159,7 @@ function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): Findi
       : learnerProblem.next,
     opens: { tab: since === null ? 'etcd' : 'services' },
     since: startedAt,
+    ...(activity.joinError && { evidence: [{ label: 'error', text: activity.joinError }] }),
     ...(isLate && since !== null && getJoinRemedy(diagnosed)),
   };
 }

@@ -1,7 +1,7 @@
 import { hourMs, minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
-import { getEtcdService } from '../../cluster/etcd/activity.ts';
+import { getEtcdActivity } from '../../cluster/etcd/activity.ts';
 import { isContainerNode } from '../../cluster/nodes/node.ts';
 import { decodeEscapes } from '../../logs/format-fields.ts';
 import { getMessageSignature } from '../../logs/pattern-key.ts';
@@ -95,9 +95,8 @@ function findFailedTasks(messages: TalosMessages, diagnosed: DiagnosedNode): Fin
 
 /** Finds a failed etcd restore. `talosctl bootstrap` misses it, as it returns before the snapshot is opened. */
 function findFailedRestore(diagnosed: DiagnosedNode): Findings {
-  const etcd = getEtcdService(diagnosed.node);
-  const error = /error recovering from the snapshot: (.*)/s.exec(etcd?.message ?? '')?.[1];
-  if (etcd?.state !== 'Failed' || error === undefined) return [];
+  const { restoreError: error, since } = getEtcdActivity(diagnosed.node);
+  if (error === undefined) return [];
   return {
     name: 'task',
     key: 'task:restore',
@@ -109,7 +108,7 @@ function findFailedRestore(diagnosed: DiagnosedNode): Findings {
     hasFailed: true,
     opens: { tab: 'services' },
     evidenceLogs: [],
-    since: etcd.changedAt,
+    since,
   };
 }
 
