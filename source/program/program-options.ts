@@ -2,7 +2,7 @@ import type { SettingsFlags } from '../config/settings.ts';
 import type { UpgradeOrder, UpgradeRebootMode } from '../domain/preflight/plan.ts';
 
 /** The names of the built-in practice clusters. */
-export const demoNames = ['homelab', 'storage', 'pools', 'fleet', 'aged', 'bare', '1.14'] as const;
+export const demoNames = ['homelab', 'storage', 'pools', 'fleet', 'aged', 'bare', '1.14', '1.15'] as const;
 
 type DemoName = (typeof demoNames)[number];
 

@@ -245,7 +245,7 @@ export function parseTalosctlArguments(argv: readonly string[]): CommandLine | {
     client: values.has('client'),
     follow: values.has('follow'),
     watch: values.has('watch'),
-    kubernetes: values.has('kubernetes'),
+    kubernetes: values.has('kubernetes') || last('namespace') === 'cri',
     onlyNew: values.has('onlyNew'),
     apart: values.has('apart'),
     force: values.has('force'),

@@ -21,14 +21,14 @@ export const waits = { steadyTime: 10, podWatchTime: 30, patience: 240, drainTim
 export const soakS = 20;
 
 export function buildMachines(
-  size: Pick<Story, 'controlPlanes' | 'workers' | 'hasDocuments' | 'lateNode'>,
+  size: Pick<Story, 'controlPlanes' | 'workers' | 'hasDocuments' | 'lateNode' | 'talosVersions'>,
   talosVersion: string,
 ): Partial<Scenario> {
   const planes = createHomelabScenario(Date.now(), talosVersion).nodes.slice(0, size.controlPlanes);
   const workers = createFleetScenario(3 + size.workers, Date.now()).nodes.slice(3);
-  const nodes = [...planes, ...workers].map((node) => ({
+  const nodes = [...planes, ...workers].map((node, index) => ({
     ...node,
-    talosVersion,
+    talosVersion: size.talosVersions?.[index] ?? talosVersion,
     isLate: node.hostname === size.lateNode,
   }));
   return {

@@ -196,7 +196,7 @@ function generateSetup(story: Story): Pick<Story, 'talosctl' | 'hasDocuments' | 
   if (step === 'within 1.13' || step === 'from 1.12' || (step === 'from 1.13' && below(3) === 0))
     return { talosctl: pick(['1.13.3', '1.13.9'] as const) };
   return {
-    talosctl: '1.14.9',
+    talosctl: step === 'from 1.14' ? '1.15.0' : '1.14.9',
     hasDocuments: step !== 'from 1.13' && below(4) > 0,
     lateNode: below(3) === 0 ? pick(listNodeNames({ ...story, workers: 0 })) : null,
   };

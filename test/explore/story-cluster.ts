@@ -48,7 +48,9 @@ export interface StoryCluster {
   readonly slowPart: 'reboots' | 'installations' | 'API server' | null;
   readonly step: keyof typeof versionsByStep;
   /** The default is 1.13.9, which can install without rebooting. */
-  readonly talosctl?: '1.13.3' | '1.13.9' | '1.14.9';
+  readonly talosctl?: '1.13.3' | '1.13.9' | '1.14.9' | '1.15.0';
+  /** Each node's Talos, in the order of the nodes. It replaces the version that all would have. */
+  readonly talosVersions?: readonly string[];
   /** The cluster was created with Talos 1.14, so its configurations have the new documents. */
   readonly hasDocuments?: boolean;
   /** This healthy node responds so late that talosctl 1.14 pads its rows on their own. */

@@ -14,8 +14,3 @@ export function createCurrentCluster(): Partial<Scenario> {
     talosctlVersion: '1.14.9',
   };
 }
-
-/** The homelab on Talos 1.15, with its talosctl. */
-export function createNewestCluster(): Partial<Scenario> {
-  return { ...withDocuments(createHomelabScenario(Date.now(), 'v1.15.0').nodes), talosctlVersion: '1.15.0' };
-}

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { findSimilarName } from '../../config/names.ts';
 import { joinFirst } from '../../domain/base/count-text.ts';
 import { homelabApplications } from '../../simulator/applications/homelab.ts';
-import { createPoolsScenario, withOvernightFaults } from '../../simulator/cluster/clusters.ts';
+import { createNewestScenario, createPoolsScenario, withOvernightFaults } from '../../simulator/cluster/clusters.ts';
 import type { SimulatedKubernetesApi } from '../../simulator/kubernetes/kubernetes-api.ts';
 import {
   createAgedScenario,
@@ -60,6 +60,7 @@ const scenarioBuilders = {
   aged: createAgedScenario,
   bare: createBareScenario,
   '1.14': createUpgradedScenario,
+  '1.15': (now: number): Scenario => ({ ...createNewestScenario(now), applications: homelabApplications }),
 } as const;
 
 interface RunningPracticeCluster {

@@ -117,6 +117,18 @@ export function createUpgradedScenario(now: number): Scenario {
   };
 }
 
+/** Creates the homelab as Talos 1.15 sets it up. `now` is in ms since the epoch. */
+export function createNewestScenario(now: number): Scenario {
+  const scenario = createHomelabScenario(now, 'v1.15.0');
+  const components = { apiServer: { image: null, extraArgs: {}, hasDocument: true } } as const;
+  return {
+    ...scenario,
+    talosctlVersion: '1.15.0',
+    hasDocuments: true,
+    nodes: scenario.nodes.map((node) => ({ ...node, components })),
+  };
+}
+
 /**
  * Creates `count` healthy nodes: three control planes, and workers. The same count gives the same nodes.
  * @param now - in ms since the epoch

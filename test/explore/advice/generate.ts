@@ -1,3 +1,4 @@
+import { drawMinors } from '../mixed-minors.ts';
 import { pickBySeed, seededRandom } from '../../../source/simulator/seeded-random.ts';
 import { listNodeNames } from '../story-cluster.ts';
 import { type ReadingName, readings } from './readings.ts';
@@ -70,9 +71,12 @@ export function generateAdviceStory(seed: number): AdviceStory {
   // An upgrade of Kubernetes costs too much time on more than one node.
   const isSmall = trouble.follows !== undefined || (mayBeSmall && dice.isIn('small', 25));
   const others = dice.isIn('pair', 40) ? [pickTrouble(dice, 'second')] : [];
+  const size = { controlPlanes: isSmall ? 1 : 3, workers: name === 'a worker is an endpoint' ? 1 : 0 } as const;
+  let draws = 0;
   return {
-    controlPlanes: isSmall ? 1 : 3,
-    workers: name === 'a worker is an endpoint' ? 1 : 0,
+    ...size,
+    // The other troubles name versions of 1.13 in their commands.
+    ...(trouble.isOfEtcd && drawMinors(size, (all) => dice.pick(`minor ${draws++}`, all))),
     troubles: isSmall ? [{ name, node: 'ryzen' }] : [first, ...others],
     missing: pickMissing(dice, trouble),
     interludes: pickInterludes(dice, trouble, isSmall),

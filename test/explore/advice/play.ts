@@ -68,7 +68,7 @@ function buildScenario(story: AdviceStory): Partial<Scenario> {
   const base: Scenario = {
     ...createHomelabScenario(Date.now()),
     ...buildMachines(story, 'v1.13.3'),
-    talosctlVersion: '1.13.9',
+    talosctlVersion: story.talosctl ?? '1.13.9',
     ...all.map(({ name }) => getTrouble(name).scenario?.()).find(Boolean),
   };
   let { nodes, endpoints } = base;

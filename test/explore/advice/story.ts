@@ -1,3 +1,4 @@
+import type { MixedMinors } from '../mixed-minors.ts';
 import type { StoryCluster } from '../story-cluster.ts';
 import type { ReadingName } from './readings.ts';
 import type { TroubleName } from './troubles.ts';
@@ -14,7 +15,7 @@ export type Interlude =
   | { readonly does: 'breaks'; readonly trouble: StoryTrouble };
 
 /** A user asks the doctor, and runs what it prints. */
-export interface AdviceStory extends Pick<StoryCluster, 'controlPlanes' | 'workers'> {
+export interface AdviceStory extends Pick<StoryCluster, 'controlPlanes' | 'workers'>, MixedMinors {
   readonly troubles: readonly StoryTrouble[];
   /** It fails either for the first doctor only, or for every command. */
   readonly missing: { readonly reading: ReadingName; readonly lasts: boolean } | null;

@@ -1,3 +1,4 @@
+import { drawMinors } from '../mixed-minors.ts';
 import { changeTasks } from '../fault-kind.ts';
 import { type FaultKindName, getFaultKind } from '../faults.ts';
 import { addComputer, createDice, type Dice, generateFault, generateWhim, takeInTurn } from '../generate.ts';
@@ -193,6 +194,7 @@ export function generateChangeStory(seed: number): ChangeStory {
   const flaw = kind === null && dice.below(2) === 0 ? generateFlaw(dice, cluster) : {};
   const story: ChangeStory = {
     ...cluster,
+    ...drawMinors(cluster, createDice('minors', seed).pick),
     faults,
     change: { ...cluster.change, ...flaw, ...fitReset(createDice('graceful', seed), cluster) },
   };

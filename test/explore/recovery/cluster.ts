@@ -133,10 +133,10 @@ export class RecoveryCluster {
 
 export async function openRecoveryCluster(story: RecoveryStory): Promise<RecoveryCluster> {
   const { isCurrent } = story;
-  const machines = buildMachines({ ...story, hasDocuments: isCurrent }, isCurrent ? 'v1.14.8' : 'v1.13.3');
+  const machines = buildMachines({ hasDocuments: isCurrent, ...story }, isCurrent ? 'v1.14.8' : 'v1.13.3');
   const lab = await openRunPractice({
     scenario: { ...machines, hasVaryingLoad: story.isBusy },
-    talosctl: isCurrent ? '1.14.9' : '1.13.9',
+    talosctl: story.talosctl ?? (isCurrent ? '1.14.9' : '1.13.9'),
     pace: 0.4,
   });
   return new RecoveryCluster(story, lab);

@@ -1,3 +1,4 @@
+import { drawMinors } from '../mixed-minors.ts';
 import { createDice, type Dice } from '../generate.ts';
 import { listNodeNames } from '../story-cluster.ts';
 import { type DamageName, type MishapName, mishaps } from './faults.ts';
@@ -133,6 +134,7 @@ export function generateRecoveryStory(number: number): RecoveryStory {
     readsS: pick([2, 2, 8, 30]),
     mistypes: below(5) === 0,
     takes: pick(['mine', 'newest'] as const),
+    ...drawMinors(size, createDice('minors', number).pick),
   };
   const events: RecoveryEvent[] = [];
   for (let left = pick([1, 1, 2, 2, 2, 3]); left > 0; left--) {

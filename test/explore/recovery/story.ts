@@ -1,3 +1,4 @@
+import type { MixedMinors } from '../mixed-minors.ts';
 import type { SleepingSystem } from '../../helpers/simulation/system.ts';
 import type { StoryCluster } from '../story-cluster.ts';
 import type { DamageName, MishapName } from './faults.ts';
@@ -36,10 +37,10 @@ type Happening =
 export type RecoveryEvent = Happening & { readonly time: RecoveryTime };
 
 /** A replacement, a restore or a repair of etcd. */
-export interface RecoveryStory extends Pick<StoryCluster, 'controlPlanes' | 'workers'> {
+export interface RecoveryStory extends Pick<StoryCluster, 'controlPlanes' | 'workers'>, MixedMinors {
   readonly recovery: RecoveryJob;
   readonly place: 'shell' | 'screen';
-  /** Talos and talosctl are 1.14 instead of 1.13. */
+  /** Unless the story has drawn others, Talos and talosctl are 1.14 instead of 1.13. */
   readonly isCurrent: boolean;
   /** etcd gets new data all the time while it has a leader. */
   readonly isBusy: boolean;
@@ -72,6 +73,7 @@ export function describeEvent(event: RecoveryEvent): string {
 export const describeRecoveryStory = (story: RecoveryStory): string =>
   [
     `${story.recovery} (${story.node}) in the ${story.place}, with ${story.controlPlanes}+${story.workers} nodes`,
+    ...(story.talosVersions ? [story.talosVersions.join(', ')] : []),
     story.damage,
     ...story.events.map(describeEvent),
     ...(story.mistypes ? ['the user mistypes'] : []),

@@ -1,3 +1,4 @@
+import { createNewestScenario } from '../../../source/simulator/cluster/clusters.ts';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
@@ -7,7 +8,7 @@ import { buildSnapshotFile } from '../../../source/simulator/etcd/etcd-data.ts';
 import { parseFault } from '../../../source/simulator/practice/practice.ts';
 import { getPracticePaths } from '../../../source/simulator/practice/practice-folder.ts';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
-import { createCurrentCluster, createNewestCluster } from '../../helpers/current-cluster.ts';
+import { createCurrentCluster } from '../../helpers/current-cluster.ts';
 import { openLab, openLabWithKubernetes } from '../../helpers/lab.ts';
 import { scenarioStart } from '../../helpers/simulation/computer.ts';
 
@@ -69,7 +70,7 @@ it('restores an encrypted snapshot on Talos 1.14 exactly once, even if talos-tui
 });
 
 async function wipeOnNewestTalos(...faults: string[]) {
-  const lab = openLab({ scenario: createNewestCluster() });
+  const lab = openLab({ scenario: createNewestScenario(Date.now()) });
   const { snapshot } = JSON.parse((await lab.run('etcd', 'snapshot', 'backups/', '--json')).stdout);
   lab.fault('quorum-lost', ...faults);
   const args = ['etcd', 'restore', snapshot.path];
