@@ -35,7 +35,13 @@ export type RequestedChange =
     }
   | { readonly kind: 'restart'; readonly service: string }
   | { readonly kind: 'cordon' | 'drain' | 'uncordon' }
-  | { readonly kind: 'fix'; readonly name: FixName; readonly subject: string; readonly isGraceful: boolean };
+  | {
+      readonly kind: 'fix';
+      readonly name: FixName;
+      readonly subject: string;
+      readonly isGraceful: boolean;
+      readonly overrides?: readonly string[];
+    };
 
 /** These phrases complete the prompt "Type NAME to …". */
 const confirmPurposeByKind = {
@@ -161,13 +167,16 @@ const fixCommand = defineCommand({
   options: {
     ...changeOptions,
     graceful: { type: 'boolean', help: 'before a wipe, drain the node and let it leave etcd' },
+    override: overrideOption,
   },
   read(values, [word, ...subjects]) {
     const name = fixNames.find((known) => known === word);
     if (!name) throw usageError(`fix takes one of: ${fixNames.join(', ')}`, 'run: talos-tui doctor');
     const isGraceful = values.graceful === true;
     if (isGraceful && !name.startsWith('wipe-')) throw usageError('--graceful works only with a wipe');
-    const change = { kind: 'fix', name, subject: subjects[0] ?? '', isGraceful } as const;
+    if (values.override && !name.startsWith('wipe-')) throw usageError('--override works only with a wipe');
+    const overrides = values.override && { overrides: values.override };
+    const change = { kind: 'fix', name, subject: subjects[0] ?? '', isGraceful, ...overrides } as const;
     const { subject } = getFix(name);
     if (subject !== 'NODE' && subjects.length !== 1) throw usageError(`fix ${name} takes one ${subject}`);
     return parseChangeRequest(change, values, subjects, `fix ${name} ${subject}`);

@@ -57,5 +57,5 @@ export function runFix(job: NodeChangeContext, change: FixChange): Promise<numbe
   if (!task) throw new Error(`${step.action} has no plan`);
   const findBlocker = async (plan: PowerPlan): Promise<string | null> =>
     findClusterEndBlocker(plan) ?? (step.action === 'wipe' ? findNeedlessWipeBlocker(job, step) : null);
-  return runPowerTask(job, { task, purpose, findBlocker });
+  return runPowerTask(job, { task, purpose, findBlocker, overrides: change.overrides });
 }

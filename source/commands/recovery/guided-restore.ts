@@ -1,6 +1,6 @@
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { prepareRestoreSnapshot, restoreFromSnapshot } from '../../program/recovery/restore.ts';
-import type { OpenedSnapshot } from '../../program/recovery/snapshots.ts';
+import type { OpenedSnapshot, SnapshotInput } from '../../program/recovery/snapshots.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { withProgressHeartbeat } from './heartbeat.ts';
@@ -30,15 +30,17 @@ export async function restoreWithPlainOutput(
  */
 export async function runEtcdRestore(
   program: ProgramOptions,
-  typed: string,
-  ageIdentity: string | null,
+  named: SnapshotInput,
+  overrides: readonly string[],
   shutdown: Shutdown,
 ): Promise<void> {
   await withRecoveryJob(program, 'restore', shutdown, async (job) => {
     const abortController = new AbortController();
     job.engine.beforeStop(async () => abortController.abort());
     const work = { ...job, guide: createPlainRecoveryUi(job.prompter) };
-    const opened = await prepareRestoreSnapshot(work, { typed, ageIdentity }, abortController.signal);
-    return opened === null ? exitCodes.notHealthy : restoreWithPlainOutput(job, opened, abortController.signal);
+    const opened = await prepareRestoreSnapshot(work, named, abortController.signal);
+    return opened === null
+      ? exitCodes.notHealthy
+      : restoreWithPlainOutput({ ...job, overrides }, opened, abortController.signal);
   });
 }

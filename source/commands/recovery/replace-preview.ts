@@ -12,6 +12,7 @@ import { openActions } from '../../program/actions/actions.ts';
 import { waitForActionPhase } from '../../program/actions/wait-for-phase.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import type { Engine } from '../../program/engine.ts';
+import { acceptsUntestedTalos } from '../../program/recovery/recovery-context.ts';
 import { selectAdvise } from '../../state/advice.ts';
 import { findNodeRemains } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -50,13 +51,15 @@ async function buildReplacementPreview(
   engine: Engine,
   setup: ClusterSetup,
   node: NodeRecord,
+  overrides: readonly string[],
 ): Promise<ReplacementPreview> {
   const actions = openActions(engine, setup, () => null);
   const toPreview = (request: RemovalRequest, step: ActionStep): ChangePreview =>
     buildActionPreview(request, step, setup.commandLines.formatPlanned, []);
   await engine.kubernetesNodes.read();
   const remains = findNodeRemains(engine.store.getState(), node, actions.plan);
-  const next = nextReplacementStep(remains, emptyReplacementHistory, Date.now(), selectAdvise(engine.store.getState()));
+  const history = { ...emptyReplacementHistory, acceptsUntestedTalos: acceptsUntestedTalos({ overrides }) };
+  const next = nextReplacementStep(remains, history, Date.now(), selectAdvise(engine.store.getState()));
   const target = { name: nodeName(node), address: node.address };
   if (next.kind === 'join') return { verdict: 'nothing to do', node: target, steps: [], findings: [], costs: noCosts };
   const blockedBy = (reason: string): ReplacementPreview => ({
@@ -109,8 +112,9 @@ export async function previewReplacement(
   setup: ClusterSetup,
   node: NodeRecord,
   isJson: boolean,
+  overrides: readonly string[] = [],
 ): Promise<CommandOutput> {
-  const preview = await buildReplacementPreview(engine, setup, node);
+  const preview = await buildReplacementPreview(engine, setup, node, overrides);
   return {
     text: isJson ? formatJson({ action: 'replace', ...preview }) : joinPlainLines(replacementPreviewLines(preview)),
     exitCode: preview.verdict === 'blocked' ? exitCodes.notHealthy : exitCodes.healthy,

@@ -24,14 +24,25 @@ function requireNode(typed: string, { store }: Engine): NodeRecord {
 }
 
 /** @throws AppError `configuration` for invalid usage, or if there is no talosconfig */
-export async function runReplaceDryRun(program: ProgramOptions, typed: string, shutdown: Shutdown): Promise<void> {
+export async function runReplaceDryRun(
+  program: ProgramOptions,
+  typed: string,
+  overrides: readonly string[],
+  shutdown: Shutdown,
+): Promise<void> {
   await runWithCluster(program, shutdown, async (given) => {
     const setup = withAllNodes(given);
     const engine = startEngine({ ...setup, keepUpdated: true });
     shutdown.stopOnExit(engine);
     if (process.stderr.isTTY) printWarning('reading the cluster');
     await waitForAllNodesRead(engine, clusterReadTimeoutMs);
-    return previewReplacement(engine, setup, requireNode(await fixSingleNode(setup, typed), engine), program.json);
+    return previewReplacement(
+      engine,
+      setup,
+      requireNode(await fixSingleNode(setup, typed), engine),
+      program.json,
+      overrides,
+    );
   });
 }
 
@@ -51,11 +62,16 @@ async function askForNewMachine({ prompter, setup }: PlainRecoveryContext): Prom
  * Runs `talos-tui replace NODE`. It removes a dead machine in confirmed steps, then offers to deploy a new one.
  * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
-export async function runReplace(program: ProgramOptions, typed: string, shutdown: Shutdown): Promise<void> {
+export async function runReplace(
+  program: ProgramOptions,
+  typed: string,
+  overrides: readonly string[],
+  shutdown: Shutdown,
+): Promise<void> {
   const endDialogue = shutdown.startScope();
   await withRecoveryJob(program, 'replace', shutdown, async (job) => {
     const node = requireNode(await fixSingleNode(job.setup, typed), job.engine);
-    const result = await replaceMachine({ ...job, guide: createPlainRecoveryUi(job.prompter) }, node);
+    const result = await replaceMachine({ ...job, overrides, guide: createPlainRecoveryUi(job.prompter) }, node);
     const exitCode = await printRecoveryResult(job.prompter, result);
     job.conclude();
     const addresses = exitCode === exitCodes.healthy ? await askForNewMachine(job) : [];

@@ -7,28 +7,20 @@ import {
   formatRestorePreview,
   getRestoreStepLabel,
   listRestoreWarnings,
-  type ManualRestoreSnapshot,
   previewRestore,
 } from '../../domain/recovery/restore-preview.ts';
 import { createRestoreProgress } from '../../domain/recovery/restore-state.ts';
+import { untestedTalosKey } from '../../domain/talos/tested-minor.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import type { Engine } from '../../program/engine.ts';
+import { acceptsUntestedTalos } from '../../program/recovery/recovery-context.ts';
 import { openRestoreReader } from '../../program/recovery/restore-reader.ts';
-import { buildDecryptCommand, type OpenedSnapshot, openSnapshot } from '../../program/recovery/snapshots.ts';
+import type { SnapshotInput } from '../../program/recovery/snapshots.ts';
+import { openSnapshot, toManualRestoreSnapshot } from '../../program/recovery/snapshots.ts';
 import { selectAdvise } from '../../state/advice.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { wrapWords } from '../../text/width.ts';
 import { type CommandOutput, formatJson, printWarning } from '../shared/print.ts';
-
-/** An encrypted snapshot was decrypted only for this check, so a manual restore must decrypt it again. */
-function toManualRestoreSnapshot(
-  { file, encrypted, isCopy }: OpenedSnapshot,
-  ageIdentity: string | null,
-): ManualRestoreSnapshot {
-  if (encrypted === null) return { file, isCopy, before: [] };
-  const { file: name, command } = buildDecryptCommand(encrypted, ageIdentity ?? '');
-  return { file: name, isCopy, before: ['The snapshot must be decrypted first:', { command }] };
-}
 
 const exitCodeByRestoreStep = {
   'has quorum': exitCodes.healthy,
@@ -42,8 +34,8 @@ const exitCodeByRestoreStep = {
 export async function runRestoreDryRun(
   engine: Engine,
   setup: ClusterSetup,
-  typed: string,
-  ageIdentity: string | null,
+  { typed, ageIdentity }: SnapshotInput,
+  overrides: readonly string[],
   isJson = false,
 ): Promise<CommandOutput> {
   const { signal } = new AbortController();
@@ -55,7 +47,10 @@ export async function runRestoreDryRun(
   const reader = openRestoreReader(engine, setup, opened, signal);
   const observation = await reader.observe();
   const memory = updateRestoreProgress(
-    createRestoreProgress(reader.answers.read(observation.orders, observation.now)),
+    createRestoreProgress(
+      reader.answers.read(observation.orders, observation.now),
+      acceptsUntestedTalos({ overrides }),
+    ),
     observation,
   );
   let preview = previewRestore(observation, memory);
@@ -65,7 +60,10 @@ export async function runRestoreDryRun(
   }
   const advise = selectAdvise(engine.store.getState());
   const keyFlag = ageIdentity === null ? [] : ['--age-identity', path.resolve(ageIdentity)];
-  const command = advise(openPlan('etcd', 'restore', path.resolve(opened.encrypted ?? opened.file), ...keyFlag));
+  const overrideFlags = memory.acceptsUntestedTalos ? ['--override', untestedTalosKey] : [];
+  const command = advise(
+    openPlan('etcd', 'restore', path.resolve(opened.encrypted ?? opened.file), ...keyFlag, ...overrideFlags),
+  );
   const guided = isJson ? null : formatGuidedRestorePreview(observation, preview, command, advise);
   const lines = [
     ...(opened.why === null ? [] : [opened.why]),

@@ -3,6 +3,7 @@ import { hasSecretKey } from '../../domain/recovery/secret-key.ts';
 import type { AppListState } from '../../state/apps/app-list.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { AnyCommand, OptionValues } from '../command.ts';
+import { overrideOption } from '../command.ts';
 import type { EtcdSnapshotRequest } from '../recovery/snapshot.ts';
 import { parseNodeArguments, splitCommaLists, usageError } from '../usage.ts';
 
@@ -16,6 +17,8 @@ export interface ReportRequest {
   readonly restore?: string;
   /** The age key file for the snapshot to restore, if the snapshot is encrypted. */
   readonly ageIdentity?: string;
+  /** The keys of the restore's blockers to override. */
+  readonly overrides?: readonly string[];
   /** If true, the restore only prints its next step. */
   readonly isDryRun?: boolean;
   /** If true, the doctor also lists what it checked (`doctor --checks`). */
@@ -127,6 +130,7 @@ const restoreOptions = {
     help: 'the age key file that decrypts the snapshot',
   },
   'dry-run': { type: 'boolean', help: 'only show the next step' },
+  override: overrideOption,
 } as const;
 
 const etcdOptions = { ...snapshotOptions, ...restoreOptions } as const;
@@ -172,7 +176,7 @@ export function parseEtcdRequest(
 ): ReportRequest {
   const [part, path, ...more] = words;
   const { keep, 'age-recipient': recipients = [], 'age-identity': ageIdentity } = values;
-  const { 'dry-run': isDryRun = false } = values;
+  const { 'dry-run': isDryRun = false, override: overrides } = values;
   rejectSecretKeyArgument([...words, keep, ageIdentity]);
   rejectMisplacedOptions(part, values);
   if (part === 'snapshot') {
@@ -183,7 +187,12 @@ export function parseEtcdRequest(
   }
   if (part === 'restore') {
     if (!path || more.length > 0) throw usageError('etcd restore needs one snapshot');
-    return { restore: path, ...(isDryRun && { isDryRun }), ...(ageIdentity && { ageIdentity }) };
+    return {
+      restore: path,
+      ...(isDryRun && { isDryRun }),
+      ...(ageIdentity && { ageIdentity }),
+      ...(overrides && { overrides }),
+    };
   }
   if (part === undefined) return {};
   if (path === undefined && etcdSectionNames.some((one) => one === part)) return { part };

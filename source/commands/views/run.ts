@@ -217,15 +217,16 @@ export async function runReportCommand(
   if (request.restore !== undefined && !request.isDryRun && !program.json && hasTerminal()) {
     return (await import('../recovery/guided-restore.ts')).runEtcdRestore(
       program,
-      request.restore,
-      request.ageIdentity ?? null,
+      { typed: request.restore, ageIdentity: request.ageIdentity ?? null },
+      request.overrides ?? [],
       shutdown,
     );
   }
   await runWithCluster(program, shutdown, async (setup) => {
     if (request.restore !== undefined) {
       const engine = await readClusterOnce(withAllNodes(setup), shutdown, isReadyForRestore);
-      return runRestoreDryRun(engine, setup, request.restore, request.ageIdentity ?? null, program.json);
+      const named = { typed: request.restore, ageIdentity: request.ageIdentity ?? null };
+      return runRestoreDryRun(engine, setup, named, request.overrides ?? [], program.json);
     }
     const definition = reportsByName[name] as ReportDefinition<unknown>;
     const isEnough = request.snapshot && canTakeBackup;

@@ -6,6 +6,7 @@ import {
   isHealthyWithoutStatus,
 } from '../cluster/etcd/etcd-members.ts';
 import { isContainerNode, type NodeRecord } from '../cluster/nodes/node.ts';
+import { getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import { listUnjoinedControlPlanes, nextStepAfterRestore, nextStepWithoutRestore } from './after-restore.ts';
 import {
   type ControlPlaneEtcdState,
@@ -25,8 +26,10 @@ import {
   type RestoreStep,
   type RestoreWaitReason,
   restoreTimeoutsMs,
+  stallTimeoutsMs,
 } from './restore-state.ts';
 import { explainForeignSnapshot } from './snapshots.ts';
+import { hasUntestedTalos } from './untested-talos.ts';
 
 // A restore stops if a control plane has the machine type `init`, runs in a container, or cannot pull the etcd image,
 // and if the old data cannot be saved. Once a machine is wiped, the answers are kept for 24 hours. If a reboot
@@ -98,6 +101,12 @@ function handleSilentNodes({ observation, away, responding }: RestoreContext): R
   return controlPlane ? { kind: 'give up', controlPlane } : null;
 }
 
+/** A restore that needs no wipe destroys nothing, so it may be tried on any Talos. */
+function blockUntestedTalos({ memory, responding, withData }: RestoreContext): RestoreStep | null {
+  if (memory.acceptsUntestedTalos || withData.length === 0) return null;
+  return findFirstApplicableStep(createBlockedStep('untested', responding.filter(hasUntestedTalos)));
+}
+
 /** A problem on any control plane stops the restore before the first one is wiped. */
 function checkPreconditions({
   observation,
@@ -111,7 +120,7 @@ function checkPreconditions({
   const isUnread = (node: NodeRecord): boolean =>
     getControlPlaneDetails(observation, node).isInit === null ||
     getNodeEtcdState(observation, node) === 'unread' ||
-    (withData.includes(node) && hasOwnEtcdVolume(observation, node) === null);
+    (withData.includes(node) && (hasOwnEtcdVolume(observation, node) === null || getTalosVersion(node) === null));
   // Waiting for a wiped machine would let it rejoin the corrupt etcd.
   const open = (nodes: readonly NodeRecord[]) =>
     nodes.filter(
@@ -244,6 +253,12 @@ export const isEtcdUsable = (observation: RestoreObservation, memory: RestorePro
  * questions come before the first wipe. `memory` must have been updated with `updateRestoreProgress`.
  */
 export function nextRestoreStep(observation: RestoreObservation, memory: RestoreProgress): RestoreStep {
+  const step = chooseStep(observation, memory);
+  const isStalled = step.kind === 'wait' && getMsSinceProgress(observation, memory) > stallTimeoutsMs[step.what];
+  return isStalled ? { ...step, kind: 'stalled' } : step;
+}
+
+function chooseStep(observation: RestoreObservation, memory: RestoreProgress): RestoreStep {
   if (isEtcdUsable(observation, memory)) {
     const order = findActiveRestoreCommand(observation, memory);
     return order ? nextStepAfterRestore(observation, memory, order) : nextStepWithoutRestore(observation);
@@ -252,6 +267,7 @@ export function nextRestoreStep(observation: RestoreObservation, memory: Restore
   return (
     waitForRestarts(context) ??
     waitForRestoredEtcd(context) ??
+    blockUntestedTalos(context) ??
     handleSilentNodes(context) ??
     checkPreconditions(context) ??
     waitForEtcdStatus(context) ??

@@ -14,6 +14,7 @@ import type { KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts
 import { getNodeRole, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { hasContactTimedOut } from '../cluster/nodes/node-facts.ts';
 import { compareVersions } from '../talos/versions.ts';
+import { explainUntestedTalos, hasUntestedTalos } from './untested-talos.ts';
 
 export type RemovalRequest = Extract<ActionRequest, { readonly kind: 'remove member' | 'delete node' }>;
 
@@ -41,6 +42,7 @@ export interface ReplacementHistory {
   /** If Kubernetes cannot be read, the user must confirm that the machine is dead. */
   readonly isDeathConfirmed: boolean;
   readonly hasSnapshot: boolean;
+  readonly acceptsUntestedTalos: boolean;
   /** The cluster may still list these removed items for a moment. */
   readonly removed: readonly RemovalRequest[];
 }
@@ -49,13 +51,14 @@ export const emptyReplacementHistory: ReplacementHistory = {
   waitsSince: null,
   isDeathConfirmed: false,
   hasSnapshot: false,
+  acceptsUntestedTalos: false,
   removed: [],
 };
 
 export type ReplacementStep =
   | {
       readonly kind: 'blocked';
-      readonly cause: 'responds' | 'ready' | 'etcd unknown' | 'kubernetes unknown' | 'refused';
+      readonly cause: 'responds' | 'ready' | 'etcd unknown' | 'kubernetes unknown' | 'refused' | 'untested';
       readonly message: string;
     }
   /** `wait` waits for Kubernetes to notice that the machine is dead, and `ask` asks the user. `request` comes next. */
@@ -133,7 +136,7 @@ function findReplacementBlocker(
   now: number,
   advise: Advise,
 ): BlockedStep | null {
-  const { node, member, listed, findBlockers } = observation;
+  const { node, nodes, member, listed, findBlockers } = observation;
   const name = nodeName(node);
   if (node.contact.state === 'answering') return createBlockedStep('responds', describeRespondingNode(name, member));
   if (!hasContactTimedOut(node, now, observation.patienceMs))
@@ -145,8 +148,11 @@ function findReplacementBlocker(
       `the etcd member list cannot be read, so ${name} may still be a member; if etcd has lost quorum, run: ${advise(lookWithTalosTui('doctor'))}`,
     );
   }
-  const reasons = new Set(listPendingRemovals(observation, history).flatMap((request) => findBlockers(request)));
-  return reasons.size === 0 ? null : createBlockedStep('refused', [...reasons].join('; '));
+  const removals = listPendingRemovals(observation, history);
+  const reasons = new Set(removals.flatMap((request) => findBlockers(request)));
+  if (reasons.size > 0) return createBlockedStep('refused', [...reasons].join('; '));
+  const isUntested = removals.length > 0 && !history.acceptsUntestedTalos && nodes.some(hasUntestedTalos);
+  return isUntested ? createBlockedStep('untested', explainUntestedTalos(nodes, 'shell')) : null;
 }
 
 /**

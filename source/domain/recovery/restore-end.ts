@@ -1,13 +1,17 @@
 import { type Advise, lookWithTalosTui, openPlan } from '../advice/steps.ts';
 import { formatTimeSince } from '../base/age.ts';
 import { keyLabel } from '../base/custom-keys.ts';
+import { formatDuration } from '../base/duration.ts';
 import type { MessageLine } from '../base/lines.ts';
-import { hasSingleControlPlane } from '../cluster/etcd/etcd-members.ts';
+import { getEtcdActivity } from '../cluster/etcd/activity.ts';
+import { groupControlPlanes, hasSingleControlPlane } from '../cluster/etcd/etcd-members.ts';
 import { joinNodeNames, nodeName } from '../cluster/nodes/node.ts';
 import type { RecoveryUiMode } from './guide.ts';
 import type { RestoreObservation, RestoreOutcome } from './restore-state.ts';
-import { listEtcdActivities, toEtcdLogLine, toRebootLine } from './restore-text.ts';
+import { stallTimeoutsMs } from './restore-state.ts';
+import { describeRestoreWait, listEtcdActivities, toEtcdLogLine, toRebootLine } from './restore-text.ts';
 import { getRecoveryKeyLabel } from './session.ts';
+import { explainUntestedTalos } from './untested-talos.ts';
 
 type RestoreEndOfKind<Kind extends RestoreOutcome['kind']> = Extract<RestoreOutcome, { readonly kind: Kind }>;
 
@@ -39,6 +43,12 @@ function describeRestoreBlocker(
         `etcd on ${names} passes its health check, so it has quorum, but its status cannot be read. Wait a moment, then ${again}.`,
       ];
     case 'pull failed':
+      if (controlPlanes.every((node) => getEtcdActivity(node).isRetried)) {
+        return [
+          ...listEtcdActivities(controlPlanes),
+          `etcd cannot start without its image. Repair the registry, mirror or DNS server, then ${again}.`,
+        ];
+      }
       return [
         ...listEtcdActivities(controlPlanes),
         `etcd cannot start without its image. Repair the registry, mirror or DNS server and reboot, then ${again}:`,
@@ -48,8 +58,11 @@ function describeRestoreBlocker(
       return [`${names} did not restart after the wipe command. Power-cycle it, then ${again}.`];
     case 'unread':
       return [
-        `The machine type, volumes, services or images of ${names} cannot be read, and the checks need them. Wait a moment, then ${again}.`,
+        `The version, machine type, volumes, images or etcd state of ${names} cannot be read, and the checks need them. Wait a moment, then ${again}.`,
+        ...listEtcdActivities(controlPlanes.filter((node) => getEtcdActivity(node).kind === 'unknown')),
       ];
+    case 'untested':
+      return [explainUntestedTalos(controlPlanes, uiMode)];
   }
 }
 
@@ -70,8 +83,11 @@ function describeQuorumReturned(
     const state = missing.includes(node) ? 'is not an etcd member now' : 'is an etcd member again';
     return `${nodeName(node)} was wiped ${ago} ago, and ${state}.`;
   });
+  const hasOthers = groupControlPlanes(observation.nodes).responding.some((node) => !controlPlanes.includes(node));
   return [
-    'etcd has quorum again with the data of the other members, so the snapshot was not restored.',
+    hasOthers
+      ? 'etcd has quorum again with the data of the other members, so the snapshot was not restored.'
+      : 'etcd runs again, but talos-tui did not restore it. Check that it has your data: a plain bootstrap starts an empty cluster.',
     ...wipes,
     'Local volumes on a wiped EPHEMERAL partition are gone. Check your storage.',
     ...(missing.length === 0 ? [] : advice),
@@ -105,6 +121,11 @@ export function describeRestoreOutcome(
       ];
     case 'blocked':
       return describeRestoreBlocker(end, uiMode, advise);
+    case 'stalled':
+      return [
+        `Nothing has changed for ${formatDuration(stallTimeoutsMs[end.what])}, so the restore stopped ${describeRestoreWait(end)}.`,
+        `Find the cause with ${isOnScreen ? `the doctor (${keyLabel('health', 'h')})` : advise(lookWithTalosTui('doctor'))}, then ${formatRetryHint(uiMode)}.`,
+      ];
     case 'leaderless':
       if (isAlone) {
         return [

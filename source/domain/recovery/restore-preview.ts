@@ -1,10 +1,10 @@
-import { type Advise, asPlanned, lookWithTalosTui } from '../advice/steps.ts';
+import { type Advise, lookWithTalosTui } from '../advice/steps.ts';
 import { toCanonicalHost } from '../base/address.ts';
 import type { MessageLine } from '../base/lines.ts';
-import { buildEtcdRestoreArgs, buildEtcdWipeArgs, type SnapshotToRestore } from '../cluster/etcd/etcd.ts';
+import { buildEtcdRestoreArgs } from '../cluster/etcd/etcd.ts';
 import { hasSingleControlPlane } from '../cluster/etcd/etcd-members.ts';
-import { joinNodeNames, type NodeRecord, nodeName, toStepNode } from '../cluster/nodes/node.ts';
-import { hasOwnEtcdVolume } from './control-plane-state.ts';
+import { joinNodeNames, nodeName, toStepNode } from '../cluster/nodes/node.ts';
+import { type ManualRestoreSnapshot, toPlannedLine, toWipeLine } from './finish-by-hand.ts';
 import { isEtcdUsable, nextRestoreStep } from './next-restore.ts';
 import { describeRestoreOutcome } from './restore-end.ts';
 import {
@@ -56,17 +56,6 @@ export function getRestoreStepLabel(observation: RestoreObservation, { step, mem
   return step.kind === 'wipe' || step.kind === 'recover' || step.kind === 'blocked' ? step.kind : 'unknown';
 }
 
-/** A snapshot that the user restores by hand. `before` explains how to obtain the file. */
-export interface ManualRestoreSnapshot extends SnapshotToRestore {
-  readonly before: readonly MessageLine[];
-}
-
-/** The command that the restore would run itself. Without quorum there is no virtual IP to send it to. */
-function toPlannedLine(advise: Advise, node: NodeRecord, ...args: readonly string[]): MessageLine {
-  const host = toCanonicalHost(node.address);
-  return { command: advise(asPlanned('talosctl', ...args, '--endpoints', host, '-n', host)) };
-}
-
 function formatSaveInstructions(saves: readonly SaveStep[], advise: Advise): readonly MessageLine[] {
   const running = saves.filter(({ canAsk }) => canAsk);
   return [
@@ -85,15 +74,13 @@ function formatStepInstructions(
   advise: Advise,
 ): readonly MessageLine[] {
   const { step } = preview;
-  const wipe = (node: NodeRecord): MessageLine =>
-    toPlannedLine(advise, node, ...buildEtcdWipeArgs(hasOwnEtcdVolume(observation, node) ?? false));
   switch (step.kind) {
     case 'wipe':
       return [
         ...explainWipe(observation, step),
         ...describeWipeLosses(observation, preview.memory, step.controlPlanes),
         'Wipe every control plane that has data:',
-        ...step.controlPlanes.map(wipe),
+        ...step.controlPlanes.map((node) => toWipeLine(advise, observation, node)),
         'When they have restarted, run this again.',
       ];
     case 'recover':

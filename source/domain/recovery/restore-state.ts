@@ -71,6 +71,8 @@ export interface RestoreProgress extends RestoreAnswers {
   /** This lists, by address, what else a wipe deletes. An entry is null if the read failed. */
   readonly measured: ReadonlyMap<string, readonly string[] | null>;
   readonly confirmedWipes: ConfirmedWipes | null;
+  /** The user accepts a Talos that is newer than our tests. This is not stored, so it holds for one session. */
+  readonly acceptsUntestedTalos: boolean;
   /** True once a restore command has started etcd, even if talosctl reported an error. */
   readonly isRestored: boolean;
   /** These problems have already been reported to the user. */
@@ -79,8 +81,12 @@ export interface RestoreProgress extends RestoreAnswers {
   readonly unchanged: { readonly key: string; readonly since: number } | null;
 }
 
-export const createRestoreProgress = (answers: RestoreAnswers = emptyRestoreAnswers): RestoreProgress => ({
+export const createRestoreProgress = (
+  answers: RestoreAnswers = emptyRestoreAnswers,
+  acceptsUntestedTalos = false,
+): RestoreProgress => ({
   ...answers,
+  acceptsUntestedTalos,
   saved: new Map(),
   savedIndexes: new Map(),
   measured: new Map(),
@@ -94,7 +100,7 @@ export const createRestoreProgress = (answers: RestoreAnswers = emptyRestoreAnsw
 export type RestoreWaitReason = 'restart' | 'start' | 'clock' | 'image' | 'status' | 'order' | 'leader' | 'join';
 
 /** `unread` means that a value needed for a check could not be read. */
-export type RestoreBlocker = 'init' | 'container' | 'healthy' | 'pull failed' | 'hangs' | 'unread';
+export type RestoreBlocker = 'init' | 'container' | 'healthy' | 'pull failed' | 'hangs' | 'unread' | 'untested';
 
 type SingleNodeStep<Kind> = { readonly kind: Kind; readonly controlPlane: NodeRecord };
 type MultiNodeStep<Kind> = { readonly kind: Kind; readonly controlPlanes: readonly NodeRecord[] };
@@ -106,6 +112,8 @@ export type RestoreOutcome =
   /** No control plane responds. */
   | { readonly kind: 'unreachable' }
   | (MultiNodeStep<'blocked'> & { readonly blocker: RestoreBlocker })
+  /** Nothing has changed for as long as this wait may last. */
+  | (MultiNodeStep<'stalled'> & { readonly what: RestoreWaitReason })
   /** The restored etcd has lost its leader. */
   | MultiNodeStep<'leaderless'>
   /** `planes` lists the control planes that were given up. */
@@ -143,6 +151,7 @@ const outcomeKinds: readonly RestoreStep['kind'][] = [
   'quorum returned',
   'unreachable',
   'blocked',
+  'stalled',
   'leaderless',
   'finished',
 ] satisfies RestoreOutcome['kind'][];
@@ -184,6 +193,20 @@ export const restoreTimeoutsMs = {
   /** A restore may be continued for this long, e.g. the next morning. */
   resume: 24 * 60 * minuteMs,
 } as const;
+
+/** A wait ends once nothing has changed for this long. Most have a shorter limit that leads to another step. */
+export const stallTimeoutsMs: Readonly<Record<RestoreWaitReason, number>> = {
+  restart: 20 * minuteMs,
+  start: 5 * minuteMs,
+  clock: 10 * minuteMs,
+  // Talos gives up a pull after 20 minutes, and only then says why.
+  image: 25 * minuteMs,
+  status: 5 * minuteMs,
+  order: 5 * minuteMs,
+  leader: 10 * minuteMs,
+  // Before Talos 1.15, a control plane says only after 30 minutes that it has given up.
+  join: 60 * minuteMs,
+};
 
 export const getMsSinceProgress = ({ now }: RestoreObservation, { unchanged }: RestoreProgress): number =>
   now - (unchanged?.since ?? now);

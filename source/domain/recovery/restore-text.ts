@@ -30,7 +30,7 @@ import { explainForeignSnapshot } from './snapshots.ts';
 export function toDirectLookLine(
   advise: Advise,
   node: NodeRecord,
-  ...read: ['dmesg' | 'copy', ...string[]]
+  ...read: ['dmesg' | 'copy' | 'get', ...string[]]
 ): MessageLine {
   const host = toCanonicalHost(node.address);
   return { command: advise(lookWithTalosctl(host, ...read, '--endpoints', host)) };
@@ -50,7 +50,7 @@ export type RestoreStepOfKind<Kind extends RestoreStep['kind']> = Extract<Restor
 export const listEtcdActivities = (planes: readonly NodeRecord[]): readonly string[] =>
   planes.map((node) => `${nodeName(node)}: ${getEtcdActivity(node).text}`);
 
-export function describeRestoreWait({ what, controlPlanes }: RestoreStepOfKind<'wait'>): string {
+export function describeRestoreWait({ what, controlPlanes }: RestoreStepOfKind<'wait' | 'stalled'>): string {
   const names = joinNodeNames(controlPlanes);
   switch (what) {
     case 'restart':
@@ -62,7 +62,7 @@ export function describeRestoreWait({ what, controlPlanes }: RestoreStepOfKind<'
     case 'image':
       return `waiting for ${names} to pull the etcd image; if this takes long, check the registry and DNS`;
     case 'status':
-      return `waiting for ${names} to report the state of etcd`;
+      return `waiting for the state of etcd on ${listEtcdActivities(controlPlanes).join('; ')}`;
     case 'order':
       return `waiting for etcd on ${names}, which was told to restore it`;
     case 'leader':
@@ -158,6 +158,18 @@ export const confirmationByRisk: Readonly<Record<RestoreRisk, readonly [word: st
   'no checksum': ['unverified', 'continue with this snapshot'],
 };
 
+function explainLateJoin(advise: Advise, observation: RestoreObservation, node: NodeRecord): readonly MessageLine[] {
+  const name = nodeName(node);
+  const { joinError } = getEtcdActivity(node);
+  if (joinError) return [`Kubernetes is already working, but ${name} cannot join yet: ${joinError}`];
+  // An etcd that has never run has no log.
+  const hasLog = ['reports', 'mute', 'crashes'].includes(getNodeEtcdState(observation, node));
+  return [
+    `Kubernetes is already working. To see why ${name} does not join, run in another terminal:`,
+    hasLog ? toEtcdLogLine(advise, node) : toDirectLookLine(advise, node, 'dmesg'),
+  ];
+}
+
 /** Explains why a control plane does not join the restored etcd, and what to do about it. */
 export function formatJoinAdvice(
   advise: Advise,
@@ -183,11 +195,7 @@ export function formatJoinAdvice(
       ];
     case 'late':
       return [
-        `Kubernetes is already working. To see why ${name} does not join, run in another terminal:`,
-        // An etcd that has never run has no log.
-        ['reports', 'mute', 'crashes'].includes(getNodeEtcdState(observation, controlPlane))
-          ? toEtcdLogLine(advise, controlPlane)
-          : toDirectLookLine(advise, controlPlane, 'dmesg'),
+        ...explainLateJoin(advise, observation, controlPlane),
         uiMode === 'screen'
           ? `You can leave this page with Esc, and return with ${getRecoveryKeyLabel('restore')}.`
           : 'You can leave with Ctrl+C, and continue later with the same command.',

@@ -1,5 +1,6 @@
 import { getLastValue } from '../../domain/base/loaded.ts';
 import type { RecoveryResult, RecoveryTask, RecoveryUi } from '../../domain/recovery/guide.ts';
+import { untestedTalosKey } from '../../domain/talos/tested-minor.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { isClusterFullyRead, waitUntilFullyRead } from '../../state/fully-read.ts';
 import { describeUnfinishedRun } from '../../state/run/find-run.ts';
@@ -19,7 +20,12 @@ export interface RecoveryContext {
   readonly warnings: readonly string[];
   /** This message says what remains if the recovery stops early, and how to continue. */
   readonly left: string;
+  /** The keys that the user gave with `--override`. */
+  readonly overrides?: readonly string[];
 }
+
+export const acceptsUntestedTalos = ({ overrides = [] }: Pick<RecoveryContext, 'overrides'>): boolean =>
+  overrides.includes(untestedTalosKey);
 
 export const createStoppedResult = (...lines: readonly string[]): RecoveryResult => ({ kind: 'stopped', lines });
 

@@ -14,7 +14,7 @@ import { abortableDelay } from '../../state/pause.ts';
 import { findNodeRemains, selectMembers } from '../../state/selectors.ts';
 import { confirmAndApplyChange } from './apply-change.ts';
 import { takeBackupFromAny } from './back-up.ts';
-import { createStoppedResult, type RecoveryContext } from './recovery-context.ts';
+import { acceptsUntestedTalos, createStoppedResult, type RecoveryContext } from './recovery-context.ts';
 import { describeSavedSnapshot, getSafetyBackupArgs, openSnapshotService } from './snapshots.ts';
 
 /** Saves an etcd snapshot before etcd is changed, and returns whether that succeeded. */
@@ -76,7 +76,7 @@ async function runReplacementStep(
 /** Removes what is left of a dead machine, one confirmed step at a time. */
 export async function replaceMachine(work: RecoveryContext, node: NodeRecord): Promise<RecoveryResult> {
   const { engine, actions, guide } = work;
-  for (let history = emptyReplacementHistory; ;) {
+  for (let history = { ...emptyReplacementHistory, acceptsUntestedTalos: acceptsUntestedTalos(work) }; ;) {
     await engine.kubernetesNodes.read();
     const now = Date.now();
     const step = nextReplacementStep(

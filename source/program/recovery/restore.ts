@@ -1,6 +1,7 @@
 import { pluralize } from '../../domain/base/count-text.ts';
 import { groupControlPlanes, hasSingleControlPlane } from '../../domain/cluster/etcd/etcd-members.ts';
 import { joinNodeNames } from '../../domain/cluster/nodes/node.ts';
+import { describeFinishByHand, type ManualRestoreSnapshot } from '../../domain/recovery/finish-by-hand.ts';
 import type { RecoveryPhase, RecoveryResult, RecoveryUi } from '../../domain/recovery/guide.ts';
 import { isEtcdUsable, nextRestoreStep, updateRestoreProgress } from '../../domain/recovery/next-restore.ts';
 import { describeRestoreOutcome } from '../../domain/recovery/restore-end.ts';
@@ -12,10 +13,16 @@ import {
   type RestoreProgress,
   type RestoreStep,
 } from '../../domain/recovery/restore-state.ts';
-import { createStoppedResult, type RecoveryContext } from './recovery-context.ts';
+import { acceptsUntestedTalos, createStoppedResult, type RecoveryContext } from './recovery-context.ts';
 import { openRestoreReader } from './restore-reader.ts';
 import { runRestoreStep } from './restore-steps.ts';
-import { type OpenedSnapshot, openSnapshot, removeSupersededBackups, type SnapshotInput } from './snapshots.ts';
+import {
+  type OpenedSnapshot,
+  openSnapshot,
+  removeSupersededBackups,
+  type SnapshotInput,
+  toManualRestoreSnapshot,
+} from './snapshots.ts';
 
 function toResultKind(end: RestoreOutcome): RecoveryResult['kind'] {
   if (end.kind === 'unreachable') return 'unreachable';
@@ -90,7 +97,16 @@ export async function prepareRestoreSnapshot(
     return null;
   }
   if (opened.why !== null) await guide.notify('info', opened.why);
-  return opened;
+  return { ...opened, ageIdentity: named.ageIdentity };
+}
+
+function getChosenSnapshot(
+  { newestSaved }: RestoreObservation,
+  { choice }: RestoreProgress,
+  named: OpenedSnapshot,
+): ManualRestoreSnapshot {
+  if (choice?.takesSaved && newestSaved) return { file: newestSaved.file, isCopy: false, before: [] };
+  return toManualRestoreSnapshot(named, named.ageIdentity ?? null);
 }
 
 /** Runs one confirmed step at a time until etcd is restored. */
@@ -110,7 +126,7 @@ export async function restoreFromSnapshot(
 
   let observation = await observe();
   let memory = updateRestoreProgress(
-    createRestoreProgress(reader.answers.read(observation.orders, observation.now)),
+    createRestoreProgress(reader.answers.read(observation.orders, observation.now), acceptsUntestedTalos(work)),
     observation,
   );
   let step = nextRestoreStep(observation, memory);
@@ -135,8 +151,12 @@ export async function restoreFromSnapshot(
   }
   if (isEtcdUsable(observation, memory) && step.kind !== 'leaderless') reader.answers.forget();
   if (step.kind === 'finished') await deleteOldBackups(work, snapshot);
+  const advise = work.setup.commandLines.formatStep;
   return {
     kind: toResultKind(step),
-    lines: describeRestoreOutcome(work.setup.commandLines.formatStep, observation, step, guide.place),
+    lines: [
+      ...describeRestoreOutcome(advise, observation, step, guide.place),
+      ...describeFinishByHand(advise, observation, step, getChosenSnapshot(observation, memory, snapshot)),
+    ],
   };
 }

@@ -13,6 +13,7 @@ import {
   type SnapshotOwner,
   withoutRolePrefix,
 } from '../../domain/cluster/etcd/snapshot-names.ts';
+import type { ManualRestoreSnapshot } from '../../domain/recovery/finish-by-hand.ts';
 import { listClusterBackups, listSupersededSaves } from '../../domain/recovery/snapshots.ts';
 import { getProcessIdentity } from '../../run-step/process-identity.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -197,6 +198,8 @@ export interface OpenedSnapshot extends SnapshotToRestore {
   readonly why: string | null;
   /** The encrypted original if `file` is a temporary decrypted copy, and otherwise null. */
   readonly encrypted: string | null;
+  /** The key file that has decrypted it. */
+  readonly ageIdentity?: string | null;
   /** Lists the names of the nodes in the snapshot. It is empty if they are unknown. */
   readonly nodes: readonly string[];
 }
@@ -255,6 +258,16 @@ export function buildDecryptCommand(
   const name = path.basename(encrypted);
   const file = name.endsWith('.age') ? path.basename(name, '.age') : `decrypted-${name}`;
   return { file, command: quoteForShell(['age', '--decrypt', '-i', keyFile, '-o', file, encrypted]) };
+}
+
+/** An encrypted snapshot is decrypted only while the program runs, so a manual restore must decrypt it again. */
+export function toManualRestoreSnapshot(
+  { file, encrypted, isCopy }: OpenedSnapshot,
+  ageIdentity: string | null,
+): ManualRestoreSnapshot {
+  if (encrypted === null) return { file, isCopy, before: [] };
+  const { file: name, command } = buildDecryptCommand(encrypted, ageIdentity ?? '');
+  return { file: name, isCopy, before: ['The snapshot must be decrypted first:', { command }] };
 }
 
 /**

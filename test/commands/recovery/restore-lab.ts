@@ -162,7 +162,7 @@ export async function openRestoreLab(
         .filter((change, at, all) => change !== all[at - 1]),
     async preview(typed) {
       let text: string | null = null;
-      void runRestoreDryRun(openEngine().engine, setup, typed, null, true).then((output) => {
+      void runRestoreDryRun(openEngine().engine, setup, { typed, ageIdentity: null }, [], true).then((output) => {
         text = output.text;
       });
       await pass(() => text !== null, 'previewed');

@@ -44,6 +44,17 @@ it('saves a snapshot, removes the member, deletes the Node object; then the new 
   expect(stepsFor({})).toEqual(['snapshot', 'remove member', 'delete node', 'join']);
 });
 
+it('removes nothing on a Talos that is newer than our tests, until that is overridden', () => {
+  const onTalos = (talosVersion: string) => ({
+    nodes: [homelabNode('intel', { version: { talosVersion, architecture: null, platform: null } }), dead],
+  });
+  const allSteps = ['snapshot', 'remove member', 'delete node', 'join'];
+  expect(stepsFor(onTalos('v1.16.0'))).toEqual(['untested']);
+  expect(stepsFor(onTalos('v1.16.0'), { ...emptyReplacementHistory, acceptsUntestedTalos: true })).toEqual(allSteps);
+  expect(stepsFor(onTalos('v1.15.9'))).toEqual(allSteps);
+  expect(stepsFor({ ...onTalos('v1.16.0'), listed: ['dfd3'], objects: ok([]) })).toEqual(['join']);
+});
+
 it.each([
   { version: null, health: 'unhealthy', awaited: ['ryzen'] },
   { version: '3.6.10', health: 'unhealthy', awaited: ['ryzen'] },

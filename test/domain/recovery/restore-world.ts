@@ -1,8 +1,8 @@
 import { loadingState } from '../../../source/domain/base/loaded.ts';
 import type { VolumeStatus } from '../../../source/domain/cluster/nodes/disks.ts';
-import type { NodeRecord, TalosService } from '../../../source/domain/cluster/nodes/node.ts';
+import type { EtcdMembership, NodeRecord, TalosService } from '../../../source/domain/cluster/nodes/node.ts';
 import type { ControlPlaneDetails, RestoreObservation } from '../../../source/domain/recovery/restore-state.ts';
-import { etcdStatusOf, failingContact, makeNode, readAt } from '../../helpers/nodes.ts';
+import { etcdStatusOf, failingContact, makeNode, ok, readAt } from '../../helpers/nodes.ts';
 
 /** What `talosctl service` shows. The messages are those of Talos 1.13 (system/service_runner.go, system/services/etcd.go). */
 const services = {
@@ -24,6 +24,10 @@ const services = {
 /** A control plane as it really is. */
 export interface Plane {
   readonly etcd: keyof typeof services;
+  /** The default is v1.14.0. */
+  readonly talos?: string;
+  /** What a Talos of 1.15 or newer reports instead of listing a service. */
+  readonly membership?: Partial<EtcdMembership>;
   readonly isOff?: boolean;
   /** It is in no list. */
   readonly isForgotten?: boolean;
@@ -62,16 +66,20 @@ function nodeOf(plane: Plane, index: number, all: readonly Plane[]): NodeRecord 
   const facts = {
     hostname: name,
     kubernetes: { name, ready: false, cordoned: false },
-    services: [service],
+    services: plane.membership ? [] : [service],
     etcdStatus: plane.etcd === 'runs' ? status : loadingState,
     machineStatus: { stage: 'running', ready: false, unmetConditions, bootMarker: null },
     version: {
-      talosVersion: 'v1.14.0',
+      talosVersion: plane.talos ?? 'v1.14.0',
       architecture: null,
       platform: plane.isContainer ? 'container' : 'metal',
     },
   };
-  return makeNode(addressOf(index), facts, plane.isOff ? { contact: failingContact(2) } : {});
+  const membership = { phase: 'joining', memberId: null, error: null, since: readAt, ...plane.membership };
+  return makeNode(addressOf(index), facts, {
+    ...(plane.isOff && { contact: failingContact(2) }),
+    ...(plane.membership && { etcdMembership: ok(membership) }),
+  });
 }
 
 function detailsOf({

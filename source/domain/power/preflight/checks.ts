@@ -51,7 +51,7 @@ import {
   isBootingStoredConfig,
   isEtcdStoppedByHang,
 } from './node-checks.ts';
-import { checkWipedDisks } from './wipe-checks.ts';
+import { checkTalosIsTested, checkWipedDisks } from './wipe-checks.ts';
 
 /** Returns the text that each check shows if it has no findings. */
 function getPassedMessages(
@@ -205,6 +205,7 @@ export function listPowerChecks(
         ? checkConfigChanges(input, addresses, going)
         : all((one) => checkRollbackConfig(input, one)),
     wipe: [
+      ...(task.kind === 'reset' ? all(checkTalosIsTested) : []),
       ...(task.kind === 'reset' ? all((one) => checkWipedDisks(input, task, one)) : []),
       ...checkWipedReplicas(input, task, going),
       ...checkWipeOptions(task, going),

@@ -1,11 +1,20 @@
 import { getLoadError } from '../../base/loaded.ts';
 import { isUnresponsive } from '../../cluster/nodes/node.ts';
-import { makeFinding, makeWarning } from '../../preflight/finding.ts';
+import { getTalosVersion } from '../../cluster/nodes/node-facts.ts';
+import { makeFinding, makeOverridableBlocker, makeWarning } from '../../preflight/finding.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import type { Finding } from '../../preflight/survey.ts';
+import { describeUntestedTalos, untestedTalosKey } from '../../talos/tested-minor.ts';
 import type { NodeGoingDown } from '../going-down.ts';
 import { getDiskLayout, getNodeWipe, getPartName, isSystemVolume, type NodeWipe } from '../node-wipe.ts';
 import { isRejoiningAfterReset, isSystemDiskWiped, type ResetTask } from '../types.ts';
+
+export function checkTalosIsTested({ record, name }: NodeGoingDown): readonly Finding[] {
+  const reason = describeUntestedTalos(name, getTalosVersion(record));
+  if (reason === null) return [];
+  const risk = `${reason}, so a reset may wipe more than this plan says`;
+  return [makeOverridableBlocker(untestedTalosKey, risk, 'update talos-tui', { address: record.address, name })];
+}
 
 function checkUnnamedDisks(task: ResetTask, { record, name }: NodeGoingDown, wipe: NodeWipe): readonly Finding[] {
   return wipe.extraDisks
