@@ -8,15 +8,17 @@ const openOn = (version: string) =>
   openLabWithKubernetes({
     scenario: { ...withDocuments(createHomelabScenario(Date.now(), version).nodes), talosctlVersion: '1.15.0' },
   });
+const wipe = ['fix', 'wipe-ephemeral', 'intel', '--dry-run'];
 const override = ['--override', 'untested-talos'];
 
 it('on Talos 1.16, looking works, and a reset and a replacement need an override', async () => {
   const lab = await openOn('v1.16.0');
   expect(await lab.run('nodes')).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('v1.16.0') });
-  const wipe = ['fix', 'wipe-ephemeral', 'intel', '--dry-run'];
+  lab.fault('etcd-lost:intel');
   expect((await lab.run(...wipe)).stdout).toMatch(/^blocked: intel runs Talos v1\.16\.0/m);
   expect((await lab.run(...wipe, ...override)).stdout).not.toMatch(/^blocked: intel runs Talos/m);
 
+  lab.practice.clearFaults();
   lab.fault('node-down:m1mac');
   const replace = ['replace', 'm1mac', '--dry-run'];
   expect(await lab.run(...replace)).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('untested-talos') });
@@ -25,7 +27,8 @@ it('on Talos 1.16, looking works, and a reset and a replacement need an override
 
 it('on Talos 1.15, a reset needs no override', async () => {
   const lab = await openOn('v1.15.0');
-  const { stdout } = await lab.run('fix', 'wipe-ephemeral', 'intel', '--dry-run');
+  lab.fault('etcd-lost:intel');
+  const { stdout } = await lab.run(...wipe);
   expect(stdout).toContain('talosctl reset');
   expect(stdout).not.toContain('untested-talos');
 });
