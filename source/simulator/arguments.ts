@@ -75,7 +75,7 @@ export interface CommandLine {
   readonly waitTimeout: number | null;
   readonly controlPlaneNodes: readonly string[];
   readonly workerNodes: readonly string[];
-  /** Selects the containerd namespace for the `image` command. */
+  /** Selects the containerd namespace for `image` and `upgrade`. */
   readonly namespace: string | null;
   /** The file that `support` writes, or null if none was named. */
   readonly archive: string | null;

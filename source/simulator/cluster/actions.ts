@@ -147,7 +147,7 @@ interface DefragmentAction extends MachineAction {
 /** Records that an image was pulled. `node` is an address. */
 export interface PullAction extends MachineAction {
   readonly image: string;
-  readonly namespace: 'cri' | 'system';
+  readonly namespace: 'cri' | 'system' | 'inmem';
 }
 
 export function isPullAction(action: RecordedAction): action is PullAction {

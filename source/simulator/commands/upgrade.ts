@@ -66,7 +66,8 @@ async function upgradeFromClient(call: TalosctlCall, target: string, state: Node
     return failCall(call, `error pulling upgrade image: error from node ${target}: ${refusal}`);
   }
   if (!isGoing) return interrupted();
-  call.record({ at: call.readActionLog().now, image, namespace: 'system', node: address });
+  const namespace = call.line.namespace === 'inmem' ? 'inmem' : 'system';
+  call.record({ at: call.readActionLog().now, image, namespace, node: address });
   call.stderr(`${target}: pulled image ${image}@${getFakeImageDigest(image)}\n`);
   const installed = await runInstaller(call, target, state, image);
   if (installed === 'ended' && losesSignal(call)) {

@@ -54,6 +54,8 @@ const listedTypeRecords: readonly string[] = [
 const unlistedTypeRecords: readonly string[] = [
   'BootedEntries.talos.dev|BootedEntry|runtime|bootedentry be bes|Booted Entry={.bootedEntry}',
   'ServicePIDs.runtime.talos.dev|ServicePID|runtime|servicepid spid spids|PID={.pid}',
+  'ContainerStatuses.containers.talos.dev|ContainerStatus|containers||State={.state};Health={.health}',
+  'VirtualMachineStatuses.hypervisor.talos.dev|VirtualMachineStatus|hypervisor||Power={.powerState};Stage={.stage}',
   'DNSUpstreams.net.talos.dev|DNSUpstream|network||Healthy={.healthy};Address={.addr}',
   'EtcdMembershipStatuses.etcd.talos.dev|EtcdMembershipStatus|etcd|etcdmembershipstatus|Phase={.phase};Member ID={.memberID};Error={.error}',
   'EtcFileStatuses.files.talos.dev|EtcFileStatus|files||',

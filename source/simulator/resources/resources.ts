@@ -147,6 +147,8 @@ const firstMinorByType: Readonly<Record<string, number>> = {
   imagefactoryschematics: 14,
   unattendedinstallstatuses: 14,
   etcdmembershipstatuses: 15,
+  containerstatuses: 15,
+  virtualmachinestatuses: 15,
 };
 
 /** As in the recordings, a service that is not running has no resource. */

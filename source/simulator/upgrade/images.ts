@@ -19,7 +19,7 @@ import { formatGoTable, formatResourceTimestamp, humanizeBytes } from '../output
 import { seededRandom } from '../seeded-random.ts';
 import { hourMs } from '../units.ts';
 
-type ImageNamespace = 'cri' | 'system';
+type ImageNamespace = 'cri' | 'system' | 'inmem';
 
 interface SimulatedImage {
   readonly name: string;
@@ -51,7 +51,7 @@ export function getFakeImageDigest(name: string): string {
   return `sha256:${sha256(name).toString('hex')}`;
 }
 
-/** The `cri` namespace has the Kubernetes images, and `system` has Talos's own. Both include pulled images. */
+/** The `cri` namespace has the Kubernetes images, `system` has Talos's own, and `inmem` none. All include pulled images. */
 export function listSimulatedImages(
   world: World,
   state: NodeState,
@@ -68,6 +68,7 @@ export function listSimulatedImages(
       ...listWorkloadImages(world, state),
     ],
     system: [...(isControlPlane && !isEtcdUnlisted(state) ? [getEtcdImage(state)] : []), kubelet],
+    inmem: [],
   }[namespace];
   const isRetained = (at: number): boolean => namespace === 'cri' || world.now - at < maxUnusedImageAgeMs;
   const pulled = world.pulled.filter(
@@ -120,7 +121,7 @@ function isImagePublished(image: string): boolean {
 export async function simulateImage(call: TalosctlCall): Promise<number> {
   const [, subcommand = '', reference, ...rest] = call.line.args;
   const namespace = call.line.namespace ?? 'cri';
-  if (namespace !== 'cri' && namespace !== 'system') {
+  if (namespace !== 'cri' && namespace !== 'system' && !(namespace === 'inmem' && isTalosctl13OrLater(call))) {
     return failCall(call, `unsupported namespace ${JSON.stringify(namespace)}`);
   }
   if (subcommand === 'list' && reference === undefined) return simulateImageList(call, namespace);
