@@ -16,7 +16,7 @@ const versionTimeoutMs = 10_000;
 
 /** Returns a version such as "v1.13.3". A failure of talosctl is returned, never thrown. */
 export async function readTalosctlVersion(
-  runner: TalosctlRunner,
+  runner: Pick<TalosctlRunner, 'run'>,
   signal: AbortSignal,
 ): Promise<{ readonly version: string } | { readonly problem: Failure }> {
   const response = await runner.run({

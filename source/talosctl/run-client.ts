@@ -122,9 +122,14 @@ export interface RunClient {
   readKubeconfig(node: string, output: KubeconfigOutput, via: RequestOptions): Promise<Reading<string>>;
   /**
    * Pulls an image on one node.
-   * @param namespace - `system` for the images of Talos and the kubelet, `cri` for those of pods
+   * @param namespace - `system` for the images of Talos and the kubelet, `cri` for those of pods, `inmem` for an installer that avoids the CRI
    */
-  pullImage(node: string, image: string, via: RequestOptions, namespace?: 'system' | 'cri'): Promise<Reading<true>>;
+  pullImage(
+    node: string,
+    image: string,
+    via: RequestOptions,
+    namespace?: 'system' | 'cri' | 'inmem',
+  ): Promise<Reading<true>>;
   /** Writes an etcd snapshot to a local file, replacing any existing one. */
   takeSnapshot(node: string, path: string, via: RequestOptions): Promise<Reading<SavedSnapshot>>;
   /** Has a control plane generate a talosconfig with these roles. The local `path` must not exist yet. */

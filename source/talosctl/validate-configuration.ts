@@ -1,6 +1,7 @@
 import { isPlainObject } from '../domain/base/plain-object.ts';
 import { isLikelySecret } from '../domain/secrets/secret-values.ts';
 import { getFieldsForKind } from '../domain/tabs/known-fields.ts';
+import { withoutSecrets } from '../domain/tabs/secrets.ts';
 import { getOldPlace } from '../domain/talos/setting-places.ts';
 import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';
 import { truncate } from '../text/width.ts';
@@ -72,6 +73,24 @@ function findMentionedField(sentence: string): readonly string[] | null {
 
 const findMentionedKind = (sentence: string): string | null => /\b([A-Z]\w+Config)\b/.exec(sentence)?.[1] ?? null;
 
+const listScalars = (value: unknown): readonly string[] =>
+  typeof value === 'object' && value !== null ? Object.entries(value).flat().flatMap(listScalars) : [String(value)];
+
+/** Go's %q, as in `invalid variable "TOKEN\tabc"`. */
+const goQuotePattern = /"((?:[^"\\]|\\.)*)"/g;
+
+/** Talos may quote any part of a value, and escapes it. A quote stays only if it is not from a value that we hide. */
+function createQuoteMasker(text: string): (message: string) => string {
+  const read = parseConfigDocuments(text);
+  const values = 'documents' in read ? read.documents.map(({ value }) => value) : [];
+  const shown = listScalars(values.map((value) => withoutSecrets(value)));
+  const all = listScalars(values);
+  const isHidden = (quote: string): boolean =>
+    !shown.some((value) => value.includes(quote)) &&
+    (quote.includes('\\') || all.some((value) => value.includes(quote)));
+  return (message) => message.replace(goQuotePattern, (whole, quote: string) => (isHidden(quote) ? '"…"' : whole));
+}
+
 /**
  * Parses the errors of `talosctl validate` and finds the line of each.
  * @param text - the configuration
@@ -83,9 +102,10 @@ export function parseValidationErrors(
   secrets: readonly string[],
 ): readonly ValidationError[] {
   const findLine = createLineFinder(text);
+  const maskQuotes = createQuoteMasker(text);
   const redact = (text: string): string => {
     const masked = secrets
-      .reduce((all, secret) => all.replaceAll(secret, '…'), text)
+      .reduce((all, secret) => all.replaceAll(secret, '…'), maskQuotes(text))
       // Go quotes a value that it cannot parse in backticks, and that value may be a secret.
       .replace(/`[^`]*`/g, '…')
       .replace(/[^\s"'(),:]+/g, (word) => (isLikelySecret(word) ? '…' : word));
@@ -136,6 +156,9 @@ export function parseValidationErrors(
   });
 }
 
+/** Go's error, as in "open /dev/shm/…/configuration.yaml: no such file or directory". */
+const unopenedFilePattern = /^open .*\/configuration\.yaml: /m;
+
 const validateTimeoutMs = 30_000;
 
 /** Values shorter than this are not real secrets, and redacting them would also hit many ordinary words. */
@@ -182,6 +205,9 @@ export async function validateConfiguration(
   );
   if (failure !== null) return { problem: failure.message };
   if (exitCode === 0) return [];
+  // A talosctl in a container or a snap has its own file system, and one that crashes has judged nothing.
+  if (unopenedFilePattern.test(stderr)) return { problem: 'talosctl cannot open the private file' };
+  if (exitCode !== 1) return { problem: `talosctl ended with exit code ${exitCode}` };
   const errors = parseValidationErrors(stderr, text, listSecretLines(text));
   return errors.length > 0 ? errors : [{ reason: 'talosctl validate refuses it', line: null }];
 }

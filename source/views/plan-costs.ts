@@ -1,6 +1,8 @@
+import type { HostedWorkload } from '../domain/cluster/nodes/hosted.ts';
 import { estimateDrainCost } from '../domain/forecast/drain-cost.ts';
 import { type ForecastRequest, forecastInterruptions, type Interruption } from '../domain/forecast/interruptions.ts';
 import { createNamer, groupInterruptions, isBriefInterruption } from '../domain/forecast/text.ts';
+import { nameHostedWorkload } from '../domain/preflight/hosted.ts';
 import type { NodePlan } from '../domain/preflight/plan.ts';
 
 export interface AppOutage {
@@ -44,13 +46,29 @@ function pickAffordable(requests: readonly ForecastRequest[]): ReadonlySet<Forec
 const getOutageKind = ({ outcome }: Interruption): AppOutage['kind'] =>
   outcome === 'lost' ? 'lost' : outcome === 'unknown' ? 'maybe' : 'down';
 
-export function listNodeCosts(nodes: readonly Pick<NodePlan, 'name' | 'forecastRequest'>[]): readonly NodeCost[] {
+const toHostedOutage = (workload: HostedWorkload): AppOutage => ({
+  name: nameHostedWorkload(workload),
+  kind: workload.isLost ? 'lost' : 'down',
+  reason: workload.returns ? null : 'stays off',
+});
+
+const unknownApps: AppOutage = { name: 'other apps', kind: 'maybe', reason: 'unknown' };
+
+/** @param apps - null if the pods are unknown */
+function withHosted(apps: readonly AppOutage[] | null, hosted: readonly HostedWorkload[]): readonly AppOutage[] | null {
+  if (hosted.length === 0) return apps;
+  return [...hosted.map(toHostedOutage), ...(apps ?? [unknownApps])].toSorted((a, b) => rankOutage(a) - rankOutage(b));
+}
+
+export function listNodeCosts(
+  nodes: readonly Pick<NodePlan, 'name' | 'forecastRequest' | 'hosted'>[],
+): readonly NodeCost[] {
   const picked = pickAffordable(nodes.flatMap(({ forecastRequest }) => forecastRequest ?? []));
   const forecasts = nodes.map(({ forecastRequest }) =>
     picked.has(forecastRequest) ? getForecast(forecastRequest) : null,
   );
   const listNames = createNamer(forecasts.flatMap((one) => one ?? []));
-  return nodes.map(({ name }, at) => {
+  return nodes.map(({ name, hosted = [] }, at) => {
     const forecast = forecasts[at] ?? null;
     const groups = groupInterruptions(forecast, name, 1);
     const down = groups
@@ -60,7 +78,7 @@ export function listNodeCosts(nodes: readonly Pick<NodePlan, 'name' | 'forecastR
       .flatMap(({ isNoticed, workloads }) => (isNoticed ? workloads : []))
       .filter(isBriefInterruption)
       .flatMap(listNames);
-    return { name, down: forecast && down, restarts };
+    return { name, down: withHosted(forecast && down, hosted), restarts };
   });
 }
 

@@ -156,6 +156,7 @@ export function openHandlers(
     cluster: store,
     apps: quietApps,
     locateFields: async () => {},
+    validateForTarget: async () => {},
     openDoctor: () => ({ store: createStore(() => initialDoctorState), read: async () => {} }),
     feed,
     client,

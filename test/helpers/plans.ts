@@ -37,6 +37,9 @@ export function readSurvey(facts: Partial<NodeSurvey> = {}): NodeSurvey {
     defaultVersion: ok(null),
     links: ok([]),
     cards: ok([]),
+    volumes: ok([]),
+    hostedContainers: ok([]),
+    hostedMachines: ok([]),
     ...facts,
   };
 }

@@ -3,6 +3,7 @@ import { forecastInterruptions, type Interruption } from '../../domain/forecast/
 import { describeInterruptions } from '../../domain/forecast/text.ts';
 import type { PowerPlan } from '../../domain/power/types.ts';
 import type { NodeLabel } from '../../domain/preflight/answers.ts';
+import { nameHostedWorkload } from '../../domain/preflight/hosted.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import type { Engine } from '../../program/engine.ts';
@@ -41,6 +42,8 @@ export interface ChangePreview {
   readonly costs: CostSummary;
   /** Only a reboot and a drain have one, and only if Kubernetes was read. */
   readonly forecast?: readonly Interruption[] | undefined;
+  /** The outages in `costs` that no forecast has, because Talos runs them itself. */
+  readonly hosted?: readonly string[] | undefined;
 }
 
 type CommandFormatter = (command: PlannedCommand) => string;
@@ -67,6 +70,7 @@ export function buildPowerPreview(plan: PowerPlan, formatCommand: CommandFormatt
     does: [...(node?.does ?? []), ...(node?.meanwhile ?? []).map((sentence) => `While it is down: ${sentence}`)],
     costs: summarizePlanCosts({ kind: 'power', plan, changes: {} }),
     forecast: forecastInterruptions(node?.forecastRequest) ?? undefined,
+    hosted: node?.hosted?.map(nameHostedWorkload),
     findings: [
       ...checks.flatMap(({ findings }) =>
         findings.map(({ status, reason, remedy, key, isOverridden }) => ({
@@ -130,7 +134,7 @@ function formatHeading(change: RequestedChange, { name, address }: NodeLabel): s
 export function previewLines(
   change: RequestedChange,
   target: NodeLabel,
-  { verdict, command, isEquivalent, does, findings, costs, forecast = [] }: ChangePreview,
+  { verdict, command, isEquivalent, does, findings, costs, forecast = [], hosted = [] }: ChangePreview,
   columns?: number,
 ): readonly string[] {
   const label = isEquivalent ? 'same as' : 'command';
@@ -140,8 +144,12 @@ export function previewLines(
       .filter((finding) => finding.status === status)
       .map((finding) => findingTextWithRemedy({ ...finding, isOverridden: status === 'warning' && !!finding.key }));
   const details = [...findingLines('warning'), ...describeInterruptions(forecast, target.name)];
-  // Each risk is one of the findings, and the forecast has each known outage.
-  const outages = costs.outages.filter(({ apps }) => apps === null || forecast.length === 0);
+  // Each risk is one of the findings, and the forecast has each known outage of a pod.
+  const outages = costs.outages.flatMap((outage) => {
+    if (outage.apps === null || forecast.length === 0) return outage;
+    const apps = outage.apps.filter(({ name }) => hosted.includes(name));
+    return apps.length > 0 ? { ...outage, apps } : [];
+  });
   return [
     formatHeading(change, target),
     ...findingLines('blocked').flatMap(wrap),

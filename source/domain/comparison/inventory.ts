@@ -15,6 +15,7 @@ import { getPatternKey } from '../logs/pattern-key.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import type { ApiServerState } from '../upgrade-k8s/serving.ts';
 import { listDiskItems, listLinkItems } from './hardware.ts';
+import { listHostedItems } from './hosted-items.ts';
 import type { CurrentInventory, NodeBaseline, NodeItem, WorkloadPod, WorkloadReading } from './types.ts';
 
 export interface InventorySources {
@@ -28,6 +29,8 @@ export interface InventorySources {
   /** The loaded kernel modules, and those that the machine configuration names. */
   readonly modules: Loaded<readonly string[]>;
   readonly configuredModules: readonly string[];
+  /** The virtual machines that a boot does not start. */
+  readonly idleMachines?: readonly string[];
   readonly muted: readonly string[];
   readonly mutes?: readonly Mute[] | undefined;
 }
@@ -163,6 +166,7 @@ export function buildInventory(sources: InventorySources): CurrentInventory {
         .map((id) => ({ kind: 'module', id }) as const),
       ...Object.entries(object?.devices ?? {}).map(([id, amount]) => ({ kind: 'device', id, amount }) as const),
       ...listServices(diagnosed),
+      ...listHostedItems(diagnosed, sources.idleMachines ?? []),
       ...getLastList(getDetail('staticPods')).map((pod) => toStaticPodItem(pod, kubernetesName)),
       ...(server ? [toServerItem(server)] : []),
       // During a rollout a node may have two pods of a DaemonSet, and the ready one counts.
@@ -179,6 +183,8 @@ export function buildInventory(sources: InventorySources): CurrentInventory {
         module: modules,
         service: node.facts.services,
         'static pod': getDetail('staticPods'),
+        container: getDetail('hostedContainers'),
+        'virtual machine': getDetail('hostedMachines'),
         dmesg: getDetail('kernelLog'),
         'get smartstatuses': getDetail('diskHealth'),
       }),

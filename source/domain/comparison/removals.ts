@@ -85,6 +85,8 @@ export function isRemovedOnPurpose(
       return isReconfigured && !systemVolumeNames.includes(id);
     case 'static pod':
     case 'API server':
+    case 'container':
+    case 'virtual machine':
       return isReconfigured;
     default:
       return false;

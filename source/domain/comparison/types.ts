@@ -14,6 +14,8 @@ export const itemKinds = [
   'API server',
   'DaemonSet pod',
   'finding',
+  'container',
+  'virtual machine',
 ] as const;
 
 export type ItemKind = (typeof itemKinds)[number];

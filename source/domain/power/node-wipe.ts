@@ -1,5 +1,5 @@
 import { getLastValue, type Loaded, loadingState } from '../base/loaded.ts';
-import type { DiskLayout, DiskPart } from '../cluster/nodes/disk-layout.ts';
+import type { DiskLayout, DiskPart, StackedDevice } from '../cluster/nodes/disk-layout.ts';
 import type { NodeRecord } from '../cluster/nodes/node.ts';
 import { getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import type { PlanSurvey } from '../preflight/survey.ts';
@@ -14,6 +14,17 @@ export interface WipeMark {
   readonly uuid: string;
 }
 
+/** A device that is built on a wiped disk. */
+export interface StackLoss {
+  readonly device: StackedDevice;
+  /** False for a RAID array that keeps a disk, and for what is on it. Talos does not say here whether it is a mirror. */
+  readonly isDestroyed: boolean;
+  /** The wiped disks below it. */
+  readonly disks: readonly string[];
+  /** The Talos volumes on it. */
+  readonly volumes: readonly DiskPart[];
+}
+
 export interface NodeWipe {
   /** Null if Talos does not report it. The lists of parts are then empty. */
   readonly systemDisk: string | null;
@@ -21,6 +32,7 @@ export interface NodeWipe {
   readonly extraDisks: readonly string[];
   readonly wiped: readonly DiskPart[];
   readonly kept: readonly DiskPart[];
+  readonly stacks: readonly StackLoss[];
   /** The user volumes that go with EPHEMERAL. */
   readonly directories: readonly string[];
   /** Leaving etcd deletes its data too, which this does not count. */
@@ -56,8 +68,30 @@ function listMarks(wiped: readonly DiskPart[], kept: readonly DiskPart[], isRemo
 const hasUuid = (parts: readonly DiskPart[], uuid: string): boolean =>
   parts.some((part) => part.uuid === uuid || part.partitionUuid === uuid);
 
+/** Follows the wiped disks upwards, as in LVM on an encrypted RAID array. */
+function listStackLosses(
+  { parts, stacked = [] }: DiskLayout,
+  wipedDisks: readonly (string | null)[],
+): readonly StackLoss[] {
+  function findLoss(device: StackedDevice): StackLoss | null {
+    const members = device.disks.map((disk) => {
+      if (wipedDisks.includes(disk)) return { isDestroyed: true, disks: [disk] };
+      const below = stacked.find(({ paths }) => paths.includes(disk));
+      return below && findLoss(below);
+    });
+    const disks = [...new Set(members.flatMap((member) => member?.disks ?? []))];
+    if (disks.length === 0) return null;
+    const lostCount = members.filter((member) => member?.isDestroyed).length;
+    const isDestroyed = device.kind === 'RAID array' ? lostCount === members.length : lostCount > 0;
+    const volumes = parts.filter(({ volume, disk }) => volume !== null && device.paths.includes(disk));
+    return { device, isDestroyed, disks, volumes };
+  }
+  return stacked.flatMap((device) => findLoss(device) ?? []);
+}
+
 export function getNodeWipe(survey: PlanSurvey, task: ResetTask, node: NodeRecord): NodeWipe {
-  const { parts = [], directories = [] } = getLastValue(getDiskLayout(survey, node.address)) ?? {};
+  const layout = getLastValue(getDiskLayout(survey, node.address)) ?? { parts: [], directories: [] };
+  const { parts, directories } = layout;
   const version = getTalosVersion(node);
   const systemDisk = (findVolume(parts, 'META') ?? findVolume(parts, 'STATE'))?.disk ?? null;
   const takesOthers = isSystemDiskWiped(task) && hasFeature('resetOfAllSystemDisks', version) !== false;
@@ -65,7 +99,9 @@ export function getNodeWipe(survey: PlanSurvey, task: ResetTask, node: NodeRecor
   const extraDisks = takesOthers ? [...withSystemVolume].filter((disk) => disk !== systemDisk) : [];
   const disks = [...(isSystemDiskWiped(task) ? [systemDisk] : []), ...extraDisks, ...task.userDisks];
   const wiped = parts.filter(({ disk, volume }) => disks.includes(disk) || task.labels.includes(volume ?? ''));
-  const kept = parts.filter((part) => !wiped.includes(part));
+  const stacks = listStackLosses(layout, disks);
+  const lost = [...wiped, ...stacks.flatMap(({ isDestroyed, volumes }) => (isDestroyed ? volumes : []))];
+  const kept = parts.filter((part) => !lost.includes(part));
   const etcd = findVolume(parts, 'ETCD') ?? findVolume(parts, 'EPHEMERAL');
   const isRemoved = ({ disk }: DiskPart): boolean =>
     disks.includes(disk) || hasFeature('resetRemovesPartitions', version) === true;
@@ -74,8 +110,9 @@ export function getNodeWipe(survey: PlanSurvey, task: ResetTask, node: NodeRecor
     extraDisks,
     wiped,
     kept,
-    directories: findVolume(wiped, 'EPHEMERAL') ? directories : [],
-    wipesEtcd: etcd ? wiped.includes(etcd) : isEphemeralWiped(task),
+    stacks,
+    directories: findVolume(lost, 'EPHEMERAL') ? directories : [],
+    wipesEtcd: etcd ? lost.includes(etcd) : isEphemeralWiped(task),
     marks: listMarks(wiped, kept, isRemoved),
   };
 }

@@ -1,5 +1,6 @@
 import type { PowerCheckId } from '../preflight/check-list.ts';
 import type { BlockerOverride, Check, NodePlan, PlannedCommand } from '../preflight/plan.ts';
+import type { TalosSwitch } from '../preflight/validation.ts';
 import type { KubernetesUpgrade } from '../upgrade-k8s/images.ts';
 
 /** `default` boots the new kernel with kexec. `force` skips the clean shutdown and needs talosctl 1.12+. */
@@ -67,11 +68,13 @@ export interface PowerRequest {
 }
 
 export interface PowerNodePlan
-  extends Pick<NodePlan, 'address' | 'name' | 'role' | 'place' | 'meanwhile' | 'forecastRequest'> {
+  extends Pick<NodePlan, 'address' | 'name' | 'role' | 'place' | 'meanwhile' | 'forecastRequest' | 'hosted'> {
   /** The running Talos version, or null if it is unknown. */
   readonly version: string | null;
   /** The version that a rollback is expected to boot, if that is known. */
   readonly rollbackVersion?: string | undefined;
+  /** What a rollback has to validate. */
+  readonly versionChange?: TalosSwitch;
   /** Null if no endpoint reaches the node. */
   readonly command: PlannedCommand | null;
   /** Each sentence describes one effect: what is wiped, the node's final state, or the impact on etcd. */

@@ -1,5 +1,5 @@
 import type { DiskPart } from '../cluster/nodes/disk-layout.ts';
-import { getPartName, isSystemVolume, type NodeWipe } from './node-wipe.ts';
+import { getPartName, isSystemVolume, type NodeWipe, type StackLoss } from './node-wipe.ts';
 import { isEphemeralWiped, isSystemDiskWiped, type ResetTask } from './types.ts';
 
 /** Returns null if the system disk is not touched. */
@@ -38,6 +38,22 @@ function describeWipedDisk(disk: string, { wiped }: NodeWipe): string {
   return `All of ${disk} is wiped${names.length > 0 ? `, with ${names.join(', ')}` : ''}.`;
 }
 
+/** Returns e.g. "the LVM volume vg0-data (u-data)", or null for a device that only passes on the disk below it. */
+export function nameStackLoss({ device: { kind, name }, volumes }: StackLoss): string | null {
+  const names = volumes.map(getPartName).join(', ');
+  if (kind === 'other') return names || null;
+  return `the ${kind} ${name}${names && ` (${names})`}`;
+}
+
+function describeStackLosses({ stacks }: NodeWipe): readonly string[] {
+  const list = (isDestroyed: boolean): string =>
+    stacks.flatMap((loss) => (loss.isDestroyed === isDestroyed && nameStackLoss(loss)) || []).join(', ');
+  const sentences: string[] = [];
+  if (list(true)) sentences.push(`Destroyed with its disk: ${list(true)}.`);
+  if (list(false)) sentences.push(`Loses a disk, and survives only as a mirror: ${list(false)}.`);
+  return sentences;
+}
+
 /** Names every disk and volume that the node loses, and the system volumes that it keeps although /var is wiped. */
 export function describeNodeWipe(task: ResetTask, wipe: NodeWipe): readonly string[] {
   const disks = [...new Set([...wipe.extraDisks, ...task.userDisks])];
@@ -46,6 +62,7 @@ export function describeNodeWipe(task: ResetTask, wipe: NodeWipe): readonly stri
   const sentences =
     disks.length === 0 && isSystemDiskWiped(task) && isKnown ? [`${system} Other disks are kept.`] : [system];
   for (const disk of disks) sentences.push(describeWipedDisk(disk, wipe));
+  sentences.push(...describeStackLosses(wipe));
   if (wipe.directories.length > 0) sentences.push(`Wiped with EPHEMERAL: ${wipe.directories.join(', ')}.`);
   const apart = wipe.kept.filter((part) => isSystemVolume(part) && part.volume !== 'STATE');
   if (isEphemeralWiped(task) && apart.length > 0)

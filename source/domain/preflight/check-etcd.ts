@@ -59,15 +59,29 @@ function findOverridableProblem(
   ];
 }
 
+/** Such a member has no vote to lose. No other control plane may go down until it is back. */
+function checkMemberWithoutCri(
+  { reason, member }: EtcdProblem,
+  { name, address }: DownNode,
+  isAlone: boolean,
+): Finding {
+  const remedy = isAlone ? null : `to cure it with another Talos, exclude every control plane but ${name}`;
+  const about = { address, topics: `etcd-member/${member?.id}` };
+  return makeFinding(isAlone ? 'warning' : 'blocked', `${reason}, and its CRI is down`, remedy, about);
+}
+
 /** Checks for members that are unknown, unhealthy or learners, and for alarms. */
 export function checkEtcdMembers(input: EtcdInput, nodes: readonly DownNode[], policy: NodeDownPolicy): RuleResult {
   const { etcd } = input;
   if (isReading(etcd)) return stillReadingResult;
-  const hasControlPlane = nodes.some(({ loss }) => loss.role !== 'worker');
+  const controlPlanes = nodes.filter(({ loss }) => loss.role !== 'worker');
+  const hasControlPlane = controlPlanes.length > 0;
   const findings = listEtcdProblems(input).flatMap((problem) => {
     const { kind, reason, remedy, member } = problem;
     const effect = policy.etcd[kind];
     if (effect === 'override') return nodes.flatMap((node) => findOverridableProblem(etcd, problem, node));
+    const cured = controlPlanes.find(({ address, isCriDown }) => isCriDown && address === member?.address);
+    if (cured && kind === 'etcd-member') return checkMemberWithoutCri(problem, cured, controlPlanes.length === 1);
     const blocks = effect === 'block' || (effect === 'block control planes' && hasControlPlane);
     const about = member?.address ? { address: member.address } : {};
     return [

@@ -1,5 +1,6 @@
 const upgrade = ['upgrade'] as const;
 const power = ['reboot', 'shutdown', 'reset', 'rollback', 'apply'] as const;
+const newBoot = [...upgrade, 'apply', 'rollback'] as const;
 const all = [...upgrade, ...power] as const;
 
 export type CheckedTask = (typeof all)[number];
@@ -31,12 +32,12 @@ export const checkList = [
   { id: 'image-pulled', title: 'Image pull', tasks: upgrade },
   { id: 'boot-loader', title: 'Boot loader', tasks: upgrade },
   { id: 'space', title: 'Space', tasks: upgrade },
-  { id: 'configuration', title: 'Configuration', tasks: ['apply', 'rollback'] },
+  { id: 'configuration', title: 'Configuration', tasks: newBoot },
   { id: 'wipe', title: 'Data to wipe', tasks: ['reset'] },
 ] as const;
 
 type Row = (typeof checkList)[number];
-export type CheckId = Extract<Row, { tasks: typeof upgrade | typeof all }>['id'];
+export type CheckId = Extract<Row, { tasks: typeof upgrade | typeof newBoot | typeof all }>['id'];
 export type PowerCheckId = Exclude<Row, { tasks: typeof upgrade }>['id'];
 
 export const checkIds = checkList.filter(({ tasks }) => tasks[0] === 'upgrade').map(({ id }) => id as CheckId);

@@ -5,7 +5,6 @@ import { formatConfigLocation } from '../drift/difference.ts';
 import type { FolderConfig, FolderLocation } from '../drift/drift-state.ts';
 import { getMinorVersion } from '../talos/minor-versions.ts';
 import { hasFeature } from '../talos/talos-features.ts';
-import type { NodeLabel } from './answers.ts';
 import {
   type ConfigField,
   getCoverage,
@@ -17,17 +16,14 @@ import {
 import { findUnsupportedKinds } from './documents.ts';
 import { makeFinding, makeOverridableBlocker, warnAbout } from './finding.ts';
 import { type Finding, getNodeSurvey, type MachineConfigSummary, type PlanSurvey } from './survey.ts';
+import type { TalosSwitch } from './validation.ts';
 
 // With a configuration on its disk that it does not accept, Talos never opens its API, not even for maintenance.
 
 /** A node that is to boot an older Talos. */
-export interface NodeGoingBack extends NodeLabel {
-  readonly from: string;
-  readonly to: string;
-  /** If true, the target is unknown, and `to` is the oldest possible one. */
-  readonly isAssumed?: boolean;
-  /** An installer refuses a configuration that it cannot read. */
-  readonly isInstalled?: boolean;
+export interface NodeGoingBack extends TalosSwitch {
+  /** Set if the target's talosctl has judged the configuration, which the table of fields only approximates. */
+  readonly isValidated?: boolean;
   /** The digest of a configuration that the node has run with `to`. */
   readonly provenDigest?: string | undefined;
 }
@@ -74,6 +70,7 @@ const validateRemedy = 'check the configuration with talosctl validate of that v
 
 function checkFields(survey: PlanSurvey, node: NodeGoingBack, fields: readonly ConfigField[]): readonly Finding[] {
   const { name, address, to } = node;
+  if (node.isValidated) return [];
   const coverage = getCoverage(to);
   if (coverage === 'nothing')
     return [
@@ -142,7 +139,8 @@ export function checkUnprovenRollback(survey: PlanSurvey, node: NodeGoingBack, a
   const { name, address, from, to, isAssumed, provenDigest } = node;
   const digest = getLastValue(getNodeSurvey(survey, address).configuration)?.digest;
   const isCompared = digest !== undefined && provenDigest !== undefined;
-  if (getMinorVersion(to) === getMinorVersion(from) || (isCompared && digest === provenDigest)) return [];
+  if (getMinorVersion(to) === getMinorVersion(from) || (isCompared && digest === provenDigest) || node.isValidated)
+    return [];
   const upgrade = advise({ action: 'upgrade', to: isAssumed ? versionPlaceholder : to });
   const remedy = `go back with an installer, which checks it: ${upgrade}`;
   if (!isCompared)

@@ -3,6 +3,7 @@ import type { Application } from '../apps/types.ts';
 import type { Failure } from '../base/failure.ts';
 import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
 import type { KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts';
+import type { HostedWorkload } from '../cluster/nodes/hosted.ts';
 import type { NodeRecord, NodeRole } from '../cluster/nodes/node.ts';
 import type { DoctorFinding } from '../doctor/finding.ts';
 import type { ForecastRequest } from '../forecast/interruptions.ts';
@@ -185,6 +186,8 @@ export interface NodePlan {
   /** Each sentence says what stays available while the node is upgraded, e.g. "etcd 2/3, can lose 0". */
   readonly meanwhile: readonly string[];
   readonly forecastRequest?: ForecastRequest | undefined;
+  /** What Talos itself runs on the node, and stops with it. Absent if there is nothing. */
+  readonly hosted?: readonly HostedWorkload[];
   /** The user confirms the node by typing "y" or its name. */
   readonly confirmation: 'y' | 'name';
 }

@@ -44,6 +44,8 @@ export interface DownNode extends NodeLabel {
   readonly losesMember?: boolean;
   /** It only reboots, and its etcd has failed. It then has no vote to lose, whatever the other members do. */
   readonly rebootsFailedEtcd?: boolean;
+  /** Its etcd cannot run, and another Talos may be the cure. */
+  readonly isCriDown?: boolean;
 }
 
 /** The findings of a rule, and a description of the data that it is still waiting for. */

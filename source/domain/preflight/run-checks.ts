@@ -31,7 +31,7 @@ export function runChecks<Id extends CheckId | PowerCheckId>(
     .map(({ id, title }) =>
       buildCheck({ id: id as Id, title, ...foldSingleNodeWarnings(input, judge(id as Id)) }, overrides),
     )
-    .filter(({ id, status }) => !['api-servers', 'extensions'].includes(id) || status !== 'skipped')
+    .filter(({ id, status }) => !['api-servers', 'extensions', 'configuration'].includes(id) || status !== 'skipped')
     .filter(({ id, findings }) => id !== 'storage' || isStorageCheckShown(input, findings));
   return withLeaseHolder(checks, input);
 }

@@ -26,7 +26,15 @@ export function splitUpgrade(
   const image = getValue('--image') ?? '';
   const mode = getValue('--reboot-mode');
   const progress = ['--progress', 'plain'];
-  const install = ['upgrade', '--image', image, '--no-reboot', ...progress];
+  const namespace = getValue('--namespace');
+  const install = [
+    'upgrade',
+    '--image',
+    image,
+    ...(namespace ? ['--namespace', namespace] : []),
+    '--no-reboot',
+    ...progress,
+  ];
   const reboot = ['reboot', ...(mode ? ['--mode', mode] : []), ...progress];
   return {
     ...planned,

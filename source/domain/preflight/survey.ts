@@ -14,6 +14,7 @@ import type { HealthReport } from '../health/types.ts';
 import type { UncheckedStorage } from '../storage/drivers.ts';
 import type { StorageReading } from '../storage/types.ts';
 import type { UpgradeControllerObject } from '../upgraders/controller.ts';
+import type { ConfigEffects } from './config-effects.ts';
 import type { ConfigField } from './config-fields.ts';
 import type { DatedFinding } from './dated-findings.ts';
 import type { Topic } from './warning-keys.ts';
@@ -23,10 +24,11 @@ export interface BootSecurity {
   readonly secureBoot: boolean;
   /** Null if Talos omits it, as it does with GRUB. `isBootedWithUki` interprets that. */
   readonly bootedWithUki: boolean | null;
+  readonly isSelinuxEnforcing?: true;
 }
 
 /** What an upgrade needs from `get machineconfig v1alpha1`. The rest holds secrets and is never saved. */
-export interface MachineConfigSummary {
+export interface MachineConfigSummary extends ConfigEffects {
   /** This is `.machine.install.image` or the image of an UnattendedInstallConfig (Talos 1.14), if either is set. */
   readonly installImage: string | null;
   /** If true, the image is in an UnattendedInstallConfig, which takes precedence over `.machine.install`. */
@@ -75,6 +77,8 @@ export interface MachineConfigSummary {
   readonly pending?: PendingConfigKind;
   /** A hash of the active configuration. */
   readonly digest?: string;
+  /** That of the configuration on disk, if it differs. */
+  readonly savedDigest?: string;
 }
 
 /** Talos boots from this partition, which is identified by its label. */
@@ -117,6 +121,9 @@ export const surveyReadings = [
   'defaultVersion',
   'links',
   'cards',
+  'volumes',
+  'hostedContainers',
+  'hostedMachines',
 ] as const;
 
 /** `boot` is the marker of the boot in which it was read. */
@@ -133,6 +140,13 @@ export interface TalosctlProgram {
   /** The version of talosctl itself, e.g. "v1.13.3". */
   readonly version: Loaded<string>;
 }
+
+/** What `talosctl validate` said. The texts hold no secret. */
+export type Validation =
+  | { readonly kind: 'accepted' }
+  /** `isStaged` means that only the saved configuration is refused, not the active one. */
+  | { readonly kind: 'refused'; readonly reasons: readonly string[]; readonly isStaged?: true }
+  | { readonly kind: 'failed'; readonly problem: string };
 
 export interface BlockedEviction {
   /** The Kubernetes name of the pod's node. */
@@ -357,6 +371,10 @@ export interface PlanSurvey {
   readonly repairs?: readonly string[];
   /** Missing until the first node has been read. */
   readonly past?: RecordedHistory;
+  /** By the key of their request. They are made on demand, and absent if nobody makes them. */
+  readonly validations?: Readonly<Record<string, Validation>>;
+  /** The talosctl on this computer, if `cluster.programs` run on a jump host. */
+  readonly localPrograms?: readonly TalosctlProgram[];
   /** Where the user's folder has each node's newer fields, by address. It is read on demand. */
   readonly fieldPlaces?: Readonly<Record<string, Readonly<Record<string, FolderLocation>>>>;
 }

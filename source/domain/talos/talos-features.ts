@@ -1,4 +1,5 @@
 import { isAtLeastMinor } from './minor-versions.ts';
+import { compareVersions } from './versions.ts';
 
 /** What each minor of Talos and talosctl changes. For a new one, see docs/dev/recipes.md, "A new Talos minor". */
 export const firstMinorWith = {
@@ -46,6 +47,8 @@ export const firstMinorWith = {
   clientDrivenUpgrade: '1.13',
   /** `talosctl reboot` has `--progress`. */
   rebootProgress: '1.13',
+  /** An image can be pulled into Talos' own containerd, and an installer run there. */
+  inmemNamespace: '1.13',
   manifestPruning: '1.13',
   /** talosctl accepts `-` as the path. In the recordings, 1.6.4 and 1.9.5 do not. */
   kubeconfigToStdout: '1.13',
@@ -62,6 +65,13 @@ export const firstMinorWith = {
   kernelModuleStatuses: '1.14',
   /** talosctl encrypts support bundles for Sidero Labs by default. */
   encryptedBundles: '1.14',
+  /** A boot refuses a configuration whose Kubernetes this Talos does not work with. */
+  kubernetesCheckAtBoot: '1.14',
+  /** `mount.secure`, which is the default, now includes noexec. */
+  noexecUserVolumes: '1.14',
+  /** Without `machine.install`, the installer gives GRUB the image's kernel arguments. */
+  imageArgumentsWithoutInstall: '1.14',
+  hostedContainers: '1.14',
 
   /** An upgrade may skip a minor, so the other installation may be two minors older. */
   skippingUpgrade: '1.15',
@@ -75,8 +85,24 @@ export const firstMinorWith = {
   /** Talos reports etcd's membership, lists its service only once it has data, and retries it after a failure. */
   etcdMembership: '1.15',
   lldpNeighbors: '1.15',
+  /** Talos runs virtual machines, and reports them and its own containers. */
+  hostedStatuses: '1.15',
+  /** Routes with one destination and metric become one. */
+  mergedRoutes: '1.15',
+  bgpRouteMetric: '1.15',
+  readOnlyVolumesForPods: '1.15',
+  limitedExtensionFiles: '1.15',
+  selinuxGuardsKubeconfigs: '1.15',
 } as const;
 
 /** Returns null if the version is unknown or invalid. */
 export const hasFeature = (feature: keyof typeof firstMinorWith, version: string | null): boolean | null =>
   isAtLeastMinor(firstMinorWith[feature], version);
+
+export const firstReleaseAwaitingTpm = 'v1.14.9';
+
+/** Whether the CRI starts only once every volume with a TPM key is open. The pre-releases of 1.15 lack that patch. */
+export function waitsForTpmVolumes(version: string): boolean {
+  if (isAtLeastMinor('1.15', version)) return compareVersions(version, 'v1.15.0') >= 0;
+  return compareVersions(version, firstReleaseAwaitingTpm) >= 0;
+}

@@ -4,6 +4,7 @@ import { findLeaderAddress, findNodeMemberId, getTalosVersion } from '../cluster
 import { findSoleServingAddress } from '../preflight/api-servers.ts';
 import { describeAvailability, requestRunForecast } from '../preflight/availability.ts';
 import { canRunDrain, getDrainMode, isFullyDrained } from '../preflight/drain-mode.ts';
+import { listHostedWorkloads } from '../preflight/hosted.ts';
 import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import { estimateDrainCosts, findPlanPools, orderNodes } from '../preflight/order.ts';
 import type {
@@ -125,8 +126,10 @@ function planNodeUpgrade(input: PlanInput, step: TalosUpgradeStep, node: NodeRec
   const { etcd, nodes } = input;
   const change = planVersionChange(input, step, node);
   const member = { role: getNodeRole(node), memberId: findNodeMemberId(node, etcd) };
+  const hosted = listHostedWorkloads(input.survey, node.address);
   const plan = {
     ...buildBaseNodePlan(input, node, 'upgrade'),
+    ...(hosted.length > 0 && { hosted }),
     to: step.to,
     ...change,
     place: change.isRollback ? ['boots its previous installation', ...(place ? [place] : [])].join(', ') : place,

@@ -12,6 +12,7 @@ import { hasRebooted } from '../../domain/run/verify/health.ts';
 import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
+import type { TargetValidator } from '../../state/preflight/validator.ts';
 import { createLateRunDriver } from '../../state/run/late-driver.ts';
 import type { RunDriver } from '../../state/run/run-driver.ts';
 import { updateStore } from '../../state/store.ts';
@@ -33,6 +34,7 @@ export interface OpenRunOptions {
   readonly releases: ReleaseTable;
   /** New configurations are read from this folder. */
   readonly folder: FolderOpener;
+  readonly validateForTarget: TargetValidator;
   readonly findClusterBlockers: Parameters<typeof openPendingConfigurations>[2]['findClusterBlockers'];
 }
 

@@ -1,6 +1,7 @@
 import { hasQuotedField } from '../../domain/preflight/older-talos.ts';
 import { describeRunDuration, estimateRunDuration } from '../../domain/run/overview/estimate.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
+import { listVersionChanges } from '../../domain/upgrade/preflight/check.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
 import type { UpgradeSource } from '../../ui/core/screen.ts';
@@ -8,6 +9,7 @@ import type { ClusterSetup } from '../cluster-setup.ts';
 import { createFolderOpener, type FolderOpener } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import { createFieldLocator } from '../preflight/field-places.ts';
+import { openTargetValidator } from '../preflight/validator.ts';
 import type { UpgradeArgs } from '../program-options.ts';
 import { getReleaseCatalogue } from '../releases/releases.ts';
 import { openRun, type RunServices } from '../run/run.ts';
@@ -43,11 +45,13 @@ export function openUpgradeServices(
   const { table: releases, list: releaseList } = getReleaseCatalogue(setup);
   const { target, note } = resolveUpgradeTarget(typed ?? defaultUpgradeArgs, configured, releases);
   const everyNode = { ...(typed ?? defaultUpgradeArgs), nodes: [], leaveOut: [], canary: null };
+  const validateForTarget = openTargetValidator(engine, setup);
   const { run, power, isInProgress, loadRunner } = openRun({
     engine,
     setup,
     releases,
     folder,
+    validateForTarget,
     findClusterBlockers: async (request, signal) =>
       (await import('../upgrade-k8s/checks.ts')).surveyKubernetesUpgrade(engine, setup, request, signal),
   });
@@ -75,17 +79,27 @@ export function openUpgradeServices(
     },
     refresh: survey.refresh,
     pull: survey.pull,
-    plan: (choices) =>
-      withLocating(
-        buildUpgradePlan(buildPlanInput(store.getState(), surveyStore.getState(), choices, releases, Date.now())),
-      ),
+    plan(choices) {
+      const plan = buildUpgradePlan(
+        buildPlanInput(store.getState(), surveyStore.getState(), choices, releases, Date.now()),
+      );
+      void validateForTarget(listVersionChanges(plan));
+      return withLocating(plan);
+    },
     estimateDuration: (plan) => estimateRunDuration(plan, surveyStore.getState(), configured),
     describeDuration: (plan) => describeRunDuration(plan, surveyStore.getState(), configured),
     shown: setup.commandLines.formatPlanned,
   };
   return {
     upgrade,
-    power: { ...power, plan: (request) => withLocating(power.plan(request)) },
+    power: {
+      ...power,
+      plan(request) {
+        const plan = power.plan(request);
+        void validateForTarget(plan.nodes.flatMap(({ versionChange }) => versionChange ?? []));
+        return withLocating(plan);
+      },
+    },
     loadRunner,
     folder,
     warnings: note === null ? [] : [note],

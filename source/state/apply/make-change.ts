@@ -1,4 +1,4 @@
-import { createHash, X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import pLimit from 'p-limit';
 import { listAuthorityBlockers } from '../../domain/apply/authorities.ts';
 import type { ChangeBlocker, ConfigChangeStatus } from '../../domain/apply/change.ts';
@@ -33,7 +33,7 @@ import { parseConfigDocuments } from '../../talosctl/parse/configuration-documen
 import { isPlaceholderLike } from '../../talosctl/parse/secret-placeholders.ts';
 import { validateConfiguration } from '../../talosctl/validate-configuration.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { toMatchedNode } from '../drift/compare-nodes.ts';
+import { getValidationCacheKey } from '../preflight/validation-key.ts';
 import type { ProposedConfig } from './from-folder.ts';
 
 /** The number is limited because each validation runs in its own process. */
@@ -56,14 +56,6 @@ export type ConfigValidator = (
   there: { readonly node: NodeRecord; readonly kept: string },
   signal: AbortSignal,
 ) => Promise<ValidationResult>;
-
-/** The hash ignores the node's hostname and addresses, so similar nodes share a result. */
-function getValidationCacheKey(text: string, node: NodeRecord): string {
-  const { hostname, addresses } = toMatchedNode(node);
-  const own = [hostname, node.address, ...addresses].filter((one) => one !== null && one !== '');
-  const shared = own.reduce<string>((rest, one) => rest.replaceAll(one ?? '', '-'), text);
-  return createHash('sha256').update(shared).digest('hex');
-}
 
 function isTalosctlOlder(talosctl: string | null, talos: string | null): boolean {
   const own = getMinorVersion(talosctl ?? '');

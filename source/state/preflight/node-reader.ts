@@ -3,6 +3,7 @@ import { getLastValue, getLoadError } from '../../domain/base/loaded.ts';
 import { deviceFacts, listNeededDeviceFacts } from '../../domain/cluster/nodes/extension-devices.ts';
 import { getBootMarker, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { hasContactTimedOut } from '../../domain/cluster/nodes/node-facts.ts';
+import { configuredFacts, isFactConfigured } from '../../domain/preflight/configured-facts.ts';
 import {
   getNodeSurvey,
   type NodeSurveyKey,
@@ -26,7 +27,8 @@ const retryDelayMs = 15_000;
 /** Reading the default boot entry takes one call per node, so larger clusters read it only once per boot. */
 const maxNodesToReread = 30;
 
-const commonSurveyFacts = surveyReadings.filter((fact) => !deviceFacts.some((one) => one === fact));
+const conditionalFacts: readonly NodeSurveyKey[] = [...deviceFacts, ...configuredFacts];
+const commonSurveyFacts = surveyReadings.filter((fact) => !conditionalFacts.includes(fact));
 const cheapSurveyFacts = commonSurveyFacts.filter((fact) => !getReadingTerms(fact).blocksIfUnread);
 
 const changingSurveyFacts = cheapSurveyFacts.filter((fact) => getReadingTerms(fact).maxAgeMs !== wholeBootMs);
@@ -168,13 +170,22 @@ export function createNodeSurveyReader(options: NodeReaderOptions) {
     }, retryDelayMs);
   }
 
+  async function readWithDependents(fact: NodeSurveyKey, nodes: readonly NodeRecord[]): Promise<void> {
+    await readFact(options, { bootByAddress, pendingBatches, scheduleRetry }, fact, nodes);
+    if (fact !== 'configuration' || signal.aborted) return;
+    await Promise.all(
+      configuredFacts.map(async (dependent) => {
+        const needing = nodes.filter((node) => isFactConfigured(dependent, survey.getState(), node));
+        if (needing.length > 0) await readWithDependents(dependent, needing);
+      }),
+    );
+  }
+
   async function read(nodes: readonly NodeRecord[], factsToRead: readonly NodeSurveyKey[]): Promise<void> {
     activeReads++;
     const past = options.readPast?.();
     if (past) updateStore(survey, (state) => ({ ...state, past }));
-    await Promise.all(
-      factsToRead.map((fact) => readFact(options, { bootByAddress, pendingBatches, scheduleRetry }, fact, nodes)),
-    );
+    await Promise.all(factsToRead.map((fact) => readWithDependents(fact, nodes)));
     activeReads--;
     if (activeReads > 0 || signal.aborted) return;
     if (isRereadRequested) again();

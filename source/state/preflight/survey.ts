@@ -4,6 +4,7 @@ import type { ReadResult } from '../../domain/base/freshness.ts';
 import { getLastValue, loadingState } from '../../domain/base/loaded.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
 import { dateFinding } from '../../domain/preflight/dated-findings.ts';
+import { chooseInstallerNamespace } from '../../domain/preflight/installer-namespace.ts';
 import type { RecordedHistory } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { isSafeImageName } from '../../talosctl/run-client.ts';
@@ -37,7 +38,7 @@ type ImagePuller = (
   },
 ) => void;
 
-interface ImagePullerOptions extends Pick<NodeReaderOptions, 'survey' | 'client' | 'channel' | 'signal'> {
+interface ImagePullerOptions extends Pick<NodeReaderOptions, 'survey' | 'cluster' | 'client' | 'channel' | 'signal'> {
   readonly isReadOnly: () => boolean;
 }
 
@@ -46,7 +47,7 @@ interface ImagePullerOptions extends Pick<NodeReaderOptions, 'survey' | 'client'
  * already pulled or being pulled are skipped.
  */
 function createImagePuller(options: ImagePullerOptions): ImagePuller {
-  const { survey, client, channel, isReadOnly, signal } = options;
+  const { survey, cluster, client, channel, isReadOnly, signal } = options;
   const limit = pLimit(maxConcurrentPulls);
 
   function fail(address: string, image: string, message: string): void {
@@ -62,11 +63,18 @@ function createImagePuller(options: ImagePullerOptions): ImagePuller {
   /** If another image has been requested in the meantime, this result is ignored. */
   const isRequested = (address: string, image: string): boolean => survey.getState().pulls[address]?.image === image;
 
+  /** The default talosctl makes every pull. */
+  function chooseNamespace(address: string) {
+    const record = cluster.getState().nodes.byId[address];
+    const [program] = survey.getState().cluster.programs;
+    return record && program && chooseInstallerNamespace(survey.getState(), record, getLastValue(program.version));
+  }
+
   async function pull(address: string, image: string, pullSignal: AbortSignal): Promise<void> {
     if (!isRequested(address, image)) return;
     const { values, errors } = await channel.readFromNodes(
       [address],
-      (_, via) => client.pullImage(address, image, via),
+      (_, via) => client.pullImage(address, image, via, chooseNamespace(address)),
       {
         signal: pullSignal,
         timeoutMs: pullTimeoutMs,

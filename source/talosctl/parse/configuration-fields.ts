@@ -3,11 +3,14 @@ import type { MachineConfigSummary } from '../../domain/preflight/survey.ts';
 import { getOldPlace } from '../../domain/talos/setting-places.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
-type Mapping = Readonly<Record<string, unknown>>;
-type Document = Mapping & { readonly kind?: string | null | undefined; readonly name?: string | null | undefined };
+export type ConfigMapping = Readonly<Record<string, unknown>>;
+type Document = ConfigMapping & {
+  readonly kind?: string | null | undefined;
+  readonly name?: string | null | undefined;
+};
 
-function getChild(value: unknown, ...path: readonly string[]): unknown {
-  return path.reduce((parent, key) => (parent as Mapping | null | undefined)?.[key], value);
+export function getChild(value: unknown, ...path: readonly string[]): unknown {
+  return path.reduce((parent, key) => (parent as ConfigMapping | null | undefined)?.[key], value);
 }
 
 /** Without `options`, a key is bound to PCR 7. With them, it is bound to `pcrs`, even if that is missing. */

@@ -5,10 +5,9 @@ import type { DedicatedVolumeName, EphemeralSpace, FileSystemSpace } from '../..
 import type { Mount } from '../../domain/talos/file-systems.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { parseHumanSize } from './etcd.ts';
-import { messageSchema, optionalTextSchema, type ResourceReader, textSchema } from './resources.ts';
+import { messageOrNullSchema, optionalTextSchema, type ResourceReader, textSchema } from './resources.ts';
 import type { TalosctlRow } from './table.ts';
 
-const optionalMessageSchema = messageSchema.nullish().transform((value) => value || null);
 const sizeSchema = z.number().nonnegative().nullish();
 
 const diskSchema = z.object({
@@ -56,7 +55,7 @@ const smartStatusSchema = z.object({
   device_type: optionalTextSchema,
   dev_type: optionalTextSchema,
   healthy: z.boolean(),
-  message: optionalMessageSchema,
+  message: messageOrNullSchema,
   temperature: lenientNumberSchema,
   power_on_hours: lenientNumberSchema,
   percent_used: lenientNumberSchema,
@@ -110,7 +109,7 @@ const volumeSchema = z.object({
   mountLocation: optionalTextSchema,
   size: sizeSchema,
   encryptionProvider: optionalTextSchema,
-  errorMessage: optionalMessageSchema,
+  errorMessage: messageOrNullSchema,
   parentID: optionalTextSchema,
 });
 

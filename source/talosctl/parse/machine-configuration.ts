@@ -7,6 +7,7 @@ import type { MachineSetting } from '../../domain/talos/setting-table.ts';
 import { listImageTags } from '../../domain/upgrade-k8s/version-changes.ts';
 import { sanitizeLine, sanitizeMessage, sanitizeText } from '../../text/sanitize.ts';
 import { computeConfigDigest } from './configuration-digest.ts';
+import { summarizeEffects } from './configuration-effects.ts';
 import { summarizeFields } from './configuration-fields.ts';
 import { unquoteConfigSpec } from './configuration-text.ts';
 
@@ -187,6 +188,7 @@ function summarizeConfiguration(documents: readonly unknown[]): MachineConfigSum
       documents.filter((_, index) => others[index]?.kind === 'CRICustomizationConfig'),
     ),
     ...summarizeFields(others),
+    ...summarizeEffects(others),
   };
 }
 

@@ -68,6 +68,8 @@ export const orNull = <T extends z.ZodType>(schema: T) => schema.nullish().trans
 /** External messages are also stripped of secrets. */
 export const messageSchema = z.string().transform(sanitizeMessage);
 
+export const messageOrNullSchema = messageSchema.nullish().transform((value) => value || null);
+
 /** Returns the first resource, for types of which a node has exactly one. @throws Error if there is none */
 export function requireFirstResource(resources: readonly TalosResource[]): TalosResource {
   const [resource] = resources;

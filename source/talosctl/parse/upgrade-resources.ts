@@ -5,9 +5,13 @@ import { optionalTextSchema, type ResourceReader, requireFirstResource, textSche
 
 export const readBootSecurity: ResourceReader<BootSecurity> = (resources) => {
   const spec = z
-    .object({ secureBoot: z.boolean(), bootedWithUKI: z.boolean().nullish() })
+    .object({ secureBoot: z.boolean(), bootedWithUKI: z.boolean().nullish(), selinuxState: optionalTextSchema })
     .parse(requireFirstResource(resources).spec);
-  return { secureBoot: spec.secureBoot, bootedWithUki: spec.bootedWithUKI ?? null };
+  return {
+    secureBoot: spec.secureBoot,
+    bootedWithUki: spec.bootedWithUKI ?? null,
+    ...(spec.selinuxState === 'enabled, enforcing' && { isSelinuxEnforcing: true }),
+  };
 };
 
 export function splitKernelArguments(line: string): readonly string[] {

@@ -3,7 +3,7 @@ import { getLastValue, type Loaded } from '../../../source/domain/base/loaded.ts
 import { getNodeRole, type NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { parseWorkloadKey } from '../../../source/domain/kubernetes/workload.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
-import { checkRollbackBoot } from '../../../source/domain/power/rollback.ts';
+import { checkRollbackBoot, findRollbackChange } from '../../../source/domain/power/rollback.ts';
 import { getDrainMode } from '../../../source/domain/preflight/drain-mode.ts';
 import { findStorageMinor } from '../../../source/domain/preflight/etcd-storage.ts';
 import { makeFinding } from '../../../source/domain/preflight/finding.ts';
@@ -422,7 +422,8 @@ it.each<[string, string, Options, readonly boolean[]]>([
   ['a pinned etcd that fits', 'v1.13.3', { storage: '3.6.0', ...pinned('v3.6.5') }, []],
 ])('checks the rollback of a node with %s against its recorded installation %s', (_, to, options, canOverride) => {
   const input = inputFor(to, options);
-  const found = checkRollbackBoot(input, input.nodes[0] ?? expect.unreachable(), 'ryzen', 'v1.12.0');
+  const record = input.nodes[0] ?? expect.unreachable();
+  const found = checkRollbackBoot(input, record, findRollbackChange(input, record) ?? expect.unreachable());
   expect(found.map((one) => one.canOverride)).toEqual(canOverride);
 });
 

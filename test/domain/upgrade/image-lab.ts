@@ -61,6 +61,9 @@ function surveyOf(runs: Runs): NodeSurvey {
     defaultVersion: ok(null),
     links: ok([]),
     cards: ok([]),
+    volumes: ok([]),
+    hostedContainers: ok([]),
+    hostedMachines: ok([]),
     factory:
       factory === undefined
         ? ok(null)

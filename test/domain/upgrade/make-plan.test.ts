@@ -44,7 +44,9 @@ describe('the plan for a healthy cluster', () => {
   });
 
   it('has every check, in order', () => {
-    expect(plan.checks.map(({ id }) => id)).toEqual(checkIds.filter((id) => id !== 'storage' && id !== 'extensions'));
+    expect(plan.checks.map(({ id }) => id)).toEqual(
+      checkIds.filter((id) => !['storage', 'extensions', 'configuration'].includes(id)),
+    );
   });
 
   it('upgrades the etcd leader last', () => {

@@ -30,8 +30,8 @@ function commandsOf({ stdout }: Ended): string {
 
 const lastLine = ({ stdout }: Ended): string => stdout.trimEnd().split('\n').at(-1) ?? '';
 
-/** Reads that need os:admin, or one node a call, and change nothing either. */
-const harmless = /^(read \/(proc|sys)\/|kubeconfig --merge=false --force (-|\/dev\/fd\/3) )/;
+/** Reads that need os:admin, or one node a call, and change nothing either. `validate` asks no node. */
+const harmless = /^(validate |read \/(proc|sys)\/|kubeconfig --merge=false --force (-|\/dev\/fd\/3) )/;
 
 function expectOnlyReads({ calls, pids }: TalosctlProgram): void {
   const acting = calls().filter((call) => {
@@ -91,9 +91,10 @@ describe('a dry run on recordings', () => {
       risk: intel, m1mac, ryzen will not be drained without the Kubernetes API: pods stop with the node, and disruption budgets are ignored
       risk: intel, m1mac, ryzen: the install image in its configuration, ghcr.io/siderolabs/installer:v1.13.3, is not the running one, so its schematic is pulled from factory.talos.dev
       risk: intel, m1mac, ryzen: unknown whether factory.talos.dev signed its current image
+      risk: could not check whether the target accepts the configuration of intel, m1mac, ryzen: talosctl ended with exit code 97
       risk: talosctl 1.13.7 or newer is safer: an older one cannot wait for a check between installing and rebooting
       The run should take 11 to 20 min, plus the time for your answers.
-      ✔ ready: 17 passed, 5 warnings, 1 checked later
+      ✔ ready: 17 passed, 6 warnings, 1 checked later
       "
     `);
   });
@@ -140,8 +141,9 @@ describe('a dry run on recordings', () => {
       risk: the Kubernetes API cannot be reached from here (the Kubernetes API at 127.0.0.1:6443 refused the connection): the nodes (intel, m1mac, ryzen) drain themselves; unknown whether anything blocks that
       risk: intel, m1mac, ryzen: the install image in its configuration, ghcr.io/siderolabs/installer:v1.13.3, is not the running one, so its schematic is pulled from factory.talos.dev
       risk: intel, m1mac, ryzen: unknown whether factory.talos.dev signed its current image
+      risk: could not check whether the target accepts the configuration of intel, m1mac, ryzen: talosctl ended with exit code 97
       The run should take 11 to 20 min, plus the time for your answers.
-      ✔ ready for step 1 of 5: 17 passed, 5 warnings, 1 checked later; then plan the next 4 steps
+      ✔ ready for step 1 of 5: 17 passed, 6 warnings, 1 checked later; then plan the next 4 steps
       "
     `);
   });
@@ -197,8 +199,9 @@ describe('a dry run on recordings', () => {
       risk: could not check the boot loader of m1mac: replay: no recording for read /proc/cmdline -e OTHER -n 192.168.1.103 --talosconfig FILE --context homelab
       risk: could not check the boot loader of ryzen: replay: no recording for read /proc/cmdline -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
       risk: could not check the boot volume of intel, m1mac, ryzen: not reported by Talos before 1.8
+      risk: could not check whether the target accepts the configuration of intel, m1mac, ryzen: talosctl ended with exit code 97
       The run should take 11 to 20 min, plus the time for your answers.
-      ✔ ready for step 1 of 10: 15 passed, 7 warnings, 1 checked later; then plan the next 9 steps
+      ✔ ready for step 1 of 10: 15 passed, 8 warnings, 1 checked later; then plan the next 9 steps
       "
     `);
   });
@@ -252,7 +255,7 @@ describe('a dry run on the practice clusters', () => {
       risk: ryzen is the cluster endpoint: kubectl fails while it is down
       risk: talosctl 1.13.7 or newer is safer: an older one cannot wait for a check between installing and rebooting
       The run should take 11 to 20 min, plus the time for your answers.
-      ✔ ready: 17 passed, 5 warnings, 1 checked later
+      ✔ ready: 18 passed, 5 warnings, 1 checked later
       "
     `);
     expect(lastLine(ended)).toMatch(/^✔ ready: \d+ passed/);

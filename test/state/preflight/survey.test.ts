@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
+import { configuredFacts } from '../../../source/domain/preflight/configured-facts.ts';
 import { emptyNodeSurvey, getNodeSurvey, type NodeSurveyKey } from '../../../source/domain/preflight/survey.ts';
 import { waitForCompleteSurvey } from '../../../source/state/preflight/survey.ts';
 import { updateStore } from '../../../source/state/store.ts';
@@ -15,7 +16,9 @@ import { noPods, type SurveyLab, type SurveyLabOptions, startSurveyLab } from '.
 const ryzen = '192.168.1.101';
 const intel = '192.168.1.102';
 const m1mac = '192.168.1.103';
-const facts = Object.keys(emptyNodeSurvey).filter((fact) => !['links', 'cards'].includes(fact)) as NodeSurveyKey[];
+const facts = Object.keys(emptyNodeSurvey).filter(
+  (fact) => !['links', 'cards', ...configuredFacts].includes(fact),
+) as NodeSurveyKey[];
 const forever = new Promise<CallResult>(() => {});
 
 beforeEach(() => vi.useFakeTimers());
@@ -492,4 +495,43 @@ describe('the holder of the lease', () => {
     await complete(lab);
     expect(lab.survey.getState().leaseHolder).toBeNull();
   });
+});
+
+describe('what only some configurations call for', () => {
+  const tpmVolume = 'kind: UserVolumeConfig\nname: data\nencryption: {keys: [{slot: 0, tpm: {}}]}';
+  const printed = (node: string, ...documents: readonly string[]): string =>
+    `node: ${node}\nspec: ${JSON.stringify(['machine: {type: controlplane}', ...documents].join('\n---\n'))}\n`;
+
+  it('is read from those nodes alone, before the survey is complete', async () => {
+    const stdout = [printed(ryzen), printed(intel, tpmVolume), printed(m1mac, 'kind: ContainerConfig\nname: web')].join(
+      '---\n',
+    );
+    const version = { talosVersion: 'v1.15.0', architecture: 'amd64', platform: 'metal' };
+    const lab = begin({
+      cluster: clusterOf((['ryzen', 'intel', 'm1mac'] as const).map((name) => homelabNode(name, { version }))),
+      run({ command: [, type = ''] }) {
+        if (type === 'machineconfig') return Promise.resolve(answer({ stdout }));
+        return /^(volume|container|virtual)/.test(type) ? Promise.resolve(answer({})) : undefined;
+      },
+    });
+    await complete(lab);
+    expect(callsOf(lab, 'volumestatus')).toEqual([expect.stringContaining(`-n ${intel} `)]);
+    expect(callsOf(lab, 'containerstatus')).toEqual([expect.stringContaining(`-n ${m1mac} `)]);
+    expect(callsOf(lab, 'virtualmachinestatus')).toEqual([]);
+  });
+});
+
+it.each([
+  ['Running', 'system'],
+  ['Waiting', 'inmem'],
+])('pulls an installer on a node whose CRI is %s into the namespace %s', async (state, namespace) => {
+  const services = [{ id: 'cri', state, health: '?', message: '', changedAt: 0 }] as const;
+  const lab = begin({
+    cluster: clusterOf([homelabNode('ryzen', { services }), homelabNode('intel'), homelabNode('m1mac')]),
+    run: ({ command }) => (command[1] === 'pull' ? Promise.resolve(answer({})) : undefined),
+  });
+  await complete(lab);
+  lab.reader.pull({ [ryzen]: 'ghcr.io/siderolabs/installer:v1.13.9' });
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(callsOf(lab, 'image pull')).toEqual([expect.stringContaining(`--namespace ${namespace} `)]);
 });

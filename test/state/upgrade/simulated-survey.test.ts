@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { getLastValue } from '../../../source/domain/base/loaded.ts';
+import { configuredFacts } from '../../../source/domain/preflight/configured-facts.ts';
 import { emptyNodeSurvey, type NodeSurveyKey } from '../../../source/domain/preflight/survey.ts';
 import {
   createSurveyReader,
@@ -20,7 +21,9 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-const facts = Object.keys(emptyNodeSurvey).filter((fact) => !['links', 'cards'].includes(fact)) as NodeSurveyKey[];
+const facts = Object.keys(emptyNodeSurvey).filter(
+  (fact) => !['links', 'cards', ...configuredFacts].includes(fact),
+) as NodeSurveyKey[];
 
 it('surveys the practice cluster, and rereads a node that goes down and comes back', async () => {
   lab = startLab();

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { parseValidationErrors } from '../../../source/talosctl/validate-configuration.ts';
+import { parseValidationErrors, validateConfiguration } from '../../../source/talosctl/validate-configuration.ts';
 import { recorded } from '../../helpers/configurations.ts';
+import { answer } from '../../helpers/fake-runner.ts';
 
 const added = (document: string) => (text: string) => `${text.trimEnd()}\n---\napiVersion: v1alpha1\n${document}`;
 
@@ -59,3 +60,38 @@ it('parses errors of talosctl before 1.12.3, which do not name the document', ()
     { reason: expect.stringContaining('NewConfig'), line: expect.any(Number), isUnknown: true },
   ]);
 });
+
+describe('a refusal that quotes a value', () => {
+  const text = [
+    'apiVersion: v1alpha1',
+    'kind: ExtensionServiceConfig',
+    'name: nut-client',
+    'environment: ["PIN=123", "PASS=two\\twords"]',
+    'configFiles: [{content: MONITOR ups hunter, mountPath: /etc//upsmon.conf}]',
+  ].join('\n');
+  const reasonOf = (stderr: string) => parseValidationErrors(stderr, text, [])[0]?.reason;
+
+  it.each(['123', 'ups hunter', String.raw`PASS=two\twords`])(
+    'hides %s, which is all or part of a hidden one',
+    (quote) => {
+      expect(reasonOf(`invalid value "${quote}"`)).toBe('invalid value "…"');
+    },
+  );
+
+  it.each(['nut-client', '/etc//upsmon.conf', 'running'])('keeps %s, which is no secret', (quote) => {
+    expect(reasonOf(`invalid value "${quote}"`)).toBe(`invalid value "${quote}"`);
+  });
+});
+
+it.each([
+  [1, 'open /dev/shm/talos-tui-a/configuration.yaml: no such file or directory', 'problem'],
+  [2, 'fatal error: runtime: out of memory', 'problem'],
+  [1, 'unknown machine type', '0.reason'],
+])(
+  'takes the exit code %i with "%s" for a refusal only if talosctl has judged the text',
+  async (exitCode, stderr, property) => {
+    const talosctl = { file: 'talosctl', leadingArguments: [], environment: {} };
+    const tools = { talosctl, run: async () => answer({ exitCode, stderr }), signal: new AbortController().signal };
+    expect(await validateConfiguration('version: v1alpha1', null, tools)).toHaveProperty(property);
+  },
+);

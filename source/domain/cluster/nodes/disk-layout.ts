@@ -12,9 +12,21 @@ export interface DiskPart {
   readonly partitionUuid: string | null;
 }
 
+/** A device that the kernel builds from other disks. */
+export interface StackedDevice {
+  /** Its own path comes first, and then its links. */
+  readonly paths: readonly string[];
+  /** `other` is e.g. the open side of an encrypted volume. */
+  readonly kind: 'LVM volume' | 'RAID array' | 'other';
+  readonly name: string;
+  /** The paths of the disks right below it. Talos names a partition by its disk. */
+  readonly disks: readonly string[];
+}
+
 /** What is on a node's disks. */
 export interface DiskLayout {
   readonly parts: readonly DiskPart[];
   /** The user volumes that are directories on EPHEMERAL. */
   readonly directories: readonly string[];
+  readonly stacked?: readonly StackedDevice[];
 }

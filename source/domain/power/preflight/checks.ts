@@ -14,6 +14,7 @@ import { checkKnownProblems } from '../../preflight/problems.ts';
 import { runChecks } from '../../preflight/run-checks.ts';
 import { formatStoragePassed } from '../../preflight/storage.ts';
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
+import { isValidating } from '../../preflight/validation.ts';
 import { checkConfigChanges, findPendingChangeNode, isRebootFree, stagedRebootTask } from '../apply.ts';
 import {
   isEtcdMemberLost,
@@ -31,6 +32,7 @@ import {
   checkWipedReplicas,
   listNodeOutages,
 } from '../outages.ts';
+import { findRollbackChange } from '../rollback.ts';
 import type { PowerCheck, PowerNodePlan, PowerRequest, PowerTask } from '../types.ts';
 import {
   buildQuorumWarnings,
@@ -40,6 +42,7 @@ import {
   checkWipeOptions,
   listStoppingApiServers,
 } from './cluster-checks.ts';
+import { checkStopAndBoot, isReadingStopOrBoot } from './next-boot-checks.ts';
 import {
   checkContainerSupport,
   checkKubeEndpointOutage,
@@ -106,12 +109,17 @@ function describePendingReads(
   const withUnreadDisks = going.find(
     ({ record }) => !isUnresponsive(record) && getDiskLayout(survey, record.address).status === 'loading',
   );
+  const withUnreadStates = going.find(({ record }) => isReadingStopOrBoot(input, task, record));
+  const unvalidated = going.find(({ record }) => {
+    const change = task.kind === 'rollback' && findRollbackChange(input, record);
+    return change && isValidating(input, change);
+  });
   return {
-    nodes: ofBoot,
+    nodes: ofBoot ?? (withUnreadStates ? `the workloads and volumes of ${withUnreadStates.name}` : null),
     wipe: withUnreadDisks ? `the volumes of ${withUnreadDisks.name}` : null,
     endpoint: configurationOf(needsClusterEndpoint || isRestartingApi(task, going) ? loading : null),
     kubernetes: survey.cluster.kubernetes.status === 'loading' && input.accessFailure === null ? 'Kubernetes' : null,
-    configuration: configurationOf(unmade),
+    configuration: configurationOf(unmade ?? unvalidated),
   };
 }
 
@@ -178,6 +186,7 @@ export function listPowerChecks(
       ...shared.nodes.findings,
       ...down.flatMap((one) => checkContainerSupport(downTask, one)),
       ...all((one) => checkNodeForTask(input, task, one)),
+      ...records.flatMap((record) => checkStopAndBoot(input, task, record)),
       ...(down.length === 0
         ? []
         : checkKnownProblems(input, { nodes: others, canBlock: false, checksApiServers: stopping.length > 0 })),
@@ -203,7 +212,7 @@ export function listPowerChecks(
     configuration:
       task.kind === 'apply'
         ? checkConfigChanges(input, addresses, going)
-        : all((one) => checkRollbackConfig(input, one)),
+        : all((one) => (task.kind === 'rollback' ? checkRollbackConfig(input, one) : [])),
     wipe: [
       ...(task.kind === 'reset' ? all(checkTalosIsTested) : []),
       ...(task.kind === 'reset' ? all((one) => checkWipedDisks(input, task, one)) : []),

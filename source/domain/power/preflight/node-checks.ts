@@ -12,7 +12,7 @@ import { checkClusterEndpoint, listClusterEndpoints } from '../../preflight/chec
 import { checkStage } from '../../preflight/check-nodes.ts';
 import { getVirtualIps } from '../../preflight/endpoint.ts';
 import { makeFinding, makeWarning, warnAbout } from '../../preflight/finding.ts';
-import { checkNextBoot, findRollbackTarget } from '../../preflight/next-boot.ts';
+import { checkNextBoot } from '../../preflight/next-boot.ts';
 import { checkSurveyPendingConfig } from '../../preflight/pending.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import { chooseTalosctl } from '../../preflight/planned-commands.ts';
@@ -26,7 +26,7 @@ import { findKubeDefaultChanges, formatPinImagesRemedy } from '../../upgrade-k8s
 import { isRebootFree, stagedRebootTask } from '../apply.ts';
 import { isWaitingForTalosctl, type NodeGoingDown } from '../going-down.ts';
 import { checkKexec } from '../kexec.ts';
-import { checkRollbackBoot, checkRollbackVersion } from '../rollback.ts';
+import { checkRollbackBoot, checkRollbackVersion, findRollbackChange, getOldestTarget } from '../rollback.ts';
 import { isStateWiped, isSystemDiskWiped, type PowerCommandTask, type PowerTask } from '../types.ts';
 
 export function checkSessionAccess(input: PlanInput, { kind }: PowerTask): readonly Finding[] {
@@ -126,26 +126,27 @@ function checkRebootMode(
  * not report its previous version, so without a record the oldest possible one is assumed and the user may override.
  */
 export function checkRollbackConfig(input: PlanInput, { record, name }: NodeGoingDown): readonly Finding[] {
-  const version = getTalosVersion(record);
-  const minor = version === null ? null : getMinorVersion(version);
-  const previous = minor === null ? null : getNextMinor(minor, hasFeature('skippingUpgrade', version) ? -2 : -1);
-  // If `isRead` is set, the rollback boots the version that is already running.
-  if (previous === null || findRollbackTarget(input, record)?.isRead) return [];
+  const change = findRollbackChange(input, record);
+  if (!change) return [];
+  const minor = getMinorVersion(change.from);
+  const previous = getMinorVersion(getOldestTarget(change)) ?? '';
   const { configuration } = getNodeSurvey(input.survey, record.address);
   // While the configuration loads, the check has the status `reading`.
   if (configuration.status === 'loading') return [];
-  const found = checkRollbackBoot(input, record, name, `v${previous}.0`);
+  const found = checkRollbackBoot(input, record, change);
   const minSafeMinor = getNextMinor(previous);
   const safeMinors = minSafeMinor === minor ? minor : `${minSafeMinor} or ${minor}`;
-  const remedy = `continue only if ${name} ran Talos ${safeMinors} before its last upgrade, too`;
+  const otherwise = `, or continue only if ${name} ran Talos ${safeMinors} before its last upgrade, too`;
+  const remedy = `${formatPinImagesRemedy()}${change.isAssumed ? otherwise : ''}`;
   const unknown = `unknown whether a rollback changes the Kubernetes version of ${name}`;
   return [
     ...found,
-    ...findKubeDefaultChanges(input, [{ address: record.address, to: previous }]).map(({ kind, message }) =>
-      makeFinding('blocked', `${name}: ${message}`, `${formatPinImagesRemedy()}, or ${remedy}`, {
-        address: record.address,
-        key: `kubernetes-version/${kind}`,
-      }),
+    ...(previous === minor ? [] : findKubeDefaultChanges(input, [{ address: record.address, to: previous }])).map(
+      ({ kind, message }) =>
+        makeFinding('blocked', `${name}: ${message}`, remedy, {
+          address: record.address,
+          key: `kubernetes-version/${kind}`,
+        }),
     ),
     ...(found.length === 0 && getLoadError(configuration)
       ? warnAbout(record.address, 'documents-unknown', unknown, null)

@@ -8,6 +8,7 @@ import { describeUntestedTalos, untestedTalosKey } from '../../talos/tested-mino
 import type { NodeGoingDown } from '../going-down.ts';
 import { getDiskLayout, getNodeWipe, getPartName, isSystemVolume, type NodeWipe } from '../node-wipe.ts';
 import { isRejoiningAfterReset, isSystemDiskWiped, type ResetTask } from '../types.ts';
+import { nameStackLoss } from '../wipe-text.ts';
 
 export function checkTalosIsTested({ record, name }: NodeGoingDown): readonly Finding[] {
   const reason = describeUntestedTalos(name, getTalosVersion(record));
@@ -37,7 +38,10 @@ function checkUnnamedDisks(task: ResetTask, { record, name }: NodeGoingDown, wip
 /** Talos takes any disk but the system disk for a user disk, whatever it holds. */
 function checkUserDisks(task: ResetTask, { record, name }: NodeGoingDown, wipe: NodeWipe): readonly Finding[] {
   if (isSystemDiskWiped(task)) return [];
-  return wipe.wiped
+  const stacked = wipe.stacks
+    .filter(({ isDestroyed }) => isDestroyed)
+    .flatMap(({ volumes, disks }) => volumes.map((part) => ({ ...part, disk: disks.join(' and ') })));
+  return [...wipe.wiped, ...stacked]
     .filter((part) => isSystemVolume(part) && part.disk !== wipe.systemDisk && !task.labels.includes(getPartName(part)))
     .map((part) =>
       makeFinding(
@@ -47,6 +51,21 @@ function checkUserDisks(task: ResetTask, { record, name }: NodeGoingDown, wipe: 
         { address: record.address },
       ),
     );
+}
+
+/** The user has named a disk, and may not know what is built on it. */
+function warnOfStackLosses({ record: { address }, name }: NodeGoingDown, { stacks }: NodeWipe): readonly Finding[] {
+  return stacks.flatMap((loss) => {
+    const subject = nameStackLoss(loss);
+    if (subject === null) return [];
+    const effect = loss.isDestroyed
+      ? `destroys ${subject}`
+      : `takes a disk from ${subject}, which survives only as a mirror`;
+    const reason = `wiping ${loss.disks.join(' and ')} on ${name} ${effect}`;
+    return makeWarning({ id: `stack/${loss.device.name}`, extent: Number(loss.isDestroyed) }, reason, null, {
+      address,
+    });
+  });
 }
 
 /** Checks the choice of what to wipe against what is on the node's disks. */
@@ -61,7 +80,11 @@ export function checkWipedDisks({ survey }: PlanInput, task: ResetTask, going: N
     return [makeFinding('blocked', reason, error.hint, { address, key: 'volumes-unknown' })];
   }
   const wipe = getNodeWipe(survey, task, record);
-  const findings = [...checkUnnamedDisks(task, going, wipe), ...checkUserDisks(task, going, wipe)];
+  const findings = [
+    ...checkUnnamedDisks(task, going, wipe),
+    ...checkUserDisks(task, going, wipe),
+    ...warnOfStackLosses(going, wipe),
+  ];
   const isEmpty = wipe.systemDisk !== null && wipe.wiped.length === 0;
   if (isRejoiningAfterReset(task) && wipe.marks.length === 0 && !isEmpty) {
     const reason = `a failed wipe of ${name} would go unnoticed, because Talos reports no UUID for what is wiped`;

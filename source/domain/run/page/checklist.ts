@@ -27,6 +27,7 @@ function getRowName({ subject: { kind, app }, node }: Difference): RowName {
   if (kind === 'API server' || (kind === 'static pod' && app?.startsWith('kube-system/'))) return 'control plane';
   if (kind === 'pod network' || (app && isNetworkWorkload(app))) return 'pod network';
   if (kind === 'disk' || kind === 'volume' || (app && storageAppPattern.test(app))) return 'storage';
+  if (kind === 'container' || kind === 'virtual machine') return 'apps';
   return app || node === null ? 'apps' : 'Talos';
 }
 

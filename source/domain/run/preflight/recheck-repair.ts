@@ -11,6 +11,7 @@ import { checkStage } from '../../preflight/check-nodes.ts';
 import { type EtcdBlockers, findEtcdBlockers } from '../../preflight/etcd.ts';
 import { findPinBlocker } from '../../preflight/etcd-storage.ts';
 import { formatFindingWithRemedy, isWarning } from '../../preflight/finding.ts';
+import { listHostedWorkloads, nameHostedWorkload } from '../../preflight/hosted.ts';
 import { getDefaultBootVersion } from '../../preflight/next-boot.ts';
 import { checkConfigForOlderTalos } from '../../preflight/older-talos.ts';
 import { checkSurveyPendingConfig } from '../../preflight/pending.ts';
@@ -30,6 +31,7 @@ import { getCurrentStep, isFinishingUpgrade } from '../machine/transitions.ts';
 import type { PendingConfirmation, RunAction, RunState } from '../types.ts';
 import { captureStateBefore } from './cordons.ts';
 import { findApiServerBlocker } from './etcd.ts';
+import { checkVolumesOfStep } from './held-boot.ts';
 import { toQuestionWarnings } from './question-warnings.ts';
 
 export interface RecheckContext extends CurrentStep {
@@ -81,6 +83,9 @@ export function recheckRestart(context: RecheckContext, action: RestartAction): 
     ...listOtherUpgrades(restart).map(formatFindingWithRemedy),
     ...withoutNulls(etcd.unknown, etcd.breaks),
     ...findApiServerBlockers(restart),
+    ...checkVolumesOfStep(context.run, action, input)
+      .filter((finding) => !isWarning(finding))
+      .map(formatFindingWithRemedy),
     ...unbootable,
     ...unreadable.map((one) => formatFindingWithRemedy({ ...one, remedy: one.fix ?? one.remedy })),
     ...withoutNulls(...goingBack.map((step) => findEtcdPinBlocker(input, step, step.node === node))),
@@ -262,6 +267,7 @@ function buildRestartConfirmation(
   const drain = planRepairDrain(restart, action);
   const command = planCommandOnNode(input, record, buildRestartArgs(restart, action));
   if (!before || !command) return null;
+  const hosted = listHostedWorkloads(input.survey, node.address).map(nameHostedWorkload);
   const goingDown = {
     role,
     memberId: before.memberId,
@@ -272,12 +278,14 @@ function buildRestartConfirmation(
     before,
     command: drain.isDrained ? { ...command, drainByRun: 'all' } : command,
     does: [],
+    ...(hosted.length > 0 && { hosted }),
     meanwhile: describeAvailability(input.etcd, goingDown, input.nodes),
     ...getEtcdSpare(input.etcd, goingDown.address),
     ...toQuestionWarnings([
       ...toWarnings('nodes', checkStageAndEndpoints(restart).filter(isWarning)),
       ...toWarnings('nodes', checkSurveyPendingConfig(input.survey, node)),
       ...toWarnings('nodes', checkChangingNodes(input, [node.address])),
+      ...toWarnings('nodes', checkVolumesOfStep(restart.run, action, input).filter(isWarning)),
       ...etcdWarnings,
       ...toWarnings('nodes', action === 'rollback' ? checkKexec(input, { kind: action }, record) : []),
       ...listVersionWarnings(restart, action),

@@ -1,13 +1,17 @@
 import { getLastValue } from '../../base/loaded.ts';
+import { getTalosVersion } from '../../cluster/nodes/node-facts.ts';
 import { stagedRebootTask } from '../../power/apply.ts';
 import { buildPowerPlan } from '../../power/make-power-plan.ts';
 import { getNodeWipe } from '../../power/node-wipe.ts';
+import { findRollbackChange } from '../../power/rollback.ts';
 import type { PowerCheck } from '../../power/types.ts';
 import { getEtcdSpare } from '../../preflight/availability.ts';
 import { formatFindingWithRemedy, isWarning } from '../../preflight/finding.ts';
 import { foldWarnings } from '../../preflight/fold-warnings.ts';
+import { nameHostedWorkload } from '../../preflight/hosted.ts';
 import type { Check, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import type { Finding } from '../../preflight/survey.ts';
+import type { TalosSwitch } from '../../preflight/validation.ts';
 import { type KeyedWarning, makeKeyedWarning } from '../../preflight/warning-keys.ts';
 import { compareVersions } from '../../talos/versions.ts';
 import { buildUpgradePlan } from '../../upgrade/make-plan.ts';
@@ -75,6 +79,19 @@ function checkRemainingNodes(run: RunState, input: PlanInput): readonly RunCheck
   return buildUpgradePlan({ ...input, choices: { ...choices, target, sequence: rest, leftOut } }).checks;
 }
 
+/** The changes of version that the run has yet to make, whose configurations a check needs validated. */
+export function listRemainingChanges({ plan, at }: RunState, input: PlanInput): readonly TalosSwitch[] {
+  return plan.nodes.slice(at).flatMap((node) => {
+    const record = input.nodes.find(({ address }) => address === node.address);
+    const { kind } = node.task ?? plan.task;
+    const from = record && getTalosVersion(record);
+    if (!record || !from) return [];
+    if (kind === 'rollback' && !isRollbackOfDowngrade(node)) return findRollbackChange(input, record) ?? [];
+    if (kind !== 'upgrade' && kind !== 'rollback') return [];
+    return { name: node.name, address: node.address, from, to: node.toVersion, isInstalled: kind === 'upgrade' };
+  });
+}
+
 /** Returns, for each override, whether its blocker is gone. Storage overrides are tracked by the storage wait. */
 export function getOverrideObsoleteFlags(run: RunState, input: PlanInput): readonly boolean[] {
   const overrides = getActiveOverrides(run.plan);
@@ -114,7 +131,7 @@ type StepContext = Omit<RecheckContext, 'plan'>;
 /** A new plan for one node, and what its task adds to the checks. */
 interface Replanned {
   readonly checks: readonly RunCheck[];
-  readonly planned: Pick<NodePlan, 'command' | 'meanwhile'> | undefined;
+  readonly planned: Pick<NodePlan, 'command' | 'meanwhile' | 'hosted'> | undefined;
   readonly blocked: readonly string[];
   readonly warnings: readonly KeyedWarning[];
   readonly does?: readonly string[];
@@ -138,7 +155,8 @@ function concludeRecheck({ node, task, input, bootId }: StepContext, own: Replan
   const { command, meanwhile } = planned;
   const warnings = toQuestionWarnings([...foldWarnings(checks, input.nodes), ...own.warnings]);
   const spare = meanwhile.length > 0 && getEtcdSpare(input.etcd, node.address);
-  return { blocked, found: { before, command, does, meanwhile, ...spare, ...warnings }, checks };
+  const hosted = planned.hosted && { hosted: planned.hosted.map(nameHostedWorkload) };
+  return { blocked, found: { before, command, does, meanwhile, ...hosted, ...spare, ...warnings }, checks };
 }
 
 function findCordon({ node, input }: StepContext): boolean | null | undefined {

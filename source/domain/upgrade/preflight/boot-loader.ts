@@ -6,9 +6,10 @@ import { makeFinding, makeWarning, warnAbout } from '../../preflight/finding.ts'
 import { checkNextBoot } from '../../preflight/next-boot.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey, type NodeSurvey } from '../../preflight/survey.ts';
+import { isJudgedByTarget } from '../../preflight/validation.ts';
 import { isBootedWithUki, isImageOverwritten } from '../../talos/boot-entries.ts';
 import { hasFeature } from '../../talos/talos-features.ts';
-import { getUpgradeTargets, type UpgradeRule } from './check.ts';
+import { getUpgradeTargets, listVersionChanges, type UpgradeRule } from './check.ts';
 
 const bootLoaderSubjectText = 'the boot loader';
 const boardArgumentPrefix = 'talos.board=';
@@ -35,6 +36,7 @@ function checkKernelArgsConflict(node: NodePlan, survey: NodeSurvey, input: Plan
   const isInstalling = platform === null || selfInstallPlatforms.includes(platform);
   if (!grubUsesImageArguments || extraKernelArguments.length === 0 || !isInstalling) return [];
   if (hasFeature('kernelArgsValidation', to) === false) return [];
+  if (listVersionChanges({ nodes: [node] }).some((change) => isJudgedByTarget(input, change))) return [];
   return [
     makeFinding(
       'blocked',

@@ -1,7 +1,9 @@
 import { findNodeMemberId } from '../../cluster/nodes/node-facts.ts';
 import type { CheckResult } from '../../preflight/finding.ts';
+import { isCriDown } from '../../preflight/installer-namespace.ts';
 import type { NodePlan, PlanInput, TalosUpgradeStep, UpgradePath } from '../../preflight/plan.ts';
 import type { DownNode } from '../../preflight/policy.ts';
+import type { TalosSwitch } from '../../preflight/validation.ts';
 
 /** The checks receive the upgrade step and the plan for each node, besides the state of the cluster. */
 export interface PlanDraft {
@@ -20,11 +22,20 @@ export function listTargetsGoingDown({ nodes, etcd }: PlanInput, draft: PlanDraf
     const { name, role, address } = node;
     const record = role === 'worker' ? undefined : nodes.find((one) => one.address === address);
     const memberId = record ? findNodeMemberId(record, etcd) : null;
-    return { ...node, loss: { name, role, memberId, leaves: false, down: [], left: [] } };
+    return {
+      ...node,
+      isCriDown: record !== undefined && isCriDown(record),
+      loss: { name, role, memberId, leaves: false, down: [], left: [] },
+    };
   });
 }
 
 /** Returns the nodes to upgrade in this step, in order. */
-export function getUpgradeTargets({ nodes }: PlanDraft): readonly NodePlan[] {
+export function getUpgradeTargets({ nodes }: Pick<PlanDraft, 'nodes'>): readonly NodePlan[] {
   return nodes.filter(({ part }) => part === 'upgrade');
 }
+
+export const listVersionChanges = (plan: Pick<PlanDraft, 'nodes'>): readonly TalosSwitch[] =>
+  getUpgradeTargets(plan).flatMap(({ name, address, from, to, isRollback }) =>
+    from && to && from !== to ? { name, address, from, to, isInstalled: !isRollback } : [],
+  );

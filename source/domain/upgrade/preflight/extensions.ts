@@ -135,11 +135,13 @@ function checkStorageExtensions(node: NodePlan, { survey }: PlanInput): readonly
   });
 }
 
-/** GRUB takes its kernel arguments from the machine configuration, unless grubUseUKICmdline is set. */
+/** GRUB takes its kernel arguments from the machine configuration, unless grubUseUKICmdline is set or implied. */
 function checkKernelArgumentEdits(node: NodePlan, { survey }: PlanInput): readonly Finding[] {
   const { security, configuration } = getNodeSurvey(survey, node.address);
   const { bootedWithUki, secureBoot } = getLastValue(security) ?? {};
-  const usesImage = bootedWithUki || secureBoot || getLastValue(configuration)?.grubUsesImageArguments;
+  const { grubUsesImageArguments, lacksInstall } = getLastValue(configuration) ?? {};
+  const isImplied = lacksInstall && hasFeature('imageArgumentsWithoutInstall', node.to);
+  const usesImage = bootedWithUki || secureBoot || grubUsesImageArguments || isImplied;
   if (usesImage || !getImageEdits(node).some(({ kind }) => kind === 'argument')) return [];
   const reason = `${node.name} would ignore the kernel arguments of its image, unless it boots with systemd-boot`;
   const fix = 'first set grubUseUKICmdline: true (Talos 1.12 and newer), or use extraKernelArgs instead';

@@ -1,12 +1,12 @@
-import { lookWithTalosTui } from '../../advice/steps.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { getLastValue } from '../../base/loaded.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
-import { findPinBlocker, findPinnedEtcd, findStorageMinor } from '../../preflight/etcd-storage.ts';
+import { checkEtcdStorage } from '../../preflight/etcd-storage.ts';
 import { type CheckResult, makeFinding, makeWarning } from '../../preflight/finding.ts';
 import { checkConfigForOlderTalos } from '../../preflight/older-talos.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
+import { isJudgedByTarget, isValidating } from '../../preflight/validation.ts';
 import { isBootedWithUki } from '../../talos/boot-entries.ts';
 import { compareMinors, getMinorVersion } from '../../talos/minor-versions.ts';
 import { hasFeature } from '../../talos/talos-features.ts';
@@ -29,7 +29,14 @@ function checkConfig(node: NodePlan, input: PlanInput): readonly Finding[] {
   const record = input.nodes.find((one) => one.address === address);
   if (!record || !from || !to || isConfigLoading(input, node)) return [];
   const provenDigest = findProvenDigest(input.survey, record, to);
-  return checkConfigForOlderTalos(input.survey, { name, address, from, to, provenDigest, isInstalled: !isRollback });
+  const change = { name, address, from, to, isInstalled: !isRollback };
+  // The tables would block for a moment although talosctl then accepts.
+  if (isValidating(input, change)) return [];
+  return checkConfigForOlderTalos(input.survey, {
+    ...change,
+    provenDigest,
+    isValidated: isJudgedByTarget(input, change),
+  });
 }
 
 /** Before 1.10, only the installers for Secure Boot carry an image that systemd-boot can start. */
@@ -60,37 +67,17 @@ export function checkGoingBack(input: PlanInput, draft: PlanDraft): readonly Fin
   ];
 }
 
-/** Talos 1.13 passes flags that etcd 3.7 has removed. */
-const newestPinnedEtcd = '3.6';
-
-/** An older etcd cannot open the storage of a newer one. A pinned etcd starts in place of the bundled one. */
-function checkEtcdOfNode(node: NodePlan, input: PlanInput, { step }: PlanDraft): readonly Finding[] {
-  const { name, address, to } = node;
-  const bundled = isGoingToOlderMinor(node) ? step?.etcd?.to : undefined;
-  const pinned = findPinnedEtcd(input, node);
-  const block = (reason: string, remedy: string) => [makeFinding('blocked', reason, remedy, { address })];
-  if (bundled && pinned && compareMinors(pinned, newestPinnedEtcd) > 0)
-    return block(
-      `the configuration of ${name} pins etcd ${pinned}, which Talos ${to} cannot start`,
-      'remove the pin first',
-    );
-  const next = pinned ?? bundled;
-  const stored = findStorageMinor(input);
-  if (!next || (stored !== null && compareMinors(stored, next) <= 0)) return [];
-  const downgrade = (verb: 'validate' | 'enable'): string =>
-    input.advise({ action: 'downgrade etcd', node, verb, to: next });
-  const steps = `take an etcd snapshot; run ${downgrade('validate')}, then ${downgrade('enable')}; plan again once ${input.advise(lookWithTalosTui('etcd'))} shows storage ${next}`;
-  return block(
-    findPinBlocker(input, node) ?? `etcd ${next} of Talos ${to} cannot read the storage of etcd ${step?.etcd?.from}`,
-    `${pinned ? 'change the pin, or ' : ''}${steps}. Workers can go back without that`,
-  );
-}
-
 /** Blocks the first control plane whose etcd would not start. */
 export const checkEtcdDowngrade = (input: PlanInput, draft: PlanDraft): readonly Finding[] =>
   getUpgradeTargets(draft)
     .filter(({ role }) => role !== 'worker')
-    .flatMap((node) => checkEtcdOfNode(node, input, draft))
+    .flatMap((node) =>
+      checkEtcdStorage(
+        input,
+        { ...node, to: node.to ?? '' },
+        isGoingToOlderMinor(node) ? (draft.step?.etcd ?? null) : null,
+      ),
+    )
     .slice(0, 1);
 
 /** What the upgrade has broken must not block the way back. Quorum, the API servers and the data have their own checks. */

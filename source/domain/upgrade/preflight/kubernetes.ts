@@ -15,11 +15,17 @@ import {
 import { findStuckBootReason } from '../../preflight/availability.ts';
 import { nodeListPlaces } from '../../preflight/check-nodes.ts';
 import { makeFinding, makeOverridableBlocker, makeWarning } from '../../preflight/finding.ts';
+import {
+  formatKubernetesRange,
+  listBootedKubernetes,
+  listUnsupportedKubernetes,
+} from '../../preflight/kubernetes-range.ts';
 import { filterNodesWithFinding, getKubernetesNodeName, getRegistration } from '../../preflight/kubernetes-state.ts';
 import type { KubernetesUpgradeStep, NodePlan, PlanInput, TalosUpgradeStep } from '../../preflight/plan.ts';
 import type { Finding } from '../../preflight/survey.ts';
-import { compareMinors, getMinorVersion } from '../../talos/minor-versions.ts';
-import { findRelease, type MinorRange } from '../../talos/releases.ts';
+import { getMinorVersion } from '../../talos/minor-versions.ts';
+import { findRelease } from '../../talos/releases.ts';
+import { hasFeature } from '../../talos/talos-features.ts';
 import { findKubeDefaultChanges, formatPinImagesRemedy } from '../../upgrade-k8s/talos-default.ts';
 import { getUpgradeTargets, type PlanDraft, type UpgradeRule } from './check.ts';
 
@@ -103,30 +109,26 @@ function buildKubernetesFirstBlocker({ from, to, why }: KubernetesUpgradeStep, a
   return makeFinding('blocked', reason, `run ${advise({ action: 'upgrade Kubernetes', to: to })}, then plan again`);
 }
 
-function isInMinorRange(version: string, { oldest, newest }: MinorRange): boolean {
-  const minor = getMinorVersion(version);
-  return minor !== null && compareMinors(minor, oldest) >= 0 && compareMinors(minor, newest) <= 0;
-}
-
-const formatKubernetesRange = ({ oldest, newest }: MinorRange): string => `Kubernetes ${oldest} to ${newest}`;
-
 /**
- * Checks every kubelet, not just the oldest one that the path is based on. A patch upgrade within the running minor
- * only warns, because it makes nothing worse and may lead to a Talos that supports the version.
+ * Checks every kubelet and every image that a boot checks, not just the oldest version that the path is based on. A patch upgrade
+ * within the running minor only warns, because it makes nothing worse and may lead to a Talos that supports the version.
  */
-function checkVersionsInRange(input: PlanInput, { from, to }: TalosUpgradeStep, range: MinorRange): readonly Finding[] {
+function checkVersionsInRange(input: PlanInput, { from, to }: TalosUpgradeStep): readonly Finding[] {
   const isSameMinor = getMinorVersion(from) === getMinorVersion(to);
-  const versions = [...new Set(input.nodes.map(getKubernetesVersion).filter((version) => version !== null))];
-  return versions
-    .filter((version) => !isInMinorRange(version, range))
-    .map((version) =>
-      makeFinding(
-        isSameMinor ? 'warning' : 'blocked',
-        `Talos ${to} works with ${formatKubernetesRange(range)}, but the cluster runs ${version}`,
-        isSameMinor ? 'continue to a Talos that works with it' : 'choose a Talos that works with it',
-        { topics: `out-of-range/${version}` },
-      ),
-    );
+  const versions = [
+    ...input.nodes.flatMap((node) => getKubernetesVersion(node) ?? []),
+    ...(hasFeature('kubernetesCheckAtBoot', to) ? input.nodes : []).flatMap((node) =>
+      listBootedKubernetes(input.survey, node),
+    ),
+  ];
+  return listUnsupportedKubernetes(input, to, versions).map(({ version, supported }) =>
+    makeFinding(
+      isSameMinor ? 'warning' : 'blocked',
+      `Talos ${to} works with ${supported}, but the cluster runs ${version}`,
+      isSameMinor ? 'continue to a Talos that works with it' : 'choose a Talos that works with it',
+      { topics: `out-of-range/${version}` },
+    ),
+  );
 }
 
 function warnUnknownVersions(input: PlanInput, { nodes }: PlanDraft): readonly Finding[] {
@@ -143,7 +145,7 @@ function checkKubernetesSupport(input: PlanInput, draft: PlanDraft): readonly Fi
   if (first?.kind === 'kubernetes') return [buildKubernetesFirstBlocker(first, input.advise)];
   if (!draft.step) return [];
   const range = findRelease(input.releases, draft.step.to)?.kubernetesRange ?? null;
-  if (range) return [...checkVersionsInRange(input, draft.step, range), ...warnUnknownVersions(input, draft)];
+  if (range) return [...checkVersionsInRange(input, draft.step), ...warnUnknownVersions(input, draft)];
   const reason = `could not check: unknown which Kubernetes versions Talos ${draft.step.to} works with`;
   return [makeWarning('range-unknown', reason, 'check its release notes'), ...warnUnknownVersions(input, draft)];
 }

@@ -1,13 +1,16 @@
 import { formatAllCount } from '../../base/count-text.ts';
 import { getLoadError } from '../../base/loaded.ts';
 import { type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
+import { describePendingRead, withoutSilentNodes } from '../../preflight/answers.ts';
 import { checkNodes, type NodeOutcome } from '../../preflight/check-nodes.ts';
 import { makeFinding, makeWarning } from '../../preflight/finding.ts';
+import { checkAwaitedVolumes, isReadingVolumes } from '../../preflight/held-boot.ts';
+import { isReadingHosted, warnOfHostedWorkloads } from '../../preflight/hosted.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import { getNodeSurvey } from '../../preflight/survey.ts';
 import { findPendingImageFact } from '../running-image.ts';
-import type { UpgradeRule } from './check.ts';
+import { getUpgradeTargets, type UpgradeRule } from './check.ts';
 
 /** A node that already runs the target version may still run a different image. */
 function checkImageKnown(input: PlanInput, node: NodeRecord): NodeOutcome {
@@ -42,5 +45,20 @@ export const nodesCheck: UpgradeRule = (input, draft) => {
   const result = checkNodes(input, checked, upgradePolicy, ({ record, part }) =>
     part === 'not known' ? checkImageKnown(input, record) : null,
   );
-  return { passed, ...result };
+  const going = withoutSilentNodes(getUpgradeTargets(draft), input).flatMap(({ address, name, to }) => {
+    const record = nodes.find((node) => node.address === address);
+    return record ? { address, name, record, boot: { version: to, mayBlock: true } } : [];
+  });
+  const unread = going.filter(
+    ({ record, boot }) => isReadingVolumes(input, record, boot) || isReadingHosted(input.survey, record),
+  );
+  return {
+    passed,
+    findings: [
+      ...result.findings,
+      ...going.flatMap(({ record, boot }) => checkAwaitedVolumes(input, record, boot)),
+      ...going.flatMap(({ record }) => warnOfHostedWorkloads(input.survey, record)),
+    ],
+    reading: result.reading ?? describePendingRead('the workloads and volumes', unread),
+  };
 };

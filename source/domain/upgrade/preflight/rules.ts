@@ -14,6 +14,7 @@ import { bootLoaderCheck } from './boot-loader.ts';
 import { certificateCheck } from './certificate.ts';
 import type { PlanDraft, UpgradeRule } from './check.ts';
 import { getUpgradeTargets } from './check.ts';
+import { configurationCheck } from './configuration.ts';
 import { cordonsCheck, drainCheck } from './drain.ts';
 import { clusterEndpointCheck, endpointCheck } from './endpoint.ts';
 import { etcdCheck, etcdVersionCheck } from './etcd.ts';
@@ -135,4 +136,5 @@ export const upgradeCheckRules: Readonly<Record<CheckId, UpgradeRule>> = {
   'image-pulled': forInstallations(imagePulledCheck),
   'boot-loader': forInstallations(bootLoaderCheck),
   space: forInstallations(spaceCheck),
+  configuration: configurationCheck,
 };

@@ -1,4 +1,6 @@
 import { secondMs } from '../../../domain/base/duration.ts';
+import { getTalosVersion } from '../../../domain/cluster/nodes/node-facts.ts';
+import { configuredFacts } from '../../../domain/preflight/configured-facts.ts';
 import { hasQuotedField } from '../../../domain/preflight/older-talos.ts';
 import type { PlannedCommand } from '../../../domain/preflight/plan.ts';
 import {
@@ -13,15 +15,17 @@ import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/pl
 import { isImagePullNeeded } from '../../../domain/run/preflight/early-check.ts';
 import { isMemberListRequired } from '../../../domain/run/preflight/etcd.ts';
 import { withWarnings } from '../../../domain/run/preflight/question-warnings.ts';
-import { recheckStep } from '../../../domain/run/preflight/recheck.ts';
+import { listRemainingChanges, recheckStep } from '../../../domain/run/preflight/recheck.ts';
 import { getBootIdToKeep } from '../../../domain/run/preflight/since-check.ts';
 import type { RunAction, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { isRollbackOfDowngrade } from '../../../domain/run/undo/downgrade.ts';
 import type { SettlingInput } from '../../../domain/run/verify/settling.ts';
+import { hasFeature } from '../../../domain/talos/talos-features.ts';
 import { getReadingTerms } from '../../../talosctl/readings/table.ts';
 import { toReadResults } from '../../batches.ts';
 import { resolveTarget, verifyMachineIdentity } from '../../find-machine.ts';
 import { abortableDelay, raceWithAbort } from '../../pause.ts';
+import { rereadConfiguredFacts, rereadNodeFact } from '../../preflight/read-configured-facts.ts';
 import { readDiskLayouts } from '../../preflight/read-disk-layouts.ts';
 import { readInstallerStatus } from '../../preflight/read-installer.ts';
 import { findStaleEtcdListBlocker, refreshLiveData } from '../../preflight/read-live.ts';
@@ -34,6 +38,7 @@ import { findControllerAtWork } from './other-runs.ts';
 import { pullNodeImages } from './prepare.ts';
 import {
   abortedMessage,
+  getCurrentPlanInput,
   hasClusterFacts,
   readWithRetries,
   refreshClusterFacts,
@@ -158,6 +163,23 @@ async function readCheckData(
   return null;
 }
 
+/**
+ * Reads what the node's configuration makes it run and wait for. Only a change of version reads the whole survey again.
+ * An older Talos gains neither without a reboot, so its configuration is read again only for a rollback.
+ */
+async function readStopAndBoot(
+  options: HandlerOptions,
+  node: RunPlanNode,
+  action: RunAction,
+  signal: AbortSignal,
+): Promise<void> {
+  const record = options.cluster.getState().nodes.byId[node.address];
+  if (!record || !infoByAction[action].takesDown || changesVersion(node, action)) return;
+  if (action === 'rollback' || hasFeature('hostedContainers', getTalosVersion(record)))
+    await rereadNodeFact(options, 'configuration', node.address, signal);
+  await rereadConfiguredFacts(options, configuredFacts, node.address, signal);
+}
+
 /** Returns whether the places of quoted fields have changed. */
 async function locateNewFields({ surveyStore, locateFields }: HandlerOptions): Promise<boolean> {
   const { fieldPlaces } = surveyStore.getState();
@@ -188,7 +210,12 @@ export async function runStepCheck(
     readBootId(options, node, signal),
     infoByAction[action].takesDown ? readGuarded() : null,
     action === 'reset' ? readDiskLayouts(options, [node.address], signal) : null,
+    readStopAndBoot(options, node, action, signal),
   ]);
+  await raceWithAbort(
+    options.validateForTarget(listRemainingChanges(state, getCurrentPlanInput(options, state.plan.choices))),
+    signal,
+  );
   // Any step but an upgrade may be a repair, and relies on the last known values.
   const blocker =
     unread !== null && changesVersion(node, action)

@@ -7,6 +7,7 @@ import { getKeptForecast } from '../../../domain/forecast/forecast.ts';
 import type { Placement } from '../../../domain/forecast/placement.ts';
 import { withoutAcceptedStarts } from '../../../domain/forecast/start-first.ts';
 import type { DrainForecast } from '../../../domain/forecast/types.ts';
+import { formatFindingWithRemedy, isWarning } from '../../../domain/preflight/finding.ts';
 import { listPastClients } from '../../../domain/preflight/survey.ts';
 import { withDrainFirst } from '../../../domain/run/drain/drain-first.ts';
 import { describeJobWait, listAwaitedJobs, mayAwaitJobs } from '../../../domain/run/drain/job-wait.ts';
@@ -16,12 +17,14 @@ import { getKubeUpgrade, getTaskAt } from '../../../domain/run/machine/transitio
 import { isCoveredByRow, listRowWorkers, mergeForecasts } from '../../../domain/run/machine/worker-row.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
 import { findApiServerBlocker, isStepStoppingApiServer } from '../../../domain/run/preflight/etcd.ts';
+import { checkVolumesOfStep } from '../../../domain/run/preflight/held-boot.ts';
 import { getActiveOverrides } from '../../../domain/run/preflight/overrides.ts';
 import { findLaterWarnings, getOverrideObsoleteFlags } from '../../../domain/run/preflight/recheck.ts';
 import type { PendingConfirmation, RunAction, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { getAbsences, listAcceptedKeys } from '../../../domain/run/verify/comparison.ts';
 import { listNewProblems } from '../../../domain/run/verify/final-check.ts';
 import { findApiRestartBlocker } from '../../../domain/upgrade-k8s/step-blockers.ts';
+import { rereadConfiguredFacts } from '../../preflight/read-configured-facts.ts';
 import { refreshLiveData } from '../../preflight/read-live.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
 import type { ControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
@@ -65,7 +68,7 @@ function getPlacement({ surveyStore }: HandlerOptions): Placement | undefined {
 }
 
 /** Finds what somebody else is doing to the node, or has done since its check. */
-async function findOtherWork(
+async function findNodeBlocker(
   options: HandlerOptions,
   run: RunState,
   node: RunPlanNode,
@@ -74,11 +77,28 @@ async function findOtherWork(
 ): Promise<string | null> {
   // Once talosctl runs, the installer is its own.
   if (run.step?.isStarted || run.step?.install?.end === null) return null;
-  const [installer, boot] = await Promise.all([
+  const [installer, boot, volume] = await Promise.all([
     checkInstaller(options, node, action, signal),
     findBootSinceCheck(options, run, node, signal),
+    findUnreadyVolume(options, run, node, action, signal),
   ]);
-  return installer.blocker ?? boot;
+  return installer.blocker ?? boot ?? volume;
+}
+
+/** A volume may fail during the question or the drain. */
+async function findUnreadyVolume(
+  options: HandlerOptions,
+  run: RunState,
+  { address }: RunPlanNode,
+  action: RunAction,
+  signal: AbortSignal,
+): Promise<string | null> {
+  if (!infoByAction[action].takesDown || !(await rereadConfiguredFacts(options, ['volumes'], address, signal)))
+    return null;
+  const input = getCurrentPlanInput(options, run.plan.choices);
+  const findings = checkVolumesOfStep(withCurrentAddresses(run, input.nodes), action, input);
+  const blocker = findings.find((finding) => !isWarning(finding));
+  return blocker ? formatFindingWithRemedy(blocker) : null;
 }
 
 export function createClusterChecker(
@@ -165,13 +185,13 @@ export function createClusterChecker(
       if (upgrade && action === 'apply' && node.role !== 'worker') {
         return findApiRestartBlocker(upgrade, await planes.readAll(signal), currentNode(node));
       }
-      const [servers, otherWork] = await Promise.all([
+      const [servers, onNode] = await Promise.all([
         isStepStoppingApiServer(run, node) ? planes.readServers(signal, run.step?.isStarted) : null,
-        findOtherWork(options, run, currentNode(node), action, signal),
+        findNodeBlocker(options, run, currentNode(node), action, signal),
       ]);
       const server =
         servers && findApiServerBlocker(currentRun(run), currentNode(node), selectEtcd(cluster.getState()), servers);
-      return server ?? otherWork;
+      return server ?? onNode;
     },
     async compare(run, moment, isFresh, signal) {
       const comparison = await comparer.compare(currentRun(run), moment, isFresh, signal);

@@ -5,6 +5,7 @@ import { toWorkloadSubject } from '../../../domain/comparison/findings.ts';
 import type { InventorySources } from '../../../domain/comparison/inventory.ts';
 import type { NodeBaseline, WorkloadPod, WorkloadReading } from '../../../domain/comparison/types.ts';
 import { hasKernelDiskErrors } from '../../../domain/doctor/kernel/disk-events.ts';
+import { isFactConfigured } from '../../../domain/preflight/configured-facts.ts';
 import { getNodeSurvey } from '../../../domain/preflight/survey.ts';
 import type { RunNodeRef } from '../../../domain/run/types.ts';
 import type { ApiServerState } from '../../../domain/upgrade-k8s/serving.ts';
@@ -42,6 +43,26 @@ const listConfiguredModules = (
   getLastValue(getNodeSurvey(surveyStore.getState(), node.address).configuration)?.kernelModules ??
   [];
 
+const hostedKindsByPart = [
+  ['hostedContainers', 'container'],
+  ['hostedMachines', 'virtual machine'],
+] as const;
+
+function hasHosted(
+  { cluster, surveyStore }: HandlerOptions,
+  { node, baseline }: InventoryTarget,
+  [part, kind]: (typeof hostedKindsByPart)[number],
+): boolean {
+  if (baseline) return baseline.items.some((item) => item.kind === kind);
+  const record = cluster.getState().nodes.byId[node.address];
+  return record !== undefined && isFactConfigured(part, surveyStore.getState(), record);
+}
+
+function listIdleMachines({ surveyStore }: HandlerOptions, { node }: InventoryTarget): readonly string[] {
+  const { machines = [] } = getLastValue(getNodeSurvey(surveyStore.getState(), node.address).configuration) ?? {};
+  return machines.filter(({ startsAtBoot }) => !startsAtBoot).map(({ name }) => name);
+}
+
 export interface ReadingDepth {
   readonly isFull: boolean;
   /** The run only waits for time to pass, and reads again before it goes on. */
@@ -61,7 +82,7 @@ function areStaticPodsWell(
   );
 }
 
-/** Reads the static pods and API servers of these nodes, and with `isFull` their hardware, in one call for each part. */
+/** Reads the static pods, API servers, containers and virtual machines of these nodes, and with `isFull` their hardware, in one call for each part. */
 export async function readMachines(
   options: HandlerOptions,
   planes: ControlPlaneReader,
@@ -105,6 +126,13 @@ export async function readMachines(
       .filter((one) => !isWaiting || !areStaticPodsWell(options, one, before)),
     sharedAgeMs,
   );
+  for (const hosted of hostedKindsByPart) {
+    await read(
+      [hosted[0]],
+      targets.filter((target) => hasHosted(options, target, hosted)),
+      sharedAgeMs,
+    );
+  }
   if (isFull) {
     await read(hardwareParts, targets);
     await read(
@@ -171,6 +199,7 @@ export function createSourcesLookup(
       server: servers.get(address) ?? null,
       modules: getModules(parts.get(address) ?? emptyTabsState),
       configuredModules: listConfiguredModules(options, target),
+      idleMachines: listIdleMachines(options, target),
       muted: state.mutedKinds ?? [],
       mutes: state.incidents?.mutes,
     };

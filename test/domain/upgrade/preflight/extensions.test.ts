@@ -165,6 +165,14 @@ it('blocks kernel arguments that GRUB would ignore', () => {
   expect(check(edits)).toEqual(['passed']);
 });
 
+it.each([
+  ['v1.14.0', ['passed']],
+  ['v1.13.9', ['blocked', 'arguments']],
+])('knows whether %s gives GRUB the arguments of its image without machine.install', (to, expected) => {
+  const node = { security: ok({ secureBoot: false, bootedWithUki: false }), ...configured({ lacksInstall: true }) };
+  expect(check([addArgument('nomodeset')], node, {}, [], { to })).toEqual(expected);
+});
+
 describe('a plan with a changed schematic', () => {
   const next = 'ab'.repeat(32);
   const edits = [addExtension('iscsi-tools')];

@@ -28,6 +28,9 @@ export const readNode: NodeSurvey = {
   defaultVersion: ok(null),
   links: ok([]),
   cards: ok([]),
+  volumes: ok([]),
+  hostedContainers: ok([]),
+  hostedMachines: ok([]),
 };
 
 const readCluster: ClusterSurvey = {

@@ -136,6 +136,7 @@ function createCollaborators() {
       takeActive: vi.fn().mockResolvedValue(null),
     },
     note: vi.fn(),
+    validateForTarget: mock('validateForTarget', undefined),
     moves: noMoves,
     setCordon: mock('setCordon', undefined),
     evictPods: mock('evictPods', []),
