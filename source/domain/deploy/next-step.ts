@@ -227,7 +227,9 @@ function getBootstrapStep(
   const first = requested.find((one) => ready.includes(one)) ?? ready[0];
   if (!first || unresolved.length > 0) {
     const awaited = unresolved.length > 0 ? unresolved : controlPlanes;
-    return waitForEtcd(awaited, `Waiting until ${joinHostnames(awaited)} can start etcd`, now);
+    const isInstalling = awaited.every(({ situation }) => situation === 'installing');
+    const goal = isInstalling ? `Talos is installed on ${joinHostnames(awaited)}` : `${joinHostnames(awaited)} can start etcd`;
+    return waitForEtcd(awaited, `Waiting until ${goal}`, now);
   }
   // A machine that is still installing cannot be running a cluster yet.
   const silent = controlPlanes.filter(
