@@ -171,7 +171,9 @@ function describeGroup(
 /** Nodes with the same kind of fault share a clause, as do applications in the same state. */
 function getGroupKey({ subject, key, short, finding, excuse }: ClusterProblem): string {
   if (subject.kind !== 'node') return subject.kind === 'app' ? `app ${short}` : key;
-  return excuse === 'starting' ? excuse : `node ${finding?.key ?? short}`;
+  if (excuse === 'starting') return excuse;
+  // A node that is silent and one in maintenance mode have the same key.
+  return finding ? `node ${finding.name} ${finding.key}` : `node ${short}`;
 }
 
 const isQuorumOrDataLost = ({ finding }: ClusterProblem): boolean =>

@@ -91,3 +91,13 @@ it('does not call a node silent that is known to be in maintenance mode', () => 
   const problems = selectProblems(clusterOf([homelabNode('ryzen'), intel, homelabNode('m1mac')]));
   expect(answerForCluster({ ...calm, problems }).text).toBe('intel is in maintenance mode.');
 });
+
+it('does not say that a silent node is in maintenance mode because another one is', () => {
+  const intel = homelabNode('intel', {}, { contact: failingContact(2), isInMaintenance: true });
+  const worker = homelabNode('m1mac', { machineType: 'worker', etcdMemberId: null }, { contact: failingContact(2) });
+  const problems = selectProblems(clusterOf([homelabNode('ryzen'), intel, worker]));
+  const nodeProblems = problems.flatMap((problem) => (problem.subject.kind === 'node' ? problem : []));
+  expect(answerForCluster({ ...calm, problems: nodeProblems }).text).toBe(
+    'intel is in maintenance mode; m1mac is not responding.',
+  );
+});
