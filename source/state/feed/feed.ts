@@ -183,7 +183,11 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
   const reactions: EventReactions = createEventReactions(store, facts, budget, afterRun.read);
   const events = createEventFeed({ ...common, onEvents: reactions.add, onGap: () => readAfterGap({ budget, facts }) });
   const transitions = pollTransitioningNodes(store, (address) => probeInTurn({ budget, facts, contacts }, address));
-  const etcdWatch = watchEtcd(store, facts, () => void lists.readInTurn('etcdMembers').then(afterLists));
+  const etcdWatch = watchEtcd(
+    store,
+    facts,
+    (isUrgent) => void lists[isUrgent ? 'read' : 'readInTurn']('etcdMembers').then(afterLists),
+  );
   const running = [arrivals, contacts, finder, events, reactions, transitions, budget, link, afterRun];
 
   const lateFacts = { ...facts, read: afterRun.read };

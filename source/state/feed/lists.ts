@@ -1,3 +1,4 @@
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { isEtcdNotRunning } from '../../domain/cluster/etcd/activity.ts';
 import { getFreshEtcdStatus } from '../../domain/cluster/etcd/etcd.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
@@ -205,10 +206,22 @@ function isExplainedByRun(state: ClusterState, { address, contact, facts: { etcd
   return isListed && (contact.state === 'answering' || isExpectedBack(state, address));
 }
 
+/** After a restore, every member has a new ID, and the old list would show members without a machine. */
+function hasUnlistedMember({ nodes, etcdMembers }: ClusterState): boolean {
+  const listed = getLastValue(etcdMembers);
+  return selectNodes(nodes).some((node) => {
+    const memberId = getFreshEtcdStatus(node)?.memberId;
+    return memberId !== undefined && listed?.every(({ id }) => id !== memberId);
+  });
+}
+
+/** `isUrgent` means that the list is known to be wrong, so its read must not wait for a turn. */
+type ReadEtcdList = (isUrgent: boolean) => void;
+
 /**
  * Refreshes the etcd member list when a member joins, leaves or stops responding, or its machine disappears.
  */
-function watchEtcdList(store: ClusterStore, readList: () => void): () => void {
+function watchEtcdList(store: ClusterStore, readList: ReadEtcdList): () => void {
   let lastNodes = store.getState().nodes;
   return store.subscribe((state) => {
     const { nodes } = state;
@@ -222,7 +235,7 @@ function watchEtcdList(store: ClusterStore, readList: () => void): () => void {
       const signature = getEtcdStatusSignature(old);
       return signature !== null && signature !== getEtcdStatusSignature(now);
     });
-    if (hasChanged) readList();
+    if (hasChanged) readList(hasUnlistedMember(state));
   });
 }
 
@@ -250,7 +263,7 @@ function watchEtcdTerm(store: ClusterStore, facts: EtcdStatusReader): () => void
   });
 }
 
-export function watchEtcd(store: ClusterStore, facts: EtcdStatusReader, readList: () => void): { stop(): void } {
+export function watchEtcd(store: ClusterStore, facts: EtcdStatusReader, readList: ReadEtcdList): { stop(): void } {
   const stops = [watchEtcdList(store, readList), watchEtcdTerm(store, facts)];
   return {
     stop() {

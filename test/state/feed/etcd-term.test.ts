@@ -38,7 +38,7 @@ it.each([
   const { stop } = watchEtcd(store, { read: vi.fn() }, readList);
   store.setState({ nodes: clusterOf([memberId ? now : { ...now, contact: failingContact(1) }, ...others]).nodes });
   stop();
-  expect(readList).toHaveBeenCalledTimes(reads);
+  expect(readList.mock.calls).toEqual(Array(reads).fill([memberId !== null]));
 });
 
 it.each([
