@@ -75,7 +75,7 @@ export interface CommandLine {
   readonly waitTimeout: number | null;
   readonly controlPlaneNodes: readonly string[];
   readonly workerNodes: readonly string[];
-  /** Selects the containerd namespace for `image` and `upgrade`. */
+  /** Selects the containerd namespace. From talosctl 1.14 on, `cri` also stands for `-k`. */
   readonly namespace: string | null;
   /** The file that `support` writes, or null if none was named. */
   readonly archive: string | null;

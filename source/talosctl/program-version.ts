@@ -33,8 +33,8 @@ export async function readTalosctlVersion(
   return { problem: { kind: 'parse', message, hint: null } };
 }
 
-/** Earlier versions, including some 1.15 alphas, only support `-k`. */
-const minNamespaceFlagVersion = 'v1.15.0-beta.0';
+/** Earlier versions only support `-k`, and this one warns of it. */
+const minNamespaceFlagVersion = 'v1.14.0';
 
 /**
  * Wraps a runner so that commands select Kubernetes containers with the flag that this talosctl expects. The version is

@@ -15,7 +15,7 @@ it.each([
   ['v1.7', 'v1.13.3', made(until11.replace(', forwardKubeDNSToHost: true', ''))],
   ['v1.6', 'v1.13.3', made(until11.replace(/, hostDNS.*/, ''))],
   ['v1.4', null, made('rbac: true, stableHostname: true, apidCheckExtKeyUsage: true')],
-  ['v1.14.2', 'v1.14.2', documentsOf(recorded('v1.14.0-rc.1', 'controlplane.yaml'))],
+  ['v1.14.2', 'v1.14.2', documentsOf(recorded('v1.14.9', 'controlplane.yaml'))],
   ['v1.13', 'v1.14.2', documentsOf(recorded('v1.13.3', 'controlplane.yaml'))],
 ])('detects the contract version %s on a node that runs %s', (contract, running, documents) => {
   expect(detectContractVersion(documents, running)).toBe(contract);
@@ -53,4 +53,10 @@ it.each([
 ])('for talosVersion %s and a node with %j, has %i notes', (talosVersion, kinds, count) => {
   const folder = { written: { talosVersion }, valuesFile: { file: 'cluster.yaml', lineOf: () => 1 } };
   expect(listNewerContractNotes(folder as never, withKinds(controlPlane, kinds))).toHaveLength(count);
+});
+
+it.each(['controlplane', 'worker'])('tells the defaults of 1.14 from those of 1.15 on a %s that runs 1.15', (role) => {
+  const detect = (created: string) => detectContractVersion(documentsOf(recorded(created, `${role}.yaml`)), 'v1.15.0');
+  expect(detect('v1.14.9')).toBe('v1.14');
+  expect(detect('v1.15.0')).toBe('v1.15.0');
 });

@@ -22,7 +22,8 @@ const versions: Readonly<Record<string, { talos: string; kubernetes: string }>> 
   'v1.6.4': { talos: 'v1.6.1', kubernetes: 'v1.29.1' },
   'v1.9.5': { talos: 'v1.9.3', kubernetes: 'v1.32.3' },
   'v1.13.3': { talos: 'v1.13.1', kubernetes: 'v1.34.1' },
-  'v1.14.0-rc.1': { talos: 'v1.14.0-rc.1', kubernetes: 'v1.37.0' },
+  'v1.14.9': { talos: 'v1.14.9', kubernetes: 'v1.37.0' },
+  'v1.15.0': { talos: 'v1.15.0', kubernetes: 'v1.38.0' },
 };
 
 const faults: Readonly<Record<string, readonly (readonly [FaultName, string])[]>> = {
@@ -163,3 +164,11 @@ function clusterId(recordings: readonly Recording[]): string | undefined {
   const info = recordings.find(({ argv }) => argv[0] === 'get' && argv[1] === 'info');
   return /"clusterId": "([0-9a-f]+)"/.exec(info?.stdout ?? '')?.[1];
 }
+
+/** From 1.14 on the recorded machines isolate their workloads, with a service that the practice cluster lacks. */
+export const withoutSandboxService = (stdout: string): string =>
+  stdout
+    .replaceAll(/^[\d.]+ +sandboxd .*\n/gm, '')
+    .split(/(?<=^\}\n)/m)
+    .filter((document) => !document.includes('"id": "sandboxd"'))
+    .join('');

@@ -19,13 +19,22 @@ type Stored = Pick<Recording, 'argv' | 'exitCode'> & {
 
 const fixtures = join(import.meta.dirname, '..', 'fixtures', 'talosctl');
 
-/** `v1.13.3`, `v1.14.0-rc.1`, `v1.6.4`, `v1.9.5`. */
+/** `v1.13.3`, `v1.14.9`, `v1.15.0`, `v1.6.4`, `v1.9.5`. */
 export function recordedVersions(): readonly string[] {
   return readdirSync(fixtures).toSorted();
 }
 
-/** The recordings of 1.14 were made with other machines, which have more containers and types of resources. */
-export const isOfNewerLab = (version: string): boolean => version.startsWith('v1.14.');
+/** From 1.14 on, talosctl asks each node by itself, and prints each response as it comes. */
+export const asksEachNode = (version: string): boolean => Number(version.split('.')[1]) >= 14;
+
+/** Those recordings were also made with other machines, which have more containers and types of resources. */
+export const isOfNewerLab = (version: string): boolean => asksEachNode(version);
+
+/** From 1.14 on, `--namespace cri` replaces `-k`. This writes the command as talos-tui's readings do. */
+export function withKubernetesFlag(argv: readonly string[]): readonly string[] {
+  const index = argv.indexOf('--namespace');
+  return argv[0] !== 'image' && argv[index + 1] === 'cri' ? argv.toSpliced(index, 2, '-k') : argv;
+}
 
 const scenariosIn = (version: string): readonly string[] => readdirSync(join(fixtures, version)).toSorted();
 
@@ -86,7 +95,7 @@ export function questionOf(argv: readonly string[]): Question {
   const words: string[] = [];
   const flags: string[] = [];
   const nodes: string[] = [];
-  for (const { flag, value } of tokens(argv)) {
+  for (const { flag, value } of tokens(withKubernetesFlag(argv))) {
     if (flag === null) words.push(value);
     else if (flag === '--nodes') nodes.push(...value.split(','));
     else if (!ignored.includes(flag)) flags.push(`${flag}=${value}`);
@@ -112,3 +121,34 @@ function tokens(argv: readonly string[]): readonly Token[] {
   const value = takesNext ? (rest[0] ?? '') : parts.join('=');
   return [{ flag, value }, ...tokens(takesNext ? rest.slice(1) : rest)];
 }
+
+const valuesOfOlderLab = {
+  load: { one: 0.52, five: 0.58, fifteen: 0.59 },
+  nginxCpuSeconds: 5616,
+  etcdAgeSeconds: (51 * 60 + 59) * 60 + 47,
+  kubeletFailureAgeSeconds: 0,
+  resourceTypes: 48,
+  sensitiveTypes: 3,
+};
+
+const valuesOfNewerLabs: Readonly<Record<string, typeof valuesOfOlderLab>> = {
+  'v1.14.9': {
+    load: { one: 0.81, five: 0.73, fifteen: 0.65 },
+    nginxCpuSeconds: 5618,
+    etcdAgeSeconds: 52 * 3600 + 39,
+    kubeletFailureAgeSeconds: 15,
+    resourceTypes: 204,
+    sensitiveTypes: 53,
+  },
+  'v1.15.0': {
+    load: { one: 2.15, five: 1.94, fifteen: 1.72 },
+    nginxCpuSeconds: 5619,
+    etcdAgeSeconds: 52 * 3600 + 81,
+    kubeletFailureAgeSeconds: 23,
+    resourceTypes: 246,
+    sensitiveTypes: 64,
+  },
+};
+
+/** What the recordings of a version say, where that depends on their moment or their machines. */
+export const recordedValues = (version: string) => valuesOfNewerLabs[version] ?? valuesOfOlderLab;

@@ -1,5 +1,5 @@
 import type { Question, Recording } from './recordings.ts';
-import { questionOf, readRecordings } from './recordings.ts';
+import { asksEachNode, questionOf, readRecordings } from './recordings.ts';
 import { outputOf, skewWarning } from './replay-nodes.ts';
 
 export interface Replayed {
@@ -40,9 +40,6 @@ const since: Readonly<Record<string, number>> = {
 /** What no older recording holds is as the newest has it; these are looked through in this order. */
 const newest: readonly string[] = ['v1.13.3/healthy', 'v1.13.3/deploy'];
 
-/** From 1.14 on talosctl asks each node by itself: another wording, and exit code 1 where one fails. */
-const asksEach = (version: string): boolean => version.startsWith('v1.14.');
-
 const prefixes: Readonly<Record<string, string>> = {
   version: 'error getting version',
   service: 'error listing services',
@@ -76,7 +73,7 @@ export function replay(argv: readonly string[], place: string): Replayed | null 
   }
   if (standsAsItIs(question, recording, scenario)) return { ...recording, exitCode: recording.exitCode ?? 1 };
   const errors = question.nodes.filter(isAway).map((node) => ({ node, text: dialError(node, scenario) }));
-  if (asksEach(version)) return assembleEach(question, recording, up, errors);
+  if (asksEachNode(version)) return assembleEach(question, recording, up, errors);
   return assemble(question, recording, up, errors);
 }
 
@@ -131,7 +128,7 @@ function choose(
   const candidates = recordings.filter(({ argv, stdout }) => {
     const { key, nodes } = questionOf(argv);
     // A `get` whose first node was down, or of 1.14 any, printed nothing: there is no part of another node in it.
-    const isCutShort = stdout === '' && (asksEach(place) ? nodes.some(isAway) : isAway(nodes[0]));
+    const isCutShort = stdout === '' && (asksEachNode(place) ? nodes.some(isAway) : isAway(nodes[0]));
     return key === question.key && !isCutShort;
   });
   const whole = candidates.find(({ argv }) => up.every((node) => questionOf(argv).nodes.includes(node)));

@@ -11,7 +11,7 @@ import { initialTabChoices, type TabChoices, type TabInput } from '../../source/
 import { tabsByName } from '../../source/views/tabs/tabs.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from './app.tsx';
 import { readAt } from './nodes.ts';
-import { readRecordings } from './recordings.ts';
+import { readRecordings, withKubernetesFlag } from './recordings.ts';
 import { fakeSources } from './sources.ts';
 import { states } from './states.ts';
 
@@ -70,7 +70,7 @@ export function recordedReadings(
       const own = getPart(one.part);
       const command = own.kind === 'stream' ? own.command(one.args) : own.reader(one.args).command;
       const words = command.join(' ');
-      const found = recordings.find(({ argv }) => withoutNodes(argv) === words);
+      const found = recordings.find(({ argv }) => withoutNodes(withKubernetesFlag(argv)) === words);
       if (!found) return [];
       const value = partValue(one, found.stdout, readAt, nodesOf(found.argv));
       return [[getPartRequestKey(one.part, ...one.args), reported(value)]];

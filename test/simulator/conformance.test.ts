@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { recordedLab } from '../helpers/recorded-lab.ts';
-import { readRecordings, recordedScenarios, recordedVersions } from '../helpers/recordings.ts';
+import { recordedLab, withoutSandboxService } from '../helpers/recorded-lab.ts';
+import { asksEachNode, readRecordings, recordedScenarios, recordedVersions } from '../helpers/recordings.ts';
 import { simulate } from '../helpers/simulate.ts';
 
 /** Streams, which stream-conformance.test.ts looks at, and commands that the practice cluster does not have. */
@@ -9,22 +9,25 @@ const notHere = /^(logs|dmesg|events|read \/proc\/uptime|bootstrap|kubeconfig|su
 /**
  * What upgrade-conformance.test.ts looks at, for it takes time, bare-conformance.test.ts and generate.test.ts, for there is no
  * cluster, and apply-conformance.test.ts, for it needs files. The practice cluster does not have all types of resources in
- * `derived`. `validate` is for the parser alone.
+ * `derived`. `readings` and `validate` are for the parsers alone.
  */
-const elsewhere = /^(upgrade-|power$|maintenance$|generate$|deploy$|derived$|apply$|validate$)/;
+const elsewhere = /^(upgrade-|power$|maintenance$|generate$|deploy$|derived$|apply$|readings$|validate$)/;
 
-/** Of 1.14: these machines had other values than the practice cluster, and more types of resources. */
+/** From 1.14 on: these machines had other values than the practice cluster, and more types of resources. */
 const ofOtherMachines = [
-  'healthy/containers -k',
+  'healthy/containers --namespace',
   'healthy/get addresses',
   'healthy/get discoveredvolumes',
   'healthy/get links',
   'healthy/get machineconfig',
   'healthy/get rd',
   'healthy/get routes',
-  'healthy/get timestatus',
+  'healthy/get nodestatus',
+  'degraded/get nodestatus',
+  'healthy/get resolvers',
+  'healthy/get staticpodstatus',
   'healthy/read /nosuch',
-  'healthy/stats -k',
+  'healthy/stats --namespace',
   'no-quorum/etcd members',
 ];
 
@@ -34,10 +37,12 @@ const differences: Readonly<Record<string, string>> = {
   'v1.13.3/actions/service etcd stop':
     'Talos refuses to stop etcd through its API; what was recorded with let everything be stopped',
   ...Object.fromEntries(
-    ofOtherMachines.map((command) => [`v1.14.0-rc.1/${command}`, 'the recorded machines were others']),
+    ['v1.14.9', 'v1.15.0'].flatMap((version) =>
+      ofOtherMachines.map((command) => [`${version}/${command}`, 'the recorded machines were others']),
+    ),
   ),
   ...Object.fromEntries(
-    ['v1.6.4', 'v1.9.5', 'v1.13.3', 'v1.14.0-rc.1'].map((version) => [
+    ['v1.6.4', 'v1.9.5', 'v1.13.3', 'v1.14.9', 'v1.15.0'].map((version) => [
       `${version}/degraded/etcd status -n 192.168.1.101,`,
       'a real member reports the alarms of all (real-etcd-nospace), but each of these only its own',
     ]),
@@ -49,6 +54,16 @@ const differences: Readonly<Record<string, string>> = {
 /** What must differ from one moment or one machine to the next. Everything else must be equal to the letter. */
 const masks: readonly (readonly [pattern: RegExp, replacement: string])[] = [
   [/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ/g, 'TIME'],
+  // talosctl may fail to write before it reads why the node has closed the connection.
+  [
+    /write tcp .*: write: (broken pipe|connection reset by peer)$|connection error: .*expired certificate"$/gm,
+    'REFUSED',
+  ],
+  // talosctl skips this line if the refusal comes first.
+  [/^"[\d.]+": waiting for actor ID\n(?=.*PermissionDenied)/gm, ''],
+  // The CPU time and the memory of a process, and the size of every image.
+  [/^([\d.]+ +\d+ +[SR] +\d+ +)\d+\.00( +[\d.]+ [MG]B +)\d+ MB/gm, '$1CPU$2MEMORY'],
+  [/(sha256:\w{64} +)5[34] MB/g, '$1SIZE'],
   // The times of `time`, with the padding behind them.
   [/\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d+ \+0000 UTC */g, 'TIME '],
   // Ages, with the padding behind them.
@@ -88,6 +103,7 @@ const masks: readonly (readonly [pattern: RegExp, replacement: string])[] = [
   [/^( {4}owner:).*$/gm, '$1'],
   // Of a build of talosctl.
   [/(\tSHA: +)\S+/g, '$1SHA'],
+  [/(\tGo version: +)\S+/g, '$1GO'],
   [/(Certificate expires: .* \(|"certNotAfter": ")[\d-]+/g, '$1DATE'],
   // How often a resource has changed.
   [/^( +"version": )\d+$/gm, '$1N'],
@@ -104,7 +120,7 @@ const masked = (text: string) =>
 
 /** From 1.14 on talosctl prints each node as it answers: nothing depends on the order. */
 const inAnyOrder = (version: string, text: string) =>
-  version.startsWith('v1.14.') ? masked(text).split('\n').toSorted().join('\n') : masked(text);
+  asksEachNode(version) ? masked(text).split('\n').toSorted().join('\n') : masked(text);
 
 describe.each(recordedVersions())('the simulated talosctl prints what talosctl %s printed', (version) => {
   const scenarios = recordedScenarios(version)
@@ -130,7 +146,7 @@ describe.each(recordedVersions())('the simulated talosctl prints what talosctl %
           const expected = {
             // A black-holed `get` was ended by the recorder before it failed.
             exitCode: recording.exitCode ?? 1,
-            stdout: inAnyOrder(version, recording.stdout),
+            stdout: inAnyOrder(version, withoutSandboxService(recording.stdout)),
             stderr: inAnyOrder(version, recording.stderr),
           };
           const actual = {

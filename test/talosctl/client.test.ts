@@ -4,14 +4,14 @@ import { createTalosClient } from '../../source/talosctl/client.ts';
 import type { RequestOptions } from '../../source/talosctl/reading.ts';
 import { AppError } from '../../source/text/errors.ts';
 import { answer, expectCalls, replayRunner } from '../helpers/fake-runner.ts';
-import { readRecordings } from '../helpers/recordings.ts';
+import { readRecordings, recordedValues } from '../helpers/recordings.ts';
 
 const ryzen = '192.168.1.101';
 const intel = '192.168.1.102';
 const m1mac = '192.168.1.103';
 const all = [ryzen, intel, m1mac];
 const via: RequestOptions = { endpoint: '127.0.0.1', timeoutMs: 1000 };
-const versions = ['v1.6.4', 'v1.9.5', 'v1.13.3', 'v1.14.0-rc.1'];
+const versions = ['v1.6.4', 'v1.9.5', 'v1.13.3', 'v1.14.9', 'v1.15.0'];
 
 // The moment at which the services' ages are read.
 const readAt = Date.parse('2026-11-23T05:00:00Z');
@@ -44,7 +44,7 @@ describe.each(versions)('reading the recordings of %s', (version) => {
       state: 'Failed',
       health: '?',
       message: 'Failed: Service runner[kubelet] exited with error: task "kubelet" failed: exit code 1',
-      changedAt: readAt,
+      changedAt: readAt - recordedValues(version).kubeletFailureAgeSeconds * 1000,
     });
     const etcd = await client.read('etcdStatus', all, via);
     expect(etcd.values.get(m1mac)?.learner).toBe(true);

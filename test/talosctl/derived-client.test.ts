@@ -5,7 +5,7 @@ import { answer, expectCalls, replayRunner } from '../helpers/fake-runner.ts';
 const ryzen = '192.168.1.101';
 const via = { endpoint: '127.0.0.1', timeoutMs: 1000 } as const;
 
-it.each(['v1.13.3', 'v1.14.0-rc.1'])(
+it.each(['v1.13.3', 'v1.14.9', 'v1.15.0'])(
   'reads the derived resources of Talos %s, skipping unknown or denied types',
   async (version) => {
     const runner = replayRunner(`${version}/derived`);
@@ -15,7 +15,7 @@ it.each(['v1.13.3', 'v1.14.0-rc.1'])(
     expect(derived).toBeInstanceOf(Map);
     const values = [...(derived as ReadonlyMap<string, string>)];
     expect(new Set(values.map(([key]) => key.split(' ')[0]))).toEqual(
-      new Set(['kernelparamstatuses', 'hostnamestatuses']),
+      new Set(['kernelparamstatuses', 'hostnamestatuses', ...(version === 'v1.13.3' ? [] : ['kernelmodulestatuses'])]),
     );
     expect(values).toContainEqual(['kernelparamstatuses proc.sys.kernel.kptr_restrict: current', '2']);
     expect(values).toContainEqual(['hostnamestatuses hostname: hostname', 'ryzen']);

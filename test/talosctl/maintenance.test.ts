@@ -35,7 +35,7 @@ function recorded(version: string) {
 }
 
 describe('the maintenance mode client', () => {
-  it.each(['v1.13.3', 'v1.14.0-rc.1'])("reads a machine's hardware with talosctl %s", async (version) => {
+  it.each(['v1.13.3', 'v1.14.9', 'v1.15.0'])("reads a machine's hardware with talosctl %s", async (version) => {
     const client = createMaintenanceClient(program, recorded(version));
     expect(await client.probe('127.0.0.21', signal)).toBe('answers');
     const machine = await client.read('127.0.0.21', signal);

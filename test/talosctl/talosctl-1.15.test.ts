@@ -15,7 +15,7 @@ import { withNamespaceFlagSupport } from '../../source/talosctl/program-version.
 import { tabReadings } from '../../source/talosctl/readings/tabs.ts';
 import { answer, expectCalls } from '../helpers/fake-runner.ts';
 
-/* What 1.15 does differently is not recorded: siderolabs/talos, cmd/talosctl/pkg/talos/safeout. */
+/* No recording has unprintable characters in a table: siderolabs/talos, cmd/talosctl/pkg/talos/safeout. */
 
 const node = '192.168.1.101';
 const now = Date.parse('2026-12-21T05:00:00Z');
@@ -96,25 +96,22 @@ describe('Kubernetes containers', () => {
     ['version --client -n  -e null', answer({ stdout: `Client:\n\tTag:         ${tag}\n` })] as const;
   const commands = ['containers -k', 'logs -k kube-system/a:b --tail 3', 'stats -k', 'logs etcd'];
 
-  it.each(['v1.6.4', 'v1.14.8', 'v1.15.0-alpha.0'])('are selected with -k for talosctl %s', async (tag) => {
+  it.each(['v1.6.4', 'v1.13.14', 'v1.14.0-rc.1'])('are selected with -k for talosctl %s', async (tag) => {
     const runner = expectCalls([version(tag), ...commands.map((words) => [asked(words), answer({})] as const)]);
     const named = withNamespaceFlagSupport(runner);
     for (const words of commands) await named.run({ ...call, command: words.split(' ') });
     runner.verify();
   });
 
-  it.each(['v1.15.0-beta.1', 'v1.15.0', 'v1.16.2'])(
-    'are selected with --namespace cri for talosctl %s',
-    async (tag) => {
-      const runner = expectCalls([
-        version(tag),
-        ...commands.map((words) => [asked(words.replace('-k', '--namespace cri')), answer({})] as const),
-      ]);
-      const named = withNamespaceFlagSupport(runner);
-      for (const words of commands) await named.run({ ...call, command: words.split(' ') });
-      runner.verify();
-    },
-  );
+  it.each(['v1.14.0', 'v1.15.0', 'v1.16.2'])('are selected with --namespace cri for talosctl %s', async (tag) => {
+    const runner = expectCalls([
+      version(tag),
+      ...commands.map((words) => [asked(words.replace('-k', '--namespace cri')), answer({})] as const),
+    ]);
+    const named = withNamespaceFlagSupport(runner);
+    for (const words of commands) await named.run({ ...call, command: words.split(' ') });
+    runner.verify();
+  });
 
   it('are selected with --namespace cri in client reads with talosctl 1.15', async () => {
     const runner = expectCalls([version('v1.15.0'), [asked('containers --namespace cri'), answer({})]]);

@@ -105,7 +105,7 @@ export function createUpgradedScenario(now: number): Scenario {
   const scenario = createHomelabScenario(now);
   return {
     ...scenario,
-    talosctlVersion: '1.14.0-rc.1',
+    talosctlVersion: '1.14.9',
     nodes: scenario.nodes.map((node) => ({
       ...node,
       talosVersion: 'v1.14.9',

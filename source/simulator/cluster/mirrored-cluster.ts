@@ -50,7 +50,7 @@ export function createMirroredScenario({ name, nodes }: MirroredCluster, now: nu
   };
 }
 
-const recordedTalosctlVersions: readonly TalosctlVersion[] = ['1.14.0-rc.1', '1.13.3', '1.9.5', '1.6.4'];
+const recordedTalosctlVersions: readonly TalosctlVersion[] = ['1.15.0', '1.14.9', '1.13.3', '1.9.5', '1.6.4'];
 
 /** Returns the recorded version closest to this Talos minor. The newer version wins a tie. */
 function findNearestTalosctlVersion(minor: number): TalosctlVersion {

@@ -203,9 +203,9 @@ export interface Scenario {
 
 /**
  * The version determines protojson spacing, columns and resources. All have recordings except 1.13.9, which is 1.13.3
- * with `upgrade --no-reboot`, and 1.14.9, which is 1.14.0-rc.1.
+ * with `upgrade --no-reboot`.
  */
-export type TalosctlVersion = '1.6.4' | '1.9.5' | '1.13.3' | '1.13.9' | '1.14.0-rc.1' | '1.14.9' | '1.15.0';
+export type TalosctlVersion = '1.6.4' | '1.9.5' | '1.13.3' | '1.13.9' | '1.14.9' | '1.15.0' | '1.15.0';
 
 /** Returns the minor number of a Talos or talosctl version, such as 13 for "v1.13.1". */
 export const parseMinorVersion = (version: string): number => Number(version.split('.')[1]);

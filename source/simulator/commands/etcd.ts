@@ -70,7 +70,7 @@ async function simulateEtcdStatus(call: TalosctlCall): Promise<number> {
     String(term),
     String(index - state.raftLag),
     String(state.learner),
-    ...(hasStorageColumns ? [hasNewerEtcd(state) ? '3.7.1' : '3.6.5', storage] : []),
+    ...(hasStorageColumns ? [hasNewerEtcd(state) ? '3.7.5' : '3.6.5', storage] : []),
     listStatusErrors(world, state, state.etcdStranded ? null : leader).join(', '),
   ]);
   await printNodeTable(call, [header, ...rows]);

@@ -37,6 +37,7 @@ export async function simulateUpgrade(originalCall: TalosctlCall): Promise<numbe
   const target = getTargetNodes(call)[0] ?? '';
   const { image } = call.line;
   if (image === null) return failCall(call, 'the practice cluster has no default image: give --image');
+  if (isTalosctlAtLeast(15, call.world.scenario)) call.stderr(`${target} upgrade image: ${image}\n`);
   if (!isTalosctlAtLeast(13, call.world.scenario) || call.line.legacy) {
     return simulateLegacyUpgrade(call, target, state, image);
   }

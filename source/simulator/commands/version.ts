@@ -52,7 +52,8 @@ const buildHashByVersion: Readonly<Record<string, string>> = {
   'v1.9.3': '83f95ac2',
   'v1.13.1': '423b4922',
   'v1.13.3': '77785ea9',
-  'v1.14.0-rc.1': '723f5e12',
+  'v1.14.9': '99a40313',
+  'v1.15.0': 'bc50a1f5',
 };
 
 function getServerVersion({ node }: NodeState): ServerVersion {
@@ -64,9 +65,11 @@ function formatVersionText(target: string, { tag, sha, goVersion, os, arch }: Se
   return `\tNODE:        ${target}\n\tTag:         ${tag}\n\tSHA:         ${sha}\n\tBuilt:       \n\tGo version:  ${goVersion}\n\tOS/Arch:     ${os}/${arch}\n\tEnabled:     RBAC\n`;
 }
 
-/** protojson varies its spacing by build. The recorded talosctl 1.13.3 prints a space after each comma. */
+/** protojson varies its spacing by build. Of the recorded ones, these print a space after each comma. */
+const spacedJsonVersions: readonly string[] = ['1.13.3', '1.13.9'];
+
 function formatVersionJson(target: string, version: ServerVersion, scenario: Scenario): string {
-  const comma = isTalosctlAtLeast(13, scenario) ? ', ' : ',';
+  const comma = spacedJsonVersions.includes(scenario.talosctlVersion) ? ', ' : ',';
   const object = (entries: readonly string[]) => `{${entries.join(comma)}}`;
   const fields = (values: object) =>
     object(Object.entries(values).map(([key, value]) => `"${key}":${JSON.stringify(value)}`));

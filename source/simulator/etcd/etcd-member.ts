@@ -52,6 +52,5 @@ export function listAllEtcdMembers({ nodes }: World): readonly MemberListEntry[]
   });
 }
 
-/** Talos 1.14 brings etcd 3.7. The stand-ins that its release candidate was recorded with still reported 3.6. */
-export const hasNewerEtcd = ({ node: { talosVersion } }: NodeState): boolean =>
-  parseMinorVersion(talosVersion) >= 14 && talosVersion !== 'v1.14.0-rc.1';
+/** Talos 1.14 brings etcd 3.7. */
+export const hasNewerEtcd = ({ node: { talosVersion } }: NodeState): boolean => parseMinorVersion(talosVersion) >= 14;

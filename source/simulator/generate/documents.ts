@@ -55,6 +55,7 @@ function formatGoYamlError({ code, linePos, message }: YAMLParseError, text: str
   const column = prefix.length + 1;
   const context = 'while scanning a plain scalar';
   const reason = 'found a tab character that violates indentation';
+  if (minor >= 15) return `yaml: line ${line}: ${reason}`;
   return minor < 14
     ? `yaml: ${context} at line ${line - 1}, column ${column}: line ${line}: ${reason}`
     : `go-yaml load error in scanner (${context}) at L${line - 1}.C${column}-L${line}.C1: ${reason}`;

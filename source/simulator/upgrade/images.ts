@@ -86,7 +86,7 @@ export function listSimulatedImages(
 }
 
 function getEtcdImage(state: NodeState): string {
-  if (hasNewerEtcd(state)) return 'registry.k8s.io/etcd:3.7.1';
+  if (hasNewerEtcd(state)) return 'registry.k8s.io/etcd:3.7.5';
   const minor = parseMinorVersion(state.node.talosVersion);
   return `gcr.io/etcd-development/etcd:${minor < 11 ? 'v3.5.11' : 'v3.6.5'}`;
 }

@@ -15,6 +15,15 @@ import type { Tone } from '../tone.ts';
 
 export const diskSizeText = (bytes: number | null): string => (bytes === null ? unknownText : formatBytes(bytes));
 
+/** talosctl rounds the sizes of a mount to 10 MB, so it gives a tiny one, such as efivarfs, as 0. */
+const roundedAwayText = '<5 MB';
+
+export const totalSpaceText = ({ totalBytes }: FileSystem): string =>
+  totalBytes === 0 ? roundedAwayText : diskSizeText(totalBytes);
+
+export const availableSpaceText = ({ availableBytes, usedPercent }: FileSystem): string =>
+  availableBytes === 0 && usedPercent !== 100 ? roundedAwayText : diskSizeText(availableBytes);
+
 interface FullnessStyle {
   readonly glyph: string;
   readonly text: string;
@@ -40,8 +49,8 @@ export function mountPointsText([first = unknownText, ...more]: readonly string[
   return joinFirst([shortenHashes(first), ...more], 1);
 }
 
-export const freeSpaceText = ({ totalBytes, availableBytes }: FileSystem): string =>
-  `${diskSizeText(availableBytes)} of ${diskSizeText(totalBytes)} free`;
+export const freeSpaceText = (fileSystem: FileSystem): string =>
+  `${availableSpaceText(fileSystem)} of ${totalSpaceText(fileSystem)} free`;
 
 /** The result is meant to be spread into a `SheetRow`. */
 export function getMountPathProps(fileSystem: FileSystem | null): { readonly path?: string } {

@@ -14,6 +14,7 @@ import { hasFeature } from '../../domain/talos/talos-features.ts';
 import { explainMissingValue } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
 import {
+  availableSpaceText,
   diskColumns,
   diskRows,
   diskSizeText,
@@ -21,6 +22,7 @@ import {
   getMountPathProps,
   mountPointsText,
   styleByFullness,
+  totalSpaceText,
   usedPercentCell,
   usedPercentText,
   volumeColumns,
@@ -45,7 +47,7 @@ const unassessedReasonTexts = {
 } as const;
 
 function mountRow(fileSystem: FileSystem): SheetRow {
-  const { device, places, totalBytes, availableBytes, fullness } = fileSystem;
+  const { device, places, fullness } = fileSystem;
   const reason = getFullnessExemption(fileSystem);
   const tone = fullness !== null ? styleByFullness[fullness].tone : reason === null ? null : 'dim';
   return {
@@ -53,8 +55,8 @@ function mountRow(fileSystem: FileSystem): SheetRow {
     cells: [
       mountPointsText(places),
       usedPercentCell(fileSystem),
-      diskSizeText(totalBytes),
-      diskSizeText(availableBytes),
+      totalSpaceText(fileSystem),
+      availableSpaceText(fileSystem),
       device,
     ],
     text: places.join(' '),

@@ -3,7 +3,7 @@ import type { LogLevel } from '../../../source/domain/logs/level.ts';
 import { type LogLine, parseLogLine, parseTimeAndLevel } from '../../../source/domain/logs/line.ts';
 import { sanitizeLine } from '../../../source/text/sanitize.ts';
 import { randomFor } from '../../helpers/property-seed.ts';
-import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
+import { isOfNewerLab, readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 
 const near = Date.UTC(2026, 10, 23, 5);
 
@@ -37,7 +37,7 @@ const expected: Readonly<Record<string, (text: string) => LogLine>> = {
     const parts = /^(.)(..)(..) (\S+) +\d+ (\S+)\] (?:"([^"]+)" (.+)|([^"].*))$/.exec(text) ?? [];
     const [, letter = '', month, day, time, caller, quoted, fields, plain] = parts;
     return {
-      time: Date.parse(`2026-${month}-${day}T${time}Z`),
+      time: Date.parse(`${month === '01' ? 2027 : 2026}-${month}-${day}T${time}Z`),
       level: levels[letter] ?? 0,
       message: quoted ?? plain ?? '',
       rest: fields === undefined ? `${caller}` : `${fields} ${caller}`,
@@ -71,7 +71,7 @@ describe.each(recordedVersions())('talosctl %s', (version) => {
     const expectedOf = expected[service] ?? expected.containerd;
     expect(lines.length).toBeGreaterThanOrEqual(10);
     for (const text of lines) {
-      const line = parseLogLine(text, near);
+      const line = parseLogLine(text, isOfNewerLab(version) ? Date.UTC(2027, 0, 9, 19) : near);
       const wanted = expectedOf?.(text);
       expect({ ...line, time: Math.floor(line.time ?? Number.NaN) }, text).toEqual(wanted);
     }

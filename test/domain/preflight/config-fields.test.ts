@@ -11,7 +11,18 @@ import { documentsOf, recorded } from '../../helpers/configurations.ts';
 const listUnknown = (text: string, version: string): readonly string[] =>
   listUnknownFields(listNewerFields(documentsOf(text)), version).map(formatConfigLocation);
 
-const generated = ['v1.6.8', 'v1.7.7', 'v1.8.4', 'v1.9.6', 'v1.10.9', 'v1.11.6', 'v1.12.6', 'v1.13.3', 'v1.14.0-rc.1'];
+const generated = [
+  'v1.6.8',
+  'v1.7.7',
+  'v1.8.4',
+  'v1.9.6',
+  'v1.10.9',
+  'v1.11.6',
+  'v1.12.6',
+  'v1.13.3',
+  'v1.14.9',
+  'v1.15.0',
+];
 
 it.each(generated.flatMap((version) => ['controlplane', 'worker'].map((role) => [version, role])))(
   'accepts what Talos %s generates for a %s, from the first patch of its minor on',

@@ -4,7 +4,7 @@ import { hiddenFields } from '../../../source/domain/preflight/hidden-fields.ts'
 import { publishedFields } from '../../../source/domain/preflight/published-fields.ts';
 import { getFieldsForKind, type KnownConfigField } from '../../../source/domain/tabs/known-fields.ts';
 import { withoutSecrets } from '../../../source/domain/tabs/secrets.ts';
-import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
+import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';
 
 function isDecided(field: KnownConfigField | undefined, [key, ...rest]: readonly string[]): boolean {
   if (field === undefined) return false;
@@ -63,6 +63,13 @@ it.each([
   'InlineDataVolumeConfig, files: {a.txt: {mode: 420}}',
 ])('shows all of %s', (text) => {
   expect(show(`{kind: ${text}}`)).not.toContain('hidden');
+});
+
+it.each(['v1.14.9', 'v1.15.0'])('knows every field that talosctl %s generates', (version) => {
+  const documents = documentsOf(recorded(version, 'controlplane.yaml'));
+  const shown = JSON.stringify(documents.map(({ value }) => withoutSecrets(value)));
+  expect(shown).not.toContain('unknown field');
+  expect(shown).not.toContain('PRIVATE KEY');
 });
 
 describe('a difference in the files of an inline data volume', () => {

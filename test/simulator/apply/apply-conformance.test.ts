@@ -22,7 +22,7 @@ const shapeOf = (stdout: string) => {
   return [Object.keys(first?.metadata ?? {}), Object.keys(first?.spec ?? {})];
 };
 
-describe.each(['v1.13.3', 'v1.14.0-rc.1'])('the simulator compared with recordings of talosctl %s', (version) => {
+describe.each(['v1.13.3', 'v1.14.9', 'v1.15.0'])('the simulator compared with recordings of talosctl %s', (version) => {
   const recordings = readRecordings(version, 'apply');
 
   it('gives the same output and exit codes for a sequence of apply-config calls', async () => {

@@ -202,7 +202,7 @@ describe('the effects of an applied config', () => {
 });
 
 describe('apply-config faults', () => {
-  it.each(['1.13.3', '1.14.0-rc.1'] as const)(
+  it.each(['1.13.3', '1.14.9'] as const)(
     'a black-holed node blocks talosctl %s until the dial timeout',
     async (talosctlVersion) => {
       const { run, fault } = opened({ ...createHomelabScenario(start), talosctlVersion, dialTimeout: 300 });

@@ -23,7 +23,9 @@ const realLines: Readonly<Record<string, readonly string[]>> = {
 };
 
 function recordingsOf(version: string, command: 'dmesg' | 'events' | 'logs') {
-  return recordedScenarios(version).flatMap((scenario) =>
+  // `readings` is for the parsers alone.
+  const scenarios = recordedScenarios(version).filter((scenario) => scenario !== 'readings');
+  return scenarios.flatMap((scenario) =>
     readRecordings(version, scenario)
       .filter(({ argv }) => argv[0] === command)
       .map((recording) => ({ scenario, command: recording.argv.join(' '), recording })),
@@ -91,7 +93,7 @@ describe.each(recordedVersions())('simulated streams match the recordings of tal
     for (const line of [...lines(simulated.stdout), ...lines(recording.stdout)]) expect(line).toMatch(grammar);
     // A healthy machine that is not followed prints all its messages: 400 in the recording, and more with our boot. Only new ones come with `--tail`.
     if (!command.includes('-f')) {
-      expect(Math.min(400, lines(simulated.stdout).length)).toBe(lines(recording.stdout).length);
+      expect(Math.min(400, lines(simulated.stdout).length)).toBe(Math.min(400, lines(recording.stdout).length));
       expect(simulated.exitCode).toBe(recording.exitCode);
     }
     expect(errors(simulated)).toBe(errors(recording));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createAgedScenario, createFleetWithFaults } from '../../../source/simulator/cluster/clusters.ts';
 import { createHomelabScenario, type Scenario } from '../../../source/simulator/cluster/scenario.ts';
-import { recordedLab } from '../../helpers/recorded-lab.ts';
+import { recordedLab, withoutSandboxService } from '../../helpers/recorded-lab.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 import { documents, simulate, start } from '../../helpers/simulate.ts';
 
@@ -24,7 +24,7 @@ describe.each(recordedVersions())('simulated watches match the recordings of tal
 
   it.each(recordings)('$scenario: $command', async ({ scenario, command, recording }) => {
     const simulated = await simulate(command, recordedLab(version, scenario, recording));
-    expect(untimed(simulated.stdout)).toBe(untimed(recording.stdout));
+    expect(untimed(simulated.stdout)).toBe(untimed(withoutSandboxService(recording.stdout)));
     const notice = /^Signal received.*\n/m;
     expect(simulated.stderr.replace(notice, '')).toBe(recording.stderr.replace(notice, ''));
     if (recording.exitCode !== null) expect(simulated.exitCode).toBe(recording.exitCode);

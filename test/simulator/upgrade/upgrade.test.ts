@@ -114,7 +114,7 @@ describe('the node state after talosctl is killed mid-upgrade', () => {
     ['1.13.9', '--drain=false', 'SIGTERM', true],
     ['1.13.3', '--drain=false', 'SIGKILL', false],
     ['1.13.9', '--drain=false --no-reboot', 'SIGTERM', false],
-    ['1.14.0-rc.1', '--drain=false', 'SIGTERM', false],
+    ['1.14.9', '--drain=false', 'SIGTERM', false],
   ] as const)(
     'talosctl %s %s reboots after %s in the installer: %s',
     async (talosctlVersion, flags, signal, reboots) => {
@@ -357,7 +357,7 @@ describe('a simulated upgrade with --no-reboot', () => {
   const newer = { ...scenario, talosctlVersion: '1.13.9' } as const;
   const install = upgrade(m1mac, '--no-reboot');
 
-  it.each(['1.13.9', '1.14.0-rc.1'] as const)('only installs with talosctl %s', async (talosctlVersion) => {
+  it.each(['1.13.9', '1.14.9'] as const)('only installs with talosctl %s', async (talosctlVersion) => {
     const run = await simulateOverTime(install, { scenario: { ...scenario, talosctlVersion } });
     expect(run.exitCode).toBe(0);
     expect(left(run)).toMatchObject({

@@ -33,7 +33,7 @@ describe('with talosctl 1.14, which fails the entire call if one node is down', 
     ['node-blackholed', 'no response within|i/o timeout', 'later'],
   ])('the other 19 of 20 nodes are read with few calls: %s (%s), %s', async (name, reason, when) => {
     const endpoints = ['10.64.0.1', '10.64.0.2', '10.64.0.3'];
-    const scenario = { ...createFleetScenario(20, now), talosctlVersion: '1.14.0-rc.1' } as const;
+    const scenario = { ...createFleetScenario(20, now), talosctlVersion: '1.14.9' } as const;
     const fault = { name, node: dead } as const;
     lab = startLab({
       scenario,

@@ -82,7 +82,7 @@ describe('a machine configuration', () => {
 });
 
 describe('a redacted Talos 1.14 configuration', () => {
-  const recording = readRecordings('v1.14.0-rc.1', 'healthy').find(({ argv }) => argv.includes('machineconfig'));
+  const recording = readRecordings('v1.15.0', 'healthy').find(({ argv }) => argv.includes('machineconfig'));
   const { whole, hidden } = parseConfigurationText(recording?.stdout ?? '');
   const text = hidden?.join('\n') ?? '';
 

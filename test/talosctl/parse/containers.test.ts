@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseContainerLogSources } from '../../../source/talosctl/parsers.ts';
-import { isOfNewerLab, readRecordings, recordedVersions } from '../../helpers/recordings.ts';
+import { isOfNewerLab, readRecordings, recordedVersions, withKubernetesFlag } from '../../helpers/recordings.ts';
 
 const ryzen = '192.168.1.101';
 const header = 'NODE            NAMESPACE   ID                IMAGE   PID    STATUS\n';
@@ -10,7 +10,9 @@ const row = (id: string, status = 'CONTAINER_RUNNING') =>
 
 describe('containers -k', () => {
   it.each(recordedVersions())('is parsed as recorded with %s, without the pod sandboxes', (version) => {
-    const recording = readRecordings(version, 'healthy').find(({ argv }) => argv.join(' ').startsWith('containers -k'));
+    const recording = readRecordings(version, 'healthy').find(({ argv }) =>
+      withKubernetesFlag(argv).join(' ').startsWith('containers -k'),
+    );
     const containers = read(recording?.stdout ?? '').values.get(ryzen) ?? [];
     const first = isOfNewerLab(version) ? 'qf8gb:web:33fbd5024ea5' : '00000:web:202d70e72101';
     expect(containers).toHaveLength(isOfNewerLab(version) ? 7 : 6);

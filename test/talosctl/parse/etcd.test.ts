@@ -105,6 +105,13 @@ describe('parsing sizes in etcd status', () => {
   });
 });
 
+/** Older versions of talosctl print neither. */
+const etcdVersionsByTalosctl: Readonly<Record<string, readonly string[]>> = {
+  'v1.13.3': ['3.6.5', '3.6.0'],
+  'v1.14.9': ['3.7.5', '3.7.0'],
+  'v1.15.0': ['3.7.5', '3.7.0'],
+};
+
 describe.each(recordedVersions())('the recordings of %s', (version) => {
   const recorded = recordedScenarios(version).flatMap((scenario) =>
     readRecordings(version, scenario).map((recording) => ({ scenario, ...recording })),
@@ -120,13 +127,13 @@ describe.each(recordedVersions())('the recordings of %s', (version) => {
       return [...values.values()];
     });
     expect(statuses.length).toBeGreaterThan(8);
-    const newest = version.startsWith('v1.1');
+    const [protocolVersion = null, storageVersion = null] = etcdVersionsByTalosctl[version] ?? [];
     for (const status of statuses) {
       expect(status).toMatchObject({
         dbBytes: 59_000_000,
         raftIndex: status.raftAppliedIndex,
-        protocolVersion: newest ? '3.6.5' : null,
-        storageVersion: newest ? '3.6.0' : null,
+        protocolVersion,
+        storageVersion,
       });
       expect([21_334_400, 21_328_500]).toContain(status.inUseBytes);
     }

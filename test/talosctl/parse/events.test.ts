@@ -5,7 +5,7 @@ import {
   parseEventsChunk,
   parseEventTime,
 } from '../../../source/talosctl/parse/events.ts';
-import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
+import { isOfNewerLab, readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 
 const recorded = (version: string, scenario: string) => {
   const recording = readRecordings(version, scenario).find(({ argv }) => argv[0] === 'events');
@@ -89,7 +89,9 @@ describe.each(recordedVersions())('the events of talosctl %s', (version) => {
     const last = events.at(-1);
     expect(last).toMatchObject({ kind: 'MachineStatusEvent', subject: 'RUNNING' });
     expect(last?.message).toBe('ready: true, unmet conditions: []');
-    expect(new Date(last?.at ?? 0).toISOString()).toMatch(/^2026-1[12]-\d\dT/);
+    expect(new Date(last?.at ?? 0).toISOString()).toMatch(
+      isOfNewerLab(version) ? /^2027-01-0\dT/ : /^2026-1[12]-\d\dT/,
+    );
   });
 
   it('are the same for any chunk size', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ReadingName } from '../../../source/domain/base/freshness.ts';
 import { getPart, readingsByName } from '../../../source/talosctl/readings/table.ts';
-import { isOfNewerLab, readRecordings, recordedVersions } from '../../helpers/recordings.ts';
+import { readRecordings, recordedValues, recordedVersions } from '../../helpers/recordings.ts';
 
 const ryzen = '192.168.1.101';
 const three = [ryzen, '192.168.1.102', '192.168.1.103'];
@@ -47,9 +47,7 @@ describe.each(recordedVersions())('with talosctl %s', (version) => {
       synced: true,
       syncDisabled: false,
     });
-    expect(oneValue('loadAverage', recorded(version, 'read /proc/loadavg'))).toEqual(
-      isOfNewerLab(version) ? { one: 2.1, five: 1.89, fifteen: 1.68 } : { one: 0.52, five: 0.58, fifteen: 0.59 },
-    );
+    expect(oneValue('loadAverage', recorded(version, 'read /proc/loadavg'))).toEqual(recordedValues(version).load);
     const { values, garbage } = read('timeCheck', recorded(version, 'time'), three);
     expect([...values.keys()].sort()).toEqual(three);
     expect(garbage).toBe(false);

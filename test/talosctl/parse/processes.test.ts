@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseParentPid, parseProcessRow } from '../../../source/talosctl/parse/processes.ts';
 import { parseProcesses } from '../../../source/talosctl/parsers.ts';
-import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
+import { readRecordings, recordedValues, recordedVersions } from '../../helpers/recordings.ts';
 
 const node = '192.168.1.101';
 
@@ -15,7 +15,7 @@ describe.each(recordedVersions())('processes of talosctl %s', (version) => {
       pid: 5173,
       state: 'S',
       threads: 16,
-      cpuSeconds: 5616,
+      cpuSeconds: recordedValues(version).nginxCpuSeconds,
       virtualBytes: 3_500_000_000,
       residentBytes: 218_000_000,
       label: null,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseServices } from '../../../source/talosctl/parsers.ts';
 import { tabReadings } from '../../../source/talosctl/readings/tabs.ts';
-import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
+import { readRecordings, recordedValues, recordedVersions } from '../../helpers/recordings.ts';
 
 /** As users have reported it (siderolabs/talos, issue 4665): Go's tabwriter sets its columns again after the message. */
 const broken = `NODE      SERVICE      STATE     HEALTH   LAST CHANGE   LAST EVENT
@@ -65,7 +65,7 @@ describe.each(recordedVersions())('events of a service by talosctl %s', (version
     expect(events[0]).toEqual({
       state: 'Running',
       message: 'Health check successful',
-      at: now - ((51 * 60 + 59) * 60 + 47) * 1000,
+      at: now - recordedValues(version).etcdAgeSeconds * 1000,
     });
     expect(events[4]?.message).toBe('Waiting for service "cri" to be "up", time sync, network, etcd spec');
   });

@@ -7,7 +7,7 @@ import {
   readResourceTypes,
 } from '../../../source/talosctl/parse/any-resource.ts';
 import { createResourceParser } from '../../../source/talosctl/parsers.ts';
-import { isOfNewerLab, readRecordings, recordedVersions } from '../../helpers/recordings.ts';
+import { readRecordings, recordedValues, recordedVersions } from '../../helpers/recordings.ts';
 
 const ryzen = '192.168.1.101';
 
@@ -25,12 +25,11 @@ const table = (stdout: string, asked: readonly string[] = [ryzen], answered = al
   parseResourceTable(stdout, asked, answered, 0);
 
 describe.each(recordedVersions())('with talosctl %s', (version) => {
-  const isNewer = isOfNewerLab(version);
   it('parses resource types and the paths of their columns', () => {
     const list = types(recorded(version, `get rd -n ${ryzen} -o json`));
-    expect(list).toHaveLength(isNewer ? 167 : 48);
+    expect(list).toHaveLength(recordedValues(version).resourceTypes);
     const sensitive = list.filter(({ isSensitive }) => isSensitive).map(({ name }) => name);
-    expect(sensitive).toHaveLength(isNewer ? 49 : 3);
+    expect(sensitive).toHaveLength(recordedValues(version).sensitiveTypes);
     expect(sensitive).toEqual(
       expect.arrayContaining([
         'machineconfigs.config.talos.dev',
@@ -61,7 +60,7 @@ describe.each(recordedVersions())('with talosctl %s', (version) => {
     const { values, garbage } = table(recorded(version, `get rd -n ${ryzen}`));
     const { columns, rows } = values.get(ryzen) ?? { columns: [], rows: [] };
     expect(columns).toEqual(['NAMESPACE', 'TYPE', 'ID', 'VERSION', 'ALIASES']);
-    expect(rows).toHaveLength(isNewer ? 167 : 48);
+    expect(rows).toHaveLength(recordedValues(version).resourceTypes);
     expect(rows.find(([, , id]) => id === 'addressstatuses.net.talos.dev')).toEqual([
       'meta',
       'ResourceDefinition',

@@ -32,7 +32,7 @@ function commandOf(version: string, { argv }: Recording): CommandTraits {
   const [action] = argv;
   if (action === 'shutdown' || action === 'reset') return getCommandTraits(action, argv);
   const isUpgrade = argv[0] === 'upgrade';
-  const isClientDriven = version.startsWith('v1.13') || version.startsWith('v1.14');
+  const isClientDriven = Number(version.split('.')[1]) >= 13;
   return {
     action: isUpgrade ? 'upgrade' : 'reboot',
     generation: isClientDriven ? 'client-driven' : 'legacy',
@@ -41,7 +41,7 @@ function commandOf(version: string, { argv }: Recording): CommandTraits {
 }
 
 const followed = ['upgrade', 'reboot', 'shutdown', 'reset', 'rollback'];
-const all = [...new Set([...recordedVersions(), 'v1.14.0-rc.1'])].flatMap((version) =>
+const all = recordedVersions().flatMap((version) =>
   recordedScenarios(version)
     .filter((scenario) => /^(upgrade|power|role-reader)/.test(scenario))
     .flatMap((scenario) => readRecordings(version, scenario).map((recording) => ({ version, scenario, recording })))
@@ -132,7 +132,7 @@ describe('commands that leave the node down', () => {
 });
 
 describe.each([
-  ...(['v1.13.3', 'v1.14.0-rc.1'] as const).map(
+  ...(['v1.13.3', 'v1.14.9', 'v1.15.0'] as const).map(
     (version) =>
       [
         version,
@@ -177,7 +177,7 @@ describe.each([
     `${installed}, reboot done, down done, boot done, services not seen, uncordon not seen`,
     [{ kind: 'given up', isRefusal: false }],
   ],
-  ...(['v1.13.3', 'v1.14.0-rc.1'] as const).map(
+  ...(['v1.13.3', 'v1.14.9', 'v1.15.0'] as const).map(
     (version) =>
       [
         version,

@@ -33,7 +33,7 @@ const read = (version: string, name: string) => {
 };
 
 describe('a talosctl validation error', () => {
-  it.each(['v1.13.3', 'v1.14.0-rc.1'])('has the offending line number, and no secrets: %s', (version) => {
+  it.each(['v1.13.3', 'v1.14.9', 'v1.15.0'])('has the offending line number, and no secrets: %s', (version) => {
     expect(Object.fromEntries(Object.keys(mistakes).map((name) => [name, read(version, name)]))).toMatchSnapshot();
   });
 

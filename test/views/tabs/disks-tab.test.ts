@@ -6,13 +6,14 @@ import { disksTab } from '../../../source/views/tabs/disks-tab.ts';
 import { getPartRequestKey, partRequest } from '../../../source/views/tabs/part-requests.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
-import { recordedVersions } from '../../helpers/recordings.ts';
+import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 import {
   notTold,
   partValue,
   type Readings,
   recordedReadings,
   reported,
+  ryzen,
   sheetOf,
   sheetText,
   tabInput,
@@ -180,4 +181,17 @@ it('excludes a RAID device from the total size, as its member disks are already 
   const sheet = sheetOf('disks', { [getPartRequestKey('disks')]: reported(disks) });
   expect(sheet.summary).toBe('2 disks, 8.0 TB');
   expect(sheetText(sheet)).toContain('md0 | 4.0 TB |  | of sda and 1 more | –');
+});
+
+it('gives no size of 0 for a file system that talosctl rounds away', () => {
+  const { stdout = '' } = readRecordings('v1.15.0', 'real-readings').find(({ argv }) => argv[0] === 'mounts') ?? {};
+  const mounts = partValue(
+    { part: 'mounts', args: [] },
+    stdout.replaceAll('10.77.0.2', ryzen).replace('NODE', 'NODE    '),
+  );
+  const rows = sheetOf('disks', { [getPartRequestKey('mounts')]: reported(mounts) }).sections.flatMap(
+    ({ rows }) => rows,
+  );
+  expect(rows.find(({ cells }) => cells.includes('efivarfs'))?.cells.slice(1, 4)).toEqual(['12 %', '<5 MB', '<5 MB']);
+  expect(rows.find(({ cells }) => cells.includes('/dev/loop0'))?.cells.slice(2, 4)).toEqual(['120 MB', '0 B']);
 });
