@@ -21,6 +21,7 @@ import { deployPageNames, hasOwnAnswer, isListWithAnswer, isTabPage } from './co
 import type {
   ContainerReader,
   DeploySession,
+  HostedLogReader,
   LineExporter,
   PracticeFaults,
   Screen,
@@ -117,6 +118,7 @@ export interface ScreenOptions {
   readonly showLogs: (sources: readonly LogTarget[]) => void;
   readonly loadEarlierLines: Screen['loadEarlierLines'];
   readonly readContainers: ContainerReader;
+  readonly readHostedLogs?: HostedLogReader | undefined;
   readonly exporter: LineExporter;
   readonly faults: PracticeFaults | null;
   readonly upgrade: UpgradeSource;
@@ -393,6 +395,7 @@ export function createScreen(options: ScreenOptions): Screen {
     logSize,
     choices: () => listMatchingLogChoices(cluster.getState(), selectedNode()?.address ?? null, view.getState()),
     readContainers,
+    readHostedLogs: options.readHostedLogs ?? (async () => []),
     exporter,
     nodeName,
     ...buildKeyBindings(keys, deploy !== null),

@@ -20,6 +20,7 @@ import type { PageSources } from './core/data-sources.ts';
 import type {
   ContainerReader,
   DeploySession,
+  HostedLogReader,
   LineExporter,
   PracticeFaults,
   Screen,
@@ -56,6 +57,7 @@ export interface StartScreenOptions {
   readonly onShowLogs: (sources: readonly LogTarget[]) => void;
   readonly loadEarlierLines: Screen['loadEarlierLines'];
   readonly readContainers: ContainerReader;
+  readonly readHostedLogs?: HostedLogReader | undefined;
   /** Creates the exporter, which uses `handOver` to lend the terminal to another program. */
   readonly exporter: (handOver: SuspendTerminal) => LineExporter;
   /** Null on a real cluster. */
@@ -256,6 +258,7 @@ export function startScreen(options: StartScreenOptions): ScreenHandle {
     showLogs: options.onShowLogs,
     loadEarlierLines: options.loadEarlierLines,
     readContainers: options.readContainers,
+    readHostedLogs: options.readHostedLogs,
     exporter: options.exporter(async (callback) => suspension?.handOver(callback)),
     faults: options.faults,
     upgrade: { ...options.upgrade, survey: gates.survey, run: throttleRun(options.upgrade.run, gates.run) },

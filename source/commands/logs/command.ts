@@ -1,5 +1,5 @@
 import { isNodeSelector, splitSelection } from '../../domain/cluster/inventory/selection.ts';
-import { builtInTalosServices, logsWithoutService, staticPodNames } from '../../domain/logs/source.ts';
+import { builtInTalosServices, isHostedLogName, logsWithoutService, staticPodNames } from '../../domain/logs/source.ts';
 import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
 import { splitCommaLists } from '../usage.ts';
 
@@ -68,8 +68,8 @@ function pickServiceNames(words: readonly string[], values: LogsOptionValues): r
   const { all, service, container, selector, dmesg, events, previous } = values;
   if (all || service || container || selector || dmesg || events || previous) return [];
   if (values.nodes) return words.filter((word) => !isNodeSelector(word));
-  const known = [...builtInTalosServices, ...logsWithoutService, ...staticPodNames];
-  return words.filter((word) => known.includes(word) || word.startsWith('ext-'));
+  const known = [...builtInTalosServices, ...logsWithoutService, ...staticPodNames, 'sandboxd'];
+  return words.filter((word) => known.includes(word) || word.startsWith('ext-') || isHostedLogName(word));
 }
 
 function parseLogsRequest(values: LogsOptionValues, typed: readonly string[]) {

@@ -15,7 +15,7 @@ import {
   createEarlierBootLogSource,
   createEventLogSource,
   createKernelLogSource,
-  createServiceLogSource,
+  createNamedLogSource,
   getLogSourceKey,
   type LogSource,
   listAllLogs,
@@ -273,7 +273,7 @@ export async function resolveLogSources(
   const all = nodes.flatMap((node) => [
     ...services
       .filter((name) => nodesByService.get(name)?.has(node))
-      .map((name) => createServiceLogSource(node.address, name)),
+      .map((name) => createNamedLogSource(node.address, name)),
     ...(kernel ? [createKernelLogSource(node.address)] : []),
     ...(previous ? [createEarlierBootLogSource(node.address)] : []),
     ...(events ? [createEventLogSource(node.address)] : []),

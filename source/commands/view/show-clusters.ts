@@ -171,6 +171,12 @@ const keepOtherContexts = (
   },
 });
 
+const getLogReaders = ({ logTail, readContainers, readHostedLogs }: Engine) => ({
+  loadEarlierLines: logTail.loadEarlier,
+  readContainers,
+  readHostedLogs,
+});
+
 /** `onContext` is called when the user chooses another cluster. */
 async function showCluster(
   cluster: ClusterToShow,
@@ -220,8 +226,7 @@ async function showCluster(
     log: engine.log,
     archive: engine.archive,
     onShowLogs: engine.logTail.show,
-    loadEarlierLines: engine.logTail.loadEarlier,
-    readContainers: engine.readContainers,
+    ...getLogReaders(engine),
     exporter: (handOver) => {
       const takeAway = createExporter({
         places: getHostEnv(),

@@ -1,5 +1,5 @@
 /** Each kind of log has its own talosctl command. */
-export type LogKind = 'service' | 'container' | 'kernel' | 'events' | 'earlier-boot';
+export type LogKind = 'service' | 'container' | 'vm' | 'kernel' | 'events' | 'earlier-boot';
 
 /** A time in a log, in ms since the epoch. */
 export interface LogMoment {
@@ -20,6 +20,29 @@ export interface LogSource {
 
 export function createServiceLogSource(address: string, name: string): LogSource {
   return { kind: 'service', address, name };
+}
+
+/** Talos keeps the log of a ContainerConfig like a service's, across restarts, under this prefix and its name. */
+const hostedContainerPrefix = 'taloscontainers-';
+const virtualMachinePrefix = 'vm/';
+
+export const createHostedContainerLogSource = (address: string, name: string): LogSource =>
+  createServiceLogSource(address, `${hostedContainerPrefix}${name}`);
+
+/** The serial console of one of Talos' own virtual machines. */
+export function createVirtualMachineLogSource(address: string, name: string): LogSource {
+  return { kind: 'vm', address, name: `${virtualMachinePrefix}${name}` };
+}
+
+export const getVirtualMachineName = ({ name }: LogSource): string => name.slice(virtualMachinePrefix.length);
+
+export const isHostedLogName = (name: string): boolean =>
+  name.startsWith(hostedContainerPrefix) || name.startsWith(virtualMachinePrefix);
+
+/** For a name that the user has typed, e.g. "etcd", "taloscontainers-web" or "vm/router". */
+export function createNamedLogSource(address: string, name: string): LogSource {
+  const isMachine = name.startsWith(virtualMachinePrefix) && isSafeLogName(name.slice(virtualMachinePrefix.length));
+  return { kind: isMachine ? 'vm' : 'service', address, name };
 }
 
 /** These messages come from `talosctl dmesg`. */

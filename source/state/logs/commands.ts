@@ -1,4 +1,4 @@
-import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
+import { getLogSourceKey, getVirtualMachineName, type LogSource } from '../../domain/logs/source.ts';
 
 /** Sources with the same key can share a process that runs one command for several nodes. */
 function getCommandKey({ kind, name }: LogSource): string {
@@ -15,9 +15,10 @@ function hasUsableName({ name }: LogSource): boolean {
  * `--tail` is a switch that means "only new messages".
  */
 export function buildLogCommand(
-  { kind, name }: LogSource,
+  source: LogSource,
   { tail, follow }: { readonly tail: number | null; readonly follow: boolean },
 ): readonly string[] {
+  const { kind, name } = source;
   const followArgs = follow ? ['-f'] : [];
   const tailArgs = tail === null ? [] : ['--tail', String(tail)];
   switch (kind) {
@@ -29,6 +30,8 @@ export function buildLogCommand(
       return ['events', '--tail', String(tail ?? -1)];
     case 'container':
       return ['logs', '-k', name, ...followArgs, ...tailArgs];
+    case 'vm':
+      return ['logs', '--kind=vm', getVirtualMachineName(source), ...followArgs, ...tailArgs];
     case 'service':
       return ['logs', name, ...followArgs, ...tailArgs];
   }
@@ -43,13 +46,13 @@ interface LogProcessPlan {
   readonly refused: readonly { readonly source: LogSource; readonly error: string }[];
 }
 
-/** Keeps the order. Container logs and earlier boots are specific to one node, so they are never grouped. */
+/** Keeps the order. Containers, virtual machines and earlier boots are specific to one node, so they are never grouped. */
 function groupShareableSources(
   sources: readonly LogSource[],
   isAlone: (source: LogSource) => boolean,
 ): LogProcessGroup[] {
   const groups = Map.groupBy(sources, (source) => {
-    const isSingle = source.kind === 'container' || source.kind === 'earlier-boot' || isAlone(source);
+    const isSingle = ['container', 'vm', 'earlier-boot'].includes(source.kind) || isAlone(source);
     return isSingle ? getLogSourceKey(source) : `shared ${getCommandKey(source)}`;
   });
   return [...groups.values()];

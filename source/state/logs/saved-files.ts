@@ -95,6 +95,8 @@ export async function listSavedFiles(
   access: NodeFileAccess,
   { kind, name }: LogSource,
 ): Promise<readonly string[] | FileProblem> {
+  // talosctl reads a virtual machine's file itself.
+  if (kind === 'vm') return [];
   if (kind !== 'container') return listServiceLogFiles(name);
   const pods = await listFolder(access, podLogsFolder);
   if ('problem' in pods) return pods;

@@ -5,7 +5,7 @@ import type { LinePosition, LogSequence } from '../../domain/logs/order.ts';
 import type { PatternMoment } from '../../domain/logs/pattern-marks.ts';
 import type { PatternOrder } from '../../domain/logs/pattern-order.ts';
 import type { PatternTable } from '../../domain/logs/pattern-table.ts';
-import type { ListedContainer } from '../../domain/logs/source.ts';
+import type { ListedContainer, LogSource } from '../../domain/logs/source.ts';
 import type { LogTimeMode } from '../../domain/logs/times.ts';
 import { createTextField, type TextFieldState } from '../input/text-field.ts';
 import type { FieldState } from './page-states.ts';
@@ -106,10 +106,11 @@ export function isSameLinePosition(a: LinePosition | null, b: LinePosition | nul
   return a === b || (a !== null && b !== null && a.ring === b.ring && a.line === b.line);
 }
 
+/** `hosted` has the logs of the containers and virtual machines that Talos runs itself. */
 export type ContainerListState =
   | { readonly state: 'reading' }
-  | { readonly state: 'read'; readonly containers: readonly ListedContainer[] }
-  | { readonly state: 'failed'; readonly message: string };
+  | { readonly state: 'read'; readonly containers: readonly ListedContainer[]; readonly hosted?: readonly LogSource[] }
+  | { readonly state: 'failed'; readonly message: string; readonly hosted?: readonly LogSource[] };
 
 export interface LogPickerState {
   readonly query: TextFieldState;

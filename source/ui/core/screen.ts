@@ -3,7 +3,7 @@ import type { Route } from '../../domain/cluster/inventory/endpoint-failure.ts';
 import type { TalosService } from '../../domain/cluster/nodes/node.ts';
 import type { ClusterToJoin, PreparedMachine } from '../../domain/deploy/choices.ts';
 import type { MachinePatchFile } from '../../domain/deploy/machine.ts';
-import type { ListedContainer } from '../../domain/logs/source.ts';
+import type { ListedContainer, LogSource } from '../../domain/logs/source.ts';
 import type { PlannedCommand, UpgradeChoices, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/talos/releases.ts';
@@ -66,6 +66,9 @@ export interface LineExporter {
 
 /** Resolves to the Kubernetes containers of a node, or to the reason why they are unknown. */
 export type ContainerReader = (address: string) => Promise<readonly ListedContainer[] | { readonly message: string }>;
+
+/** Resolves to the logs of the containers and virtual machines that a node's Talos runs itself. */
+export type HostedLogReader = (address: string) => Promise<readonly LogSource[]>;
 
 /** Gives read-only access to the survey, which holds the data read for a plan. */
 export type SurveySource = DataSource<PlanSurvey>;
@@ -244,6 +247,7 @@ export interface Screen {
   /** Returns the log picker's entries that match the typed text. */
   choices(): readonly LogPickerEntry[];
   readonly readContainers: ContainerReader;
+  readonly readHostedLogs: HostedLogReader;
   readonly exporter: LineExporter;
   /** Returns the binding whose default key is `key` in this focus, with the user's custom keys applied. */
   bindingOf(key: KeyName, focus: KeyboardFocus): KeyBinding | undefined;

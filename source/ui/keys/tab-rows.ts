@@ -1,4 +1,9 @@
-import { createContainerLogSource, createServiceLogSource } from '../../domain/logs/source.ts';
+import {
+  createContainerLogSource,
+  createHostedContainerLogSource,
+  createServiceLogSource,
+  createVirtualMachineLogSource,
+} from '../../domain/logs/source.ts';
 import type { ServiceVerb } from '../../domain/talos/service-verbs.ts';
 import type { LinkTarget, SheetRow } from '../../views/sheet.ts';
 import { defineServiceAction } from '../actions/commands.ts';
@@ -80,12 +85,14 @@ function getSelectedContainer(screen: Screen): SheetRow | null {
   return own.find(({ tone }) => tone !== 'dim') ?? own[0] ?? row;
 }
 
-/** The log belongs to either a Kubernetes container or a Talos service. */
+/** The log belongs to a Kubernetes container, a Talos service, or a container or virtual machine that Talos runs. */
 function getSelectedRowLog(screen: Screen) {
   const row = getSelectedContainer(screen);
   const [kind, ...rest] = row?.key.split(':') ?? [];
   const id = rest.join(':');
   if (kind === 'talos') return createServiceLogSource(getOpenNodeAddress(screen), id);
+  if (kind === 'hosted') return createHostedContainerLogSource(getOpenNodeAddress(screen), id);
+  if (kind === 'vm') return createVirtualMachineLogSource(getOpenNodeAddress(screen), id);
   return kind === 'pod' && row?.depth === 1 ? createContainerLogSource(getOpenNodeAddress(screen), id) : null;
 }
 

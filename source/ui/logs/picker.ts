@@ -144,9 +144,10 @@ const listSelectionChoices = memoize((lists: LogPickerState['containers']): read
 function singleNodeChoices(node: NodeRecord, containers: ContainerListState | undefined): readonly LogPickerEntry[] {
   const name = nodeName(node);
   const logs = listAllLogs(node.address, listKnownServices(node));
+  const hosted = containers?.state === 'reading' ? [] : (containers?.hosted ?? []);
   return [
     createChoice('all logs', name, listNodeLogs(node)),
-    ...logs.map((source) => createChoice(source.name, name, [source])),
+    ...[...logs, ...hosted].map((source) => createChoice(source.name, name, [source])),
     ...containerChoices(node, containers),
   ];
 }

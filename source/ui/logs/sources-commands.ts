@@ -46,11 +46,13 @@ function preloadContainers(screen: Screen): void {
 async function readContainers(screen: Screen, address: string): Promise<void> {
   if (screen.view.getState().picker.containers[address]?.state === 'reading') return;
   setContainers(screen, address, { state: 'reading' });
-  const read = await screen.readContainers(address);
+  const [read, hosted] = await Promise.all([screen.readContainers(address), screen.readHostedLogs(address)]);
   setContainers(
     screen,
     address,
-    'message' in read ? { state: 'failed', message: read.message } : { state: 'read', containers: read },
+    'message' in read
+      ? { state: 'failed', message: read.message, hosted }
+      : { state: 'read', containers: read, hosted },
   );
 }
 

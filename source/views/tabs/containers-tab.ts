@@ -4,6 +4,7 @@ import { formatDuration } from '../../domain/base/duration.ts';
 import { getLastList, getLastValue, getLoadError, loadingState } from '../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { getNodeRole } from '../../domain/cluster/nodes/node.ts';
+import { getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { parseContainerId } from '../../domain/logs/source.ts';
 import {
   type Container,
@@ -22,9 +23,11 @@ import {
   type PodSortKey,
   sumContainerReports,
 } from '../../domain/tabs/pods.ts';
+import { hasFeature } from '../../domain/talos/talos-features.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import { cpuColumn, getLastTwoReadings, unknownText } from '../format.ts';
 import type { SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
+import { listHostedSections, summarizeHosted } from './hosted-sections.ts';
 import { getPartRequestKey, partRequest } from './part-requests.ts';
 import type { TabDefinition } from './tab.ts';
 
@@ -190,15 +193,18 @@ function summaryText(pods: readonly NodePod[] | null, own: readonly Container[] 
   return phrases.filter(Boolean).join(', ') || 'containers';
 }
 
+const hostedParts = [partRequest('hostedContainers'), partRequest('hostedMachines')];
+
 export const containersTab: TabDefinition = {
   everyMs: 10_000,
-  facts: ['kubernetes'],
-  parts: () => [
+  facts: ['kubernetes', 'version'],
+  parts: (_, node) => [
     partRequest('pods'),
     partRequest('podStats'),
     partRequest('staticPods'),
     partRequest('talosContainers'),
     partRequest('talosStats'),
+    ...(hasFeature('hostedStatuses', node ? getTalosVersion(node) : null) ? hostedParts : []),
   ],
   sheet({ read, node, cluster, choices }) {
     const reportedPods = getLastValue(read('pods').loaded);
@@ -217,6 +223,7 @@ export const containersTab: TabDefinition = {
       ? buildNodePods(pods, getPodUsages([...usage.byId.values()], usage.shares), reports, sort)
       : [];
     const sections: readonly SheetSection[] = [
+      ...listHostedSections({ read }),
       {
         key: 'pods',
         title: 'Pods',
@@ -245,6 +252,7 @@ export const containersTab: TabDefinition = {
     const failure = getLoadError(podReports);
     const text = `Restarts, limits and pending pods are ${hasReports ? 'outdated' : 'missing'}: ${failure?.message}`;
     const notes = failure ? [{ label: null, text, tone: 'dim' as const }] : [];
-    return { summary: summaryText(reportedPods && all, reportedTalos, sort), sections, notes };
+    const summary = [...summarizeHosted({ read }), summaryText(reportedPods && all, reportedTalos, sort)].join(', ');
+    return { summary, sections, notes };
   },
 };

@@ -50,6 +50,7 @@ function openLab(cutAfter?: (call: StreamCall) => number | null, changes: Partia
       service: ['logs', name, '--tail', String(tail)],
       container: ['logs', '-k', name, '--tail', String(tail)],
       'earlier-boot': [],
+      vm: [],
       kernel: ['dmesg'],
       events: ['events', '--tail', String(tail)],
     };

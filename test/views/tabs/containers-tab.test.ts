@@ -2,12 +2,15 @@ import { describe, expect, it } from 'vitest';
 import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import type { Container, ContainerUsage } from '../../../source/domain/tabs/containers.ts';
 import { parseAppPod } from '../../../source/kubernetes/apps/app-objects.ts';
+import { readHostedContainers, readHostedMachines } from '../../../source/talosctl/parse/hosted.ts';
+import { containersTab } from '../../../source/views/tabs/containers-tab.ts';
 import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
+import { readHostedRecording } from '../../helpers/changing-talos.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';
 import { isOfNewerLab, recordedVersions } from '../../helpers/recordings.ts';
-import { recordedReadings, reported, ryzen, sheetOf, sheetText } from '../../helpers/tabs.tsx';
+import { notTold, type Readings, recordedReadings, reported, ryzen, sheetOf, sheetText } from '../../helpers/tabs.tsx';
 
 describe.each(recordedVersions())('containers with talosctl %s', (version) => {
   it('are shown in three tables: Kubernetes, static pods and Talos', () => {
@@ -140,5 +143,49 @@ describe('a container', () => {
       '3',
       'not Ready: ContainersNotReady',
     ]);
+  });
+});
+
+describe('the containers and virtual machines that Talos runs itself', () => {
+  const containers = reported(readHostedContainers(readHostedRecording('containerstatus')));
+  const machines = reported(readHostedMachines(readHostedRecording('virtualmachinestatus')));
+  const sheetWith = (hostedContainers: Readings[string], hostedMachines: Readings[string]) =>
+    sheetOf('containers', {
+      [getPartRequestKey('hostedContainers')]: hostedContainers,
+      [getPartRequestKey('hostedMachines')]: hostedMachines,
+    });
+
+  it.each([
+    ['v1.14.9', false],
+    ['v1.15.0', true],
+  ])('are read on Talos %s: %s', (talosVersion, isRead) => {
+    const node = homelabNode('ryzen', { version: { talosVersion } as never });
+    const parts = containersTab.parts(initialTabChoices, node).map(({ part }) => part);
+    expect(parts.filter((part) => part.startsWith('hosted'))).toEqual(
+      isRead ? ['hostedContainers', 'hostedMachines'] : [],
+    );
+  });
+
+  it('come first, with the error of each that does not work', () => {
+    const { summary, sections } = sheetWith(containers, machines);
+    expect(summary).toContain('3 configured containers (2 not working), 2 virtual machines (1 not working)');
+    expect(sections[0]?.rows.map(({ cells }) => [cells[0], cells[1], cells[3]])).toEqual([
+      ['crasher', '▲ failed', 'task "crasher-1" failed: exit code 1'],
+      ['noimage', '▲ backoff', expect.stringContaining('failed to pull image')],
+      ['web', 'running', ''],
+    ]);
+    expect(sections[0]?.rows[0]?.details?.()).toContainEqual({
+      label: 'last line',
+      text: 'fatal: open /data/app.db: no such file or directory',
+    });
+    expect(sections[1]?.rows.map(({ cells }) => cells)).toEqual([
+      ['firewall', 'running', ''],
+      ['nas', '▲ error, stopped', 'disk "system" is not ready'],
+    ]);
+  });
+
+  it('have no section if there are none, but have one if they cannot be read', () => {
+    const keys = sheetWith(notTold('timeout', 'timed out'), reported([])).sections.map(({ key }) => key);
+    expect(keys).toEqual(['hosted', 'pods', 'staticPods', 'talos']);
   });
 });
