@@ -1,3 +1,4 @@
+import { restoreTimeoutsMs } from './restore-state.ts';
 import { type Advise, lookWithTalosTui, openPlan } from '../advice/steps.ts';
 import { formatTimeSince } from '../base/age.ts';
 import { keyLabel } from '../base/custom-keys.ts';
@@ -94,6 +95,8 @@ function describeQuorumReturned(
   ];
 }
 
+const restoreAgainNote = `A restored etcd may still be starting, so it can be wiped and restored again only ${formatDuration(restoreTimeoutsMs.settle)} after its restore.`;
+
 /** Describes how the restore ended and what the user should do now. */
 export function describeRestoreOutcome(
   advise: Advise,
@@ -132,11 +135,13 @@ export function describeRestoreOutcome(
           `etcd on ${joinNodeNames(end.controlPlanes)} was restored, but is not working.`,
           `Check its log, then ${formatRetryHint(uiMode)}:`,
           ...end.controlPlanes.map((node) => toEtcdLogLine(advise, node)),
+          restoreAgainNote,
         ];
       }
       return [
         `etcd on ${joinNodeNames(end.controlPlanes)} was restored, and has no leader now. The others may still have their old data.`,
         `Start every control plane that has joined it, if one is off. Then ${formatRetryHint(uiMode)}.`,
+        restoreAgainNote,
       ];
     case 'finished':
       return [

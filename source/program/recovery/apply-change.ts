@@ -89,9 +89,19 @@ export async function applyChange(
   }
 }
 
-/** Checks a step and runs it once the user has confirmed. Returns whether it succeeded. */
-export const confirmAndApplyChange = (work: RecoveryContext, request: ActionRequest): Promise<boolean> =>
-  applyChange(work, request, async ({ change }) => {
+/**
+ * Checks a step and runs it once the user has confirmed. Returns whether it succeeded.
+ * @param subject - names the step in the status text, e.g. "the restore on ryzen"
+ */
+export function confirmAndApplyChange(
+  work: RecoveryContext,
+  request: ActionRequest,
+  subject?: string,
+): Promise<boolean> {
+  if (subject) work.guide.setActivity(`checking ${subject}`);
+  return applyChange(work, request, async ({ change }) => {
     await work.guide.confirmChange(change);
+    if (subject) work.guide.setActivity(`working on ${subject}`);
     return true;
   });
+}

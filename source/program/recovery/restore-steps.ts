@@ -142,8 +142,8 @@ async function recoverEtcd(
   const { file, isCopy } = snapshot;
   const failures = describeFailedRestores(observation);
   if (failures.length > 0) await work.guide.notify('info', ...failures);
-  work.guide.setActivity(`working on the restore on ${nodeName(controlPlane)}`);
-  if (await confirmAndApplyChange(work, { kind: 'restore etcd', address: controlPlane.address, file, isCopy })) {
+  const request = { kind: 'restore etcd', address: controlPlane.address, file, isCopy } as const;
+  if (await confirmAndApplyChange(work, request, `the restore on ${nodeName(controlPlane)}`)) {
     return { ...memory, confirmedWipes: null, isRestored: true };
   }
   const retry = findRestoreRetryReason(await reader.observe(), controlPlane, observation.now);
@@ -187,9 +187,9 @@ export async function runRestoreStep(
       };
     case 'restart kubelet': {
       await work.guide.notify('info', ...describeKubeletRestarts(step));
-      work.guide.setActivity(`working on the kubelet of ${nodeName(step.controlPlane)}`);
+      const subject = `the kubelet of ${nodeName(step.controlPlane)}`;
       const targets = [{ address: step.controlPlane.address, service: 'kubelet' }];
-      if (await confirmAndApplyChange(work, { kind: 'service', verb: 'restart', targets })) return memory;
+      if (await confirmAndApplyChange(work, { kind: 'service', verb: 'restart', targets }, subject)) return memory;
       await work.guide.notify('failed', 'etcd is restored, but some kubelets still need a restart.');
       return null;
     }

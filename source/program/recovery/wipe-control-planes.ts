@@ -59,18 +59,21 @@ async function wipeNext(context: WipeContext, step: WipeStep): Promise<RestorePr
   const { work, memory } = context;
   const { controlPlane, controlPlanes } = step;
   const { address } = controlPlane;
-  work.guide.setActivity(`working on the wipe of ${nodeName(controlPlane)}`);
+  work.guide.setActivity(`checking the wipe of ${nodeName(controlPlane)}`);
+  const wiping = `working on the wipe of ${nodeName(controlPlane)}`;
   let isPutOff = false;
   const request = toRequest(context, step, controlPlane);
   const isDone = await applyChange(withUnsavedWarning(context, controlPlane), request, async (checked) => {
     if (isWipeConfirmed(memory.confirmedWipes, { ...checked, address }, Date.now())) {
       await work.guide.startChange(checked.change);
+      work.guide.setActivity(wiping);
       return true;
     }
     isPutOff = controlPlanes.length > 1;
     if (isPutOff) return false;
     await explainLosses(context, step);
     await work.guide.confirmChange(checked.change);
+    work.guide.setActivity(wiping);
     return true;
   });
   if (isPutOff) return { ...memory, confirmedWipes: null };
