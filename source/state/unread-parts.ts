@@ -1,3 +1,8 @@
+import {
+  isClusterWithoutEtcd,
+  isClusterWithoutKubernetes,
+  isWithoutKubernetes,
+} from '../domain/cluster/etcd/without-kubernetes.ts';
 import { formatNameList } from '../domain/base/count-text.ts';
 import type { Failure } from '../domain/base/failure.ts';
 import { getLastList, getLoadError, type Loaded, loadingState } from '../domain/base/loaded.ts';
@@ -41,14 +46,18 @@ const factLabels: Readonly<Record<FactName, string>> = {
   memory: 'memory',
 };
 
-const listFacts = (node: NodeRecord): readonly UnreadPart[] =>
+const listFacts = (node: NodeRecord, hasEtcd: boolean): readonly UnreadPart[] =>
   factNames
-    .filter((fact) => fact !== 'etcdStatus' || isControlPlane(node))
+    .filter((fact) => fact !== 'etcdStatus' || (hasEtcd && isControlPlane(node)))
+    .filter((fact) => fact !== 'kubernetesVersion' || !isWithoutKubernetes(node))
     .map((fact) => ({ name: factLabels[fact], node: nodeName(node), error: findFailure(node.facts[fact]) }));
 
 /** Only a control plane hands out a kubeconfig, and the user may have named none. */
 export const hasOnlyNamedWorkers = ({ nodes }: ClusterState): boolean =>
   selectNodes(nodes).every((node) => node.sources.includes('configuration') && getNodeRole(node) === 'worker');
+
+const isKubernetesExpected = (state: ClusterState): boolean =>
+  !hasOnlyNamedWorkers(state) && !isClusterWithoutKubernetes(selectNodes(state.nodes));
 
 const listChecks = (state: ClusterState): readonly DoctorCheck[] =>
   state.round ? selectFullDiagnosis(state, state.round.readings).checks : [];
@@ -61,7 +70,7 @@ function toStoragePart(system: StorageReading): UnreadPart {
 
 /** If the Nodes cannot be listed, nothing else is asked of Kubernetes. */
 function listKubernetesParts(state: ClusterState): readonly UnreadPart[] {
-  if (hasOnlyNamedWorkers(state)) return [];
+  if (!isKubernetesExpected(state)) return [];
   const { kubernetesNodes, storage = loadingState, apps = loadingState } = state;
   if (kubernetesNodes.status !== 'ok') return [{ name: 'the Kubernetes API', error: findFailure(kubernetesNodes) }];
   const { warnings = loadingState, jobTests } = state.round?.readings ?? {};
@@ -76,13 +85,15 @@ function listKubernetesParts(state: ClusterState): readonly UnreadPart[] {
 
 function listParts(state: ClusterState, responding: readonly NodeRecord[]): readonly UnreadPart[] {
   const names = new Map(responding.map((node) => [node.address, nodeName(node)]));
+  const hasEtcd = !isClusterWithoutEtcd(selectNodes(state.nodes));
   const parts: UnreadPart[] = [
     { name: 'the cluster’s name', error: findFailure(state.clusterName) },
     { name: 'the discovered members', error: findFailure(state.members) },
-    ...responding.flatMap(listFacts),
+    ...responding.flatMap((node) => listFacts(node, hasEtcd)),
     ...listKubernetesParts(state),
   ];
-  if (responding.some(isControlPlane)) parts.push({ name: 'etcd members', error: findFailure(state.etcdMembers) });
+  if (hasEtcd && responding.some(isControlPlane))
+    parts.push({ name: 'etcd members', error: findFailure(state.etcdMembers) });
   for (const { name, node: address = '', error } of [...listChecks(state), ...(state.round?.failedReadings ?? [])]) {
     const node = names.get(address);
     if (node !== undefined) parts.push({ name, node, error });
@@ -117,7 +128,7 @@ export function describeUnreadParts(state: ClusterState): readonly Sentence[] {
 /** For the doctor, which asks Kubernetes for its events even if it lists no Nodes. */
 export function hasKubernetesFailed(state: ClusterState, warnings: Loaded<unknown>): boolean {
   const errors = [warnings, state.storage ?? loadingState].map(getLoadError);
-  return !hasOnlyNamedWorkers(state) && errors.some((error) => hasFailed({ error }));
+  return isKubernetesExpected(state) && errors.some((error) => hasFailed({ error }));
 }
 
 /** Names what the talosconfig's role may not read. */

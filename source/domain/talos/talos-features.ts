@@ -62,6 +62,8 @@ export const firstMinorWith = {
   allDocuments: '1.14',
   etcFileConfig: '1.14',
   etcdVolume: '1.14',
+  /** A cluster may have neither Kubernetes nor etcd. */
+  optionalKubernetes: '1.14',
   kernelModuleStatuses: '1.14',
   /** talosctl encrypts support bundles for Sidero Labs by default. */
   encryptedBundles: '1.14',

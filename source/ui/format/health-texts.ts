@@ -16,6 +16,7 @@ function etcdTexts(state: ClusterState): readonly (string | null)[] {
   const etcd = selectEtcd(state);
   if (etcd.notAllowed) return ['etcd: not allowed'];
   if (etcd.isPending) return [etcd.memberCount === null ? null : 'etcd: loading'];
+  if (etcd.isAbsent) return ['no etcd'];
   if (!etcd.quorum || !etcd.members) return [etcd.error && 'etcd: not responding'];
   // Without the member list, the counts are a guess.
   if (!etcd.quorum.held && etcd.list !== 'read') return ['etcd: no quorum'];

@@ -186,6 +186,7 @@ export function buildMemberViews(
   listed: Loaded<readonly EtcdMember[]>,
   summary: EtcdSummary,
 ): readonly EtcdMemberView[] {
+  if (summary.isAbsent) return [];
   const members = getLastList(listed);
   const statuses = nodes.map(getFreshEtcdStatus).filter((status) => status !== null);
   const context: MemberContext = { summary, members, newestRaftIndex: getNewestRaftIndex(statuses, summary) };

@@ -51,7 +51,8 @@ export function describeLostQuorum({ members, quorum, learners, healthyVoters, l
   return `${leaderless} of ${voters} running, ${leaderless < needed ? `${needed} needed` : 'but no leader'}`;
 }
 
-function explainMissingStatus({ error, memberCount }: EtcdSummary): string {
+function explainMissingStatus({ error, memberCount, isAbsent }: EtcdSummary): string {
+  if (isAbsent) return 'not configured';
   if (error) return `no member reports its status: ${error.message}`;
   return memberCount === null ? 'unknown' : 'the status of some members is unknown';
 }

@@ -1,3 +1,4 @@
+import { isClusterWithoutEtcd, noEtcdFailure } from './without-kubernetes.ts';
 import { toCanonicalHost } from '../../base/address.ts';
 import { type Failure, isClientSideFailure } from '../../base/failure.ts';
 import { getLastValue, getLoadError, isNotAllowed, type Loaded } from '../../base/loaded.ts';
@@ -71,6 +72,8 @@ export interface EtcdSummary {
   readonly unread?: Failure;
   /** Set if etcd has started on no control plane, as in a new cluster. */
   readonly needsBootstrap?: true;
+  /** Set if the cluster is configured without etcd. */
+  readonly isAbsent?: true;
   /** True while a control plane may still report its first status. */
   readonly isPending: boolean;
   /**
@@ -294,6 +297,7 @@ export function summarizeEtcd(
     isPending: nodes.some(isAwaitingFirstStatus),
     list: getMemberListState(nodes, listed),
   };
+  if (isClusterWithoutEtcd(nodes)) return { ...unknown, error: noEtcdFailure, isAbsent: true };
   // A member has no known node only if the user named the nodes and left that one out.
   const isPartial = members?.some((member) => !nodesByMember.has(member.id)) ?? true;
   // If no member reports at all, it is unknown whether etcd has lost its quorum.

@@ -25,6 +25,7 @@ const toEtcdReason = (reason: HealthReason): EtcdHealthReason => ({ ...reason, s
 
 /** A learner, an alarm or a lost member makes the cluster degraded. A lost quorum makes it unhealthy. */
 export function assessEtcdInDetail(etcd: EtcdSummary): HealthAssessment<EtcdHealthReason> {
+  if (etcd.isAbsent) return { health: 'healthy', reasons: [] };
   if (etcd.isPending) return { health: 'unknown', reasons: [] };
   if (!etcd.quorum || !etcd.members) {
     const error = etcd.error ?? etcd.unread;
@@ -83,7 +84,7 @@ export function withMissingEtcdStatus(
   { diagnosedNodes, etcd }: { readonly diagnosedNodes: readonly DiagnosedNode[]; readonly etcd: EtcdSummary },
 ): readonly DoctorFinding[] {
   const isExplained = findings.some(({ name }) => name === 'bootstrap' || name === 'etcd-quorum');
-  if (etcd.members !== null || isExplained) return findings;
+  if (etcd.members !== null || etcd.isAbsent || isExplained) return findings;
   const nodes = diagnosedNodes.map(({ node }) => node);
   return [...findings, ...completeFindings(findMissingEtcdStatus(nodes, etcd))];
 }
