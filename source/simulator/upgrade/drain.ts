@@ -1,5 +1,6 @@
 import { listDrainedApplicationPods } from '../applications/objects.ts';
 import { connectToNode, pauseScaled, type TalosctlCall, withCurrentWorld } from '../call.ts';
+import { isTalosctlAtLeast, type Scenario } from '../cluster/scenario.ts';
 import type { NodeState } from '../cluster/world-state.ts';
 import { listEvictablePods } from '../kubernetes/kubernetes-objects.ts';
 import { signalMessage } from '../logs/stream.ts';
@@ -32,13 +33,22 @@ export async function drainFromClient(call: TalosctlCall, state: NodeState): Pro
   return true;
 }
 
+/** From 1.14 on, talosctl also reports the failure as progress, where 1.14 blames the cordon. */
+function formatDrainFailure(scenario: Scenario, hostname: string, error: string): string {
+  if (!isTalosctlAtLeast(14, scenario)) return `error draining node "${hostname}": ${error}\n`;
+  const cause = `failed to drain node "${hostname}": ${error}`;
+  const step = isTalosctlAtLeast(15, scenario) ? 'draining' : 'cordoning';
+  return `${hostname}: error ${step} node: ${cause}\nerror draining node "${hostname}": ${cause}\n`;
+}
+
 /** Waits until the disruption budget allows the eviction. On a signal or timeout, it prints an error and returns false. */
 async function waitForEviction(call: TalosctlCall, state: NodeState, pod: string): Promise<boolean> {
   const timeoutMs = call.line.drainTimeout ?? evictionTimingsMs.limit;
   const [namespace, name] = pod.split('/');
   const failed = (reason: string): false => {
     const { hostname } = state;
-    call.stderr(`error draining node "${hostname}": error when evicting pods/"${name}" -n "${namespace}": ${reason}\n`);
+    const error = `error when evicting pods/"${name}" -n "${namespace}": ${reason}`;
+    call.stderr(formatDrainFailure(call.world.scenario, hostname, error));
     return false;
   };
   const interrupted = () => {

@@ -151,3 +151,24 @@ describe.each(cases.filter(({ scenario, version }) => leavesRecorded(version, sc
     );
   },
 );
+
+// These machines had other pods and boot events than the practice cluster, so only talosctl's own words are compared.
+describe.each(['v1.14.9', 'v1.15.0'])('the simulated talosctl %s', (version) => {
+  const listOwnLines = (stderr: string): readonly string[] =>
+    stderr
+      .split('\n')
+      .filter((line) => /upgrade image|^error |^m1mac: error /.test(line))
+      .map((line) => line.replace(/\[?error when evicting .*/, 'EVICTION'));
+
+  it.each(['upgrade-pull-fails', 'upgrade-install-fails', 'upgrade-drain-blocked'] as const)(
+    'reports %s as recorded',
+    async (name) => {
+      const recording = readRecordings(version, name).find(({ argv }) => argv[0] === 'upgrade') ?? expect.unreachable();
+      const { scenario } = recordedLab(version, name, recording);
+      const faults = [{ name, node: address }];
+      const simulated = await simulateOverTime(recording.argv.join(' '), { scenario: { ...scenario, faults } });
+      expect(listOwnLines(simulated.stderr)).toEqual(listOwnLines(recording.stderr));
+      expect(simulated.exitCode).toBe(recording.exitCode);
+    },
+  );
+});
