@@ -1,12 +1,12 @@
+import { formatNameList } from '../domain/base/count-text.ts';
+import type { Failure } from '../domain/base/failure.ts';
+import { getLastList, getLoadError, type Loaded, loadingState } from '../domain/base/loaded.ts';
+import { type Sentence, withDetails } from '../domain/base/sentence.ts';
 import {
   isClusterWithoutEtcd,
   isClusterWithoutKubernetes,
   isWithoutKubernetes,
 } from '../domain/cluster/etcd/without-kubernetes.ts';
-import { formatNameList } from '../domain/base/count-text.ts';
-import type { Failure } from '../domain/base/failure.ts';
-import { getLastList, getLoadError, type Loaded, loadingState } from '../domain/base/loaded.ts';
-import { type Sentence, withDetails } from '../domain/base/sentence.ts';
 import { type FactName, factNames, getNodeRole, type NodeRecord, nodeName } from '../domain/cluster/nodes/node.ts';
 import { isControlPlane } from '../domain/cluster/nodes/node-facts.ts';
 import type { DoctorCheck } from '../domain/doctor/finding.ts';

@@ -1,8 +1,8 @@
-import type { InstallationProgress } from './installation.ts';
 import { minuteMs } from '../base/duration.ts';
 import { describeRoute, type Route } from '../cluster/inventory/endpoint-failure.ts';
 import type { InsecureProbeResult } from '../cluster/nodes/machine.ts';
 import type { NodeRole } from '../cluster/nodes/node.ts';
+import type { InstallationProgress } from './installation.ts';
 
 // - Talos 1.9 and older do not report their version in maintenance mode, and Talos 1.12 and older do not respond to
 //   talosctl 1.14 there. A machine gets no configuration while its disks or extensions cannot be read.
@@ -39,6 +39,11 @@ const maintenanceGraceMs = 60_000;
 /** Installation takes a few minutes, or longer on a slow connection. */
 const installTimeoutMs = 15 * minuteMs;
 
+const statesByInstallation: Partial<Record<InstallationProgress['kind'], MachineDeployState>> = {
+  installed: 'member',
+  failed: 'install failed',
+};
+
 /**
  * @param configuredForMs - the time since talos-tui sent the configuration, or null if it has not
  * @param installation - as the machine reports it, if it accepts the talosconfig
@@ -51,8 +56,7 @@ export function getMachineDeployState(
 ): MachineDeployState {
   const installing = (configuredForMs ?? 0) > installTimeoutMs ? 'late' : 'installing';
   // A machine accepts the talosconfig before it has even pulled the installer.
-  if (withTalosconfig === 'answers' && installation === 'failed') return 'install failed';
-  if (withTalosconfig === 'answers') return installation === 'installed' ? 'member' : installing;
+  if (withTalosconfig === 'answers') return statesByInstallation[installation] ?? installing;
   if (withTalosconfig === 'expired') return 'expired';
   if (withoutCredentials === 'answers' && configuredForMs === null) return 'waiting';
   if (withoutCredentials === 'answers') return (configuredForMs ?? 0) > maintenanceGraceMs ? 'returned' : 'installing';
@@ -228,7 +232,9 @@ function getBootstrapStep(
   if (!first || unresolved.length > 0) {
     const awaited = unresolved.length > 0 ? unresolved : controlPlanes;
     const isInstalling = awaited.every(({ situation }) => situation === 'installing');
-    const goal = isInstalling ? `Talos is installed on ${joinHostnames(awaited)}` : `${joinHostnames(awaited)} can start etcd`;
+    const goal = isInstalling
+      ? `Talos is installed on ${joinHostnames(awaited)}`
+      : `${joinHostnames(awaited)} can start etcd`;
     return waitForEtcd(awaited, `Waiting until ${goal}`, now);
   }
   // A machine that is still installing cannot be running a cluster yet.

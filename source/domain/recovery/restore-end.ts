@@ -1,4 +1,3 @@
-import { restoreTimeoutsMs } from './restore-state.ts';
 import { type Advise, lookWithTalosTui, openPlan } from '../advice/steps.ts';
 import { formatTimeSince } from '../base/age.ts';
 import { keyLabel } from '../base/custom-keys.ts';
@@ -9,7 +8,7 @@ import { groupControlPlanes, hasSingleControlPlane } from '../cluster/etcd/etcd-
 import { joinNodeNames, nodeName } from '../cluster/nodes/node.ts';
 import type { RecoveryUiMode } from './guide.ts';
 import type { RestoreObservation, RestoreOutcome } from './restore-state.ts';
-import { stallTimeoutsMs } from './restore-state.ts';
+import { restoreTimeoutsMs, stallTimeoutsMs } from './restore-state.ts';
 import { describeRestoreWait, listEtcdActivities, toEtcdLogLine, toRebootLine } from './restore-text.ts';
 import { getRecoveryKeyLabel } from './session.ts';
 import { explainUntestedTalos } from './untested-talos.ts';

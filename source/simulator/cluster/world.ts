@@ -130,6 +130,10 @@ const isApiServerLate = (has: (name: FaultName) => boolean, boot: TimeInterval |
 const listWipes = ({ actions, now }: WorldHistory, address: string): readonly string[] =>
   actions.flatMap((action) => ('wiped' in action && action.node === address && action.at <= now ? action.wiped : []));
 
+/** With an UnattendedInstallConfig, the boot does not end before the installation. */
+const isBooting = ({ unattendedInstall }: SimulatedNode, has: (name: FaultName) => boolean): boolean =>
+  has('booting') || (unattendedInstall?.phase ?? 'installed') !== 'installed';
+
 function buildNodeState(original: SimulatedNode, index: number, past: WorldHistory): NodeState {
   const { scenario, actions, history, faults } = past;
   const { address } = original;
@@ -166,7 +170,7 @@ function buildNodeState(original: SimulatedNode, index: number, past: WorldHisto
     releases,
     hostname: now('garbage') ? makeMaliciousHostname(node.hostname) : node.hostname,
     reachability: getCurrentReachability(past, address),
-    booting: now('booting') || (node.unattendedInstall?.phase ?? 'installed') !== 'installed',
+    booting: isBooting(node, now),
     rebooting: rebootingFaults.some(now) && !now('booting'),
     hangsSince: getHangStart(past, address, bootedAt),
     goingDown: getPowerDownStage(now),

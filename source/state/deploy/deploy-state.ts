@@ -1,7 +1,7 @@
-import type { InstallationProgress } from '../../domain/deploy/installation.ts';
 import type { FormatStep } from '../../domain/advice/steps.ts';
 import type { Failure } from '../../domain/base/failure.ts';
 import type { UnmetCondition } from '../../domain/cluster/nodes/node.ts';
+import type { InstallationProgress } from '../../domain/deploy/installation.ts';
 import type { BareMachine } from '../../domain/deploy/machine.ts';
 import {
   type DeployedMachine,

@@ -1,11 +1,10 @@
-import type { NodeRole } from '../../domain/cluster/nodes/node.ts';
-import { describeInstallation, type InstallationProgress } from '../../domain/deploy/installation.ts';
 import type { StoreApi } from 'zustand/vanilla';
 import { isSameHostName } from '../../domain/base/address.ts';
 import type { FailureKind } from '../../domain/base/failure.ts';
 import { describeEtcdActivity, type EtcdActivity, isWaitingToJoin } from '../../domain/cluster/etcd/activity.ts';
-import type { MachineStatus, TalosService, UnmetCondition } from '../../domain/cluster/nodes/node.ts';
+import type { MachineStatus, NodeRole, TalosService, UnmetCondition } from '../../domain/cluster/nodes/node.ts';
 import { hasServiceFailed } from '../../domain/cluster/nodes/service-state.ts';
+import { describeInstallation, type InstallationProgress } from '../../domain/deploy/installation.ts';
 import {
   debounceDeployState,
   type EtcdJoinState,

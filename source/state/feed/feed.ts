@@ -157,10 +157,7 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
   });
   const finder = createAddressFinder({
     ...common,
-    async readLists() {
-      await Promise.all([lists.read('members'), lists.read('etcdMembers')]);
-      afterLists();
-    },
+    readLists: () => Promise.all([lists.read('members'), lists.read('etcdMembers')]).then(afterLists),
     // Results from a node's old address no longer count.
     onFound: readAgain,
   });
@@ -183,11 +180,7 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
   const reactions: EventReactions = createEventReactions(store, facts, budget, afterRun.read);
   const events = createEventFeed({ ...common, onEvents: reactions.add, onGap: () => readAfterGap({ budget, facts }) });
   const transitions = pollTransitioningNodes(store, (address) => probeInTurn({ budget, facts, contacts }, address));
-  const etcdWatch = watchEtcd(
-    store,
-    facts,
-    (isUrgent) => void lists[isUrgent ? 'read' : 'readInTurn']('etcdMembers').then(afterLists),
-  );
+  const etcdWatch = watchEtcd(store, facts, (isUrgent) => void readEtcdList(lists, isUrgent).then(afterLists));
   const running = [arrivals, contacts, finder, events, reactions, transitions, budget, link, afterRun];
 
   const lateFacts = { ...facts, read: afterRun.read };
@@ -227,6 +220,9 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     stop: () => stopAll([etcdWatch, stoppedEtcd, ...running]),
   };
 }
+
+const readEtcdList = (lists: ClusterListReader, isUrgent: boolean): Promise<boolean> =>
+  isUrgent ? lists.read('etcdMembers') : lists.readInTurn('etcdMembers');
 
 function stopAll(parts: readonly { stop(): void }[]): void {
   for (const part of parts) part.stop();

@@ -1,6 +1,6 @@
-import { readUnattendedInstall } from '../parse/unattended-install.ts';
 import { readEtcdMembership } from '../parse/etcd-membership.ts';
 import * as resources from '../parse/resources.ts';
+import { readUnattendedInstall } from '../parse/unattended-install.ts';
 import * as parsers from '../parsers.ts';
 import { proxiedReader, resourceReader } from '../reading.ts';
 import { defineReading, defineResources, forBoot } from './definition.ts';

@@ -26,9 +26,12 @@ it.each([
   ['unknown', 10_000, 'installing'],
   ['failed', 10_000, 'install failed'],
   ['installed', 10_000, 'member'],
-] as const)('a machine that accepts the talosconfig with the installation %s after %s ms is %s', (installation, since, situation) => {
-  expect(getMachineDeployState('answers', 'configured', since, installation)).toBe(situation);
-});
+] as const)(
+  'a machine that accepts the talosconfig with the installation %s after %s ms is %s',
+  (installation, since, situation) => {
+    expect(getMachineDeployState('answers', 'configured', since, installation)).toBe(situation);
+  },
+);
 
 it('an installed machine does not revert to "installing" after a missed request', () => {
   expect(debounceDeployState('member', 'installing', 'silent')).toBe('member');

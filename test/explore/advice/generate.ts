@@ -1,5 +1,5 @@
-import { drawMinors } from '../mixed-minors.ts';
 import { pickBySeed, seededRandom } from '../../../source/simulator/seeded-random.ts';
+import { drawMinors } from '../mixed-minors.ts';
 import { listNodeNames } from '../story-cluster.ts';
 import { type ReadingName, readings } from './readings.ts';
 import type { AdviceStory, Interlude, StoryTrouble } from './story.ts';

@@ -1,7 +1,7 @@
-import { drawMinors } from '../mixed-minors.ts';
 import { changeTasks } from '../fault-kind.ts';
 import { type FaultKindName, getFaultKind } from '../faults.ts';
 import { addComputer, createDice, type Dice, generateFault, generateWhim, takeInTurn } from '../generate.ts';
+import { drawMinors } from '../mixed-minors.ts';
 import type { Story, StoryFault, UserWhim } from '../story.ts';
 import { listNodeNames } from '../story-cluster.ts';
 import type { StoryTime } from '../times.ts';

@@ -1,5 +1,5 @@
-import { drawMinors } from '../mixed-minors.ts';
 import { createDice, type Dice } from '../generate.ts';
+import { drawMinors } from '../mixed-minors.ts';
 import { listNodeNames } from '../story-cluster.ts';
 import { type DamageName, type MishapName, mishaps } from './faults.ts';
 import {

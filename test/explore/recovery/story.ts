@@ -1,5 +1,5 @@
-import type { MixedMinors } from '../mixed-minors.ts';
 import type { SleepingSystem } from '../../helpers/simulation/system.ts';
+import type { MixedMinors } from '../mixed-minors.ts';
 import type { StoryCluster } from '../story-cluster.ts';
 import type { DamageName, MishapName } from './faults.ts';
 

@@ -1,8 +1,8 @@
-import { createNewestScenario } from '../../../source/simulator/cluster/clusters.ts';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { expect, it } from 'vitest';
+import { createNewestScenario } from '../../../source/simulator/cluster/clusters.ts';
 import { createHomelabScenario } from '../../../source/simulator/cluster/scenario.ts';
 import { buildSnapshotFile } from '../../../source/simulator/etcd/etcd-data.ts';
 import { parseFault } from '../../../source/simulator/practice/practice.ts';

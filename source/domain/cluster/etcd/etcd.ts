@@ -1,4 +1,3 @@
-import { isClusterWithoutEtcd, noEtcdFailure } from './without-kubernetes.ts';
 import { toCanonicalHost } from '../../base/address.ts';
 import { type Failure, isClientSideFailure } from '../../base/failure.ts';
 import { getLastValue, getLoadError, isNotAllowed, type Loaded } from '../../base/loaded.ts';
@@ -17,6 +16,7 @@ import {
 import { getEtcdActivity, isEtcdNotRunning } from './activity.ts';
 import { awaitingBootstrapMessage, bootstrapHint, isAwaitingBootstrap } from './bootstrap.ts';
 import { computeQuorum, type Quorum } from './quorum.ts';
+import { isClusterWithoutEtcd, noEtcdFailure } from './without-kubernetes.ts';
 
 /** One row of `talosctl etcd members`. */
 export interface EtcdMember {

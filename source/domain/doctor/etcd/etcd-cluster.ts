@@ -1,9 +1,8 @@
-import { getEtcdActivity } from '../../cluster/etcd/activity.ts';
 import { toCanonicalHost } from '../../base/address.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
-import { isEtcdWaitingToJoin } from '../../cluster/etcd/activity.ts';
+import { getEtcdActivity, isEtcdWaitingToJoin } from '../../cluster/etcd/activity.ts';
 import { hasNoEtcdYet } from '../../cluster/etcd/bootstrap.ts';
 import { type EtcdMember, type EtcdSummary, getFreshEtcdStatus } from '../../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../../cluster/etcd/quorum.ts';

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/base/loaded.ts';
 import { summarizeEtcd } from '../../../../source/domain/cluster/etcd/etcd.ts';
 import type { NodeRecord, TalosService } from '../../../../source/domain/cluster/nodes/node.ts';
-import { assessEtcdInDetail } from '../../../../source/domain/doctor/etcd/etcd-health.ts';
 import { createNodeRecord } from '../../../../source/domain/cluster/nodes/node.ts';
+import { assessEtcdInDetail } from '../../../../source/domain/doctor/etcd/etcd-health.ts';
 import { type FactOverrides, failingContact, homelabNode, ok } from '../../../helpers/nodes.ts';
 
 const service = (id: string): TalosService => ({ id, state: 'Running', health: 'OK', message: '', changedAt: 0 });
