@@ -37,6 +37,17 @@ describe('the quorum check', () => {
     expect(Date.now() - startedAt).toBeLessThan(20_000);
   });
 
+  it('blocks a reboot if all other members have lost their etcd since the question, but not if they run', async () => {
+    const lab = await startHandlerLab();
+    const reboot: RunTask = { kind: 'reboot', mode: 'default', drain: true, overrides: [] };
+    expect(await ask(lab, reboot)).toEqual({ blocker: null, hasResponse: true });
+    for (const node of ['192.168.1.101', m1mac]) lab.runner.fault({ name: 'etcd-not-joining', node });
+    expect(await ask(lab, reboot)).toEqual({
+      blocker: 'no other etcd member responds, so etcd may have no quorum without intel',
+      hasResponse: false,
+    });
+  });
+
   it('passes without any call for a single-member etcd', async () => {
     const lab = await startHandlerLab();
     const run = lab.begin();
