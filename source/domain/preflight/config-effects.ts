@@ -18,6 +18,8 @@ export interface ConfigEffects {
   readonly machines?: readonly { readonly name: string; readonly startsAtBoot: boolean }[];
   /** The user, existing and external volumes without `mount.secure: false`. */
   readonly secureVolumes?: readonly string[];
+  /** The user volumes of the type tmpfs. */
+  readonly memoryVolumes?: readonly string[];
   readonly readOnlyVolumes?: readonly string[];
   /** Each has several gateways or links with one metric, e.g. "the IPv4 default route". */
   readonly ambiguousRoutes?: readonly string[];

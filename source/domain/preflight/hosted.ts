@@ -49,8 +49,25 @@ export function isReadingHosted(survey: PlanSurvey, record: NodeRecord): boolean
   return [read.configuration, ...facts.map((fact) => read[fact])].some((loaded) => isBeingRead(record, loaded));
 }
 
+function warnOfMemoryVolumes(survey: PlanSurvey, record: NodeRecord): readonly Finding[] {
+  const { memoryVolumes = [] } = getLastValue(getNodeSurvey(survey, record.address).configuration) ?? {};
+  if (memoryVolumes.length === 0) return [];
+  const reason = `${nodeName(record)} loses the files in its tmpfs volumes: ${formatNameList(memoryVolumes)}`;
+  return warnAbout(
+    record.address,
+    memoryVolumes.map((name) => `tmpfs/${name}`),
+    reason,
+    null,
+  );
+}
+
 /** A run shows a warning before each node, also to a user who confirms many workers at once. */
-export function warnOfHostedWorkloads(survey: PlanSurvey, record: NodeRecord): readonly Finding[] {
+export const warnOfLossesBesidePods = (survey: PlanSurvey, record: NodeRecord): readonly Finding[] => [
+  ...warnOfHostedWorkloads(survey, record),
+  ...warnOfMemoryVolumes(survey, record),
+];
+
+function warnOfHostedWorkloads(survey: PlanSurvey, record: NodeRecord): readonly Finding[] {
   const { address } = record;
   const hosted = listHostedWorkloads(survey, address);
   if (hosted.length === 0 || isReadingHosted(survey, record)) return [];

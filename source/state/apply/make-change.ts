@@ -26,10 +26,12 @@ import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
 import { explainRefusedEtcdFlags } from '../../domain/talos/etcd-flags.ts';
 import { getMinorDistance, getMinorVersion } from '../../domain/talos/minor-versions.ts';
 import { readSetting } from '../../domain/talos/setting-places.ts';
+import { waitsForTpmVolumes } from '../../domain/talos/talos-features.ts';
 import type { ProgramRunner } from '../../talosctl/child-process.ts';
 import type { TalosctlExecutable } from '../../talosctl/commands.ts';
 import { computeConfigDigest } from '../../talosctl/parse/configuration-digest.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
+import { summarizeEffects } from '../../talosctl/parse/configuration-effects.ts';
 import { isPlaceholderLike } from '../../talosctl/parse/secret-placeholders.ts';
 import { validateConfiguration } from '../../talosctl/validate-configuration.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -236,6 +238,18 @@ function validFromOf(pem: string): number | null {
 
 const etcdRestartNote = 'etcd restarts with this change, and again if it reverts';
 
+/** Nothing shows beforehand whether Talos finds a disk for a new volume. */
+function describeNewAwaitedVolumes(documents: ConfigDocuments, { kept, talosVersion }: ChangeInput): readonly string[] {
+  const listAwaited = (all: ConfigDocuments) => summarizeEffects(all.map(({ value }) => value)).awaitedVolumes ?? [];
+  const known = listAwaited(kept).map(({ id }) => id);
+  return listAwaited(documents)
+    .filter(({ id, isOnlyForTpm }) => !known.includes(id) && (!isOnlyForTpm || waitsForTpmVolumes(talosVersion ?? '')))
+    .map(
+      ({ id }) =>
+        `every boot will wait for the new volume ${id}, and start no kubelet without it; check that a disk has room for it`,
+    );
+}
+
 export const sanitizeBlocker = (blocker: ChangeBlocker): ChangeBlocker => ({
   ...blocker,
   reason: sanitizeLine(blocker.reason),
@@ -282,7 +296,11 @@ export function prepareConfigChange(
       change: {
         differences,
         lines,
-        notes: restartsEtcd ? [...notes, etcdRestartNote] : notes,
+        notes: [
+          ...notes,
+          ...(restartsEtcd ? [etcdRestartNote] : []),
+          ...describeNewAwaitedVolumes(read.documents, input),
+        ],
         ...(blockers.length > 0 && { blockers }),
         stays,
         method,

@@ -98,6 +98,7 @@ export function summarizeEffects(documents: Documents): ConfigEffects {
       startsAtBoot: document.powerState === 'running',
     })),
     secureVolumes: mounted.filter((document) => getChild(document, 'mount', 'secure') !== false).map(getName),
+    memoryVolumes: mounted.filter(({ volumeType }) => volumeType === 'tmpfs').map(getName),
     readOnlyVolumes: mounted.filter((document) => getChild(document, 'mount', 'readOnly') === true).map(getName),
     ambiguousRoutes: listAmbiguousRoutes(documents),
     bgpInstances: filterKinds(documents, 'BGPInstanceConfig')

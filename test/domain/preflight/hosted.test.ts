@@ -131,3 +131,15 @@ it.each<[string, TalosScene, boolean]>([
   const { survey, nodes } = inputOf(scene);
   expect(isFactConfigured('hostedContainers', survey, nodes.at(-1) ?? expect.unreachable())).toBe(expected);
 });
+
+it('a reboot names a tmpfs volume among its losses, but no volume on a disk', () => {
+  const listWarnings = (volumeType: string) => {
+    const configuration = ok(summarize([{ kind: 'UserVolumeConfig', name: 'scratch', volumeType }]));
+    const { checks } = planTask(reboot, { running: 'v1.15.0', read: { configuration } });
+    return checks
+      .flatMap(({ findings }) => findings.map(({ reason }) => reason))
+      .filter((text) => text.includes('scratch'));
+  };
+  expect(listWarnings('tmpfs')).toEqual(['w-1 loses the files in its tmpfs volumes: scratch']);
+  expect(listWarnings('partition')).toEqual([]);
+});

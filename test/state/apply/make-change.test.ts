@@ -209,3 +209,15 @@ it.each([
     expect(made).toMatchObject(reason ? { reason: `etcd would not start: ${reason}` } : { status: { kind: 'ready' } });
   },
 );
+
+it.each([
+  ['v1.15.0', 'tpm: {}', [expect.stringContaining('every boot will wait for the new volume u-vault')]],
+  ['v1.15.0', 'nodeID: {}', []],
+  ['v1.14.8', 'tpm: {}', []],
+])('on %s, a new volume with the key "%s" has the notes %j', (talosVersion, key, notes) => {
+  const volume = `apiVersion: v1alpha1\nkind: UserVolumeConfig\nname: vault\nencryption: {keys: [{slot: 0, ${key}}]}`;
+  const input = { text: `machine: {}\n---\n${volume}\n`, talosVersion, notes: [], publicKeyOf };
+  expect(prepareConfigChange({ ...input, kept: documentsOf('machine: {}') })).toMatchObject({
+    status: { change: { notes } },
+  });
+});

@@ -1,7 +1,7 @@
 import type { HostedWorkload } from '../../cluster/nodes/hosted.ts';
 import { isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
 import { type ComingBoot, checkAwaitedVolumes, getRebootVersion, isReadingVolumes } from '../../preflight/held-boot.ts';
-import { isReadingHosted, listHostedWorkloads, warnOfHostedWorkloads } from '../../preflight/hosted.ts';
+import { isReadingHosted, listHostedWorkloads, warnOfLossesBesidePods } from '../../preflight/hosted.ts';
 import { findRollbackTarget } from '../../preflight/next-boot.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import type { Finding } from '../../preflight/survey.ts';
@@ -42,7 +42,7 @@ export function listStoppedWorkloads(input: PlanInput, task: PowerTask, address:
 export function checkStopAndBoot(input: PlanInput, task: PowerTask, record: NodeRecord): readonly Finding[] {
   if (isUnresponsive(record) || isRebootFree(input, task, record.address)) return [];
   const boot = findBootAfterTask(input, task, record);
-  return [...(boot ? checkAwaitedVolumes(input, record, boot) : []), ...warnOfHostedWorkloads(input.survey, record)];
+  return [...(boot ? checkAwaitedVolumes(input, record, boot) : []), ...warnOfLossesBesidePods(input.survey, record)];
 }
 
 export function isReadingStopOrBoot(input: PlanInput, task: PowerTask, record: NodeRecord): boolean {

@@ -5,7 +5,7 @@ import { describePendingRead, withoutSilentNodes } from '../../preflight/answers
 import { checkNodes, type NodeOutcome } from '../../preflight/check-nodes.ts';
 import { makeFinding, makeWarning } from '../../preflight/finding.ts';
 import { checkAwaitedVolumes, isReadingVolumes } from '../../preflight/held-boot.ts';
-import { isReadingHosted, warnOfHostedWorkloads } from '../../preflight/hosted.ts';
+import { isReadingHosted, warnOfLossesBesidePods } from '../../preflight/hosted.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import { getNodeSurvey } from '../../preflight/survey.ts';
@@ -57,7 +57,7 @@ export const nodesCheck: UpgradeRule = (input, draft) => {
     findings: [
       ...result.findings,
       ...going.flatMap(({ record, boot }) => checkAwaitedVolumes(input, record, boot)),
-      ...going.flatMap(({ record }) => warnOfHostedWorkloads(input.survey, record)),
+      ...going.flatMap(({ record }) => warnOfLossesBesidePods(input.survey, record)),
     ],
     reading: result.reading ?? describePendingRead('the workloads and volumes', unread),
   };
