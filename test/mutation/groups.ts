@@ -40,6 +40,18 @@ export const mutationGroups = [
   ),
   group('since the question', ['domain/run/preflight/since-check'], ['domain/run/preflight/since-check']),
   group('restore', ['domain/actions/plan-restore'], ['domain/actions/plan-restore'], 85),
+  group(
+    'what etcd and the installer do',
+    [
+      'domain/cluster/etcd/{activity,without-kubernetes}',
+      'domain/deploy/installation',
+      'domain/recovery/finish-by-hand',
+      'domain/talos/tested-minor',
+    ],
+    ['domain/cluster/etcd/{activity,without-kubernetes}', 'domain/deploy/installation', 'domain/recovery/newer-talos'],
+    75,
+  ),
+  group('held boot', ['domain/preflight/held-boot'], ['domain/preflight/held-boot'], 75),
   group('steps after a reset', ['domain/run/report/follow-ups'], ['domain/run/report/follow-ups'], 85),
   glue('other upgraders', ['domain/upgraders/controller'], ['domain/upgraders/*']),
   group(

@@ -78,3 +78,25 @@ export function listBootFailures(
     (file) => checkFile(file, contents.get(file.path) ?? { problem: 'it was not read' }) ?? [],
   );
 }
+
+/**
+ * Nothing shows beforehand whether Talos finds a disk for a new volume. One with a TPM key is set up without a reboot,
+ * so it can prove itself before a boot waits for it.
+ */
+export function checkNewVolumes(
+  volumes: readonly { readonly id: string; readonly isOnlyForTpm: boolean }[],
+  isStaged: boolean,
+): { readonly blockers: readonly ChangeBlocker[]; readonly notes: readonly string[] } {
+  const blockers: ChangeBlocker[] = [];
+  const notes: string[] = [];
+  for (const { id, isOnlyForTpm } of volumes) {
+    if (isStaged && isOnlyForTpm) {
+      blockers.push({
+        key: 'boot-failure',
+        reason: `may not finish its next boot: that waits for the new volume ${id}, which has never been ready`,
+        remedy: 'apply the volume by itself first, which needs no reboot',
+      });
+    } else notes.push(`every boot will wait for the new volume ${id}; check that a disk has room for it`);
+  }
+  return { blockers, notes };
+}

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import pLimit from 'p-limit';
 import { listAuthorityBlockers } from '../../domain/apply/authorities.ts';
+import { checkNewVolumes } from '../../domain/apply/boot-failures.ts';
 import type { ChangeBlocker, ConfigChangeStatus } from '../../domain/apply/change.ts';
 import { listClusterNetworkBlockers } from '../../domain/apply/cluster-network.ts';
 import { chooseApplyMethod } from '../../domain/apply/differences.ts';
@@ -20,6 +21,7 @@ import {
 import { isEtcdRestarted } from '../../domain/drift/meaning.ts';
 import { isValuePlaceholder, type PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
 import { shortenText } from '../../domain/logs/shorten-text.ts';
+import type { AwaitedVolume } from '../../domain/preflight/config-effects.ts';
 import { findUnsupportedKinds } from '../../domain/preflight/documents.ts';
 import type { ConfigReplacement } from '../../domain/run/types.ts';
 import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
@@ -238,16 +240,15 @@ function validFromOf(pem: string): number | null {
 
 const etcdRestartNote = 'etcd restarts with this change, and again if it reverts';
 
-/** Nothing shows beforehand whether Talos finds a disk for a new volume. */
-function describeNewAwaitedVolumes(documents: ConfigDocuments, { kept, talosVersion }: ChangeInput): readonly string[] {
+function listNewAwaitedVolumes(
+  documents: ConfigDocuments,
+  { kept, talosVersion }: ChangeInput,
+): readonly AwaitedVolume[] {
   const listAwaited = (all: ConfigDocuments) => summarizeEffects(all.map(({ value }) => value)).awaitedVolumes ?? [];
   const known = listAwaited(kept).map(({ id }) => id);
-  return listAwaited(documents)
-    .filter(({ id, isOnlyForTpm }) => !known.includes(id) && (!isOnlyForTpm || waitsForTpmVolumes(talosVersion ?? '')))
-    .map(
-      ({ id }) =>
-        `every boot will wait for the new volume ${id}, and start no kubelet without it; check that a disk has room for it`,
-    );
+  return listAwaited(documents).filter(
+    ({ id, isOnlyForTpm }) => !known.includes(id) && (!isOnlyForTpm || waitsForTpmVolumes(talosVersion ?? '')),
+  );
 }
 
 export const sanitizeBlocker = (blocker: ChangeBlocker): ChangeBlocker => ({
@@ -285,7 +286,9 @@ export function prepareConfigChange(
   const isWorker = getConfigFacts(kept).role === 'worker';
   const restartsEtcd =
     method === 'trial' && !isWorker && valueDifferences.some((difference) => isEtcdRestarted(difference, talosVersion));
+  const volumes = checkNewVolumes(listNewAwaitedVolumes(read.documents, input), method === 'staged');
   const blockers = [
+    ...volumes.blockers,
     ...listLockedVolumes(kept, read.documents),
     ...listClusterNetworkBlockers(kept, read.documents),
     ...listAuthorityBlockers(kept, read.documents, { publicKeyOf, validFromOf }),
@@ -296,11 +299,7 @@ export function prepareConfigChange(
       change: {
         differences,
         lines,
-        notes: [
-          ...notes,
-          ...(restartsEtcd ? [etcdRestartNote] : []),
-          ...describeNewAwaitedVolumes(read.documents, input),
-        ],
+        notes: [...notes, ...(restartsEtcd ? [etcdRestartNote] : []), ...volumes.notes],
         ...(blockers.length > 0 && { blockers }),
         stays,
         method,

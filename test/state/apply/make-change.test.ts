@@ -221,3 +221,23 @@ it.each([
     status: { change: { notes } },
   });
 });
+
+it('blocks a new volume with a TPM key only together with a reboot', () => {
+  const volume = 'apiVersion: v1alpha1\nkind: UserVolumeConfig\nname: vault\nencryption: {keys: [{slot: 0, tpm: {}}]}';
+  const partition = 'apiVersion: v1alpha1\nkind: CPUPartitionConfig\nkubepods: {cpus: "1-3"}';
+  const listBlockers = (before: readonly string[], after: readonly string[]) => {
+    const join = (documents: readonly string[]) => ['machine: {}', ...documents].join('\n---\n');
+    const input = {
+      text: join(after),
+      kept: documentsOf(join(before)),
+      talosVersion: 'v1.15.0',
+      notes: [],
+      publicKeyOf,
+    };
+    const made = prepareConfigChange(input);
+    return 'status' in made ? (made.status.change.blockers ?? []).map(({ key }) => key) : expect.unreachable();
+  };
+  expect(listBlockers([], [volume, partition])).toEqual(['boot-failure']);
+  expect(listBlockers([], [volume])).toEqual([]);
+  expect(listBlockers([volume], [volume, partition])).toEqual([]);
+});
