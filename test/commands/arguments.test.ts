@@ -231,9 +231,12 @@ describe('the command line', () => {
     [['--fps', 'fast'], '--fps takes a number from 0.1 to 30'],
     [
       ['--demo=moon'],
-      'unknown practice cluster "moon"; use homelab, storage, pools, fleet, aged, bare, 1.14 or FILE.json',
+      'unknown practice cluster "moon"; use homelab, storage, pools, fleet, aged, bare, 1.14, 1.15 or FILE.json',
     ],
-    [['--demo='], 'unknown practice cluster ""; use homelab, storage, pools, fleet, aged, bare, 1.14 or FILE.json'],
+    [
+      ['--demo='],
+      'unknown practice cluster ""; use homelab, storage, pools, fleet, aged, bare, 1.14, 1.15 or FILE.json',
+    ],
     [['--demo', 'moon'], 'unknown command "moon"'],
     [['\u001b[31mx'], 'unknown command "x"'],
   ])('%j is a usage error', (argv, message) => {

@@ -52,7 +52,7 @@ it('lists every command and option, in at most 80 columns', () => {
 it('has a page for each subcommand, with only its own options', () => {
   const options = (help: string) => help.match(/(?<=^ {6})--[\w-]+/gm);
   expect(options(helpFor('etcd', 'snapshot'))).toEqual(['--keep', '--age-recipient']);
-  expect(options(helpFor('etcd', 'restore', 'etcd.db'))).toEqual(['--age-identity', '--dry-run']);
+  expect(options(helpFor('etcd', 'restore', 'etcd.db'))).toEqual(['--age-identity', '--dry-run', '--override']);
   expect(options(helpFor('etcd'))).toBeNull();
   expect(helpFor('backup')).toBe(helpFor('etcd', 'snapshot'));
   expect(helpFor('restore')).toBe(helpFor('etcd', 'restore'));

@@ -95,6 +95,8 @@ export const firstMinorWith = {
   readOnlyVolumesForPods: '1.15',
   limitedExtensionFiles: '1.15',
   selinuxGuardsKubeconfigs: '1.15',
+  /** A patch of the minor before has it too: see `waitsForTpmVolumes`. */
+  awaitedTpmVolumes: '1.15',
 } as const;
 
 /** Returns null if the version is unknown or invalid. */
@@ -105,6 +107,6 @@ export const firstReleaseAwaitingTpm = 'v1.14.9';
 
 /** Whether the CRI starts only once every volume with a TPM key is open. The pre-releases of 1.15 lack that patch. */
 export function waitsForTpmVolumes(version: string): boolean {
-  if (isAtLeastMinor('1.15', version)) return compareVersions(version, 'v1.15.0') >= 0;
+  if (hasFeature('awaitedTpmVolumes', version)) return compareVersions(version, 'v1.15.0') >= 0;
   return compareVersions(version, firstReleaseAwaitingTpm) >= 0;
 }

@@ -121,11 +121,11 @@ it('waits for the volumes only if the boot does', () => {
 });
 
 describe('a run whose volume fails after its plan', () => {
-  const cri = (state: string) => [{ id: 'cri', state, health: '?', message: '', changedAt: 0 }] as const;
+  const service = (id: string, state: string) => ({ id, state, health: '?', message: '', changedAt: 0 }) as const;
   const clusterOf = (talosVersion: string, phase: string, criState = 'Running') => ({
     nodes: controlPlanes(3, {
       version: { talosVersion, architecture: 'amd64', platform: 'metal' },
-      services: cri(criState),
+      services: ['cri', 'etcd', 'kubelet'].map((id) => service(id, criState)),
     }),
     releases: { ...builtInReleases, regressions: [], withdrawn: [] },
     cluster: { programs: [talosctl('v1.14.9')] },
