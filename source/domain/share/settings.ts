@@ -41,7 +41,7 @@ const defaultPatterns = [
   /\b(?:defaultRuntimeSeccompProfileEnabled|disableManifestsDirectory|disablePodSecurityPolicy|readinessCheck)=true$/,
   /\b(?:(?:kubePrism|hostDNS|discovery|anonymous|KubeCoreDNSConfig).enabled|kubernetes\.disabled|mount\.secure)=true$/,
   /\b(?:port=7445|backendPort=4789|healthzPort=8081|backendType=vxlan|type=(?:Node|RBAC)|interval=(?:168h0m|30m)0s)$/,
-  /^WorkloadResourceConfig reserved\.memory=512Mi$/,
+  /\breserved\.memory=512Mi$/,
   /\b(?:dnsDomain=cluster\.local|podSubnets=10\.244\.0\.0\/16|serviceSubnets=10\.96\.0\.0\/12)$/,
   /\b(?:disk=\/dev\/sda|match=disk\.dev_path == "\/dev\/sda"|endpoint=https:\/\/discovery\.talos\.dev\/)$/,
   /\bimage=[^/]+\/(?:siderolabs\/kubelet|kube-[a-z-]+):v[\w.-]+$/,
