@@ -41,6 +41,7 @@ function listUpgrades(talosctlVersion: string): Lines {
     { nodeVersion: 'v1.12.4' },
     { drain: { timeoutSeconds: 300 } },
     { isLegacyForced: true },
+    { namespace: 'inmem' as const },
   ];
   return changes.flatMap((change) => {
     const own = { ...input, ...change };
@@ -122,7 +123,9 @@ export const localCommands = split(
 
 export const flagsWithoutExample = [
   // The builders give these only to talosctl 1.13 or newer.
-  ...['--drain', '--drain-timeout', '--legacy', '--no-encryption', '--no-reboot', '--progress'],
+  ...['--drain', '--drain-timeout', '--legacy', '--namespace', '--no-encryption', '--no-reboot', '--progress'],
+  // Only Talos 1.15 has virtual machines, and only its talosctl this flag.
+  ...['--kind', '--kind=vm'],
   // This one is for sops.
   '--decrypt',
 ];
