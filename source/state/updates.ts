@@ -3,7 +3,7 @@ import type { AppCheck } from '../domain/apps/app-checks.ts';
 import type { Failure } from '../domain/base/failure.ts';
 import { forgetAtBoot, type ReadResult, withResult } from '../domain/base/freshness.ts';
 import { getLastList, getLastValue, type Loaded, loadingState, withError, withValue } from '../domain/base/loaded.ts';
-import { isEtcdNotRunning } from '../domain/cluster/etcd/activity.ts';
+import { etcdNotRunningFailure, isEtcdKnownNotToRun, isEtcdNotRunning } from '../domain/cluster/etcd/activity.ts';
 import { mergeInventory } from '../domain/cluster/inventory/inventory.ts';
 import { createLabelLookup, type NodeLabels } from '../domain/cluster/inventory/pools.ts';
 import { withSharedNames } from '../domain/cluster/inventory/shared-hostnames.ts';
@@ -69,6 +69,12 @@ function forgetOutdatedMembership(node: NodeRecord): NodeRecord {
   return rest;
 }
 
+/** An etcd that does not run is never asked for its status, so no failed read would end the last one. */
+function endStatusOfStoppedEtcd(node: NodeRecord, fact: FactName, at: number): NodeRecord {
+  if ((fact !== 'services' && fact !== 'machineType') || !isEtcdKnownNotToRun(node)) return node;
+  return withFact(node, 'etcdStatus', withError(node.facts.etcdStatus, etcdNotRunningFailure, at));
+}
+
 export function applyEtcdMembership(
   state: ClusterState,
   address: string,
@@ -131,7 +137,7 @@ export function applyReading<K extends FactName>(
       fact,
       withValue(previous, withHistory(node, fact, value, at), at, getFactComparator(fact)),
     );
-    changed.push(forgetEarlierBoot(node, forgetOutdatedMembership(next)));
+    changed.push(endStatusOfStoppedEtcd(forgetEarlierBoot(node, forgetOutdatedMembership(next)), fact, at));
   }
   for (const [address, problem] of errors) {
     const node = state.nodes.byId[address];

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { getFreshEtcdStatus } from '../../source/domain/cluster/etcd/etcd.ts';
 import { type CpuSample, type MemoryUsage, type NodeRecord, nodeName } from '../../source/domain/cluster/nodes/node.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { applyReading } from '../../source/state/updates.ts';
@@ -81,4 +82,16 @@ describe("a node's load", () => {
     expect(nodeOf(booted)).toMatchObject({ cpuPercent: null, shown: { cpuPercent: null } });
     expect(nodeOf(booted).shown.memory).toBe(nodeOf(cpu).shown.memory);
   });
+});
+
+it.each([
+  ['Running', true],
+  ['Preparing', false],
+  ['Finished', false],
+])('the last status of an etcd whose service is now %s still counts: %s', (state, counts) => {
+  const services = [{ id: 'etcd', state, health: '?', message: '', changedAt: readAt }] as const;
+  const before = clusterOf([homelabNode('ryzen')]);
+  expect(getFreshEtcdStatus(nodeOf(before))).not.toBeNull();
+  const after = applyReading(before, 'services', new Map([[address, services]]), new Map(), readAt);
+  expect(getFreshEtcdStatus(nodeOf(after)) !== null).toBe(counts);
 });

@@ -27,7 +27,7 @@ import { attributeFailure, type BlameOptions } from './blame.ts';
 import type { FailoverChannel } from './channel.ts';
 import type { ContactTracker } from './contacts.ts';
 import type { RollCall } from './roll-call.ts';
-import { etcdNotRunningFailure, listStoppedEtcdNodes, onEtcdStopped } from './stopped-etcd.ts';
+import { onEtcdStopped } from './stopped-etcd.ts';
 
 export interface FactReaderOptions extends BlameOptions {
   readonly channel: FailoverChannel;
@@ -197,14 +197,7 @@ export function createFactReader(options: FactReaderOptions): FactReader {
         storeReading(options, fact, reading, requestedAt);
       },
     });
-    if (fact === 'etcdStatus') storeStoppedEtcd(addresses);
     return hasValue ?? true;
-  }
-
-  function storeStoppedEtcd(addresses: readonly string[] | undefined): void {
-    const errors = new Map(listStoppedEtcdNodes(store, addresses).map((address) => [address, etcdNotRunningFailure]));
-    if (errors.size > 0)
-      updateStore(store, (state) => applyReading(state, 'etcdStatus', new Map(), errors, Date.now()));
   }
 
   const listUnread: FactReader['listUnread'] = (fact, since, addresses = store.getState().nodes.ids) =>

@@ -1,5 +1,5 @@
 import { getLastValue } from '../../domain/base/loaded.ts';
-import { isEtcdNotRunning } from '../../domain/cluster/etcd/activity.ts';
+import { etcdNotRunningFailure, isEtcdNotRunning } from '../../domain/cluster/etcd/activity.ts';
 import { getFreshEtcdStatus } from '../../domain/cluster/etcd/etcd.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
@@ -12,7 +12,7 @@ import { type ClusterStore, updateStore } from '../store.ts';
 import { applyClusterList, type ClusterListName, type ClusterListValue } from '../updates.ts';
 import type { CallBudget } from './budget.ts';
 import type { FailoverChannel } from './channel.ts';
-import { etcdNotRunningFailure, listStoppedEtcdNodes, onEtcdStopped } from './stopped-etcd.ts';
+import { listStoppedEtcdNodes, onEtcdStopped } from './stopped-etcd.ts';
 
 /** Reads the cluster-wide lists. Every node has them, so reading one healthy node is enough. */
 export interface ClusterListReader {

@@ -1,4 +1,3 @@
-import type { Failure } from '../../domain/base/failure.ts';
 import { isEtcdKnownNotToRun, needsEtcdMembership } from '../../domain/cluster/etcd/activity.ts';
 import { getBootMarker, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
@@ -9,12 +8,6 @@ import { applyEtcdMembership } from '../updates.ts';
 import type { FailoverChannel } from './channel.ts';
 
 /* `etcd status` and `etcd members` never return from a node whose etcd does not run, so Talos is asked instead. */
-
-export const etcdNotRunningFailure: Failure = {
-  kind: 'unavailable',
-  message: 'the etcd service is not running',
-  hint: null,
-};
 
 export function listStoppedEtcdNodes(store: ClusterStore, addresses = store.getState().nodes.ids): readonly string[] {
   const { byId } = store.getState().nodes;

@@ -1,3 +1,4 @@
+import type { Failure } from '../../base/failure.ts';
 import { getLastValue, getLoadError, type Loaded, loadingState } from '../../base/loaded.ts';
 import { hasFeature } from '../../talos/talos-features.ts';
 import { type EtcdMembership, getNodeRole, type NodeRecord, type TalosService } from '../nodes/node.ts';
@@ -174,6 +175,12 @@ export function isEtcdNotRunning(node: NodeRecord): boolean {
   if (service) return service.state !== 'Running';
   return getNodeRole(node) === 'controlplane' && getLastValue(node.facts.services) !== null;
 }
+
+export const etcdNotRunningFailure: Failure = {
+  kind: 'unavailable',
+  message: 'the etcd service is not running',
+  hint: null,
+};
 
 /** The last reading of the services has succeeded, so a request to etcd would only wait for its timeout. */
 export const isEtcdKnownNotToRun = (node: NodeRecord): boolean =>
