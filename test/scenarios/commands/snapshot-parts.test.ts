@@ -93,13 +93,10 @@ describe('--json, while the machines boot', () => {
         ],
       });
     }
-    expect(snapshot.errors).toEqual([
-      expect.objectContaining({
-        kind: 'unavailable',
-        message: 'the etcd service is not responding',
-        node: null,
-      }),
-    ]);
+    const notRunning = { kind: 'unavailable', message: 'the etcd service is not running', hint: null };
+    expect(snapshot.errors).toEqual(
+      [null, '192.168.1.101', '192.168.1.102', '192.168.1.103'].map((node) => ({ ...notRunning, node })),
+    );
   });
 });
 
