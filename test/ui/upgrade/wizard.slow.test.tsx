@@ -430,7 +430,7 @@ function refusals({ overrides }: UpgradeChoices): readonly Check[] {
 describe('the preflight', () => {
   it('counts the passed checks, and lists blockers first', async () => {
     const { app } = await open('3', { checks: refusals });
-    expect(app.lastFrame()).toContain('21 checks passed');
+    expect(app.lastFrame()).toContain('22 checks passed');
     expect(app.lastFrame()).toMatch(/^ ▸ ✖ blocked +images/m);
     expect(app.lastFrame()).toContain('✖ blocked: intel: extensions would be gone');
     await app.press('j');
@@ -590,11 +590,11 @@ describe('the preflight', () => {
     const { app, upgrade } = await open('3', {
       checks: (_, { pulls }) => (pulls.done ? checksWith() : checksWith(check('health', [], 'the health'))),
     });
-    expect(app.lastFrame()).toContain('21 checks passed');
+    expect(app.lastFrame()).toContain('22 checks passed');
     expect(app.lastFrame()).toContain('… reading');
     upgrade.survey.setState({ pulls: { done: { image, pull: { state: 'pulled' } } } });
     await app.press('');
-    expect(app.lastFrame()).toContain('22 checks passed');
+    expect(app.lastFrame()).toContain('23 checks passed');
     expect(app.lastFrame()).toContain('✔ Ready to');
   });
 });
@@ -632,7 +632,7 @@ describe('the commands', () => {
       .replace(/^copy /, '')
       .trimEnd()
       .split('\n');
-    expect(lines[0]).toBe('# upgrade to v1.13.9: ✔ ready: 23 passed');
+    expect(lines[0]).toBe('# upgrade to v1.13.9: ✔ ready: 24 passed');
     const commands = lines.filter((line) => line !== '' && !line.startsWith('#'));
     expect(commands).toHaveLength(7);
     for (const command of commands) expect(command).toMatch(/^talosctl -e 192\.168\.1\.101 -n 192\.168\.1\.10\d /);

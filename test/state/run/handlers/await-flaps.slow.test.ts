@@ -24,7 +24,12 @@ const set = <K extends FactName>(fact: K, value: FactValues[K], address = m1mac)
   updateStore(lab.store, (state) => applyReading(state, fact, new Map([[address, value]]), new Map(), Date.now()));
 const setUnmet = (name: string, reason: string, address = m1mac) =>
   set('machineStatus', { ...unmetStatus(name, reason), bootMarker: getBootMarker(lab.node(address)) }, address);
-const flapService = (id: string) => () => set('services', [timedOutService(id)]);
+const listServices = () => getLastList(lab.node(m1mac).facts.services);
+const flapService = (id: string) => () =>
+  set(
+    'services',
+    listServices().map((service) => (service.id === id ? timedOutService(id) : service)),
+  );
 const flapPod = (address = m1mac) => setUnmet('staticPods', 'kube-system/kube-apiserver-a not ready', address);
 const stallEtcd =
   (...nodes: string[]) =>
@@ -58,7 +63,7 @@ async function check(
 /** Undoes every reading that shows the service to be healthy. */
 const keepFlapping = (id: string) => () => {
   flapService(id)();
-  lab.store.subscribe(() => getLastList(lab.node(m1mac).facts.services).length > 1 && flapService(id)());
+  lab.store.subscribe(() => listServices().some((one) => one.id === id && one.health === 'OK') && flapService(id)());
 };
 
 it.each([
@@ -101,7 +106,7 @@ it('reads the API servers again if their pods flapped', async () => {
 });
 
 it('goes on without a call when the live view learns that the flap is over', async () => {
-  const healthy = getLastList(lab.node(m1mac).facts.services);
+  const healthy = listServices();
   const { blocked, wait } = await check(() => {
     flapService('cri')();
     setTimeout(() => set('services', healthy), 5000);
