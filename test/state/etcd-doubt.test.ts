@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { getLastList } from '../../source/domain/base/loaded.ts';
 import { describeEtcd } from '../../source/domain/cluster/etcd/etcd-text.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { selectHealthChecks } from '../../source/state/health/select-checks.ts';
@@ -7,7 +8,7 @@ import { applyReading } from '../../source/state/updates.ts';
 import { headerTexts, selectHeader } from '../../source/ui/format/header.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { timedOutService } from '../helpers/flaps.ts';
-import { etcdStatusOf, readAt } from '../helpers/nodes.ts';
+import { etcdStatusOf, homelabNode, readAt } from '../helpers/nodes.ts';
 
 const intel = '192.168.1.102';
 const current = 'etcd 3/3, can lose 1';
@@ -47,7 +48,8 @@ it.each([
   ['that failed before the status', refused(readAt - 5000), current],
   ['of another service', timedOutService('cri'), current],
 ])('considers a health check %s', (_, service, text) => {
-  expect(headerTexts(applyReading(fresh, 'services', new Map([[intel, [service]]]), new Map(), readAt))).toContain(
-    text,
-  );
+  const others = getLastList(homelabNode('intel').facts.services).filter(({ id }) => id !== service.id);
+  expect(
+    headerTexts(applyReading(fresh, 'services', new Map([[intel, [...others, service]]]), new Map(), readAt)),
+  ).toContain(text);
 });

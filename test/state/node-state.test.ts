@@ -24,9 +24,10 @@ describe('a kubelet with a bad flag', () => {
     state: 'Running',
     message: 'Started task kubelet (PID 888) for container kubelet',
   };
+  const etcd: TalosService = { id: 'etcd', state: 'Running', health: 'OK', message: '', changedAt: 0 };
   const readInTurn = (...samples: TalosService[]) =>
     samples.reduce(
-      (state, sample) => applyReading(state, 'services', new Map([[intel, [sample]]]), new Map(), readAt),
+      (state, sample) => applyReading(state, 'services', new Map([[intel, [etcd, sample]]]), new Map(), readAt),
       clusterOf(homelabNodes),
     );
 
