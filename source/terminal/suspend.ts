@@ -49,19 +49,29 @@ const drainTimeoutMs = 1000;
  */
 export function createSuspension(suspendTerminal: SuspendTerminal, effects: SuspensionEffects): Suspension {
   let isSuspended = false;
+  /** Set while the screen is being restored. Ink already reads keys then, and one may ask for the next suspension. */
+  let restored: Promise<void> | null = null;
 
   const run = async (callback: () => Promise<void>) => {
+    if (restored) await restored;
     if (isSuspended) return;
     isSuspended = true;
+    const ended = Promise.withResolvers<void>();
     try {
-      await suspendTerminal(callback);
+      await suspendTerminal(() =>
+        callback().finally(() => {
+          restored = ended.promise;
+        }),
+      );
     } finally {
       isSuspended = false;
+      restored = null;
+      ended.resolve();
       effects.readSize();
     }
   };
 
-  const unsubscribe = effects.onContinued(() => void run(async () => {}));
+  const unsubscribe = effects.onContinued(() => void (isSuspended || run(async () => {})));
 
   return {
     suspend: () =>

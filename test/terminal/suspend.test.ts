@@ -9,7 +9,7 @@ afterEach(() => {
 });
 
 /** What happens, in order, with a terminal that drains at `drain()` and a process that goes on at `goOn()`. */
-function setUp() {
+function setUp(painted = Promise.resolve()) {
   const events: string[] = [];
   const continued = new Set<() => void>();
   let drained = () => {};
@@ -20,6 +20,7 @@ function setUp() {
         await callback();
       } finally {
         events.push('painted again');
+        await painted;
       }
     },
     {
@@ -98,6 +99,20 @@ describe('suspend', () => {
 });
 
 describe('handing the terminal to another program', () => {
+  it('does not lose a key that asks for it again while the screen is being restored', async () => {
+    const painted = Promise.withResolvers<void>();
+    const { suspension, events } = setUp(painted.promise);
+    const logIn = () => suspension.handOver(async () => void events.push('login'));
+    void logIn();
+    await vi.advanceTimersByTimeAsync(1000);
+    expect(events.at(-1)).toBe('painted again');
+    const twice = Promise.all([logIn(), logIn()]);
+    painted.resolve();
+    await vi.advanceTimersByTimeAsync(1000);
+    await twice;
+    expect(events.filter((event) => event === 'login')).toHaveLength(2);
+  });
+
   it('drains output first, reads no keys meanwhile, and reclaims the terminal afterwards', async () => {
     const { suspension, events, drain } = setUp();
     const { promise, resolve } = Promise.withResolvers<void>();
