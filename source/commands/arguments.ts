@@ -10,13 +10,14 @@ import { type AnyCommand, type HelpPage, type OptionValues, withSubcommands } fr
 import {
   findFirstPositionalIndex,
   hasOption,
+  missingValue,
   normalizeArgv,
   type ParsedOptions,
   parseOptions,
   parsePartialCommandLine,
   type sharedOptions,
 } from './options.ts';
-import { parseOptionChoice, splitCommaLists, usageError, withCommandHelpHint } from './usage.ts';
+import { emptyWordHint, parseOptionChoice, splitCommaLists, usageError, withCommandHelpHint } from './usage.ts';
 import { liveViewCommand } from './view/command.ts';
 
 type SharedOptionValues = OptionValues<typeof sharedOptions>;
@@ -79,6 +80,12 @@ function rejectOnceOption({ name, refusesOnce = 'it always prints once and exits
   if (refusesOnce !== null) throw usageError(`--once does not work with ${name}: ${refusesOnce}`);
 }
 
+function rejectMissingInput(command: AnyCommand, { folder }: SharedOptionValues, words: readonly string[]): void {
+  if (folder === missingValue && !command.takesBareFolder) throw usageError('--folder needs a value');
+  if (!command.takesEmptyWords && words.some((word) => word.trim() === ''))
+    throw usageError(`an argument of ${command.name} is empty; ${emptyWordHint}`);
+}
+
 function toConfigFlags(values: SharedOptionValues, command: AnyCommand): SettingsFlags {
   return {
     config: values.config,
@@ -91,7 +98,7 @@ function toConfigFlags(values: SharedOptionValues, command: AnyCommand): Setting
     readOnly: values['read-only'],
     jump: values.jump,
     jumpMode: parseOptionChoice('jump-mode', values['jump-mode'], jumpModes) ?? undefined,
-    folder: values.folder,
+    folder: values.folder === missingValue ? '' : values.folder,
   };
 }
 
@@ -163,6 +170,7 @@ function parseCommandLine(argv: readonly string[], page: HelpPage | null): Parse
   }
   const program = toProgramOptions(values, liveViewCommand);
   const command = findCommand(args);
+  rejectMissingInput(command, values, args);
   const chosen = withSelectorAsNodes(values, command);
   rejectOtherCommandsOptions(command, chosen);
   if (values.once) rejectOnceOption(command);

@@ -65,6 +65,10 @@ export interface Command<T extends OptionSpecs, Request> extends HelpPage<T> {
   readonly checksAllNodes?: boolean;
   /** If true, `--context` may name several, or all. */
   readonly takesContexts?: boolean;
+  /** If true, `--folder` may stand without a path. Its value is then empty. */
+  readonly takesBareFolder?: boolean;
+  /** If true, a positional argument may be empty. */
+  readonly takesEmptyWords?: boolean;
   /**
    * @param words - the positional arguments after the command name
    * @throws AppError `configuration` for invalid usage

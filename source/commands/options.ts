@@ -1,10 +1,11 @@
 import { parseArgs } from 'node:util';
 import { findSimilarName, jumpModes } from '../config/names.ts';
+import { hasEmptyEntry } from '../domain/cluster/inventory/selection.ts';
 import { demoNames } from '../program/program-options.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { allCommands } from './all.ts';
 import type { OptionSpec, OptionSpecs, OptionValues } from './command.ts';
-import { usageError } from './usage.ts';
+import { emptyWordHint, usageError } from './usage.ts';
 
 export const sharedOptions = {
   nodes: {
@@ -97,8 +98,14 @@ const allOptions: OptionSpecs = Object.assign({}, ...allCommands.map((one) => on
 /** The values of these options may start with a minus, which people use to mean "ago", as in -10m. */
 const timeOptionNames: readonly string[] = ['--since', '--until'];
 
+/** Stands for the value of a bare `--folder`. No argument can hold this character, so it differs from an empty one. */
+export const missingValue = '\0';
+
 /** These options are also valid without a value. */
-const bareOptionExpansions: Readonly<Record<string, string>> = { '--demo': '--demo=homelab', '--folder': '--folder=' };
+const bareOptionExpansions: Readonly<Record<string, string>> = {
+  '--demo': '--demo=homelab',
+  '--folder': `--folder=${missingValue}`,
+};
 
 const isBareOption = (word: string, next: string | undefined): boolean =>
   word === '--demo' || (word === '--folder' && (next === undefined || next.startsWith('-')));
@@ -140,6 +147,18 @@ interface OptionToken {
   readonly inlineValue?: boolean | undefined;
 }
 
+/** These options take a list, although their help does not show its commas. */
+const otherListOptions: readonly string[] = ['context', 'selector'];
+
+/** An unset shell variable leaves an empty value, which must not mean "all" or "the default". */
+function findEmptyValueError(name: string, value: string): string | null {
+  // As with grep, an empty pattern matches every line.
+  if (name === 'grep') return null;
+  if (value.trim() === '') return `--${name} is empty; ${emptyWordHint}`;
+  const isList = otherListOptions.includes(name) || allOptions[name]?.value?.endsWith(',…');
+  return isList && hasEmptyEntry(value) ? `--${name} has an empty entry; ${emptyWordHint}` : null;
+}
+
 /** Returns a message for an invalid option that is clearer than the one from parseArgs, or null if it is valid. */
 function findOptionError({ name, rawName, value, inlineValue }: OptionToken, own: OptionSpecs): string | null {
   const type = Object.hasOwn(allOptions, name) ? allOptions[name]?.type : undefined;
@@ -151,7 +170,7 @@ function findOptionError({ name, rawName, value, inlineValue }: OptionToken, own
       : 'this command has no option --yes';
   if (value === undefined) return `--${name} needs a value`;
   const isLikeOption = !inlineValue && value.length > 1 && value.startsWith('-');
-  if (!isLikeOption) return null;
+  if (!isLikeOption) return findEmptyValueError(name, value);
   return `--${name} needs a value; if it starts with -, write --${name}=${sanitizeLine(value)}`;
 }
 

@@ -1,4 +1,4 @@
-import { splitSelection } from '../domain/cluster/inventory/selection.ts';
+import { hasEmptyEntry, splitSelection } from '../domain/cluster/inventory/selection.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
@@ -23,9 +23,15 @@ export function splitCommaLists(values: readonly string[] | undefined): readonly
   return values?.flatMap((value) => value.split(',')).map((value) => value.trim());
 }
 
-/** Parses the nodes that follow a command's name. An empty result means all nodes. */
+export const emptyWordHint = 'is a shell variable unset?';
+
+/**
+ * Parses the nodes that follow a command's name. The result is empty, which means all nodes, only without any words.
+ * @throws AppError `configuration` for an empty name
+ */
 export function parseNodeArguments(words: readonly string[]): readonly string[] {
-  return splitSelection(words).filter((name) => name !== '');
+  if (words.some(hasEmptyEntry)) throw usageError(`a node's name is empty; ${emptyWordHint}`);
+  return splitSelection(words);
 }
 
 /** @throws AppError `configuration` if `words` is not empty */

@@ -303,7 +303,7 @@ const keyBindingsSchema = z
 /** A selector may stand alone, as a role does. */
 const patchNodesSchema = z.union([
   z.enum(['all', 'controlplane', 'worker']),
-  z.array(z.string()),
+  z.array(buildPatternSchema(/\S/, 'a host name, an address or a label selector (not empty)')),
   z.string().regex(/=/, 'a label selector such as pool=gpu'),
 ]);
 
@@ -374,7 +374,7 @@ export const configSchema = z
         '`configDirectory`, after you have allowed it there, without a shell.',
     ),
     configPatches: z
-      .record(z.string(), z.record(z.string(), patchNodesSchema))
+      .record(pathSchema, z.record(pathSchema, patchNodesSchema))
       .optional()
       .describe(
         'Which nodes get each patch of a folder, in the order in which the patches are applied: "all", "controlplane", ' +

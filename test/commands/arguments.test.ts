@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { allCommands } from '../../source/commands/all.ts';
 import { readArguments } from '../../source/commands/arguments.ts';
+import { sharedOptions } from '../../source/commands/options.ts';
 import { liveViewCommand } from '../../source/commands/view/command.ts';
 import { AppError } from '../../source/text/errors.ts';
 
@@ -116,7 +118,7 @@ describe('the command line', () => {
     [['health'], { talosOnly: false }],
     [['health', '--talos', '--json'], { talosOnly: true }],
     [['services'], { nodes: [] }],
-    [['services', 'ryzen,m1mac', 'intel', ''], { nodes: ['ryzen', 'm1mac', 'intel'] }],
+    [['services', 'ryzen,m1mac', 'intel'], { nodes: ['ryzen', 'm1mac', 'intel'] }],
     [['etcd', 'snapshot', 'a b.db'], { snapshot: { path: 'a b.db', keep: null, recipients: [] } }],
     [['kubeconfig'], { path: null, merge: false, print: false, force: false, contextName: null }],
     [
@@ -165,7 +167,7 @@ describe('the command line', () => {
   it.each([
     [['--folder', 'talos'], 'talos'],
     [['trust', '--folder'], ''],
-    [['--folder', '--json'], ''],
+    [['--folder', '--json', 'trust'], ''],
   ])('%j sets the folder to %j (empty means the configured one)', (argv, folder) => {
     expect(programOf(...argv).flags.folder).toBe(folder);
   });
@@ -200,10 +202,10 @@ describe('the command line', () => {
     [['kubeconfig', 'a', 'b'], 'kubeconfig does not take "b": it takes one path'],
     [['kubeconfig', 'a', '--print'], '--print writes no file'],
     [['kubeconfig', '--print', '--force'], '--print writes no file'],
-    [['kubeconfig', ''], 'kubeconfig needs a non-empty path'],
-    [['kubeconfig', '--context-name='], '--context-name needs a non-empty name'],
+    [['kubeconfig', ''], 'an argument of kubeconfig is empty'],
+    [['kubeconfig', '--context-name='], '--context-name is empty'],
     [['kubeconfig', '--print', '--context-name', 'a\tb'], '--context-name: names cannot contain invisible'],
-    [['support', '--output='], '--output needs a non-empty path'],
+    [['support', '--output='], '--output is empty'],
     [['trust', 'me'], 'trust does not take "me"'],
     [['--fault', 'node-down'], '--fault works only with --demo'],
     [['-s', 'etcd'], '--service works only with the command logs'],
@@ -234,8 +236,8 @@ describe('the command line', () => {
       'unknown practice cluster "moon"; use homelab, storage, pools, fleet, aged, bare, 1.14, 1.15 or FILE.json',
     ],
     [
-      ['--demo='],
-      'unknown practice cluster ""; use homelab, storage, pools, fleet, aged, bare, 1.14, 1.15 or FILE.json',
+      ['--demo=moon'],
+      'unknown practice cluster "moon"; use homelab, storage, pools, fleet, aged, bare, 1.14, 1.15 or FILE.json',
     ],
     [['--demo', 'moon'], 'unknown command "moon"'],
     [['\u001b[31mx'], 'unknown command "x"'],
@@ -256,5 +258,49 @@ describe('the command line', () => {
 it.each([true, false])('upgrade-k8s drains only with --drain: %s', (drain) => {
   expect(readArguments(['upgrade-k8s', '--to', '1.35', ...(drain ? ['--drain'] : [])]).request).toMatchObject({
     upgrade: { drain },
+  });
+});
+
+describe('empty input, as from an unset shell variable,', () => {
+  const options = allCommands.flatMap((command) =>
+    Object.entries({ ...sharedOptions, ...command.options })
+      .filter(([name, { type }]) => type === 'string' && name !== 'grep' && name !== 'demo')
+      .map(([name]) => [command.name, name] as const),
+  );
+
+  it.each(['', ' '])('is an error as the value %j of any option of any command', (value) => {
+    for (const [command, name] of options)
+      expect(() => readArguments([command, `--${name}`, value])).toThrow(`--${name} is empty`);
+  });
+
+  it('is an error as an argument of any command', () => {
+    for (const { name } of allCommands.filter((command) => command.name !== 'completion'))
+      expect(() => readArguments([name, ''])).toThrow(`an argument of ${name} is empty`);
+  });
+
+  it.each([
+    ['services -n ,', '--nodes has an empty entry'],
+    ['apply -n ryzen,', '--nodes has an empty entry'],
+    ['upgrade --leave-out ryzen,,intel', '--leave-out has an empty entry'],
+    ['upgrade -l pool=gpu,', '--selector has an empty entry'],
+    ['--context ,prod', '--context has an empty entry'],
+    ['nodes -e ,', '--endpoints has an empty entry'],
+    ['apply ,', "a node's name is empty"],
+    ['logs ryzen, -s kubelet', "a node's name is empty"],
+    ['convert --verify ,', "a node's name is empty"],
+    ['apply --folder', '--folder needs a value'],
+    ['drift --folder --json', '--folder needs a value'],
+  ])('is an error in %s', (line, message) => {
+    expect(() => readArguments(line.split(' '))).toThrow(message);
+  });
+
+  it.each([
+    [['logs', '--all', '--grep', '']],
+    [['logs', '--all', '--grep', 'a,']],
+    [['nodes', '-l', 'pool in (gpu,)']],
+    [['nodes', '-l', 'pool=']],
+    [['completion', 'line', '--', 'nodes', '']],
+  ])('is not what %j has', (argv) => {
+    expect(() => readArguments(argv)).not.toThrow();
   });
 });

@@ -14,6 +14,7 @@ export const completionCommand: AnyCommand = defineCommand({
   choices: supportedShells,
   summary: 'print a shell completion script',
   options: {},
+  takesEmptyWords: true,
   read(_values, [name, ...words]): CompletionRequest {
     if (name === 'line') return { line: words };
     rejectExtraArguments('completion', words, ': it takes one shell');

@@ -1,7 +1,7 @@
 import { findSimilarName } from '../../config/names.ts';
 import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
 
-import { hasTerminal, rejectExtraArguments, splitCommaLists, usageError } from '../usage.ts';
+import { hasTerminal, parseNodeArguments, rejectExtraArguments, splitCommaLists, usageError } from '../usage.ts';
 
 /** A copy of the names in source/domain/convert/rules.ts, which must not load at start-up. A test keeps them equal. */
 export const subsystemNames = [
@@ -82,7 +82,7 @@ function parseConvertRequest(
   if (values.verify) {
     if (dryRun || values.only || talos !== undefined || values.json)
       throw usageError('--verify takes only names of nodes');
-    return { only: null, talosVersion: null, dryRun, verify: words };
+    return { only: null, talosVersion: null, dryRun, verify: parseNodeArguments(words) };
   }
   rejectExtraArguments('convert', words, ': it converts the whole folder');
   if (values.json && !dryRun) throw usageError('--json works only with --dry-run');

@@ -16,8 +16,6 @@ function parseKubeconfigFlags(values: OptionValues<typeof kubeconfigOptions>, wo
   if (print && (merge || force || path !== null)) {
     throw usageError('--print writes no file, so it does not work with a path, --merge or --force');
   }
-  if (path === '') throw usageError('kubeconfig needs a non-empty path');
-  if (contextName === '') throw usageError('--context-name needs a non-empty name');
   const problem = contextName === null ? null : validateContextName(contextName);
   if (problem !== null) throw usageError(`--context-name: ${problem}`);
   return {

@@ -1,7 +1,7 @@
-import { isNodeSelector, splitSelection } from '../../domain/cluster/inventory/selection.ts';
+import { isNodeSelector } from '../../domain/cluster/inventory/selection.ts';
 import { builtInTalosServices, isHostedLogName, logsWithoutService, staticPodNames } from '../../domain/logs/source.ts';
 import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
-import { splitCommaLists } from '../usage.ts';
+import { parseNodeArguments, splitCommaLists } from '../usage.ts';
 
 const logsOptions = {
   service: {
@@ -73,7 +73,7 @@ function pickServiceNames(words: readonly string[], values: LogsOptionValues): r
 }
 
 function parseLogsRequest(values: LogsOptionValues, typed: readonly string[]) {
-  const words = splitSelection(typed);
+  const words = parseNodeArguments(typed);
   const services = pickServiceNames(words, values);
   return {
     /** Node names or addresses. An empty list means all nodes. */

@@ -1,5 +1,5 @@
 import { defineCommand, type OptionValues } from '../command.ts';
-import { parseNodeArguments, usageError } from '../usage.ts';
+import { parseNodeArguments } from '../usage.ts';
 
 const supportOptions = {
   output: { type: 'string', short: 'O', value: 'FILE', help: 'where to write the bundle' },
@@ -10,7 +10,6 @@ const supportOptions = {
 } as const;
 
 function parseSupportFlags(values: OptionValues<typeof supportOptions>, words: readonly string[]) {
-  if (values.output === '') throw usageError('--output needs a non-empty path');
   return {
     /** Node names or addresses. An empty list means all nodes. */
     nodes: parseNodeArguments(words),

@@ -1,6 +1,6 @@
 import { talosRoles } from '../../domain/talos/roles.ts';
 import { defineCommand } from '../command.ts';
-import { parseOptionChoice, rejectExtraArguments, usageError } from '../usage.ts';
+import { parseOptionChoice, rejectExtraArguments } from '../usage.ts';
 
 export const talosconfigCliCommand = defineCommand({
   name: 'talosconfig',
@@ -22,7 +22,6 @@ export const talosconfigCliCommand = defineCommand({
   },
   read({ from, roles }, words) {
     rejectExtraArguments('talosconfig', words, '; set the secrets file with --from FILE');
-    if (from === '') throw usageError('--from needs a non-empty path');
     const named = roles?.split(',').flatMap((role) => parseOptionChoice('roles', role.trim(), talosRoles) ?? []);
     return { from: from ?? null, roles: named ? [...new Set(named)] : null };
   },

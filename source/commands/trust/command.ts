@@ -9,6 +9,7 @@ export const trustCliCommand = defineCommand({
   details:
     'With --folder, it allows configCommand from config.json to run in the directory with your configuration files instead.',
   refusesOnce: null,
+  takesBareFolder: true,
   read: (_values, words) => rejectExtraArguments('trust', words, ': it reads ./config.json'),
   run: async ({ flags }, _request, shutdown) => {
     let exitCode = 0;

@@ -39,7 +39,7 @@ describe('the tabs of the node screen as commands', () => {
     });
     expect(tabOf('get').choices.resources.type).toBeNull();
     expect(() => tabOf('get', 'a', 'b', 'c')).toThrow('get takes a type and an ID');
-    expect(() => tabOf('get', '')).toThrow('get does not take ""');
+    expect(() => tabOf('get', '')).toThrow('an argument of get is empty');
     expect(() => tabOf('get', '--', '-o')).toThrow('get does not take "-o"');
   });
 

@@ -1,7 +1,9 @@
-import { joinFirst } from '../../base/count-text.ts';
+import { formatNameList, joinFirst } from '../../base/count-text.ts';
 import { compareNames } from '../../base/order.ts';
 import { type LabelSelector, type Labels, matchesLabelSelector } from '../../kubernetes/label-selector.ts';
 import { parseLabelSelector } from '../../kubernetes/parse-selector.ts';
+import { type NodeRecord, nodeName } from '../nodes/node.ts';
+import { hasNameOrAddress } from '../nodes/node-facts.ts';
 
 /* A selection is a list of words. Each is a name, an address or a label selector, and adds its nodes. */
 
@@ -19,6 +21,13 @@ export const toSelectorWord = (text: string): string => (isNodeSelector(text) ? 
 /** As with talosctl, `a,b` names two nodes. As with kubectl, the commas of a selector join its conditions. */
 export const splitSelection = (values: readonly string[]): readonly string[] =>
   values.flatMap((value) => (isNodeSelector(value) ? value : value.split(','))).map((word) => word.trim());
+
+/** Finds a gap in a list, as in `a,,b`. A selector's set of values may hold an empty one, as in `pool in (gpu,)`. */
+export const hasEmptyEntry = (list: string): boolean =>
+  list
+    .replaceAll(/\([^()]*\)/g, '()')
+    .split(',')
+    .some((entry) => entry.trim() === '');
 
 export const parseNodeSelector = (word: string): LabelSelector | { readonly problem: string } =>
   parseLabelSelector(word.startsWith(selectorMark) ? word.slice(selectorMark.length) : word);
@@ -61,3 +70,19 @@ export function selectByLabels<Node extends Labelled>(
   if (!nodes.some(({ labels }) => labels)) return { problem: `${word} needs the nodes’ labels, which are unknown` };
   return { problem: `no node matches ${word}; ${describeExistingLabels(selector, nodes)}` };
 }
+
+/**
+ * Returns the machines that no selector can judge, because they have no Node object.
+ * @param named - names and addresses, which need no labels. An endpoint that no list has is no machine.
+ */
+export const listUnlabelled = (nodes: readonly NodeRecord[], named: readonly string[]): readonly NodeRecord[] =>
+  nodes.filter(
+    (node) =>
+      node.labels === undefined &&
+      node.sources.some((source) => source !== 'endpoint') &&
+      !named.some((name) => hasNameOrAddress(node, name)),
+  );
+
+/** Quotes the selectors, so it must be sanitised before it is shown. */
+export const describeUnlabelled = (nodes: readonly NodeRecord[], selectors: readonly string[]): string =>
+  `the labels of ${formatNameList(nodes.map(nodeName))} are unknown, so ${selectors.join(' or ')} may or may not match`;

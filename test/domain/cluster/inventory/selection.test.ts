@@ -1,11 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { findPools } from '../../../../source/domain/cluster/inventory/pools.ts';
 import {
+  describeUnlabelled,
+  hasEmptyEntry,
   isNodeSelector,
+  listUnlabelled,
   selectByLabels,
   splitSelection,
   toSelectorWord,
 } from '../../../../source/domain/cluster/inventory/selection.ts';
+import { makeNode } from '../../../helpers/nodes.ts';
 
 describe('a word of a selection', () => {
   it.each([
@@ -106,5 +110,29 @@ describe('pools', () => {
     expect(poolsOf(plane, { pool: 'a' }, { pool: 'b' })).toBe('- - -');
     expect(poolsOf({ pool: 'a' }, { pool: 'a' }, { pool: 'a' })).toBe('- - -');
     expect(poolsOf({ serial: 'a' }, { serial: 'b' }, { serial: 'c' })).toBe('- - -');
+  });
+});
+
+it('a list has an empty entry only outside a set of values', () => {
+  expect(['', ' ', ',', 'a,', 'a, ,b', 'a in (x),'].filter((list) => !hasEmptyEntry(list))).toEqual([]);
+  expect(['a', 'a, b', 'a=', 'a in (gpu,),b notin (,gpu)'].filter(hasEmptyEntry)).toEqual([]);
+});
+
+describe('a machine without a Node object', () => {
+  const joining = makeNode('192.0.2.3', { hostname: 'joining' }, { sources: ['endpoint', 'members'] });
+  const others = [
+    makeNode('192.0.2.1', {}, { sources: ['endpoint'] }),
+    makeNode('192.0.2.2', {}, { sources: ['members'], labels: {} }),
+  ];
+
+  it('cannot be judged, unlike one without labels or a mere endpoint', () => {
+    expect(listUnlabelled([...others, joining], ['other'])).toEqual([joining]);
+    expect(describeUnlabelled([joining], ['a=b', '!c'])).toBe(
+      'the labels of joining are unknown, so a=b or !c may or may not match',
+    );
+  });
+
+  it.each(['joining', '192.0.2.3'])('needs no labels if it is named as %s', (name) => {
+    expect(listUnlabelled([joining], ['other', name])).toEqual([]);
   });
 });
