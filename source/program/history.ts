@@ -22,7 +22,7 @@ export function readChangeHistory(
 
 /** Adds what colleagues have noted on the Nodes. It explains what happened, and is no basis for a plan. */
 export const readSharedHistory = (setup: StateSetup, state: ClusterState): readonly PastChange[] =>
-  withColleaguesWork(readChangeHistory(setup, state), state.kubernetesNodes, selectNodes(state.nodes));
+  withColleaguesWork(readChangeHistory(setup, state), state.kubernetesNodes, selectNodes(state.nodes), Date.now());
 
 export const withChangeHistory = (setup: StateSetup, state: ClusterState): ClusterState => ({
   ...state,

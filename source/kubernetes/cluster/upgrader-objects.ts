@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { parseTimestamp } from '../../domain/base/age.ts';
 import { parseGoDuration } from '../../domain/base/duration.ts';
+import { maxClockLeadMs } from '../../domain/cluster/history/work-note.ts';
 import { shortenText } from '../../domain/logs/shorten-text.ts';
 import {
   tupprSuspendAnnotation,
@@ -104,9 +105,11 @@ function getTupprPhase(listed: TupprObject, isSuspended: boolean): Pick<Upgrader
   // startedAt includes the health checks. The condition is true only during the work on a node.
   const workingSince = progressing?.status === 'True' ? parseTimestamp(progressing.lastTransitionTime) : null;
   const statedAt = workingSince ?? status?.completedAt ?? status?.startedAt ?? getWaitStart(listed);
+  // A date in the future would excuse a stalled upgrade for ever.
+  const isPlausible = statedAt !== null && statedAt <= Date.now() + maxClockLeadMs;
   return {
     phase: stated === 'waiting' && (isSuspended || restingReasons.includes(reason)) ? 'idle' : stated,
-    since: statedAt && !retriedReasons.includes(reason) ? statedAt : getEditTime(listed),
+    since: statedAt && isPlausible && !retriedReasons.includes(reason) ? statedAt : getEditTime(listed),
   };
 }
 

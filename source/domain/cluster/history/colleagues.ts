@@ -1,8 +1,9 @@
 import { getLastList, type Loaded } from '../../base/loaded.ts';
 import { isSameKubernetesNode, type KubernetesMachine } from '../inventory/kubernetes-nodes.ts';
 import type { NodeRecord } from '../nodes/node.ts';
+import { getBootTime } from '../status/transitions.ts';
 import type { AuditedOperation, PastChange } from './history.ts';
-import type { WorkNote } from './work-note.ts';
+import { maxClockLeadMs, type WorkNote } from './work-note.ts';
 
 /*
  * The audit log stays on one computer. So that colleagues see planned work, a change is also noted on its Node. Anybody
@@ -42,11 +43,18 @@ function toOperation({ kind, keepsConfiguration = false, isStaged, trialMs }: Wo
   return { kind };
 }
 
+/** Work neither begins nor ends in the future, and it ends after it has begun. */
+function hasPlausibleDates({ at, endedAt }: WorkNote, now: number): boolean {
+  const last = endedAt ?? at;
+  return at > 0 && at <= last && last <= now + maxClockLeadMs;
+}
+
 /** Adds what was done from other computers to this one's changes, oldest first. */
 export function withColleaguesWork(
   own: readonly PastChange[],
   machines: Loaded<readonly KubernetesMachine[]>,
   nodes: readonly NodeRecord[],
+  now: number,
 ): readonly PastChange[] {
   const ownTimes = new Set(own.map(({ at }) => at));
   const others = getLastList(machines).flatMap((machine) => {
@@ -54,11 +62,12 @@ export function withColleaguesWork(
     const node = notes.length > 0 ? nodes.find((one) => isSameKubernetesNode(one, machine)) : undefined;
     if (!node) return [];
     return notes
-      .filter(({ at }) => !ownTimes.has(at))
+      .filter((note) => !ownTimes.has(note.at) && hasPlausibleDates(note, now))
       .map((note): PastChange => {
         const { by, at, endedAt, end, restarts, waits } = note;
         const about = { node: node.address, machine: null, clusterKey: null, what: `${note.kind}, by ${by}` };
-        const isOver = bootId !== undefined && note.bootId !== bootId;
+        // The Node gets its new boot ID late, and a note may have been copied, so the date counts too.
+        const isOver = (bootId !== undefined && note.bootId !== bootId) || at < (getBootTime(node) ?? 0);
         return { ...toOperation(note), ...about, by, at, endedAt, end, restarts, waits, ...(isOver && { isOver }) };
       });
   });

@@ -1,3 +1,8 @@
+import { minuteMs } from '../../base/duration.ts';
+
+/** The clock of whoever wrote a note may be this much ahead of ours. */
+export const maxClockLeadMs = minuteMs;
+
 export const notedKinds = ['shutdown', 'reset', 'reboot', 'configure'] as const;
 
 /** What a Node says about one change. The fields are those of a `PastChange`. */

@@ -56,7 +56,9 @@ export function findChosenStop(diagnosed: DiagnosedNode, changes: readonly PastC
   if (!last || !isLastingStop(last) || last.isOver || last.end === 'failed' || (getBootTime(node) ?? 0) > last.at)
     return null;
   const since = getUnresponsiveSince(diagnosed);
-  return since !== null && (since < last.at - minuteMs || since - last.at > maxChangeDurationMs) ? null : last;
+  // Anybody may have written a note, so an old one needs the proof that the machine fell silent right after it.
+  if (since === null) return last.by && diagnosed.now - last.at > maxChangeDurationMs ? null : last;
+  return since < last.at - minuteMs || since - last.at > maxChangeDurationMs ? null : last;
 }
 
 /** Describes an unresponsive machine that was shut down or reset with talos-tui. */
