@@ -170,7 +170,7 @@ export async function findRefusedPatch(
   return patches.at(-1) ?? null;
 }
 
-/** Returns the line of the field that talosctl does not know, or of the document that its message names. */
+/** Returns the line of the field that talosctl does not know, or of the value or document that its message names. */
 function findErrorLine(
   { documents, lineOf: find }: PatchFile,
   message: string,
@@ -179,7 +179,8 @@ function findErrorLine(
   const field = unknownField?.split('.') ?? [];
   const document = documents.find((one) => getDocumentValue([one], one.kind, ...field) !== undefined);
   if (field.length > 0 && document) return find(document, field);
-  const line = /\(line (\d+)\)/.exec(message)?.[1];
+  // The line in brackets is only where the document starts.
+  const line = (/\bline (\d+): /.exec(message) ?? /\(line (\d+)\)/.exec(message))?.[1];
   return line === undefined ? null : Number(line);
 }
 

@@ -147,10 +147,11 @@ export function createRenderer(run: ProgramRunner): Renderer {
   };
 }
 
-const maxErrorLength = 300;
+const maxErrorLength = 500;
 
 /** Matches keys, hashes, Talos and Kubernetes tokens, and the value that Go quotes when it cannot parse one. */
-const secretTokenPattern = /[A-Za-z0-9+/_-]{32,}={0,2}|\b[a-z0-9]{6}\.[a-z0-9]{16}\b|(?<=!!\w{1,20} )`[^`]*`/g;
+const secretTokenPattern =
+  /[A-Za-z0-9+/_-]{32,}={0,2}|\b[a-z0-9]{6}\.[a-z0-9]{16}\b|(?<=!!\w{1,20} )`.*?(?:`(?= into )|$)/gm;
 
 /** talosctl prints this even when it uses the given secrets. */
 const harmlessLinePattern = /^generating PKI and tokens$/;
@@ -169,21 +170,42 @@ function parseUnknownField(stderr: string): string | null {
   return path.length === 0 ? null : path.join('.');
 }
 
+const maxCauses = 3;
+
+/** Matches an entry of Go's lists of errors. Other lines may quote the input, which is secret. */
+const causePattern = /^(?:\* |line \d+: )/;
+
+/** Returns the first error, and the causes that follow its colon. Later errors are usually its consequences. */
+function pickErrorLines(all: readonly string[]): readonly string[] {
+  const errors = all.filter((line) => !/^warning\b/i.test(line));
+  const [first, ...rest] = errors.length > 0 ? errors : all;
+  if (first === undefined) return [];
+  // Python prints the error last.
+  if (first.startsWith('Traceback (most recent call last)') && rest.length > 0) return rest.slice(-1);
+  const end = rest.findIndex((line) => !causePattern.test(line));
+  const causes = first.endsWith(':') ? rest.slice(0, end < 0 ? undefined : end) : [];
+  const isCount = /errors? occurred:$/.test(first) && causes.length > 0;
+  return [...(isCount ? [] : [first]), ...causes.slice(0, maxCauses).map((line) => line.replace(/^\* /, ''))];
+}
+
 /**
- * Returns the first line of the program's error, without secrets. Later lines are usually consequences of the first.
+ * Returns the program's error in one line, without secrets.
  * @param secrets - strings to remove even if they do not look like secrets
  */
 function extractSafeErrorLine(stderr: string, secrets: readonly string[] = []): string | null {
   const text = sanitizeText(stderr);
-  const [line, next] = text
-    .split('\n')
-    .map(sanitizeLine)
-    .filter((one) => one !== '' && !harmlessLinePattern.test(one));
-  if (line === undefined) return null;
-  const cause = /errors? occurred:$/.test(line) && next !== undefined ? next.replace(/^\* /, '') : line;
+  const lines = pickErrorLines(
+    text
+      .split('\n')
+      .map(sanitizeLine)
+      .filter((line) => line !== '' && !harmlessLinePattern.test(line)),
+  );
+  if (lines.length === 0) return null;
   const hidden = secrets
-    .reduce((text, secret) => text.replaceAll(secret, '…'), cause)
+    .reduce((text, secret) => text.replaceAll(secret, '…'), lines.join('\n'))
     .replace(secretTokenPattern, '…')
+    .replaceAll(':\n', ': ')
+    .replaceAll('\n', '; ')
     .replace(/unknown keys? found during decoding:$/, (words) => {
       const field = parseUnknownField(text);
       return field === null ? words : `unknown field ${field}`;

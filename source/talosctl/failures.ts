@@ -276,13 +276,18 @@ function isNoiseLine(line: string): boolean {
   );
 }
 
-/** Returns one text per error. A line that ends with a colon is followed by its reasons, indented by tabs. */
+/** Returns one text per error. A line that ends with a colon is followed by its reasons, indented by tabs, or YAML's by spaces. */
 function splitErrors(stderr: string): readonly string[] {
   const errors: [head: string, ...reasons: string[]][] = [];
   let open: string[] | null = null;
   for (const line of stderr.split('\n', maxErrorLines)) {
-    if (open && /^\t+\S/.test(line) && !nodeBulletPattern.test(line) && !unnamedBulletPattern.test(line)) {
-      open.push(line.replace(/^\t+(\* )?/, ''));
+    if (
+      open &&
+      /^\t+\S|^\s+line \d+: /.test(line) &&
+      !nodeBulletPattern.test(line) &&
+      !unnamedBulletPattern.test(line)
+    ) {
+      open.push(line.replace(/^\s+(\* )?/, ''));
     } else if (isNoiseLine(line)) open = null;
     else {
       const error: [string] = [line];

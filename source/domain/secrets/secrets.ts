@@ -32,6 +32,8 @@ const secretPatterns: readonly RegExp[] = [
   /(\b(?:(?:create|alter) user|grant)\b.{0,200}? identified (?:with \w{1,40} )?by (?:password )?\\{0,7}["']?)(?!\[hidden|password )[^\s"'\\;]+/gi,
   // Matches a password's hash, as in /etc/shadow or an htpasswd file.
   /()(?<![\w$])\$(?:[156y]|2[aby]|apr1|argon2[a-z]{1,2})\$[\w./$=,+-]{20,}/g,
+  // Go's YAML decoder quotes the start of a value that has the wrong type.
+  /(\bcannot (?:construct|unmarshal) !!\w{1,20} `)[^\n]{1,60}?(?=` into |$)/gm,
   /(\/bot)\d{6,12}:[\w-]{20,}/g,
   /( -(?:u|-user) [a-z][\w.@-]{0,60}:)[^\s"'\\]+/g,
   /((?:[?&]|&amp;|\\u0026)[\w.%[\]-]{0,60}?(?:token|secret|passw|key|auth|credential|sig|hmac)[\w.%[\]-]{0,60}=)[^\s"'&\\]+/gi,
@@ -206,7 +208,7 @@ function hideNamedValues(text: string): string {
 /** Every secret with a name or a format has one of these, and most lines have none. As one pattern, they are far slower. */
 const cluePatterns = [
   /pass|pwd|psk|token|secret|credential|auth|key|signature|session|bearer|basic|cookie|hooks|identified|\\u0026/i,
-  /[@?&…$]|-u(?:ser)? | -[apPw]|\/bot\d|-BEGIN|LS0t|A[KS]IA|\.[a-z\d]{16}/,
+  /[@?&…$]| !!|-u(?:ser)? | -[apPw]|\/bot\d|-BEGIN|LS0t|A[KS]IA|\.[a-z\d]{16}/,
   new RegExp(tokenPrefixSource),
 ];
 const hasClue = (text: string): boolean => cluePatterns.some((pattern) => pattern.test(text));
