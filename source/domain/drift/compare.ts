@@ -3,7 +3,15 @@ import { getFieldsForDocuments, type KnownConfigField } from '../tabs/known-fiel
 import { hiddenSecretText, redactField } from '../tabs/secrets.ts';
 import type { ConfigDifference, ConfigDocument, KeyPathSegment } from './difference.ts';
 import { pairListEntries } from './merge-patches.ts';
-import { isSameTalosValue, isValuePlaceholder, type PublicKeyGetter } from './placeholder-values.ts';
+import {
+  fitsPlaceholder,
+  hasPlaceholder,
+  isRedacted,
+  isSameTalosValue,
+  isValuePlaceholder,
+  isWholePlaceholder,
+  type PublicKeyGetter,
+} from './placeholder-values.ts';
 import { findRenamedField, getObeyedValue } from './renamed-fields.ts';
 import { toUsualSpelling } from './spellings.ts';
 
@@ -87,8 +95,9 @@ const meaningfulSectionPatterns: readonly RegExp[] = [
 ];
 
 /** Returns true if Talos behaves as if the value were missing. */
-function isEffectivelyUnset(value: unknown, location: CompareContext): boolean {
-  if (value === undefined || value === null || isValuePlaceholder(value)) return true;
+function isEffectivelyUnset(value: unknown, location: CompareContext, isInFolder: boolean): boolean {
+  if (value === undefined || value === null || (isInFolder ? isWholePlaceholder(value) : isRedacted(value)))
+    return true;
   const { document, isOpen, publicKeyOf } = location;
   const field = joinFieldNames(location);
   const defaultValue = getTalosDefault(field);
@@ -98,7 +107,7 @@ function isEffectivelyUnset(value: unknown, location: CompareContext): boolean {
   if (Array.isArray(value)) return value.length === 0 && document.kind === 'v1alpha1';
   if (!isPlainObject(value)) return value === false || value === '' || value === 0;
   if (meaningfulSectionPatterns.some((pattern) => pattern.test(field))) return false;
-  return Object.entries(value).every(([key, one]) => isEffectivelyUnset(one, enterField(location, key)));
+  return Object.entries(value).every(([key, one]) => isEffectivelyUnset(one, enterField(location, key), isInFolder));
 }
 
 const hasHiddenValue = (value: unknown): boolean =>
@@ -111,7 +120,9 @@ function createDifference(
 ): ConfigDifference {
   const redact = (value: unknown): unknown => redactField(holder.field, holder.key, value);
   const inFolder = folder === undefined || folder === null ? undefined : entry ? entry.folder : redact(folder);
-  const onNode = node === undefined || node === null ? undefined : entry ? entry.node : redact(node);
+  // What the folder keeps in a vault or a variable may be a secret, whatever its field.
+  const show = (): unknown => (hasPlaceholder(folder) ? hiddenSecretText : entry ? entry.node : redact(node));
+  const onNode = node === undefined || node === null ? undefined : show();
   return {
     ...document,
     path,
@@ -124,7 +135,9 @@ function createDifference(
 /** Reports a value that only one side has, at the innermost field that contains all of it. */
 function diffOneSided(value: unknown, location: CompareContext, isInFolder: boolean): readonly ConfigDifference[] {
   if (isPlainObject(value) && !location.field.hasSecretKeys) {
-    const entries = Object.entries(value).filter(([key, one]) => !isEffectivelyUnset(one, enterField(location, key)));
+    const entries = Object.entries(value).filter(
+      ([key, one]) => !isEffectivelyUnset(one, enterField(location, key), isInFolder),
+    );
     const [only, ...more] = entries;
     if (only && more.length === 0) return diffOneSided(only[1], enterField(location, only[0]), isInFolder);
   }
@@ -147,18 +160,23 @@ function diffLists(
   const { field, key } = location.holder;
   // Redact the list as a whole, because an argument can be a secret because of the flag that precedes it.
   const [inFolder, onNode] = [folder, node].map((list) => toArray(redactField(field, key, list)));
+  // An entry that only the node has may be the counterpart of one with a placeholder.
+  const mayBeSecret = pairs.some((pair) => !pair.node && hasPlaceholder(pair.folder?.value));
   return pairs.flatMap(({ label, folder: one, node: other }) => {
-    const entry = { folder: inFolder?.[one?.index ?? -1], node: onNode?.[other?.index ?? -1] };
+    const shownOnNode = mayBeSecret && !one ? hiddenSecretText : onNode?.[other?.index ?? -1];
+    const entry = { folder: inFolder?.[one?.index ?? -1], node: shownOnNode };
     const inside = { ...location, path: [...location.path, { label, index: one?.index ?? null }], entry };
     if (one && other) return diffValues(one.value, other.value, inside);
-    return isValuePlaceholder(one?.value) ? [] : [createDifference(inside, one?.value, other?.value)];
+    return isWholePlaceholder(one?.value) ? [] : [createDifference(inside, one?.value, other?.value)];
   });
 }
 
 /** Returns true if both sides have the same value or none, or if one side does not reveal its value. */
 function isEquivalent(folder: unknown, node: unknown, location: CompareContext): boolean {
-  if (folder === node || (isEffectivelyUnset(folder, location) && isEffectivelyUnset(node, location))) return true;
-  if (isValuePlaceholder(folder) || isValuePlaceholder(node)) return true;
+  if (folder === node || (isEffectivelyUnset(folder, location, true) && isEffectivelyUnset(node, location, false)))
+    return true;
+  if (isRedacted(node)) return true;
+  if (isValuePlaceholder(folder)) return node !== undefined && fitsPlaceholder(String(folder), node);
   if ([folder, node].some((one) => typeof one === 'object' || one === undefined)) return false;
   // Labels and similar values are compared as strings, whatever they look like.
   if (location.isOpen) return String(folder) === String(node);

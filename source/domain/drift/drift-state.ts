@@ -151,6 +151,8 @@ export type NodeComparison =
       /** If true, only the parts that can be read without the folder's own program were compared. */
       readonly isPart?: boolean;
       readonly missing?: PartialReadReason;
+      /** The places where the folder has a placeholder, if there are any. Unlike `missing`, they block no change. */
+      readonly skipped?: readonly string[];
       /** The location that each difference comes from, if it is known. */
       readonly places?: readonly (FolderLocation | null)[];
     };
@@ -202,7 +204,7 @@ export function getDriftStatus(comparison: NodeComparison | undefined): DriftSta
   if (!isThisCluster) return 'other cluster';
   if (pending !== null) return pending === 'trial' ? 'on trial' : 'staged';
   if (differences.length > 0 || comparison.oldForm) return 'differs';
-  return comparison.isPart ? 'in part' : 'in step';
+  return comparison.isPart || comparison.skipped ? 'in part' : 'in step';
 }
 
 /** The location is looked up per node, because another node may get the same difference from another file. */

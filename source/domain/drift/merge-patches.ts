@@ -1,6 +1,12 @@
 import { isPlainObject, type PlainObject } from '../base/plain-object.ts';
 import type { ConfigDeletion, ConfigDocument, ConfigDocuments, KeyPathSegment } from './difference.ts';
-import { hasPlaceholder, isLooselyEqual, isValuePlaceholder, placeholderMarker } from './placeholder-values.ts';
+import {
+  hasPlaceholder,
+  isLooselyEqual,
+  isValuePlaceholder,
+  isWholePlaceholder,
+  placeholderMarker,
+} from './placeholder-values.ts';
 
 interface IndexedEntry {
   readonly value: unknown;
@@ -67,11 +73,9 @@ function withoutEqualEntries(
   const here: IndexedEntry[] = [];
   let last = -1;
   let isInOrder = true;
-  const [known, open] = [false, true].map((is) =>
-    [...folder.entries()].filter(([, value]) => isValuePlaceholder(value) === is),
-  );
-  // A placeholder can match any entry, so the readable entries are matched first.
-  for (const [index, value] of [...(known ?? []), ...(open ?? [])]) {
+  // A placeholder can match other entries, so those of which more is known are matched first.
+  const rank = (value: unknown): number => Number(isValuePlaceholder(value)) + Number(isWholePlaceholder(value));
+  for (const [index, value] of [...folder.entries()].sort(([, a], [, b]) => rank(a) - rank(b))) {
     const at = there.findIndex((one) => isSame(value, one.value));
     const partner = there[at];
     if (partner === undefined) {
@@ -166,7 +170,7 @@ function findEntryIndex(list: readonly unknown[], entry: unknown, keys: readonly
 function mergeList(base: readonly unknown[], patch: readonly unknown[], fieldPath: FieldPath): readonly unknown[] {
   const keys = mergeKeysByList[fieldPath.at(-1) ?? ''];
   const list = [...base];
-  for (const entry of patch.filter((one) => !isValuePlaceholder(one))) {
+  for (const entry of patch.filter((one) => !isWholePlaceholder(one))) {
     const at = isDeleteDirective(entry)
       ? list.findIndex((one) => isSelectorMatch(one, getDeleteSelector(entry)))
       : findEntryIndex(list, entry, keys);

@@ -1,7 +1,7 @@
 import { parseSize } from '../base/bytes.ts';
 import { parseGoDuration } from '../base/duration.ts';
 import { isPlainObject, type PlainObject } from '../base/plain-object.ts';
-import type { ConfigDocument, KeyPathSegment } from './difference.ts';
+import { type ConfigDocument, type ConfigDocuments, formatConfigLocation, type KeyPathSegment } from './difference.ts';
 
 /** Returns an identity that survives reissuing, e.g. a public key hash, or null if `pem` is no certificate. */
 export type PublicKeyGetter = (pem: string) => string | null;
@@ -49,21 +49,38 @@ export function isSameTalosValue(one: unknown, other: unknown, getPublicKey: Pub
 /** Stands in for a value that the folder lacks in clear text, e.g. in a template. The node keeps its own value. */
 export const placeholderMarker = 'TALOS-TUI-OPEN';
 
-/** Matches stand-ins for a value that only the folder's tools, a vault or Talos itself know. */
-const placeholderPattern = new RegExp(
-  [
-    // These values were redacted by talm, by topf, or by a node for a client that is not an administrator.
-    /^\*{3,}$|^\*{3} ?redacted.*\*{3}$|^[<[(]?redacted[>\])]?$/,
-    /^ENC\[[a-z0-9_]+,|^\$ANSIBLE_VAULT;/,
-    /^(?:ref\+\w+:|<path:.+>$)/,
-    // Secret managers also replace these in the middle of a text, e.g. "TS_AUTHKEY=op://…".
-    /(?<![\w+.-])(?:(?:secret)?ref\+\w+|op|bws?|bitwarden|infisical|azkv|ak|akeyless|doppler|vault|bao|sops|(?:go)?pass|(?:aws|gcp)(?:s?sm|secrets)):\/\/\S/,
-    // Go templates print these for a missing value.
-    /<no value>|<nil>/,
-  ]
-    .map(({ source }) => source)
-    .join('|'),
+/** The same, if the text around it is uncertain too, because the template has a condition there. */
+export const uncertainValueMarker = `${placeholderMarker}-ALL`;
+
+const joinPatterns = (patterns: readonly RegExp[], flags: string): RegExp =>
+  new RegExp(patterns.map(({ source }) => source).join('|'), flags);
+
+/** These values were redacted by talm, by topf, or by a node for a client that is not an administrator. */
+const redactedPattern = /^\*{3,}$|^\*{3} ?redacted.*\*{3}$|^[<[(]?redacted[>\])]?$/i;
+
+const secretScheme =
+  /(?:(?:secret)?ref\+\w+|op|bws?|bitwarden|infisical|azkv|ak|akeyless|doppler|vault|bao|sops|(?:go)?pass|(?:aws|gcp)(?:s?sm|secrets))/
+    .source;
+
+/** Matches a value that is encrypted, or is nothing but a reference to a vault. */
+const wholeSecretPattern = joinPatterns(
+  [/^ENC\[[a-z0-9_]+,|^\$ANSIBLE_VAULT;/, /^ref\+\w+:[^\n]*$|^<path:.+>$/, new RegExp(`^${secretScheme}://[^\\n]+$`)],
   'i',
+);
+
+/** Matches what the folder's tools replace in the middle of a text, e.g. in "TS_AUTHKEY=op://…". */
+const referencePattern = joinPatterns(
+  [
+    // 1Password's names may have spaces.
+    /\{\{ *op:\/\/[^{}\n]+\}\}|(?<![\w+.-])op:\/\/(?:[\w .-]+\/){2,3}[^\s"'@,;]+/,
+    // vals ends a reference with a plus, if text follows.
+    /(?<![\w+.-])(?:secret)?ref\+\w+:\/\/[^\s"'+]+\+?/,
+    new RegExp(`(?<![\\w+.-])${secretScheme}://[^\\s"'@,;]+`),
+    // Go templates print these for a missing value.
+    /<no value>|%!\w\(<nil>\)|<nil>/,
+    new RegExp(placeholderMarker),
+  ],
+  'gi',
 );
 
 /** Talos base64-encodes keys, and also the redaction marker that replaces one, e.g. in a support bundle. */
@@ -75,19 +92,72 @@ function isRedactedKey(value: string): boolean {
 
 const templateVariablePattern = /\$\{\w+[^}]*\}|(?<=^|=)\$[A-Z][A-Z\d_]+$|\{\{.*?\}\}/g;
 
-/** Whitespace outside the variables suggests a script or template meant for the node, which is no placeholder. */
-const isUnfilledTemplate = (text: string): boolean => {
-  const rest = text.replace(templateVariablePattern, '');
-  return rest.length < text.length && !/\s/.test(rest);
-};
+/** Talos fills these into the query of a `talos.config` URL, whatever their case (platform/metal/url/variable.go). */
+const talosVariablePattern = /^\$\{(?:uuid|serial|mac|hostname|code)\}$/i;
 
-/** Returns true if the real value is encrypted, redacted, not filled in or stored in a vault. */
+const isTalosVariable = (variable: string, before: string): boolean =>
+  talosVariablePattern.test(variable) && /:\/\/\S*\?/.test(before);
+
+/** Stands for each placeholder while a text is split. YAML cannot hold it unescaped. */
+const gap = '\0';
+
+/** Returns the texts around the placeholders, so there is one more of them. Without any, that is the whole text. */
+function splitAtPlaceholders(text: string): readonly string[] {
+  if (isRedacted(text) || wholeSecretPattern.test(text.trim()) || text.includes(uncertainValueMarker)) return ['', ''];
+  const rest = text.replace(referencePattern, gap);
+  // Whitespace outside the variables suggests a script or template meant for the node, which fills them itself.
+  if (/\s/.test(rest.replace(templateVariablePattern, ''))) return rest.split(gap);
+  return rest
+    .replace(templateVariablePattern, (variable, at: number) =>
+      isTalosVariable(variable, rest.slice(0, at)) ? variable : gap,
+    )
+    .split(gap);
+}
+
+/** Returns true if the value was hidden from whoever read it. No other placeholder means anything on a node. */
+export const isRedacted = (value: unknown): boolean =>
+  typeof value === 'string' && (redactedPattern.test(value) || isRedactedKey(value));
+
+/** Returns true if the real value, or a part of it, is encrypted, redacted, not filled in or stored in a vault. */
 export const isValuePlaceholder = (value: unknown): boolean =>
-  typeof value === 'string' &&
-  (value.includes(placeholderMarker) ||
-    placeholderPattern.test(value) ||
-    isUnfilledTemplate(value) ||
-    isRedactedKey(value));
+  typeof value === 'string' && splitAtPlaceholders(value).length > 1;
+
+/** Returns true if nothing of the value is known. */
+export const isWholePlaceholder = (value: unknown): boolean =>
+  isValuePlaceholder(value) && splitAtPlaceholders(String(value)).every((text) => text.trim() === '');
+
+/** Returns what stands between these texts in `value`, or null unless it has them all, in order and at its ends. */
+function findFillings(texts: readonly string[], value: string): readonly string[] | null {
+  const [first = '', ...middle] = texts;
+  const last = middle.pop() ?? '';
+  if (!value.startsWith(first)) return null;
+  const fillings: string[] = [];
+  let rest = value.slice(first.length);
+  for (const text of middle) {
+    const at = rest.indexOf(text);
+    if (at < 0) return null;
+    fillings.push(rest.slice(0, at));
+    rest = rest.slice(at + text.length);
+  }
+  return rest.endsWith(last) ? [...fillings, rest.slice(0, rest.length - last.length)] : null;
+}
+
+const isTemplateVariable = (text: string): boolean => text !== '' && text.replace(templateVariablePattern, '') === '';
+
+/** Returns true if the node's value could be the folder's with its placeholders filled in. */
+export function fitsPlaceholder(folder: string, node: unknown): boolean {
+  if (folder === node) return true;
+  if (typeof node === 'object') return isWholePlaceholder(folder);
+  // A template's statements may add or remove the white space beside them.
+  const around = splitAtPlaceholders(folder);
+  const fillings = findFillings(around.map(normalizeText), normalizeText(String(node)))?.map((text) => text.trim());
+  // If the node has a variable there too, nothing has filled it in, and it is another one.
+  if (!fillings || fillings.some(isTemplateVariable)) return false;
+  // A secret that ends a line of a file does not account for further lines.
+  const isOnOwnLine = (before: string): boolean => /(?:^|\n)\s*$/.test(before);
+  const mayAddLines = !folder.trim().includes('\n') || folder.includes(placeholderMarker);
+  return mayAddLines || fillings.every((text, at) => !text.includes('\n') || isOnOwnLine(around[at] ?? ''));
+}
 
 export const hasPlaceholder = (value: unknown): boolean =>
   typeof value === 'object' && value !== null ? Object.values(value).some(hasPlaceholder) : isValuePlaceholder(value);
@@ -97,7 +167,7 @@ const isDeepEmpty = (value: unknown): boolean =>
 
 /** Compares two values, ignoring the folder's placeholders, spelling variants and empty fields. */
 export function isLooselyEqual(folder: unknown, node: unknown): boolean {
-  if (isValuePlaceholder(folder)) return node !== undefined;
+  if (isValuePlaceholder(folder)) return node !== undefined && fitsPlaceholder(String(folder), node);
   if (isDeepEmpty(folder) && isDeepEmpty(node)) return true;
   if (Array.isArray(folder) && Array.isArray(node)) {
     return folder.length === node.length && folder.every((one, index) => isLooselyEqual(one, node[index]));
@@ -164,4 +234,29 @@ export function resolvePlaceholders(
     return { kind, name, value: resolveValue(value, onNode, [], report) as PlainObject };
   });
   return { documents, open };
+}
+
+/** A variable that the node has too, letter for letter, is for a program on the node, and was compared. */
+const isVariableOnNode = (folder: string, node: readonly unknown[]): boolean =>
+  node.includes(folder) && folder.search(referencePattern) < 0 && folder.search(templateVariablePattern) >= 0;
+
+/** @param node - what the node has in this place. A list's entries may be in any order, so there are several. */
+function listSkippedPaths(folder: unknown, node: readonly unknown[], path: KeyPath): readonly KeyPath[] {
+  if (Array.isArray(folder)) return folder.flatMap((entry) => listSkippedPaths(entry, node.flat(), path));
+  if (!isPlainObject(folder))
+    return isValuePlaceholder(folder) && !isVariableOnNode(String(folder), node) ? [path] : [];
+  return Object.entries(folder).flatMap(([key, value]) => {
+    const inside = node.filter(isPlainObject).map((object) => object[key]);
+    const isUnknownKey = isValuePlaceholder(key) && inside.every((found) => found === undefined);
+    return isUnknownKey ? [path] : listSkippedPaths(value, inside, [...path, key]);
+  });
+}
+
+/** Names the places whose values could not be compared in full, because the folder has a placeholder there. */
+export function listSkippedPlaces(folder: ConfigDocuments, node: ConfigDocuments): readonly string[] {
+  const places = folder.flatMap(({ kind, name, value }) => {
+    const onNode = node.find((document) => document.kind === kind && document.name === name)?.value;
+    return listSkippedPaths(value, [onNode], []).map((path) => formatConfigLocation({ kind, name, path }));
+  });
+  return [...new Set(places)];
 }

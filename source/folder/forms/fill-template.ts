@@ -1,4 +1,4 @@
-import { placeholderMarker } from '../../domain/drift/placeholder-values.ts';
+import { placeholderMarker, uncertainValueMarker } from '../../domain/drift/placeholder-values.ts';
 import { evaluateCondition, type TemplateValue } from './conditions.ts';
 
 /** Maps the names that a template uses, e.g. ".Node.Host" or "GATEWAY", to their values. */
@@ -93,10 +93,10 @@ function getBlockScalarIndent(before: string, after: string): string | null {
 /** If a block starts inside a YAML value and only the tool knows the result, this marks that value as unknown. */
 function markValueUnknown(text: string, applies: boolean | null, before: string, after: string): string {
   const isInLine = /\S/.test(text.slice(text.lastIndexOf('\n') + 1));
-  if (isInLine) return applies === null ? text + placeholderMarker : text;
+  if (isInLine) return applies === null ? text + uncertainValueMarker : text;
   // A multi-line string with a statement in it is unknown, as the tool's settings decide whether an empty line remains.
   const indentation = getBlockScalarIndent(before, after);
-  return indentation === null ? text : text.replace(/ *$/, indentation) + placeholderMarker;
+  return indentation === null ? text : text.replace(/ *$/, indentation) + uncertainValueMarker;
 }
 
 const detectTagLanguage = (tag: string): 'jinja' | 'go' => (tag.startsWith('{%') ? 'jinja' : 'go');

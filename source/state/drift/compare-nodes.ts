@@ -22,7 +22,7 @@ import {
   isSameCluster,
   type NodeDrift,
 } from '../../domain/drift/node-drift.ts';
-import { type PublicKeyGetter, resolvePlaceholders } from '../../domain/drift/placeholder-values.ts';
+import { listSkippedPlaces, type PublicKeyGetter, resolvePlaceholders } from '../../domain/drift/placeholder-values.ts';
 import { yieldToKeys } from '../../event-loop/turns.ts';
 import { splitIntoChunks } from '../batches.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -186,6 +186,7 @@ export async function compareNodesWithFolder(
     const { current, oldForm } = convertToEntryLayout(node, entry, own, convertLayout);
     const { drift, missing } = compareNodeWithFolder(node, entry, current, publicKeyOf);
     if (!drift) return { kind: 'unread', reason: 'no configuration' };
+    const skipped = listSkippedPlaces(getEntryDocuments(entry), getPersistedDocuments(current) ?? []);
     return {
       kind: 'compared',
       file,
@@ -194,6 +195,7 @@ export async function compareNodesWithFolder(
       // The old layout is not flagged if the folder was only partly read, because the intended layout is then unknown.
       ...(oldForm && drift.isThisCluster && !missing && { oldForm }),
       ...(missing && { isPart: true, missing }),
+      ...(skipped.length > 0 && !missing && { skipped }),
       ...(locate && { places: drift.differences.map(locate) }),
     };
   }

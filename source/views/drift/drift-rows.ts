@@ -1,4 +1,4 @@
-import { pluralize } from '../../domain/base/count-text.ts';
+import { joinFirst, pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { type ConfigDifference, formatConfigLocation } from '../../domain/drift/difference.ts';
 import {
@@ -22,6 +22,7 @@ export type DriftFinding =
   | { readonly kind: 'ambiguous'; readonly files: readonly string[] }
   | { readonly kind: 'unread'; readonly reason: string }
   | { readonly kind: 'part'; readonly missing: PartialReadReason }
+  | { readonly kind: 'skipped'; readonly places: readonly string[] }
   | { readonly kind: 'old form'; readonly documents: readonly string[] }
   | { readonly kind: 'mistake'; readonly fileError: FolderFileError }
   | { readonly kind: 'note'; readonly note: FolderNote }
@@ -31,6 +32,11 @@ const formatFileAndLine = ({ file, line }: FolderFileError): string => (line ===
 
 /** Returns e.g. "nodes/ryzen.yaml:12: a tab stands where YAML wants spaces". */
 const folderErrorText = (fileError: FolderFileError): string => `${formatFileAndLine(fileError)}: ${fileError.reason}`;
+
+const maxListedPlaces = 5;
+
+const describeSkipped = (places: readonly string[]): string =>
+  `placeholders are not compared: ${joinFirst(places, maxListedPlaces)}`;
 
 /** Returns the location of a difference, or a description of any other finding. */
 export function driftFindingSummary(finding: DriftFinding): string {
@@ -49,6 +55,8 @@ export function driftFindingSummary(finding: DriftFinding): string {
       return `not compared: ${finding.reason}`;
     case 'part':
       return `in part: ${finding.missing.reason}`;
+    case 'skipped':
+      return `in part: ${describeSkipped(finding.places)}`;
     case 'old form':
       return `old form of ${finding.documents.length === 1 ? finding.documents[0] : pluralize(finding.documents.length, 'document')}`;
     case 'mistake':
@@ -72,6 +80,7 @@ export function driftFindingCell(finding: DriftFinding): string {
     case 'unread':
       return '▲ not compared';
     case 'part':
+    case 'skipped':
       return '▲ compared in part';
     case 'ambiguous':
       return `▲ ${finding.files.length} files match`;
@@ -120,6 +129,11 @@ export function getDriftAdvice(
       ];
     case 'part':
       return [finding.missing.reason, finding.missing.next];
+    case 'skipped':
+      return [
+        describeSkipped(finding.places),
+        'To compare them too, set a command that prints the real values: configCommand in config.json.',
+      ];
     case 'old form':
       return [
         `The node has these settings in the pre-1.14 form, with the same values: ${finding.documents.join(', ')}.`,
@@ -151,7 +165,7 @@ export interface DriftRow {
 function listComparisonFindings(comparison: NodeComparison | undefined): readonly DriftFinding[] {
   if (comparison === undefined || comparison.kind === 'reading') return [];
   if (comparison.kind !== 'compared') return [comparison];
-  const { missing, drift, oldForm } = comparison;
+  const { missing, drift, oldForm, skipped } = comparison;
   if (!drift.isThisCluster) return [{ kind: 'other cluster' }];
   return [
     ...(drift.pending !== null
@@ -159,6 +173,7 @@ function listComparisonFindings(comparison: NodeComparison | undefined): readonl
       : missing
         ? [{ kind: 'part', missing } as const]
         : []),
+    ...(skipped ? [{ kind: 'skipped', places: skipped } as const] : []),
     ...(oldForm ? [{ kind: 'old form', documents: oldForm } as const] : []),
   ];
 }

@@ -81,7 +81,7 @@ function comparisonSuffixText(comparison: NodeComparison | undefined): string {
   if (!isThisCluster) return '';
   if (pending !== null) return pending === 'trial' ? ', in try mode' : ', another one is staged for the next reboot';
   if (differences.length === 0)
-    return comparison.isPart ? ', partly compared with your files' : ', same as in your files';
+    return comparison.isPart || comparison.skipped ? ', partly compared with your files' : ', same as in your files';
   return `, ${pluralize(differences.length, 'difference')} from your files: ${keyLabel('compare', 'c')} ${differences.length === 1 ? 'shows it' : 'lists them'}`;
 }
 

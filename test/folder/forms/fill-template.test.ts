@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { placeholderMarker } from '../../../source/domain/drift/placeholder-values.ts';
+import { placeholderMarker, uncertainValueMarker } from '../../../source/domain/drift/placeholder-values.ts';
 import type { TemplateValue } from '../../../source/folder/forms/conditions.ts';
 import { fillTemplate, fillVariables } from '../../../source/folder/forms/fill-template.ts';
 
@@ -93,8 +93,8 @@ it.each([
   ['{% for x in y %}\n{% if ZONE %}\na\n{% endif %}\n{% else %}\nb\n{% endfor %}', '', 'a b'],
   ['{% set x = "a" %}{% if EMPTY %}{% set x = "b" %}{% endif %}{{ x }}', 'a', ''],
   ['{% set x = "a" %}{% if OTHER %}{% set x = "b" %}{% endif %}{{ x }}', placeholderMarker, ''],
-  ['disk: /dev/{% if OTHER %}sda{% endif %}', `disk: /dev/${placeholderMarker}`, 'sda'],
-  ['text: |\n  a\n{% if ZONE %}\n  b\n{% endif %}', `text: | a ${placeholderMarker} b`, ''],
+  ['disk: /dev/{% if OTHER %}sda{% endif %}', `disk: /dev/${uncertainValueMarker}`, 'sda'],
+  ['text: |\n  a\n{% if ZONE %}\n  b\n{% endif %}', `text: | a ${uncertainValueMarker} b`, ''],
   ['text: |\n  a\n{% if ZONE %}\nb: c\n{% endif %}', 'text: | a b: c', ''],
 ])('%j renders as %j, leaving %j undecided', (text, ...words) => expect(wordsOf(text)).toEqual(words));
 
