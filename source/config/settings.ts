@@ -67,6 +67,8 @@ export interface Settings {
   readonly nodes: readonly string[];
   /** `configuration` means config.json or the command line. */
   readonly nodesFrom: 'configuration' | 'talosconfig' | 'none';
+  /** Set if a label selector has chosen `nodes` and could not judge some machine. It says which. */
+  readonly selectionGap?: string;
   /** A path, or a bare name to look up in PATH. */
   readonly talosctlPath: string;
   /** Overrides `talosctlPath` for nodes of a Talos minor version. The keys look like "1.12". */

@@ -109,6 +109,8 @@ export interface ClusterState {
   readonly kubernetesNodes: Loaded<readonly KubernetesMachine[]>;
   /** From an earlier start. They stand in until the Node objects have been read. */
   readonly rememberedLabels?: readonly NodeLabels[];
+  /** See `Settings`. */
+  readonly selectionGap?: string;
   /** Undefined until the storage systems have been read. */
   readonly storage?: Loaded<readonly StorageReading[]>;
   /** The pods of the node whose containers were shown last. This is undefined until any are shown. */
@@ -209,6 +211,7 @@ export interface InitialClusterOptions {
   readonly etcdPollMs?: number;
   /** The data saved about each node in the previous session, by address. */
   readonly remembered?: Readonly<Record<string, CachedNodeInfo>>;
+  readonly selectionGap?: string | undefined;
 }
 
 export function createInitialClusterState(start: InitialClusterOptions): ClusterState {
@@ -233,6 +236,7 @@ export function createInitialClusterState(start: InitialClusterOptions): Cluster
     kubernetesNodes: loadingState,
     answeredAt: {},
     etcdPollMs: start.etcdPollMs,
+    ...(start.selectionGap && { selectionGap: start.selectionGap }),
     moved: {},
     accessFailure: null,
     reloadFailure: null,

@@ -14,7 +14,12 @@ import {
 import { type EtcdSummary, summarizeEtcd } from '../domain/cluster/etcd/etcd.ts';
 import { type EtcdDoubt, findEtcdDoubt } from '../domain/cluster/etcd/etcd-doubt.ts';
 import { buildMemberViews, type EtcdMemberView } from '../domain/cluster/etcd/etcd-members.ts';
-import { explainIncompleteList, explainUncertainList } from '../domain/cluster/inventory/incomplete-list.ts';
+import {
+  describeLostNodes,
+  explainIncompleteList,
+  explainUncertainList,
+  listLostNodes,
+} from '../domain/cluster/inventory/incomplete-list.ts';
 import type { MembershipLists } from '../domain/cluster/inventory/kubernetes-nodes.ts';
 import { isNonNodeEndpoint } from '../domain/cluster/inventory/own-endpoint.ts';
 import { isUpAndRunning, type NodeRecord, nodeName } from '../domain/cluster/nodes/node.ts';
@@ -139,12 +144,22 @@ export function selectClusterDataAge({ answeredAt, clock }: ClusterState): strin
 
 /** Returns the reason the node list may be incomplete, or null if nothing suggests that. */
 export const selectIncompleteListReason: (state: ClusterState) => string | null = memoize(
-  ({ nodes, members, kubernetesNodes }) => explainIncompleteList(selectNodes(nodes), members, kubernetesNodes),
+  ({ nodes, members, kubernetesNodes, selectionGap }) =>
+    selectionGap ?? explainIncompleteList(selectNodes(nodes), members, kubernetesNodes),
 );
+
+function selectLostNodesReason({ nodes, kubernetesNodes, rememberedLabels = [] }: ClusterState): string | null {
+  const listed = selectNodes(nodes);
+  const isChosen = listed.every(({ sources }) => sources.includes('configuration'));
+  const isDiscovered = listed.some(({ sources }) => sources.includes('members'));
+  if (isChosen || !isDiscovered || kubernetesNodes.status === 'ok') return null;
+  return describeLostNodes(listLostNodes(rememberedLabels, listed));
+}
 
 /** Returns why a one-off snapshot's node list may be incomplete. This is stricter: it also covers unlisted workers. */
 export const selectUncertainListReason = (state: ClusterState): string | null =>
   selectIncompleteListReason(state) ??
+  selectLostNodesReason(state) ??
   explainUncertainList(selectNodes(state.nodes), state.members, state.kubernetesNodes);
 
 /** An endpoint IP address that belongs to none of the cluster's machines is presumably a virtual IP. */

@@ -6,7 +6,9 @@ import {
   isClusterWithoutEtcd,
   isClusterWithoutKubernetes,
   isWithoutKubernetes,
+  noEtcdFailure,
 } from '../domain/cluster/etcd/without-kubernetes.ts';
+import { explainUnreadList, isUnexpectedFailure } from '../domain/cluster/inventory/incomplete-list.ts';
 import { type FactName, factNames, getNodeRole, type NodeRecord, nodeName } from '../domain/cluster/nodes/node.ts';
 import { isControlPlane } from '../domain/cluster/nodes/node-facts.ts';
 import type { DoctorCheck } from '../domain/doctor/finding.ts';
@@ -14,7 +16,7 @@ import { getStorageReadProblem } from '../domain/storage/blockers.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectFullDiagnosis } from './findings.ts';
-import { selectNodes } from './selectors.ts';
+import { selectIncompleteListReason, selectNodes } from './selectors.ts';
 
 // A live view reads again what has failed. A report has only one try, so whatever it misses may hide a problem.
 
@@ -26,6 +28,8 @@ interface UnreadPart {
 }
 
 const lateFailure: Failure = { kind: 'timeout', message: 'timed out', hint: null };
+
+const toFailure = (message: string): Failure => ({ kind: 'other', message, hint: null });
 
 const findFailure = (loaded: Loaded<unknown>): Failure | null =>
   loaded.status === 'loading' ? lateFailure : getLoadError(loaded);
@@ -65,7 +69,7 @@ const listChecks = (state: ClusterState): readonly DoctorCheck[] =>
 /** A system that is installed must be readable, whatever the role. */
 function toStoragePart(system: StorageReading): UnreadPart {
   const message = getStorageReadProblem(system);
-  return { name: system.title, error: message === null ? null : { kind: 'other', message, hint: null } };
+  return { name: system.title, error: message === null ? null : toFailure(message) };
 }
 
 /** If the Nodes cannot be listed, nothing else is asked of Kubernetes. */
@@ -91,6 +95,7 @@ function listParts(state: ClusterState, responding: readonly NodeRecord[]): read
     { name: 'the discovered members', error: findFailure(state.members) },
     ...responding.flatMap((node) => listFacts(node, hasEtcd)),
     ...listKubernetesParts(state),
+    { name: 'all nodes of the selection', error: state.selectionGap ? toFailure(state.selectionGap) : null },
   ];
   if (hasEtcd && responding.some(isControlPlane))
     parts.push({ name: 'etcd members', error: findFailure(state.etcdMembers) });
@@ -108,9 +113,7 @@ function selectParts(state: ClusterState): readonly UnreadPart[] {
   return responding.length === 0 ? [] : listParts(state, responding);
 }
 
-/** A role and a Talos version lack things on purpose. */
-const hasFailed = ({ error }: Pick<UnreadPart, 'error'>): boolean =>
-  error !== null && error.kind !== 'permission' && error.kind !== 'unimplemented';
+const hasFailed = ({ error }: Pick<UnreadPart, 'error'>): boolean => isUnexpectedFailure(error);
 
 const listDistinct = (names: readonly string[]): readonly string[] => [...new Set(names)];
 
@@ -134,3 +137,17 @@ export function hasKubernetesFailed(state: ClusterState, warnings: Loaded<unknow
 /** Names what the talosconfig's role may not read. */
 export const listForbiddenParts = (state: ClusterState): readonly string[] =>
   listDistinct(selectParts(state).flatMap(({ name, error }) => (error?.kind === 'permission' ? name : [])));
+
+/** Explains why a table of all nodes, or of a selector's, may lack one. If no node responds, that says it all. */
+export function explainMissingNodes(state: ClusterState): string | null {
+  const nodes = selectNodes(state.nodes);
+  const isChosen = nodes.every(({ sources }) => sources.includes('configuration'));
+  if (isChosen || !nodes.some(({ contact }) => contact.state === 'answering')) return state.selectionGap ?? null;
+  const unread = explainUnreadList({
+    nodes,
+    membersFailure: findFailure(state.members),
+    kubernetesFailure: isClusterWithoutKubernetes(nodes) ? noEtcdFailure : findFailure(state.kubernetesNodes),
+    lastSeen: state.rememberedLabels ?? [],
+  });
+  return unread ?? selectIncompleteListReason(state);
+}

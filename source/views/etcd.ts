@@ -418,6 +418,10 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
       ...(list === 'failed' ? [unreadMemberListText] : []),
     ];
   },
+  warnings: ({ cluster }) =>
+    selectMembers(cluster).flatMap(({ name, health, reason }) =>
+      health === 'healthy' || selectEtcd(cluster).notAllowed ? [] : `${name}: ${reason ?? health}`,
+    ),
   sections({ cluster, now }) {
     const members = selectMembers(cluster);
     return [memberStatusSection(members, now), memberListSection(members), alarmListSection(cluster, members)];

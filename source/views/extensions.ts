@@ -1,6 +1,7 @@
 import { formatNameList, pluralize } from '../domain/base/count-text.ts';
 import { keyLabel } from '../domain/base/custom-keys.ts';
-import { getLastValue } from '../domain/base/loaded.ts';
+import type { Failure } from '../domain/base/failure.ts';
+import { getLastValue, getLoadError } from '../domain/base/loaded.ts';
 import { type NodeRecord, nodeName } from '../domain/cluster/nodes/node.ts';
 import { listKernelArgs } from '../domain/extensions/edit-schematic.ts';
 import { vanillaSchematicId } from '../domain/talos/image-reference.ts';
@@ -129,6 +130,11 @@ function buildDraftRemark({ isAsking, problem, edits }: ExtensionsDraft): Detail
 const listUnreadNodes = (input: ExtensionsInput): readonly NodeRecord[] =>
   listNodesInView(input).filter((node) => listInstalledNames(node, 'extension') === null);
 
+const getExtensionsFailure = ({ facts, contact }: NodeRecord): Failure =>
+  getLoadError(facts.extensions) ?? contact.error ?? { kind: 'timeout', message: 'no response', hint: null };
+
+const toJsonError = ({ kind, message, hint }: Failure): Failure => ({ kind, message, hint });
+
 export const extensionsView: ViewDefinition<ExtensionRow, ExtensionsDraft> & CommandReport<ExtensionsDraft> = {
   title: 'Extensions',
   key: 'I',
@@ -158,7 +164,10 @@ export const extensionsView: ViewDefinition<ExtensionRow, ExtensionsDraft> & Com
   actions: [],
   head: () => [],
   sections: (input) => [buildExtensionsTable(input)],
-  warnings: (input) => listUnreadNodes(input).map((node) => `the extensions of ${nodeName(node)} could not be read`),
+  warnings: (input) =>
+    listUnreadNodes(input).map(
+      (node) => `the extensions of ${nodeName(node)} could not be read: ${getExtensionsFailure(node).message}`,
+    ),
   json: (input) => ({
     nodes: listNodesInView(input).map((node) => ({
       address: node.address,
@@ -166,6 +175,7 @@ export const extensionsView: ViewDefinition<ExtensionRow, ExtensionsDraft> & Com
       schematic: getLastValue(node.facts.extensions)?.schematic ?? null,
       extensions: getLastValue(node.facts.extensions)?.list ?? null,
       kernelArguments: listInstalledNames(node, 'argument'),
+      ...(listInstalledNames(node, 'extension') === null && { error: toJsonError(getExtensionsFailure(node)) }),
     })),
   }),
   exitCode(input) {

@@ -39,6 +39,8 @@ export interface CommandReport<Own = null> {
   warnings?(input: ViewInput<Own>): readonly string[];
   json(input: ViewInput<Own>): object;
   exitCode(input: ViewInput<Own>): number;
+  /** The exit code if nodes may be missing from the list. The default is 1. */
+  readonly partialExitCode?: number;
 }
 
 /** An action is a key that changes the cluster. The change is planned, shown and confirmed elsewhere. */

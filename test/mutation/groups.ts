@@ -38,6 +38,13 @@ export const mutationGroups = [
     ['domain/cluster/inventory/selection', 'domain/cluster/history/colleagues'],
     75,
   ),
+  group(
+    'missing nodes',
+    ['domain/cluster/inventory/incomplete-list'],
+    ['domain/cluster/inventory/incomplete-list'],
+    60,
+  ),
+  group('placeholders', ['domain/drift/placeholder-values'], ['domain/drift/{placeholder-*,compare}'], 60),
   group('since the question', ['domain/run/preflight/since-check'], ['domain/run/preflight/since-check']),
   group('restore', ['domain/actions/plan-restore'], ['domain/actions/plan-restore'], 85),
   group(

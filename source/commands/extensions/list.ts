@@ -1,9 +1,10 @@
+import { isNodeSelector } from '../../domain/cluster/inventory/selection.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { normalizeExtension } from '../../domain/talos/schematic-change.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { getImageFactory } from '../../program/extensions/extensions.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { fixSelection } from '../../program/selection.ts';
+import { narrowSetup } from '../../program/resolve-selection.ts';
 import { emptyExtensionsDraft } from '../../state/extensions/draft.ts';
 import { fetchOfficialExtensions, findNewestTalosVersion } from '../../state/extensions/factory.ts';
 import { needFacts } from '../../state/needs.ts';
@@ -11,9 +12,10 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { formatPlainTable } from '../../text/width.ts';
 import { extensionsView } from '../../views/extensions.ts';
+import { reportMissingNodes } from '../shared/missing-nodes.ts';
 import { type CommandOutput, formatJson, printWarning, runWithCluster } from '../shared/print.ts';
 import { readNamedNodes } from '../shared/read-cluster.ts';
-import { buildReportJson, buildReportText } from '../views/run.ts';
+import { finishReport } from '../views/run.ts';
 import type { ExtensionsRequest } from './command.ts';
 
 async function searchFactoryExtensions(
@@ -39,12 +41,13 @@ export function printExtensions(
   request: ExtensionsRequest,
   shutdown: Shutdown,
 ): Promise<void> {
-  return runWithCluster(program, shutdown, async (setup) => {
-    const { engine, nodes } = await readNamedNodes(
-      { ...setup, needs: needFacts('version', 'extensions') },
-      await fixSelection(setup, request.nodes),
-      shutdown,
-    );
+  return runWithCluster(program, shutdown, async (whole) => {
+    const hasSelector = request.nodes.some(isNodeSelector);
+    const setup = hasSelector ? await narrowSetup(whole, request.nodes) : whole;
+    for (const warning of setup.settings.warnings.slice(whole.settings.warnings.length)) printWarning(warning);
+    const named = hasSelector ? [] : request.nodes;
+    const needs = needFacts('version', 'extensions');
+    const { engine, nodes } = await readNamedNodes({ ...setup, needs }, named, shutdown);
     if (request.search) return searchFactoryExtensions(setup, nodes, request.search, program.json);
     const addresses = nodes.map(({ address }) => address);
     const input = {
@@ -53,7 +56,7 @@ export function printExtensions(
       nodes: addresses,
       now: Date.now(),
     };
-    for (const warning of extensionsView.warnings?.(input) ?? []) printWarning(warning);
-    return (program.json ? buildReportJson : buildReportText)(extensionsView, input);
+    const missing = await reportMissingNodes(setup, input.cluster, named);
+    return finishReport(extensionsView, input, { isJson: program.json, missing });
   });
 }

@@ -1,10 +1,14 @@
+import type { Failure } from '../../domain/base/failure.ts';
 import { explainEndpointFailure, type Route } from '../../domain/cluster/inventory/endpoint-failure.ts';
+import type { KubernetesMachine } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
+import type { NodeLabels } from '../../domain/cluster/inventory/pools.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { ContainerHistory } from '../../domain/logs/exited.ts';
 import type { PodReading } from '../../domain/logs/known-pods.ts';
 import { openTalosClient } from '../../program/client.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
-import { readKubernetesContainers, readKubernetesPods } from '../../program/machine-names.ts';
+import { readKubernetesContainers, readKubernetesMachines, readKubernetesPods } from '../../program/machine-names.ts';
+import { readRememberedLabels } from '../../program/remembered-labels.ts';
 import { createFailoverChannel, type FailoverChannel } from '../../state/feed/channel.ts';
 import { createEndpointSelector } from '../../state/feed/endpoints.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
@@ -46,6 +50,13 @@ export interface LogsConnection {
   stop(): Promise<void>;
 }
 
+/** The connection with which the nodes are chosen. */
+export interface ListingConnection extends LogsConnection {
+  readMachines(): Promise<readonly KubernetesMachine[] | Failure>;
+  /** Returns the Node objects as they were last read, by any command. */
+  recallMachines(): Promise<readonly NodeLabels[]>;
+}
+
 /** The connection with which the logs are chosen. */
 export interface SelectingConnection extends LogsConnection {
   /** @param namespaces - null means all */
@@ -58,9 +69,9 @@ function rejectWriteCommand(): never {
 
 /** `named` lists the nodes that were given on the command line. */
 export function openLogsConnection(
-  { commandLines, settings, transport, beforeKubernetes }: ClusterSetup,
+  { commandLines, settings, transport, beforeKubernetes, stateFolder }: ClusterSetup,
   named: readonly string[],
-): SelectingConnection {
+): SelectingConnection & ListingConnection {
   const { client, stop } = openTalosClient(
     transport,
     settings,
@@ -83,6 +94,8 @@ export function openLogsConnection(
       transport.route,
     ),
     readContainerHistories: () => readKubernetesContainers(client, context),
+    readMachines: () => readKubernetesMachines(client, context),
+    recallMachines: () => readRememberedLabels({ stateFolder, settings }),
     readPods: (namespaces, timeoutMs) => readKubernetesPods(client, context, namespaces, { timeoutMs }),
     stop() {
       stopped ??= stop();

@@ -1,10 +1,14 @@
 import { isIP } from 'node:net';
 import type { Settings } from '../../config/settings.ts';
 import { toCanonicalHost } from '../../domain/base/address.ts';
+import type { Failure } from '../../domain/base/failure.ts';
+import { type Loaded, loadingState } from '../../domain/base/loaded.ts';
+import { isClusterWithoutKubernetes, noEtcdFailure } from '../../domain/cluster/etcd/without-kubernetes.ts';
+import { explainUnreadList, isUnexpectedFailure } from '../../domain/cluster/inventory/incomplete-list.ts';
 import { mergeInventory } from '../../domain/cluster/inventory/inventory.ts';
-import type { DiscoveryMember } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
+import type { DiscoveryMember, KubernetesMachine } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { withSharedNames } from '../../domain/cluster/inventory/shared-hostnames.ts';
-import { type NodeRecord, type NodeRole, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { getNodeRole, type NodeRecord, type NodeRole, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { hasNameOrAddress } from '../../domain/cluster/nodes/node-facts.ts';
 import { logsWithoutService } from '../../domain/logs/source.ts';
 import { clusterStateFromSettings } from '../../program/engine.ts';
@@ -12,7 +16,7 @@ import { findClosestName, formatNodeList, pickNodeByName } from '../../program/n
 import type { NodeFailure, Reading } from '../../talosctl/reading.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { LogsConnection } from './cluster.ts';
+import type { ListingConnection, LogsConnection } from './cluster.ts';
 
 /** This many nodes are sampled from each end of the list, because control planes come first and workers last. */
 const sampledNodesPerRole = 4;
@@ -41,6 +45,12 @@ export interface LogTargetNode {
   readonly role: NodeRole | null;
   /** It is the only value of `-n`, a bare word that the cluster does not know. */
   readonly isUnknown?: boolean;
+}
+
+export interface ChosenNodes {
+  readonly nodes: readonly LogTargetNode[];
+  /** Why nodes may be missing, or null. */
+  readonly missing: string | null;
 }
 
 /** The member list is requested from this many nodes in parallel, and the first response is used. */
@@ -79,11 +89,18 @@ async function readMembers(
   );
 }
 
-async function readNodeList(settings: Settings, cluster: LogsConnection, isFixed: boolean): Promise<NodeListResult> {
+async function readNodeList(
+  settings: Settings,
+  cluster: LogsConnection,
+  isFixed: boolean,
+  machines?: Promise<readonly KubernetesMachine[] | Failure>,
+): Promise<NodeListResult> {
   const { nodes } = clusterStateFromSettings(settings);
   const read = await readMembers(cluster, nodes.ids);
   const members = 'kind' in read ? null : read;
-  const merged = withSharedNames(mergeInventory(nodes, { members, etcdMembers: null }, isFixed));
+  const listed = await machines;
+  const kubernetes = listed === undefined || 'kind' in listed ? null : listed;
+  const merged = withSharedNames(mergeInventory(nodes, { members, etcdMembers: null, kubernetes }, isFixed));
   return {
     nodes: merged.ids.flatMap((id) => merged.byId[id] ?? []),
     failure: 'kind' in read ? read : null,
@@ -164,39 +181,73 @@ async function isUnknownWord({ nodes, endpoints }: Settings, cluster: LogsConnec
   return !Object.values(byId).some((node) => hasNameOrAddress(node, word));
 }
 
+/** Only the control planes' own state tells a cluster without Kubernetes from one whose Kubernetes is down. */
+async function runsWithoutKubernetes({ channel }: LogsConnection, nodes: readonly NodeRecord[]): Promise<boolean> {
+  const controlPlanes = nodes.filter((node) => getNodeRole(node) !== 'worker');
+  const addresses = controlPlanes.map(({ address }) => address);
+  const [services, machineStatus, version] = await Promise.all([
+    channel.readFact('services', addresses),
+    channel.readFact('machineStatus', addresses),
+    channel.readFact('version', addresses),
+  ]);
+  function pick<T>({ values }: Reading<T>, { address }: NodeRecord): Loaded<T> {
+    const value = values.get(address);
+    return value === undefined ? loadingState : { status: 'ok', value, at: Date.now() };
+  }
+  const withFacts = (node: NodeRecord): NodeRecord => ({
+    ...node,
+    facts: {
+      ...node.facts,
+      services: pick(services, node),
+      machineStatus: pick(machineStatus, node),
+      version: pick(version, node),
+    },
+  });
+  return isClusterWithoutKubernetes(controlPlanes.map(withFacts));
+}
+
+/** Lists what discovery and Kubernetes know, as the tables do. `missing` says why that may not be all. */
+async function listAllNodes(settings: Settings, cluster: ListingConnection) {
+  if (settings.nodesFrom === 'configuration')
+    return { ...(await readNodeList(settings, cluster, true)), missing: null };
+  const machines = cluster.readMachines();
+  const { nodes, failure: membersFailure } = await readNodeList(settings, cluster, false, machines);
+  const read = await machines;
+  const failure = 'kind' in read ? read : null;
+  const isAbsent = isUnexpectedFailure(failure) && !membersFailure && (await runsWithoutKubernetes(cluster, nodes));
+  const lastSeen = failure && !membersFailure ? await cluster.recallMachines() : [];
+  const kubernetesFailure = isAbsent ? noEtcdFailure : failure;
+  return { nodes, missing: explainUnreadList({ nodes, membersFailure, kubernetesFailure, lastSeen }) };
+}
+
 /**
  * Resolves the requested nodes. Addresses and configured names are used as they are, and other names are looked up in
  * the member list.
  * @param typedNames - the command-line name of each node in the settings, or null if none was named there
- * @param warn - called with problems that do not stop the command
  * @throws AppError `configuration` for an unknown or ambiguous name, or another kind if names cannot be read
  */
 export async function resolveLogNodes(
   named: readonly string[],
   typedNames: ReadonlyMap<string, string> | null,
   settings: Settings,
-  cluster: LogsConnection,
-  warn: (text: string) => void,
-): Promise<readonly LogTargetNode[]> {
+  cluster: ListingConnection,
+): Promise<ChosenNodes> {
   if (named.length > 0) {
     const resolved = await resolveNamedNodes(named, settings, cluster);
     const first = (address: string): number => resolved.findIndex((node) => node.address === address);
-    return resolved.filter(({ address }, index) => first(address) === index);
+    return { nodes: resolved.filter(({ address }, index) => first(address) === index), missing: null };
   }
   if (typedNames) {
     const isUnknown = await isUnknownWord(settings, cluster);
-    return settings.nodes.map((address) => ({
+    const nodes = settings.nodes.map((address) => ({
       address,
       name: typedNames.get(address) ?? address,
       role: null,
       ...(isUnknown && { isUnknown }),
     }));
+    return { nodes, missing: settings.selectionGap ?? null };
   }
-  const { nodes, failure } = await readNodeList(settings, cluster, settings.nodesFrom === 'configuration');
-  if (failure) warn(`could not read the node list: ${failure.message}`);
-  return nodes.map((node) => ({
-    address: node.address,
-    name: nodeName(node),
-    role: node.announced.role,
-  }));
+  const { nodes, missing } = await listAllNodes(settings, cluster);
+  const targets = nodes.map((node) => ({ address: node.address, name: nodeName(node), role: node.announced.role }));
+  return { nodes: targets, missing };
 }

@@ -13,9 +13,10 @@ import { watchHangup } from '../../terminal/restore.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { explainError } from '../../text/file-text.ts';
+import { warnOfMissingNodes, withMissingNodes } from '../shared/missing-nodes.ts';
 import { loadCommandSetup, printWarning } from '../shared/print.ts';
 import { createChangingFormatter } from './changing-format.ts';
-import { openLogsConnection, type SelectingConnection } from './cluster.ts';
+import { type ListingConnection, openLogsConnection, type SelectingConnection } from './cluster.ts';
 import type { LogsRequest } from './command.ts';
 import { printFollowedLogs } from './follow.ts';
 import { createLogLineFormatter, type LogOutputStyle } from './format.ts';
@@ -32,7 +33,7 @@ import { noLogChosenError, resolveLogSources } from './sources.ts';
 // - A reader that stops early (`| head`) is not an error, nor is a service that some nodes do not have.
 
 /** The size of the buffer for lines that wait to be printed. New lines are also compared with it. */
-const followBufferMegabytes = 64;
+export const followBufferMegabytes = 64;
 
 function openStandardOutput(shutdown: Shutdown, signal: AbortSignal): LogOutput {
   const { stdout } = process;
@@ -107,7 +108,7 @@ async function printLogsContinuously(
     isFiltered,
     hasSpareLines: spareLines > 0,
   });
-  const dropReason = 'the output is read too slowly, or a log is too large';
+  const dropReason = `more than ${followBufferMegabytes} MB wait to be printed: the output is read too slowly, or a log is too large`;
   const printer = createLogPrinter({ merger, format, output, nodeNames, note: printWarning, dropReason });
   const logIn = offerLogins(setup.transport.link);
   await printFollowedLogs({
@@ -128,17 +129,18 @@ async function resolveNodesAndSources(
   program: ProgramOptions,
   query: LogsQuery,
   setup: ClusterSetup,
-  cluster: SelectingConnection,
+  cluster: SelectingConnection & ListingConnection,
 ) {
   const typedNames = program.flags.nodes === undefined ? null : setup.typedNames;
-  const nodes = await resolveLogNodes(query.nodes, typedNames, setup.settings, cluster, printWarning);
+  const { nodes, missing } = await resolveLogNodes(query.nodes, typedNames, setup.settings, cluster);
+  if (missing !== null) warnOfMissingNodes(missing);
   const { services, selections, kernel, previous, events } = query;
   const isChosen = query.all || services.length > 0 || selections.length > 0 || kernel || previous || events;
   if (!isChosen) throw await noLogChosenError(cluster, nodes);
   const resolved = await resolveLogSources(query, nodes, cluster, printWarning);
   const names = new Map(nodes.map(({ address, name }) => [address, name]));
   const nodeNames = (address: string): string => names.get(address) ?? address;
-  return { ...resolved, nodes, nodeNames };
+  return { ...resolved, nodes, nodeNames, missing };
 }
 
 async function printLogs(
@@ -152,7 +154,12 @@ async function printLogs(
   const output = openStandardOutput(shutdown, abortController.signal);
   const cluster = openLogsConnection(setup, query.nodes);
   shutdown.onCleanUp('processes', cluster.stop);
-  const { nodes, sources, isOne, podReading, nodeNames } = await resolveNodesAndSources(program, query, setup, cluster);
+  const { nodes, sources, isOne, podReading, nodeNames, missing } = await resolveNodesAndSources(
+    program,
+    query,
+    setup,
+    cluster,
+  );
   const isTerminal = process.stdout.isTTY === true;
   const colours = isTerminal && !process.env.NO_COLOR && process.env.TERM !== 'dumb';
   const kind = program.json ? 'json' : isTerminal && !query.raw ? 'columns' : 'raw';
@@ -171,7 +178,7 @@ async function printLogs(
     signal: abortController.signal,
   };
   if (!query.follow) {
-    const exitCode = await printLogsOnce(job, cluster);
+    const exitCode = withMissingNodes(await printLogsOnce(job, cluster), missing);
     return shutdown.begin({ kind: 'quit', exitCode, message: null });
   }
   await cluster.stop();

@@ -21,7 +21,8 @@ import { AppError, exitCodes } from '../../text/errors.ts';
 import { toFileNamePart } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { openLogsConnection } from '../logs/cluster.ts';
-import { type LogTargetNode, resolveLogNodes } from '../logs/nodes.ts';
+import { type ChosenNodes, type LogTargetNode, resolveLogNodes } from '../logs/nodes.ts';
+import { toIncompleteField, warnOfMissingNodes, withMissingNodes } from '../shared/missing-nodes.ts';
 import { type CommandOutput, formatJson, printWarning, runWithCluster } from '../shared/print.ts';
 import type { SupportFlags } from './command.ts';
 
@@ -82,7 +83,7 @@ function formatBundlePaths(parts: readonly BundleStatus[]): string {
   return lines.map((line) => `${sanitizeLine(line)}\n`).join('');
 }
 
-function formatBundlesJson(parts: readonly BundleStatus[]): string {
+function formatBundlesJson(parts: readonly BundleStatus[], missing: string | null): string {
   const bundles = parts.map((part) => {
     const { file = null, bytes = null, entries = null } = getBundle(part) ?? {};
     return {
@@ -94,7 +95,7 @@ function formatBundlesJson(parts: readonly BundleStatus[]): string {
       problems: listBundleProblems(part),
     };
   });
-  return formatJson({ bundles });
+  return formatJson({ bundles, ...toIncompleteField(missing) });
 }
 
 function getExitCode(parts: readonly BundleStatus[]): number {
@@ -106,11 +107,11 @@ async function resolveSupportNodes(
   program: ProgramOptions,
   flags: SupportFlags,
   setup: ClusterSetup,
-): Promise<readonly LogTargetNode[]> {
+): Promise<ChosenNodes> {
   const cluster = openLogsConnection(setup, flags.nodes);
   try {
     const typedNames = program.flags.nodes === undefined ? null : setup.typedNames;
-    return await resolveLogNodes(flags.nodes, typedNames, setup.settings, cluster, printWarning);
+    return await resolveLogNodes(flags.nodes, typedNames, setup.settings, cluster);
   } finally {
     await cluster.stop();
   }
@@ -124,7 +125,8 @@ async function collectSupportBundles(
 ): Promise<CommandOutput> {
   const reason = findPermissionBlocker({ readOnly: false, roles: setup.settings.roles }, 'support');
   if (reason !== null) throw new AppError('permission', reason);
-  const nodes = await resolveSupportNodes(program, flags, setup);
+  const { nodes, missing } = await resolveSupportNodes(program, flags, setup);
+  if (missing !== null) warnOfMissingNodes(missing);
   const engine = startEngine({ ...setup, keepUpdated: false });
   shutdown.stopOnExit(engine);
   const files = openSupportBundleCollector(engine, setup.stateFolder);
@@ -140,7 +142,8 @@ async function collectSupportBundles(
   if (parts.some((part) => getBundle(part) !== null)) {
     printWarning(isEncrypted ? encryptedBundleText : sharingWarningText);
   }
-  return { text: program.json ? formatBundlesJson(parts) : formatBundlePaths(parts), exitCode: getExitCode(parts) };
+  const text = program.json ? formatBundlesJson(parts, missing) : formatBundlePaths(parts);
+  return { text, exitCode: withMissingNodes(getExitCode(parts), missing) };
 }
 
 /**

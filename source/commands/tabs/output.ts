@@ -10,6 +10,7 @@ import type { Sheet, SheetRow, SheetSection } from '../../views/sheet.ts';
 import { partCommandText } from '../../views/tabs/part-requests.ts';
 import type { TabChoices, TabDefinition, TabInput } from '../../views/tabs/tab.ts';
 import { tabsByName } from '../../views/tabs/tabs.ts';
+import { toIncompleteField } from '../shared/missing-nodes.ts';
 import { type CommandOutput, exitCodeForReadNodes, formatJson } from '../shared/print.ts';
 import type { TabRequest } from './command.ts';
 
@@ -203,6 +204,7 @@ export function buildTabJsonOutput(
   command: TabRequest,
   cluster: ClusterState,
   now: number,
+  missing: string | null = null,
 ): CommandOutput {
   const { json } = tabsByName[command.tab];
   const all = nodes.map((node) => ({
@@ -211,5 +213,5 @@ export function buildTabJsonOutput(
     told: json ? json(toTabInput(node, cluster, command.choices, now)) : getValuesByPart(node),
     errors: listPartFailures(node).map(({ part, kind, message, hint }) => ({ part, kind, message, hint })),
   }));
-  return { text: formatJson({ nodes: all }), exitCode: getExitCode(nodes) };
+  return { text: formatJson({ nodes: all, ...toIncompleteField(missing) }), exitCode: getExitCode(nodes) };
 }

@@ -10,6 +10,7 @@ import { getPartKey, type PartReading, type TabsState } from '../../state/tabs/t
 import { getReadingTerms, hasCounters, type PartRequest } from '../../talosctl/readings/table.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { tabsByName } from '../../views/tabs/tabs.ts';
+import { reportMissingNodes, withMissingNodes } from '../shared/missing-nodes.ts';
 import { printWarning, runWithCluster } from '../shared/print.ts';
 import { readNamedNodes } from '../shared/read-cluster.ts';
 import type { TabRequest } from './command.ts';
@@ -25,7 +26,7 @@ function listRequiredParts(nodes: readonly NodeRecord[], command: TabRequest, en
   return keys === null ? parts : parts.filter((part) => keys.has(getPartKey(part)));
 }
 
-const maxFewNodes = 12;
+export const maxFewNodes = 12;
 
 const leftOutReading: PartReading<never> = {
   at: null,
@@ -114,7 +115,10 @@ export async function runTabCommand(program: ProgramOptions, command: TabRequest
       const state = states.get(node.address);
       return state ? { node: (isWhole && cluster.nodes.byId[node.address]) || node, state } : [];
     });
-    const output = program.json ? buildTabJsonOutput : buildTabTextOutput;
-    return output(readings, command, cluster, Date.now());
+    const missing = await reportMissingNodes(setup, cluster, command.nodes);
+    const { text, exitCode } = program.json
+      ? buildTabJsonOutput(readings, command, cluster, Date.now(), missing)
+      : buildTabTextOutput(readings, command, cluster, Date.now());
+    return { text, exitCode: withMissingNodes(exitCode, missing) };
   });
 }

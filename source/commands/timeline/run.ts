@@ -1,12 +1,14 @@
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { readTimeline } from '../../program/timeline/timeline.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
+import { exitCodes } from '../../text/errors.ts';
 import { isActiveSince } from '../../views/timeline/format.ts';
 import { timelineReport } from '../../views/timeline/timeline.ts';
 import { parseTimeOption } from '../logs/query.ts';
+import { reportMissingNodes } from '../shared/missing-nodes.ts';
 import { printWarning, runWithCluster } from '../shared/print.ts';
 import { readNamedNodes } from '../shared/read-cluster.ts';
-import { buildReportJson, buildReportText } from '../views/run.ts';
+import { finishReport } from '../views/run.ts';
 import type { TimelineRequest } from './command.ts';
 
 const logReadTimeoutMs = 60_000;
@@ -29,7 +31,8 @@ export async function runTimeline(
       now: Date.now(),
     };
     if (timeout.aborted) printWarning('some nodes did not send their logs in time, so events may be missing');
-    for (const warning of timelineReport.warnings?.(input) ?? []) printWarning(warning);
-    return (program.json ? buildReportJson : buildReportText)(timelineReport, input);
+    const missing = await reportMissingNodes(setup, input.cluster, request.nodes);
+    const output = finishReport(timelineReport, input, { isJson: program.json, missing });
+    return timeout.aborted ? { ...output, exitCode: Math.max(output.exitCode, exitCodes.notHealthy) } : output;
   });
 }

@@ -18,6 +18,7 @@ import { doctorTimeoutsMs, getDoctorDeadline } from '../../state/doctor/single-r
 import { outwaitHealthTimeouts } from '../../state/health/outwait-timeouts.ts';
 import { everything, type Needs, needEtcd, needFacts } from '../../state/needs.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
+import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { formatPlainTable, wrapWords } from '../../text/width.ts';
 import { appsView } from '../../views/apps.ts';
@@ -29,6 +30,7 @@ import { servicesReport } from '../../views/tabs/services-tab.ts';
 import type { CommandReport, ReportSection, ViewInput } from '../../views/view.ts';
 import { runRestoreDryRun } from '../recovery/restore.ts';
 import { runEtcdSnapshot } from '../recovery/snapshot.ts';
+import { reportMissingNodes, toIncompleteField, withMissingNodes } from '../shared/missing-nodes.ts';
 import { type CommandOutput, formatJson, printWarning, runWithCluster } from '../shared/print.ts';
 import { readClusterOnce, readNamedNodes } from '../shared/read-cluster.ts';
 import { hasTerminal, usageError } from '../usage.ts';
@@ -75,21 +77,47 @@ function formatSection(section: ReportSection): readonly string[] {
 /** `part` is the key of the only section to print. If it is missing, all sections are printed. */
 export function buildReportText<Own>(report: CommandReport<Own>, input: ViewInput<Own>, part?: string): CommandOutput {
   const sections = report.sections(input).filter(({ key }) => part === undefined || key === part);
-  const isAlone = part !== undefined && sections.every((section) => section.isAlone);
+  const exitCode = report.exitCode(input);
+  // Without a row, only the summary can give the reason for a failure.
+  const speaksForItself = ({ isAlone, rows }: ReportSection) =>
+    isAlone && (exitCode === exitCodes.healthy || rows.length > 0);
+  const isAlone = part !== undefined && sections.every(speaksForItself);
   const blocks = [
     isAlone ? [] : report.head(input).map(sanitizeLine),
     ...sections.map(formatSection),
     report.foot?.(input).map(sanitizeLine) ?? [],
   ];
   const text = blocks.flatMap((lines) => (lines.length === 0 ? [] : [`${lines.join('\n')}\n`])).join('\n');
-  return { text, exitCode: report.exitCode(input) };
+  return { text, exitCode };
 }
 
 /** The fields are listed in docs/dev/json.md. */
-export const buildReportJson = <Own>(report: CommandReport<Own>, input: ViewInput<Own>): CommandOutput => ({
-  text: formatJson(report.json(input)),
+export const buildReportJson = <Own>(
+  report: CommandReport<Own>,
+  input: ViewInput<Own>,
+  missing: string | null = null,
+): CommandOutput => ({
+  text: formatJson({ ...report.json(input), ...toIncompleteField(missing) }),
   exitCode: report.exitCode(input),
 });
+
+interface ReportStyle {
+  readonly isJson: boolean;
+  readonly part?: string | undefined;
+  /** Why nodes may be missing, or null. */
+  readonly missing: string | null;
+}
+
+/** Prints the report's warnings, and returns the rest. */
+export function finishReport<Own>(
+  report: CommandReport<Own>,
+  input: ViewInput<Own>,
+  { isJson, part, missing }: ReportStyle,
+): CommandOutput {
+  for (const warning of report.warnings?.(input) ?? []) printWarning(warning);
+  const { text, exitCode } = isJson ? buildReportJson(report, input, missing) : buildReportText(report, input, part);
+  return { text, exitCode: withMissingNodes(exitCode, missing, report.partialExitCode) };
+}
 
 /** Reads the folder and compares the nodes with it. */
 async function readDriftState(engine: Engine, setup: ClusterSetup, { nodes = [] }: ReportRequest): Promise<DriftState> {
@@ -180,7 +208,7 @@ const reportsByName = {
 } as const;
 
 async function printReport(
-  { report, read }: ReportDefinition<unknown>,
+  { report, read, needs }: ReportDefinition<unknown>,
   engine: Engine,
   setup: ClusterSetup,
   request: ReportRequest & { readonly addresses: readonly string[] },
@@ -197,8 +225,9 @@ async function printReport(
     now: Date.now(),
     listsChecks: request.listsChecks === true,
   };
-  for (const warning of report.warnings?.(input) ?? []) printWarning(warning);
-  return isJson ? buildReportJson(report, input) : buildReportText(report, input, request.part);
+  const isOfAllNodes = needs.workers === 'all';
+  const missing = isOfAllNodes ? await reportMissingNodes(setup, input.cluster, request.nodes ?? []) : null;
+  return finishReport(report, input, { isJson, part: request.part, missing });
 }
 
 /**

@@ -13,7 +13,9 @@ import type { NodeArgs } from '../program-options.ts';
 function createUnknownNodeError(name: string, nodes: readonly NodeRecord[]): AppError {
   const suggestion = findClosestName(name, nodes.map(nodeName));
   const message = `no node ${JSON.stringify(sanitizeLine(name))}; nodes: ${formatNodeList(nodes)}`;
-  return new AppError('configuration', message, suggestion === null ? null : `did you mean ${suggestion}?`);
+  if (suggestion !== null) return new AppError('configuration', message, `did you mean ${suggestion}?`);
+  const isFixed = nodes.length > 0 && nodes.every(({ sources }) => sources.includes('configuration'));
+  return new AppError('configuration', message, isFixed ? 'only the "nodes" of config.json are read' : null);
 }
 
 /** Accepts a host name or an address. @throws AppError `configuration` if no node or several nodes match */

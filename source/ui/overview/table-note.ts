@@ -36,7 +36,8 @@ export function listPendingBootNotices(
 
 function tipNotice(state: ClusterState): string | null {
   const incomplete = selectIncompleteListReason(state);
-  if (incomplete !== null) return `! nodes may be missing: ${incomplete} → add them to config.json`;
+  if (incomplete !== null)
+    return `! nodes may be missing: ${incomplete} → ${state.selectionGap ? 'name them with --nodes' : 'add them to config.json'}`;
   if (!selectIsVirtualEndpoint(state)) return null;
   return `! endpoint ${state.endpoint} is a virtual IP, which can move between nodes → set the control planes as endpoints`;
 }

@@ -142,7 +142,7 @@ function headerRemarks({ cluster, viewState }: DriftInput): readonly DetailLine[
   const { folder, nodes } = viewState;
   if (folder.kind !== 'read' || isForOtherCluster(viewState)) return [];
   const { path, comparedAt, given, fileErrors, untrustedCommand } = folder;
-  const isPart = Object.values(nodes).some((one) => one.kind === 'compared' && one.isPart);
+  const isPart = Object.values(nodes).some((one) => one.kind === 'compared' && (one.isPart || one.skipped));
   const statusText =
     comparedAt === null ? 'comparing' : `compared at ${formatClockTime(comparedAt)}${isPart ? ' in part' : ''}`;
   const oldForm = oldFormNoticeText(viewState, selectAdvise(cluster));
@@ -327,6 +327,7 @@ function nodeToJson(node: NodeRecord, { nodes }: DriftState): object {
           differenceToJson(one, getNodeTalosVersion(node), comparison.places?.[index]),
         )
       : null,
+    ...(isRead && comparison.skipped && { skipped: comparison.skipped }),
     ...(isRead && comparison.oldForm && { oldForm: comparison.oldForm }),
     ...(isRead &&
       comparison.isPart && {
@@ -487,4 +488,5 @@ export const driftView: ViewDefinition<DriftRow, DriftState> & CommandReport<Dri
     }),
   }),
   exitCode: getDriftExitCode,
+  partialExitCode: exitCodes.nothingRead,
 };

@@ -1,6 +1,7 @@
 import { lookWithTalosTui } from '../../domain/advice/steps.ts';
 import { formatDateAndTime, formatDayAndTime } from '../../domain/base/clock-time.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
+import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
 import { selectAdvise } from '../../state/advice.ts';
 import { selectNodes } from '../../state/selectors.ts';
@@ -127,13 +128,26 @@ const toIsoString = (at: number | null = null): string | null => (at === null ? 
 const isAnyNodeResponding = ({ cluster }: TimelineInput): boolean =>
   selectNodes(cluster.nodes).some(({ contact }) => contact.state === 'answering');
 
+/** What happened on these nodes is known only as far as it was recorded earlier. */
+const listSilentNodes = ({ cluster, nodes }: TimelineInput): readonly string[] =>
+  nodes.flatMap((address) => {
+    const node = cluster.nodes.byId[address];
+    if (!node || node.contact.state === 'answering') return [];
+    return `${nodeName(node)}: could not be read: ${node.contact.error?.message ?? 'not responding'}`;
+  });
+
+const listMissingParts = (input: TimelineInput): readonly string[] => [
+  ...(isAnyNodeResponding(input) ? listSilentNodes(input) : []),
+  ...input.viewState.missing,
+];
+
 /** `talos-tui timeline` prints the same entries oldest first, like a log. */
 export const timelineReport: CommandReport<Timeline> = {
   head: (input) => (listRequestedEntries(input).length === 0 ? [noEventsText] : []),
   sections: (input) => [
     { ...buildEntriesSection(listRequestedEntries(input).map((entry) => toReportRow(entry, input))), isList: true },
   ],
-  foot: ({ viewState }) => viewState.missing.map((text) => `note: ${text}`),
+  foot: (input) => listMissingParts(input).map((text) => `note: ${text}`),
   warnings: (input) => (isAnyNodeResponding(input) ? [] : ['no node responds; showing only what was recorded earlier']),
   json: (input) => ({
     lastLookedAt: toIsoString(input.viewState.lastLookedAt),
@@ -150,7 +164,10 @@ export const timelineReport: CommandReport<Timeline> = {
       text: entry.text,
       details: entry.details,
     })),
-    missing: input.viewState.missing,
+    missing: listMissingParts(input),
   }),
-  exitCode: (input) => (isAnyNodeResponding(input) ? exitCodes.healthy : exitCodes.nothingRead),
+  exitCode(input) {
+    if (!isAnyNodeResponding(input)) return exitCodes.nothingRead;
+    return listSilentNodes(input).length > 0 ? exitCodes.notHealthy : exitCodes.healthy;
+  },
 };

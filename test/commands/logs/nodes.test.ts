@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LogsConnection } from '../../../source/commands/logs/cluster.ts';
+import type { ListingConnection } from '../../../source/commands/logs/cluster.ts';
 import { resolveLogNodes } from '../../../source/commands/logs/nodes.ts';
 import type { Settings } from '../../../source/config/settings.ts';
 import { createFailoverChannel } from '../../../source/state/feed/channel.ts';
@@ -38,7 +38,11 @@ const settings = {
   certificateNotAfter: null,
 } as unknown as Settings;
 
-function open(answer: (call: RunnerCall) => Partial<CallResult>) {
+type Machines = Awaited<ReturnType<ListingConnection['readMachines']>>;
+
+const forbidden: Machines = { kind: 'permission', message: 'no role', hint: null };
+
+function open(answer: (call: RunnerCall) => Partial<CallResult>, machines: Machines = forbidden) {
   const calls: string[] = [];
   const runner: TalosctlRunner = {
     async run(call) {
@@ -51,23 +55,37 @@ function open(answer: (call: RunnerCall) => Partial<CallResult>) {
   const client = createTalosClient(runner);
   const events = { onAnswer: () => {}, onFailure: () => {} };
   const channel = createFailoverChannel(client, createEndpointSelector(settings.endpoints), events);
-  const cluster: LogsConnection = { client, channel, stop: runner.stop, readContainerHistories: async () => null };
+  const cluster: ListingConnection = {
+    client,
+    channel,
+    stop: runner.stop,
+    readContainerHistories: async () => null,
+    readMachines: async () => machines,
+    recallMachines: async () => [{ name: 'intel' }, { name: 'attic' }],
+  };
   const warnings: string[] = [];
   return {
     calls,
     warnings,
-    resolve: (
+    resolve: async (
       named: readonly string[],
       changes: Partial<Settings> = {},
       typedNames: ReadonlyMap<string, string> | null = null,
-    ) => resolveLogNodes(named, typedNames, { ...settings, ...changes }, cluster, (text) => warnings.push(text)),
+    ) => {
+      const { nodes, missing } = await resolveLogNodes(named, typedNames, { ...settings, ...changes }, cluster);
+      if (missing !== null) warnings.push(missing);
+      return nodes;
+    },
   };
 }
 
-const telling = (listed = members) =>
-  open(({ command }) => ({
-    stdout: command.includes('members') ? listed.map((one) => JSON.stringify(one)).join('\n') : '',
-  }));
+const telling = (listed = members, machines?: Machines) =>
+  open(
+    ({ command }) => ({
+      stdout: command.includes('members') ? listed.map((one) => JSON.stringify(one)).join('\n') : '',
+    }),
+    machines,
+  );
 
 const silent = () =>
   open(() => ({
@@ -111,7 +129,24 @@ describe('resolving nodes', () => {
   it('falls back to the known nodes with a warning when the members cannot be read', async () => {
     const { resolve, warnings } = silent();
     expect(await resolve([])).toEqual([{ address: '192.0.2.1', name: '192.0.2.1', role: null }]);
-    expect(warnings).toEqual([expect.stringContaining('could not read the node list: dial tcp')]);
+    expect(warnings).toEqual([expect.stringContaining('the Talos members cannot be read: dial tcp')]);
+  });
+
+  it('includes a machine that only Kubernetes still lists', async () => {
+    const { resolve, warnings } = telling(members, [
+      { name: 'attic', role: 'worker', ready: false, addresses: ['192.0.2.9'] },
+    ]);
+    expect((await resolve([])).map(({ name }) => name).sort()).toEqual(['attic', 'intel', 'ryzen']);
+    expect(warnings).toEqual([]);
+  });
+
+  it('names the machine that was last listed if Kubernetes is down, unless the nodes were chosen', async () => {
+    const { resolve, warnings } = telling(members, { kind: 'timeout', message: 'timed out', hint: null });
+    await resolve(['intel']);
+    await resolve([], { nodesFrom: 'configuration' });
+    expect(warnings).toEqual([]);
+    await resolve([]);
+    expect(warnings).toEqual([expect.stringMatching(/last listed attic, .*cannot be read: timed out/)]);
   });
 
   it('rejects a name that is unknown or cannot be looked up', async () => {

@@ -34,7 +34,18 @@ describe('talos-tui drift', () => {
 
     const change = (name: string, edit: (text: string) => string) =>
       writeFileSync(join(folder, name), edit(readFileSync(join(folder, name), 'utf8')));
-    change('ryzen.yaml', (text) => text.replace('FAKE-SECRET-machine', 'FAKE-SECRET-other'));
+    const original = readFileSync(join(folder, 'ryzen.yaml'), 'utf8');
+    change('ryzen.yaml', (text) => text.replace(/FAKE-SECRET-machine\S*/, 'op://attic/talos/token'));
+    const skipped = await run('drift', 'ryzen', '--json');
+    expect([skipped.exitCode, JSON.parse(skipped.stdout).nodes]).toMatchObject([
+      2,
+      [{ state: 'in part', skipped: ['machine.token'] }],
+    ]);
+    expect((await run('drift', 'ryzen')).stdout).toContain(
+      'ryzen: in part: placeholders are not compared: machine.token',
+    );
+
+    change('ryzen.yaml', () => original.replace('FAKE-SECRET-machine', 'FAKE-SECRET-other'));
     change('m1mac.yaml', (text) => text.replace('    kubelet:', '\tkubelet:'));
     const broken = await run('drift');
     expect(broken.exitCode).toBe(2);

@@ -1,4 +1,6 @@
 import { toCanonicalHost } from '../../base/address.ts';
+import { formatNameList } from '../../base/count-text.ts';
+import type { Failure } from '../../base/failure.ts';
 import { getLastValue, type Loaded } from '../../base/loaded.ts';
 import { getNodeIdentity } from '../nodes/machine.ts';
 import { getNodeRole, type NodeRecord, nodeName } from '../nodes/node.ts';
@@ -8,6 +10,7 @@ import {
   isSameKubernetesNode,
   type KubernetesMachine,
 } from './kubernetes-nodes.ts';
+import type { NodeLabels } from './pools.ts';
 
 /** The sets are built once, because large clusters run this test for every node, many times. */
 function createMemberMatcher(members: readonly DiscoveryMember[]): (node: NodeRecord) => boolean {
@@ -68,4 +71,50 @@ export function explainUncertainList(
   return getLastValue(list) === null
     ? 'neither the Talos members nor the Kubernetes nodes can be read'
     : 'Talos discovery lists no workers, and the Kubernetes nodes cannot be read';
+}
+
+/** Returns the Node objects of an earlier day that belong to none of these machines. */
+export function listLostNodes<Seen extends NodeLabels>(
+  lastSeen: readonly Seen[],
+  nodes: readonly NodeRecord[],
+): readonly Seen[] {
+  const names = new Set(nodes.map(getKubernetesName));
+  const hosts = new Set(
+    nodes.flatMap(({ address, announced }) => [address, ...announced.addresses]).map(toCanonicalHost),
+  );
+  return lastSeen.filter(
+    ({ name, addresses = [] }) => !names.has(name) && !addresses.some((address) => hosts.has(toCanonicalHost(address))),
+  );
+}
+
+/** Returns null if no node is lost. */
+export const describeLostNodes = (lost: readonly NodeLabels[]): string | null =>
+  lost.length === 0
+    ? null
+    : `Kubernetes last listed ${formatNameList(lost.map(({ name }) => name))}, which Talos discovery lacks`;
+
+/** A role and a Talos version lack things on purpose. */
+export const isUnexpectedFailure = (failure: Failure | null): failure is Failure =>
+  failure !== null && failure.kind !== 'permission' && failure.kind !== 'unimplemented';
+
+interface ListReadings {
+  readonly nodes: readonly NodeRecord[];
+  /** Each is null if the list was read. */
+  readonly membersFailure: Failure | null;
+  readonly kubernetesFailure: Failure | null;
+  readonly lastSeen: readonly NodeLabels[];
+}
+
+/**
+ * Explains why a command about all nodes cannot know that it has them all. Discovery forgets a dead machine, so only
+ * Kubernetes' list is complete. Whoever may not read that has to rely on discovery.
+ */
+export function explainUnreadList({ nodes, membersFailure, kubernetesFailure, lastSeen }: ListReadings): string | null {
+  if (kubernetesFailure === null) return null;
+  if (isUnexpectedFailure(kubernetesFailure)) {
+    const lost = describeLostNodes(listLostNodes(lastSeen, nodes));
+    const cause = `the Kubernetes nodes cannot be read: ${kubernetesFailure.message}`;
+    return lost === null ? cause : `${lost}, and ${cause}`;
+  }
+  return isUnexpectedFailure(membersFailure) ? `the Talos members cannot be read: ${membersFailure.message}` : null;
 }

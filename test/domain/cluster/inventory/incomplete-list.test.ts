@@ -1,9 +1,12 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import type { Failure } from '../../../../source/domain/base/failure.ts';
 import { loadingState } from '../../../../source/domain/base/loaded.ts';
 import {
   explainIncompleteList,
   explainUncertainList,
+  explainUnreadList,
 } from '../../../../source/domain/cluster/inventory/incomplete-list.ts';
+import { getKubernetesName } from '../../../../source/domain/cluster/inventory/kubernetes-nodes.ts';
 import { failingContact, homelabNode, makeNode, ok } from '../../../helpers/nodes.ts';
 
 const ryzen = makeNode('192.168.1.101', { identity: 'identity-ryzen' });
@@ -49,4 +52,47 @@ it('warns that workers may be missing if none is listed and Kubernetes cannot be
   expect(explainUncertainList([{ ...ryzen, contact: failingContact(3) }], failed, failed)).toBeNull();
   const known = makeNode('192.168.1.110', { identity: 'identity-worker', machineType: 'worker' });
   expect(explainUncertainList([ryzen, known], ok([listed]), failed)).toBeNull();
+});
+
+describe('a list that could not be read', () => {
+  const failureOf = (kind: Failure['kind'] | null) => kind && { kind, message: `a ${kind}`, hint: null };
+  const twoHomed = { ...worker, announced: { ...worker.announced, addresses: ['10.0.0.7'] } };
+  const explain = (
+    kubernetes: Failure['kind'] | null,
+    members: Failure['kind'] | null,
+    lastSeen: Parameters<typeof explainUnreadList>[0]['lastSeen'] = [],
+  ) =>
+    explainUnreadList({
+      nodes: [ryzen, twoHomed],
+      kubernetesFailure: failureOf(kubernetes),
+      membersFailure: failureOf(members),
+      lastSeen,
+    });
+
+  it('is a doubt if it is Kubernetes’, or discovery’s without Kubernetes', () => {
+    expect(explain('timeout', null)).toBe('the Kubernetes nodes cannot be read: a timeout');
+    expect(explain('permission', 'timeout')).toBe('the Talos members cannot be read: a timeout');
+  });
+
+  it.each([
+    [null, null],
+    [null, 'timeout'],
+    ['permission', null],
+    ['unimplemented', 'permission'],
+  ] as const)('is none if Kubernetes fails with %s, and discovery with %s', (kubernetes, members) => {
+    expect(explain(kubernetes, members, [{ name: 'gone' }])).toBeNull();
+  });
+
+  it('names the nodes that were last listed, and are now known by neither name nor address', () => {
+    const lastSeen = [
+      { name: getKubernetesName(worker) ?? expect.unreachable() },
+      { name: 'renamed', addresses: ['10.9.9.9', ryzen.address] },
+      { name: 'second-link', addresses: ['10.0.0.7'] },
+      { name: 'gone', addresses: ['192.168.1.111'] },
+      { name: 'lost' },
+    ];
+    expect(explain('timeout', null, lastSeen)).toBe(
+      'Kubernetes last listed gone, lost, which Talos discovery lacks, and the Kubernetes nodes cannot be read: a timeout',
+    );
+  });
 });
