@@ -4,6 +4,7 @@ import { commandReference } from './reference/commands.ts';
 import { faultReference } from './reference/faults.ts';
 import { findingTable } from './reference/findings.ts';
 import { keyReference } from './reference/keys.ts';
+import { limitReference } from './reference/limits.ts';
 import { withGenerated } from './reference/markers.ts';
 import { settingReference } from './reference/settings.ts';
 
@@ -11,6 +12,7 @@ const parts: Readonly<Record<string, () => string>> = {
   'docs/commands.md': commandReference,
   'docs/configuration.md': settingReference,
   'docs/keys.md': keyReference,
+  'docs/limits.md': limitReference,
   'docs/practice.md': faultReference,
   'docs/dev/findings.md': findingTable,
 };

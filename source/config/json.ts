@@ -9,7 +9,7 @@ export interface JsonErrorDetails {
 }
 
 /** No real configuration is nested this deeply. The limit keeps hostile files from exhausting the stack. */
-const maxNestingDepth = 100;
+export const maxNestingDepth = 100;
 const parseOptions = { allowTrailingComma: true };
 
 const valueExpectedText = 'expected a value: a string in double quotes, a number, true, false, a list or an object';
@@ -51,7 +51,8 @@ function checkSyntax(source: string): void {
   const openValues: Set<string>[] = [];
   function open(offset: number): void {
     openValues.push(new Set());
-    if (openValues.length > maxNestingDepth) throw new JsonSyntaxError(offset, 'nested too deeply');
+    if (openValues.length > maxNestingDepth)
+      throw new JsonSyntaxError(offset, `nested more than ${maxNestingDepth} levels deep`);
   }
   const close = (): void => void openValues.pop();
   function onObjectProperty(key: string, offset: number): void {

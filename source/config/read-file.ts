@@ -7,7 +7,7 @@ import { sanitizeLine } from '../text/sanitize.ts';
 
 const bytesPerMebibyte = 1024 * 1024;
 /** This is far more than any configuration needs, but keeps a wrong path from filling the memory. */
-const defaultMaxMebibytes = 1;
+export const defaultMaxMebibytes = 1;
 
 /** The text of a file, or the reason it could not be read and a remedy. */
 export type TextFileResult = { readonly text: string } | { readonly problem: string; readonly hint: string };

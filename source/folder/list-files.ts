@@ -8,7 +8,7 @@ import { explainError } from '../text/file-text.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
 /** These limits are far above any real configuration folder, and stop a wrong path from causing a very long scan. */
-const folderLimits = { entries: 10_000, files: 2000, levels: 6 } as const;
+export const folderLimits = { entries: 10_000, files: 2000, levels: 6 } as const;
 
 export interface ListedFile {
   /** The path relative to the folder, as shown to the user. */

@@ -12,11 +12,11 @@ import { listMemoryFolders, tryOpenUnlinkedFile } from './unlinked-file.ts';
 export const privateFileChildPath = configDescriptorPath;
 
 /** A kubeconfig takes only a few kB. */
-const maxFileBytes = 1024 * 1024;
+export const maxWrittenFileBytes = 1024 * 1024;
 
 export const fileLimitFailure: Failure = {
   kind: 'output-limit',
-  message: `talosctl wrote a file of more than ${maxFileBytes / 1024 / 1024} MiB`,
+  message: `talosctl wrote a file of more than ${maxWrittenFileBytes / 1024 / 1024} MiB`,
   hint: null,
 };
 const sizeCheckIntervalMs = 200;
@@ -51,7 +51,7 @@ export function openPrivateOutputFile() {
   if (descriptor === null) return null;
   const overflow = new AbortController();
   const watch = setInterval(() => {
-    if (fstatSync(descriptor).size > maxFileBytes) overflow.abort();
+    if (fstatSync(descriptor).size > maxWrittenFileBytes) overflow.abort();
   }, sizeCheckIntervalMs);
   return {
     descriptor,
@@ -60,7 +60,7 @@ export function openPrivateOutputFile() {
     /** Returns the file's content, or null if it exceeds the size limit. */
     read(): string | null {
       const { size } = fstatSync(descriptor);
-      if (size > maxFileBytes) return null;
+      if (size > maxWrittenFileBytes) return null;
       const bytes = Buffer.alloc(size);
       return bytes.toString('utf8', 0, readSync(descriptor, bytes, 0, size, 0));
     },

@@ -10,6 +10,7 @@ interface ClipboardSequence {
 
 /** This limits the base64 text. Terminals silently drop a sequence that is too long (hterm: 100,000 bytes). */
 const maxPayloadBytes = 74_994;
+export const maxClipboardKilobytes = Math.floor(((maxPayloadBytes / 4) * 3) / 1000);
 
 /**
  * GNU screen limits a DCS string to 768 bytes since 4.2.1 (2014), and to 512 or 256 before, and prints the excess as
@@ -39,8 +40,7 @@ export function buildClipboardSequence(
     return { sequence: null, note: 'Terminal.app does not support OSC 52' };
   const payload = Buffer.from(text).toString('base64');
   if (payload.length > maxPayloadBytes) {
-    const limit = Math.floor(((maxPayloadBytes / 4) * 3) / 1000);
-    return { sequence: null, note: `too long for the clipboard of a terminal (over ${limit} kB)` };
+    return { sequence: null, note: `too long for the clipboard of a terminal (over ${maxClipboardKilobytes} kB)` };
   }
   const sequence = `\x1b]52;c;${payload}\x07`;
   const multiplexer = detectMultiplexer(environment);

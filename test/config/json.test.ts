@@ -36,7 +36,7 @@ describe('parseJsonWithComments', () => {
     ['{\r\n\u00a0"a": 1}', '2:1 this is a no-break space: type the space again'],
     ['{1: 2}', '1:2 expected a key in double quotes'],
     ['{"a": 1, "b": 2, "\\u0061": 3}', '1:18 duplicate key'],
-    ['['.repeat(200), '1:101 nested too deeply'],
+    ['['.repeat(200), '1:101 nested more than 100 levels deep'],
   ])('reports the position and cause of the error in %j', (text, expected) => {
     expect(mistakeIn(text)).toBe(expected);
   });

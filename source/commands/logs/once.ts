@@ -18,7 +18,7 @@ import { readAllLogs } from './read-all.ts';
 import { createLogStreamer } from './stream.ts';
 
 /** Several logs are held until all are read, because they are merged by time. */
-const bufferMegabytes = 256;
+export const bufferMegabytes = 256;
 const bytesPerMegabyte = 1_000_000;
 
 export interface LogPrintContext {

@@ -59,7 +59,7 @@ function escapeLooseHyphens(token: string): string {
 }
 
 /** Each character of a line may cost one step for every instruction. */
-const maxInstructions = 2500;
+export const maxInstructions = 2500;
 
 /** Parses a regular expression in the syntax of Go or JavaScript. Ignores case unless it has a capital letter. */
 export function parseUserRegex(source: string): LineMatcher | SearchProblem {
@@ -71,7 +71,8 @@ export function parseUserRegex(source: string): LineMatcher | SearchProblem {
     const text = engine.translateRegExp(tokens.map(escapeLooseHyphens).join(''));
     const ignoresCase = !hasCapital(source);
     const regex = engine.compile(text, ignoresCase ? engine.CASE_INSENSITIVE : 0);
-    if (regex.programSize() > maxInstructions) return { problem: 'the regular expression is too large' };
+    if (regex.programSize() > maxInstructions)
+      return { problem: `the regular expression is too large: it needs more than ${maxInstructions} instructions` };
     // RE2 skips lines that lack the expression's fixed words, but not if it ignores case. That is four times as fast.
     const lowerCase = ignoresCase && isPlainLowerCase(tokens) ? engine.compile(text) : null;
     return {

@@ -186,11 +186,12 @@ export function unreadableResponseError(connection: ApiConnection, resource: str
   return createApiError(connection, 'parse', what, wrongServerHint);
 }
 
-export function responseTooLargeError(connection: ApiConnection): AppError {
+/** @param what - names the limit, e.g. "a response of more than 32 MiB" */
+export function responseTooLargeError(connection: ApiConnection, what: string): AppError {
   return createApiError(
     connection,
     'output-limit',
-    'sent a response that is too large',
+    `sent ${what}, which is too large`,
     'check the cluster endpoint in the machine configuration; no cluster is that large',
   );
 }

@@ -6,7 +6,7 @@ import { yieldToKeys } from '../../event-loop/turns.ts';
 import type { AppError } from '../../text/errors.ts';
 import type { KubernetesClient } from './api.ts';
 import { createApiError, responseTooLargeError, toHttpStatusError, unreadableResponseError } from './failures.ts';
-import { type ApiRequestOptions, maxResponseBytes } from './requests.ts';
+import { type ApiRequestOptions, largeResponseText, maxListedObjects, maxResponseBytes } from './requests.ts';
 
 /** One kind of object, and where its changes go. */
 export interface ReflectedResource<T> {
@@ -60,7 +60,6 @@ const maxGapMs = 60_000;
 const compareIntervalMs = 300_000;
 const itemsPerPage = 250;
 const itemsPerSlice = 50;
-const maxObjects = 250_000;
 /** A Date header has whole seconds, and takes a while to arrive. */
 const minClockSkewMs = 5000;
 const expiredStatus = 410;
@@ -121,7 +120,7 @@ export class Reflector<T extends { readonly id: string }> {
     let hasMissed = false;
     const gone = new Set(this.#ids);
     let token = '';
-    for (let pages = 0; pages * itemsPerPage < maxObjects; pages++) {
+    for (let pages = 0; pages * itemsPerPage < maxListedObjects; pages++) {
       const { items, metadata } = await this.#readPage(
         api,
         { limit: String(itemsPerPage), ...(token && { continue: token }) },
@@ -140,7 +139,7 @@ export class Reflector<T extends { readonly id: string }> {
       this.#provenAt = performance.now();
       return hasMissed;
     }
-    throw responseTooLargeError(api.connection);
+    throw responseTooLargeError(api.connection, `more than ${maxListedObjects} objects in ${this.#resource.path}`);
   }
 
   async #readPage(
@@ -238,7 +237,7 @@ export class Reflector<T extends { readonly id: string }> {
       for await (const chunk of response.setEncoding('utf8')) {
         const lines = (rest + chunk).split('\n');
         rest = lines.pop() ?? '';
-        if (rest.length > maxResponseBytes) throw responseTooLargeError(api.connection);
+        if (rest.length > maxResponseBytes) throw responseTooLargeError(api.connection, largeResponseText);
         for (const line of lines) this.#takeEvent(api, line);
         if (this.#version === null) return;
         silence.refresh();

@@ -9,7 +9,7 @@ import { formatDisplayPath, formatFileTimestamp } from '../../text/file-text.ts'
 import type { EditorLauncher, EditResult } from '../../ui/core/data-sources.ts';
 
 /** This matches the size limit for reading configurations. */
-const maxFileSizeMiB = 8;
+export const maxFileSizeMiB = 8;
 
 /** Lines with this prefix are messages to the user, and are not part of the configuration. */
 const headerLinePrefix = '#:';

@@ -14,9 +14,9 @@ import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
 /** This limit is above the size of any cluster that talos-tui is meant for. */
-const maxSnapshotNodes = 1000;
+export const maxSnapshotNodes = 1000;
 /** A node takes 2 to 3 kB, or more if it has problems. */
-const maxFileMebibytes = 16;
+export const maxFileMebibytes = 16;
 /** Errors beyond this number are counted but not listed. */
 const maxErrorsListed = 10;
 

@@ -6,7 +6,7 @@ import type { Downloader } from '../../state/releases/read-lists.ts';
 import { AppError } from '../../text/errors.ts';
 
 /** This is ample, because the longest downloaded list has only a few hundred entries. */
-const maxResponseBytes = 1_000_000;
+export const maxDownloadBytes = 1_000_000;
 const redirectCodes = [301, 302, 303, 307, 308];
 
 class DownloadError extends Error {}
@@ -46,7 +46,8 @@ async function readResponseBody(response: http.IncomingMessage): Promise<string>
   let size = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
     size += chunk.length;
-    if (size > maxResponseBytes) throw new DownloadError('the response is too long');
+    if (size > maxDownloadBytes)
+      throw new DownloadError(`the response is larger than ${maxDownloadBytes / 1_000_000} MB`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString();

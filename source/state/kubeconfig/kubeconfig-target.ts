@@ -24,7 +24,7 @@ export interface AtomicFileWriters {
 }
 
 /** This is enough for hundreds of clusters. */
-const maxKubeconfigBytes = 4 * 1024 * 1024;
+export const maxKubeconfigBytes = 4 * 1024 * 1024;
 
 const chooseOtherFileHint = 'the file was not changed; choose another one';
 

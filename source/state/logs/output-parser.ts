@@ -6,7 +6,7 @@ import { sanitizeText } from '../../text/sanitize.ts';
 import type { LogTrack } from './track.ts';
 
 /** Longer lines are truncated. talosctl itself cannot print lines of 64 KiB. */
-const maxLineBytes = 65_536;
+export const maxLineBytes = 65_536;
 const lineFeedByte = 10;
 const carriageReturnByte = 13;
 

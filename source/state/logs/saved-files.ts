@@ -27,7 +27,8 @@ export interface FileProblem {
 }
 
 /** The kubelet rotates a file at 10 MiB by default. */
-const maxFileBytes = 64 * 1024 * 1024;
+export const maxSavedLogBytes = 64 * 1024 * 1024;
+const tooLargeText = `larger than ${maxSavedLogBytes / 1024 ** 2} MiB`;
 /** Only silence ends a read, because a file takes minutes over a slow link. */
 const silenceTimeoutMs = 60_000;
 
@@ -49,7 +50,7 @@ async function collectOutput(
   function onBytes(chunk: Buffer): void {
     timer?.refresh();
     length += chunk.length;
-    if (length > maxFileBytes) limit.abort();
+    if (length > maxSavedLogBytes) limit.abort();
     else chunks.push(Buffer.from(chunk));
   }
   onStart();
@@ -60,8 +61,8 @@ async function collectOutput(
   if (!end || signal.aborted)
     return {
       kind: 'failed',
-      problem: `${path} is too large or arrives too slowly`,
-      ...(length > maxFileBytes && { isLasting: true }),
+      problem: length > maxSavedLogBytes ? `${path} is ${tooLargeText}` : `${path} arrives too slowly`,
+      ...(length > maxSavedLogBytes && { isLasting: true }),
     };
   if (end.failure === null && end.exitCode === 0) return Buffer.concat(chunks);
   const { kind, message } = end.failure ?? classifyFailure(end.stderr);
@@ -76,8 +77,12 @@ export async function readSavedFile(access: NodeFileAccess, path: string): Promi
   const bytes = await collectOutput(access, ['read', path]);
   if ('problem' in bytes || !path.endsWith('.gz')) return bytes;
   const { gunzip } = process.getBuiltinModule('node:zlib');
-  return promisify(gunzip)(bytes, { maxOutputLength: maxFileBytes }).catch(
-    (): FileProblem => ({ kind: 'failed', problem: `${path} is damaged or too large`, isLasting: true }),
+  return promisify(gunzip)(bytes, { maxOutputLength: maxSavedLogBytes }).catch(
+    (): FileProblem => ({
+      kind: 'failed',
+      problem: `${path} is damaged, or unpacked ${tooLargeText}`,
+      isLasting: true,
+    }),
   );
 }
 

@@ -65,6 +65,9 @@ function preserveStringValues(document: YAML.Document.Parsed): void {
   });
 }
 
+/** Aliases can make a small text expand without end. */
+export const maxAliasCount = 100;
+
 /** Returns the documents of a YAML text, or its first error. Empty documents are left out. */
 export function parseConfigDocuments(text: string): ParseDocumentsResult {
   if (text.length > maxTalosMessageBytes)
@@ -78,9 +81,9 @@ export function parseConfigDocuments(text: string): ParseDocumentsResult {
     preserveStringValues(one);
     let value: unknown;
     try {
-      value = one.toJS({ maxAliasCount: 100 });
+      value = one.toJS({ maxAliasCount });
     } catch {
-      return { reason: 'recursive aliases', line };
+      return { reason: `recursive aliases, or more than ${maxAliasCount} uses of them`, line };
     }
     if (value === null) continue;
     if (!isPlainObject(value)) return { reason: 'a document without fields', line };

@@ -2,7 +2,7 @@ import type { InitialMachineStatus } from '../../domain/cluster/nodes/node.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
 /** This is far more than any real talosctl response has. */
-const maxObjects = 100_000;
+export const maxResourcesPerCall = 100_000;
 
 /** Holds the JSON objects that `get -o json` or `version --json` print one after another. */
 interface JsonStreamResult {
@@ -36,7 +36,7 @@ export function parseJsonStream(text: string): JsonStreamResult {
   const objects: unknown[] = [];
   let broken = false;
   let position = 0;
-  while (position < text.length && objects.length < maxObjects) {
+  while (position < text.length && objects.length < maxResourcesPerCall) {
     const start = text.indexOf('{', position);
     const between = start === -1 ? text.slice(position) : text.slice(position, start);
     if (between.trim() !== '') broken = true;
@@ -53,7 +53,7 @@ export function parseJsonStream(text: string): JsonStreamResult {
     }
     position = end;
   }
-  return { objects, broken: broken || objects.length === maxObjects };
+  return { objects, broken: broken || objects.length === maxResourcesPerCall };
 }
 
 interface RawMachineStatus {

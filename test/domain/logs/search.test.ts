@@ -131,7 +131,7 @@ describe('searches', () => {
     ['/(a)\\1/', 'look-around and back-references are not supported, because they can take forever'],
     ['/(?<n>a)\\k<n>/', 'look-around and back-references are not supported, because they can take forever'],
     ['/a{1001}/', 'invalid regular expression: invalid repeat count'],
-    ['/(abc){1000}/', 'the regular expression is too large'],
+    ['/(abc){1000}/', 'the regular expression is too large: it needs more than 2500 instructions'],
     ['/\\<etcd/', '\\< is not supported; use \\b for the start or end of a word'],
     ['/\\hetcd/', 'invalid regular expression: \\h has no meaning'],
     ['/a{,3}/', 'a count needs a minimum: write {0,3}'],

@@ -74,7 +74,9 @@ describe('a bad response to a list request', () => {
       const more = (): void => void (response.destroyed || response.write(piece, more));
       more();
     });
-    expect(await toldOf(answer)).toBe('output-limit: the Kubernetes API at API sent a response that is too large');
+    expect(await toldOf(answer)).toBe(
+      'output-limit: the Kubernetes API at API sent a response of more than 32 MiB, which is too large',
+    );
   });
 
   it('stops endless pagination', async () => {

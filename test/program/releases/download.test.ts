@@ -14,7 +14,7 @@ const redirect =
 const notHttps = 'it redirects to an address that is not HTTPS';
 
 it.each<[string, Reply, string]>([
-  ['far too much', ' '.repeat(1_100_000), 'the response is too long'],
+  ['far too much', ' '.repeat(1_100_000), 'the response is larger than 1 MB'],
   ['redirects in a circle', redirect('/file'), 'HTTP status 302'],
   ['a redirect to a file', redirect('file:///nothing'), notHttps],
   [
