@@ -5,35 +5,46 @@ import { canRunDrain } from './drain-mode.ts';
 import { makeWarning } from './finding.ts';
 import type { BlockedEviction, Finding, KubernetesReport } from './survey.ts';
 
-/**
- * Lists the evictions that will still be refused after the node is cordoned, each with a remedy. Budgets explained by a
- * storage hazard are left to the storage check. `node` is the node's Kubernetes name.
- */
-export function listRefusedEvictions(
-  { blocked, storage = [] }: KubernetesReport,
-  node: string,
-): readonly (BlockedEviction & { readonly remedy: string })[] {
-  const systems = storage.flatMap((one) => ('state' in one ? [{ ...one.state, title: one.title }] : []));
-  const isKnown = ({ budget }: BlockedEviction): boolean =>
-    systems.some(
-      ({ liftedBudgets, hazards }) =>
-        liftedBudgets.includes(budget) ||
-        hazards.some((one) => one.node === node && one.budget === budget && one.status === 'blocked'),
-    );
+type RefusedEviction = BlockedEviction & { readonly remedy: string };
+
+const listStorageSystems = ({ storage = [] }: KubernetesReport) =>
+  storage.flatMap((system) => ('state' in system ? [{ ...system.state, title: system.title }] : []));
+
+/** The budgets that a storage system keeps after the cordon, because the node has data that must not go down. */
+const listHeldBudgets = (report: KubernetesReport, node: string) =>
+  listStorageSystems(report)
+    .flatMap(({ hazards }) => hazards)
+    .filter((hazard) => hazard.node === node && hazard.status === 'blocked')
+    .map(({ budget }) => budget);
+
+/** Lists the evictions that will still be refused after the node is cordoned. `node` is the node's Kubernetes name. */
+export function listAllRefusedEvictions(report: KubernetesReport, node: string): readonly RefusedEviction[] {
+  const { blocked, storage = [] } = report;
+  const systems = listStorageSystems(report);
+  const held = listHeldBudgets(report, node);
+  const isLifted = ({ budget }: BlockedEviction): boolean =>
+    !held.includes(budget) && systems.some(({ liftedBudgets }) => liftedBudgets.includes(budget));
   const isStorageRead = systems.length === storage.length;
   const defaultRemedy = (eviction: BlockedEviction): string =>
     isStorageRead || eviction.isIrreversible
       ? getEvictionRemedy(eviction)
       : `resolve the Storage check first: an operator may lift this budget after the cordon. If none does, ${getEvictionRemedy(eviction)}`;
   return blocked
-    .filter((eviction) => eviction.node === node && !isKnown(eviction))
+    .filter((eviction) => eviction.node === node && !isLifted(eviction))
     .map(({ hasStandby, ...refused }) => {
       const healing = systems.find(({ healingBudgets }) => healingBudgets.includes(refused.budget));
       // A storage daemon has siblings too, but they may not hold its data.
-      const eviction = hasStandby && isStorageRead && !healing ? { ...refused, hasStandby } : refused;
+      const isStorageDaemon = healing !== undefined || held.includes(refused.budget);
+      const eviction = hasStandby && isStorageRead && !isStorageDaemon ? { ...refused, hasStandby } : refused;
       const remedy = healing ? `wait until ${healing.title} has recovered` : defaultRemedy(eviction);
       return { ...eviction, remedy };
     });
+}
+
+/** The refused evictions that a plan names. A budget that a storage hazard explains is left to the storage check. */
+export function listRefusedEvictions(report: KubernetesReport, node: string): readonly RefusedEviction[] {
+  const held = listHeldBudgets(report, node);
+  return listAllRefusedEvictions(report, node).filter(({ budget }) => !held.includes(budget));
 }
 
 /** What becomes of a refused eviction if talos-tui does not drain first (DrainTimeout and Client.Drain in Talos). */

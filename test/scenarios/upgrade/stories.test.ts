@@ -431,3 +431,14 @@ it('advises waiting for a reverted node that is ready without its static pods, a
   });
   expect(transcript).toMatch(/Give intel a few minutes to start.*Stopped: a static pod is not ready on intel/s);
 });
+
+it("recommends no reboot whose drain the last replica's budget would refuse, although its wait was overridden", async () => {
+  const { transcript, choices } = await play({
+    ...{ hasStorage: true, leftOut: ['ryzen'], talosctl: '1.13.3' },
+    faults: [lasting('has the last good replica', 'm1mac', [1, 'reboot', 0])],
+    whims: [{ does: 'override', time: [1, 'checks', 240] }],
+    output: 'screen',
+  });
+  expect(transcript).toContain('m1mac has installed v1.13.3, but has not rebooted');
+  expect(choices).not.toContain('reboot');
+});

@@ -92,6 +92,8 @@ const vetoes: readonly Veto[] = [
   { strikes: ['retry'], when: wouldFailAgain },
   // The same step cures no degraded node, and a staged configuration blocks every other one until its reboot.
   { strikes: ['retry'], when: ({ condition }) => condition === 'not well' || condition === 'staged' },
+  // The step has had its effect, so a retry would only repeat it, or be refused as needless.
+  { strikes: ['retry'], when: ({ condition }) => condition === 'left cordoned' },
   // A configuration that has reverted has had its try, unless something else has spoilt that.
   {
     strikes: ['retry'],

@@ -1,6 +1,6 @@
 import { getLastValue } from '../../../domain/base/loaded.ts';
 import { decide } from '../../../domain/comparison/clock.ts';
-import { listRefusedEvictions } from '../../../domain/preflight/evictions.ts';
+import { listAllRefusedEvictions } from '../../../domain/preflight/evictions.ts';
 import { handleChecked } from '../../../domain/run/machine/confirmation.ts';
 import { getCurrentStep, getKubeUpgrade } from '../../../domain/run/machine/transitions.ts';
 import { withCurrentAddress } from '../../../domain/run/plan-run.ts';
@@ -53,7 +53,8 @@ async function findQuestionBlockers(
   const { reasons } = handleChecked(run, { type: 'checked', ticket, address: node.address, blocked, found }).state;
   const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
   if (reasons.length > 0 || !report) return listReasonTexts(reasons);
-  const refused = listRefusedEvictions(report, getNodeObjectName(options, node)).filter(
+  // The storage check may have been overridden, or only warn before a repair, but its budget still holds.
+  const refused = listAllRefusedEvictions(report, getNodeObjectName(options, node)).filter(
     ({ pod }) => !found?.before.stoppedPods?.includes(pod),
   );
   return listBudgetBlockers(run, found?.before.isDrainedFirst === true, refused);

@@ -128,6 +128,11 @@ describe('a new configuration', () => {
     expect(list(stop('staged'))).toEqual(['reboot']);
   });
 
+  it('is not applied again if only the cordon is left', () => {
+    expect(list(stop('left cordoned'))).not.toContain('retry');
+    expect(list(stop('untouched'))).toContain('retry');
+  });
+
   it.each([
     ['connection', ['retry']],
     ['other', []],
