@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { ResetTask } from '../../source/domain/power/types.ts';
 import { hasRunSucceeded } from '../../source/domain/run/machine/transitions.ts';
+import { describeRunPhase } from '../../source/domain/run/overview/run-text.ts';
 import { createAgedScenario } from '../../source/simulator/cluster/clusters.ts';
 import { createHomelabScenario, type Scenario } from '../../source/simulator/cluster/scenario.ts';
 import { attendRun } from '../helpers/attended-run.ts';
@@ -53,6 +54,19 @@ describe.each([
     expect(await run.stop()).toEqual(['ended', 'reset']);
     expect(run.started()).toEqual(['reset', 'reset']);
   });
+});
+
+it.each([
+  [false, '1 node reset (1 not verified)'],
+  [true, '1 node reset'],
+])('a wipe is called verified only if Talos gave a UUID to look for: %s', async (hasUuids, count) => {
+  const nodes = createHomelabScenario(simulatedStart).nodes.map((node) => ({
+    ...node,
+    installation: { ...node.installation, ...(hasUuids && { hasUuids }) },
+  }));
+  const run = await attendRun(reset({ labels: ['EPHEMERAL'], reboot: true }), ['intel'], { scenario: { nodes } });
+  await run.until(hasRunSucceeded);
+  expect(describeRunPhase(run.state())).toBe(`complete: ${count}`);
 });
 
 it('a graceful reset fails if its etcd member remains', async () => {

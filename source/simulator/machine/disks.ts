@@ -91,7 +91,7 @@ export function listUserDisks({
   hasVaryingLoad,
 }: Pick<NodeState, 'node' | 'installed' | 'hasVaryingLoad'>): readonly SimulatedDisk[] {
   if (node.hardware) return node.hardware.disks.filter(({ id }) => id !== installed.systemDisk).map(toSimulatedDisk);
-  return (hasVaryingLoad ? (installed.userDisks ?? []) : []).map((id) => ({
+  return (hasVaryingLoad || installed.hasUuids ? (installed.userDisks ?? []) : []).map((id) => ({
     id,
     model: 'WDC WD20EFZX-68A',
     bytes: 2_000_398_934_016,

@@ -22,7 +22,7 @@ export interface SimulatedInstallation {
   readonly userDisks?: readonly string[];
   /** A second disk that holds EPHEMERAL and the user volume `photos`. Without it, EPHEMERAL is on the system disk. */
   readonly ephemeralDisk?: string;
-  /** Its file systems report a UUID even with `life` off. Those of the recorded machines did not. */
+  /** Even with `life` off, it lists its user disks and the UUIDs of its file systems. The recorded machines had neither. */
   readonly hasUuids?: true;
   /** The size of the EFI partition with a UKI, and otherwise of BOOT. */
   readonly bootVolumeBytes: number;

@@ -119,6 +119,13 @@ describe('the proof of a wipe', () => {
     expect(listUnwipedParts(marks, layoutOf())).toBeNull();
   });
 
+  it('warns of a disk whose content Talos does not recognise, and not of one with a file system', () => {
+    const task = { wipeMode: 'user-disks', userDisks: ['/dev/sdb'] } as const;
+    const warning = expect.objectContaining({ reason: expect.stringContaining('would go unnoticed') });
+    expect(plan(ok(layoutOf(ephemeral)), task).findings).toContainEqual(warning);
+    expect(plan(ok(layoutOf(ephemeral, photos)), task).findings).not.toContainEqual(warning);
+  });
+
   it("takes a partition's UUID only from a Talos that removes the partition", () => {
     const layout = ok(layoutOf({ ...ephemeral, uuid: null, partitionUuid: 'p' }));
     expect(plan(layout, { labels: ['EPHEMERAL'] }, 'v1.12.0').marks).toEqual([{ name: 'EPHEMERAL', uuid: 'p' }]);

@@ -160,3 +160,27 @@ it("recommends no retry of an apply while somebody else's trial is in the way", 
   expect(transcript).toMatch(/another configuration is on trial.*the user follows reboot/s);
   expect(transcript).not.toContain('the user follows retry');
 });
+
+it('recommends no retry for a configured node that only the lost Kubernetes API keeps cordoned', async () => {
+  const transcript = await play({
+    ...{ controlPlanes: 1, workers: 2, leftOut: ['worker-001', 'worker-002'], applications: ['web', 'valkey'] },
+    ...{ output: 'plain', user: 'repairs', talosctl: '1.13.9' },
+    change: { edits: ['boot setting'], trialS: 60 },
+    faults: [{ kind: 'loses the Kubernetes API', node: null, time: [1, 'question', 3], course: 'lasts', seconds: 0 }],
+  });
+  expect(transcript).toMatch(/ryzen is back, but still cordoned.*the user repairs.*the run is complete/s);
+});
+
+it('finds the data of a user disk again after its wipe has failed', async () => {
+  const transcript = await play({
+    ...{ task: 'reset', user: 'aborts' },
+    change: {
+      reset: {
+        ...{ isGraceful: false, reboots: true, savesSnapshot: true },
+        ...{ system: 'nothing', wipesUserDisk: true, hasSecondDisk: false },
+      },
+      flaw: { name: 'reset-fails', node: 'intel' },
+    },
+  });
+  expect(transcript).toContain('was not wiped');
+});

@@ -85,8 +85,7 @@ export function checkWipedDisks({ survey }: PlanInput, task: ResetTask, going: N
     ...checkUserDisks(task, going, wipe),
     ...warnOfStackLosses(going, wipe),
   ];
-  const isEmpty = wipe.systemDisk !== null && wipe.wiped.length === 0;
-  if (isRejoiningAfterReset(task) && wipe.marks.length === 0 && !isEmpty) {
+  if (isRejoiningAfterReset(task) && wipe.marks.length === 0) {
     const reason = `a failed wipe of ${name} would go unnoticed, because Talos reports no UUID for what is wiped`;
     findings.push(makeWarning('wipe-unverified', reason, 'check its disks afterwards', { address }));
   }

@@ -197,7 +197,11 @@ const createUnwipedVerdict = ({ stage }: NodeObservation, unwiped: readonly stri
   isFinal: stage === 'running',
 });
 
-/** Neither a boot nor talosctl's report proves a wipe. The report has to do if Talos gave no UUID to look for. */
+/** A finished reset has a reason only if nothing has proved its wipe. */
+export const hasUnverifiedWipe = ({ condition, reasons }: Pick<StepVerdict, 'condition' | 'reasons'>): boolean =>
+  condition === 'reset' && reasons.length > 0;
+
+/** Neither a boot nor talosctl's report proves a wipe. If Talos gave no UUID to look for, the step ends unverified. */
 function assessAfterReset({ before, now, isMember, step }: PowerAssessmentInput): StepVerdict {
   if (now.unwiped) return verdictIfHealthy('reset', before, now, isMember);
   if (before.wipeMarks?.length) {
@@ -209,7 +213,9 @@ function assessAfterReset({ before, now, isMember, step }: PowerAssessmentInput)
     const reason = 'has rebooted, but talosctl did not report a wipe';
     return { condition: 'not as planned', reasons: [reason], isFinal: now.stage === 'running' };
   }
-  return verdictIfHealthy('reset', before, now, isMember);
+  const verdict = verdictIfHealthy('reset', before, now, isMember);
+  const reasons = ['its wipe is not verified, because Talos reported no UUID to look for: check its disks'];
+  return verdict.condition === 'reset' ? { ...verdict, reasons } : verdict;
 }
 
 function verdictIfHealthy(

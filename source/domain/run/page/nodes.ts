@@ -3,7 +3,7 @@ import { type Difference, listDecisiveDifferences } from '../../comparison/findi
 import { isDowngrade } from '../../upgrade/path.ts';
 import { hasReachedTarget, isRolledBackByUser } from '../choices/choice-rules.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
-import { describeRollbackResult } from '../kinds/power.ts';
+import { describeRollbackResult, hasUnverifiedWipe } from '../kinds/power.ts';
 import { getActionParticiple, getRunUnit, getStepLabel, isDownAfterTask } from '../kinds.ts';
 import { countUnaskedSteps } from '../machine/confirmation.ts';
 import { getStepDirection, hasStayed } from '../machine/direction.ts';
@@ -82,6 +82,7 @@ const getParticiple = ({ plan }: RunState, { task }: CurrentStep): string =>
 function describeDone(state: RunState, turn: CurrentStep): string {
   const { task, nodeState } = turn;
   if (isDownAfterTask(task)) return `${nodeState.condition}, now offline`;
+  if (hasUnverifiedWipe(nodeState)) return 'reset, wipe not verified';
   const isRollback = task.kind === 'rollback' && !isDowngrade(state.plan.step);
   return isRollback ? describeRollbackResult(nodeState.direction) : getParticiple(state, turn);
 }

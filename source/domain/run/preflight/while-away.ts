@@ -1,4 +1,5 @@
 import type { CurrentStep } from '../kinds/kind.ts';
+import { hasUnverifiedWipe } from '../kinds/power.ts';
 import { infoByAction } from '../kinds.ts';
 import { getCurrentStep, isFinishingUpgrade, isInFinalCheck, isStopped } from '../machine/transitions.ts';
 import { describeStepCondition } from '../overview/condition-text.ts';
@@ -68,7 +69,8 @@ function describeNodeChange(
   if (own.state === 'failed' && then.state !== 'failed') {
     return [`${name}: ${describeStepCondition(now, now.at).heading}`];
   }
-  const isDone = own.state === 'done' ? [`${name} is done and verified`] : [];
+  const proof = hasUnverifiedWipe(own) ? ', but its wipe is not verified' : ' and verified';
+  const isDone = own.state === 'done' ? [`${name} is done${proof}`] : [];
   // An unresponsive node is not mentioned here, because its row already shows that.
   if (observation?.answers === false) return [];
   if (!observation || !own.before || hasRebooted(own.before, observation) !== true) return isDone;

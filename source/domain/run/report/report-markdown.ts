@@ -3,6 +3,7 @@ import { formatDuration } from '../../base/duration.ts';
 import { quoteForShell } from '../../base/shell-quote.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
 import { kubernetesPartLabels } from '../../upgrade-k8s/images.ts';
+import { hasUnverifiedWipe } from '../kinds/power.ts';
 import { getRunUnit, infoByAction } from '../kinds.ts';
 import { getConditionLabel } from '../overview/condition-text.ts';
 import { formatFacts, listAllFacts } from '../page/page.ts';
@@ -92,13 +93,15 @@ function summaryLines(report: RunReport): readonly string[] {
   const unit = getRunUnit(nodes);
   const hasSkipped = outcome === 'complete' && done < nodes.length;
   const ending = hasSkipped ? `ended, ${nodes.length - done} skipped` : outcomeLabels[outcome];
+  const unverified = nodes.filter((node) => node.state === 'done' && hasUnverifiedWipe(node)).length;
+  const proof = unverified > 0 ? ` (${unverified} not verified)` : ' and verified';
   return [
     `# ${escapeText(title)}, ${ending}`,
     '',
     ...bulletLines([
       ...(report.wayBack ? [`After going back, ${escapeText(report.wayBack.text)}`] : []),
       ...describeDamage(report, Number.POSITIVE_INFINITY).map(escapeText),
-      `Outcome: ${ending}, ${formatCountOfTotal(done, nodes.length, unit)} ${unit === 'step' ? 'done' : getReportParticiple(report)} and verified`,
+      `Outcome: ${ending}, ${formatCountOfTotal(done, nodes.length, unit)} ${unit === 'step' ? 'done' : getReportParticiple(report)}${proof}`,
     ]),
   ];
 }
