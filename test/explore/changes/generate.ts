@@ -194,10 +194,11 @@ export function generateChangeStory(seed: number): ChangeStory {
   const flaw = kind === null && dice.below(2) === 0 ? generateFlaw(dice, cluster) : {};
   const story: ChangeStory = {
     ...cluster,
-    ...drawMinors(cluster, createDice('minors', seed).pick),
     faults,
     change: { ...cluster.change, ...flaw, ...fitReset(createDice('graceful', seed), cluster) },
   };
   const whims = generateWhims(dice, story, dice.pick(kind ? [0, 0, 1, 2] : [0, 1, 1, 2]));
-  return { ...addComputer({ ...story, whims }), task, change: story.change };
+  // The drawn minors decide which talosctl and which documents fit, so they come after the computer's own.
+  const minors = drawMinors(cluster, createDice('minors', seed).pick);
+  return { ...addComputer({ ...story, whims }), ...minors, task, change: story.change };
 }

@@ -37,3 +37,10 @@ it('shrinks every story to one without faults and whims', () => {
     expect(listShorterChanges(story)).toEqual([]);
   }
 });
+
+it("gives 1.14's documents to no older node, and a mixed cluster a talosctl that knows them", () => {
+  const mixed = stories.filter(({ talosVersions }) => talosVersions);
+  const documented = mixed.filter(({ hasDocuments }) => hasDocuments);
+  expect(new Set(documented.flatMap(({ talosVersions }) => talosVersions))).toEqual(new Set(['v1.14.9', 'v1.15.0']));
+  expect(new Set(mixed.map(({ talosctl }) => talosctl))).toEqual(new Set(['1.14.9', '1.15.0']));
+});
