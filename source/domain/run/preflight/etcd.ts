@@ -73,8 +73,19 @@ export function isMemberListRequired(run: RunState, { address }: RunPlanNode, et
   );
 }
 
+/** How many of the other members were asked for their status just now, and how many gave it. */
+export interface MemberResponses {
+  readonly asked: number;
+  readonly received: number;
+}
+
 /** Explains why etcd would lose quorum without this node, or returns null. `input` must have fresh members. */
-export function findQuorumBlocker(run: RunState, { address, name }: RunPlanNode, input: PlanInput): string | null {
+export function findQuorumBlocker(
+  run: RunState,
+  { address, name }: RunPlanNode,
+  input: PlanInput,
+  { asked, received }: MemberResponses,
+): string | null {
   const record = input.nodes.find((node) => node.address === address);
   if (!record) return `${name} is not a node of this cluster anymore`;
   const task = getTaskAt(run.plan, run.at);
@@ -87,8 +98,13 @@ export function findQuorumBlocker(run: RunState, { address, name }: RunPlanNode,
     ...describeNonVoters(input, address),
   ].join(', ');
   if (breaks !== null && causes !== '') return `${causes}, so ${breaks}`;
+  if (breaks !== null || target.loss.role === 'worker') return breaks;
   // An unknown state blocks only an upgrade. Other tasks show it as a warning before the confirmation.
-  return breaks ?? (task.kind === 'upgrade' && target.loss.role !== 'worker' ? unknown : null);
+  if (unknown !== null && task.kind === 'upgrade') return unknown;
+  // The user has confirmed with members that responded, so their silence is news, whatever the task.
+  return asked > 0 && received === 0
+    ? `no other etcd member responds, so etcd may have no quorum without ${name}`
+    : null;
 }
 
 /** A Kubernetes upgrade is not covered here because it has its own rule. */

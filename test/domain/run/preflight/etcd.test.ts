@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { PowerOverride, PowerTask } from '../../../../source/domain/power/types.ts';
+import type { PlanInput } from '../../../../source/domain/preflight/plan.ts';
 import type { ReportedProgress } from '../../../../source/domain/run/machine/progress.ts';
 import {
   findApiServerBlocker,
@@ -13,7 +14,7 @@ import {
   listNodesTakenDown,
   type QuorumRound,
 } from '../../../../source/domain/run/preflight/etcd.ts';
-import type { RunNodeState } from '../../../../source/domain/run/types.ts';
+import type { RunNodeState, RunPlanNode, RunState } from '../../../../source/domain/run/types.ts';
 import { failingContact } from '../../../helpers/nodes.ts';
 import { controlPlanes, makeInput, workers } from '../../../helpers/plans.ts';
 import { powerPlan, reboot, shutdown } from '../power-lab.ts';
@@ -115,10 +116,21 @@ it.each([
 
 describe('the last check of the quorum', () => {
   const upgrade = runWith(runPlan({ nodes }));
+  const check = (run: RunState, node: RunPlanNode, input: PlanInput, asked = 2, received = 2) =>
+    findQuorumBlocker(run, node, input, { asked, received });
+
+  it('blocks any task on a control plane if no other member responds, but not if one does or none was asked', () => {
+    const input = { ...without(), etcd: { ...without().etcd, members: null } };
+    const rebooting = runWith(planOf(reboot));
+    expect(check(rebooting, second, input, 2, 0)).toMatch(/^no other etcd member responds/);
+    expect(check(rebooting, second, input, 2, 1)).toBeNull();
+    expect(check(rebooting, second, input, 0, 0)).toBeNull();
+    expect(check(rebooting, worker, input, 3, 0)).toBeNull();
+  });
 
   it('passes if the others keep it', () => {
-    expect(findQuorumBlocker(upgrade, second, without(2))).toBeNull();
-    expect(findQuorumBlocker(upgrade, worker, without(2))).toBeNull();
+    expect(check(upgrade, second, without(2))).toBeNull();
+    expect(check(upgrade, worker, without(2))).toBeNull();
   });
 
   it('names the other members that are missing', () => {
@@ -126,31 +138,29 @@ describe('the last check of the quorum', () => {
     const members =
       input.etcd.members?.map((one) => (one.name === 'cp-1' ? one : { ...one, healthy: false, reason: 'is behind' })) ??
       null;
-    expect(findQuorumBlocker(upgrade, second, { ...input, etcd: { ...input.etcd, members } })).toMatch(
+    expect(check(upgrade, second, { ...input, etcd: { ...input.etcd, members } })).toMatch(
       /^cp-3 is behind, so etcd would/,
     );
-    expect(findQuorumBlocker(upgrade, second, makeInput({ nodes: controlPlanes(2) }))).toMatch(
-      /^etcd would have no quorum/,
-    );
+    expect(check(upgrade, second, makeInput({ nodes: controlPlanes(2) }))).toMatch(/^etcd would have no quorum/);
   });
 
   it('names a member that has no vote', () => {
     const input = without();
     const members = input.etcd.members?.map((member) => ({ ...member, learner: member.name === 'cp-3' })) ?? null;
-    expect(findQuorumBlocker(upgrade, second, { ...input, etcd: { ...input.etcd, members } })).toMatch(
+    expect(check(upgrade, second, { ...input, etcd: { ...input.etcd, members } })).toMatch(
       /^cp-3 is a learner without a vote, so etcd would/,
     );
   });
 
   it('blocks a node that has left the cluster', () => {
-    expect(findQuorumBlocker(upgrade, second, makeInput())).toContain('not a node of this cluster');
+    expect(check(upgrade, second, makeInput())).toContain('not a node of this cluster');
   });
 
   it('blocks only the upgrade of a control plane if etcd is unknown', () => {
     const input = { ...without(), etcd: { ...without().etcd, members: null } };
-    expect(findQuorumBlocker(upgrade, second, input)).toEqual(expect.any(String));
-    expect(findQuorumBlocker(upgrade, worker, input)).toBeNull();
-    expect(findQuorumBlocker(runWith(planOf(reboot)), second, input)).toBeNull();
+    expect(check(upgrade, second, input)).toEqual(expect.any(String));
+    expect(check(upgrade, worker, input)).toBeNull();
+    expect(check(runWith(planOf(reboot)), second, input)).toBeNull();
   });
 });
 
