@@ -1,6 +1,5 @@
-import { getLastList } from '../domain/base/loaded.ts';
 import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
-import { countServices } from '../domain/cluster/status/health.ts';
+import { countNodeServices } from '../domain/cluster/status/health.ts';
 import { waitForState } from './pause.ts';
 import { selectNodes, selectOwnVerdict } from './selectors.ts';
 import type { ClusterStore } from './store.ts';
@@ -19,7 +18,7 @@ export async function awaitFirstVerdicts(store: ClusterStore) {
       .filter(isJudged)
       .map((node) => {
         const { health, reasons } = selectOwnVerdict(node);
-        const { up, total } = countServices(getLastList(node.facts.services));
+        const { up, total } = countNodeServices(node);
         return [node.address, { health, text: reasons[0] ?? health, services: `${up}/${total}` }];
       }),
   );

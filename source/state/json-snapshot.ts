@@ -12,7 +12,7 @@ import {
   type NodeRole,
   type NodeSource,
 } from '../domain/cluster/nodes/node.ts';
-import { countServices, type Health } from '../domain/cluster/status/health.ts';
+import { countNodeServices, type Health } from '../domain/cluster/status/health.ts';
 import type { ReleaseNotice } from '../domain/releases/notices.ts';
 import { getStorageReadProblem } from '../domain/storage/blockers.ts';
 import type { DataDamage } from '../domain/storage/types.ts';
@@ -149,7 +149,7 @@ function buildNodeServices(node: NodeRecord): NodeSnapshot['services'] {
   const list = getLastValue(node.facts.services);
   if (!list) return { up: null, total: null, list: null };
   return {
-    ...countServices(list),
+    ...countNodeServices(node),
     list: list.map(({ id, state, health, message }) => ({ id, state, health, message })),
   };
 }

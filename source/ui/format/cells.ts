@@ -13,7 +13,7 @@ import {
   type NodeRole,
 } from '../../domain/cluster/nodes/node.ts';
 import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
-import { countServices, describeLostContact, type Health } from '../../domain/cluster/status/health.ts';
+import { countNodeServices, describeLostContact, type Health } from '../../domain/cluster/status/health.ts';
 import { type DriftState, formatComparison, type NodeComparison } from '../../domain/drift/drift-state.ts';
 import type { NodeLabel } from '../../domain/preflight/answers.ts';
 import type { NodeVerdict } from '../../domain/problems/problems.ts';
@@ -195,8 +195,8 @@ const getNodeOnlyCells = memoize((node: NodeRecord): NodeOnlyCells => {
     stage: formatLoadedValue(facts.machineStatus, (status) => status.stage),
     talos: formatLoadedValue(facts.version, (version) => version.talosVersion),
     kubernetesVersion: formatLoadedValue(facts.kubernetesVersion, (version) => version ?? unknownCellText),
-    services: formatLoadedValue(facts.services, (services) => {
-      const { up, total } = countServices(services);
+    services: formatLoadedValue(facts.services, () => {
+      const { up, total } = countNodeServices(node);
       return `${up}/${total}`;
     }),
     kubernetes: kubernetesCellText(node),

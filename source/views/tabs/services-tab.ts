@@ -4,7 +4,7 @@ import { pluralize } from '../../domain/base/count-text.ts';
 import type { Failure } from '../../domain/base/failure.ts';
 import { getLastList, getLastValue, getLoadError, isNotAllowed } from '../../domain/base/loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName, type TalosService } from '../../domain/cluster/nodes/node.ts';
-import { countServices, isServiceDown } from '../../domain/cluster/status/health.ts';
+import { countNodeServices, isServiceDown } from '../../domain/cluster/status/health.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { contactProblemText, explainMissingValue, formatLocalTimestamp, getUnresponsiveAdvice } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow } from '../sheet.ts';
@@ -150,7 +150,7 @@ export const servicesTab: TabDefinition = {
     const { node } = input;
     const services = getLastList(node.facts.services);
     const ordered = [...services.filter(isServiceDown), ...services.filter((one) => !isServiceDown(one))];
-    const { up, total } = countServices(services);
+    const { up, total } = countNodeServices(node);
     return {
       summary: services.length === 0 ? 'services' : `${up} of ${pluralize(total, 'service')} up`,
       sections: [

@@ -2,8 +2,11 @@ import { isClientSideFailure } from '../../base/failure.ts';
 import { getLastList, getLastValue, getLoadError, isNotAllowed } from '../../base/loaded.ts';
 import { type Sentence, withDetails } from '../../base/sentence.ts';
 import { staticPodNames } from '../../logs/source.ts';
+import { hasFeature } from '../../talos/talos-features.ts';
+import { getEtcdService, isEtcdNotRunning } from '../etcd/activity.ts';
 import { describeApiServerProblem, getApiServerProblem } from '../nodes/api-server.ts';
 import { isUnresponsive, type NodeRecord, type TalosService } from '../nodes/node.ts';
+import { getTalosVersion } from '../nodes/node-facts.ts';
 import { hasServiceFailed, restartMessagePattern } from '../nodes/service-state.ts';
 import { describeClockSkew } from './clocks.ts';
 
@@ -69,9 +72,22 @@ function isServiceUp({ state, health, crash }: TalosService): boolean {
   return state === 'Running' && health !== 'Fail' && !crash?.isLoop;
 }
 
-export function countServices(services: readonly TalosService[]): { readonly up: number; readonly total: number } {
+interface ServiceCount {
+  readonly up: number;
+  readonly total: number;
+}
+
+export function countServices(services: readonly TalosService[]): ServiceCount {
   const counted = services.filter((service) => !isServiceFinished(service));
   return { up: counted.filter(isServiceUp).length, total: counted.length };
+}
+
+/** From 1.15 on, Talos lists etcd only once it is about to start. A control plane lacks it all the same. */
+export function countNodeServices(node: NodeRecord): ServiceCount {
+  const { up, total } = countServices(getLastList(node.facts.services));
+  const isListedLate = hasFeature('etcdMembership', getTalosVersion(node)) === true;
+  const lacksEtcd = isListedLate && getEtcdService(node) === undefined && isEtcdNotRunning(node);
+  return { up, total: total + Number(lacksEtcd) };
 }
 
 /** Returns the state in lower case, or "failed" for a service that has crashed. */

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { type Loaded, loadingState, withError } from '../../../../source/domain/base/loaded.ts';
+import { getLastValue, type Loaded, loadingState, withError } from '../../../../source/domain/base/loaded.ts';
 import type { EtcdSummary } from '../../../../source/domain/cluster/etcd/etcd.ts';
 import { summarizeEtcd } from '../../../../source/domain/cluster/etcd/etcd.ts';
 import { initialContact, type NodeRecord } from '../../../../source/domain/cluster/nodes/node.ts';
 import { withClockSkew } from '../../../../source/domain/cluster/status/clocks.ts';
 import {
   assessNode,
+  countNodeServices,
   countServices,
   formatLastEvent,
   getWorstHealth,
@@ -192,6 +193,21 @@ describe('counting the services that are up', () => {
     ['Skipped', '?', 0, 0],
   ] as const)('%s with health %s counts as %i of %i', (state, health, up, total) => {
     expect(countServices([{ id: 'x', state, health, message: '', changedAt: null }])).toEqual({ up, total });
+  });
+
+  it.each([
+    ['controlplane', ['kubelet'], { up: 1, total: 2 }],
+    ['controlplane', ['kubelet', 'etcd'], { up: 2, total: 2 }],
+    ['worker', ['kubelet'], { up: 1, total: 1 }],
+  ] as const)('on Talos 1.15, a %s that lists %j counts as %j', (role, ids, count) => {
+    const node = homelabNode('intel');
+    const facts = {
+      ...node.facts,
+      machineType: ok(role),
+      version: ok({ ...getLastValue(node.facts.version), talosVersion: 'v1.15.0' }),
+      services: ok(ids.map((id) => ({ id, state: 'Running', health: 'OK', message: '', changedAt: null }))),
+    } as NodeRecord['facts'];
+    expect(countNodeServices({ ...node, facts })).toEqual(count);
   });
 });
 
