@@ -54,8 +54,8 @@ export function createPlainRecoveryUi(prompter: RecoveryPrompter, onActivity?: (
     },
     async chooseData() {
       for (;;) {
-        const typed = await prompter.request('"mine" to restore your snapshot', 'restore the newest');
-        if (typed === null) return 'newest';
+        const typed = await prompter.request('"mine" to restore your snapshot', 'restore the newest data');
+        if (typed === null || /^"?newest"?$/i.test(typed)) return 'newest';
         if (/^"?mine"?$/i.test(typed)) return 'mine';
       }
     },

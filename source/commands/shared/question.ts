@@ -17,6 +17,8 @@ export interface Question {
   readonly options: readonly QuestionOption[];
   /** Describes the free text that is also accepted, e.g. "a version as v1.13.9", or is null if none is. */
   readonly other: string | null;
+  /** Says what to type, in place of the line that is built from the options. */
+  readonly prompt?: string;
   /** Further words that are accepted as `other`, although the prompt does not name them. */
   readonly synonyms?: readonly string[];
   /** If true, options are chosen by label, which stays the same across questions. Otherwise they have numbers. */
@@ -75,6 +77,7 @@ function formatLabelPrompt(question: Question): string {
 
 /** Returns the last line of a question, which says what to type. */
 export function formatQuestionPrompt(question: Question): string {
+  if (question.prompt !== undefined) return question.prompt;
   if (isAnsweredByLabel(question)) return formatLabelPrompt(question);
   const { typed, options, other } = question;
   const numbers = options.map((_, index) => formatOptionNumber(question, index));

@@ -119,17 +119,22 @@ function getFieldNote({ hint, state, problem }: ActiveField): { readonly text: s
 
 /** This much of a field's text stays visible, however long its label and note are. */
 const minFieldWidths = { besideLabel: 10, besideNote: 24 };
+/** Enough for the start of a prompt, which says what to type. */
+const minLabelWidth = 24;
 
 function FieldLine({
   field,
   columns,
   colours,
 }: Omit<FooterProps, 'screen'> & { readonly field: ActiveField }): ReactElement {
-  const label = truncate(field.label, columns - minFieldWidths.besideLabel);
   const note = getFieldNote(field);
-  const availableWidth = columns - displayWidth(label) - 3;
   // This leaves space for the cursor after the text, and for a blank after the cursor.
   const needed = Math.min(minFieldWidths.besideNote, displayWidth(field.state.text) + 3);
+  // The end of the label gives way to a problem, if that lets the whole problem be read.
+  const besideProblem = columns - 3 - needed - displayWidth(note.text);
+  const isYielding = note.isProblem && besideProblem >= minLabelWidth;
+  const label = truncate(field.label, isYielding ? besideProblem : columns - minFieldWidths.besideLabel);
+  const availableWidth = columns - displayWidth(label) - 3;
   const noteWidth = Math.max(0, Math.min(displayWidth(note.text), availableWidth - needed));
   return (
     <Box width={columns}>

@@ -73,7 +73,7 @@ function openShell(terminal: Terminal, story: RecoveryStory): Session {
       const news = terminal.raw().slice(readUpTo, end).replaceAll('\x07', '').split(/\r*\n/).slice(0, -1);
       readUpTo = end;
       // After a wrong word, only the prompt is repeated.
-      const isRepeated = news.some((line) => /^Dropped|does not match|^Type a number/.test(line));
+      const isRepeated = news.some((line) => /^Dropped|does not match|^Type 1 to /.test(line));
       lines = [...(isRepeated ? answered : []), ...lines, ...news];
       const isOver = terminal.hasEnded();
       return { news, question: isOver ? null : findQuestion(lines, story), isOver };

@@ -35,7 +35,12 @@ it('restores an encrypted snapshot on Talos 1.14 exactly once, even if talos-tui
 
   const first = lab.view({ args });
   await first.waitFor(/Saved what etcd has on ryzen, revision 1201/);
-  await answerPlainly(first, /or "mine" to restore your snapshot/, 'mine', /Type ryzen to wipe/);
+  await answerPlainly(
+    first,
+    /Type 1 to restore the newest data, or "mine" to restore your snapshot/,
+    'mine',
+    /Type ryzen to wipe/,
+  );
   await answerPlainly(first, /Type ryzen to wipe EPHEMERAL/, 'ryzen', /etcd data is wiped/);
   first.kill('SIGKILL');
 
