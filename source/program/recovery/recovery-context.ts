@@ -1,5 +1,7 @@
 import { getLastValue } from '../../domain/base/loaded.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { RecoveryResult, RecoveryTask, RecoveryUi } from '../../domain/recovery/guide.ts';
+import { explainUntestedTalos } from '../../domain/recovery/untested-talos.ts';
 import { untestedTalosKey } from '../../domain/talos/tested-minor.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { isClusterFullyRead, waitUntilFullyRead } from '../../state/fully-read.ts';
@@ -26,6 +28,14 @@ export interface RecoveryContext {
 
 export const acceptsUntestedTalos = ({ overrides = [] }: Pick<RecoveryContext, 'overrides'>): boolean =>
   overrides.includes(untestedTalosKey);
+
+/** The screen has no `--override`, so the user types the key there. Resolves with false in a shell. */
+export async function askToAcceptUntestedTalos(guide: RecoveryUi, nodes: readonly NodeRecord[]): Promise<boolean> {
+  if (guide.place !== 'screen') return false;
+  await guide.notify('warning', explainUntestedTalos(nodes, 'screen'));
+  await guide.confirm(untestedTalosKey, 'continue anyway');
+  return true;
+}
 
 export const createStoppedResult = (...lines: readonly string[]): RecoveryResult => ({ kind: 'stopped', lines });
 

@@ -6,15 +6,21 @@ import {
   describeAwaitedMembers,
   emptyReplacementHistory,
   nextReplacementStep,
+  type ReplacementHistory,
   type ReplacementStep,
   recordStep,
 } from '../../domain/recovery/replacement.ts';
 import { rankSnapshotSources } from '../../domain/recovery/snapshots.ts';
 import { abortableDelay } from '../../state/pause.ts';
-import { findNodeRemains, selectMembers } from '../../state/selectors.ts';
+import { findNodeRemains, selectMembers, selectNodes } from '../../state/selectors.ts';
 import { confirmAndApplyChange } from './apply-change.ts';
 import { takeBackupFromAny } from './back-up.ts';
-import { acceptsUntestedTalos, createStoppedResult, type RecoveryContext } from './recovery-context.ts';
+import {
+  acceptsUntestedTalos,
+  askToAcceptUntestedTalos,
+  createStoppedResult,
+  type RecoveryContext,
+} from './recovery-context.ts';
 import { describeSavedSnapshot, getSafetyBackupArgs, openSnapshotService } from './snapshots.ts';
 
 /** Saves an etcd snapshot before etcd is changed, and returns whether that succeeded. */
@@ -73,6 +79,19 @@ async function runReplacementStep(
   }
 }
 
+/** Resolves with true if the step is blocked by an untested Talos, and the user has accepted that. */
+async function askToOverride({ engine, guide }: RecoveryContext, step: ReplacementStep): Promise<boolean> {
+  if (step.kind !== 'blocked' || step.cause !== 'untested') return false;
+  return askToAcceptUntestedTalos(guide, selectNodes(engine.store.getState().nodes));
+}
+
+/** A removal that reported failure may still have taken effect. */
+const describeWhatIsLeft = (
+  { left }: RecoveryContext,
+  { removed }: ReplacementHistory,
+  step: ReplacementStep,
+): string => (removed.length === 0 && step.kind !== 'remove' ? 'Nothing was changed.' : left);
+
 /** Removes what is left of a dead machine, one confirmed step at a time. */
 export async function replaceMachine(work: RecoveryContext, node: NodeRecord): Promise<RecoveryResult> {
   const { engine, actions, guide } = work;
@@ -85,15 +104,17 @@ export async function replaceMachine(work: RecoveryContext, node: NodeRecord): P
       now,
       work.setup.commandLines.formatStep,
     );
+    if (await askToOverride(work, step)) {
+      history = { ...history, acceptsUntestedTalos: true };
+      continue;
+    }
     // The etcd member is gone, so any blocker from here on concerns the Node object.
     if (step.kind !== 'join' && history.removed.length > 0) guide.phase('delete node');
     if (step.kind === 'join')
       return { kind: 'complete', lines: buildJoinInstructions(node, step.awaited, work.setup.commandLines.formatStep) };
     if (step.kind === 'blocked') await guide.notify('blocked', step.message);
     if (step.kind === 'blocked' || !(await runReplacementStep(work, node, step))) {
-      // A removal that reported failure may still have taken effect.
-      const isUntouched = history.removed.length === 0 && step.kind !== 'remove';
-      return createStoppedResult(isUntouched ? 'Nothing was changed.' : work.left);
+      return createStoppedResult(describeWhatIsLeft(work, history, step));
     }
     history = recordStep(history, step, now);
   }

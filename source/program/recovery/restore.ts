@@ -13,7 +13,12 @@ import {
   type RestoreProgress,
   type RestoreStep,
 } from '../../domain/recovery/restore-state.ts';
-import { acceptsUntestedTalos, createStoppedResult, type RecoveryContext } from './recovery-context.ts';
+import {
+  acceptsUntestedTalos,
+  askToAcceptUntestedTalos,
+  createStoppedResult,
+  type RecoveryContext,
+} from './recovery-context.ts';
 import { openRestoreReader } from './restore-reader.ts';
 import { runRestoreStep } from './restore-steps.ts';
 import {
@@ -129,7 +134,18 @@ export async function restoreFromSnapshot(
     createRestoreProgress(reader.answers.read(observation.orders, observation.now), acceptsUntestedTalos(work)),
     observation,
   );
-  let step = nextRestoreStep(observation, memory);
+
+  async function chooseStep(): Promise<RestoreStep> {
+    const next = nextRestoreStep(observation, memory);
+    const isUntested = next.kind === 'blocked' && next.blocker === 'untested';
+    if (!isUntested || !(await askToAcceptUntestedTalos(guide, next.controlPlanes))) return next;
+    guide.setActivity('checking the control planes');
+    observation = await observe();
+    memory = updateRestoreProgress({ ...memory, acceptsUntestedTalos: true }, observation);
+    return nextRestoreStep(observation, memory);
+  }
+
+  let step = await chooseStep();
   if (!isRestoreOutcome(step) && !isEtcdUsable(observation, memory))
     await guide.notify('info', ...buildRestoreIntroduction(observation, memory, guide));
   while (!isRestoreOutcome(step)) {
@@ -147,7 +163,7 @@ export async function restoreFromSnapshot(
       observation = await observe();
       memory = updateRestoreProgress(memory, observation);
     }
-    step = nextRestoreStep(observation, memory);
+    step = await chooseStep();
   }
   if (isEtcdUsable(observation, memory) && step.kind !== 'leaderless') reader.answers.forget();
   if (step.kind === 'finished') await deleteOldBackups(work, snapshot);

@@ -3,10 +3,7 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { RecoveryResult } from '../../domain/recovery/guide.ts';
 import type { RecoveryRequest } from '../../domain/recovery/session.ts';
-import { explainUntestedTalos, hasUntestedTalos } from '../../domain/recovery/untested-talos.ts';
-import { untestedTalosKey } from '../../domain/talos/tested-minor.ts';
 import { isClusterFullyRead, waitUntilFullyRead } from '../../state/fully-read.ts';
-import { selectNodes } from '../../state/selectors.ts';
 import { openActions } from '../actions/actions.ts';
 import { describeRestoreSecrets } from '../deploy/cluster-secrets.ts';
 import { type Engine, startEngine } from '../engine.ts';
@@ -54,15 +51,6 @@ function getFullClusterEngine({ engine, setup }: RecoveryTaskContext): Engine {
 const formatLogHint = (_service: string, node: string): string =>
   `for its log, select ${node} in the node list and press ${keyLabel('logs', 'L')}`;
 
-/** The screen has no `--override`, so the user types the key there. */
-async function askForOverrides({ store }: Engine, guide: RecoveryContext['guide']): Promise<readonly string[]> {
-  const nodes = selectNodes(store.getState().nodes);
-  if (!nodes.some(hasUntestedTalos)) return [];
-  await guide.notify('warning', explainUntestedTalos(nodes, 'screen'));
-  await guide.confirm(untestedTalosKey, 'continue anyway');
-  return [untestedTalosKey];
-}
-
 /** Handles a request from the screen with the same steps that the commands use. */
 export async function runRecoveryTask(request: RecoveryRequest, context: RecoveryTaskContext): Promise<RecoveryResult> {
   if (request.task === 'backup') return runBackupTask(request, context);
@@ -70,8 +58,7 @@ export async function runRecoveryTask(request: RecoveryRequest, context: Recover
   const engine = getFullClusterEngine(context);
   const warnings = await prepareRecovery(engine, setup, request.task);
   const actions = openActions(engine, setup, getBusyReason, formatLogHint);
-  const overrides = await askForOverrides(engine, guide);
-  const work = { engine, setup, guide, actions, warnings, overrides, left: 'Completed steps are not undone.' };
+  const work = { engine, setup, guide, actions, warnings, left: 'Completed steps are not undone.' };
   if (request.task === 'replace') {
     const node = engine.store.getState().nodes.byId[request.address];
     await guide.announce(`checking that ${request.name} is dead`);

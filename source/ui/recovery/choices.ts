@@ -25,7 +25,8 @@ export function planReplacement(screen: Screen, node: NodeRecord | string): stri
   const name = nodeName(node);
   const step = nextReplacementStep(
     findNodeRemains(cluster, node, screen.sources.actions.plan),
-    emptyReplacementHistory,
+    // The session asks for this override.
+    { ...emptyReplacementHistory, acceptsUntestedTalos: true },
     cluster.clock,
     selectAdvise(screen.cluster()),
   );
