@@ -2,14 +2,17 @@ const safeWordPattern = /^[A-Za-z0-9_@+:,./-][A-Za-z0-9_@+:,./=…-]*$/;
 /** As the first word of a line, these would be read as a shell keyword or an assignment, not as a command. */
 const keywordOrAssignmentPattern = /^(?:case|do|done|elif|else|esac|fi|for|if|in|then|until|while|.*=.*)$/;
 
+/** Inside quotes, fish reads a backslash as an escape if an apostrophe or another backslash follows it. */
+const unquotablePattern = /'|\\(?=['\\]|$)/g;
+
 function quoteWord(word: string, index: number): string {
   if (safeWordPattern.test(word) && !(index === 0 && keywordOrAssignmentPattern.test(word))) return word;
-  return `'${word.replaceAll("'", `'\\''`)}'`;
+  return `'${word.replaceAll(unquotablePattern, "'\\$&'")}'`;
 }
 
 /**
- * Formats a command for display and copying, so that a POSIX shell would parse it into the same arguments. Words
- * without special characters stay unquoted.
+ * Formats a command for display and copying, so that sh, bash, zsh and fish parse it into the same arguments.
+ * Words without special characters stay unquoted.
  */
 export function quoteForShell(args: readonly string[]): string {
   return args.map(quoteWord).join(' ');

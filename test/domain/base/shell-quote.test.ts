@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { quoteForShell } from '../../../source/domain/base/shell-quote.ts';
@@ -9,6 +9,10 @@ it.each([
   [['talosctl', '-e', '10.0.0.1,10.0.0.2', 'fd00::1'], 'talosctl -e 10.0.0.1,10.0.0.2 fd00::1'],
   [['a b', ''], "'a b' ''"],
   [["it's"], "'it'\\''s'"],
+  [['a\\.b'], "'a\\.b'"],
+  [['a\\\\b'], "'a'\\\\'\\b'"],
+  [['a\\'], "'a'\\\\''"],
+  [["a\\'b"], "'a'\\\\''\\''b'"],
   [['~/bin', '$HOME', '`id`', '*', '!1', '%1', '#'], "'~/bin' '$HOME' '`id`' '*' '!1' '%1' '#'"],
   [['A=b', 'A=b'], "'A=b' A=b"],
   [['if', 'if'], "'if' if"],
@@ -16,14 +20,15 @@ it.each([
   expect(quoteForShell(words)).toBe(shown);
 });
 
-it('quoted arguments survive a round trip through sh', async () => {
+it.for(['sh', 'bash', 'zsh', 'fish'])('quoted arguments survive a round trip through %s', async (shell, { skip }) => {
+  skip(spawnSync(shell, ['-c', 'true']).error !== undefined, `${shell} is not installed`);
   const hostile = fc.string({
     unit: fc.constantFrom(...'ab\'"\\ $`!*?[]{}()<>|&;#~=%\n\té節'),
     maxLength: 8,
   });
   const any = fc.string({ unit: 'grapheme', maxLength: 8 }).map((word) => word.replaceAll('\0', ''));
   const words = await fc.sample(fc.oneof(hostile, any), { numRuns: cases(1000) });
-  const read = execFileSync('/bin/sh', ['-c', `printf '%s\\0' ${quoteForShell(['', ...words])}`]).toString();
+  const read = execFileSync(shell, ['-c', `printf '%s\\0' ${quoteForShell(['', ...words])}`]).toString();
   expect(read.split('\0').slice(0, -1)).toEqual(['', ...words]);
 });
 
