@@ -142,6 +142,11 @@ export function withNodeValues(
     );
   }
 
+  /** The folder has the node's encryption key, but in another slot. To keep the old one too would undo that change. */
+  const isMovedKey = (key: unknown, newKeys: readonly unknown[]): boolean =>
+    isPlainObject(key) &&
+    newKeys.some((moved) => isPlainObject(moved) && isSame({ ...moved, slot: 0 }, { ...key, slot: 0 }));
+
   function mergeLists(here: readonly unknown[], there: readonly unknown[], location: DocumentPath): readonly unknown[] {
     const field = location.at(-1);
     const { pairs } = pairListEntries(here, there, field, isSame);
@@ -154,7 +159,9 @@ export function withNodeValues(
     const own = pairs.flatMap(({ node: other }) => (other && !used.has(other) ? [other.value] : []));
     // If the folder's list has an unnamed entry, it replaces the node's unnamed entries (except in unordered lists).
     const isReplaced = pairs.some(({ folder: one }) => one && getEntryIdentity(one.value) === null);
+    const added = pairs.map((pair) => pair.folder?.value);
     const isKept = (entry: unknown): boolean => {
+      if (field === 'keys' && isMovedKey(entry, added)) return false;
       const name = getEntryIdentity(entry);
       if (name !== null) return !here.some((one) => getEntryIdentity(one) === name);
       return !isReplaced || unorderedListFields.includes(field);

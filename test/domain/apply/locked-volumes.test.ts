@@ -1,5 +1,6 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { listLockedVolumes } from '../../../source/domain/apply/locked-volumes.ts';
+import { withNodeValues } from '../../../source/domain/apply/node-values.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
 const plain = 'machine: {}';
@@ -54,4 +55,31 @@ it.each([
   ['a new user volume', plain, locked('photos', nodeId, 'UserVolumeConfig')],
 ])('allows %s', (_, before, after) => {
   expect(reasons(before, after)).toEqual([]);
+});
+
+describe.each([
+  ['v1alpha1', (keys: string) => old('ephemeral', keys)],
+  ['a VolumeConfig', (keys: string) => locked('EPHEMERAL', keys)],
+  ['a UserVolumeConfig', (keys: string) => locked('photos', keys, 'UserVolumeConfig')],
+])('a folder with the keys in %s', (_, withKeys) => {
+  const moved = '{slot: 1, nodeID: {}}';
+  const tpm = '{slot: 2, tpm: {}}';
+
+  it.each([
+    ['moves the only key', nodeId, moved, true],
+    ['moves it to the default slot', moved, '{nodeID: {}}', true],
+    ['moves it from the default slot', '{nodeID: {}}', moved, true],
+    ['moves the only passphrase', passphrase('a'), '{slot: 3, static: {passphrase: a}}', true],
+    ['moves it, and adds another', nodeId, `${moved}, ${tpm}`, true],
+    ['moves both keys', `${nodeId}, ${tpm}`, `${moved}, {slot: 3, tpm: {}}`, true],
+    ['copies it to a second slot', nodeId, `${nodeId}, ${moved}`, false],
+    ['moves one of two', `${nodeId}, ${tpm}`, `${moved}, ${tpm}`, false],
+    ['names only a new key', nodeId, tpm, false],
+    ['names only a new passphrase', passphrase('a'), '{slot: 1, static: {passphrase: b}}', false],
+    ['writes out the default slot', '{nodeID: {}}', nodeId, false],
+  ])('%s', (__, onNode, inFolder, isLocked) => {
+    const node = documentsOf(withKeys(onNode));
+    const applied = withNodeValues(documentsOf(withKeys(inFolder)), node, [], () => null);
+    expect(listLockedVolumes(node, applied).map(({ key }) => key)).toEqual(isLocked ? ['boot-failure'] : []);
+  });
 });
