@@ -8,6 +8,7 @@ import {
   type LeaseResponse,
   shortLeaseDurationMs,
 } from '../domain/run/machine/lease.ts';
+import { describeUnattendedRefusal } from '../domain/run/machine/unattended.ts';
 import { explainError } from '../text/file-text.ts';
 import type { AuditEntry } from './audit.ts';
 import type { ApiCallLimits } from './call-limits.ts';
@@ -16,6 +17,10 @@ import { abortableDelay, detectSleep, runWithTimeout } from './pause.ts';
 export interface GatedChange {
   /** What the lease is held for, e.g. "intel" or "kubelet on intel". */
   readonly subject: string;
+  /** The node that a run's step takes down or restarts. */
+  readonly address?: string | undefined;
+  /** The user has confirmed an earlier node, but not this one. */
+  readonly isUnasked?: boolean;
   /** A run's step outlives talos-tui, and so does its lease: for this long. */
   readonly stepLeaseMs?: number;
   /** The change repairs a lost etcd, so Kubernetes gets only a moment to respond. */
@@ -28,7 +33,7 @@ export interface GateTurn {
   /** Set if the change goes on without the lease, so that repairs stay possible while Kubernetes is down. */
   readonly warning: string | null;
   readonly findRival: ChangePermit['findRival'];
-  /** Gives the permit if `recheck` returns no reason against it, and the lease is not lost. */
+  /** Gives the permit if `recheck` returns no reason against it, and the lease is not lost, or missing where it is required. */
   clear(recheck: () => Promise<string | null>): Promise<Clearance>;
   leave(): Promise<void>;
   /** Leaves the lease to expire, because the change goes on without us. */
@@ -39,6 +44,8 @@ export interface GateTurn {
 export interface ChangeGate {
   /** Writes nothing. */
   read(change: GatedChange, signal: AbortSignal): Promise<LeaseReading>;
+  /** Whether the change is refused without the lease. Any other only gets a warning. */
+  requiresLease(change: GatedChange): boolean;
   /** Null if the lease is free, belongs to this computer, or cannot be read. */
   findHolder(signal: AbortSignal): Promise<LeaseHolder | null>;
   enter(
@@ -56,6 +63,9 @@ export interface ChangeGateOptions {
   readonly getIdentity: (isUsed: boolean) => Promise<string>;
   /** @throws Error without secrets */
   readonly requestLease: (request: LeaseRequest, limits: ApiCallLimits) => Promise<LeaseResponse>;
+  /** Nobody is asked, and nobody has accepted that the lease may be missing. */
+  readonly isScripted: boolean;
+  readonly isQuorumAtStake: (address: string) => boolean;
   readonly hasApiFailed: () => boolean;
   /** A dry run does not reach etcd, so it passes even if etcd takes no writes. */
   readonly hasEtcdAlarm: () => boolean;
@@ -91,17 +101,30 @@ function createSender(options: ChangeGateOptions, change: GatedChange): LeaseSen
   };
 }
 
-function startTurn(send: LeaseSender, warning: string | null, firstRenewalMs: number): GateTurn {
+interface TurnStart {
+  readonly send: LeaseSender;
+  /** Why the lease could not be taken. */
+  readonly problem: string | null;
+  readonly isRequired: () => boolean;
+  readonly firstRenewalMs: number;
+}
+
+function startTurn({ send, problem: firstProblem, isRequired, firstRenewalMs }: TurnStart): GateTurn {
+  const warning = firstProblem === null ? null : describeMissingLease({ problem: firstProblem });
   const ended = new AbortController();
   const { signal } = ended;
   let lostTo: LeaseHolder | null = null;
   let heldAt = Date.now();
+  let holdProblem = firstProblem;
   let leaving: Promise<unknown> | undefined;
   const findRival = (): string | null => lostTo && describeLeaseHolder(lostTo);
+  const findMissingLease = (): string | null =>
+    holdProblem !== null && isRequired() ? describeUnattendedRefusal(holdProblem) : null;
 
   async function hold(): Promise<void> {
     const requestedAt = Date.now();
     const reading = await send('hold', signal);
+    holdProblem = 'problem' in reading ? reading.problem : null;
     if (!('holder' in reading)) return;
     lostTo = reading.holder;
     heldAt = requestedAt;
@@ -109,7 +132,7 @@ function startTurn(send: LeaseSender, warning: string | null, firstRenewalMs: nu
   async function findBlocker(recheck: () => Promise<string | null>): Promise<string | null> {
     for (let round = 0; round < maxCheckRounds; round++) {
       const startedAt = Date.now();
-      const isRenewalDue = round > 0 || (warning === null && startedAt - heldAt > maxLeaseAgeMs);
+      const isRenewalDue = round > 0 || isRequired() || (warning === null && startedAt - heldAt > maxLeaseAgeMs);
       const { result, hasSlept } = await detectSleep(() => (isRenewalDue ? hold().then(recheck) : recheck()));
       const isOld = result === null && round === 0 && Date.now() - startedAt > maxCheckMs;
       // A sleep makes a good reading old, and a request time out.
@@ -127,7 +150,7 @@ function startTurn(send: LeaseSender, warning: string | null, firstRenewalMs: nu
     warning,
     findRival,
     async clear(recheck) {
-      const problem = (await findBlocker(recheck).catch(explainError)) ?? findRival();
+      const problem = (await findBlocker(recheck).catch(explainError)) ?? findRival() ?? findMissingLease();
       return problem === null ? { permit: { findRival } as ChangePermit } : { problem };
     },
     async leave() {
@@ -143,6 +166,8 @@ function startTurn(send: LeaseSender, warning: string | null, firstRenewalMs: nu
 
 export function createChangeGate(options: ChangeGateOptions): ChangeGate {
   const shortTurns = new Set<GateTurn>();
+  const requiresLease = ({ address, isUnasked = false }: GatedChange): boolean =>
+    address !== undefined && (options.isScripted || isUnasked) && options.isQuorumAtStake(address);
 
   function noteTakeover({ takeFrom }: GatedChange, reading: LeaseReading): void {
     if (takeFrom && 'isTakenOver' in reading)
@@ -155,6 +180,7 @@ export function createChangeGate(options: ChangeGateOptions): ChangeGate {
       if ('problem' in reading || reading.holder || !options.hasEtcdAlarm()) return reading;
       return { writeProblem: 'etcd takes no writes while it has an alarm', ...reading };
     },
+    requiresLease,
     async findHolder(signal) {
       const reading = await createSender(options, { subject: '' })('find', signal);
       return 'holder' in reading ? reading.holder : null;
@@ -170,11 +196,22 @@ export function createChangeGate(options: ChangeGateOptions): ChangeGate {
         await send('release', signal);
         throw error;
       }
-      const turn = startTurn(send, 'problem' in reading ? describeMissingLease(reading) : null, renewIntervalMs);
+      const turn = startTurn({
+        send,
+        problem: 'problem' in reading ? reading.problem : null,
+        isRequired: () => requiresLease(change),
+        firstRenewalMs: renewIntervalMs,
+      });
       if (!change.stepLeaseMs) shortTurns.add(turn);
       return { ...turn, leave: () => turn.leave().then(() => void shortTurns.delete(turn)) };
     },
-    reenter: (change) => startTurn(createSender(options, change), null, 0),
+    reenter: (change) =>
+      startTurn({
+        send: createSender(options, change),
+        problem: null,
+        isRequired: () => requiresLease(change),
+        firstRenewalMs: 0,
+      }),
     async stop() {
       await Promise.all([...shortTurns].map((turn) => turn.leave()));
     },

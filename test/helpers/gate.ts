@@ -24,6 +24,8 @@ export interface LeaseApi {
 export const openGate = (api: LeaseApi = { holder: null }, options: Partial<ChangeGateOptions> = {}) =>
   createChangeGate({
     getIdentity: async () => 'admin@desktop_1',
+    isScripted: false,
+    isQuorumAtStake: () => true,
     hasEtcdAlarm: () => false,
     hasApiFailed: () => false,
     note() {},

@@ -132,3 +132,31 @@ it.each([
   const reading = await openGate(undefined, { hasEtcdAlarm: () => hasAlarm }).read({ subject: 'intel' }, never);
   expect(reading).toEqual({ holder: null, now: expect.any(Number), writeProblem });
 });
+
+const refused = { problem: expect.stringMatching(/does not go down unattended.*connection refused/) };
+const step = { ...change, address: '192.168.1.102' };
+
+it.each<[string, Partial<ChangeGateOptions>, object, object]>([
+  ['a script', { isScripted: true }, step, refused],
+  ['a step that nobody was asked about', {}, { ...step, isUnasked: true }, refused],
+  ['a person', {}, step, { result: 'sent' }],
+  ['a script that risks no quorum', { isScripted: true, isQuorumAtStake: () => false }, step, { result: 'sent' }],
+  ['a script that takes no node down', { isScripted: true }, change, { result: 'sent' }],
+])('decides for %s without the lease', async (_, options, asked, outcome) => {
+  stopClock();
+  const gate = openGate({ holder: null, isDown: true }, options);
+  expect(await passGate(gate, { ...change, ...asked }, never)).toEqual(outcome);
+});
+
+it('a script gets a permit only while its lease can be renewed', async () => {
+  stopClock();
+  const api: LeaseApi = { holder: null };
+  const turn = await openGate(api, { isScripted: true }).enter(step, never);
+  if ('problem' in turn) throw new Error(turn.problem);
+  expect(await turn.clear(inTurn(null))).toHaveProperty('permit');
+  api.isDown = true;
+  expect(await turn.clear(inTurn(null))).toEqual(refused);
+  api.isDown = false;
+  expect(await turn.clear(inTurn(null))).toHaveProperty('permit');
+  await turn.leave();
+});

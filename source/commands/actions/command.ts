@@ -1,4 +1,5 @@
 import type { RebootMode } from '../../domain/power/types.ts';
+import { noLeaseKey } from '../../domain/run/machine/unattended.ts';
 import { type AnyCommand, defineCommand, overrideOption, type SharedValues } from '../command.ts';
 import { parseNodeArguments, parseOptionChoice, requireTerminal, usageError } from '../usage.ts';
 import { type FixName, fixNames, getFix } from './fixes.ts';
@@ -174,7 +175,8 @@ const fixCommand = defineCommand({
     if (!name) throw usageError(`fix takes one of: ${fixNames.join(', ')}`, 'run: talos-tui doctor');
     const isGraceful = values.graceful === true;
     if (isGraceful && !name.startsWith('wipe-')) throw usageError('--graceful works only with a wipe');
-    if (values.override && !name.startsWith('wipe-')) throw usageError('--override works only with a wipe');
+    if (values.override?.some((key) => key !== noLeaseKey) && !name.startsWith('wipe-'))
+      throw usageError(`--override works only with a wipe, except for ${noLeaseKey}`);
     const overrides = values.override && { overrides: values.override };
     const change = { kind: 'fix', name, subject: subjects[0] ?? '', isGraceful, ...overrides } as const;
     const { subject } = getFix(name);

@@ -5,6 +5,7 @@ import { getNodeRole } from '../../domain/cluster/nodes/node.ts';
 import type { PowerPlan, PowerRequest, PowerTask } from '../../domain/power/types.ts';
 import { assessLease, isAwaitingLease, leaseDurationMs } from '../../domain/run/machine/lease.ts';
 import { isInFinalCheck, isStopped } from '../../domain/run/machine/transitions.ts';
+import { describeUnattendedRefusal, noLeaseKey } from '../../domain/run/machine/unattended.ts';
 import { isAwaitingDiagnosis } from '../../domain/run/stop/diagnosis.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import type { Engine } from '../../program/engine.ts';
@@ -73,13 +74,17 @@ async function checkUnfinishedRun(
   );
 }
 
-async function previewHeldLease({ engine, target }: NodeChangeContext): Promise<ChangePreview | null> {
-  const reading = await engine.changeGate.read(
-    { subject: target.name, stepLeaseMs: leaseDurationMs },
-    new AbortController().signal,
-  );
+async function previewLease({ engine, target }: NodeChangeContext): Promise<ChangePreview | null> {
+  const change = { subject: target.name, address: target.address, stepLeaseMs: leaseDurationMs };
+  const reading = await engine.changeGate.read(change, new AbortController().signal);
   const [reason] = assessLease(reading).blocked;
-  return reason === undefined ? null : blockedPreview(reason);
+  if (reason !== undefined) return blockedPreview(reason);
+  const problem = 'problem' in reading ? reading.problem : reading.writeProblem;
+  if (problem === undefined || !engine.changeGate.requiresLease(change)) return null;
+  return blockedPreview(
+    describeUnattendedRefusal(problem),
+    `make sure that nobody else takes a node down; then run this in a terminal without --yes, or add --override ${noLeaseKey}`,
+  );
 }
 
 /**
@@ -202,13 +207,13 @@ export async function runPowerTask(
       const blocker = await findBlocker?.(plan);
       if (blocker) blocked = blockedPreview(blocker);
     }
-    preview = blocked ?? (await previewHeldLease(job)) ?? buildPowerPreview(power.plan(request), shown);
+    preview = blocked ?? (await previewLease(job)) ?? buildPowerPreview(power.plan(request), shown);
     const exitCode = await confirmPreview(preview);
     if (exitCode !== null) return exitCode;
     const refusal = power.begin(request);
     if (refusal !== null) {
       // Somebody else may have begun while the question was open.
-      const held = (await previewHeldLease(job))?.findings[0]?.reason;
+      const held = (await previewLease(job))?.findings[0]?.reason;
       await prompter.print([`nothing was changed: ${held ?? refusal}`]);
       return exitCodes.notHealthy;
     }

@@ -1,6 +1,7 @@
 import type { Clearance } from '../../domain/cluster/history/change-permit.ts';
 import { describeLeaseHolder, isSameHolder, type LeaseHolder } from '../../domain/cluster/history/lease-holder.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
+import { isStepUnasked } from '../../domain/run/machine/confirmation.ts';
 import { assessLease, getLeaseWait, getStepLeaseMs, isLeaseNeeded } from '../../domain/run/machine/lease.ts';
 import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
@@ -11,6 +12,8 @@ import type { StatusReporter } from './effect-handlers.ts';
 
 export const toGatedChange = (run: RunState): GatedChange => ({
   subject: getCurrentStep(run)?.node.name ?? '',
+  address: getCurrentStep(run)?.node.address,
+  isUnasked: isStepUnasked(run),
   stepLeaseMs: getStepLeaseMs(run),
   takeFrom: run.leaseTakenFrom,
 });

@@ -64,3 +64,20 @@ it('an upgrade that waits for the lease says so if the only control plane dies, 
   await run.sees(/ryzen is not healthy, and another run holds the lease\..*ryzen +✖ not responding/s);
   await run.sees('unless admin@laptop is changing ryzen, check its console');
 });
+
+it('a script leaves a control plane up without the lease, unless it overrides that', async () => {
+  const lab = await openRunPractice({ faults: ['api-down'] });
+  for (const command of [['reboot'], ['fix', 'rollback']])
+    expect(await lab.run(...command, 'intel', '--yes', 'intel')).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringMatching(/does not go down unattended.*--override no-lease/s),
+    });
+  expect(lab.talosctl.calls().filter((call) => /reboot|rollback/.test(call))).toEqual([]);
+  expect((await lab.run('reboot', 'intel', '--yes', 'intel', '--override', 'no-lease')).exitCode).toBe(0);
+});
+
+it('a script reboots the only control plane without the lease', async () => {
+  const scenario = { nodes: createHomelabScenario(Date.now()).nodes.slice(0, 1) };
+  const lab = await openRunPractice({ scenario, faults: ['api-down'] });
+  expect((await lab.run('reboot', 'ryzen', '--yes', 'ryzen')).exitCode).toBe(0);
+});

@@ -30,6 +30,7 @@ import {
   withStorageWait,
 } from './transitions.ts';
 import { withKeepBlockers } from './trial.ts';
+import { noLeaseKey } from './unattended.ts';
 import { isCoveredByRow, listRowWorkers } from './worker-row.ts';
 
 /** Returns the word that confirms the node. It is "y" only if the node is known to be a worker. */
@@ -115,6 +116,13 @@ export function listAutoConfirmedNodes({ plan, at }: RunState): readonly string[
 
 const canReuseConfirmation = ({ plan, nodes, at }: RunState): boolean =>
   isCoveredByPreviousStep(plan, at) && nodes[at - 1]?.state === 'done';
+
+/** Whether the step began on the previous node's confirmation. A retry, or a warning about the lease, needs a new one. */
+export function isStepUnasked(state: RunState): boolean {
+  const turn = getCurrentStep(state);
+  if (state.action !== 'apply' || turn?.nodeState.confirmations !== 1 || !canReuseConfirmation(state)) return false;
+  return !state.accepted?.some(({ id, node }) => id === noLeaseKey && node === turn.node.address);
+}
 
 /**
  * Counts the steps that have not begun and will need no confirmation, as long as all goes well.

@@ -4,7 +4,8 @@ import { describeRunChanges } from '../../../../source/commands/run/progress-lin
 import type { PowerTask } from '../../../../source/domain/power/types.ts';
 import { makeKeyedWarning } from '../../../../source/domain/preflight/warning-keys.ts';
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
-import { getAutoConfirmation } from '../../../../source/domain/run/machine/confirmation.ts';
+import { getAutoConfirmation, isStepUnasked } from '../../../../source/domain/run/machine/confirmation.ts';
+import { makeNoLeaseWarning } from '../../../../source/domain/run/machine/unattended.ts';
 import { getRunConfirmationText } from '../../../../source/domain/run/overview/run-text.ts';
 import { withWarnings } from '../../../../source/domain/run/preflight/question-warnings.ts';
 import { buildRunReport, describeNextUpgradeStep } from '../../../../source/domain/run/report/report.ts';
@@ -193,6 +194,28 @@ describe('confirming the upgrade of a Kubernetes component', () => {
     expect(getAutoConfirmation(state, true)).toBeNull();
     // Of the whole upgrade, and confirmed with its first step.
     expect(getAutoConfirmation({ ...state, accepted: warning.keys }, true)).not.toBeNull();
+  });
+
+  it('does not cover a control plane without the lease, even if the first had none', () => {
+    const state = second('kube-apiserver').state();
+    const { keys: accepted } = makeNoLeaseWarning({ ...state, at: 0 }, 'no lease');
+    const found = state.pendingConfirmation;
+    const pendingConfirmation = found && withWarnings(found, [makeNoLeaseWarning(state, 'no lease')]);
+    expect(getAutoConfirmation({ ...state, pendingConfirmation, accepted }, true)).toBeNull();
+    const plan = { ...state.plan, nodes: state.plan.nodes.map((node) => ({ ...node, role: 'worker' as const })) };
+    expect(makeNoLeaseWarning({ ...state, plan }, '')).toEqual(makeNoLeaseWarning({ ...state, plan, at: 0 }, ''));
+  });
+
+  it('counts a later step as unasked, unless it is retried or its missing lease was accepted', () => {
+    const first = asked('kube-apiserver');
+    const later = second('kube-apiserver');
+    first.confirm();
+    later.confirm();
+    const state = later.state();
+    const nodes = state.nodes.map((node) => ({ ...node, confirmations: 2 }));
+    const acceptedAt = (at: number) => ({ ...state, accepted: makeNoLeaseWarning({ ...state, at }, '').keys });
+    expect([state, acceptedAt(0)].map(isStepUnasked)).toEqual([true, true]);
+    expect([first.state(), { ...state, nodes }, acceptedAt(1)].map(isStepUnasked)).toEqual([false, false, false]);
   });
 
   it('covers the kubelets of other workers if the user opts in', () => {
