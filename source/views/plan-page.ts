@@ -4,7 +4,7 @@ import type { PowerPlan, PowerTask } from '../domain/power/types.ts';
 import type { UpgradePlan } from '../domain/preflight/plan.ts';
 import { describeOldTalosctl } from '../domain/preflight/split-upgrade.ts';
 import type { Finding } from '../domain/preflight/survey.ts';
-import { isGrave, listFindingKeys } from '../domain/preflight/warning-keys.ts';
+import { isGrave, listFindingKeys, lossTopicPrefix } from '../domain/preflight/warning-keys.ts';
 import { isDowngrade } from '../domain/upgrade/path.ts';
 import { isOpenBlocker, listOverriddenFindings } from './check-text.ts';
 import { describePlanFinding, findPlanProblems, type PlanProblem } from './plan-blockers.ts';
@@ -107,6 +107,8 @@ type PlanWarning = Finding & { readonly check: string };
 /** Overridden blockers and the risks to quorum or data come first, and are never cut. */
 const isUrgent = ({ check, isOverridden }: PlanWarning): boolean => isOverridden || quorumAndDataChecks.has(check);
 
+const isLoss = ({ topics = [] }: PlanWarning): boolean => topics.some(({ id }) => id.startsWith(lossTopicPrefix));
+
 function listWarnings({ checks, verdict }: AnyPlan, blocked: ReadonlySet<string>): readonly PlanWarning[] {
   const all = checks.flatMap(({ id, findings }) =>
     findings.filter((finding) => !isOpenBlocker(finding)).map((finding) => ({ ...finding, check: id })),
@@ -118,6 +120,7 @@ function listWarnings({ checks, verdict }: AnyPlan, blocked: ReadonlySet<string>
       ({ check, address }) =>
         verdict !== 'blocked' || (check === 'stages' && address !== null && !blocked.has(address)),
     )
+    .toSorted((a, b) => Number(isLoss(b)) - Number(isLoss(a)))
     // Every plan of this cluster has the same warning about its endpoint.
     .toSorted((a, b) => Number(a.check === 'cluster-endpoint') - Number(b.check === 'cluster-endpoint'));
   // What a wipe destroys cannot be undone, so it is the last to be cut.

@@ -31,6 +31,14 @@ export const mutationGroups = [
     ['domain/apply/boot-failures', 'domain/apply/locked-volumes'],
     ['domain/apply/boot-failures', 'domain/apply/locked-volumes'],
   ),
+  group(
+    'dead machines',
+    ['domain/actions/dead-machine', 'domain/cluster/nodes/signs-of-life'],
+    ['domain/actions/{dead-machine,plan-gone}', 'domain/recovery/replacement'],
+    85,
+  ),
+  group('losses', ['domain/preflight/pod-losses'], ['domain/preflight/pod-losses'], 85),
+  group('Lease', ['domain/run/machine/unattended'], ['domain/run/machine/{unattended,kubernetes-upgrade}']),
   group('out of service', ['domain/actions/plan-out-of-service'], ['domain/actions/plan-out-of-service'], 75),
   group(
     'selection',

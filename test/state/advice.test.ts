@@ -101,7 +101,12 @@ describe('a member whose Talos API is silent', () => {
   const removal = { action: 'remove member', memberId: memberId('m1mac') } as const;
   function withNodeObject(ready: boolean): ClusterState {
     const value = [
-      { name: 'm1mac', ready, addresses: [m1mac.address] } as Partial<KubernetesMachine> as KubernetesMachine,
+      {
+        name: 'm1mac',
+        ready,
+        ...(!ready && { isSilent: true }),
+        addresses: [m1mac.address],
+      } as Partial<KubernetesMachine> as KubernetesMachine,
     ];
     return { ...withoutM1mac, kubernetesNodes: { status: 'ok', at: readAt, value } };
   }

@@ -37,7 +37,7 @@ describe('a short change', () => {
     const lab = await startActionsLab();
     const nodes = [
       { name: 'intel', cordoned: false, ready: true },
-      { name: 'gone', cordoned: false, ready: false },
+      { name: 'gone', cordoned: false, ready: false, isSilent: true as const },
     ];
     lab.listNodes.mockResolvedValue(nodes);
     lab.readKubernetes.mockResolvedValue({ nodes, evictable: { intel: 1 }, blocked: [] });

@@ -1,7 +1,9 @@
 import { stillReadyMessage } from '../../domain/actions/dead-machine.ts';
 import type { ActionStep } from '../../domain/actions/types.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { NodeLabel } from '../../domain/preflight/answers.ts';
+import { describePodLosses } from '../../domain/preflight/pod-losses.ts';
 import {
   emptyReplacementHistory,
   listPendingRemovals,
@@ -72,16 +74,27 @@ async function buildReplacementPreview(
   if (next.kind === 'blocked') return blockedBy(next.message);
   if (next.kind === 'wait') return blockedBy(stillReadyMessage(target.name));
   const first = await checkRemovalStep(actions, next.request);
-  const steps = listPendingRemovals(remains, emptyReplacementHistory).flatMap((request, index): PreviewedStep[] => {
+  const removals = listPendingRemovals(remains, emptyReplacementHistory);
+  const steps = removals.flatMap((request, index): PreviewedStep[] => {
     const step = index === 0 ? first : actions.plan(request).steps[0];
     if (!step) return [];
     const { command, does } = toPreview(request, step);
     const own = { action: request.kind, command, does };
     return request.kind === 'remove member' ? [snapshotPreviewStep, own] : [own];
   });
-  // Only the first step is checked, because the risks of a later step depend on the steps before it.
+  // Only the first step is checked, because the risks of a later step depend on the steps before it. Its losses do not.
   const { verdict, findings, costs } = first ? toPreview(next.request, first) : blockedBy('it cannot be planned');
-  return { verdict, node: target, steps, findings, costs };
+  const report = getLastValue(engine.surveyStore.getState().cluster.kubernetes);
+  const losses = removals
+    .slice(1)
+    .flatMap((later) => (later.kind === 'delete node' ? describePodLosses(report, later.name) : []));
+  return {
+    verdict,
+    node: target,
+    steps,
+    findings: [...findings, ...losses.map((reason) => ({ status: 'warning', reason, remedy: null }) as const)],
+    costs: { ...costs, risks: [...costs.risks, ...losses] },
+  };
 }
 
 const titleByAction: Readonly<Record<PreviewedStep['action'], string>> = {

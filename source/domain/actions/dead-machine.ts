@@ -1,7 +1,10 @@
 import { toCanonicalHost } from '../base/address.ts';
+import { isClientSideFailure } from '../base/failure.ts';
+import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
 import type { EtcdMemberView } from '../cluster/etcd/etcd-members.ts';
 import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
 import { failureThreshold, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { listSignsOfLife, type MachineEvidence, type SignOfLife } from '../cluster/nodes/signs-of-life.ts';
 
 /*
  * An unresponsive Talos API does not prove that a machine is dead, as a firewall or a hung apid looks the same. The
@@ -46,12 +49,62 @@ export function findMachineNodeObjects<T extends NodeObjectIdentity>(
 export const stillReadyMessage = (name: string): string =>
   `${name} is still Ready in Kubernetes, so it may be running; if it has just failed, try again in a minute`;
 
-/** Only a machine that runs can refuse a connection, whatever has become of its Talos API and its kubelet. */
-export function findSilentMachineBlockers(name: string, { address, contact }: NodeRecord): readonly string[] {
-  if (contact.error?.kind === 'refused')
-    return [`${name} refuses connections, so a machine still runs at ${address}; wait for it, or power it off first`];
-  return contact.failures < failureThreshold ? [stillCheckingMessage(name)] : [];
+/** Both would harm a machine that runs: its pods get twins on their volumes, or it loses its place in the cluster. */
+type DeadMachineChange = 'taint' | 'removal';
+
+function describeSignOfLife(
+  sign: SignOfLife,
+  name: string,
+  { node }: MachineEvidence,
+  change: DeadMachineChange,
+): string {
+  switch (sign) {
+    case 'responds':
+      return change === 'taint'
+        ? `${name} responds, so its pods may be running; drain it instead`
+        : `${name} still responds; reset it or shut it down first`;
+    case 'maintenance':
+    case 'address':
+      return node?.contact.error?.kind === 'refused'
+        ? `${name} refuses connections, so a machine still runs at ${node.address}; wait for it, or power it off first`
+        : `a machine still answers at ${node?.address}; power it off first`;
+    case 'etcd':
+      return `etcd still runs on ${name}; power it off first`;
+    case 'ready':
+      return stillReadyMessage(name);
+    case 'not ready':
+      return `the kubelet of ${name} still reports to Kubernetes; power the machine off, and try again in a minute`;
+  }
 }
+
+/** A machine in maintenance mode has left the cluster. Only the probe tells its certificate from any other wrong one. */
+function allowsRemoval(sign: SignOfLife, { node, withoutCredentials }: MachineEvidence): boolean {
+  const awaitsProbe = withoutCredentials === undefined && node?.contact.error?.kind === 'certificate';
+  return sign === 'maintenance' || (sign === 'address' && awaitsProbe);
+}
+
+function explainUnprovenSilence(name: string, { contact }: NodeRecord): readonly string[] {
+  if (contact.failures < failureThreshold) return [stillCheckingMessage(name)];
+  return contact.isCutOff || (contact.error !== null && isClientSideFailure(contact.error))
+    ? [`this computer cannot reach the cluster, so ${name} may be running; restore the connection first`]
+    : [];
+}
+
+/** Blocks a change that is only for a dead machine. A plan asks with what it knows, and its check again with all. */
+export function findRunningMachineBlockers(
+  name: string,
+  evidence: MachineEvidence,
+  change: DeadMachineChange,
+): readonly string[] {
+  const sign = listSignsOfLife(evidence).find((found) => change === 'taint' || !allowsRemoval(found, evidence));
+  const doubts = evidence.node ? explainUnprovenSilence(name, evidence.node) : [];
+  // Until the silence is certain, the health of its member is only that of the last poll.
+  if (!sign || (sign === 'etcd' && doubts.length > 0)) return doubts;
+  return [describeSignOfLife(sign, name, evidence, change)];
+}
+
+export const hasHealthyMember = ({ members }: EtcdSummary, address: string | undefined): boolean =>
+  members?.some((member) => member.address === address && member.healthy) ?? false;
 
 export const stillCheckingMessage = (name: string): string =>
   `still checking whether ${name} responds; try again in a moment`;

@@ -8,7 +8,7 @@ import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { describeLostReplicas } from '../preflight/replicas.ts';
 import type { FolderListing } from '../tabs/files.ts';
-import { findMachineNodeObjects, findSilentMachineBlockers, getMachineIds, stillReadyMessage } from './dead-machine.ts';
+import { findMachineNodeObjects, findRunningMachineBlockers, getMachineIds } from './dead-machine.ts';
 import {
   buildNodeCommand,
   checkNodeEtcdMember,
@@ -115,24 +115,25 @@ function findQuorumBlockers(
   ];
 }
 
-function findLiveMemberBlockers(member: EtcdMemberCondition, node: NodeRecord | null): readonly string[] {
+function findLiveMemberBlockers(
+  { nodeObjects = [], nodes }: PlanInput,
+  member: EtcdMemberCondition,
+  node: NodeRecord | null,
+): readonly string[] {
   const { name } = member;
   const instead = `reset its node instead, which also removes the member`;
   if (member.healthy) return [`${name} is healthy; ${instead}`];
   if (node === null) return [];
-  if (node.contact.state !== 'answering') return findSilentMachineBlockers(name, node);
+  if (node.contact.state !== 'answering') {
+    const objects = findMachineNodeObjects(getMachineIds(node, null), nodeObjects, nodes);
+    return findRunningMachineBlockers(name, { node, objects }, 'removal');
+  }
   // A different member ID means that another machine now has this address, so its response does not block.
   const own = findEtcdMemberId(node, null);
   if (own !== null && own !== member.id && node.facts.etcdStatus.status === 'ok') return [];
   return isEtcdCertainlyStopped(node)
     ? []
     : [`${name} ${member.reason ?? 'is not healthy'}, but its node responds; ${instead}`];
-}
-
-function findReadyNodeBlockers({ nodeObjects = [], nodes }: PlanInput, name: string, node: NodeRecord | null) {
-  if (node === null || node.contact.state === 'answering') return [];
-  const own = findMachineNodeObjects(getMachineIds(node, null), nodeObjects, nodes);
-  return own.some(({ ready }) => ready) ? [stillReadyMessage(name)] : [];
 }
 
 export const etcdDataPath = '/var/lib/etcd';
@@ -220,8 +221,7 @@ export function planRemoveMember(input: PlanInput, memberId: string): ActionStep
     ...(node?.contact.state === 'answering' && { isMachineUp: true }),
     blocked: [
       ...denied,
-      ...findLiveMemberBlockers(member, node),
-      ...findReadyNodeBlockers(input, member.name, node),
+      ...findLiveMemberBlockers(input, member, node),
       ...findQuorumBlockers(membership, member),
       ...noNodeBlockers,
     ],

@@ -10,12 +10,13 @@ import { requestForecast } from '../preflight/availability.ts';
 import { checkSlowPods, listRefusedEvictions } from '../preflight/evictions.ts';
 import { checkUnmovablePods } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
+import { describePodLosses } from '../preflight/pod-losses.ts';
 import { describeLostReplicas } from '../preflight/replicas.ts';
 import { describeStoppedPod, listAllStoppablePods } from '../preflight/stop-pods.ts';
 import { checkStorageSystems, warnUncheckedStorage } from '../preflight/storage.ts';
 import type { KubernetesReport } from '../preflight/survey.ts';
 import { checkVirtualMachines, warnUnreadVirtualMachines } from '../preflight/virtual-machines.ts';
-import { findSilentMachineBlockers, stillReadyMessage } from './dead-machine.ts';
+import { findRunningMachineBlockers, hasHealthyMember } from './dead-machine.ts';
 import { createActionStep, findPermissionBlockers, planNodeObjectStep } from './plan-helpers.ts';
 import { findStopOffer, listConfirmedPods } from './stop-offer.ts';
 import type { ActionStep, StopAnswers } from './types.ts';
@@ -134,9 +135,7 @@ function listDrainWarnings(
         (eviction) =>
           `disruption budget ${eviction.budget} blocks the eviction of ${eviction.pod} now, so the drain would time out: ${eviction.remedy}`,
       ),
-    ...listUnmanagedPods(report, name).map(
-      (pod) => `${pod} has no controller, so it is deleted and does not come back`,
-    ),
+    ...describePodLosses(report, name),
     ...checkUnmovablePods(report, { name, address, kubernetes: name }).map(({ reason }) => reason),
     ...(isNotReady
       ? [`${name} is not Ready: if its kubelet is down, its pods stay until it is back, and the drain times out`]
@@ -203,22 +202,6 @@ export function planCleanUp(input: PlanInput, name: string): ActionStep {
   });
 }
 
-/** Immediately before the deletion, checks that the Node object exists and its kubelet is not alive. */
-export function findNodeDeletionBlockers(name: string, nodes: KubernetesReport['nodes']): readonly string[] {
-  const nodeObject = nodes.find((node) => node.name === name);
-  if (!nodeObject) return [`Kubernetes has no Node ${name}`];
-  return nodeObject.ready ? [stillReadyMessage(name)] : [];
-}
-
-function findLiveMachineBlockers(name: string, machine: NodeRecord | null): readonly string[] {
-  if (machine === null) return [];
-  const { contact } = machine;
-  if (contact.state === 'answering') {
-    return [`${name} still responds; reset it or shut it down first`];
-  }
-  return findSilentMachineBlockers(name, machine);
-}
-
 /** Discovery usually drops a machine when it is reset, and an unreachable machine after half an hour. */
 function isListedInDiscovery(machine: NodeRecord | null, { memberAddresses }: PlanInput): boolean {
   const own = machine ? [toCanonicalHost(machine.address), ...machine.announced.addresses] : [];
@@ -229,6 +212,7 @@ function isListedInDiscovery(machine: NodeRecord | null, { memberAddresses }: Pl
 export function planDeleteNode(input: PlanInput, name: string): ActionStep {
   const machine = findMachineForNodeObject(input, name);
   const member = (input.etcd.members ?? []).find((one) => one.name === name);
+  const isEtcdHealthy = hasHealthyMember(input.etcd, machine?.address);
   return createActionStep({
     key: `delete node ${name}`,
     about: machine?.address ?? null,
@@ -239,7 +223,10 @@ export function planDeleteNode(input: PlanInput, name: string): ActionStep {
       'Its pods are deleted; their controllers (e.g. Deployments) start new ones elsewhere.',
       'The machine is not touched. If it comes back, it registers again.',
     ],
-    blocked: [...findPermissionBlockers(input, 'delete node'), ...findLiveMachineBlockers(name, machine)],
+    blocked: [
+      ...findPermissionBlockers(input, 'delete node'),
+      ...findRunningMachineBlockers(name, { node: machine, isEtcdHealthy }, 'removal'),
+    ],
     warnings: [
       ...(isListedInDiscovery(machine, input)
         ? [
@@ -248,6 +235,7 @@ export function planDeleteNode(input: PlanInput, name: string): ActionStep {
         : []),
       ...(member ? [`etcd still has a member ${member.name}; remove it, too`] : []),
       ...describeLostReplicas(input.survey.cluster.kubernetes, name),
+      ...describePodLosses(getLastValue(input.survey.cluster.kubernetes), name),
     ],
     word: name,
   });

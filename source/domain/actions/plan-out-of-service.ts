@@ -1,15 +1,13 @@
 import { asPlanned } from '../advice/steps.ts';
 import { formatNameList } from '../base/count-text.ts';
-import { isClientSideFailure } from '../base/failure.ts';
 import { getLastValue } from '../base/loaded.ts';
-import { failureThreshold, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
-import { showsSignOfLife } from '../cluster/nodes/node-facts.ts';
 import { canTolerate } from '../forecast/node-rules.ts';
 import { formatOutOfServiceTaint, outOfServiceTaint } from '../kubernetes/drain-marks.ts';
 import { requestForecast } from '../preflight/availability.ts';
 import type { PlanInput } from '../preflight/plan.ts';
+import { describePodLosses } from '../preflight/pod-losses.ts';
 import type { KubernetesReport } from '../preflight/survey.ts';
-import { stillCheckingMessage, stillReadyMessage } from './dead-machine.ts';
+import { findRunningMachineBlockers, hasHealthyMember } from './dead-machine.ts';
 import { findPermissionBlockers, planNodeObjectStep } from './plan-helpers.ts';
 import type { ActionStep } from './types.ts';
 
@@ -23,38 +21,17 @@ type NodeObjects = KubernetesReport['nodes'];
 export const isOutOfService = ({ taints = [] }: NodeObjects[number]): boolean =>
   taints.some(({ key }) => key === outOfServiceTaint.key);
 
-function findSignsOfLife({ etcd }: PlanInput, node: NodeRecord): readonly string[] {
-  const name = nodeName(node);
-  const { contact } = node;
-  if (contact.state === 'answering') return [`${name} responds, so its pods may be running; drain it instead`];
-  if (showsSignOfLife(node)) return [`a machine still answers at ${node.address}; power it off first`];
-  if (contact.failures < failureThreshold) return [stillCheckingMessage(name)];
-  if (contact.isCutOff || (contact.error !== null && isClientSideFailure(contact.error)))
-    return [`this computer cannot reach the cluster, so ${name} may be running; restore the connection first`];
-  const isMemberUp = etcd.members?.some(({ address, healthy }) => address === node.address && healthy);
-  return isMemberUp ? [`etcd still runs on ${name}; power it off first`] : [];
-}
-
 /** Returns what blocks the taint, based on the Node list that is read just before it. */
 export function findOutOfServiceBlockers(name: string, nodes: NodeObjects): readonly string[] {
   const nodeObject = nodes.find((node) => node.name === name);
   if (!nodeObject) return [`Kubernetes has no node ${name}`];
-  if (isOutOfService(nodeObject)) return [`${name} is already out of service`];
-  if (nodeObject.ready) return [stillReadyMessage(name)];
-  return nodeObject.isSilent ? [] : [`the kubelet of ${name} still reports to Kubernetes; power the machine off first`];
+  return isOutOfService(nodeObject) ? [`${name} is already out of service`] : [];
 }
 
 export function findInServiceBlockers(name: string, nodes: NodeObjects): readonly string[] {
   const nodeObject = nodes.find((node) => node.name === name);
   if (!nodeObject) return [`Kubernetes has no node ${name}`];
   return isOutOfService(nodeObject) ? [] : [`${name} is not out of service`];
-}
-
-function warnOfBarePods({ survey }: PlanInput, name: string): readonly string[] {
-  const pods = (getLastValue(survey.cluster.kubernetes)?.unmanaged ?? []).filter(({ node }) => node === name);
-  return pods.length === 0
-    ? []
-    : [`without a controller, so gone for good: ${formatNameList(pods.map(({ pod }) => pod))}`];
 }
 
 /** Kubernetes deletes no pod that tolerates the taint. A DaemonSet's pod would not move anyway. */
@@ -75,10 +52,13 @@ export function planOutOfService(input: PlanInput, address: string): ActionStep 
       `${name} takes no pods until you put it back in service.`,
     ],
     forecastRequest: requestForecast(input, node, 'all'),
-    blocked: [...findPermissionBlockers(input, 'taint'), ...findSignsOfLife(input, node)],
+    blocked: [
+      ...findPermissionBlockers(input, 'taint'),
+      ...findRunningMachineBlockers(name, { node, isEtcdHealthy: hasHealthyMember(input.etcd, address) }, 'taint'),
+    ],
     warnings: [
       `if ${name} is only cut off, two pods write to one volume and can corrupt it; make sure that it is powered off`,
-      ...warnOfBarePods(input, name),
+      ...describePodLosses(getLastValue(input.survey.cluster.kubernetes), name),
       ...warnOfTolerantPods(input, name),
     ],
   }));

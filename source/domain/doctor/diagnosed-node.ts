@@ -7,6 +7,7 @@ import type { PastChange } from '../cluster/history/history.ts';
 import type { KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts';
 import type { InsecureProbeResult } from '../cluster/nodes/machine.ts';
 import type { NodeRecord } from '../cluster/nodes/node.ts';
+import { listSignsOfLife } from '../cluster/nodes/signs-of-life.ts';
 import { getBootTime, maxBootDurationMs } from '../cluster/status/transitions.ts';
 
 /** From `get probestatuses`. */
@@ -157,3 +158,10 @@ export const toBasicDiagnosedNode = (node: NodeRecord, now: number): NodeContext
 export const isAddressMissingFromCert = ({ contact: { error } }: NodeRecord): boolean =>
   error?.kind === 'certificate' &&
   /certificate is valid for|contain any IP SANs|not valid for any names/.test(error.message);
+
+/** Only a fresh Node can show that the kubelet is silent. */
+export function seemsPoweredOff({ node, withoutCredentials, member, object, isObjectStale }: DiagnosedNode): boolean {
+  if (!object || isObjectStale) return false;
+  const isEtcdHealthy = member?.health === 'healthy';
+  return listSignsOfLife({ node, withoutCredentials, isEtcdHealthy, objects: [object] }).length === 0;
+}

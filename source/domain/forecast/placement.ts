@@ -66,6 +66,8 @@ export interface PlacementPod {
   /** As its manifest has them, without those that must never be pulled. */
   readonly images?: readonly string[];
   readonly hasPullSecret?: boolean;
+  /** The types of its volumes that end with it. Absent if it has none. */
+  readonly scratchVolumeTypes?: readonly string[];
   /** It keeps data that ends with it: an `emptyDir` or an ephemeral volume, and no claim. */
   readonly hasOnlyScratchData?: boolean;
   /** It mounts a directory of its node that other nodes may lack. */

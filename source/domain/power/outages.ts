@@ -3,6 +3,7 @@ import { checkSlowPods, checkUndrainedSlowPods } from '../preflight/evictions.ts
 import { makeWarning } from '../preflight/finding.ts';
 import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
+import { checkPodLosses } from '../preflight/pod-losses.ts';
 import { describeLostReplicas } from '../preflight/replicas.ts';
 import { checkStorageForPlan, type NodeOutage } from '../preflight/storage.ts';
 import type { Finding } from '../preflight/survey.ts';
@@ -62,6 +63,19 @@ export function checkDrainDuration(
     .map(({ kubernetes }) => ({ kubernetes, drainsItself: isSelfDraining(task) }));
   const downAtOnce = isPermanentOutage(task) ? targets.length : 1;
   return report ? checkSlowPods(report, drained, input.choices.drainTimeout, downAtOnce) : [];
+}
+
+/** A forced reboot terminates no pod, so those that no drain has evicted start again with their volumes. */
+export function checkOutageLosses(
+  input: PlanInput,
+  task: PowerTask,
+  targets: readonly NodeGoingDown[],
+): readonly Finding[] {
+  const isForced = task.kind === 'reboot' && task.mode === 'force';
+  const names = listNodeOutages(input, task, targets)
+    .filter(({ isDrained }) => isDrained || !isForced)
+    .map(({ kubernetes }) => kubernetes);
+  return checkPodLosses(getLastValue(input.survey.cluster.kubernetes), names);
 }
 
 /** Warns about the slow pods of a cluster's only node, which stop with it. */

@@ -40,10 +40,13 @@ export const listFindingKeys = (
     (nodes.length > 0 ? nodes : [null]).map((node) => ({ id: `${check}/${id}`, node, extent })),
   );
 
+/** Begins the topic of data or a pod that a change loses for good. */
+export const lossTopicPrefix = 'loss/';
+
 const graveChecksPattern = /^(etcd|quorum|api-servers|cluster-endpoint|storage|drain|wipe|extensions)/;
 /** These come from checks whose other warnings are harmless. */
 const graveTopicsPattern =
-  /^[^/]+\/(cluster-endpoint|only-endpoint|boot-default|pending\/|upgrader\/|undrained|drain-unknown|pods-unknown)/;
+  /^[^/]+\/(cluster-endpoint|only-endpoint|boot-default|pending\/|upgrader\/|undrained|drain-unknown|pods-unknown|loss\/)/;
 
 /** Whether a check, or a warning's key, is about an outage, the quorum or data. */
 export const isGrave = (id: string): boolean => graveChecksPattern.test(id) || graveTopicsPattern.test(id);

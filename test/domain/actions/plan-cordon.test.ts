@@ -78,7 +78,7 @@ describe('drain', () => {
     expect(warnings).toEqual([
       'disruption budget default/db blocks the eviction of default/db-0 now, so the drain would time out: add a replica, or wait until the others are Ready',
       'disruption budget default/a and default/b blocks the eviction of default/web-1 now, so the drain would time out: delete all but one of these budgets: Kubernetes never evicts a pod with several',
-      'default/debug has no controller, so it is deleted and does not come back',
+      'without a controller, so gone for good: default/debug',
     ]);
     expect(instead).toMatch(/ --force$/);
   });

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { findKeptDataBlockers } from '../../../source/domain/actions/plan-etcd-members.ts';
-import { findNodeDeletionBlockers } from '../../../source/domain/actions/plan-node-object.ts';
 import { summarizeEtcd } from '../../../source/domain/cluster/etcd/etcd.ts';
 import { createNodeRecord, type NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { FileEntry } from '../../../source/domain/tabs/files.ts';
@@ -179,15 +178,6 @@ describe('deleting a Node object', () => {
     expect(stepOf(request, inputWith(once)).blocked).toEqual([
       'still checking whether m1mac responds; try again in a moment',
     ]);
-  });
-
-  it('is blocked if the Node is still Ready or does not exist', () => {
-    const node = { name: 'm1mac', cordoned: false, ready: false };
-    expect(findNodeDeletionBlockers('m1mac', [node])).toEqual([]);
-    expect(findNodeDeletionBlockers('m1mac', [{ ...node, ready: true }])).toEqual([
-      'm1mac is still Ready in Kubernetes, so it may be running; if it has just failed, try again in a minute',
-    ]);
-    expect(findNodeDeletionBlockers('m1mac', [])).toEqual(['Kubernetes has no Node m1mac']);
   });
 
   it('is blocked for os:operator', () => {

@@ -24,7 +24,7 @@ describe('the out-of-service taint', () => {
 
   it.each([
     ['responds', {}, /responds, so its pods may be running/],
-    ['refuses the connection', failingWith('refused'), /a machine still answers/],
+    ['refuses the connection', failingWith('refused'), /a machine still runs/],
     ['rejects the certificate', failingWith('certificate'), /a machine still answers/],
     ['is in maintenance mode', { ...silent, isInMaintenance: true }, /a machine still answers/],
     ['has missed one poll', { contact: failingContact(1) }, /still checking/],
@@ -78,8 +78,6 @@ describe('the out-of-service taint', () => {
   const away = { name: 'w1', cordoned: false, ready: false, isSilent: true } as const;
   it.each([
     ['silent', away, null, /is not out of service/],
-    ['Ready', { name: 'w1', cordoned: false, ready: true }, /Ready/, /is not out of service/],
-    ['NotReady by its own report', { name: 'w1', cordoned: false, ready: false }, /still reports/, /is not out/],
     ['tainted', { ...away, taints: [{ key: 'a', value: '', effect: '' }, outOfServiceTaint] }, /already/, null],
     ['gone', { ...away, name: 'w2' }, /has no node w1/, /has no node w1/],
   ])('is checked against a Node that is %s', (_, object, toSet, toLift) => {

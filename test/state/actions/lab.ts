@@ -38,6 +38,8 @@ export interface ActionsLab extends FeedLab {
   readonly changes: string[];
   readonly listNodes: ReturnType<typeof vi.fn<ActionDependencies['listNodes']>>;
   readonly deleteNode: ReturnType<typeof vi.fn<ActionDependencies['deleteNode']>>;
+  readonly setOutOfService: ReturnType<typeof vi.fn<ActionDependencies['setOutOfService']>>;
+  readonly probe: ReturnType<typeof vi.fn<ActionDependencies['probe']>>;
   readonly setCordon: ReturnType<typeof vi.fn<ActionDependencies['setCordon']>>;
   readonly readKubernetes: ReturnType<typeof vi.fn<ActionDependencies['readKubernetes']>>;
   readonly evictPods: ReturnType<typeof vi.fn<ActionDependencies['evictPods']>>;
@@ -89,6 +91,8 @@ export async function startActionsLab(given: FeedLabOptions = {}): Promise<Actio
   });
   const listNodes = vi.fn<ActionDependencies['listNodes']>(async () => []);
   const deleteNode = vi.fn<ActionDependencies['deleteNode']>(async () => {});
+  const setOutOfService = vi.fn<ActionDependencies['setOutOfService']>(async () => {});
+  const probe = vi.fn<ActionDependencies['probe']>(async () => 'silent');
   const setCordon = vi.fn<ActionDependencies['setCordon']>(async () => {});
   const readKubernetes = vi.fn<ActionDependencies['readKubernetes']>(async () => noReport);
   const evictPods = vi.fn<ActionDependencies['evictPods']>(async () => []);
@@ -102,7 +106,8 @@ export async function startActionsLab(given: FeedLabOptions = {}): Promise<Actio
     surveyStore,
     input: () => buildPlanInput(feedLab.state(), surveyStore.getState(), choices, releases, Date.now()),
     listNodes,
-    setOutOfService: async () => {},
+    setOutOfService,
+    probe,
     deleteNode,
     setCordon,
     readKubernetes,
@@ -127,6 +132,8 @@ export async function startActionsLab(given: FeedLabOptions = {}): Promise<Actio
     notes: [],
     changes: [],
     listNodes,
+    setOutOfService,
+    probe,
     deleteNode,
     setCordon,
     readKubernetes,

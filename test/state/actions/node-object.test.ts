@@ -14,7 +14,7 @@ async function startLab(): Promise<ActionsLab> {
   let isThere = true;
   lab.listNodes.mockImplementation(async () => [
     { name: 'ryzen', cordoned: false, ready: true },
-    ...(isThere ? [{ name: 'gone', cordoned: false, ready: false }] : []),
+    ...(isThere ? [{ name: 'gone', cordoned: false, ready: false, isSilent: true as const }] : []),
   ]);
   lab.deleteNode.mockImplementation(async () => {
     isThere = false;
@@ -64,7 +64,7 @@ it('refuses to delete a Node that is Ready or does not exist', async () => {
   lab.listNodes.mockResolvedValueOnce([]);
   lab.actions.retry();
   await lab.until('checking');
-  expect((await lab.until('failed')).progress[0]?.text).toBe('Kubernetes has no Node gone');
+  expect((await lab.until('failed')).progress[0]?.text).toBe('Kubernetes has no node gone');
   expect(lab.notes).toEqual([]);
 });
 

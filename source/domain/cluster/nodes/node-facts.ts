@@ -1,5 +1,4 @@
 import { isSameHostName } from '../../base/address.ts';
-import type { FailureKind } from '../../base/failure.ts';
 import { getLastValue } from '../../base/loaded.ts';
 import { compareVersions } from '../../talos/versions.ts';
 import { type EtcdSummary, findEtcdMemberId } from '../etcd/etcd.ts';
@@ -27,17 +26,6 @@ export function hasContactTimedOut(
 ): boolean {
   if (state === 'answering') return false;
   return failures >= failureThreshold || (since !== null && now - since >= patienceMs);
-}
-
-/** Only a machine that runs can refuse a connection, or turn down a certificate or a request. */
-export function showsSignOfLife({ contact, isInMaintenance }: NodeRecord): boolean {
-  const rejections: readonly (FailureKind | undefined)[] = [
-    'refused',
-    'certificate',
-    'certificate-expired',
-    'permission',
-  ];
-  return contact.state === 'answering' || isInMaintenance === true || rejections.includes(contact.error?.kind);
 }
 
 /** Only the kubelet can stop evicted pods, so without it a drain would time out and nothing would reboot. */

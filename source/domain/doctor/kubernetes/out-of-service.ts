@@ -2,10 +2,9 @@ import type { Application, AppPod, AppRecord, VolumeClaim } from '../../apps/typ
 import { formatNameList } from '../../base/count-text.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { isUpAndRunning, toStepNode } from '../../cluster/nodes/node.ts';
-import { showsSignOfLife } from '../../cluster/nodes/node-facts.ts';
 import { outOfServiceTaint } from '../../kubernetes/drain-marks.ts';
 import { getAppName, isOfKind } from '../../kubernetes/workload.ts';
-import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { type DiagnosedNode, seemsPoweredOff } from '../diagnosed-node.ts';
 import type { FindingDraft } from '../finding.ts';
 import { splitPodId } from '../pods/app-facts.ts';
 
@@ -41,11 +40,11 @@ function describeMarkedNode(name: string, apps: PodSources['apps']): string {
 
 /** Advises the taint for a silent machine whose pods could run elsewhere, but never will without it. */
 export function adviseOutOfService(
-  { node, object, isObjectStale, withoutCredentials }: DiagnosedNode,
+  diagnosed: DiagnosedNode,
   { apps, claims = [] }: PodSources,
 ): Pick<FindingDraft, 'next' | 'steps'> | null {
-  const isAlive = showsSignOfLife(node) || (withoutCredentials != null && withoutCredentials !== 'silent');
-  if (!object?.isSilent || isObjectStale || isAlive) return null;
+  const { node, object } = diagnosed;
+  if (!object || !seemsPoweredOff(diagnosed)) return null;
   if (object.taints?.includes(outOfServiceTaint.key)) return { next: describeMarkedNode(object.name, apps) };
   const stuck = [...(apps?.values() ?? [])].filter((app) =>
     app.pods.some((pod) => pod.node === object.name && needsTaintToMove(app, pod, claims)),

@@ -27,6 +27,7 @@ import { getDiskLayout } from '../node-wipe.ts';
 import {
   checkAddOnConflicts,
   checkDrainDuration,
+  checkOutageLosses,
   checkSingleNodePods,
   checkStorageOutages,
   checkWipedReplicas,
@@ -202,6 +203,7 @@ export function listPowerChecks(
     kubernetes: [
       ...(isTalosctlPending ? [] : down.flatMap((one) => checkPodImpact(input, request, one))),
       ...all((one) => checkKubeletDrain(input, task, one)),
+      ...checkOutageLosses(input, task, going),
       ...checkDrainDuration(input, task, going),
       ...checkSingleNodePods(input, task, going),
       ...checkAddOnConflicts(input, task, going),

@@ -23,6 +23,7 @@ import {
   getRegistration,
 } from '../../preflight/kubernetes-state.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
+import { checkPodLosses } from '../../preflight/pod-losses.ts';
 import { listStoppablePods, makeStopPodBlocker } from '../../preflight/stop-pods.ts';
 import type { Finding, KubernetesReport } from '../../preflight/survey.ts';
 import { checkVirtualMachines, warnUnreadVirtualMachines } from '../../preflight/virtual-machines.ts';
@@ -198,9 +199,7 @@ function checkSingleNodeCluster(input: PlanInput, targets: readonly NodePlan[]):
   };
 }
 
-export function drainCheck(input: PlanInput, draft: PlanDraft): CheckResult {
-  const targets = getUpgradeTargets(draft);
-  if (targets.length === 0) return { passed: '', findings: [], isNeeded: false };
+function checkDrains(input: PlanInput, targets: readonly NodePlan[]): CheckResult {
   if (input.nodes.length === 1) return checkSingleNodeCluster(input, targets);
   const { kubernetes } = input.survey.cluster;
   const report = getLastValue(kubernetes);
@@ -228,4 +227,13 @@ export function drainCheck(input: PlanInput, draft: PlanDraft): CheckResult {
       ...warnUnreadVirtualMachines(report, input.advise),
     ],
   };
+}
+
+export function drainCheck(input: PlanInput, draft: PlanDraft): CheckResult {
+  const targets = getUpgradeTargets(draft);
+  if (targets.length === 0) return { passed: '', findings: [], isNeeded: false };
+  const names = targets.map((node) => getKubernetesNodeName(input, node));
+  const losses = checkPodLosses(getLastValue(input.survey.cluster.kubernetes), names);
+  const drains = checkDrains(input, targets);
+  return { ...drains, findings: [...drains.findings, ...losses] };
 }

@@ -13,7 +13,7 @@ function silentFor(minutes: number, kind = 'no-route') {
 
 const advise = (changes: object) =>
   adviseReplacement({
-    ...{ node: silentFor(15), now: readAt, object: { ready: false }, isObjectStale: false },
+    ...{ node: silentFor(15), now: readAt, object: { ready: false, isSilent: true }, isObjectStale: false },
     ...{ etcd: { quorum: { held: true } }, ...changes },
   } as unknown as DiagnosedNode);
 
@@ -26,6 +26,7 @@ it.each<[string, object]>([
   ['it refuses connections', { node: silentFor(15, 'refused') }],
   ['it answers directly', { withoutCredentials: 'configured' }],
   ['its Node is Ready', { object: { ready: true } }],
+  ['its kubelet reports that it is not ready', { object: { ready: false } }],
   ['its Node was read long ago', { isObjectStale: true }],
   ['its etcd member works', { member: { health: 'healthy' } }],
   ['etcd has no quorum', { etcd: { quorum: { held: false } } }],
