@@ -64,9 +64,9 @@ export const mutationGroups = [
       'domain/talos/tested-minor',
     ],
     ['domain/cluster/etcd/{activity,without-kubernetes}', 'domain/deploy/installation', 'domain/recovery/newer-talos'],
-    75,
+    96,
   ),
-  group('held boot', ['domain/preflight/held-boot'], ['domain/preflight/held-boot'], 75),
+  group('held boot', ['domain/preflight/held-boot'], ['domain/preflight/held-boot'], 94),
   group('steps after a reset', ['domain/run/report/follow-ups'], ['domain/run/report/follow-ups'], 85),
   glue('other upgraders', ['domain/upgraders/controller'], ['domain/upgraders/*']),
   group(

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { loadingState } from '../../../source/domain/base/loaded.ts';
+import { loadingState, withError } from '../../../source/domain/base/loaded.ts';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { builtInReleases } from '../../../source/domain/talos/releases.ts';
 import { readVolumes } from '../../../source/talosctl/parse/disks.ts';
@@ -82,6 +82,17 @@ describe('a failed volume with a TPM key', () => {
       { survey: stagedApply.surveyOf('staged', [{ kind: 'UserVolumeConfig', name: 'data' }]) },
       '',
     ],
+    [
+      'an apply that removes only other documents',
+      stagedApply.task,
+      {
+        survey: stagedApply.surveyOf('staged', [
+          { kind: 'UserVolumeConfig', name: 'other' },
+          { kind: 'RawVolumeConfig', name: 'data' },
+        ]),
+      },
+      'overridable',
+    ],
   ])('and %s', (_, task, scene, expected) => {
     expect(judge(task, scene)).toBe(expected);
   });
@@ -111,6 +122,22 @@ it.each<[string, TalosScene['read'], string]>([
   ['cannot be read, but is not waited for', { ...readOf([]), volumes: denied }, ''],
 ])('judges a reboot with a volume that %s', (_, read, expected) => {
   expect(judge(reboot, read && { read })).toBe(expected);
+});
+
+it('finds a ready volume among others', () => {
+  const volumes = ok(
+    failed.flatMap((volume) => ['u-other', 'u-data'].map((name) => ({ ...volume, name, phase: 'ready' }))),
+  );
+  expect(judge(reboot, { read: { ...readOf(), volumes } })).toBe('');
+});
+
+it('trusts no old reading of a ready volume, and only warns of that before a shutdown', () => {
+  const read = readOf(undefined, { phase: 'ready' });
+  const volumes = withError(read.volumes, { kind: 'timeout', message: 'no response', hint: null }, 0);
+  expect([reboot, shutdown].map((task) => judge(task, { read: { ...read, volumes } }))).toEqual([
+    'overridable',
+    'warning',
+  ]);
 });
 
 it('waits for the volumes only if the boot does', () => {

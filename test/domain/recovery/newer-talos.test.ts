@@ -8,7 +8,9 @@ import {
   createRestoreProgress,
   emptyRestoreAnswers,
   isRestoreOutcome,
+  type RestoreBlocker,
   type RestoreObservation,
+  type RestoreOutcome,
 } from '../../../source/domain/recovery/restore-state.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { addressOf, type Plane, sightOf } from './restore-world.ts';
@@ -110,5 +112,48 @@ describe('a restore that stalls', () => {
 
   it('advises no bootstrap for a machine of the type init', () => {
     expect(printEnd(afterWipe([{ etcd: 'waits', isInit: true }]), 0)).not.toContain('--recover-from');
+  });
+});
+
+describe('the way to finish by hand', () => {
+  const stalled: RestoreOutcome = { kind: 'stalled', what: 'start', controlPlanes: [] };
+  const blockedBy = (blocker: RestoreBlocker): RestoreOutcome => ({ kind: 'blocked', blocker, controlPlanes: [] });
+
+  function describeWay(planes: readonly Plane[], wiped: readonly number[], end: RestoreOutcome = stalled): string {
+    const wipes = new Map(wiped.map((index) => [addressOf(index), readAt - minute]));
+    const sight = sightOf(planes, { orders: { restore: null, wipes, removed: [] } });
+    return describeFinishByHand(formatUnboundStep, sight, end, { file: 'etcd.db', isCopy: false, before: [] })
+      .map((line) => (typeof line === 'string' ? line : `$ ${line.command}`))
+      .join('\n');
+  }
+
+  const empty = reporting('joining');
+  const silent: Plane = { etcd: 'waits', isOff: true };
+
+  it.each<[RestoreOutcome, boolean]>([
+    [{ kind: 'unreachable' }, true],
+    [blockedBy('unread'), true],
+    [blockedBy('hangs'), true],
+    [blockedBy('healthy'), false],
+    [{ kind: 'has quorum' }, false],
+  ])('after %j is given: %s', (end, isGiven) => {
+    expect(describeWay([empty], [0], end).includes('--recover-from')).toBe(isGiven);
+  });
+
+  it('restores on a wiped control plane that responds, or else on the first', () => {
+    expect(describeWay([silent, empty], [0, 1])).toContain('restore the snapshot on cp2,');
+    expect(describeWay([silent, silent], [0, 1])).toContain('restore the snapshot on cp1,');
+  });
+
+  it('spares EPHEMERAL if etcd has a partition of its own', () => {
+    const text = describeWay([empty, { etcd: 'runs', partitions: ['EPHEMERAL', 'ETCD'] }], [0]);
+    expect(text.match(/(?<=--system-labels-to-wipe[ =])\S+/g)).toEqual(['ETCD']);
+  });
+
+  it('wipes only what has data, and keeps off only what was not wiped', () => {
+    const text = describeWay([empty, { etcd: 'runs' }, silent, empty, silent], [0, 4]);
+    expect(text).toContain('cp1, cp5 got the command to wipe');
+    expect(text).toMatch(/^First wipe cp2 too.*\n\$ talosctl reset .*EPHEMERAL.*\nKeep cp3 switched off\.$/m);
+    expect(describeWay([empty, empty], [0])).not.toMatch(/First wipe|switched off/);
   });
 });

@@ -1,12 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { loadingState } from '../../../../source/domain/base/loaded.ts';
+import { loadingState, withError } from '../../../../source/domain/base/loaded.ts';
 import {
   describeEtcdActivity,
   type EtcdReadings,
   hasEtcdFailedForGood,
+  isEtcdKnownNotToRun,
   isEtcdNotRunning,
+  isWaitingToJoin,
   needsEtcdMembership,
 } from '../../../../source/domain/cluster/etcd/activity.ts';
 import type { EtcdMembership, TalosService } from '../../../../source/domain/cluster/nodes/node.ts';
@@ -143,6 +145,22 @@ describe('with an etcd service', () => {
   });
 });
 
+it.each<[string, string, Partial<EtcdReadings>, boolean, boolean]>([
+  ['is joining', 'v1.15.0', { membership: stated('joining') }, true, false],
+  ['undoes a join', 'v1.15.0', { membership: stated('joining', { memberId: 'a1' }) }, false, true],
+  ['is about to start', 'v1.15.0', { membership: stated('member') }, false, true],
+  ['prepares', 'v1.15.0', { services: etcdService('Preparing') }, false, true],
+  ['prepares', 'v1.14.9', { services: etcdService('Preparing') }, true, false],
+  ['has given up', 'v1.14.9', { services: etcdService('Failed', 'failed to build initial etcd cluster') }, true, false],
+  ['has failed', 'v1.14.9', { services: etcdService('Failed') }, false, false],
+])(
+  'an etcd that %s on %s: whether it waits to join, and is known as a member',
+  (_, version, readings, waits, isMember) => {
+    const activity = describeOn(version, readings);
+    expect([isWaitingToJoin(activity), activity.isMember === true]).toEqual([waits, isMember]);
+  },
+);
+
 describe('of a node', () => {
   const version = (talosVersion: string) => ({ talosVersion, architecture: null, platform: null });
   const onTalos = (talosVersion: string, services: TalosService[]) =>
@@ -152,6 +170,20 @@ describe('of a node', () => {
     expect(isEtcdNotRunning(onTalos('v1.15.0', []))).toBe(true);
     expect(isEtcdNotRunning(homelabNode('ryzen', { services: [], machineType: 'worker' }))).toBe(false);
     expect(isEtcdNotRunning(homelabNode('ryzen', { services: loadingState }))).toBe(false);
+  });
+
+  it('a listed etcd runs only in the state Running, and no other service stands in for it', () => {
+    const apid = etcdService('Running').map((service) => ({ ...service, id: 'apid' }));
+    expect(isEtcdNotRunning(onTalos('v1.15.0', [...apid, ...etcdService('Waiting')]))).toBe(true);
+    expect(isEtcdNotRunning(onTalos('v1.15.0', [...apid, ...etcdService('Running')]))).toBe(false);
+  });
+
+  it('an old list of services proves neither that etcd is down, nor that it has failed', () => {
+    const fresh = onTalos('v1.14.9', etcdService('Failed'));
+    const services = withError(fresh.facts.services, { kind: 'timeout', message: 'no response', hint: null }, 0);
+    const old = { ...fresh, facts: { ...fresh.facts, services } };
+    expect([fresh, old].map(isEtcdKnownNotToRun)).toEqual([true, false]);
+    expect([fresh, old].map(hasEtcdFailedForGood)).toEqual([true, false]);
   });
 
   it('the membership is read only where it exists and can matter', () => {

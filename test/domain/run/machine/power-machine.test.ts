@@ -197,6 +197,22 @@ describe('a reset', () => {
     ]);
   });
 
+  it.each([
+    [{}, 'Outcome: ended early, 1 of 3 nodes reset (1 not verified)', true],
+    [{ unwiped: [] }, 'Outcome: ended early, 1 of 3 nodes reset and verified', false],
+  ])('calls a wipe verified only with its proof: %j', (proof, outcome, isInDoubt) => {
+    const run = drive(powerPlan(resetVar));
+    run.toQuestion();
+    run.confirm();
+    run.end(exit(0), 'not known');
+    run.see({ ...rolledBack, ...proof });
+    run.choose('abort');
+    const times = { startedAt: 0, endedAt: 1000, entries: [] };
+    const report = buildRunReport({ state: run.state(), journal: '/j', ...times, installImages: {}, alsoLeft: [] });
+    expect(formatReportMarkdown(report)).toContain(outcome);
+    expect(describeVerification(getFirstStep(run.state()))?.includes('its wipe is not verified')).toBe(isInDoubt);
+  });
+
   it('reports what was done, and what is left to do', () => {
     const run = drive(powerPlan(reset, { afterwards: [stays] }));
     run.toQuestion();
