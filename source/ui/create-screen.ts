@@ -45,7 +45,12 @@ import {
   minRowsForExplanation,
   type ScreenLayoutInput,
 } from './format/layout.ts';
-import { countDesiredTableRows, selectNodeAddresses, selectVisibleNodes } from './format/node-rows.ts';
+import {
+  countDesiredTableRows,
+  listFilterNotices,
+  selectNodeAddresses,
+  selectVisibleNodes,
+} from './format/node-rows.ts';
 import { defaultBindings, findBinding } from './keys/keymap.ts';
 import { seekFirstMatch } from './logs/fields.ts';
 import { selectedLineDetailLines } from './logs/log-line.tsx';
@@ -293,7 +298,12 @@ function createNoticeReader(
     if (hasOwnAnswer(focus) || explainsFailure(focus, state)) return null;
     const expiring = certificateExpiryNotice(state, focus);
     const outages = listPlannedOutages(state, selectRunOutage(upgrade.run.getState()));
-    const all = [...listPendingBootNotices(state, outages), ...(expiring === null ? [] : [expiring]), ...warnings];
+    const all = [
+      ...listFilterNotices(state, view.getState().filter),
+      ...listPendingBootNotices(state, outages),
+      ...(expiring === null ? [] : [expiring]),
+      ...warnings,
+    ];
     const restore = getRestoreNotice(sources.recovery.getState().session);
     const isClientSide = state.accessFailure !== null && isClientSideFailure(state.accessFailure);
     const outageText = getSoleControlPlaneNotice(state, outages) ?? (restore && !isClientSide ? `▲ ${restore}` : null);

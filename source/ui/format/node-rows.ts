@@ -1,7 +1,12 @@
 import { parseBootTime } from '../../domain/base/age.ts';
 import { compareNames, sortByKey } from '../../domain/base/order.ts';
 import type { NodeInventory } from '../../domain/cluster/inventory/inventory.ts';
-import { hasMatchingLabels, parseNodeSelector } from '../../domain/cluster/inventory/selection.ts';
+import {
+  describeUnlabelled,
+  hasMatchingLabels,
+  listUnlabelled,
+  parseNodeSelector,
+} from '../../domain/cluster/inventory/selection.ts';
 import { getBootMarker, getHostname, getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
@@ -144,6 +149,12 @@ function splitLabelFilter(filter: string): { readonly selector: LabelSelector | 
   const selector = conditions && parseNodeSelector(conditions.join(','));
   if (!selector || 'problem' in selector) return { selector: null, words: filter };
   return { selector, words: filter.replaceAll(labelConditionPattern, '') };
+}
+
+/** A filter by label hides the machines whose labels are unknown, so the note below the table names them. */
+export function listFilterNotices({ nodes }: ClusterState, filter: string): readonly string[] {
+  const unlabelled = splitLabelFilter(filter).selector ? listUnlabelled(selectNodes(nodes), []) : [];
+  return unlabelled.length === 0 ? [] : [describeUnlabelled(unlabelled, ['the filter'])];
 }
 
 function filterNodes(nodes: readonly NodeRecord[], filter: string, getVerdict: VerdictLookup): readonly NodeRecord[] {
