@@ -25,7 +25,7 @@ it('prints plain text when a shell redirects it, ends quietly under head, and re
   for (const redirection of ['</dev/null', '| cat'])
     expect(await run(`"$@" ${redirection}`)).toMatch(new RegExp(`^${header}\\n\\nNODE `));
   expect(await run('"$@" --once | head -n 1; echo done')).toMatch(new RegExp(`^${header}\\ndone$`));
-  expect(await run('"$@" logs -s kubelet | head -n 1; echo done')).toMatch(/^\w+ kubelet: .*\ndone$/s);
+  expect(await run('"$@" logs ryzen intel -s kubelet | head -n 1; echo done')).toMatch(/^\w+ kubelet: .*\ndone$/s);
   expect(await run('"$@" logs -s kubelet >/dev/full; echo "exit $?"')).toMatch(
     /talos-tui: the output could not be written: the disk is full\nexit 74$/,
   );

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { computer, isRunning, until } from '../../helpers/computer.ts';
-import { type Lab, openLab, rebootOf } from '../../helpers/lab.ts';
+import { type Lab, openLab, openLabWithKubernetes, rebootOf } from '../../helpers/lab.ts';
 import { runProgram, spawnProgram } from '../../helpers/program.ts';
 import { openSandbox } from '../../helpers/sandbox.ts';
 
@@ -26,7 +26,7 @@ const left = (lab: Lab): readonly number[] => lab.talosctl.pids().filter(isRunni
 
 describe('talos-tui logs', () => {
   it('merges lines by time, each prefixed with its node and service', async () => {
-    const lab = openLab();
+    const lab = await openLabWithKubernetes();
     const { exitCode, stdout, stderr } = await lab.run('logs', '-s', 'etcd', '--tail', '40');
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
     const lines = linesOf(stdout);
@@ -109,7 +109,7 @@ describe('talos-tui logs', () => {
   });
 
   it("prints the other nodes' logs if one is down, and reports it on stderr", async () => {
-    const lab = openLab({ faults: ['node-down:m1mac'] });
+    const lab = await openLabWithKubernetes({ faults: ['node-down:m1mac'] });
     const { exitCode, stdout, stderr } = await lab.run('logs', '-s', 'kubelet', '--tail', '5');
     expect(exitCode).toBe(1);
     expect(linesOf(stdout)).toHaveLength(10);
@@ -117,7 +117,7 @@ describe('talos-tui logs', () => {
   });
 
   it('uses the next endpoint if one is dead', async () => {
-    const lab = openLab({ faults: ['endpoint-dead:ryzen'] });
+    const lab = await openLabWithKubernetes({ faults: ['endpoint-dead:ryzen'] });
     const { exitCode, stdout, stderr } = await lab.run('logs', '-s', 'kubelet', '--tail', '5');
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
     expect(linesOf(stdout)).toHaveLength(15);
@@ -192,10 +192,10 @@ describe('talos-tui logs fails with an explanation', () => {
   });
 
   it('for a service that no node has', async () => {
-    const { exitCode, stdout, stderr } = await lab().run('logs', '-s', 'nonsense');
+    const { exitCode, stdout, stderr } = await (await openLabWithKubernetes()).run('logs', '-s', 'nonsense');
     expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
     expect(stderr).toBe('talos-tui: no node has a log "nonsense"; for Kubernetes containers: -k nonsense\n');
-    const near = await lab().run('logs', '-s', 'etdc');
+    const near = await (await openLabWithKubernetes()).run('logs', '-s', 'etdc');
     expect(near).toMatchObject({
       exitCode: 2,
       stderr: 'talos-tui: no node has a log "etdc": did you mean etcd?\n',
@@ -214,7 +214,7 @@ describe('talos-tui logs fails with an explanation', () => {
 
 describe('talos-tui logs -f', () => {
   it('prints past lines in time order, then new ones until Ctrl+C', async () => {
-    const lab = openLab({ scenario: { hasVaryingLoad: true } });
+    const lab = await openLabWithKubernetes({ scenario: { hasVaryingLoad: true } });
     const running = start(lab, 'logs', '-s', 'kubelet', '-f', '--tail', '20');
     const count = (): number => linesOf(running.stdout()).length;
     await until(() => count() >= 60);
@@ -280,7 +280,7 @@ describe('the output of logs in a terminal', () => {
   const size = { columns: 200, rows: 50 };
 
   it('has columns, and colours if they are allowed', async () => {
-    const lab = openLab();
+    const lab = await openLabWithKubernetes();
     const args = ['logs', '-s', 'kubelet', '--tail', '1'];
     const terminal = lab.view({ args, ...size });
     const plain = lab.view({ args, ...size, environment: { NO_COLOR: '1' } });
