@@ -90,32 +90,54 @@ const auditLineSchema = z.object({
   outcome: z.string(),
 });
 
-/** Only the end of the log is read, because it may cover years. */
+/** Only the end of the log is parsed, because it may cover years. */
 const maxTailBytes = 512_000;
+/** Other clusters may have filled that end, so this much is searched for the cluster's own lines. */
+const maxSearchedBytes = 32_000_000;
 
 /** Returns the changes that talos-tui made to the cluster, oldest first. The list is empty if the log is unreadable. */
 export function readAuditedChanges(stateFolder: string, cluster: ClusterSelector): readonly PastChange[] {
-  const lines = readFileTail(path.join(stateFolder, 'audit.jsonl')).split('\n');
+  const log = readFileTail(path.join(stateFolder, 'audit.jsonl'));
+  const tailStart = log.length > maxTailBytes ? log.indexOf('\n', -maxTailBytes) + 1 : 0;
+  const lines = [
+    ...findLastLinesOf(cluster, log.subarray(0, tailStart)),
+    ...log.toString('utf8', tailStart).split('\n'),
+  ];
   return listPastChanges(
     lines.flatMap((line) => auditLineSchema.safeParse(parseJsonOrUndefined(line)).data ?? []),
     cluster,
   );
 }
 
-function readFileTail(file: string): string {
+function findLastLinesOf({ clusterKey }: ClusterSelector, log: Buffer): readonly string[] {
+  const lines: string[] = [];
+  let rest = log;
+  for (let bytes = 0; clusterKey !== null && bytes < maxTailBytes;) {
+    const at = rest.lastIndexOf(clusterKey);
+    if (at === -1) break;
+    const start = rest.lastIndexOf('\n', at) + 1;
+    const line = rest.toString('utf8', start, rest.indexOf('\n', at));
+    lines.push(line);
+    bytes += line.length;
+    rest = rest.subarray(0, start);
+  }
+  return lines.reverse();
+}
+
+function readFileTail(file: string): Buffer {
   let descriptor: number;
   try {
     descriptor = openSync(file, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   } catch {
-    return '';
+    return Buffer.alloc(0);
   }
   try {
     const { size } = fstatSync(descriptor);
-    const bytes = Buffer.alloc(Math.min(size, maxTailBytes));
+    const bytes = Buffer.alloc(Math.min(size, maxSearchedBytes));
     readSync(descriptor, bytes, 0, bytes.length, size - bytes.length);
-    return bytes.toString();
+    return bytes;
   } catch {
-    return '';
+    return Buffer.alloc(0);
   } finally {
     closeSync(descriptor);
   }

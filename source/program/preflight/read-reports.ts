@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import type { PastUpgrade, PastVersionChange, RecordedHistory } from '../../domain/preflight/survey.ts';
-import { listJournalFiles } from '../../state/run/journal.ts';
+import { listRecentJournals } from '../../state/run/journal-owners.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
 /** Reboots and changes of the configuration have reports too, and an upgrade must still be found among them. */
@@ -98,7 +98,7 @@ export function createReportReader(
 ): () => Required<Pick<RecordedHistory, 'upgrades' | 'versionChanges'>> {
   let known = new Map<string, PastRun | null>();
   return () => {
-    const journals = listJournalFiles(stateFolder).slice(0, maxReports);
+    const journals = listRecentJournals(stateFolder, maxReports);
     known = new Map(journals.map((journal) => [journal, known.get(journal) ?? readReport(journal)]));
     const runs = [...known.values()];
     return {

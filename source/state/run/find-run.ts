@@ -1,4 +1,3 @@
-import { closeSync, openSync, readSync } from 'node:fs';
 import { formatStepWithoutCluster } from '../../domain/advice/actions.ts';
 import { describeRunTask, infoByAction } from '../../domain/run/kinds.ts';
 import { getKubeUpgrade } from '../../domain/run/machine/transitions.ts';
@@ -6,14 +5,14 @@ import type { RunState, RunTask } from '../../domain/run/types.ts';
 import { AppError } from '../../text/errors.ts';
 import { explainError } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { listJournalFiles, type RunRecord, readJournal } from './journal.ts';
+import { type RunRecord, readJournal } from './journal.ts';
+import { type JournalOwner, listRecentJournals, readJournalOwner } from './journal-owners.ts';
 import { isLockedByOtherProcess } from './lock.ts';
 import { hasRunReport } from './report-files.ts';
 import { replayJournal } from './run-progress.ts';
 
+/** For each cluster. */
 export const maxJournalsToRead = 50;
-/** The first line of a journal holds the plan. This limit exceeds the size of any real plan. */
-const maxHeaderBytes = 4 * 1024 * 1024;
 
 export type FindRunResult =
   | { readonly kind: 'none' }
@@ -21,23 +20,6 @@ export type FindRunResult =
   | { readonly kind: 'run'; readonly file: string; readonly state: RunState }
   /** The newest journal cannot be read, and its run may not have ended. */
   | { readonly kind: 'broken'; readonly text: string };
-
-/** Reads only the header, for a journal that is damaged. Returns null if the header is unreadable too. */
-function readJournalClusterId(file: string): string | null {
-  try {
-    const descriptor = openSync(file, 'r');
-    try {
-      const bytes = Buffer.alloc(maxHeaderBytes);
-      const text = bytes.toString('utf8', 0, readSync(descriptor, bytes, 0, maxHeaderBytes, 0));
-      const { plan } = JSON.parse(text.split('\n', 1)[0] ?? '') as { plan?: { clusterId?: unknown } };
-      return typeof plan?.clusterId === 'string' ? plan.clusterId : null;
-    } finally {
-      closeSync(descriptor);
-    }
-  } catch {
-    return null;
-  }
-}
 
 function describeJournalError(file: string, error: unknown): string {
   const hint = error instanceof AppError ? error.hint : null;
@@ -74,8 +56,12 @@ function* readRuns(files: readonly string[]): Generator<ReplayedRun & { readonly
   }
 }
 
-const listRecentJournals = (stateFolder: string, max = maxJournalsToRead): readonly string[] =>
-  listJournalFiles(stateFolder).slice(0, max);
+/** A journal whose cluster is unknown may belong to this cluster. */
+const listOwnJournals = (stateFolder: string, isOwn: (owner: JournalOwner) => boolean): readonly string[] =>
+  listRecentJournals(stateFolder, maxJournalsToRead).filter((file) => {
+    const owner = readJournalOwner(file);
+    return owner === null || isOwn(owner);
+  });
 
 /**
  * Finds this cluster's run to resume. An unreadable journal counts as `broken` only if it is the cluster's newest
@@ -83,17 +69,14 @@ const listRecentJournals = (stateFolder: string, max = maxJournalsToRead): reado
  */
 export function findRun(stateFolder: string, clusterId: string): FindRunResult {
   let isNewest = true;
-  for (const file of listRecentJournals(stateFolder)) {
+  for (const file of listOwnJournals(stateFolder, (owner) => owner.clusterId === clusterId)) {
     const result = readRun(file);
     if ('problem' in result) {
-      // A journal whose cluster is unknown may belong to this cluster.
-      const isOurs = [clusterId, null].includes(readJournalClusterId(file));
-      if (isOurs && isNewest && !hasRunReport(file))
-        return { kind: 'broken', text: describeJournalError(file, result.problem) };
+      if (isNewest && !hasRunReport(file)) return { kind: 'broken', text: describeJournalError(file, result.problem) };
       continue;
     }
     const { run } = result;
-    if (run?.record.plan.clusterId !== clusterId) continue;
+    if (!run) continue;
     const isOpen = run.state.phase !== 'ended' || (isNewest && !hasRunReport(file));
     if (isOpen) return { kind: 'run', file, state: run.state };
     isNewest = false;
@@ -106,19 +89,16 @@ export function listEndedRuns(
   stateFolder: string,
   clusterId: string,
 ): readonly { readonly file: string; readonly state: RunState }[] {
-  return readRuns(listRecentJournals(stateFolder))
-    .filter(({ record, state }) => record.plan.clusterId === clusterId && state.phase === 'ended')
+  return readRuns(listOwnJournals(stateFolder, (owner) => owner.clusterId === clusterId))
+    .filter(({ state }) => state.phase === 'ended')
     .map(({ file, state }) => ({ file, state }))
     .toArray();
 }
 
-/** Other clusters' runs may lie in between, but an old run no longer matters. */
-const maxJournalsForLatest = 5;
-
 /** Another cluster may have the same name, so use it only with the addresses of its nodes. */
 export function findLatestRun(stateFolder: string, clusterName: string): RunState | null {
-  const runs = readRuns(listRecentJournals(stateFolder, maxJournalsForLatest));
-  return runs.find(({ state }) => state.plan.clusterName === clusterName)?.state ?? null;
+  const [latest] = readRuns(listOwnJournals(stateFolder, (owner) => owner.clusterName === clusterName));
+  return latest?.state ?? null;
 }
 
 export function isKnownToBeLocked(stateFolder: string, clusterId: string): boolean {
@@ -143,9 +123,9 @@ export function describeUnfinishedRun(
 ): string | null {
   const caveat = (prefix: string): string =>
     clusterId === null ? ` (or ${prefix}another cluster with this name)` : '';
-  for (const { record, state } of readRuns(listRecentJournals(stateFolder))) {
-    const isMatch = clusterId === null ? record.plan.clusterName === clusterName : record.plan.clusterId === clusterId;
-    if (!isMatch) continue;
+  const isOwn = (owner: JournalOwner): boolean =>
+    clusterId === null ? owner.clusterName === clusterName : owner.clusterId === clusterId;
+  for (const { record, state } of readRuns(listOwnJournals(stateFolder, isOwn))) {
     const startedText = `${new Date(record.begunAt).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
     if (state.phase === 'ended') continue;
     const { task, clusterName: name, clusterId: id } = record.plan;
@@ -165,7 +145,8 @@ export function describeWorkingRun(
   addresses: readonly string[],
   isOurs: (address: string) => boolean,
 ): string | null {
-  for (const { state } of readRuns(listRecentJournals(stateFolder).filter((one) => !hasRunReport(one)))) {
+  const files = listRecentJournals(stateFolder, maxJournalsToRead).filter((file) => !hasRunReport(file));
+  for (const { state } of readRuns(files)) {
     const node = state.plan.nodes[state.at];
     if (state.phase !== 'working' || !node || !addresses.includes(node.address)) continue;
     if (isOurs(node.address) || isKnownToBeLocked(stateFolder, state.plan.clusterId))

@@ -12,7 +12,7 @@ import { getStepEndTime, readStepState } from '../../run-step/step-state.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { isKnownToBeLocked, maxJournalsToRead, readRun } from './find-run.ts';
 import { getStepFolder } from './followed-step.ts';
-import { listJournalFiles } from './journal.ts';
+import { listRecentJournals } from './journal-owners.ts';
 import { hasRunReport } from './report-files.ts';
 
 export interface OpenJournal {
@@ -39,7 +39,7 @@ export function createOpenJournalLister(stateFolder: string): () => readonly Ope
     return { size, journal: hasRunReport(file) ? null : readOpenJournal(file) };
   }
   return () => {
-    const files = listJournalFiles(stateFolder).slice(0, maxJournalsToRead);
+    const files = listRecentJournals(stateFolder, maxJournalsToRead);
     cache = new Map(files.map((file) => [file, read(file)]));
     return [...cache.values()].flatMap(({ journal }) => journal ?? []);
   };
