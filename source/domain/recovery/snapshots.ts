@@ -13,25 +13,25 @@ import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
 import type { NodeRecord } from '../cluster/nodes/node.ts';
 import { getShortHostname } from '../drift/match-nodes.ts';
 
-// - A snapshot is named `etcd-CLUSTER-2026-12-21T02-30-00Z-r1199-3fa91c07.db`: the time in UTC, the etcd revision,
-//   and a fingerprint of the cluster's CA. `--keep` deletes only files with that fingerprint. If the revision went
-//   back, it keeps the earlier files, so that a job never replaces good snapshots with those of an empty cluster.
+// - A snapshot is named `etcd-CLUSTER-2026-12-21T02-30-00Z-r1199-from-10.0.0.1-3fa91c07.db`: the time in UTC, the etcd
+//   revision, the node, and a fingerprint of the cluster's CA. `--keep` deletes only files whose cluster, node and
+//   fingerprint are ours; older names have no node. If the revision went back, it keeps the earlier files, so that a
+//   job never replaces good snapshots with those of an empty cluster.
 // - Runs keep their newest three snapshots, plus those of unfinished runs. `replace` keeps three
 //   (`…-before-replace.db`). A finished restore deletes what earlier restores saved (`…-before-wipe.db`), unless it
 //   has a higher revision.
 
 /** Judging by its name, this file is a snapshot of this cluster. */
 export interface BackupFile extends ParsedSnapshotName {
-  /** False if only the cluster name matches. Such a file is offered for a restore but never deleted. */
-  readonly isProven: boolean;
+  /** Only a proven file is ever deleted. The others are offered for a restore. */
+  readonly ownership: 'proven' | 'likely' | 'doubtful';
 }
 
 function parseOwnSnapshotFiles(files: readonly string[], owner: SnapshotOwner): readonly BackupFile[] {
   return files.flatMap((file) => {
     const name = parseSnapshotName(file);
     const ownership = name && getSnapshotOwnership(name, owner);
-    const isProven = ownership === 'proven';
-    return name && (isProven || ownership === 'likely') ? [{ ...name, isProven }] : [];
+    return name && ownership && ownership !== 'other' && ownership !== 'unknown' ? [{ ...name, ownership }] : [];
   });
 }
 
@@ -66,20 +66,27 @@ export interface ChosenBackup {
  * @param unknown - the files for which `isUnattributedSnapshot` is true
  */
 export function chooseBackup(
-  own: readonly BackupFile[],
+  all: readonly BackupFile[],
   unknown: readonly Pick<DatedSnapshot, 'file' | 'at'>[],
   now: number,
 ): ChosenBackup | null {
+  const doubtful = all.filter(({ ownership }) => ownership === 'doubtful');
+  const hasProven = all.some(({ ownership }) => ownership === 'proven');
+  const own = hasProven ? all.filter((backup) => !doubtful.includes(backup)) : all;
   const newest = sortSnapshotsByAge(own, now).at(-1);
   if (!newest) return null;
   const { file, revision } = newest;
   const highest = own.reduce((best, one) => (one.revision > best.revision ? one : best));
   const future = own.filter((one) => isDatedInFuture(one, now)).map((one) => one.file);
-  const newer = unknown.filter(({ at }) => at > Math.min(newest.at, now)).toSorted((a, b) => b.at - a.at);
+  const passedOver = [...unknown, ...(hasProven ? doubtful : [])];
+  const newer = passedOver.filter(({ at }) => at > Math.min(newest.at, now)).toSorted((a, b) => b.at - a.at);
   const which = own.length === 1 ? 'the only snapshot' : `the newest of ${own.length} snapshots`;
   const sentences = [
     `${file} is ${which} of this cluster there${revision === 0 ? '' : `, with revision ${revision}`}.`,
-    !newest.isProven && 'Its name has no CA fingerprint, so it may be from another cluster with the same name.',
+    newest.ownership === 'likely' &&
+      'Its name has no CA fingerprint, so it may be from another cluster with the same name.',
+    newest.ownership === 'doubtful' &&
+      'Its name has another cluster or node, so it may be from another cluster with the same secrets.',
     revision > 0 &&
       highest.revision > revision &&
       `${highest.file} has a higher revision, ${highest.revision}: etcd was restored or created again after it, or a clock was wrong. If you want its data, name that file.`,
@@ -112,7 +119,7 @@ export function findNewerBackup(all: readonly BackupFile[], chosen: number | nul
  */
 export function listSupersededSaves(all: readonly BackupFile[], now: number): readonly string[] {
   const saves = all.filter(
-    (one) => one.before === 'wipe' && one.isProven && one.revision > 0 && !isDatedInFuture(one, now),
+    (one) => one.before === 'wipe' && one.ownership === 'proven' && one.revision > 0 && !isDatedInFuture(one, now),
   );
   const since = Math.max(...saves.map(({ at }) => at)) - dayMs;
   const highest = Math.max(...saves.filter(({ at }) => at > since).map(({ revision }) => revision));
@@ -128,7 +135,10 @@ export const listAbandonedSnapshots = (
   now: number,
 ): readonly string[] =>
   parseOwnSnapshotFiles(files, owner)
-    .filter(({ kind, at }) => kind === 'unfinished' && at < now - maxSnapshotDurationMs)
+    .filter(
+      ({ kind, ownership, at }) =>
+        kind === 'unfinished' && ownership !== 'doubtful' && at < now - maxSnapshotDurationMs,
+    )
     .map(({ file }) => file);
 
 /** Once more than half of the voters report their position, the one furthest ahead has all the data. */

@@ -90,7 +90,7 @@ export async function backUpEtcd(
   }
   if (unproven.length > 0) {
     warn(
-      `--keep leaves ${pluralize(unproven.length, 'snapshot')} without this cluster's CA fingerprint alone, e.g. ${sanitizeLine(unproven[0] ?? '')}: another cluster may have the same name. Delete what you no longer need.`,
+      `--keep leaves ${pluralize(unproven.length, 'snapshot')} alone, e.g. ${sanitizeLine(unproven[0] ?? '')}: they may be from another cluster with the same name or secrets. Delete what you no longer need.`,
     );
   }
   return { ...taken, secrets: await findClusterSecrets(setup) };

@@ -3,8 +3,9 @@ import { statSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { expandPath, getHostEnv } from '../../config/paths.ts';
+import { toCanonicalHost } from '../../domain/base/address.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
-import { getLastValue } from '../../domain/base/loaded.ts';
+import { getLastList, getLastValue } from '../../domain/base/loaded.ts';
 import { quoteForShell } from '../../domain/base/shell-quote.ts';
 import type { SnapshotToRestore } from '../../domain/cluster/etcd/etcd.ts';
 import {
@@ -29,6 +30,7 @@ import {
 import { chooseSnapshotToRestore } from '../../state/recovery/choose-snapshot.ts';
 import { listSnapshotNodeNames } from '../../state/recovery/etcd-database.ts';
 import { checkRestorable, type SnapshotFailure } from '../../state/recovery/etcd-snapshot-file.ts';
+import { selectNodes } from '../../state/selectors.ts';
 import { removeOnExit } from '../../talosctl/cleanup-guard.ts';
 import { explainError, toFileNamePart } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -85,22 +87,18 @@ function resolveBackupTarget(
 
 /** Returns the identity of the cluster as it appears in snapshot file names. */
 export function getSnapshotOwner(store: Engine['store']): SnapshotOwner {
-  const { clusterName, context, clusterKey } = store.getState();
+  const { clusterName, context, clusterKey, nodes, endpoints, etcdMembers } = store.getState();
   const contextName = withoutRolePrefix(context);
   return {
     name: toFileNamePart(getLastValue(clusterName) ?? contextName),
     key: clusterKey,
     aliases: [context, contextName].map(toFileNamePart),
+    addresses: [
+      ...selectNodes(nodes).flatMap(({ address, announced }) => [address, ...announced.addresses]),
+      ...getLastList(etcdMembers).flatMap(({ hosts }) => hosts),
+      ...endpoints.map(toCanonicalHost),
+    ],
   };
-}
-
-/** If the cluster's name is unknown (not allowed for this role, or not read yet), it is taken from existing files. */
-async function findOwnerForTarget(target: BackupJob['target'], store: Engine['store']): Promise<SnapshotOwner> {
-  const owner = getSnapshotOwner(store);
-  if ('file' in target || getLastValue(store.getState().clusterName) !== null) return owner;
-  const before = listClusterBackups(await readdir(target.folder).catch(() => []), owner);
-  const name = before.findLast(({ isProven }) => isProven)?.cluster;
-  return name === undefined ? owner : { ...owner, name, aliases: [owner.name, ...owner.aliases] };
 }
 
 const getDatabaseBytes = ({ nodes }: ClusterState, address: string): number | null => {
@@ -149,7 +147,7 @@ export function openSnapshotService(
       const job = takeBackup({
         node: address,
         target,
-        cluster: await findOwnerForTarget(target, store),
+        cluster: cluster(),
         keep,
         before,
         encrypt: age && ((from, to) => age.encryptFile(recipients, from, to, signal)),

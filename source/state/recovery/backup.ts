@@ -14,7 +14,7 @@ import {
   findOutdatedSnapshots,
   isDatedInFuture,
 } from '../../domain/cluster/etcd/snapshot-order.ts';
-import { listAbandonedSnapshots, listClusterBackups } from '../../domain/recovery/snapshots.ts';
+import { type BackupFile, listAbandonedSnapshots, listClusterBackups } from '../../domain/recovery/snapshots.ts';
 import type { RunSnapshot } from '../../domain/run/types.ts';
 import {
   makePrivateFolderSync,
@@ -58,7 +58,7 @@ export interface CompletedBackup extends VerifiedSnapshot {
   readonly deleted: readonly string[];
   /** The snapshots from before etcd was restored or recreated, which are never deleted. */
   readonly earlier: readonly string[];
-  /** The snapshots that `keep` ignores because they may be another cluster's: only the cluster name matches. */
+  /** The snapshots that `keep` ignores because they may be another cluster's. */
   readonly unproven: readonly string[];
   /** Each entry names a file that could not be deleted, and the reason. */
   readonly notDeleted: readonly string[];
@@ -87,11 +87,11 @@ async function pruneOldBackups(
     ({ kind, file, before }) => kind === 'backup' && before === job.before && file !== newest.file,
   );
   const { expired, earlier } = findOutdatedSnapshots(
-    others.filter(({ isProven }) => isProven),
+    others.filter(({ ownership }) => ownership === 'proven'),
     newest,
     keep,
   );
-  const unproven = others.filter(({ isProven }) => !isProven).map(({ file }) => file);
+  const unproven = others.filter(({ ownership }) => ownership !== 'proven').map(({ file }) => file);
   const notDeleted = await removeFiles(folder, expired);
   const deleted = expired.filter((file) => !pathExistsSync(path.join(folder, file)));
   return { deleted, earlier, unproven, notDeleted };
@@ -106,7 +106,7 @@ async function finalizeBackup(job: BackupJob, plain: VerifiedSnapshot): Promise<
     const dated = { at: now, revision: info?.revision ?? (await readSnapshotRevision(snapshot.path)) ?? 0 };
     const name = job.before
       ? buildPreChangeFileName(cluster, dated, job.before)
-      : buildBackupFileName(cluster, dated, encrypt !== null);
+      : buildBackupFileName(cluster, { ...dated, node: job.node }, encrypt !== null);
     const file = 'file' in target ? target.file : path.join(target.folder, name);
     const problem = await moveSnapshotIntoPlace(file, written.path);
     if (problem) return problem;
@@ -209,9 +209,10 @@ export async function findNewestBackup(job: BackupNoteLocation, now: number): Pr
   for (const folder of new Set([job.privateFolder, ...(noted ? [path.dirname(noted.path)] : [])])) {
     const files = await readdir(folder).catch(() => []);
     if (noted && files.some((file) => path.join(folder, file) === noted.path)) candidates.push(noted);
-    candidates.push(
-      ...listClusterBackups(files, job.cluster).map(({ file, at }) => ({ path: path.join(folder, file), at })),
-    );
+    // Only a shared folder can have the snapshots of a cluster with the same secrets.
+    const isOwn = ({ ownership }: BackupFile): boolean => folder === job.privateFolder || ownership !== 'doubtful';
+    const own = listClusterBackups(files, job.cluster).filter(isOwn);
+    candidates.push(...own.map(({ file, at }) => ({ path: path.join(folder, file), at })));
   }
   // Snapshots dated in the future are ignored, because they would hide that a backup job has stopped.
   return (

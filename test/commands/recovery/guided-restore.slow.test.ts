@@ -261,7 +261,7 @@ it('restores an etcd whose members are all corrupt', async () => {
 
 it('deletes what an earlier restore has saved, but only once this one has finished', async () => {
   const { lab, file } = await lost();
-  const owner = { name: 'homelab', key: '3fa91c07aabbccdd', aliases: [] };
+  const owner = { name: 'homelab', key: '3fa91c07aabbccdd', aliases: [], addresses: [] };
   lab.store.setState({ clusterKey: owner.key });
   const folder = path.join(lab.folder, 'snapshots');
   const old = buildPreChangeFileName(owner, { at: Date.UTC(2026, 5, 1), revision: 5 }, 'wipe');

@@ -21,10 +21,10 @@ import { homelabNode } from '../../helpers/nodes.ts';
 
 const day = 24 * 60 * 60_000;
 const first = Date.UTC(2026, 11, 1, 2, 30, 5);
-const homelab = { name: 'homelab', key: '3fa91c07aabbccdd', aliases: [] };
+const homelab = { name: 'homelab', key: '3fa91c07aabbccdd', aliases: [], addresses: ['10.0.0.1'] };
 const namesake = { ...homelab, key: '0000000000000000' };
 const nameOf = (days: number, revision: number, owner: Parameters<typeof buildBackupFileName>[0] = homelab): string =>
-  buildBackupFileName(owner, { at: first + days * day, revision }, false);
+  buildBackupFileName(owner, { at: first + days * day, revision, node: owner.addresses[0] ?? '' }, false);
 
 it('matches snapshots to a cluster by CA fingerprint, or by name for older files', () => {
   const own = [
@@ -41,9 +41,9 @@ it('matches snapshots to a cluster by CA fingerprint, or by name for older files
   ];
   const files = [...others, ...unknown, ...own.toReversed()];
   expect(listClusterBackups(files, homelab)).toMatchObject([
-    { file: own[0], at: first, revision: 5, isProven: false },
-    { file: own[1], revision: 6, isProven: true },
-    { file: own[2], revision: 0, isProven: true },
+    { file: own[0], at: first, revision: 5, ownership: 'likely' },
+    { file: own[1], revision: 6, ownership: 'doubtful' },
+    { file: own[2], revision: 0, ownership: 'proven' },
   ]);
   expect(files.filter((file) => isUnattributedSnapshot(file, homelab))).toEqual(unknown);
 });
@@ -54,6 +54,7 @@ it("treats this cluster's unfinished snapshot files as abandoned after an hour",
   expect(listAbandonedSnapshots(files, homelab, first + day)).toEqual(files.slice(0, 3));
   expect(listAbandonedSnapshots(files, homelab, first + 60_000)).toEqual([]);
   expect(listAbandonedSnapshots(files, namesake, first + day)).toEqual([]);
+  expect(listAbandonedSnapshots(files, { ...homelab, name: 'staging' }, first + day)).toEqual([]);
 });
 
 describe('choosing the member to snapshot', () => {
@@ -128,6 +129,20 @@ describe('the snapshot to restore', () => {
     const reason = chooseBackup(own, unknown, now)?.why;
     expect(reason).toContain('Its name has no CA fingerprint');
     expect(reason).toContain('Newer, but from an unknown cluster: etcd-newer.db.');
+  });
+
+  it('is not a newer one of a cluster with the same secrets and name, which it mentions', () => {
+    const foreign = nameOf(2, 90, { ...homelab, addresses: ['10.0.9.1'] });
+    expect(chooseBackup(listClusterBackups([nameOf(1, 7), foreign], homelab), [], now)).toEqual({
+      file: nameOf(1, 7),
+      why: `${nameOf(1, 7)} is the only snapshot of this cluster there, with revision 7. Newer, but from an unknown cluster: ${foreign}. To restore such a file, name it.`,
+    });
+  });
+
+  it('is one from a machine that is gone if there is no other, with a warning', () => {
+    const old = nameOf(2, 9, { ...homelab, addresses: ['10.0.9.1'] });
+    const chosen = chooseBackup(listClusterBackups([old], homelab), [], now);
+    expect(chosen).toEqual({ file: old, why: expect.stringMatching(/another cluster with the same secrets\.$/) });
   });
 
   it('is compared with the snapshot saved before the wipe, which may be newer', () => {

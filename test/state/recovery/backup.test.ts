@@ -23,9 +23,9 @@ const content = snapshotFile();
 const now = Date.UTC(2026, 11, 21, 2, 30);
 const day = 24 * 60 * 60_000;
 const sha256 = (data: Buffer): string => createHash('sha256').update(data).digest('hex');
-const cluster = { name: 'homelab', key: '3fa91c07aabbccdd', aliases: [] };
+const cluster = { name: 'homelab', key: '3fa91c07aabbccdd', aliases: [], addresses: [node] };
 const nameOf = (daysAgo: number, revision: number): string =>
-  buildBackupFileName(cluster, { at: now - daysAgo * day, revision }, false);
+  buildBackupFileName(cluster, { at: now - daysAgo * day, revision, node }, false);
 
 let top = '';
 let folder = '';
@@ -72,7 +72,7 @@ const backwards: BackupJob['encrypt'] = async (from, to) => {
 
 describe('a backup into a folder', () => {
   it('has the date and revision in its file name', async () => {
-    const file = path.join(folder, 'etcd-homelab-2026-12-21T02-30-00Z-r1199-3fa91c07.db');
+    const file = path.join(folder, 'etcd-homelab-2026-12-21T02-30-00Z-r1199-from-192.168.1.101-3fa91c07.db');
     expect(await take()).toEqual({
       snapshot: { path: file, bytes: 544, sha256: sha256(content) },
       info: { hash: 'c608b7a3', revision: 1199, keys: 201 },
@@ -180,15 +180,19 @@ describe('--keep', () => {
     if (changes.encrypt) expect(readdirSync(path.join(top, 'private'))).toEqual([]);
   });
 
-  it('never deletes snapshots of another cluster with the same name, or with old-style file names', async () => {
-    const unproven = ['etcd-homelab-2026-12-01T02-30-00Z-r5.db'];
+  it('never deletes snapshots of another cluster with the same name or secrets, or without a fingerprint', async () => {
+    const unproven = [
+      'etcd-homelab-2026-12-01T02-30-00Z-r5.db',
+      'etcd-homelab-2026-12-02T02-30-00Z-r6-from-10.9.9.9-3fa91c07.db',
+      'etcd-staging-2026-12-03T02-30-00Z-r7-3fa91c07.db',
+    ];
     const strangers = [
       'etcd-homelab-2026-12-01T02-30-00Z-r5-00000000.db',
       'etcd-homelab-apply-2026-12-01T02-30-00.000Z-3fa91c07.db',
     ];
-    const renamed = 'etcd-staging-2026-12-01T02-30-00Z-r5-3fa91c07.db';
-    for (const name of [...unproven, ...strangers, renamed]) writeFileSync(path.join(folder, name), 'old');
-    expect(await take({ keep: 1 })).toMatchObject({ deleted: [renamed, ...old], unproven });
+    const olderName = 'etcd-homelab-2026-12-01T02-30-00Z-r5-3fa91c07.db';
+    for (const name of [...unproven, ...strangers, olderName]) writeFileSync(path.join(folder, name), 'old');
+    expect(await take({ keep: 1 })).toMatchObject({ deleted: [olderName, ...old], unproven });
     expect(readdirSync(folder)).toEqual([...others, ...unproven, ...strangers, nameOf(0, 1199)].sort());
   });
 
@@ -213,7 +217,7 @@ describe('an encrypted backup', () => {
       return backwards(from, to, signal);
     };
     const taken = await take({ encrypt });
-    const name = 'etcd-homelab-2026-12-21T02-30-00Z-r1199-3fa91c07.db.age';
+    const name = 'etcd-homelab-2026-12-21T02-30-00Z-r1199-from-192.168.1.101-3fa91c07.db.age';
     expect(taken).toMatchObject({
       snapshot: { path: path.join(folder, name), sha256: sha256(Buffer.from(content).reverse()) },
       decrypted: { bytes: 544, sha256: sha256(content) },

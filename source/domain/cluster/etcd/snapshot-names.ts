@@ -1,11 +1,13 @@
-/** This identifies the cluster that a snapshot belongs to. Names can be shared or change, so only the CA is proof. */
+/** The cluster that a snapshot belongs to. Clusters can share their CA, name or addresses, so none alone is proof. */
 export interface SnapshotOwner {
   /** This name is used for new files and is safe in a file name. */
   readonly name: string;
   /** This is derived from the talosconfig's CA (see `computeClusterKey`), and is null if there is no CA. */
   readonly key: string | null;
-  /** A file without a fingerprint may also be named after one of these, e.g. the context. */
+  /** A file may also be named after one of these, e.g. the context. */
   readonly aliases: readonly string[];
+  /** Every known address of its machines and endpoints. */
+  readonly addresses: readonly string[];
 }
 
 /** The fingerprint is the part of the cluster's key that appears in file names. */
@@ -36,13 +38,18 @@ export const buildPreChangeFileName = (
 ): string =>
   `etcd-${owner.name}-${formatFileTimestamp(at)}-r${revision}${formatFingerprintSuffix(owner)}-before-${before}.db`;
 
-/** Returns e.g. "etcd-homelab-2026-12-21T08-20-06Z-r1199-3fa91c07.db". `--keep` deletes only such files. */
+const formatSource = (address: string): string => address.toLowerCase().replace(/[^\w.]/g, '_');
+
+/**
+ * Returns e.g. "etcd-homelab-2026-12-21T08-20-06Z-r1199-from-10.0.0.1-3fa91c07.db". `--keep` deletes only such files.
+ * They name the node that they came from, because their folder may be shared with other clusters.
+ */
 export const buildBackupFileName = (
   owner: SnapshotOwner,
-  { at, revision }: { readonly at: number; readonly revision: number },
+  { at, revision, node }: { readonly at: number; readonly revision: number; readonly node: string },
   isEncrypted: boolean,
 ): string =>
-  `${formatBackupPrefix(owner, at)}-r${revision}${formatFingerprintSuffix(owner)}.db${isEncrypted ? '.age' : ''}`;
+  `${formatBackupPrefix(owner, at)}-r${revision}-from-${formatSource(node)}${formatFingerprintSuffix(owner)}.db${isEncrypted ? '.age' : ''}`;
 
 /** A backup has this name until it is verified and its revision is known. */
 export const buildUnfinishedFileName = (owner: SnapshotOwner, at: number): string =>
@@ -59,6 +66,8 @@ export interface ParsedSnapshotName {
   readonly cluster: string;
   /** Null if an earlier version wrote the file or the talosconfig had no CA. */
   readonly fingerprint: string | null;
+  /** The node that it came from. Null if an earlier version wrote the file, or if it is no backup. */
+  readonly source: string | null;
   /** The time is in ms since the epoch. */
   readonly at: number;
   /** The etcd revision, or 0 if it is unknown. */
@@ -67,14 +76,14 @@ export interface ParsedSnapshotName {
 }
 
 const snapshotNamePattern =
-  /^etcd-(.+)-(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d(?:\.\d{3})?Z)(?:-r(\d{1,15}))?(?:-([\da-f]{8}))?(?:-before-(replace|wipe))?\.(?:db(?:\.age)?|(unfinished)(?:\..+)?)$/;
+  /^etcd-(.+)-(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d(?:\.\d{3})?Z)(?:-r(\d{1,15}))?(?:-from-([\w.]+))?(?:-([\da-f]{8}))?(?:-before-(replace|wipe))?\.(?:db(?:\.age)?|(unfinished)(?:\..+)?)$/;
 
 /** A run appends its task, or the version that it upgrades from, to the cluster's name. */
 const runSuffixPattern = /-(?:apply|reboot|shutdown|rollback|reset|upgrade|v\d+\.\d+\.\d+[\w.-]*)$/;
 
 /** Returns null for a name that talos-tui did not generate. */
 export function parseSnapshotName(file: string): ParsedSnapshotName | null {
-  const [, name, hour, minute, second, revision, fingerprint = null, before, unfinished] =
+  const [, name, hour, minute, second, revision, source = null, fingerprint = null, before, unfinished] =
     snapshotNamePattern.exec(file) ?? [];
   const at = Date.parse(`${hour}:${minute}:${second}`);
   if (name === undefined || Number.isNaN(at)) return null;
@@ -85,6 +94,7 @@ export function parseSnapshotName(file: string): ParsedSnapshotName | null {
     kind,
     cluster,
     fingerprint,
+    source,
     at,
     revision: Number(revision ?? 0),
     ...((before === 'replace' || before === 'wipe') && { before }),
@@ -98,15 +108,22 @@ export const withoutRolePrefix = (context: string): string =>
 /** This matches the role prefix in files that were named after a "ROLE@CLUSTER" context. */
 const fileRolePrefixPattern = /^(?:admin|operator|reader|etcd-backup)-/;
 
-/** `likely` means that only the cluster name matches, which another cluster may share. */
-export type SnapshotOwnership = 'proven' | 'likely' | 'other' | 'unknown';
+/**
+ * - `likely`: there is no CA to compare, and the name matches, which another cluster may share.
+ * - `doubtful`: the CA matches, but the name or the node does not. The cluster may have been renamed, or have lost that
+ *   node; or another cluster was made from the same secrets.
+ */
+export type SnapshotOwnership = 'proven' | 'likely' | 'doubtful' | 'other' | 'unknown';
 
 export function getSnapshotOwnership(
-  { cluster, fingerprint }: ParsedSnapshotName,
+  { cluster, fingerprint, source }: ParsedSnapshotName,
   owner: SnapshotOwner,
 ): SnapshotOwnership {
   const own = getClusterFingerprint(owner);
-  if (fingerprint !== null && own !== null) return fingerprint === own ? 'proven' : 'other';
   const names = [owner.name, ...owner.aliases];
-  return names.includes(cluster) || names.includes(cluster.replace(fileRolePrefixPattern, '')) ? 'likely' : 'unknown';
+  const hasOwnName = names.includes(cluster) || names.includes(cluster.replace(fileRolePrefixPattern, ''));
+  if (fingerprint === null || own === null) return hasOwnName ? 'likely' : 'unknown';
+  const hasOtherSource = source !== null && !owner.addresses.some((address) => formatSource(address) === source);
+  if (fingerprint !== own || (hasOtherSource && !hasOwnName)) return 'other';
+  return hasOwnName && !hasOtherSource ? 'proven' : 'doubtful';
 }

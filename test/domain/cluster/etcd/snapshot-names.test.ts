@@ -8,31 +8,38 @@ import {
   withoutRolePrefix,
 } from '../../../../source/domain/cluster/etcd/snapshot-names.ts';
 
-const owner = { name: 'homelab', key: '3fa91c07aabbccdd', aliases: ['home'] };
+const owner = { name: 'homelab', key: '3fa91c07aabbccdd', aliases: ['home'], addresses: ['10.0.0.1', 'fd00::A'] };
 const at = Date.UTC(2026, 11, 1, 2, 30, 5);
 const time = '2026-12-01T02-30-05';
 
-it('a name has the cluster, the time, the revision and the fingerprint of the CA', () => {
+it('a name has the cluster, the time, the revision, the node and the fingerprint of the CA', () => {
   const names = [
-    buildBackupFileName(owner, { at, revision: 1199 }, true),
+    buildBackupFileName(owner, { at, revision: 1199, node: '10.0.0.1' }, true),
     buildOneOffFileName({ ...owner, name: 'homelab-v1.13.0-beta.1' }, at),
     buildUnfinishedFileName(owner, at),
   ];
   expect(names).toEqual([
-    `etcd-homelab-${time}Z-r1199-3fa91c07.db.age`,
+    `etcd-homelab-${time}Z-r1199-from-10.0.0.1-3fa91c07.db.age`,
     `etcd-homelab-v1.13.0-beta.1-${time}.000Z-3fa91c07.db`,
     `etcd-homelab-${time}Z-3fa91c07.unfinished`,
   ]);
   const same = { cluster: 'homelab', fingerprint: '3fa91c07', at };
   expect(names.map(parseSnapshotName)).toMatchObject([
-    { ...same, kind: 'backup', revision: 1199 },
+    { ...same, kind: 'backup', revision: 1199, source: '10.0.0.1' },
     { ...same, kind: 'single', revision: 0 },
     { ...same, kind: 'unfinished' },
   ]);
 });
 
 it.each([
-  [`etcd-renamed-${time}Z-r5-3fa91c07.db`, 'proven'],
+  [`etcd-homelab-${time}Z-r5-from-10.0.0.1-3fa91c07.db`, 'proven'],
+  [`etcd-home-${time}Z-r5-from-fd00__a-3fa91c07.db.age`, 'proven'],
+  [`etcd-homelab-${time}Z-r5-3fa91c07.db`, 'proven'],
+  [`etcd-homelab-${time}Z-r5-from-10.0.0.11-3fa91c07.db`, 'doubtful'],
+  [`etcd-staging-${time}Z-r5-from-10.0.0.1-3fa91c07.db`, 'doubtful'],
+  [`etcd-staging-${time}Z-r5-3fa91c07.db`, 'doubtful'],
+  [`etcd-staging-${time}Z-r5-from-10.0.0.11-3fa91c07.db`, 'other'],
+  [`etcd-homelab-${time}Z-r5-from-10.0.0.1-00000000.db`, 'other'],
   [`etcd-homelab-${time}Z-r5-00000000.db`, 'other'],
   [`etcd-homelab-${time}Z-r5.db`, 'likely'],
   [`etcd-home-${time}Z-r5.db.age`, 'likely'],
@@ -51,7 +58,7 @@ it.each([
 
 it('ownership is only "likely" without a CA fingerprint', () => {
   const keyless = { ...owner, key: null };
-  const name = parseSnapshotName(buildBackupFileName(keyless, { at, revision: 5 }, false));
+  const name = parseSnapshotName(buildBackupFileName(keyless, { at, revision: 5, node: '10.0.0.1' }, false));
   expect(name && getSnapshotOwnership(name, keyless)).toBe('likely');
 });
 
