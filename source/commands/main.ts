@@ -21,16 +21,16 @@ async function withContexts({ command, program }: ParsedArguments): Promise<Prog
   const { context: typed = '', nodes, endpoints, ca, folder } = program.flags;
   if (typed !== 'all' && !typed.includes(',')) return program;
   const { resolveContextList } = await import('../program/contexts/several-contexts.ts');
-  const contexts = await resolveContextList(program, typed);
-  if (contexts === null) return program;
+  const several = await resolveContextList(program, typed);
+  if (!several?.contexts) return program;
   if (!command.takesContexts)
     throw usageError(
       `${command.name} takes exactly one context`,
-      `choose one of: ${sanitizeLine(contexts.join(', '))}; talos-tui --once checks several`,
+      `choose one of: ${sanitizeLine(several.contexts.join(', '))}; talos-tui --once checks several`,
     );
   if (nodes || endpoints || ca || folder)
     throw usageError('--nodes, --endpoints, --ca and --folder work only with one context');
-  return { ...program, contexts, flags: { ...program.flags, context: contexts[0] } };
+  return several;
 }
 
 /** Runs a command. The program exits only through the shutdown. */

@@ -6,10 +6,17 @@ import type { OtherOwner } from '../domain/drift/drift-state.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { makePrivateFolder, replaceFileAtomically } from './private-file.ts';
 import { readTextFile } from './read-file.ts';
+import type { Settings } from './settings.ts';
 
 /* A folder of patches fits any cluster, so the first one that it is applied to is remembered. */
 
-const ownerSchema = z.object({ clusterKey: z.string().nullable(), context: z.string(), talosconfig: z.string() });
+const ownerSchema = z.object({
+  clusterKey: z.string().nullable(),
+  /** Counts the clusters with this CA. Without it, this is the first. */
+  number: z.number().optional(),
+  context: z.string(),
+  talosconfig: z.string(),
+});
 
 /** The keys are the real paths of the folders. */
 const fileSchema = z.object({ version: z.literal(1), folders: z.record(z.string(), ownerSchema) });
@@ -23,10 +30,16 @@ export interface FolderOwners {
   claim(folder: string): Promise<void>;
 }
 
-/** A cluster keeps its context if its CA is rotated, and its CA if its context is renamed. */
-const isSameOwner = (a: FolderOwner, b: FolderOwner): boolean =>
-  (a.clusterKey !== null && a.clusterKey === b.clusterKey) ||
-  (a.context === b.context && a.talosconfig === b.talosconfig);
+interface OpenCluster extends FolderOwner {
+  /** Whether that is this cluster, now or under an earlier CA. */
+  readonly is?: ((clusterKey: string, number: number) => boolean) | undefined;
+}
+
+/** Beside a CA, a context's name proves nothing, because the talosconfig may have been replaced. */
+function isOwner({ clusterKey, number = 1, context, talosconfig }: FolderOwner, cluster: OpenCluster): boolean {
+  if (clusterKey === null || !cluster.is) return context === cluster.context && talosconfig === cluster.talosconfig;
+  return cluster.is(clusterKey, number);
+}
 
 /** Returns null if the file is damaged, unreadable or from a later version. */
 async function readOwners(file: string): Promise<Readonly<Record<string, FolderOwner>> | null> {
@@ -35,22 +48,28 @@ async function readOwners(file: string): Promise<Readonly<Record<string, FolderO
   return 'text' in read ? (fileSchema.safeParse(parseJsonOrUndefined(read.text)).data?.folders ?? null) : null;
 }
 
-/** @param isNamed - the user has named the folder for this cluster, which counts more than what is remembered */
-export function openFolderOwners(stateFolder: string, cluster: FolderOwner, isNamed: boolean): FolderOwners {
+/** A folder that the user has named for this cluster is its own, whatever is remembered. */
+export function openFolderOwners(
+  stateFolder: string,
+  cluster: OpenCluster,
+  { folderNamedFor, configuredContext }: Pick<Settings, 'folderNamedFor' | 'configuredContext'>,
+): FolderOwners {
   const file = path.join(stateFolder, 'folder-owners.json');
   return {
     async findOther(folder) {
-      if (isNamed) return null;
+      if (folderNamedFor === 'this cluster') return null;
       const owners = await readOwners(file);
       if (owners === null) return { unreadableFile: sanitizeLine(file) };
       const owner = owners[await realpath(folder)];
-      return owner && !isSameOwner(owner, cluster) ? { context: sanitizeLine(owner.context) } : null;
+      if (!owner) return folderNamedFor === 'another cluster' ? { context: sanitizeLine(configuredContext) } : null;
+      if (isOwner(owner, cluster)) return null;
+      return { context: sanitizeLine(owner.context), hasSameSecrets: owner.clusterKey === cluster.clusterKey };
     },
     async claim(folder) {
       const [owners, key] = await Promise.all([readOwners(file), realpath(folder)]);
-      if (owners === null || owners[key]) return;
+      if (owners === null || owners[key] || folderNamedFor === 'another cluster') return;
       await makePrivateFolder(stateFolder);
-      const text = `${JSON.stringify({ version: 1, folders: { ...owners, [key]: cluster } }, null, 2)}\n`;
+      const text = `${JSON.stringify({ version: 1, folders: { ...owners, [key]: ownerSchema.parse(cluster) } }, null, 2)}\n`;
       await replaceFileAtomically(file, (opened) => opened.writeFile(text));
     },
   };

@@ -5,9 +5,17 @@ import { findNamedTalosconfig, findTalosconfig, type TalosconfigSearch } from '.
 import { getDefaultLoadedConfig, type LoadedConfig, loadConfig } from './load.ts';
 import { cleanAddresses, findSimilarName, jumpDestinationPattern } from './names.ts';
 import { expandPath, expandProgramPath, type HostEnv } from './paths.ts';
+import { readTextFile } from './read-file.ts';
+import { assertIntendedCluster, describeContext } from './same-cluster.ts';
 import type { Config } from './schema.ts';
 import type { JumpHostSettings, Settings, SettingsFlags } from './settings.ts';
-import { parseContextNames, parseTalosconfigText, type RequestedContext, type Talosconfig } from './talosconfig.ts';
+import {
+  listClusterKeys,
+  parseContextNames,
+  parseTalosconfigText,
+  type RequestedContext,
+  type Talosconfig,
+} from './talosconfig.ts';
 
 /** Parses "user@host", "user@host:port" or "user@[::1]:port". An IPv6 address needs brackets to take a port. */
 function parseJumpDestination(jump: string): Pick<JumpHostSettings, 'destination' | 'port'> {
@@ -106,9 +114,12 @@ export async function resolveSettings(input: ResolveSettingsInput): Promise<Sett
   const { talosconfig, searched, jumpHost } = practice
     ? await readPracticeTalosconfig(input, config)
     : await readUserTalosconfig(input, config);
-  if (talosconfig && flags.ca !== undefined) assertSameCluster(talosconfig, flags.ca);
+  if (talosconfig) assertIntendedCluster(talosconfig, flags);
+  const configuredContext = getConfiguredContext(flags, config, talosconfig);
+  const isConfigured = !talosconfig || (await isConfiguredCluster(flags, config, talosconfig, configuredContext));
+  const ownConfig = isConfigured ? loaded : null;
   const marks = getContextOptions(config, talosconfig?.contextName ?? null);
-  const nodes = resolveNodeAddresses(flags, loaded, talosconfig);
+  const nodes = resolveNodeAddresses(flags, ownConfig, talosconfig);
   return {
     ...settingsFromConfig(loaded),
     warnings: [
@@ -120,13 +131,14 @@ export async function resolveSettings(input: ResolveSettingsInput): Promise<Sett
     jumpHost,
     talosconfig,
     context: talosconfig?.contextName ?? null,
-    endpoints: resolveEndpoints(flags, loaded, talosconfig),
+    configuredContext,
+    endpoints: resolveEndpoints(flags, ownConfig, talosconfig),
     ...nodes,
     talosctlPath:
       flags.talosctl === undefined
         ? config.talosctl.path
         : expandProgramPath(flags.talosctl, input.workingDirectory, input.homeDirectory),
-    ...resolveConfigDirectory(input, config, marks),
+    ...resolveConfigDirectory(input, config, marks, isConfigured),
     readOnly: (flags.readOnly ?? config.readOnly) || marks.readOnly,
     production: marks.production,
     roles: talosconfig?.roles ?? null,
@@ -135,13 +147,36 @@ export async function resolveSettings(input: ResolveSettingsInput): Promise<Sett
   };
 }
 
+/** It is the context that opens without `--context`, or the one that was typed together with the file. */
+function getConfiguredContext(flags: SettingsFlags, config: Config, talosconfig: Talosconfig | null): string {
+  const typed = flags.config === undefined ? undefined : flags.context;
+  return flags.configuredContext ?? config.context ?? typed ?? (talosconfig?.currentContext || flags.context) ?? '';
+}
+
+/** Whether config.json's `nodes`, `endpoints` and `configDirectory` were given for this cluster. */
+async function isConfiguredCluster(
+  flags: SettingsFlags,
+  config: Config,
+  { path, contextName, aliases, clusterKey }: Talosconfig,
+  configuredContext: string,
+): Promise<boolean> {
+  if (![contextName, ...aliases].includes(configuredContext)) return false;
+  if (flags.talosconfig === undefined || config.talosconfig === undefined || config.talosconfig === path) return true;
+  const named = await readTextFile(config.talosconfig);
+  const keys = named && 'text' in named ? listClusterKeys(named.text) : [];
+  return keys.length === 0 || keys.includes(clusterKey ?? '');
+}
+
 function resolveConfigDirectory(
   { flags, workingDirectory, homeDirectory }: ResolveSettingsInput,
   config: Config,
   own: ContextOptions,
-): Pick<Settings, 'configDirectory' | 'isFolderNamed'> {
+  isConfigured: boolean,
+): Pick<Settings, 'configDirectory' | 'folderNamedFor'> {
   const named = flags.folder ? expandPath(flags.folder, workingDirectory, homeDirectory) : own.configDirectory;
-  return named ? { configDirectory: named, isFolderNamed: true } : { configDirectory: config.configDirectory ?? null };
+  if (named) return { configDirectory: named, folderNamedFor: 'this cluster' };
+  const { configDirectory = null } = config;
+  return { configDirectory, ...(configDirectory !== null && !isConfigured && { folderNamedFor: 'another cluster' }) };
 }
 
 /** Restores "~/", which was expanded to the local home folder, because these programs run on the jump host. */
@@ -154,20 +189,6 @@ function toRemoteTalosctlPaths(
     return [minor, isInHome ? `~${path.slice(homeDirectory.length)}` : path];
   });
   return Object.fromEntries(entries);
-}
-
-const fingerprintPattern = /^[\da-f]{8,16}$/;
-
-/** @throws AppError `configuration` if a pasted command was meant for another cluster */
-function assertSameCluster(talosconfig: Talosconfig, fingerprint: string): void {
-  if (!fingerprintPattern.test(fingerprint))
-    throw new AppError('configuration', '--ca takes 8 to 16 hexadecimal digits.');
-  if (talosconfig.clusterKey?.startsWith(fingerprint)) return;
-  throw new AppError(
-    'configuration',
-    `This command is for another cluster than ${describeContext(talosconfig)}. Nothing was done.`,
-    'Run it in the terminal that showed it, or add that cluster’s --talosconfig and --context.',
-  );
 }
 
 interface LoadedTalosconfig extends Pick<Settings, 'talosconfig' | 'searched'> {
@@ -250,7 +271,11 @@ function getRequestedContext(flags: SettingsFlags, config: Config): RequestedCon
   return config.context === undefined ? null : { name: config.context, by: 'context in config.json' };
 }
 
-function resolveEndpoints(flags: SettingsFlags, loaded: LoadedConfig, talosconfig: Talosconfig | null): string[] {
+function resolveEndpoints(
+  flags: SettingsFlags,
+  loaded: LoadedConfig | null,
+  talosconfig: Talosconfig | null,
+): string[] {
   const configured = getConfiguredAddresses('endpoints', flags, loaded);
   if (configured) return configured;
   if (!talosconfig) return [];
@@ -269,7 +294,7 @@ function resolveEndpoints(flags: SettingsFlags, loaded: LoadedConfig, talosconfi
 
 function resolveNodeAddresses(
   flags: SettingsFlags,
-  loaded: LoadedConfig,
+  loaded: LoadedConfig | null,
   talosconfig: Talosconfig | null,
 ): Pick<Settings, 'nodes' | 'nodesFrom'> {
   const configured = getConfiguredAddresses('nodes', flags, loaded);
@@ -279,15 +304,14 @@ function resolveNodeAddresses(
   return { nodes, nodesFrom: 'talosconfig' };
 }
 
-/** Returns the addresses from the command line or else from config.json, or null if neither has any. */
-function getConfiguredAddresses(key: 'nodes' | 'endpoints', flags: SettingsFlags, { path, config }: LoadedConfig) {
-  if (flags.useTalosconfigAddresses) return null;
+/**
+ * Returns the addresses from the command line or else from config.json, or null if neither has any.
+ * @param loaded - null if its addresses are another cluster's
+ */
+function getConfiguredAddresses(key: 'nodes' | 'endpoints', flags: SettingsFlags, loaded: LoadedConfig | null) {
   if (flags[key]?.length) return cleanAddresses(flags[key], `--${key}`);
-  return config[key] ? cleanAddresses(config[key], `${key} in ${sanitizeLine(path ?? '')}`) : null;
-}
-
-function describeContext({ contextName, path }: Talosconfig): string {
-  return `the context ${sanitizeLine(contextName)} in ${sanitizeLine(path)}`;
+  const configured = loaded?.config[key];
+  return configured ? cleanAddresses(configured, `${key} in ${sanitizeLine(loaded.path ?? '')}`) : null;
 }
 
 /**

@@ -13,8 +13,10 @@ export interface SettingsFlags {
   readonly contextOrigin?: string | undefined;
   readonly nodes?: readonly string[] | undefined;
   readonly endpoints?: readonly string[] | undefined;
-  /** If true, the configured nodes and endpoints are ignored, because they belong to another context. */
-  readonly useTalosconfigAddresses?: boolean | undefined;
+  /** {@link Settings.configuredContext}, once it is known, so that it cannot change with the talosconfig. */
+  readonly configuredContext?: string | undefined;
+  /** The context as it was opened. It must still name that cluster. */
+  readonly opened?: Talosconfig | undefined;
   readonly talosctl?: string | undefined;
   readonly readOnly?: boolean | undefined;
   /** The value is "user@host[:port]", or "none" to connect directly. */
@@ -61,6 +63,8 @@ export interface Settings {
   readonly talosconfig: Talosconfig | null;
   /** The context to pass to `--context`, or null if there is no talosconfig. */
   readonly context: string | null;
+  /** The context that config.json's `nodes`, `endpoints` and `configDirectory` are for, or '' if there is none. */
+  readonly configuredContext: string;
   /** The values for `-e`. The list is empty only if `talosconfig` is null. */
   readonly endpoints: readonly string[];
   /** The values for `-n`. The cluster may report further nodes. */
@@ -92,8 +96,8 @@ export interface Settings {
     readonly releases: NonNullable<Config['upgrade']['releases']>;
   };
   readonly configDirectory: string | null;
-  /** The folder was named for this cluster: with `--folder`, or under `contexts`. */
-  readonly isFolderNamed?: true;
+  /** Whom the folder was named for: this cluster, with `--folder` or under `contexts`, or only `configuredContext`. */
+  readonly folderNamedFor?: 'this cluster' | 'another cluster';
   /** The program that prints the machine configuration of `{node}`, followed by its arguments. */
   readonly configCommand: readonly string[] | null;
   readonly notify: NotifySettings;

@@ -1,4 +1,5 @@
 import { createHash, X509Certificate } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import type { PlainObject } from '../domain/base/plain-object.ts';
 import { isPlainObject } from '../domain/base/plain-object.ts';
 import { describeYamlError } from '../text/decode.ts';
@@ -44,6 +45,12 @@ export interface Talosconfig {
   readonly contextName: string;
   /** All context names, in file order. They are not sanitised, so sanitise them before showing them. */
   readonly contextNames: readonly string[];
+  /** The file's current context, or '' if it has none. */
+  readonly currentContext: string;
+  /** The other contexts with this CA and these endpoints, such as those for other roles. */
+  readonly aliases: readonly string[];
+  /** Set if another context has this CA, but other endpoints. It may be another cluster with the same secrets. */
+  readonly hasTwinContext?: true;
   /** The addresses are as written in the context, so the caller must validate them. */
   readonly endpoints: readonly string[];
   readonly nodes: readonly string[];
@@ -51,8 +58,12 @@ export interface Talosconfig {
   readonly roles: readonly string[] | null;
   /** The certificate's expiry time in ms since the epoch, or null without a readable certificate. */
   readonly certificateNotAfter: number | null;
+  /** Set if the context has no `crt` at all. */
+  readonly lacksCertificate?: true;
   /** Set if the context signs its calls for Omni instead of using a certificate. */
   readonly isOmni?: true;
+  /** Omni's endpoint serves all its clusters, and this names one. */
+  readonly omniCluster?: string;
   /** A URL, which may contain a password, or "direct". talosctl reads it from 1.14 on. */
   readonly proxyUrl?: string;
   /** Distinguishes clusters with the same name (see `computeClusterKey`). It is null without a CA, as with Omni. */
@@ -106,15 +117,26 @@ function computeClusterKey(ca: string): string {
 
 /** The context's private `key` is never read. */
 function parseContext(value: unknown, keyPath: string) {
-  const { endpoints, target, nodes, auth, crt, ca, 'proxy-url': proxyUrl } = expectMapping(value ?? {}, keyPath);
+  const {
+    endpoints,
+    target,
+    nodes,
+    auth,
+    crt,
+    ca,
+    cluster,
+    'proxy-url': proxyUrl,
+  } = expectMapping(value ?? {}, keyPath);
   // An old talosconfig has a single `target`, which talosctl adds to the endpoints.
   const old = expectString(target ?? '', `${keyPath}.target`);
   return {
     endpoints: [...expectStringList(endpoints ?? [], `${keyPath}.endpoints`), ...(old === '' ? [] : [old])],
     nodes: expectStringList(nodes ?? [], `${keyPath}.nodes`),
     crt: typeof crt === 'string' ? crt : null,
+    ...(typeof crt !== 'string' && { lacksCertificate: true as const }),
     ...(typeof proxyUrl === 'string' && proxyUrl !== '' && { proxyUrl }),
     ...(typeof auth === 'object' && auth !== null && 'siderov1' in auth && { isOmni: true as const }),
+    ...(typeof cluster === 'string' && cluster !== '' && { omniCluster: cluster }),
     clusterKey: typeof ca === 'string' && ca !== '' ? computeClusterKey(ca) : null,
   };
 }
@@ -134,7 +156,26 @@ export function parseTalosconfigText(path: string, source: string, choice: Reque
   assertValidContextName(name, by);
   const { crt, ...context } = withShapeErrorMessage(path, () => parseContext(contexts.get(name), `contexts.${name}`));
   const { roles, notAfter } = parseClientCertificate(crt);
-  return { path, contextName: name, contextNames, ...context, roles, certificateNotAfter: notAfter };
+  const names = { contextName: name, contextNames, currentContext: current, ...findRelatedContexts(contexts, name) };
+  return { path, ...names, ...context, roles, certificateNotAfter: notAfter };
+}
+
+/** The other contexts are not validated, because a fault in one of them must not keep this one from opening. */
+function findRelatedContexts(
+  contexts: ReadonlyMap<string, unknown>,
+  name: string,
+): Pick<Talosconfig, 'aliases' | 'hasTwinContext'> {
+  const getField = (context: string, field: string): unknown => {
+    const fields = contexts.get(context);
+    return isPlainObject(fields) ? fields[field] : undefined;
+  };
+  const hasSame = (field: string, other: string): boolean =>
+    isDeepStrictEqual(getField(other, field), getField(name, field));
+  const related = [...contexts.keys()].filter(
+    (other) => other !== name && getField(name, 'ca') && hasSame('ca', other),
+  );
+  const aliases = related.filter((other) => hasSame('endpoints', other) && hasSame('proxy-url', other));
+  return { aliases, ...(aliases.length < related.length && { hasTwinContext: true }) };
 }
 
 /** Returns the context's CA certificate as base64-encoded PEM, or null if it has none. */
@@ -142,6 +183,13 @@ export function getContextCa(source: string, context: string): string | null {
   const document = parseYamlDocument(source);
   const ca = document.errors.length > 0 ? null : document.getIn(['contexts', context, 'ca']);
   return typeof ca === 'string' ? ca.trim() : null;
+}
+
+/** Returns the key of each context's CA. The list is empty if the text cannot be parsed as a talosconfig. */
+export function listClusterKeys(source: string): readonly string[] {
+  const document = parseYamlDocument(source);
+  const authorities = (parseContextNames(source) ?? []).map((name) => document.getIn(['contexts', name, 'ca']));
+  return authorities.filter((ca) => typeof ca === 'string').map(computeClusterKey);
 }
 
 /** Returns null if the text cannot be parsed as a talosconfig. */

@@ -1,12 +1,14 @@
 import { parse, stringify } from 'yaml';
+import { joinFirst } from '../domain/base/count-text.ts';
 import { keyLabel } from '../domain/base/custom-keys.ts';
 import { isPlainObject, type PlainObject } from '../domain/base/plain-object.ts';
 import { getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import { buildFixPatch, type ConfigDifference } from '../domain/drift/difference.ts';
 import type { FolderFileError, PartialReadReason } from '../domain/drift/drift-state.ts';
+import { findMachinesByName } from '../domain/drift/match-nodes.ts';
 import { isUnknownKindError } from '../talosctl/validate-configuration.ts';
 import type { ParsedFile } from './list-files.ts';
-import { matchesNodeNameOrAddress, type RunningNode } from './running-cluster.ts';
+import { listUniqueNames, type RunningNode } from './running-cluster.ts';
 
 export type PatchTarget = 'all' | 'controlplane' | 'worker' | { readonly node: string };
 
@@ -58,14 +60,35 @@ export const createUnknownTargetError = (file: string): FolderFileError => ({
   next: 'Rename it, or move it out of patches/.',
 });
 
-const isForNode = ({ target }: PatchFile, node: RunningNode): boolean =>
-  typeof target === 'object' && matchesNodeNameOrAddress(node, target.node);
+/** A patch that is not for a single machine has none. */
+const findNamedNodes = ({ target }: PatchFile, nodes: readonly RunningNode[]): readonly RunningNode[] =>
+  typeof target === 'object' ? findMachinesByName(nodes, target.node) : [];
 
-/** Returns the node's patches in the order applied: those for all nodes, those for its role, then its own. */
-export function listPatchesForNode(patches: readonly PatchFile[], node: RunningNode): readonly PatchFile[] {
+/** Explains that one of a node's patches names a machine by a name that several have, or returns null. */
+export function describeAmbiguousPatch(own: readonly PatchFile[], nodes: readonly RunningNode[]): string | null {
+  for (const patch of own) {
+    const found = findNamedNodes(patch, nodes);
+    if (found.length < 2) continue;
+    const names = joinFirst(listUniqueNames(found, nodes), 3);
+    return `${patch.file} is for a name that several machines have: use ${names} instead`;
+  }
+  return null;
+}
+
+/**
+ * Returns the node's patches in the order applied: those for all nodes, those for its role, then its own.
+ * @param nodes - the cluster, in which another machine may have the better claim to a name
+ */
+export function listPatchesForNode(
+  patches: readonly PatchFile[],
+  node: RunningNode,
+  nodes: readonly RunningNode[] = [node],
+): readonly PatchFile[] {
+  const isForNode = (patch: PatchFile): boolean =>
+    findNamedNodes(patch, [node]).length > 0 && findNamedNodes(patch, nodes).includes(node);
   const withTarget = (requested: PatchTarget | null): readonly PatchFile[] =>
     patches.filter(({ target }) => target === requested);
-  const own = [...withTarget('all'), ...withTarget(node.role), ...patches.filter((patch) => isForNode(patch, node))];
+  const own = [...withTarget('all'), ...withTarget(node.role), ...patches.filter(isForNode)];
   return own.sort((one, other) => (one.rank ?? 0) - (other.rank ?? 0));
 }
 
@@ -74,7 +97,7 @@ export const findOrphanedPatches = (
   patches: readonly PatchFile[],
   nodes: readonly RunningNode[],
 ): readonly PatchFile[] =>
-  patches.filter((patch) => typeof patch.target === 'object' && !nodes.some((node) => isForNode(patch, node)));
+  patches.filter((patch) => typeof patch.target === 'object' && findNamedNodes(patch, nodes).length === 0);
 
 /** For example, "/machine/nodeLabels/a~1b" refers to the label "a/b". */
 const parseJsonPointer = (pointer: string): readonly string[] =>

@@ -40,6 +40,7 @@ import {
   type SecretsResult,
 } from './patch-folder.ts';
 import {
+  describeAmbiguousPatch,
   findOrphanedPatches,
   findRefusedPatch,
   listPatchesForNode,
@@ -292,12 +293,14 @@ export async function renderPatchFolder(
   async function renderNode(node: RunningNode): Promise<NodeRenderResult | null> {
     const { address, role } = node;
     if (role === null) return null;
-    const own = listPatchesForNode(patches, node);
+    const own = listPatchesForNode(patches, node, cluster.nodes);
     const identity = {
       file: own.at(-1)?.file ?? folder.secrets.file,
       addresses: [address],
       locate: (difference: ConfigDifference) => locateDifference(folder, own, difference),
     };
+    const problem = describeAmbiguousPatch(own, cluster.nodes);
+    if (problem !== null) return { entry: createEmptyEntry({ ...identity, problem }), refused: null };
     const toPartial: NodeRenderJob['toPartial'] = (subset, missing, refused) =>
       createEmptyEntry({ ...identity, ...buildPartialConfig(folder, node, subset, refused), missing });
     const missing = findPatchBlocker(folder, own);

@@ -1,5 +1,5 @@
 import type { ConfigDocument } from '../domain/drift/difference.ts';
-import { getShortHostname } from '../domain/drift/match-nodes.ts';
+import { findMachinesByName, getUniqueNodeName } from '../domain/drift/match-nodes.ts';
 import type { Labels } from '../domain/kubernetes/label-selector.ts';
 
 export interface RunningNode {
@@ -34,13 +34,13 @@ export interface RunningCluster {
   readFromNodes?(signal: AbortSignal): Promise<ReadonlyMap<string, readonly ConfigDocument[]>>;
 }
 
-/** Returns the name by which patches and config.json refer to the node. */
-export const getShortNodeName = ({ hostname, address }: RunningNode): string =>
-  hostname === null ? address : getShortHostname(hostname);
+/** Returns the names by which patches and config.json refer to these nodes. Each means one of `all` and no other. */
+export const listUniqueNames = (chosen: readonly RunningNode[], all: readonly RunningNode[]): readonly string[] =>
+  chosen.map((node) => getUniqueNodeName(node, all));
 
-/** Returns true if a file or patch with this name is for the node. */
-export const matchesNodeNameOrAddress = ({ hostname, address }: RunningNode, name: string): boolean =>
-  name === address || (hostname !== null && [getShortHostname(hostname), hostname].includes(name.toLowerCase()));
+/** Returns true if a file or patch with this name may be for the node, judging by that node alone. */
+export const matchesNodeNameOrAddress = (node: RunningNode, name: string): boolean =>
+  findMachinesByName([node], name).length > 0;
 
 /** `talosctl gen config` needs these values besides secrets and patches, because its defaults only suit a new cluster. */
 export interface GenConfigInputs {

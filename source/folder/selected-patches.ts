@@ -4,7 +4,7 @@ import { isNodeSelector, selectByLabels } from '../domain/cluster/inventory/sele
 import type { NodesByPatch, PatchNodes } from '../domain/drift/assignment.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { getShortNodeName, type LabelledRunningNode, type RunningCluster } from './running-cluster.ts';
+import { type LabelledRunningNode, listUniqueNames, type RunningCluster } from './running-cluster.ts';
 
 /* `configPatches` may choose a patch's nodes by their labels. */
 
@@ -29,7 +29,7 @@ function expandSelectors(answers: NodesByPatch, nodes: readonly LabelledRunningN
     if (matches === null) return [word];
     if ('problem' in matches)
       throw new AppError('configuration', sanitizeLine(`configPatches, ${file}: ${matches.problem}`));
-    return matches.map(getShortNodeName);
+    return listUniqueNames(matches, nodes);
   }
   return Object.fromEntries(
     Object.entries(answers).map(([file, words]) => [

@@ -7,7 +7,7 @@ import {
 } from '../config/find-talosconfig.ts';
 import { getHostEnv, getStateFolder, type HostEnv } from '../config/paths.ts';
 import { resolveSettings } from '../config/resolve.ts';
-import type { Settings } from '../config/settings.ts';
+import type { Settings, SettingsFlags } from '../config/settings.ts';
 import { isIpAddress, toCanonicalHost } from '../domain/base/address.ts';
 import { setCustomKeys } from '../domain/base/custom-keys.ts';
 import type { Failure } from '../domain/base/failure.ts';
@@ -19,7 +19,8 @@ import { getSearchedPathsIfMissing, isInstalled } from '../talosctl/find-program
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { PracticeFaults } from '../ui/core/screen.ts';
 import { type CommandLines, createCommandLines } from './command-lines.ts';
-import { getContextFlags, type StartupOptions, withPinnedContext } from './contexts/other-contexts.ts';
+import { type ClusterIdentity, identifyCluster } from './contexts/identity.ts';
+import { getContextFlags, withPinnedContext } from './contexts/other-contexts.ts';
 import { type JumpSetup, resolveJumpSetup, type SetupTerminal, unattendedTerminal } from './jump/jump-setup.ts';
 import type { ResolvedSettings } from './machine-names.ts';
 import type { DemoChoice, ProgramOptions } from './program-options.ts';
@@ -34,8 +35,10 @@ export interface OtherContexts {
   open(context: string, how?: 'unattended'): Promise<ClusterSetup>;
 }
 
-/** Holds everything needed to make requests: which cluster to contact, and with which program. */
+/** One cluster: who it is, its settings, and how to reach it. A view or a command keeps one for its whole life. */
 export interface ClusterSetup {
+  /** A practice cluster has none, and neither has a context without a CA. */
+  readonly identity?: ClusterIdentity | undefined;
   /** A practice cluster's graphs begin with this. */
   readonly recallLoad?: () => ClusterMeters;
   /** Host names in these settings have been replaced with addresses. */
@@ -50,7 +53,7 @@ export interface ClusterSetup {
   readonly openLink: JumpSetup['openLink'];
   /** A new cluster is added to this talosconfig. */
   readonly ownTalosconfig: string;
-  /** Resolves the settings again after the talosconfig has changed, keeping its path and the context in use. */
+  /** Resolves the settings again after the talosconfig has changed. Throws an AppError if it has another CA. */
   readonly settleAgain: () => Promise<Settings>;
   /** Await this before any request to Kubernetes, because the practice cluster's API only starts then. */
   readonly beforeKubernetes: () => Promise<void>;
@@ -95,7 +98,7 @@ export async function resolveClusterSetup(
   const options = hasSelector ? { ...typed, flags: otherFlags } : typed;
   const setup =
     demo === null
-      ? await resolveRealCluster(options, places, options.isUnattended ? unattendedTerminal : terminal, null)
+      ? await resolveRealCluster(options, places, options.isOneOfSeveral ? unattendedTerminal : terminal, null)
       : // The simulator is imported lazily, because a real cluster does not need it.
         await (await import('./practice/practice-setup.ts')).createPracticeSetup(options, demo, places);
   // Key bindings are set for CLI commands too, because their output mentions keys of the live view.
@@ -113,20 +116,23 @@ export async function resolveClusterSetup(
 async function resolveNodeAddresses(
   settings: Settings,
   transport: Transport,
-  places: HostEnv,
+  stateFolder: string,
 ): Promise<ResolvedSettings> {
   if (settings.nodes.every((node) => isIpAddress(toCanonicalHost(node)))) return { settings, typedNames: new Map() };
   const { resolveNodeAddresses } = await import('./machine-names.ts');
-  const remembered = readRememberedCluster(getStateFolder(places), settings).nodes;
+  const remembered = readRememberedCluster(stateFolder, settings).nodes;
   return resolveNodeAddresses({ settings, transport, remembered });
 }
 
-/** @param origin - the options that the program started with; null unless another context is being opened */
+/**
+ * Builds every real cluster's setup, whether it comes from the start, from `--context a,b` or from a switch.
+ * @param origin - the pinned flags of the first cluster; null unless another context is being opened
+ */
 async function resolveRealCluster(
   options: ProgramOptions,
   places: HostEnv,
   terminal: SetupTerminal,
-  origin: StartupOptions | null,
+  origin: SettingsFlags | null,
 ): Promise<ClusterSetup> {
   const { flags } = options;
   const newTalosconfig = options.createsTalosconfig && getExplicitTalosconfigPath(places, flags.talosconfig);
@@ -149,10 +155,14 @@ async function resolveRealCluster(
     flags,
     places,
   });
-  const first = origin ?? { flags, context: typed.context };
+  const pinned = withPinnedContext(flags, typed);
+  const first = origin ?? pinned;
   const close = (): void | Promise<void> => transport.link?.close();
-  const { settings, typedNames } = await resolveNodeAddresses(typed, transport, places);
+  const identity = await identifyCluster(typed, transport, getStateFolder(places));
+  const stateFolder = identity?.stateFolder ?? getStateFolder(places);
+  const { settings, typedNames } = await resolveNodeAddresses(typed, transport, stateFolder);
   return {
+    identity,
     settings,
     typedNames,
     transport,
@@ -160,18 +170,17 @@ async function resolveRealCluster(
     program,
     openLink,
     ownTalosconfig: settings.talosconfig?.path ?? newTalosconfig ?? getDefaultTalosconfigPath(places),
-    settleAgain: async () =>
-      (await resolveNodeAddresses(await settle(withPinnedContext(flags, settings)), transport, places)).settings,
+    settleAgain: async () => (await resolveNodeAddresses(await settle(pinned), transport, stateFolder)).settings,
     beforeKubernetes: async () => {},
     faults: null,
-    stateFolder: getStateFolder(places),
+    stateFolder,
     practiceFingerprint: null,
     practiceConfiguration: null,
     reopen: () => resolveRealCluster(options, places, terminal, origin),
     others: {
-      resolve: (context) => resolveSettings({ ...places, flags: getContextFlags(first, settings, context) }),
+      resolve: (context) => resolveSettings({ ...places, flags: getContextFlags(first, context) }),
       open(context, how) {
-        const other = { ...options, flags: getContextFlags(first, settings, context) };
+        const other = { ...options, flags: getContextFlags(first, context) };
         return resolveRealCluster(other, places, how ? unattendedTerminal : terminal, first);
       },
     },

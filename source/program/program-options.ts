@@ -25,8 +25,8 @@ export interface ProgramOptions {
   readonly createsTalosconfig?: true;
   /** Set if `--context` names several. `flags.context` is then the first. */
   readonly contexts?: readonly string[];
-  /** Nobody can type a password or answer a question for this cluster. */
-  readonly isUnattended?: true;
+  /** Other clusters are read beside this one, so its warnings name it, and nobody can type a password for it. */
+  readonly isOneOfSeveral?: true;
 }
 
 /** Holds the command-line options that select nodes, by name or address. */

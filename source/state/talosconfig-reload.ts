@@ -28,7 +28,6 @@ export function applyReloadedTalosconfig(state: ClusterState, reloaded: Reloaded
     roles,
     certificateNotAfter,
     accessFailure: null,
-    reloadFailure: null,
     nodes: withAddedNodes(state, nodes, source),
   };
 }

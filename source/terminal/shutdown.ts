@@ -1,4 +1,5 @@
 import { constants } from 'node:os';
+import { type AppError, exitCodes, formatAppError } from '../text/errors.ts';
 import { sanitizeText } from '../text/sanitize.ts';
 
 export type ShutdownReason =
@@ -33,6 +34,8 @@ interface LastWait {
 
 /** What works on a cluster, and may have something to finish there. */
 interface Worker {
+  /** Resolves if its talosconfig comes to name another cluster, which ends the program. */
+  readonly replaced?: Promise<AppError>;
   endWork(): Promise<LastWait | null>;
   stop(): Promise<void>;
 }
@@ -155,8 +158,12 @@ export function createShutdown(effects: ShutdownEffects): Shutdown {
 
   return {
     onCleanUp: (phase, run) => cleanUps.push({ phase, run }),
-    stopOnExit: (engine) =>
-      cleanUps.push({ phase: 'work', run: () => endWork(engine) }, { phase: 'processes', run: engine.stop }),
+    stopOnExit(engine) {
+      cleanUps.push({ phase: 'work', run: () => endWork(engine) }, { phase: 'processes', run: engine.stop });
+      void engine.replaced?.then((error) =>
+        begin({ kind: 'quit', exitCode: exitCodes.usage, message: formatAppError(error) }),
+      );
+    },
     startScope() {
       const from = cleanUps.length;
       return async () => {

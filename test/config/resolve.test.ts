@@ -28,6 +28,7 @@ describe('resolveSettings', () => {
         "configCommand": null,
         "configDirectory": null,
         "configFile": null,
+        "configuredContext": "homelab",
         "context": "homelab",
         "doctor": {
           "muted": [],
@@ -87,6 +88,7 @@ describe('resolveSettings', () => {
           },
         ],
         "talosconfig": {
+          "aliases": [],
           "certificateNotAfter": 4891363200000,
           "clusterKey": null,
           "contextName": "homelab",
@@ -98,6 +100,7 @@ describe('resolveSettings', () => {
             "without-endpoints",
             "hostile",
           ],
+          "currentContext": "homelab",
           "endpoints": [
             "192.168.1.101",
             "192.168.1.102",

@@ -25,6 +25,8 @@ describe('readTalosconfig', () => {
   it("reads the current context, with its certificate's roles and expiry", () => {
     expect(read(source)).toEqual({
       path: '/talosconfig',
+      currentContext: 'homelab',
+      aliases: [],
       clusterKey: null,
       contextName: 'homelab',
       contextNames: ['homelab', 'expired', 'several-roles', 'garbled', 'without-endpoints', 'hostile'],

@@ -19,6 +19,8 @@ export function commandLinesFor(identity: TalosctlIdentity): CommandLines {
     path: identity.talosconfig,
     contextName: identity.context,
     contextNames: [identity.context],
+    currentContext: identity.context,
+    aliases: [],
     endpoints: [],
     nodes: [],
     roles: null,

@@ -40,6 +40,8 @@ function open({
     path: identity.talosconfig,
     contextName: identity.context,
     contextNames,
+    currentContext: '',
+    aliases: [],
     endpoints,
     nodes: [],
     roles: null,

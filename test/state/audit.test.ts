@@ -52,6 +52,16 @@ describe('the audit log', () => {
     expect(changes().map((one) => one.kind === 'upgrade' && one.fromVersion)).toEqual([wanted]);
   });
 
+  it('finds a cluster’s changes behind any number of another’s', () => {
+    const line = (clusterKey: string, node: string) =>
+      `${JSON.stringify({ at: '2026-11-23T04:20:00.000Z', ...entry, node, clusterKey, outcome: 'begun' })}\n`;
+    mkdirSync(path.dirname(file()));
+    const own = 'aaaaaaaaaaaaaaaa';
+    const busy = line('bbbbbbbbbbbbbbbb', '10.0.9.1').repeat(5000);
+    appendFileSync(file(), [line(own, '10.0.0.1'), line(own, '10.0.0.2'), busy, line(own, '10.0.0.3')].join(''));
+    expect(changes(own).map(({ node }) => node)).toEqual(['10.0.0.1', '10.0.0.2', '10.0.0.3']);
+  });
+
   it('reads as empty if its path is a directory', () => {
     mkdirSync(path.join(file(), 'inner'), { recursive: true });
     expect(changes()).toEqual([]);

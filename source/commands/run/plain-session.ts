@@ -1,6 +1,7 @@
 import { openPlan } from '../../domain/advice/steps.ts';
 import { getKubeUpgrade } from '../../domain/run/machine/transitions.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
+import { hasOtherContexts } from '../../program/contexts/other-contexts.ts';
 import { createFolderOpener } from '../../program/drift/drift.ts';
 import { type Engine, startEngine } from '../../program/engine.ts';
 import type { UpgradeArgs } from '../../program/program-options.ts';
@@ -47,6 +48,7 @@ async function startSessionNotifications(
     {
       settings: setup.settings.notify,
       isPractice: setup.faults !== null,
+      hasOtherContexts: hasOtherContexts(setup.settings),
       cluster: engine.store,
       incidents: engine.incidents,
       run: opened.upgrade.run,

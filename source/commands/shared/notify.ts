@@ -1,5 +1,6 @@
 import type { NotifySettings } from '../../config/settings.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
+import { withoutRolePrefix } from '../../domain/cluster/etcd/snapshot-names.ts';
 import { toNotificationTiming } from '../../domain/incidents/decide-message.ts';
 import { openOwnLog, openSharedLog } from '../../state/incidents/delivery-logs.ts';
 import type { IncidentKeeper } from '../../state/incidents/incident-keeper.ts';
@@ -15,6 +16,8 @@ import { describeFailedDelivery, listReceivers, type NotifierOptions, type Recei
 export interface StartNotifyingOptions extends Pick<NotifierOptions, 'write'>, Omit<OwnWorkOptions, 'now'> {
   readonly settings: NotifySettings;
   readonly isPractice: boolean;
+  /** Their clusters may have the same name, so the context is named too. */
+  readonly hasOtherContexts?: boolean;
   readonly cluster: ClusterStore;
   readonly incidents: IncidentKeeper;
   /** Returns when the user last typed something, on the monotonic clock. */
@@ -52,7 +55,9 @@ export function startNotifying(
 
   function withClusterName(text: string): string {
     const { clusterName, context } = cluster.getState();
-    return `${options.isPractice ? 'PRACTICE ' : ''}Talos ${getLastValue(clusterName) ?? context}: ${text}`;
+    const name = getLastValue(clusterName) ?? context;
+    const namesContext = options.hasOtherContexts && ![context, withoutRolePrefix(context)].includes(name);
+    return `${options.isPractice ? 'PRACTICE ' : ''}Talos ${name}${namesContext ? ` (${context})` : ''}: ${text}`;
   }
 
   async function deliver(receiver: Receiver, text: string, isRetry: boolean): Promise<boolean> {

@@ -11,7 +11,7 @@ import type { ProgramOptions } from '../../program/program-options.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { explainError } from '../../text/file-text.ts';
-import { sanitizeText } from '../../text/sanitize.ts';
+import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
 import { createSetupTerminal } from './setup-terminal.ts';
 
 export interface CommandOutput {
@@ -34,6 +34,10 @@ export function printWarning(text: string): void {
   process.stderr.write(`talos-tui: ${sanitizeText(text)}\n`);
 }
 
+/** Beside other clusters, each line starts with its context. */
+export const getContextPrefix = ({ isOneOfSeveral, flags }: ProgramOptions): string =>
+  isOneOfSeveral ? `${sanitizeLine(flags.context ?? '')}: ` : '';
+
 /**
  * Loads the cluster setup and prints its warnings. `missing` is set and printed if talosctl cannot start.
  * @throws AppError `configuration` if there is no talosconfig, or `jump-host` if the first connection fails (unlike the
@@ -51,7 +55,8 @@ export async function loadCommandSetup(
   if (missing?.kind === 'configuration') {
     throw new AppError('configuration', formatMissingPrerequisite(missing).join('\n'), practiceClusterHint);
   }
-  for (const warning of listStartupWarnings(setup.settings, Date.now())) printWarning(warning);
+  for (const warning of listStartupWarnings(setup.settings, Date.now()))
+    printWarning(getContextPrefix(program) + warning);
   if (missing) printWarning([...formatMissingPrerequisite(missing), practiceClusterHint].join('\n'));
   return { setup, missing };
 }

@@ -3,6 +3,7 @@ import { setTimeout as delay, setImmediate } from 'node:timers/promises';
 import { getHostEnv } from '../../config/paths.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import type { ContextOptions } from '../../program/contexts/contexts.ts';
+import { hasOtherContexts } from '../../program/contexts/other-contexts.ts';
 import type { Engine } from '../../program/engine.ts';
 import { prefetchStartupCalls, type StartupPrefetch } from '../../program/first-calls.ts';
 import { offerLogins } from '../../program/jump/log-in.ts';
@@ -38,6 +39,7 @@ async function startNotifications(
   const options: StartNotifyingOptions = {
     settings: setup.settings.notify,
     isPractice: setup.faults !== null,
+    hasOtherContexts: hasOtherContexts(setup.settings),
     cluster: engine.store,
     incidents: engine.incidents,
     run,

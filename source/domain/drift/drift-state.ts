@@ -46,7 +46,8 @@ export interface PartialReadReason {
 }
 
 /** The context of the cluster that a folder was first applied to, or the file that should tell it. */
-export type OtherOwner = { readonly context: string } | { readonly unreadableFile: string };
+export type OtherOwner =
+  { readonly context: string; readonly hasSameSecrets?: boolean } | { readonly unreadableFile: string };
 
 /** The folder's machine configuration for one node. It contains secrets, so it is compared but never shown. */
 export interface FolderConfig extends FolderConfigEntry {
@@ -221,7 +222,8 @@ export function findDifferenceLocation(
 /** Returns a short label such as "in sync", "3 differences" or "staged", or null while the node is being read. */
 export function formatComparison(comparison: NodeComparison | undefined): string | null {
   if (comparison === undefined || comparison.kind === 'reading') return null;
-  if (comparison.kind === 'ambiguous') return `${comparison.files.length} files`;
+  if (comparison.kind === 'ambiguous')
+    return comparison.files.length === 1 ? 'shared name' : `${comparison.files.length} files`;
   const status = getDriftStatus(comparison);
   if (status === 'not read') return 'unknown';
   if (status === 'in step') return 'in sync';

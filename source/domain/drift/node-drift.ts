@@ -1,5 +1,5 @@
 import { findSchematicId, parseImage } from '../talos/image-reference.ts';
-import { listPlaces } from '../talos/setting-places.ts';
+import { listPlaces, type SettingPlace } from '../talos/setting-places.ts';
 import { compareConfigurations } from './compare.ts';
 import { getConfigFacts, getDocumentValue } from './configuration-facts.ts';
 import type { ConfigDifference, ConfigDocument } from './difference.ts';
@@ -18,30 +18,31 @@ export interface NodeConfiguration {
   readonly text?: string;
 }
 
-/** All machines of a cluster share these values. The paths cover both the legacy and the new format. */
-const clusterIdentityPaths: readonly (readonly (readonly [kind: string, ...path: string[]])[])[] = [
-  listPlaces('clusterId').map(({ kind, path }) => [kind, ...path]),
-  [['v1alpha1', 'machine', 'ca', 'crt']],
-];
+/** All machines of a cluster share these values. The places cover both the legacy and the new format. */
+const secretPlaces = [listPlaces('clusterId'), [{ kind: 'v1alpha1', path: ['machine', 'ca', 'crt'] }]];
+const namePlaces = [listPlaces('clusterName'), listPlaces('endpoint')];
 
 /**
  * Compares the cluster ID and the Talos CA, and returns null if neither is in both configurations. One match is enough,
- * because the CA may have been rotated, or the cluster recreated from old secrets with a new ID.
+ * because the CA may have been rotated, or the cluster recreated from old secrets with a new ID. But with another name
+ * and another endpoint, it is another cluster that was made from the same secrets.
  */
 export function isSameCluster(
   folder: readonly ConfigDocument[],
   node: readonly ConfigDocument[],
   publicKeyOf: PublicKeyGetter,
 ): boolean | null {
-  const matches = clusterIdentityPaths.flatMap((paths) => {
-    const [one, other] = [folder, node].map((documents) =>
-      paths
-        .map(([kind, ...path]) => getDocumentValue(documents, kind, ...path))
+  function compare(places: readonly SettingPlace[]): boolean | null {
+    const [wanted, running] = [folder, node].map((documents) =>
+      places
+        .map(({ kind, path }) => getDocumentValue(documents, kind, ...path))
         .find((value) => typeof value === 'string' && value !== '' && !isValuePlaceholder(value)),
     );
-    return one === undefined || other === undefined ? [] : [isSameTalosValue(one, other, publicKeyOf)];
-  });
-  return matches.length === 0 ? null : matches.includes(true);
+    return wanted === undefined || running === undefined ? null : isSameTalosValue(wanted, running, publicKeyOf);
+  }
+  const matches = secretPlaces.map(compare);
+  if (matches.every((isSame) => isSame === null)) return null;
+  return matches.includes(true) && !namePlaces.every((places) => compare(places) === false);
 }
 
 /** Before Talos 1.10, a node has only the active configuration. */

@@ -10,6 +10,7 @@ import type {
   FolderReading,
   PartialReadReason,
 } from '../../domain/drift/drift-state.ts';
+import { findMachinesByName } from '../../domain/drift/match-nodes.ts';
 import { listDeletions, withPlaceholderFields } from '../../domain/drift/merge-patches.ts';
 import type { SourceLocator } from '../cluster-values.ts';
 import {
@@ -43,10 +44,6 @@ const createDifferenceLocator =
     return locateInPatches(node.layers, difference) ?? (subject && node.own[subject]) ?? node.place;
   };
 
-/** Strips the domain, unless the node is named by its IP address. */
-const getShortHostname = ({ name }: ToolFolderNode): string =>
-  /^[\d.]+$|:/.test(name) ? name : (name.split('.', 1)[0] ?? '');
-
 /** Keeps only the values that certainly apply, because an unreadable patch may override earlier ones. */
 const getCertainLayers = ({ layers }: ToolFolderNode): FolderConfig['layers'] =>
   layers.map(({ documents }, index) =>
@@ -65,13 +62,12 @@ function findRunningNode(
 ): RunningNode | undefined {
   if (node.isForRole) return undefined;
   const others = form.nodes.filter((one) => one !== node);
-  return (
-    running.find((one) => matchesNodeNameOrAddress(one, getShortHostname(node))) ??
-    running.find(
-      ({ address, addresses = [], ...one }) =>
-        node.addresses.some((own) => own === address || addresses.includes(own)) &&
-        !others.some((other) => matchesNodeNameOrAddress({ address, ...one }, getShortHostname(other))),
-    )
+  const named = findMachinesByName(running, node.name);
+  if (named.length === 1) return named[0];
+  return (named.length > 0 ? named : running).find(
+    (machine) =>
+      node.addresses.some((own) => own === machine.address || machine.addresses?.includes(own)) &&
+      (named.length > 0 || !others.some((other) => findMachinesByName(running, other.name).includes(machine))),
   );
 }
 
@@ -81,8 +77,7 @@ const findNodeOutput = (node: ToolFolderNode, outputs: readonly RenderOutput[]):
 
 function listRenamedNodeNotes(node: ToolFolderNode, { hostname, address }: RunningNode): readonly FolderNote[] {
   if (node.isNameHidden) return [];
-  if (hostname === null || matchesNodeNameOrAddress({ hostname, address, role: null }, getShortHostname(node)))
-    return [];
+  if (hostname === null || matchesNodeNameOrAddress({ hostname, address, role: null }, node.name)) return [];
   return [
     {
       ...node.place,

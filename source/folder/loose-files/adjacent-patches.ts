@@ -1,10 +1,9 @@
 import { isGuessedAssignment } from '../../domain/drift/assignment.ts';
 import type { FolderConfig, FolderFileError } from '../../domain/drift/drift-state.ts';
-import { matchConfigsToNodes } from '../../domain/drift/match-nodes.ts';
+import { findMachinesByName, matchConfigsToNodes } from '../../domain/drift/match-nodes.ts';
 import { type FolderEntries, withAdjacentPatches } from '../complete-configs.ts';
 import { toFileWithProblem } from '../patch-folder.ts';
 import { isParsedFile } from '../read-files.ts';
-import { matchesNodeNameOrAddress } from '../running-cluster.ts';
 import type { FolderContents } from './find-patches.ts';
 import { type LooseFilesOptions, resolveAssignments } from './read-loose-files.ts';
 
@@ -44,7 +43,9 @@ export async function applyAdjacentPatches(
       const targets = known.find((one) => one.file === file)?.nodes;
       if (typeof targets === 'string') return targets === 'all' || targets === entry.role;
       const node = nodeByEntry.get(entry);
-      return node && targets?.some((name) => matchesNodeNameOrAddress(node, name));
+      if (!node || !targets) return undefined;
+      const fitting = targets.map((name) => findMachinesByName(nodes, name)).filter((found) => found.includes(node));
+      return fitting.some((found) => found.length > 1) ? undefined : fitting.length > 0;
     },
     (file) => options.answers[file]?.length === 0,
   );

@@ -4,11 +4,11 @@ import type { AssignmentSource, NodesByPatch, PatchAssignment, PatchNodes } from
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
 import type { ConfigDocument } from '../../domain/drift/difference.ts';
-import { getShortHostname } from '../../domain/drift/match-nodes.ts';
+import { findMachinesByName, getShortHostname } from '../../domain/drift/match-nodes.ts';
 import { withPatchLayers } from '../../domain/drift/merge-patches.ts';
 import type { ParsedFile } from '../list-files.ts';
 import { parsePatchTarget } from '../patches.ts';
-import { getShortNodeName, matchesNodeNameOrAddress, type RunningNode } from '../running-cluster.ts';
+import { listUniqueNames, type RunningNode } from '../running-cluster.ts';
 import { withoutSopsMetadata } from '../sops.ts';
 import type { ScriptPatchCommand } from './recipes.ts';
 
@@ -48,16 +48,16 @@ const filterByAddress = (nodes: readonly RunningNode[], wanted: readonly string[
 /** Matches a patch to one node if it sets that node's host name or address, or is named after it. */
 function matchSingleNode({ file, documents }: LoosePatch, nodes: readonly RunningNode[]): PatchMatch | null {
   const { hostname, addresses, role } = getConfigFacts(documents);
-  const name = hostname !== null && /^[\w.-]+$/.test(hostname) ? getShortHostname(hostname) : null;
-  if (name !== null && nodes.some((node) => matchesNodeNameOrAddress(node, name)))
-    return createMatch([name], 'hostname');
+  const name = hostname !== null && /^[\w.-]+$/.test(hostname) ? hostname.toLowerCase() : null;
+  const named = name === null ? [] : findMachinesByName(nodes, name);
+  if (named.length === 1) return createMatch(listUniqueNames(named, nodes), 'hostname');
   const steps = splitPatchPath(file).filter((step) => parseGroupName(step) === null);
-  const matching = nodes.filter((node) => steps.some((step) => matchesNodeNameOrAddress(node, step)));
-  if (matching.length === 1) return createMatch(matching.map(getShortNodeName), 'name');
+  const matching = [...new Set(steps.flatMap((step) => findMachinesByName(nodes, step)))];
+  if (matching.length === 1) return createMatch(listUniqueNames(matching, nodes), 'name');
   // A machine may keep its address when it gets another role, and its old patch stays in the folder.
   const wanted = role ?? findRoleInPath(file);
   const owners = filterByAddress(nodes, addresses).filter((node) => !wanted || !node.role || node.role === wanted);
-  if (owners.length === 1) return createMatch(owners.map(getShortNodeName), 'address');
+  if (owners.length === 1) return createMatch(listUniqueNames(owners, nodes), 'address');
   return name === null ? null : createMatch([name], 'hostname');
 }
 
@@ -66,7 +66,10 @@ function mergeTargets(parts: readonly PatchNodes[], nodes: readonly RunningNode[
   if (first === 'all' || others.length > 0) return 'all';
   // Without a cluster, a role cannot be expanded into node names.
   if (first && nodes.length === 0) return parts.every((part) => part === first) ? first : 'all';
-  const ofRole = nodes.filter(({ role }) => role === first).map(getShortNodeName);
+  const ofRole = listUniqueNames(
+    nodes.filter(({ role }) => role === first),
+    nodes,
+  );
   const names = [...new Set([...ofRole, ...parts.filter((part) => typeof part !== 'string').flat()])];
   return first && names.length === ofRole.length ? first : names;
 }
@@ -97,11 +100,13 @@ function listPatchUses(
   const own = named
     .flatMap(({ pattern }) => findMatchingPatches(pattern, patches))
     .flatMap((one) => matchSingleNode(one, nodes)?.nodes ?? []);
-  const targeted = call.nodes.flatMap((name) =>
-    nodes.filter((node) => matchesNodeNameOrAddress(node, name) || node.addresses?.includes(name)),
-  );
+  const targeted = call.nodes.flatMap((name) => {
+    const found = [...new Set([...findMachinesByName(nodes, name), ...filterByAddress(nodes, [name])])];
+    // A name that fits several machines stays as it is, so that their plans are blocked.
+    return found.length > 1 ? [name] : listUniqueNames(found, nodes);
+  });
   // A command that uses one machine's patch is for that machine.
-  const only = [...new Set([...own, ...targeted.map(getShortNodeName)])];
+  const only = [...new Set([...own, ...targeted])];
   return call.patches.flatMap(({ pattern, role }) => {
     const group = call.role ?? (call.isGenerate ? 'all' : null);
     const stage = role ? 1 : call.isGenerate ? 0 : 2;
@@ -164,13 +169,16 @@ function matchByRunningConfig({ documents }: LoosePatch, { nodes, running }: Ass
   if (!first || documents.length === 0) return null;
   if (having.length === nodes.length) return createMatch('all', 'nodes');
   const isRole = nodes.every((node) => having.includes(node) === (node.role === first.role));
-  return createMatch(isRole && first.role ? first.role : having.map(getShortNodeName), 'nodes');
+  return createMatch(isRole && first.role ? first.role : listUniqueNames(having, nodes), 'nodes');
 }
 
 function matchBySimilarName({ file }: LoosePatch, nodes: readonly RunningNode[]): PatchMatch | null {
   const name = `-${splitPatchPath(file).join('-').replaceAll('_', '-')}-`;
-  const matching = nodes.map(getShortNodeName).filter((one) => name.includes(`-${one}-`) || name.endsWith(`.${one}-`));
-  return matching.length > 0 ? createMatch(matching, 'similar name') : null;
+  const matching = nodes.filter(({ hostname, address }) => {
+    const short = hostname === null ? address : getShortHostname(hostname);
+    return name.includes(`-${short}-`) || name.endsWith(`.${short}-`);
+  });
+  return matching.length > 0 ? createMatch(listUniqueNames(matching, nodes), 'similar name') : null;
 }
 
 function matchByRoleWord({ file }: LoosePatch): PatchMatch {

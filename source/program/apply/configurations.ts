@@ -24,7 +24,7 @@ import type { Engine } from '../engine.ts';
 import { getEditFilePath, readEditedConfiguration } from './edit-configuration.ts';
 import { deleteEditFile } from './edit-session.ts';
 
-interface PendingConfigOptions extends Pick<ClusterSetup, 'stateFolder' | 'program' | 'settings'> {
+interface PendingConfigOptions extends Pick<ClusterSetup, 'stateFolder' | 'identity' | 'program' | 'settings'> {
   readonly releases: ReleaseTable;
   /** Finds the cluster-wide blockers of a Kubernetes upgrade. */
   readonly findClusterBlockers: (upgrade: KubernetesUpgrade, signal: AbortSignal) => Promise<KubernetesUpgradeSurvey>;
@@ -42,8 +42,9 @@ export interface PendingConfigurations {
 export function openPendingConfigurations(
   engine: Engine,
   folder: FolderOpener,
-  { stateFolder, settings, program, releases, findClusterBlockers }: PendingConfigOptions,
+  options: PendingConfigOptions,
 ): PendingConfigurations {
+  const { stateFolder, program, releases, findClusterBlockers } = options;
   const { store: cluster, surveyStore, client, feed: channel, beforeStop } = engine;
   const fileFor = (address: string): string => {
     const state = cluster.getState();
@@ -73,7 +74,7 @@ export function openPendingConfigurations(
         );
         // Without a state directory no change can start, so there is nothing to remember.
         if (reading.kind === 'read')
-          await getFolderOwners({ stateFolder, settings })
+          await getFolderOwners(options)
             .claim(reading.path)
             .catch(() => {});
         return reading;

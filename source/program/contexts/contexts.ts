@@ -81,7 +81,12 @@ async function watchContext(
     if (signal.aborted) return;
     const engine = watchCluster(inBackground(setup));
     if (isKept) onKept?.(engine, setup);
-    await reportUntilAborted(engine, report, signal).finally(engine.stop);
+    const ended = new AbortController();
+    void engine.replaced.then(({ message }) => {
+      ended.abort();
+      report({ problem: message, check: { kind: 'unknown', reason: 'its context now names another cluster' } });
+    });
+    await reportUntilAborted(engine, report, AbortSignal.any([signal, ended.signal])).finally(engine.stop);
   } finally {
     await setup.leave();
   }

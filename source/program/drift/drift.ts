@@ -16,7 +16,7 @@ import { withoutSecrets } from '../../domain/tabs/secrets.ts';
 import { watchFolder } from '../../folder/list-files.ts';
 import type { ConfigFolder, FolderOptions } from '../../folder/open-folder.ts';
 import { toPlannedMachine } from '../../folder/planned-machine.ts';
-import { getShortNodeName, type NodeConfigReport, type RunningCluster } from '../../folder/running-cluster.ts';
+import { listUniqueNames, type NodeConfigReport, type RunningCluster } from '../../folder/running-cluster.ts';
 import { selectAdvise } from '../../state/advice.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { findConfigReadBlocker, toMatchedNode } from '../../state/drift/compare-nodes.ts';
@@ -34,14 +34,17 @@ import { createDriftSource } from './drift-source.ts';
 export function getFolderOwners({
   stateFolder,
   settings,
-}: Pick<ClusterSetup, 'stateFolder' | 'settings'>): FolderOwners {
-  const { talosconfig, context, isFolderNamed = false } = settings;
+  identity,
+}: Pick<ClusterSetup, 'stateFolder' | 'settings' | 'identity'>): FolderOwners {
+  const { talosconfig, context } = settings;
   const cluster = {
     clusterKey: talosconfig?.clusterKey ?? null,
+    number: identity?.number,
+    is: identity?.is,
     context: context ?? '',
     talosconfig: talosconfig?.path ?? '',
   };
-  return openFolderOwners(stateFolder, cluster, isFolderNamed);
+  return openFolderOwners(identity?.commonFolder ?? stateFolder, cluster, settings);
 }
 
 /** @param isInteractive - the user is waiting, so a program that generates configurations may ask for a password */
@@ -206,7 +209,7 @@ export async function findUnconfirmedPatches(engine: Engine, setup: ClusterSetup
   if (reading.kind !== 'read' || reading.assignments?.isConfirmed !== false) return null;
   return {
     patches: reading.assignments.patches,
-    nodes: cluster.nodes.map(getShortNodeName),
+    nodes: listUniqueNames(cluster.nodes, cluster.nodes),
     save: (answers: NodesByPatch) => folder.assign(reading.path, answers),
   };
 }

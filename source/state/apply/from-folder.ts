@@ -11,7 +11,7 @@ import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
 import { type ConfigDifference, type ConfigDocument, formatConfigLocation } from '../../domain/drift/difference.ts';
 import type { FolderConfig, FolderReading, PartialReadReason } from '../../domain/drift/drift-state.ts';
-import { matchConfigsToNodes, type NodeMatchResult } from '../../domain/drift/match-nodes.ts';
+import { describeAmbiguousFiles, matchConfigsToNodes, type NodeMatchResult } from '../../domain/drift/match-nodes.ts';
 import { type ActiveAndDiskConfigs, getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import type { PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
 import type { ApplyTask } from '../../domain/power/types.ts';
@@ -98,7 +98,7 @@ function findFolderEntry(
   if (entry?.problem !== undefined) return toBlockedStatus(entry.problem);
   if (entry) return entry;
   const files = ambiguous[address];
-  if (files) return toBlockedStatus(`several files match it: ${files.join(', ')}`);
+  if (files) return toBlockedStatus(describeAmbiguousFiles(files));
   return { kind: 'left out', reason: 'no file in the folder' };
 }
 
@@ -106,7 +106,7 @@ function explainOtherCluster({ file, otherOwner }: FolderConfig): UnreadyStatus 
   if (!otherOwner) return toBlockedStatus(`${file} has the configuration of another cluster`);
   return toBlockedStatus(
     'context' in otherOwner
-      ? `the folder belongs to the context ${otherOwner.context}`
+      ? `the folder belongs to another cluster (context ${otherOwner.context})`
       : `the folder may belong to another cluster, because ${otherOwner.unreadableFile} cannot be read`,
     'name this cluster’s folder with --folder DIR, or as configDirectory under contexts in config.json',
   );

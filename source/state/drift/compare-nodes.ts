@@ -125,7 +125,9 @@ export function compareNodeWithFolder(
   const { documents, missing } = buildDesiredDocuments(entry, there);
   const drift = computeNodeDrift(documents, there, running, publicKeyOf, entry.wanted);
   // The desired documents take what the folder lacks from the node, so they prove nothing.
-  const own = entry.leftToNode?.secrets ? [] : getEntryDocuments(entry);
+  // Nor do secrets that the folder's owner has too.
+  const isShared = entry.otherOwner && 'context' in entry.otherOwner && entry.otherOwner.hasSameSecrets;
+  const own = entry.leftToNode?.secrets || isShared ? [] : getEntryDocuments(entry);
   const isForeign =
     entry.otherOwner !== undefined && isSameCluster(own, getPersistedDocuments(there) ?? [], publicKeyOf) !== true;
   return {

@@ -4,7 +4,7 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { formatAssignments, reassignHint } from '../../domain/drift/assignment.ts';
 import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
-import { getShortHostname } from '../../domain/drift/match-nodes.ts';
+import { getUniqueNodeName } from '../../domain/drift/match-nodes.ts';
 import { findOlderSide, getFolderVersionUpdate, isSchematicDifference } from '../../domain/drift/meaning.ts';
 import { canChangeKubernetesVersion } from '../../domain/upgrade-k8s/images.ts';
 import { selectAdvise } from '../../state/advice.ts';
@@ -89,10 +89,11 @@ const patchAssignmentField: FieldDefinition = {
       void drift.patches.save().then(screen.showNote);
       return;
     }
-    const names = Object.keys(drift.getState().nodes).map((address) => {
+    const nodes = Object.keys(drift.getState().nodes).map((address) => {
       const name = screen.nodeName(address);
-      return name === address ? address : getShortHostname(name);
+      return { address, hostname: name === address ? null : name };
     });
+    const names = nodes.map((node) => getUniqueNodeName(node, nodes));
     const problem = drift.patches.change(field.state.text, names);
     if (problem === null) openPageField(screen, 'drift', 'patches', '', scrollingFieldTicket);
     else clearFieldWithError(screen, 'drift', field, problem);

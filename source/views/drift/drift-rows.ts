@@ -12,6 +12,7 @@ import {
   type NodeComparison,
   type PartialReadReason,
 } from '../../domain/drift/drift-state.ts';
+import { describeAmbiguousFiles } from '../../domain/drift/match-nodes.ts';
 import type { PendingConfigKind } from '../../domain/drift/node-drift.ts';
 
 export type DriftFinding =
@@ -50,7 +51,7 @@ export function driftFindingSummary(finding: DriftFinding): string {
     case 'other cluster':
       return 'the file is for another cluster';
     case 'ambiguous':
-      return `${finding.files.length} files: ${finding.files.join(', ')}`;
+      return describeAmbiguousFiles(finding.files);
     case 'unread':
       return `not compared: ${finding.reason}`;
     case 'part':
@@ -83,7 +84,7 @@ export function driftFindingCell(finding: DriftFinding): string {
     case 'skipped':
       return '▲ compared in part';
     case 'ambiguous':
-      return `▲ ${finding.files.length} files match`;
+      return finding.files.length === 1 ? '▲ its name is shared' : `▲ ${finding.files.length} files match`;
     default:
       return `▲ ${driftFindingSummary(finding)}`;
   }
@@ -119,8 +120,8 @@ export function getDriftAdvice(
       ];
     case 'ambiguous':
       return [
-        `Each of these files could match it: ${finding.files.join(', ')}.`,
-        'Set the host name in each file, or remove the old ones.',
+        `These files could be for it: ${finding.files.join(', ')}.`,
+        'Set the full host name in each file, or remove the old ones.',
       ];
     case 'unread':
       return [

@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { getConfigFacts } from '../../../source/domain/drift/configuration-facts.ts';
 import {
   type FolderConfigEntry,
+  findMachinesByName,
+  getUniqueNodeName,
   matchConfigsToNodes,
   type NodeToMatch,
 } from '../../../source/domain/drift/match-nodes.ts';
@@ -61,5 +64,61 @@ describe('a configuration is matched to', () => {
       ambiguous: { '10.0.0.1': ['a.yaml', 'b.yaml'] },
       unmatched: ['old.yaml'],
     });
+  });
+});
+
+describe('machines that share a short name', () => {
+  const machine = (address: string, hostname: string) => ({
+    address,
+    hostname,
+    role: 'worker' as const,
+    addresses: [],
+  });
+  const nodes = [
+    machine('gpu', 'node1.gpu.example'),
+    machine('storage', 'Node1.storage.example'),
+    machine('web', 'web.example'),
+  ];
+  const file = (name: string, hostname: string | null = null, addresses: readonly string[] = []) => ({
+    ...getConfigFacts([]),
+    file: name,
+    hostname,
+    addresses,
+    role: 'worker' as const,
+  });
+
+  it.each([
+    ['node1.gpu.example', ['gpu']],
+    ['NODE1.storage.example', ['storage']],
+    ['node1', ['gpu', 'storage']],
+    ['node1.other.example', []],
+    ['gpu', ['gpu']],
+  ])('%s means %j', (name, addresses) => {
+    expect(findMachinesByName(nodes, name).map(({ address }) => address)).toEqual(addresses);
+  });
+
+  it('a machine without a domain has the first claim to its name, and fits that name in any domain', () => {
+    const plain = machine('plain', 'node1');
+    expect(findMachinesByName([...nodes, plain], 'node1')).toEqual([plain]);
+    expect(findMachinesByName([plain, { ...plain, hostname: null }], 'node1.example')).toEqual([plain]);
+  });
+
+  it('each gets the shortest name that means no other', () => {
+    const all = [...nodes, machine('a', 'twin'), machine('b', 'twin'), { address: 'c', hostname: null }];
+    const names = ['node1.gpu.example', 'node1.storage.example', 'web', 'a', 'b', 'c'];
+    expect(all.map((node) => getUniqueNodeName(node, all))).toEqual(names);
+  });
+
+  it.each([
+    ['its full name', file('a.yaml', 'node1.gpu.example')],
+    ['its short name and address', file('a.yaml', 'node1', ['gpu'])],
+    ['its full name in the file’s name', file('nodes/prod-node1.gpu.example.yaml')],
+  ])('only one gets a configuration with %s', (_, entry) => {
+    expect(matchConfigsToNodes([entry], nodes)).toEqual({ entries: { gpu: entry }, ambiguous: {}, unmatched: [] });
+  });
+
+  it.each([file('a.yaml', 'node1'), file('node1.yaml'), file('prod-node1.yaml')])('none gets $file', (entry) => {
+    const ambiguous = { gpu: [entry.file], storage: [entry.file] };
+    expect(matchConfigsToNodes([entry], nodes)).toEqual({ entries: {}, ambiguous, unmatched: [] });
   });
 });

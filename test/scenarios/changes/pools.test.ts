@@ -164,7 +164,10 @@ describe('a patch for one pool', () => {
     const other = await openLabWithKubernetes();
     configure(other, settings, lab.sandbox);
     const blocked = await lab.run(...dryRun);
-    expect([blocked.exitCode, blocked.stdout]).toEqual([1, expect.stringContaining('belongs to the context pools')]);
+    expect([blocked.exitCode, blocked.stdout]).toEqual([
+      1,
+      expect.stringContaining('belongs to another cluster (context pools)'),
+    ]);
     expect((await lab.run('drift')).stdout).toContain('another cluster');
     configure(other, { ...settings, contexts: { homelab: { configDirectory: folder } } }, lab.sandbox);
     expect((await lab.run(...dryRun)).exitCode).toBe(0);

@@ -1,6 +1,7 @@
 import { getLastValue } from '../../../domain/base/loaded.ts';
 import { describePendingBoot } from '../../../domain/cluster/history/pending-boots.ts';
 import type { ClusterSetup } from '../../../program/cluster-setup.ts';
+import { hasOtherContexts } from '../../../program/contexts/other-contexts.ts';
 import { splitByContext } from '../../../program/contexts/several-contexts.ts';
 import { watchCluster } from '../../../program/contexts/watch-cluster.ts';
 import type { Engine } from '../../../program/engine.ts';
@@ -16,11 +17,10 @@ import { selectReleaseNotices } from '../../../state/release-notices.ts';
 import { selectIncompleteListReason } from '../../../state/selectors.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
 import { asAppErrorOrRethrow, exitCodes } from '../../../text/errors.ts';
-import { sanitizeLine } from '../../../text/sanitize.ts';
 import { headerTexts } from '../../../ui/format/header.ts';
 import { duePatchLines } from '../../../views/releases.ts';
 import { joinPlainLines } from '../../shared/dialogue.ts';
-import { loadCommandSetup, openStdoutPrinter, printWarning } from '../../shared/print.ts';
+import { getContextPrefix, loadCommandSetup, openStdoutPrinter, printWarning } from '../../shared/print.ts';
 import { clusterReadTimeoutMs } from '../../shared/read-cluster.ts';
 import { problemLines } from './change-lines.ts';
 import { printNews, printNodeChanges } from './follow.ts';
@@ -42,6 +42,7 @@ async function startPlainViewNotifications(
   { store, incidents }: Engine,
   { settings, faults }: ClusterSetup,
   shutdown: Shutdown,
+  onFailure: (text: string) => void,
 ): Promise<void> {
   const { startNotifying } = await import('../../shared/notify.ts');
   const { stdout } = process;
@@ -49,20 +50,22 @@ async function startPlainViewNotifications(
     {
       settings: settings.notify,
       isPractice: faults !== null,
+      hasOtherContexts: hasOtherContexts(settings),
       cluster: store,
       incidents,
       run: null,
       actions: null,
       typedAt: () => 0,
       write: stdout.isTTY ? (sequence) => stdout.write(sequence) : null,
-      onFailure: printWarning,
+      onFailure,
     },
     shutdown,
   );
 }
 
-/** @param prefix - starts each line, if several clusters are followed */
-async function followCluster(program: ProgramOptions, prefix: string, shutdown: Shutdown): Promise<void> {
+async function followCluster(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
+  const prefix = getContextPrefix(program);
+  const warn = (text: string): void => printWarning(prefix + text);
   const { setup, missing } = await loadCommandSetup(program, shutdown);
   const end = (exitCode: number): void => shutdown.begin({ kind: 'quit', exitCode, message: null });
   if (missing) return end(exitCodes.nothingRead);
@@ -75,11 +78,11 @@ async function followCluster(program: ProgramOptions, prefix: string, shutdown: 
   shutdown.stopOnExit(engine);
   const { store } = engine;
   await printLines([`connecting to ${getLastValue(store.getState().clusterName) ?? store.getState().context}`]);
-  if (!(await waitUntilFullyRead(store, clusterReadTimeoutMs, isHealthKnown))) printWarning('some requests timed out');
+  if (!(await waitUntilFullyRead(store, clusterReadTimeoutMs, isHealthKnown))) warn('some requests timed out');
   void printLines(clusterSummaryLines(withChangeHistory(setup, store.getState())));
   shutdown.onCleanUp('screen', printNews(engine.incidents, printLines));
   shutdown.onCleanUp('screen', printNodeChanges(store, printLines));
-  await startPlainViewNotifications(engine, setup, shutdown);
+  await startPlainViewNotifications(engine, setup, shutdown, warn);
 }
 
 /**
@@ -88,15 +91,14 @@ async function followCluster(program: ProgramOptions, prefix: string, shutdown: 
  * @throws AppError `configuration` if there is no talosconfig, or the first error if no context can be opened
  */
 export async function runPlainLiveView(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
-  if (!program.contexts) return followCluster(program, '', shutdown);
+  if (!program.contexts) return followCluster(program, shutdown);
   const errors = await Promise.all(
-    splitByContext(program).map((one) => {
-      const prefix = `${sanitizeLine(one.flags.context ?? '')}: `;
-      return followCluster(one, prefix, shutdown).catch((error: unknown) => {
-        printWarning(`${prefix}not followed: ${asAppErrorOrRethrow(error).message}`);
+    splitByContext(program).map((single) =>
+      followCluster(single, shutdown).catch((error: unknown) => {
+        printWarning(`${getContextPrefix(single)}not followed: ${asAppErrorOrRethrow(error).message}`);
         return error;
-      });
-    }),
+      }),
+    ),
   );
   if (errors.every(Boolean)) throw errors[0];
 }
