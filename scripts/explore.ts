@@ -27,13 +27,14 @@ const { values } = parseArgs({
   },
 });
 
-if (values.task !== undefined && values.task !== 'advice') throw new Error('--task only takes advice');
+const { task } = values;
+if (task !== undefined && task !== 'advice' && task !== 'twins') throw new Error('--task takes advice or twins');
 
 const folder = path.resolve(values.out);
 const results = path.join(folder, 'results.jsonl');
 const order: SearchOrder = {
   seeds: values.seeds?.split(',').map(Number) ?? { from: Number(values.from), count: Number(values.count ?? 1e6) },
-  isAdvice: values.task === 'advice',
+  task,
   story: values.story && path.resolve(values.story),
   minutes: Number(values.minutes ?? (values.count || values.seeds ? 1e6 : 5)),
   shrinks: !values['no-shrink'],

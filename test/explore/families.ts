@@ -9,6 +9,7 @@ import { formatTranscript, judgeStory, playStory } from './play.ts';
 import { recoveries } from './recovery/family.ts';
 import { rivals } from './rivals/family.ts';
 import { describeStory, listShorterStories, type Story } from './story.ts';
+import { twins } from './twins/family.ts';
 
 const runs: StoryFamily<Story> = {
   generate: generateStory,
@@ -53,4 +54,7 @@ export function generateAnyStory(seed: number): object {
 }
 
 export const findFamily = (story: object): StoryFamily =>
-  [advice, changes, recoveries, rivals, others].find((family) => family.owns(story)) ?? runs;
+  [twins, advice, changes, recoveries, rivals, others].find((family) => family.owns(story)) ?? runs;
+
+/** These have seeds of their own. */
+export const familiesByTask = { advice, twins };

@@ -5,8 +5,8 @@ import type { CountsByRule, Violation } from './verdicts.ts';
 export interface SearchOrder {
   /** A worker takes the next seed that no other has begun. */
   readonly seeds: { readonly from: number; readonly count: number } | readonly number[];
-  /** The advice has seeds of its own. */
-  readonly isAdvice: boolean;
+  /** These have seeds of their own. */
+  readonly task?: 'advice' | 'twins' | undefined;
   readonly story?: string | undefined;
   readonly minutes: number;
   readonly shrinks: boolean;

@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import { it } from 'vitest';
 import { closeRunPractices } from '../helpers/run-practice.ts';
 import { startSimulation } from '../helpers/simulation/computer.ts';
-import { advice } from './advice/family.ts';
-import { findFamily, generateAnyStory } from './families.ts';
+import { familiesByTask, findFamily, generateAnyStory } from './families.ts';
 import type { SearchOrder, SearchResult } from './order.ts';
 
 // One worker of scripts/explore.ts. It is a test only because the simulated clock is Vitest's.
@@ -78,7 +77,7 @@ function* listSeeds({ seeds }: SearchOrder): Iterable<number> {
 it('searches', { timeout: 0 }, async () => {
   if (order.story) return void (await search('story', JSON.parse(readFileSync(order.story, 'utf8'))));
   const endAt = realNow() + order.minutes * 60_000;
-  const generate = order.isAdvice ? advice.generate : generateAnyStory;
+  const generate = order.task ? familiesByTask[order.task].generate : generateAnyStory;
   for (const seed of listSeeds(order)) {
     if (realNow() > endAt) return;
     if (claim(seed) && !(await search(String(seed), generate(seed))) && order.stopsAtFirst) return;
