@@ -327,13 +327,15 @@ export const configSchema = z
       .array(addressSchema)
       .min(1)
       .optional()
-      .describe('The nodes, as addresses or host names. Default: the nodes in the talosconfig, plus discovered nodes.'),
+      .describe(
+        'The nodes of the default context, as addresses or host names. Default: the nodes in the talosconfig, plus discovered nodes.',
+      ),
     endpoints: z
       .array(addressSchema)
       .min(1)
       .optional()
       .describe(
-        'The control planes that talosctl connects to, as addresses or host names. Not the virtual IP. ' +
+        'The control planes that talosctl connects to in the default context, as addresses or host names. Not the virtual IP. ' +
           'Default: the endpoints in the talosconfig.',
       ),
     talosconfig: pathSchema
@@ -365,7 +367,7 @@ export const configSchema = z
     configDirectory: pathSchema
       .optional()
       .describe(
-        'The folder with the machine configurations of the cluster, e.g. "infrastructure/talos". ' +
+        'The folder with the machine configurations of the default context, e.g. "infrastructure/talos". ' +
           'Its file `talosconfig` is used when no other talosconfig is found.',
       ),
     configCommand: commandLineSchema.describe(

@@ -146,8 +146,10 @@ async function resolveRealCluster(
   const own = typed.jumpHost?.mode === 'remote' ? 'talosctl' : typed.talosctlPath;
   const program: TalosctlExecutable = { file: own, leadingArguments: [], environment: {} };
   const transport = withOmniSignIn(typed, byJump ?? (await openLocalTransport(typed, program)));
+  const identity = await identifyCluster(typed, transport, getStateFolder(places));
   const commandLines = createCommandLines({
     settings: typed,
+    sharesCa: identity?.hasTwin ?? false,
     // This is a getter because only a talosconfig has an identity, and the first deployment starts without one.
     get identity() {
       return transport.identity;
@@ -158,7 +160,6 @@ async function resolveRealCluster(
   const pinned = withPinnedContext(flags, typed);
   const first = origin ?? pinned;
   const close = (): void | Promise<void> => transport.link?.close();
-  const identity = await identifyCluster(typed, transport, getStateFolder(places));
   const stateFolder = identity?.stateFolder ?? getStateFolder(places);
   const { settings, typedNames } = await resolveNodeAddresses(typed, transport, stateFolder);
   return {

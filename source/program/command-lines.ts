@@ -61,6 +61,8 @@ function formatTalosctlCommand([program = '', ...words]: ShellWords, { jump }: T
 interface CommandLineContext {
   readonly settings: Pick<Settings, 'talosconfig' | 'talosctlPath' | 'endpoints' | 'configFile' | 'configDirectory'>;
   readonly identity: TalosctlIdentity;
+  /** Another cluster has the same CA, so that proves nothing. */
+  readonly sharesCa?: boolean;
   readonly flags: SettingsFlags;
   readonly places: HostEnv;
 }
@@ -126,7 +128,7 @@ function listTalosTuiFlags(cluster: CommandLineContext): readonly FlagEntry[] {
   const { clusterKey, contextNames } = settings.talosconfig;
   const file = getLocalTalosconfigPath(cluster.identity);
   // Another terminal may have other defaults. Only the CA makes it safe to rely on them.
-  const hasProof = clusterKey !== null;
+  const hasProof = clusterKey !== null && !cluster.sharesCa;
   const isDefaultFile = file === getDefaultTalosconfigPath(places) && !flags.talosconfig;
   return [
     ['--talosconfig', hasProof && isDefaultFile ? null : file],

@@ -15,6 +15,8 @@ const handlers = (files: string, tests: string) =>
 
 /** The safety rules and the code around them, with the quick tests that must kill their mutants. Entries with one name have one score. */
 export const mutationGroups = [
+  group('which cluster and machine', ['domain/contexts/known-clusters'], ['domain/contexts/known-clusters']),
+  group('which cluster and machine', ['domain/drift/match-nodes'], ['domain/drift/match-nodes']),
   group(
     'quorum',
     ['domain/cluster/etcd/quorum', 'domain/preflight/{etcd,check-etcd}', 'domain/run/preflight/etcd'],

@@ -25,7 +25,7 @@ import { formatPercentCell, getNodeCells, plannedOutageGlyph } from '../../ui/fo
 import { columnSeparatorText, sizeColumnsToContent } from '../../ui/format/columns.ts';
 import { headerTexts } from '../../ui/format/header.ts';
 import { duePatchLines } from '../../views/releases.ts';
-import { type CommandOutput, loadCommandSetup, openStdoutPrinter } from '../shared/print.ts';
+import { type CommandOutput, getContextPrefix, loadCommandSetup, openStdoutPrinter } from '../shared/print.ts';
 import { describeUnchecked, readSnapshot } from '../shared/read-snapshot.ts';
 
 /** The table shows the average since boot, because current usage needs two readings 30 s apart. */
@@ -122,7 +122,7 @@ function markTalosctlMissing(state: ClusterState, { kind, message, hint }: Failu
 export async function readNodesOnce(program: ProgramOptions, shutdown: Shutdown): Promise<ClusterState> {
   const { setup, missing } = await loadCommandSetup(program, shutdown);
   if (missing) return markTalosctlMissing(clusterStateFromSettings(setup.settings), missing);
-  return (await readSnapshot(setup, shutdown)).state;
+  return (await readSnapshot({ ...setup, prefix: getContextPrefix(program) }, shutdown)).state;
 }
 
 /** @throws AppError `configuration` if there is no talosconfig */

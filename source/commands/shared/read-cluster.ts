@@ -49,7 +49,9 @@ export { clusterReadTimeoutMs, withAllNodes };
 
 type ClusterStatePredicate = (state: ClusterState) => boolean;
 
-type ReadSetup = ClusterSetup & {
+export type ReadSetup = ClusterSetup & {
+  /** Starts each warning, if several clusters are read. */
+  readonly prefix?: string;
   readonly needs?: Needs;
   readonly showsHealth?: boolean;
   readonly readsStorage?: boolean;
@@ -67,15 +69,16 @@ export const readClusterOnce = (
   setup: ReadSetup,
   shutdown: Shutdown,
   isEnough?: ClusterStatePredicate,
-): Promise<Engine> => waitForRead(openEngine(setup, shutdown), isEnough);
+): Promise<Engine> => waitForRead(openEngine(setup, shutdown), isEnough, setup.prefix);
 
-async function waitForRead(engine: Engine, isEnough?: ClusterStatePredicate): Promise<Engine> {
+async function waitForRead(engine: Engine, isEnough?: ClusterStatePredicate, prefix = ''): Promise<Engine> {
   const whole = waitForAllNodesRead(engine, clusterReadTimeoutMs);
   const enough = isEnough ? waitUntilFullyRead(engine.store, clusterReadTimeoutMs, isEnough) : whole;
   const notice = setTimeout(() => {
-    if (Object.keys(engine.store.getState().answeredAt).length === 0) printWarning('no response yet; still waiting');
+    if (Object.keys(engine.store.getState().answeredAt).length === 0)
+      printWarning(`${prefix}no response yet; still waiting`);
   }, usualPatienceMs);
-  if (!(await Promise.race([whole, enough]))) printWarning('some requests timed out');
+  if (!(await Promise.race([whole, enough]))) printWarning(`${prefix}some requests timed out`);
   clearTimeout(notice);
   return engine;
 }

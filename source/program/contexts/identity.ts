@@ -24,6 +24,8 @@ import type { Transport } from '../transport.ts';
 export interface ClusterIdentity {
   /** It is 1 for the first cluster with this CA. */
   readonly number: number;
+  /** Another cluster with this CA is known. */
+  readonly hasTwin: boolean;
   /** What is shared by all clusters is saved here. */
   readonly commonFolder: string;
   /** Stored data is named after the CA or the cluster ID, so each further cluster has a folder of its own. */
@@ -99,5 +101,7 @@ export async function identifyCluster(
   const stateFolder = number === 1 ? commonFolder : path.join(commonFolder, 'clusters', `${clusterKey}-${number}`);
   const is: ClusterIdentity['is'] = (otherKey, otherNumber) =>
     areOneCluster(readKnownClusters(file) ?? [], { clusterKey, number }, { clusterKey: otherKey, number: otherNumber });
-  return { number, commonFolder, stateFolder, is, remember };
+  const hasTwin =
+    number > 1 || (readKnownClusters(file) ?? []).some((known) => known.clusterKey === clusterKey && known.number > 1);
+  return { number, hasTwin, commonFolder, stateFolder, is, remember };
 }

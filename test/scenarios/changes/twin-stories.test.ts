@@ -64,6 +64,13 @@ async function open() {
   return desk;
 }
 
+it('a printed command names the talosconfig if the CA proves nothing', async () => {
+  const { sandbox } = await open();
+  const readAdvice = async (context: string) => (await runProgram(sandbox, ['--once', '--context', context])).stdout;
+  expect(await readAdvice('prod')).toMatch(/talos-tui upgrade (?!.*--talosconfig).*--ca /);
+  expect(await readAdvice('staging')).toMatch(/talos-tui upgrade .*--talosconfig .* --context staging/);
+});
+
 it('a patch for a name that two machines have is blocked, and one for a full name is not', async () => {
   const { sandbox, getFolder } = await open();
   async function plan(name: string) {
