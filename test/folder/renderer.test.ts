@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { type PatchFile, refusedPatchError } from '../../source/folder/patches.ts';
 import { getRendererError } from '../../source/folder/renderer.ts';
 import { parseErrorReport } from '../../source/talosctl/failures.ts';
 
@@ -33,4 +34,12 @@ describe('the error of a program', () => {
       { message: 'yaml: construct errors: line 5: cannot construct !!str `[hidden]` into []string' },
     ]);
   });
+});
+
+it.each([
+  ['error decoding document (line 1): yaml: construct errors: line 5: cannot construct', 5],
+  ['error decoding document (line 3): not registered', 3],
+])('a patch that is refused with "%s" is at fault in line %d', (message, line) => {
+  const patch = { file: 'a.yaml', documents: [] } as unknown as PatchFile;
+  expect(refusedPatchError(patch, message, null).line).toBe(line);
 });

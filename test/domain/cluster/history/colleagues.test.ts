@@ -11,6 +11,8 @@ import type { PastChange } from '../../../../source/domain/cluster/history/histo
 import type { WorkNote } from '../../../../source/domain/cluster/history/work-note.ts';
 import type { NodeRecord } from '../../../../source/domain/cluster/nodes/node.ts';
 import { getBootTime } from '../../../../source/domain/cluster/status/transitions.ts';
+import { findChosenStop } from '../../../../source/domain/doctor/causes/history.ts';
+import type { DiagnosedNode } from '../../../../source/domain/doctor/diagnosed-node.ts';
 import { formatWorkNotes, parseWorkNotes } from '../../../../source/kubernetes/client/work-note-schema.ts';
 import { homelabNode, ok, readAt } from '../../../helpers/nodes.ts';
 
@@ -99,6 +101,13 @@ describe('the date of a note', () => {
     [readAt, readAt],
   ])('may be slightly ahead: from %d to %s', (at, endedAt) => {
     expect(readChanges([{ ...note, at, endedAt }])).toMatchObject([{ at }]);
+  });
+
+  it('must be recent to explain a silence whose start is unknown', () => {
+    const diagnosed = { node, now: readAt, kubernetesNode: null } as unknown as DiagnosedNode;
+    const findStop = (at: number) => findChosenStop(diagnosed, readChanges([{ ...note, at, endedAt: at }]));
+    expect(findStop(readAt - 60_000)).toMatchObject({ kind: 'shutdown' });
+    expect(findStop(readAt - 86_400_000)).toBeNull();
   });
 
   it('before the last boot is history, even with the present boot ID', () => {
