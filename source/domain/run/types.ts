@@ -237,7 +237,7 @@ export interface RunNodeState {
   readonly isTalosctlLeft: boolean;
   /** The run cordoned the node for a step that did not start. */
   readonly wasDrained?: boolean | undefined;
-  /** That cordon could not be removed. It says nothing once a step has started. */
+  /** That cordon could not be removed. The node's next command takes it over. */
   readonly mayBeCordoned?: boolean | undefined;
 }
 

@@ -171,6 +171,15 @@ it('recommends no retry for a configured node that only the lost Kubernetes API 
   expect(transcript).toMatch(/ryzen is back, but still cordoned.*the user repairs.*the run is complete/s);
 });
 
+it('uncordons a node with a staged configuration once Kubernetes is back, if its drain was called off', async () => {
+  const transcript = await play({
+    ...{ applications: ['web', 'valkey'], output: 'plain', user: 'repairs' },
+    change: { edits: ['boot setting'], trialS: 60 },
+    faults: [{ kind: 'loses its quorum', node: null, time: [2, 'drain', 1], course: 'lasts', seconds: 0 }],
+  });
+  expect(transcript).toMatch(/intel could not be uncordoned.*the user repairs.*intel v1.13.2, .*follows reboot/s);
+});
+
 it('finds the data of a user disk again after its wipe has failed', async () => {
   const transcript = await play({
     ...{ task: 'reset', user: 'aborts' },

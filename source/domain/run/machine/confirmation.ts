@@ -186,6 +186,7 @@ export function handleConfirmed(state: RunState, { typed }: RunEventOfType<'conf
   const next = withNodeState(shouldAwaitStorage(state) ? withStorageWait(state, { wasNodeDown: true }) : state, {
     state: 'working',
     starts: nodeState.starts + 1,
+    ...(nodeState.mayBeCordoned && { mayBeCordoned: false }),
     confirmations: nodeState.confirmations + 1,
     direction: getActionDirection(turn, action),
     condition: 'on its way',

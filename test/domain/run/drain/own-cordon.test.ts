@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { describeLastUncordon } from '../../../../source/domain/run/drain/cordon-text.ts';
 import { isCordonedAsUnfit, isFitForPods } from '../../../../source/domain/run/drain/fitness.ts';
 import {
@@ -15,7 +15,8 @@ import { buildChoiceTopic } from '../../../../source/domain/run/page/question.ts
 import type { RunPageInput } from '../../../../source/domain/run/page/types.ts';
 import type { NodeObservation, RunState } from '../../../../source/domain/run/types.ts';
 import { withGoBackStatus } from '../../../../source/domain/run/undo/undo-state.ts';
-import { unchanged, upgraded, working } from '../run-lab.ts';
+import { powerPlan, reboot } from '../power-lab.ts';
+import { drive, exit, rolledBack, unchanged, upgraded, working } from '../run-lab.ts';
 
 /** A run that has drained its first node. */
 function drained({ step = {}, before = {}, node = {}, run = {} }): RunState {
@@ -213,8 +214,41 @@ it('leaves that cordon to a later step of the same node, and to a move back', ()
     ]);
   expect(listStranded(withLater('a'))).toEqual([]);
   expect(listStranded(withLater('b'))).toEqual(['a']);
-  expect(listStranded(withSteps('failed', 0, [['a', { ...stranded, starts: 1 }]]))).toEqual([]);
   expect(listStranded(withSteps('failed', 0, [['10.0.0.3', stranded]], emptied))).toEqual([]);
+});
+
+describe('a drain that is called off after an earlier command of its node', () => {
+  function callOffReboot(isFirstDrained: boolean) {
+    const run = drive(powerPlan(reboot));
+    const confirmDrain = (isDrainedFirst: boolean) => {
+      run.toQuestion({ cordoned: false, isDrainedFirst });
+      run.confirm();
+    };
+    confirmDrain(isFirstDrained);
+    run.end(exit(0), 'not known');
+    run.see({ ...rolledBack, kubernetesReady: false, cordoned: isFirstDrained });
+    run.timeIsUp();
+    run.choose('retry');
+    confirmDrain(true);
+    const ticket = run.state().step?.ticket ?? 0;
+    run.send({ type: 'not started', ticket, address: '10.0.0.3', reason: 'no API', isUndoFailed: true });
+    return { run, confirmDrain };
+  }
+
+  it('has its cordon lifted, until the next command takes that over', () => {
+    const { run, confirmDrain } = callOffReboot(false);
+    expect(listStranded(run.state())).toEqual(['10.0.0.3']);
+    run.choose('retry');
+    confirmDrain(true);
+    run.end(exit(1), 'not known');
+    run.timeIsUp();
+    expect([run.state().phase, listStranded(run.state())]).toEqual(['failed', []]);
+  });
+
+  it('keeps a cordon under which the node has gone down', () => {
+    const { run } = callOffReboot(true);
+    expect([run.state().phase, listStranded(run.state())]).toEqual(['failed', []]);
+  });
 });
 
 it('forgets only the cordon that has been lifted', () => {
