@@ -93,6 +93,7 @@ export function findConfigChangeBlocker(
   { from, to }: ConfigReplacement,
   now: NodeObservation['configuration'],
 ): string | null {
+  if (now?.isForbidden) return 'the talosconfig’s role may not read its configuration';
   if (!now || now.active === null) return 'its configuration cannot be read';
   const { active, disk } = now;
   const known = action === 'apply' ? [from] : [from, to];

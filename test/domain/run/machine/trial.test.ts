@@ -113,4 +113,10 @@ describe('the last check before a configuration is applied or kept', () => {
   it("blocks if the node's configuration cannot be read", () => {
     expect(findConfigChangeBlocker('apply', replacement, undefined)).toBe('its configuration cannot be read');
   });
+
+  it('names the role if that is why', () => {
+    const unread = { active: null, disk: null };
+    expect(findConfigChangeBlocker('reboot', replacement, { ...unread, isForbidden: true })).toContain('role may not');
+    expect(findConfigChangeBlocker('reboot', replacement, unread)).toBe('its configuration cannot be read');
+  });
 });
