@@ -100,7 +100,9 @@ export class RecoveryCluster {
   }
 
   /** The user runs the command with which talos-tui says to wipe a control plane that has old data. */
-  wipeByHand(address: string): void {
+  wipeByHand(nameOrAddress: string): void {
+    const named = this.getWorld().nodes.find(({ hostname }) => hostname === nameOrAddress);
+    const address = named?.node.address ?? nameOrAddress;
     appendAction(this.lab.practice.directory, { at: Date.now(), node: address, wiped: ['EPHEMERAL'] });
   }
 

@@ -121,9 +121,10 @@ class RecoveryPlay {
   #look({ session, attempt }: Open) {
     const sight = session.look();
     if (sight.news.length > 0) attempt.sights.push({ at: Date.now(), lines: sight.news });
-    for (const [, address = ''] of unwrap(sight.news).matchAll(/Wipe it in another terminal.*? -n (\S+)/g)) {
-      this.#note(`the user wipes ${address}, as advised`);
-      this.#cluster.wipeByHand(address);
+    const advicePattern = /Wipe it in another terminal.*? (?:-n|fix wipe-\w+) (\S+)/g;
+    for (const [, target = ''] of unwrap(sight.news).matchAll(advicePattern)) {
+      this.#note(`the user wipes ${target}, as advised`);
+      this.#cluster.wipeByHand(target);
     }
     return sight;
   }
