@@ -233,7 +233,7 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
     return {
       kind: 'read',
       path,
-      entries,
+      entries: answers.markUnlabelled(entries),
       given,
       fileErrors: [...list.fileErrors, ...fileErrors],
       ...(notes.length > 0 && { notes }),
