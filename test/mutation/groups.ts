@@ -15,6 +15,11 @@ const handlers = (files: string, tests: string) =>
 
 /** The safety rules and the code around them, with the quick tests that must kill their mutants. Entries with one name have one score. */
 export const mutationGroups = [
+  group(
+    'which cluster and machine',
+    ['domain/cluster/etcd/snapshot-names'],
+    ['domain/cluster/etcd/snapshot-names', 'domain/recovery/snapshots'],
+  ),
   group('which cluster and machine', ['domain/contexts/known-clusters'], ['domain/contexts/known-clusters']),
   group('which cluster and machine', ['domain/drift/match-nodes'], ['domain/drift/match-nodes']),
   group(

@@ -13,8 +13,8 @@ import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
 import type { NodeRecord } from '../cluster/nodes/node.ts';
 import { getShortHostname } from '../drift/match-nodes.ts';
 
-// - A snapshot is named `etcd-CLUSTER-2026-12-21T02-30-00Z-r1199-from-10.0.0.1-3fa91c07.db`: the time in UTC, the etcd
-//   revision, the node, and a fingerprint of the cluster's CA. `--keep` deletes only files whose cluster, node and
+// - A snapshot is named `etcd-CLUSTER-2026-12-21T02-30-00Z-r1199-from-10.0.0.1-Hq3v-3fa91c07.db`: the time in UTC, the etcd
+//   revision, the node's address and ID, and a fingerprint of the cluster's CA. `--keep` deletes only files whose cluster, node and
 //   fingerprint are ours; older names have no node. If the revision went back, it keeps the earlier files, so that a
 //   job never replaces good snapshots with those of an empty cluster.
 // - Runs keep their newest three snapshots, plus those of unfinished runs. `replace` keeps three
@@ -76,7 +76,7 @@ export function chooseBackup(
   const newest = sortSnapshotsByAge(own, now).at(-1);
   if (!newest) return null;
   const { file, revision } = newest;
-  const highest = own.reduce((best, one) => (one.revision > best.revision ? one : best));
+  const highest = all.reduce((best, one) => (one.revision > best.revision ? one : best));
   const future = own.filter((one) => isDatedInFuture(one, now)).map((one) => one.file);
   const passedOver = [...unknown, ...(hasProven ? doubtful : [])];
   const newer = passedOver.filter(({ at }) => at > Math.min(newest.at, now)).toSorted((a, b) => b.at - a.at);
@@ -84,12 +84,13 @@ export function chooseBackup(
   const sentences = [
     `${file} is ${which} of this cluster there${revision === 0 ? '' : `, with revision ${revision}`}.`,
     newest.ownership === 'likely' &&
+      newest.nodeId === null &&
       'Its name has no CA fingerprint, so it may be from another cluster with the same name.',
     newest.ownership === 'doubtful' &&
       'Its name has another cluster or node, so it may be from another cluster with the same secrets.',
     revision > 0 &&
       highest.revision > revision &&
-      `${highest.file} has a higher revision, ${highest.revision}: etcd was restored or created again after it, or a clock was wrong. If you want its data, name that file.`,
+      `${highest.file} has a higher revision, ${highest.revision}: ${own.includes(highest) ? '' : 'it is from another cluster, or '}etcd was restored or created again after it, or a clock was wrong. If you want its data, name that file.`,
     future.length > 0 && `Dated in the future, so a clock was or is wrong: ${joinFirst(future, 3)}.`,
     newer.length > 0 &&
       `Newer, but from an unknown cluster: ${joinFirst(

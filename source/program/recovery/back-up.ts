@@ -33,11 +33,13 @@ function warnIfCertificateExpires({ commandLines, settings }: ClusterSetup, node
   );
 }
 
-/** A backup needs the cluster name for its file name, and one up-to-date etcd member. Hung members are not awaited. */
-export const canTakeBackup = (state: ClusterState): boolean =>
-  state.etcdMembers.status === 'ok' &&
-  state.clusterName.status !== 'loading' &&
-  hasUpToDateMember(selectMembers(state));
+/** A backup needs one up-to-date etcd member, and its node's ID and the cluster's name for the file. Hung members are not awaited. */
+export function canTakeBackup(state: ClusterState): boolean {
+  const members = selectMembers(state);
+  const source = state.nodes.byId[rankSnapshotSources(members, [])[0] ?? ''];
+  const isNamed = state.clusterName.status !== 'loading' && source?.facts.identity.status !== 'loading';
+  return state.etcdMembers.status === 'ok' && isNamed && hasUpToDateMember(members);
+}
 
 /** Tries each control plane in turn, and warns of each failure. `isRefused` means this machine cannot save at all. */
 export async function takeBackupFromAny(

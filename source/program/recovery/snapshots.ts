@@ -14,6 +14,8 @@ import {
   type SnapshotOwner,
   withoutRolePrefix,
 } from '../../domain/cluster/etcd/snapshot-names.ts';
+import { getNodeIdentity } from '../../domain/cluster/nodes/machine.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { ManualRestoreSnapshot } from '../../domain/recovery/finish-by-hand.ts';
 import { listClusterBackups, listSupersededSaves } from '../../domain/recovery/snapshots.ts';
 import { getProcessIdentity } from '../../run-step/process-identity.ts';
@@ -85,6 +87,11 @@ function resolveBackupTarget(
   return keep === null ? { file } : { problem: `--keep needs a directory, and ${file} is a file`, isRefused: true };
 }
 
+function listNodeIdEntries(node: NodeRecord): readonly (readonly [address: string, id: string])[] {
+  const id = getNodeIdentity(node);
+  return id === null ? [] : [node.address, ...node.announced.addresses].map((address) => [address, id]);
+}
+
 /** Returns the identity of the cluster as it appears in snapshot file names. */
 export function getSnapshotOwner(store: Engine['store']): SnapshotOwner {
   const { clusterName, context, clusterKey, nodes, endpoints, etcdMembers } = store.getState();
@@ -98,6 +105,7 @@ export function getSnapshotOwner(store: Engine['store']): SnapshotOwner {
       ...getLastList(etcdMembers).flatMap(({ hosts }) => hosts),
       ...endpoints.map(toCanonicalHost),
     ],
+    nodeIds: Object.fromEntries(selectNodes(nodes).flatMap(listNodeIdEntries)),
   };
 }
 

@@ -132,11 +132,18 @@ describe('the snapshot to restore', () => {
   });
 
   it('is not a newer one of a cluster with the same secrets and name, which it mentions', () => {
-    const foreign = nameOf(2, 90, { ...homelab, addresses: ['10.0.9.1'] });
+    const foreign = nameOf(2, 5, { ...homelab, addresses: ['10.0.9.1'] });
     expect(chooseBackup(listClusterBackups([nameOf(1, 7), foreign], homelab), [], now)).toEqual({
       file: nameOf(1, 7),
       why: `${nameOf(1, 7)} is the only snapshot of this cluster there, with revision 7. Newer, but from an unknown cluster: ${foreign}. To restore such a file, name it.`,
     });
+  });
+
+  it('mentions a higher revision from machines that have since been installed again', () => {
+    const old = nameOf(0, 90, { ...homelab, nodeIds: { '10.0.0.1': 'gone' } });
+    const owner = { ...homelab, nodeIds: { '10.0.0.1': 'here' } };
+    const chosen = chooseBackup(listClusterBackups([old, nameOf(1, 7, owner)], owner), [], now);
+    expect(chosen?.why).toContain(`${old} has a higher revision, 90: it is from another cluster, or etcd was restored`);
   });
 
   it('is one from a machine that is gone if there is no other, with a warning', () => {

@@ -142,7 +142,7 @@ describe('talos-tui etcd', () => {
     const first = await save();
     expect(first).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('from 192.168.1.101') });
     const [name = ''] = readdirSync(folder);
-    expect(name).toMatch(/^etcd-homelab-\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ-r1199-from-[\d.]+-[\da-f]{8}\.db$/);
+    expect(name).toMatch(/^etcd-homelab-\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ-r1199-from-[\d.]+-\w{4}-[\da-f]{8}\.db$/);
     // One line, for a log.
     expect(first.stdout.trimEnd().split('\n')).toHaveLength(1);
     expect(JSON.parse(first.stdout).snapshot).toMatchObject({ path: path.join(folder, name), deleted: [] });

@@ -8,6 +8,8 @@ export interface SnapshotOwner {
   readonly aliases: readonly string[];
   /** Every known address of its machines and endpoints. */
   readonly addresses: readonly string[];
+  /** The known node IDs, by address. The role os:etcd:backup cannot read any. */
+  readonly nodeIds?: Readonly<Record<string, string>>;
 }
 
 /** The fingerprint is the part of the cluster's key that appears in file names. */
@@ -40,8 +42,17 @@ export const buildPreChangeFileName = (
 
 const formatSource = (address: string): string => address.toLowerCase().replace(/[^\w.]/g, '_');
 
+/** Four characters of a node ID tell apart the machines that have had one address. */
+function findShortNodeId({ nodeIds = {} }: SnapshotOwner, source: string): string | null {
+  const [, id] = Object.entries(nodeIds).find(([address]) => formatSource(address) === source) ?? [];
+  return id?.match(/[\da-z]{4}/i)?.[0] ?? null;
+}
+
+const formatOrigin = (owner: SnapshotOwner, source: string): string =>
+  ['-from', source, findShortNodeId(owner, source) ?? []].flat().join('-');
+
 /**
- * Returns e.g. "etcd-homelab-2026-12-21T08-20-06Z-r1199-from-10.0.0.1-3fa91c07.db". `--keep` deletes only such files.
+ * Returns e.g. "etcd-homelab-2026-12-21T08-20-06Z-r1199-from-10.0.0.1-Hq3v-3fa91c07.db". `--keep` deletes only such files.
  * They name the node that they came from, because their folder may be shared with other clusters.
  */
 export const buildBackupFileName = (
@@ -49,7 +60,7 @@ export const buildBackupFileName = (
   { at, revision, node }: { readonly at: number; readonly revision: number; readonly node: string },
   isEncrypted: boolean,
 ): string =>
-  `${formatBackupPrefix(owner, at)}-r${revision}-from-${formatSource(node)}${formatFingerprintSuffix(owner)}.db${isEncrypted ? '.age' : ''}`;
+  `${formatBackupPrefix(owner, at)}-r${revision}${formatOrigin(owner, formatSource(node))}${formatFingerprintSuffix(owner)}.db${isEncrypted ? '.age' : ''}`;
 
 /** A backup has this name until it is verified and its revision is known. */
 export const buildUnfinishedFileName = (owner: SnapshotOwner, at: number): string =>
@@ -68,6 +79,8 @@ export interface ParsedSnapshotName {
   readonly fingerprint: string | null;
   /** The node that it came from. Null if an earlier version wrote the file, or if it is no backup. */
   readonly source: string | null;
+  /** A part of that node's ID, if it was known. */
+  readonly nodeId: string | null;
   /** The time is in ms since the epoch. */
   readonly at: number;
   /** The etcd revision, or 0 if it is unknown. */
@@ -76,14 +89,14 @@ export interface ParsedSnapshotName {
 }
 
 const snapshotNamePattern =
-  /^etcd-(.+)-(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d(?:\.\d{3})?Z)(?:-r(\d{1,15}))?(?:-from-([\w.]+))?(?:-([\da-f]{8}))?(?:-before-(replace|wipe))?\.(?:db(?:\.age)?|(unfinished)(?:\..+)?)$/;
+  /^etcd-(.+)-(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d(?:\.\d{3})?Z)(?:-r(\d{1,15}))?(?:-from-([\w.]+)(?:-([\dA-Za-z]{4}))?)?(?:-([\da-f]{8}))?(?:-before-(replace|wipe))?\.(?:db(?:\.age)?|(unfinished)(?:\..+)?)$/;
 
 /** A run appends its task, or the version that it upgrades from, to the cluster's name. */
 const runSuffixPattern = /-(?:apply|reboot|shutdown|rollback|reset|upgrade|v\d+\.\d+\.\d+[\w.-]*)$/;
 
 /** Returns null for a name that talos-tui did not generate. */
 export function parseSnapshotName(file: string): ParsedSnapshotName | null {
-  const [, name, hour, minute, second, revision, source = null, fingerprint = null, before, unfinished] =
+  const [, name, hour, minute, second, revision, source = null, nodeId = null, fingerprint = null, before, unfinished] =
     snapshotNamePattern.exec(file) ?? [];
   const at = Date.parse(`${hour}:${minute}:${second}`);
   if (name === undefined || Number.isNaN(at)) return null;
@@ -95,6 +108,7 @@ export function parseSnapshotName(file: string): ParsedSnapshotName | null {
     cluster,
     fingerprint,
     source,
+    nodeId,
     at,
     revision: Number(revision ?? 0),
     ...((before === 'replace' || before === 'wipe') && { before }),
@@ -109,21 +123,29 @@ export const withoutRolePrefix = (context: string): string =>
 const fileRolePrefixPattern = /^(?:admin|operator|reader|etcd-backup)-/;
 
 /**
- * - `likely`: there is no CA to compare, and the name matches, which another cluster may share.
+ * - `likely`: nothing speaks against it, but the CA or the node's ID cannot be compared.
  * - `doubtful`: the CA matches, but the name or the node does not. The cluster may have been renamed, or have lost that
  *   node; or another cluster was made from the same secrets.
  */
 export type SnapshotOwnership = 'proven' | 'likely' | 'doubtful' | 'other' | 'unknown';
 
-export function getSnapshotOwnership(
-  { cluster, fingerprint, source }: ParsedSnapshotName,
-  owner: SnapshotOwner,
-): SnapshotOwnership {
+/** An older name has no node, so nothing speaks against ours. */
+function judgeSource({ source, nodeId }: ParsedSnapshotName, owner: SnapshotOwner): 'proven' | 'likely' | 'other' {
+  if (source === null) return 'proven';
+  if (!owner.addresses.some((address) => formatSource(address) === source)) return 'other';
+  if (nodeId === null || Object.keys(owner.nodeIds ?? {}).length === 0) return 'proven';
+  const ownId = findShortNodeId(owner, source);
+  if (ownId === null) return 'likely';
+  return ownId === nodeId ? 'proven' : 'other';
+}
+
+export function getSnapshotOwnership(name: ParsedSnapshotName, owner: SnapshotOwner): SnapshotOwnership {
+  const { cluster, fingerprint } = name;
   const own = getClusterFingerprint(owner);
   const names = [owner.name, ...owner.aliases];
   const hasOwnName = names.includes(cluster) || names.includes(cluster.replace(fileRolePrefixPattern, ''));
   if (fingerprint === null || own === null) return hasOwnName ? 'likely' : 'unknown';
-  const hasOtherSource = source !== null && !owner.addresses.some((address) => formatSource(address) === source);
-  if (fingerprint !== own || (hasOtherSource && !hasOwnName)) return 'other';
-  return hasOwnName && !hasOtherSource ? 'proven' : 'doubtful';
+  const bySource = judgeSource(name, owner);
+  if (fingerprint !== own || (bySource === 'other' && !hasOwnName)) return 'other';
+  return bySource === 'other' || !hasOwnName ? 'doubtful' : bySource;
 }

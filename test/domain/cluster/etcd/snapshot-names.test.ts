@@ -66,3 +66,17 @@ it('strips a Talos role prefix such as admin@ from the context name', () => {
   const contexts = ['etcd:backup@homelab', 'admin@homelab', 'kim@homelab'];
   expect(contexts.map(withoutRolePrefix)).toEqual(['homelab', 'homelab', 'kim@homelab']);
 });
+
+it.each([
+  ['the same machine', { '10.0.0.1': 'Hq3vLw' }, 'homelab', 'proven'],
+  ['another machine at that address', { '10.0.0.1': 'Kd7yBn' }, 'homelab', 'doubtful'],
+  ['another machine and name', { '10.0.0.1': 'Kd7yBn' }, 'staging', 'other'],
+  ['a machine that has not given its ID', { '10.0.0.2': 'Kd7yBn' }, 'homelab', 'likely'],
+  ['a role that may read no ID', {}, 'homelab', 'proven'],
+])('a name with a node ID is judged for %s', (_, nodeIds, name, ownership) => {
+  const writer = { ...owner, nodeIds: { '10.0.0.1': 'Hq3vLw' } };
+  const file = buildBackupFileName(writer, { at, revision: 5, node: '10.0.0.1' }, false);
+  expect(file).toBe(`etcd-homelab-${time}Z-r5-from-10.0.0.1-Hq3v-3fa91c07.db`);
+  const parsed = parseSnapshotName(file);
+  expect(parsed && getSnapshotOwnership(parsed, { ...owner, name, nodeIds })).toBe(ownership);
+});
