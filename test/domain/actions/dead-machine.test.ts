@@ -43,7 +43,11 @@ it.each<[string, Partial<MachineEvidence>, RegExp | null, (RegExp | null)?]>([
   ['is Ready under one of its names', { objects: [silentObject, { ready: true }] }, /still Ready/],
   ['reports that it is not ready', { objects: [silentObject, { ready: false }] }, /still reports/],
   ['has missed one poll', nodeWith({ contact: failingContact(1) }), /still checking/],
-  ['has missed one poll of a healthy member', { ...nodeWith({ contact: failingContact(1) }), isEtcdHealthy: true }, /still checking/],
+  [
+    'has missed one poll of a healthy member',
+    { ...nodeWith({ contact: failingContact(1) }), isEtcdHealthy: true },
+    /still checking/,
+  ],
   ['has missed two polls', nodeWith({ contact: failingContact(2) }), null],
   ['this computer is cut off from', nodeWith({ contact: { ...silent.contact, isCutOff: true } }), /cannot reach/],
   ['no endpoint can be asked about', failingWith('endpoint'), /cannot reach/],

@@ -32,7 +32,7 @@ it.each([
 });
 
 it('a question stays if the talosconfig gets a new certificate and another endpoint of the cluster', async () => {
-  await play([{ ...reboot, swap: { to: 'renewed', answeredAfterS: 12 } }]);
+  expect(await play([{ ...reboot, swap: { to: 'renewed', answeredAfterS: 12 } }])).toContain('context: prod\nreboot');
 });
 
 it('an unfinished run, and the endpoints of config.json, stay with their cluster', async () => {
@@ -40,13 +40,9 @@ it('an unfinished run, and the endpoints of config.json, stay with their cluster
   await play(steps, { configured: ['endpoints'] });
 });
 
-it.each(['name', 'addresses'] as const)(
-  '--keep deletes only its own beside the same secrets and %s',
-  async (shared) => {
-    const steps = (['prod', 'staging', 'staging'] as const).map((side) => ({ does: 'back up', side }) as const);
-    await play(steps, { shares: [shared, 'secrets'] });
-  },
-);
+it('--keep deletes only its own beside a cluster with the same secrets, name and addresses', async () => {
+  await play((['prod', 'staging', 'staging'] as const).map((side) => ({ does: 'back up', side })));
+});
 
 it('a pool’s patch reaches no namesake, and its folder no other cluster', async () => {
   expect(await play(sides.map((side) => ({ does: 'apply', side })))).toContain('belongs to another cluster');

@@ -22,8 +22,12 @@ export const toSelectorWord = (text: string): string => (isNodeSelector(text) ? 
 export const splitSelection = (values: readonly string[]): readonly string[] =>
   values.flatMap((value) => (isNodeSelector(value) ? value : value.split(','))).map((word) => word.trim());
 
-/** Finds a gap in a list, as in `a,,b`. A selector's set of values may hold an empty one, as in `pool in (gpu,)`. */
+/** It would choose nearly every node. */
+const emptyExclusionPattern = /!=\s*(?:,|$)|\bnotin\s*\((?:[^()]*,)?\s*[,)]/;
+
+/** Finds a gap, as in `a,,b` or `pool!=`. A selector may ask for an empty value, as in `role=` or `pool in (gpu,)`. */
 export const hasEmptyEntry = (list: string): boolean =>
+  emptyExclusionPattern.test(list) ||
   list
     .replaceAll(/\([^()]*\)/g, '()')
     .split(',')

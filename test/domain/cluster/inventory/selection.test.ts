@@ -115,8 +115,13 @@ describe('pools', () => {
 
 it('a list has an empty entry only outside a set of values', () => {
   expect(['', ' ', ',', 'a,', 'a, ,b', 'a in (x),'].filter((list) => !hasEmptyEntry(list))).toEqual([]);
-  expect(['a', 'a, b', 'a=', 'a in (gpu,),b notin (,gpu)'].filter(hasEmptyEntry)).toEqual([]);
+  expect(['a', 'a, b', 'a=', 'a in (gpu,),b notin (x, y)', 'a!=b', '!a'].filter(hasEmptyEntry)).toEqual([]);
 });
+
+it.each(['a!=', 'a != ,b=c', 'a notin ()', 'a notin (x, )', 'a notin (,x)', 'a notin (x,,y)'])(
+  '%s excludes an empty value, as after an unset variable',
+  (selector) => expect(hasEmptyEntry(selector)).toBe(true),
+);
 
 describe('a machine without a Node object', () => {
   const joining = makeNode('192.0.2.3', { hostname: 'joining' }, { sources: ['endpoint', 'members'] });
