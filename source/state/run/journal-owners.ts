@@ -1,4 +1,4 @@
-import { closeSync, openSync, readSync } from 'node:fs';
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import * as z from 'zod';
 import { listJournalFiles } from './journal.ts';
 
@@ -27,13 +27,18 @@ function readFirstLine(file: string): string {
   }
 }
 
-/** A header never changes, and the folder is listed again and again. */
-const ownerByFile = new Map<string, JournalOwner>();
+/** The folder is listed again and again, and most of its journals have ended. */
+const knownByFile = new Map<string, { readonly size: number; readonly owner: JournalOwner }>();
 
 /** Reads only the header, so it works for a damaged journal too. Returns null if the header is unreadable. */
 export function readJournalOwner(file: string): JournalOwner | null {
   try {
-    return ownerByFile.getOrInsertComputed(file, () => headerSchema.parse(JSON.parse(readFirstLine(file))).plan);
+    const { size } = statSync(file);
+    const known = knownByFile.get(file);
+    if (known?.size === size) return known.owner;
+    const owner = headerSchema.parse(JSON.parse(readFirstLine(file))).plan;
+    knownByFile.set(file, { size, owner });
+    return owner;
   } catch {
     return null;
   }
