@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { findRunningMachineBlockers } from '../../source/domain/actions/dead-machine.ts';
 import { findInServiceBlockers, findOutOfServiceBlockers } from '../../source/domain/actions/plan-out-of-service.ts';
 import { withKubernetesClient } from '../../source/kubernetes/client/api.ts';
 import { machineSchema, nodeSchema } from '../../source/kubernetes/client/node-object.ts';
@@ -49,7 +50,11 @@ describe.skipIf(lacksKubernetes)('a real Node', () => {
     await expect.poll(() => listPods('dead')).toEqual(['db-0']);
     await reportPod(real, { namespace: 'default', name: 'db-0' });
     await addNode('spare');
-    const findBlockers = async () => findOutOfServiceBlockers('dead', [await readNode('dead')]);
+    async function findBlockers() {
+      const objects = [await readNode('dead')];
+      const signs = findRunningMachineBlockers('dead', { node: null, objects }, 'taint');
+      return [...signs, ...findOutOfServiceBlockers('dead', objects)];
+    }
     expect(await findBlockers()).toEqual([expect.stringContaining('Ready')]);
     await setReady('dead', 'False');
     expect(await findBlockers()).toEqual([expect.stringContaining('still reports')]);
