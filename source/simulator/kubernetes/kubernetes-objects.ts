@@ -160,7 +160,9 @@ export function buildNodeObject(state: NodeState, world?: World): object {
 /** With the `two-nodes` fault, a Node object remains under the name that Talos first gave the machine. */
 function listStaleNodeObjects(state: NodeState): readonly object[] {
   if (!state.has('two-nodes')) return [];
-  return [buildNodeObject({ ...state, hostname: getEarlierName(state), kubernetesReady: false, cordoned: false })];
+  // No kubelet reports under that name, so the node controller has set its condition to Unknown.
+  const silent = { reachability: 'no-route', cordoned: false } as const;
+  return [buildNodeObject({ ...state, ...silent, hostname: getEarlierName(state) })];
 }
 
 type OwnerKind = 'DaemonSet' | 'Job' | 'Node' | 'ReplicaSet' | 'StatefulSet';
