@@ -121,7 +121,11 @@ function breakMachines(lab: WholeLab, breakage: Breakage | null): void {
 
 async function openCluster({ task }: RunKind): Promise<WholeLab> {
   const versions = task.kind === 'upgrade' ? { talosVersion: task.from, kubernetesVersion: 'v1.34.1' } : {};
-  const nodes = createHomelabScenario(Date.UTC(2026, 11, 21)).nodes.map((node) => ({ ...node, ...versions }));
+  const nodes = createHomelabScenario(Date.UTC(2026, 11, 21)).nodes.map((node) => ({
+    ...node,
+    ...versions,
+    installation: { ...node.installation, hasUuids: true as const },
+  }));
   const lab = await openWholeLab({ nodes });
   if (task.kind !== 'rollback') return lab;
   // A rollback needs a previous installation.
