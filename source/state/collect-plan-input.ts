@@ -51,6 +51,7 @@ export function collectPlanInput(
     endpoints: cluster.endpoints,
     endpoint: cluster.endpoint,
     isForwarded: cluster.isForwarded,
+    remoteHost: cluster.isForwarded ? undefined : cluster.jump?.destination,
     hasProxyUrl: cluster.route?.kind === 'proxy' && cluster.route.setIn === 'talosconfig',
     memberAddresses: getLastList(cluster.members).map(({ addresses }) => addresses),
     roles: cluster.roles,

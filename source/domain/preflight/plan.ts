@@ -70,6 +70,8 @@ export interface PlanInput {
   readonly endpoint: string | null;
   /** If true, talosctl runs here and connects through a jump host. */
   readonly isForwarded?: boolean | undefined;
+  /** The jump host, if talosctl runs there. */
+  readonly remoteHost?: string | undefined;
   /** The cluster is reached through the talosconfig's `proxy-url`. */
   readonly hasProxyUrl?: boolean | undefined;
   /** Each entry holds all addresses of one machine in discovery. The list is empty until discovery is read. */

@@ -49,6 +49,8 @@ export const firstMinorWith = {
   rebootProgress: '1.13',
   /** An image can be pulled into Talos' own containerd, and an installer run there. */
   inmemNamespace: '1.13',
+  /** A node has the API that `talosctl image` prefers. */
+  imageService: '1.13',
   manifestPruning: '1.13',
   /** talosctl accepts `-` as the path. In the recordings, 1.6.4 and 1.9.5 do not. */
   kubeconfigToStdout: '1.13',
@@ -77,6 +79,8 @@ export const firstMinorWith = {
 
   /** An upgrade may skip a minor, so the other installation may be two minors older. */
   skippingUpgrade: '1.15',
+  /** `talosctl image` no longer falls back to the API of older nodes. */
+  imageServiceOnly: '1.15',
   optionalIpvsModules: '1.15',
   containerdConfigV4: '1.15',
   /** The factory builds NVIDIA's open LTS driver for the proprietary one (siderolabs/extensions, discussion 1407). */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../source/domain/base/loaded.ts';
-import { chooseTalosctl, getVersionSkew } from '../../../source/domain/preflight/planned-commands.ts';
+import { chooseTalosctl } from '../../../source/domain/preflight/planned-commands.ts';
 import type { TalosctlProgram } from '../../../source/domain/preflight/survey.ts';
 import { ok } from '../../helpers/nodes.ts';
 
@@ -31,21 +31,5 @@ describe('the talosctl for a node', () => {
   it('falls back to the first binary if there is no default, and throws if there is none', () => {
     expect(chooseTalosctl('v1.13.1', programs.slice(1)).path).toBe('/opt/talosctl-1.9');
     expect(() => chooseTalosctl('v1.13.1', [])).toThrow(RangeError);
-  });
-});
-
-describe('getVersionSkew', () => {
-  it.each([
-    ['v1.13.3', 'v1.13.9', 'same'],
-    ['v1.13.3', 'v1.12.1', 'adjacent'],
-    ['v1.13.3', 'v1.14.0-rc.1', 'adjacent'],
-    ['v1.13.3', 'v1.11.6', 'too far'],
-    ['v1.6.4', 'v1.13.3', 'too far'],
-    ['v1.13.3', 'v2.0.0', 'too far'],
-    ['v1.13.3', null, 'not known'],
-    [null, 'v1.13.3', 'not known'],
-    ['unknown', 'v1.13.3', 'not known'],
-  ])('of talosctl %s and Talos %s is "%s"', (client, node, skew) => {
-    expect(getVersionSkew(program('talosctl', null, client), node)).toBe(skew);
   });
 });

@@ -3,11 +3,11 @@ import { getLastValue, getLoadError } from '../../base/loaded.ts';
 import { formatNodePlanNames } from '../../preflight/answers.ts';
 import { makeFinding, makeWarning } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
-import { chooseTalosctl, getVersionSkew } from '../../preflight/planned-commands.ts';
+import { chooseTalosctl } from '../../preflight/planned-commands.ts';
 import { describeOldTalosctl } from '../../preflight/split-upgrade.ts';
 import type { Finding, TalosctlProgram } from '../../preflight/survey.ts';
-import { getMinorVersion, isFullVersion } from '../../talos/minor-versions.ts';
-import { findLatestStablePatch, type ReleaseTable } from '../../talos/releases.ts';
+import { isFullVersion } from '../../talos/minor-versions.ts';
+import { findTalosctlProblem } from '../other-talosctl.ts';
 import { getUpgradeTargets, type PlanDraft, type UpgradeRule } from './check.ts';
 
 /** Upgrading, pulling an image and getting the kubeconfig all need this role (docs/dev/talos.md, "Reading"). */
@@ -64,14 +64,6 @@ function groupNodesByTalosctl({ survey }: PlanInput, draft: PlanDraft): readonly
   return [...assignments].map(([program, nodes]) => ({ program, nodes }));
 }
 
-function describeSkewRemedy(program: TalosctlProgram, talosVersion: string, releases: ReleaseTable): string {
-  const version = findLatestStablePatch(releases, talosVersion) ?? talosVersion;
-  const download = `download talosctl ${version} from GitHub`;
-  const configure = `set talosctl.perMinor to {"${getMinorVersion(talosVersion)}": "PATH"} in config.json`;
-  // An entry for the minor takes precedence over the flag.
-  return `${download}; then ${program.minor === null ? 'pass --talosctl PATH, or ' : ''}${configure}`;
-}
-
 /** An unknown talosctl version blocks the upgrade, because the available flags depend on the version. */
 function checkTalosctlVersionKnown({ program, nodes }: TalosctlAssignment): readonly Finding[] {
   const version = getLastValue(program.version);
@@ -82,53 +74,22 @@ function checkTalosctlVersionKnown({ program, nodes }: TalosctlAssignment): read
   return [makeFinding('blocked', reason, error?.hint ?? 'check that it can be started')];
 }
 
-function checkSkewBeforeStep({ program, nodes }: TalosctlAssignment, releases: ReleaseTable): readonly Finding[] {
-  const version = getLastValue(program.version);
-  return nodes
-    .filter(({ from }) => version !== null && getVersionSkew(program, from) === 'too far')
-    .map(({ name, from, address }) =>
-      makeFinding(
-        'blocked',
-        `talosctl ${version} and Talos ${from} on ${name} are more than one minor apart`,
-        describeSkewRemedy(program, from ?? '', releases),
-        {
-          address,
-          key: 'talosctl-skew',
-        },
-      ),
-    );
-}
-
-/** Warns if talosctl suits the current Talos but is too old for the new one, which it must still watch and verify. */
-function checkSkewAfterStep(
-  { program }: TalosctlAssignment,
-  { step }: PlanDraft,
-  before: readonly Finding[],
-): readonly Finding[] {
-  if (!step || before.length > 0 || getVersionSkew(program, step.to) !== 'too far') return [];
-  const reason = `talosctl ${getLastValue(program.version)} is more than one minor away from ${step.to}, which the nodes run after the step`;
-  return [makeWarning('skew-after-step', reason, 'use a newer talosctl for the next step')];
-}
-
-function talosctlPassedText(assignments: readonly TalosctlAssignment[]): string {
-  const summaries = assignments.map(({ program, nodes }) => {
-    const skews = nodes.map(({ from }) => getVersionSkew(program, from));
-    const skew = skews.every((one) => one === 'same') ? 'the same minor' : 'at most one minor apart';
-    return `talosctl ${getLastValue(program.version)}: ${skew}`;
-  });
-  return summaries.join(', ');
+/** Nodes of one minor share a warning. A blocker is overridden node by node. */
+function listTalosctlProblems(input: PlanInput, draft: PlanDraft): readonly Finding[] {
+  const problems = getUpgradeTargets(draft).flatMap(({ from, to, isRollback, address }) =>
+    from === null || to === null ? [] : (findTalosctlProblem(input, { from, to, isRollback, address }) ?? []),
+  );
+  return [...new Map(problems.map((problem) => [`${problem.address} ${problem.reason}`, problem])).values()];
 }
 
 export const talosctlCheck: UpgradeRule = (input, draft) => {
   const assignments = groupNodesByTalosctl(input, draft);
-  const findings = assignments.flatMap((assignment) => {
-    const before = [...checkTalosctlVersionKnown(assignment), ...checkSkewBeforeStep(assignment, input.releases)];
-    return [...before, ...checkSkewAfterStep(assignment, draft, before)];
-  });
+  const findings = [...assignments.flatMap(checkTalosctlVersionKnown), ...listTalosctlProblems(input, draft)];
+  const versions = assignments.map(({ program }) => getLastValue(program.version));
   const reading = assignments.filter(({ program }) => program.version.status === 'loading');
   const paths = reading.map(({ program }) => program.path).join(', ');
   return {
-    passed: [talosctlPassedText(assignments), ...describeOldTalosctl(draft.nodes)].join('; '),
+    passed: [`talosctl ${versions.join(', ')} can make every call`, ...describeOldTalosctl(draft.nodes)].join('; '),
     isNeeded: assignments.length > 0,
     findings,
     reading: reading.length === 0 ? null : `the version of ${paths}`,

@@ -3,6 +3,7 @@ import { loadingState } from '../../../../source/domain/base/loaded.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import type { TalosctlProgram } from '../../../../source/domain/preflight/survey.ts';
 import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
+import { findTalosctlProblem } from '../../../../source/domain/upgrade/other-talosctl.ts';
 import { denied, readAt } from '../../../helpers/nodes.ts';
 import { checkOf, controlPlanes, type InputOptions, makeInput, talosctl, workers } from '../../../helpers/plans.ts';
 
@@ -17,30 +18,65 @@ const advice =
 
 describe('talosctl', () => {
   it.each([
-    ['v1.13.3', 'passed', `talosctl v1.13.3: the same minor; ${advice}`],
-    ['v1.13.7', 'passed', 'talosctl v1.13.7: the same minor'],
-    ['v1.12.8', 'passed', `talosctl v1.12.8: at most one minor apart; ${advice}`],
-    ['v1.14.0', 'passed', 'talosctl v1.14.0: at most one minor apart'],
-    ['v1.11.2', 'blocked', 'talosctl v1.11.2 and Talos v1.13.1 on intel are more than one minor apart'],
-    ['v1.15.0', 'blocked', 'talosctl v1.15.0 and Talos v1.13.1 on intel are more than one minor apart'],
-  ] as const)('checks the version skew of client %s', (client, status, summary) => {
+    ['v1.13.3', 'passed', `talosctl v1.13.3 can make every call; ${advice}`],
+    ['v1.13.7', 'passed', 'talosctl v1.13.7 can make every call'],
+    ['v1.12.8', 'passed', `talosctl v1.12.8 can make every call; ${advice}`],
+    ['v1.15.0', 'passed', 'talosctl v1.15.0 can make every call'],
+    [
+      'v1.11.2',
+      'warning',
+      'talosctl v1.11.2 on this computer is untested with Talos 1.13, though no call is known to fail',
+    ],
+  ] as const)('judges client %s for Talos 1.13', (client, status, summary) => {
     expect(talosctlCheck([talosctl(client)])).toMatchObject({ status, summary });
   });
 
-  it.each([
-    [null, 'pass --talosctl PATH, or '],
-    ['1.13', ''],
-  ])('names the talosctl to use, and how, if the one for minor %s is too new', (minor, flag) => {
-    expect(talosctlCheck([talosctl('v1.15.0', minor)]).findings[0]?.remedy).toBe(
-      `download talosctl v1.13.9 from GitHub; then ${flag}set talosctl.perMinor to {"1.13": "PATH"} in config.json`,
+  const older = { nodes: controlPlanes(3, { version: version('v1.12.11') }) };
+
+  it('blocks one that cannot pull, and says how to get another on this computer', () => {
+    const { status, findings } = talosctlCheck([talosctl('v1.15.0')], older);
+    expect(status).toBe('blocked');
+    expect(findings[0]?.reason).toBe('talosctl v1.15.0 on this computer cannot pull an image on Talos 1.12');
+    expect(findings[0]?.remedy).toMatch(
+      /^get talosctl v1.13.9 on this computer, then pass --talosctl ~\/talosctl-v1.13.9\/talosctl\. .*download\/v1.13.9\//,
     );
   });
 
+  it('names the jump host and its setting if talosctl runs there', () => {
+    const input = makeInput({ ...older, cluster: { programs: [talosctl('v1.15.0')] } });
+    const [finding] = checkOf(buildUpgradePlan({ ...input, remoteHost: 'me@bastion' }), 'talosctl').findings;
+    expect(finding?.reason).toContain('v1.15.0 on me@bastion cannot');
+    expect(finding?.remedy).toContain("on the jump host me@bastion, then set the jump host's talosctlPath to ~/");
+    expect(finding?.remedy).not.toContain('--talosctl');
+  });
+
+  it('judges the pull by the default talosctl, which makes it', () => {
+    const statusOf = (standard: string, ofMinor: string) =>
+      talosctlCheck([talosctl(standard), talosctl(ofMinor, '1.12', '/opt/1.12')], older).status;
+    expect(statusOf('v1.15.0', 'v1.12.11')).toBe('blocked');
+    expect(statusOf('v1.14.9', 'v1.12.11')).toBe('passed');
+    expect(statusOf('v1.14.9', 'v1.15.0')).toBe('warning');
+  });
+
+  it("names the minor's entry if that is the talosctl to replace", () => {
+    expect(talosctlCheck([talosctl('v1.13.9'), talosctl('v1.9.5', '1.12', '/opt/old')], older).findings).toMatchObject([
+      { remedy: expect.stringContaining('set talosctl.perMinor to {"1.12": "~/talosctl-v1.13.9/talosctl"}') },
+    ]);
+  });
+
+  it('does not block a rollback, which pulls nothing, and names the talosctl of the newer side', () => {
+    const input = makeInput({ cluster: { programs: [talosctl('v1.15.0')] } });
+    expect(findTalosctlProblem(input, { from: 'v1.12.3', to: 'v1.11.5', isRollback: true })).toMatchObject({
+      status: 'warning',
+      remedy: expect.stringContaining('get talosctl v1.12.11 '),
+    });
+  });
+
   it('can be overridden, node by node', () => {
-    const programs = [talosctl('v1.11.2')];
+    const programs = [talosctl('v1.15.0')];
     const of = (numbers: readonly number[]) =>
       numbers.map((number) => ({ check: 'talosctl', address: `10.0.0.${number}` }) as const);
-    const nodes = controlPlanes(3);
+    const { nodes } = older;
     expect(talosctlCheck(programs, { nodes, choices: { overrides: of([1, 2]) } }).status).toBe('blocked');
     expect(talosctlCheck(programs, { nodes, choices: { overrides: of([1, 2, 3]) } }).status).toBe('warning');
   });
@@ -55,7 +91,7 @@ describe('talosctl', () => {
     const nodes = controlPlanes(3, { version: version('v1.12.11') });
     expect(talosctlCheck([talosctl('v1.11.2')], { nodes })).toMatchObject({
       status: 'warning',
-      summary: expect.stringContaining('more than one minor away from v1.13.9'),
+      summary: expect.stringContaining('untested with Talos 1.12 to 1.13'),
     });
   });
 
