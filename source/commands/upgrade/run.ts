@@ -18,6 +18,7 @@ import { getReleaseCatalogue } from '../../program/releases/releases.ts';
 import { fixUpgradeNodes } from '../../program/selection.ts';
 import { readUpgrades } from '../../program/timeline/timeline.ts';
 import { buildUpgradeChoices, nodeDiscoveryTimeoutMs } from '../../program/upgrade/choices.ts';
+import { createFolderSchematicReader } from '../../program/upgrade/folder-schematics.ts';
 import { resolveUpgradeTarget } from '../../program/upgrade/target.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { DataSource } from '../../state/data-source.ts';
@@ -125,6 +126,7 @@ async function readUpgradePlan(
   const getKnown = () => withOwnCordons(surveyStore.getState(), context.setup.stateFolder);
   const buildPlan = () => buildUpgradePlan(buildPlanInput(state, getKnown(), choices, context.releases, Date.now()));
   await openTargetValidator(engine, context.setup)(listVersionChanges(buildPlan()));
+  await createFolderSchematicReader(engine, context.setup).read(buildPlan());
   if (hasQuotedField(buildPlan().checks)) await createFieldLocator(engine, context.setup)();
   const plan = buildPlan();
   const duration = describeRunDuration(plan, getKnown(), context.setup.settings.upgrade);

@@ -151,7 +151,11 @@ const guestProfilePattern = matchPlaces(
   { kind: 'VirtualMachineConfig', path: ['profile'] },
 );
 
+const installImagePattern = matchSettings('installImage');
+
 function describeTiming(difference: ConfigDifference, talosVersion: string | null): string {
+  if (isSchematicDifference(difference) || installImagePattern.test(formatFieldKey(difference)))
+    return 'an upgrade keeps the running schematic, unless it is given another image';
   if (isEtcdRestarted(difference, talosVersion)) return 'restarts etcd, so change one control plane at a time';
   if (guestProfilePattern.test(formatFieldKey(difference))) return 'takes effect when a virtual machine next starts';
   return timingLabels[getEffectTiming(difference, talosVersion)];

@@ -361,6 +361,8 @@ export interface PlanSurvey {
   readonly ownCordons: readonly string[];
   /** The keys are node addresses. An entry is valid only for its `image`; another image must be pulled again. */
   readonly pulls: Readonly<Record<string, { readonly image: string; readonly pull: ImagePullState }>>;
+  /** The schematic that the user's folder names, by address. Null while it is read, and absent if nobody reads it. */
+  readonly folderSchematics?: Readonly<Record<string, string>> | null;
   /** The new configurations by address. Only plans that apply a configuration have them. */
   readonly changes?: Readonly<Record<string, ConfigChangeStatus>>;
   /** What is on the nodes' disks, by address. Only a reset reads it, and it is null before Talos 1.8. */

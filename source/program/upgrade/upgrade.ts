@@ -14,6 +14,7 @@ import type { UpgradeArgs } from '../program-options.ts';
 import { getReleaseCatalogue } from '../releases/releases.ts';
 import { openRun, type RunServices } from '../run/run.ts';
 import { buildUpgradeChoices, readCommandLineChoices } from './choices.ts';
+import { createFolderSchematicReader } from './folder-schematics.ts';
 import { resolveUpgradeTarget } from './target.ts';
 
 const defaultUpgradeArgs: UpgradeArgs = { to: null, image: null, nodes: [], leaveOut: [], canary: null, order: null };
@@ -55,6 +56,7 @@ export function openUpgradeServices(
     findClusterBlockers: async (request, signal) =>
       (await import('../upgrade-k8s/checks.ts')).surveyKubernetesUpgrade(engine, setup, request, signal),
   });
+  const folderSchematics = createFolderSchematicReader(engine, setup);
   const locateFields = createFieldLocator(engine, setup);
   function withLocating<Plan extends { readonly checks: Parameters<typeof hasQuotedField>[0] }>(plan: Plan): Plan {
     if (hasQuotedField(plan.checks)) void locateFields();
@@ -70,6 +72,7 @@ export function openUpgradeServices(
     start() {
       // The first page needs it, even if the survey is already running or no node responds.
       survey.refreshPast();
+      folderSchematics.forget();
       if (!isInProgress()) survey.forgetPods();
       survey.start();
     },
@@ -77,12 +80,15 @@ export function openUpgradeServices(
       // The checks of an active run still need the survey.
       if (!isInProgress()) survey.stop();
     },
-    refresh: survey.refresh,
+    refresh() {
+      folderSchematics.forget();
+      survey.refresh();
+    },
     pull: survey.pull,
     plan(choices) {
-      const plan = buildUpgradePlan(
-        buildPlanInput(store.getState(), surveyStore.getState(), choices, releases, Date.now()),
-      );
+      const known = { folderSchematics: null, ...surveyStore.getState() };
+      const plan = buildUpgradePlan(buildPlanInput(store.getState(), known, choices, releases, Date.now()));
+      void folderSchematics.read(plan);
       void validateForTarget(listVersionChanges(plan));
       return withLocating(plan);
     },

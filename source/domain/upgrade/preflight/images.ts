@@ -14,6 +14,7 @@ import { type Finding, getNodeSurvey, type ImagePullState } from '../../prefligh
 import { parseImage } from '../../talos/image-reference.ts';
 import { findPendingImageFact, listStaleImageFacts } from '../running-image.ts';
 import { getUpgradeTargets, type UpgradeRule } from './check.ts';
+import { warnOmittedSchematics } from './wanted-schematic.ts';
 
 const imageDataSubjectText = 'the data that determines the image';
 
@@ -102,6 +103,7 @@ export const imagesCheck: UpgradeRule = (input, draft) => {
   // An image that is missing only because data is still being read is not a blocker.
   const known = reported.map(({ node }) => node);
   const all = pluralize(targets.length, 'node');
+  const isFolderAwaited = input.survey.folderSchematics === null && targets.some(({ image }) => image?.image);
   return {
     passed: targets.some(({ image }) => image?.edits)
       ? `${all}: everything but your change is kept`
@@ -109,11 +111,12 @@ export const imagesCheck: UpgradeRule = (input, draft) => {
     isNeeded: targets.length > 0,
     findings: [
       ...known.flatMap(findImageBlockers),
+      ...warnOmittedSchematics(known, input),
       ...warnImageNotices(known, input),
       ...known.flatMap((node) => warnStaleImageFacts(node, input)),
       ...createUnreadWarnings(imageDataSubjectText, unread),
     ],
-    reading: describePendingRead(imageDataSubjectText, reading),
+    reading: describePendingRead(imageDataSubjectText, reading) ?? (isFolderAwaited ? 'your folder' : null),
   };
 };
 

@@ -15,6 +15,8 @@ function check(choice: Partial<ImageChoice>, rest: Partial<PlanInput> = {}) {
   );
 }
 const empty = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
+/** The nodes' install image has a schematic. */
+const omission = 'schematic b8e8fbbe1b52 from the machine configuration is not installed; the running one is kept';
 
 it('passes if schematic and registry are unchanged, even with notes', () => {
   expect(check({ notes: ['factory.talos.dev is kept'] })).toMatchObject({
@@ -70,7 +72,7 @@ it.each<{ name: string; choice: Partial<ImageChoice>; expected: readonly string[
       schematicAfter: empty,
       notes: ['the stock image ends'],
     },
-    expected: ['its schematic changes: none → 376567988ad3', 'the stock image ends'],
+    expected: [omission, 'its schematic changes: none → 376567988ad3', 'the stock image ends'],
   },
   {
     name: 'extensions that cannot be seen',
@@ -100,7 +102,11 @@ it('merges identical warnings for several nodes', () => {
         makeDraft(input, () => ({ image })),
       ),
     ),
-  ).toEqual(['warning', 'warning: ryzen, intel, m1mac: its schematic changes: none → 376567988ad3']);
+  ).toEqual([
+    'warning',
+    `warning: ryzen, intel, m1mac: ${omission}`,
+    'warning: ryzen, intel, m1mac: its schematic changes: none → 376567988ad3',
+  ]);
 });
 
 it('blocks if no image can be determined', () => {
