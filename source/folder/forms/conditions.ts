@@ -1,8 +1,10 @@
 // Without the tool, an `if` in a template is evaluated only if it tests a value from `.env` or `topf.yaml`, or a
 // variable named after the role. Other conditions and loops are listed and not compared.
 
-/** A template variable holds a string, a number, a flag, or the machine's role (which matches any spelling). */
-export type TemplateValue = string | number | boolean | { readonly role: 'controlplane' | 'worker' };
+/** A template variable holds a string, a number, a flag, a list, or the machine's role (which matches any spelling). */
+export type TemplateValue = string | number | boolean | { readonly role: 'controlplane' | 'worker' } | TemplateList;
+
+type TemplateList = { readonly list: readonly string[] };
 
 /** Null stands for a value that is unknown without running the folder's tool, e.g. talhelper. */
 type ValueOrUnknown = TemplateValue | null;
@@ -14,12 +16,19 @@ export function parseRoleName(word: string): 'controlplane' | 'worker' | null {
   return /^workers?$/i.test(word) ? 'worker' : null;
 }
 
-/** In Jinja and Go templates, every string except the empty one is true. */
-const toTruthValue = (value: ValueOrUnknown): boolean | null => (value === null ? null : Boolean(value));
-const negate = (value: ValueOrUnknown): ValueOrUnknown => (value === null ? null : !value);
+const isList = (value: ValueOrUnknown | undefined): value is TemplateList =>
+  typeof value === 'object' && value !== null && 'list' in value;
+
+/** In Jinja and Go templates, every string or list except the empty one is true. */
+function toTruthValue(value: ValueOrUnknown): boolean | null {
+  if (value === null) return null;
+  return isList(value) ? value.list.length > 0 : Boolean(value);
+}
+
+const negate = (value: ValueOrUnknown): ValueOrUnknown => (value === null ? null : !toTruthValue(value));
 
 function areValuesEqual(one: ValueOrUnknown, other: ValueOrUnknown): boolean | null {
-  if (one === null || other === null) return null;
+  if (one === null || other === null || isList(one) || isList(other)) return null;
   if (typeof one === typeof other) return typeof one === 'object' ? null : one === other;
   if (typeof one === 'string') return areValuesEqual(other, one);
   if (typeof other !== 'string') return null;
@@ -85,6 +94,7 @@ function evaluateGoTemplate(terms: ExpressionTerm, known: KnownVariables): Value
   const [first = null, ...others] = values;
   if (name === 'and' || name === 'or') return evaluateAndOr(values, name === 'or');
   if (name === 'not') return negate(first);
+  if (name === 'has') return typeof first === 'string' && isList(others[0]) ? others[0].list.includes(first) : null;
   if (name !== 'eq' && name !== 'ne') return null;
   const isSame = evaluateAndOr(
     others.map((one) => areValuesEqual(first, one)),

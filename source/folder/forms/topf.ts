@@ -15,12 +15,11 @@ import { readMainFile, type ToolMainFile } from './main-file.ts';
 import { computeSchematicId } from './schematic-id.ts';
 
 const mainFilePattern = /^topf\.ya?ml$/;
-/** topf treats any file with ".yaml" or ".yml" in its name as a patch, even if the name does not end there. */
-const patchFilePattern = /\.ya?ml/;
+const patchFilePattern = /\.ya?ml(?:\.tpl)?$/;
 const isTemplate = (file: string): boolean => file.endsWith('.tpl');
 
 /** Normalises a path to match the keys of `files`: no leading "./", and a trailing slash. */
-const toFolderPrefix = (path: string): string => path.replace(/^\.\/?/, '').replace(/([^/])$/, '$1/');
+const toFolderPrefix = (path: string): string => path.replace(/^\.(?:\/|$)/, '').replace(/([^/])$/, '$1/');
 
 /** Sorts paths by name, keeping the contents of each folder together. */
 const comparePaths = (one: string, other: string): number => {
@@ -36,6 +35,18 @@ function flattenVariables(prefix: string, value: unknown): readonly (readonly [s
   return Object.entries(value).flatMap(([key, one]) => flattenVariables(`${prefix}.${key}`, one));
 }
 
+const listClasses = (main: ToolMainFile, index: number): readonly string[] =>
+  main.list('nodes', index, 'classes').flatMap((_, at) => main.text('nodes', index, 'classes', at) ?? []);
+
+const getPatchesPrefix = (main: ToolMainFile): string => toFolderPrefix(main.text('patchesDir') ?? '');
+
+/** In the order in which topf merges them (`Load` in its internal/patches, 0.7.0). */
+function listPatchFolders(main: ToolMainFile, index: number): readonly string[] {
+  const [role, host] = ['role', 'host'].map((key) => main.text('nodes', index, key) ?? '');
+  const classes = listClasses(main, index).map((name) => `class/${name}`);
+  return ['all', role, ...classes, `node/${host}`].map((folder) => `${getPatchesPrefix(main)}${folder}/`);
+}
+
 function getNodeVariables(main: ToolMainFile, index: number): TemplateVariables {
   const [host, role, ip] = ['host', 'role', 'ip'].map((key) => main.at('nodes', index, key));
   return new Map([
@@ -47,6 +58,7 @@ function getNodeVariables(main: ToolMainFile, index: number): TemplateVariables 
     ...flattenVariables('.Node.Host', host),
     ...flattenVariables('.Node.Role', role),
     ...flattenVariables('.Node.IP', ip),
+    ['.Node.Classes', { list: listClasses(main, index) }],
     ...flattenVariables('.Node.Data', main.at('nodes', index, 'data')),
   ]);
 }
@@ -80,8 +92,7 @@ function readNode(files: TextsByPath, main: ToolMainFile, index: number): ToolFo
   const text = (key: string): string | null => main.text(...path, key) ?? main.text(key);
   const locate = (key: string) => main.place(...path, key) ?? main.place(key);
   const names = getNodeVariables(main, index);
-  const top = toFolderPrefix(main.text('patchesDir') ?? '');
-  const layers = ['all', role ?? '', `node/${name}`].flatMap((at) => readFolderLayers(files, `${top}${at}/`, names));
+  const layers = listPatchFolders(main, index).flatMap((folder) => readFolderLayers(files, folder, names));
   const base = {
     talos: withVersionPrefix(text('talosVersion')),
     kubernetes: withVersionPrefix(main.text('kubernetesVersion')),
@@ -106,17 +117,34 @@ function readNode(files: TextsByPath, main: ToolMainFile, index: number): ToolFo
   };
 }
 
-/** Warns about editor backup files, because topf would apply them as patches. */
-const listEditorBackupNotes = (nodes: readonly ToolFolderNode[]): readonly FolderNote[] =>
-  nodes
-    .flatMap(({ layers }) => layers.map(({ file }) => file))
-    .filter((file) => !/\.ya?ml(?:\.tpl)?$/.test(file))
+/** Warns about editor backup files, which an older topf would apply. */
+function listEditorBackupNotes(files: TextsByPath, main: ToolMainFile): readonly FolderNote[] {
+  const folders = main.list('nodes').flatMap((_, index) => listPatchFolders(main, index));
+  return [...files.keys()]
+    .filter((file) => /\.ya?ml/.test(file) && !patchFilePattern.test(file))
+    .filter((file) => folders.some((folder) => file.startsWith(folder)))
     .map((file) => ({
       file,
       line: null,
-      reason: 'topf reads this copy as a patch, too',
+      reason: 'not compared, but topf before 0.7 reads this copy as a patch',
       next: 'Delete it, or move it out of the folder.',
     }));
+}
+
+/** A class may be empty, but topf fails if its folder is missing. */
+const listEmptyClassNotes = (files: TextsByPath, main: ToolMainFile): readonly FolderNote[] =>
+  main.list('nodes').flatMap((_, index) =>
+    listClasses(main, index)
+      .map((name) => `${getPatchesPrefix(main)}class/${name}/`)
+      .filter((folder) => !folder.startsWith('/') && !folder.includes('../'))
+      .filter((folder) => !files.keys().some((file) => file.startsWith(folder)))
+      .map((folder) => ({
+        file: main.file,
+        line: main.place('nodes', index, 'classes')?.line ?? null,
+        reason: `no patch was found in ${folder}`,
+        next: 'Correct the name of the class: topf fails if that folder does not exist.',
+      })),
+  );
 
 /** Without the secrets file, topf would generate new secrets and might store them in clear text. */
 function findMissingSecretsNote(files: TextsByPath, main: ToolMainFile): FolderNote | null {
@@ -138,7 +166,7 @@ export const topfFormat: FolderFormatDefinition = {
     if (file === undefined) return null;
     const main = readMainFile(files, file, null);
     const nodes = main.list('nodes').flatMap((_, index) => readNode(files, main, index) ?? []);
-    const top = toFolderPrefix(main.text('patchesDir') ?? '');
+    const top = getPatchesPrefix(main);
     return {
       nodes,
       program: {
@@ -148,7 +176,7 @@ export const topfFormat: FolderFormatDefinition = {
         addsNothing: true,
       },
       fileErrors: main.fileError ? [main.fileError] : [],
-      notes: listEditorBackupNotes(nodes),
+      notes: [...listEditorBackupNotes(files, main), ...listEmptyClassNotes(files, main)],
       home: (node) => ({
         file: `${top}${node ? `node/${node.name}` : 'all'}/90-from-the-cluster.yaml`,
         where: null,
