@@ -151,8 +151,11 @@ function rejectInvalidMachineType(file: FileReadResult): FileReadResult {
 /** Explains why a folder has no configuration and what to do, naming a broken or empty file if there is one. */
 export function explainNoConfigs(
   files: readonly FileReadResult[],
+  ofTerraform: readonly [message: string, hint: string] | null,
   [broken]: readonly FolderFileError[] = findCompleteConfigs(files).fileErrors,
 ): readonly [message: string, hint: string] {
+  // Its templates may be named like YAML files, without being valid ones.
+  if (ofTerraform) return ofTerraform;
   if (broken) return [formatFolderError(broken), broken.next ?? correctFileRemedy];
   const parsed = files.filter(isParsedFile);
   const empty = parsed.find(({ file, documents }) => !/[\\/]/.test(file) && documents.length === 0);

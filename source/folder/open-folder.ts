@@ -24,6 +24,12 @@ import { type PatchFolderEntries, renderPatchFolder } from './render-patch-folde
 import { createRenderer } from './renderer.ts';
 import type { ClusterValues, RunningCluster } from './running-cluster.ts';
 import { withSelectors } from './selected-patches.ts';
+import {
+  createTerraformNote,
+  explainTerraformFolder,
+  findTerraformFile,
+  searchForTerraformFolder,
+} from './terraform.ts';
 
 export interface TrustedCommandStore {
   isTrusted(folder: string, command: readonly string[]): Promise<boolean>;
@@ -146,7 +152,10 @@ async function searchForFolder(
   if (command) return findDefaultFolder(from);
   const classify = (folder: string, levels?: number) => classifyFolder(folder, readFiles, signal, levels);
   const found = await findConfigFolder(from, async (folder, levels) => (await classify(folder, levels)) !== null);
-  if (found === null) return findConfigFolder(from, (folder) => hasLoosePatches(folder, readFiles, signal));
+  if (found === null) {
+    const loose = await findConfigFolder(from, (folder) => hasLoosePatches(folder, readFiles, signal));
+    return loose ?? searchForTerraformFolder(from, signal);
+  }
   const above = await findToolFolderAbove(found, signal);
   return above !== null && (await classify(found)) === 'parts' ? above : found;
 }
@@ -167,6 +176,11 @@ function listStaleOutputNotes({ entries }: FolderEntries): readonly FolderNote[]
     },
   ];
 }
+
+const listPatchFolderNotes = (whole: FolderEntries, terraform: string | null): readonly FolderNote[] => [
+  ...listStaleOutputNotes(whole),
+  ...(terraform === null ? [] : [createTerraformNote(terraform)]),
+];
 
 const getRequiredUserActions = ({ lacksValues, untrustedCommand }: PatchFolderEntries) => ({
   ...(lacksValues && { lacksValues }),
@@ -226,10 +240,13 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
       given,
       notes: own = [],
     } = rendered ?? (await applyAdjacentPatches(path, whole, contents, list.fileErrors, known, signal));
-    if (entries.length === 0 && !plain?.assignments)
-      return createFailedFolderReading(path, ...explainNoConfigs(contents.files, fileErrors));
+    const terraform = await findTerraformFile(path, signal);
+    if (entries.length === 0 && !plain?.assignments) {
+      const ofTerraform = explainTerraformFolder(terraform, 'compare');
+      return createFailedFolderReading(path, ...explainNoConfigs(contents.files, ofTerraform, fileErrors));
+    }
     written = createFileLocator(path, plain, entries, cluster.nodes);
-    const notes = [...own, ...(rendered ? listStaleOutputNotes(whole) : []), ...contents.notes];
+    const notes = [...own, ...(rendered ? listPatchFolderNotes(whole, terraform) : []), ...contents.notes];
     return {
       kind: 'read',
       path,

@@ -464,3 +464,39 @@ it.each([
     );
   expect([isBlocked(false), isBlocked(true)]).toEqual([false, named.length > 0]);
 });
+
+describe('a folder of Terraform', () => {
+  const provider = 'data "talos_machine_configuration" "first" {\n}\n';
+  const read = (options: Partial<FolderOptions> = {}) => open(options).read(clusterOf(nodes), signal);
+
+  it.each([
+    ['a data source', provider],
+    ['the provider', 'terraform {\n  required_providers {\n    talos = { source = "siderolabs/talos" }\n  }\n}\n'],
+  ])('is found by %s, and named with the way to compare', async (_, text) => {
+    put('infra/clusters/home/talos.tf', text);
+    expect(await read({ named: null })).toMatchObject({
+      kind: 'failed',
+      path: join(top, 'infra'),
+      error: {
+        message: expect.stringContaining('Terraform makes the configurations (clusters/home/talos.tf)'),
+        hint: expect.stringContaining('"configCommand": ["terraform", "output", "-raw", "config_{node}"]'),
+      },
+    });
+  });
+
+  it('is not claimed for other providers, or for a comment', async () => {
+    put('infra/dns.tf', `resource "cloudflare_record" "talos" {}\n# ${provider}`);
+    expect(await read({ named: null })).toEqual({ kind: 'none' });
+    expect(await read()).toMatchObject({ error: { message: 'no machine configuration in this folder' } });
+  });
+
+  it('has its plain patches read, with a note on the rest', async () => {
+    put('talos.tf', provider);
+    put('patches/memory.yaml', 'machine:\n  sysctls:\n    vm.swappiness: "10"\n');
+    const run: ProgramRunner = async () => answer({ stdout: rendered('ryzen') });
+    expect(await read({ run })).toMatchObject({
+      kind: 'read',
+      notes: expect.arrayContaining([expect.objectContaining({ file: 'talos.tf' })]),
+    });
+  });
+});

@@ -26,6 +26,7 @@ import { createFileReader, type FileReadResult, isParsedFile } from '../read-fil
 import { matchesNodeNameOrAddress, type RunningCluster, type RunningNode } from '../running-cluster.ts';
 import { replaceSelectors } from '../selected-patches.ts';
 import { hasSopsMetadata, withoutSopsMetadata } from '../sops.ts';
+import { explainTerraformFolder, findTerraformFile } from '../terraform.ts';
 import { generateBaseSources } from './generated-base.ts';
 import { guessStrictestContract, listPossibleMachines } from './possible-machines.ts';
 import type { ConvertedNode, ReportedMachineInfo, SourceFile, SourceFolder } from './source-folder.ts';
@@ -104,10 +105,12 @@ function isPatchFor(patch: FileReadResult, node: ConvertedNode): boolean {
 
 async function readFullConfigFolder(
   files: readonly FileReadResult[],
+  terraform: string | null,
   options: SourceFolderOptions,
 ): Promise<SourceFolder> {
   const { entries, fileErrors } = findCompleteConfigs(files);
-  if (entries.length === 0) throw new AppError('configuration', ...explainNoConfigs(files));
+  const ofTerraform = explainTerraformFolder(terraform, 'convert');
+  if (entries.length === 0) throw new AppError('configuration', ...explainNoConfigs(files, ofTerraform));
   const nodes = isOffline(options.nodes) ? inferNodes(entries, options.nodes.version) : options.nodes;
   const bases = entries.map(({ file }) => file);
   const broken = files.filter((file) => !isParsedFile(file) && fileErrors.includes(file.fileError));
@@ -235,6 +238,9 @@ function findFullyEncryptedFiles(files: readonly FileReadResult[], hasOthers: bo
     }));
 }
 
+const describeTerraformGuess = (file: string): string =>
+  `Terraform (${file}) adds no patch besides these files, because its templates are not read`;
+
 /**
  * Reads a folder's files and works out which of them are merged for each machine.
  * @throws AppError if there is nothing to convert, or a file system error
@@ -255,8 +261,15 @@ export async function readSourceFolder(folder: string, options: SourceFolderOpti
   };
   const contents = await collectPatches(folder, files, known.answers, signal);
   const plain = await readPatchFolder(folder, contents, list.fileErrors, { ...known, isCautious: true }, signal);
-  const source = await (plain ? readPatchFolderSource(plain, options) : readFullConfigFolder(files, options));
+  const terraform = await findTerraformFile(folder, signal);
+  const source = await (plain
+    ? readPatchFolderSource(plain, options)
+    : readFullConfigFolder(files, terraform, options));
   const isRead = ({ path, documents }: SourceFile): boolean => path !== null && documents.some(isTalosDocument);
   const encrypted = findFullyEncryptedFiles(files, source.files.some(isRead));
-  return { ...source, fileErrors: [...list.fileErrors, ...source.fileErrors, ...encrypted] };
+  return {
+    ...source,
+    fileErrors: [...list.fileErrors, ...source.fileErrors, ...encrypted],
+    ...(plain && terraform !== null && { guesses: [...(source.guesses ?? []), describeTerraformGuess(terraform)] }),
+  };
 }
