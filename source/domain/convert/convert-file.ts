@@ -2,7 +2,7 @@ import { isPlainObject, type PlainObject } from '../base/plain-object.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
 import type { ConfigDocument } from '../drift/difference.ts';
 import { conflictingPathsByKind } from '../talos/setting-table.ts';
-import { createOldFormReader, getValueAtPath, parseFieldPath } from './old-form.ts';
+import { createOldFormReader, getValueAtPath, isDeletionDirective, parseFieldPath } from './old-form.ts';
 import { convertibleSubsystems } from './rules.ts';
 import type { ConversionContext, MergedFilesLookup, NewDocument, Subsystem } from './subsystem.ts';
 
@@ -14,6 +14,8 @@ export interface ConvertibleFile {
   readonly fixed?: string;
   /** The file could not be read, so `documents` is empty and its contents are unknown. */
   readonly isUnread?: true;
+  /** A program generates the file, so its name means nothing to the user. */
+  readonly isGenerated?: true;
   /** This maps the name of a subsystem to the reason why it must stay in the old form. */
   readonly kept?: Readonly<Record<string, string>>;
 }
@@ -25,6 +27,8 @@ export interface ConversionAttempt {
   readonly places: readonly string[];
   readonly documents: readonly NewDocument[];
   readonly refusals: readonly string[];
+  /** The file only deletes the old form, whose new document the user has written. It still keeps earlier files from being converted. */
+  readonly isReplaced?: true;
 }
 
 const isSubpath = (path: string, other: string): boolean => path[other.length] === '.' && path.startsWith(other);
@@ -78,12 +82,18 @@ function tryConvertSubsystem(
   file: ConvertibleFile,
   subsystem: Subsystem,
   context: ConversionContext,
+  written: MergedFilesLookup,
 ): ConversionAttempt | null {
   const main = getMainDocument(file);
   const old = createOldFormReader(main);
   const kept = subsystem.keeps?.(old, context) ?? [];
   const places = listPresentPaths(main, subsystem).filter((path) => !kept.includes(path));
   if (places.length === 0) return null;
+  const isDeleted = places.every((path) => isDeletionDirective(old.at(path).value));
+  if (isDeleted && listSubsystemKinds(subsystem).some((kind) => written.has(kind))) {
+    const refusals = [`${places.join(', ')} is deleted in favour of a new document`];
+    return { subsystem, places, documents: [], refusals, isReplaced: true };
+  }
   const documents = subsystem.createDocuments(old, context);
   const deletes = places.find(old.deletes);
   const refusals = deletes
@@ -137,8 +147,9 @@ export function tryConvertFile(
     others: createFileLookup([...earlier, ...later]),
     has: createFileLookup([file]).has,
   };
+  const written = createFileLookup([...earlier, file, ...later].filter(({ isGenerated }) => !isGenerated));
   return convertibleSubsystems.flatMap((subsystem) => {
     const isFirst = !earlier.some((one) => hasSubsystem(one, subsystem));
-    return tryConvertSubsystem(file, subsystem, { ...context, isFirst }) ?? [];
+    return tryConvertSubsystem(file, subsystem, { ...context, isFirst }, written) ?? [];
   });
 }

@@ -60,6 +60,8 @@ export const parseFieldPath = (dottedPath: string): FieldPath => dottedPath.spli
 
 export const getValueAtPath = (main: PlainObject, path: FieldPath): unknown => path.reduce<unknown>(getChild, main);
 
+export const isDeletionDirective = (value: unknown): boolean => isPlainObject(value) && value.$patch === 'delete';
+
 /** Returns a text such as "machine.files[0].path". */
 export const formatFieldPath = (path: FieldPath): string =>
   path

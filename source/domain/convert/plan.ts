@@ -24,8 +24,6 @@ export interface MachineToConvert {
 
 export interface FileToConvert extends ConvertibleFile {
   readonly uncertainties?: readonly UnanalysableSettings[];
-  /** A program generates the file, so its name means nothing to the user. */
-  readonly isGenerated?: true;
 }
 
 export interface MovedSubsystem {
@@ -243,6 +241,7 @@ export function planConversion(
       const own = (reason: string | null | undefined): ConversionBlocker | null =>
         reason ? { file: file.file, reason } : null;
       const cause =
+        own(one.isReplaced && one.refusals[0]) ??
         own(findOnlyFlagBlocker(one, only) ?? file.fixed ?? findTalhelperBlocker(one, users)) ??
         findUncertaintyBlocker(one, [file, ...earlier, ...later]) ??
         own(file.kept?.[one.subsystem.name] ?? findMachineBlocker(one, users) ?? one.refusals[0]) ??
@@ -253,8 +252,8 @@ export function planConversion(
   propagateBlockers(parts, files, machines);
   return files.map((file) => {
     const own = parts.filter((part) => part.file === file);
-    const staying = own.flatMap(({ subsystem: { name }, cause }) => {
-      if (cause === null) return [];
+    const staying = own.flatMap(({ subsystem: { name }, cause, isReplaced }) => {
+      if (cause === null || isReplaced) return [];
       const isNamed = cause.file !== file.file && !files.find((one) => one.file === cause.file)?.isGenerated;
       return [{ subsystem: name, reason: isNamed ? `${cause.reason} (${cause.file})` : cause.reason }];
     });

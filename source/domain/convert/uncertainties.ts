@@ -8,6 +8,8 @@ export interface UnanalysableSettings {
   /** These are old-form field paths or document kinds. An empty string matches everything. */
   readonly places: readonly string[];
   readonly reason: string;
+  /** The file at most deletes them, so it is not said to have them. */
+  readonly isDeletion?: true;
 }
 
 export const isPathWithin = (place: string, other: string): boolean =>
@@ -21,22 +23,19 @@ export function isAffectedBy({ subsystem, documents }: ConversionAttempt, { plac
   return needed.some((one) => places.some((place) => isPathWithin(one, place) || isPathWithin(place, one)));
 }
 
-export const listAffectedSubsystems = ({ places }: UnanalysableSettings): readonly string[] =>
+export const listAffectedSubsystems = ({ places, isDeletion }: UnanalysableSettings): readonly string[] =>
   convertibleSubsystems
-    .filter(({ fieldPaths }) => fieldPaths.some((own) => places.some((place) => isPathWithin(place, own))))
+    .filter(
+      ({ fieldPaths }) => !isDeletion && fieldPaths.some((own) => places.some((place) => isPathWithin(place, own))),
+    )
     .map(({ name }) => name);
 
 /** Returns true if a whole section cannot be analysed, so it is unknown which subsystems the file sets in it. */
-export function coversWholeSection({ places }: UnanalysableSettings): boolean {
+export function coversWholeSection({ places, isDeletion }: UnanalysableSettings): boolean {
+  if (isDeletion) return false;
   const all = convertibleSubsystems.flatMap(({ fieldPaths }) => fieldPaths);
   return places.some((place) => !all.includes(place) && all.some((own) => isPathWithin(own, place)));
 }
-
-/** Lists the old-form paths that a text may set when only its field names are known. */
-export const findPathsByFieldNames = (names: ReadonlySet<string>): readonly string[] =>
-  convertibleSubsystems
-    .flatMap(({ fieldPaths }) => fieldPaths)
-    .filter((place) => names.has(place.replace(/^.*\./, '')));
 
 /** Flattens a value into path and value pairs. A list or a deleted section counts as one value. */
 export function listLeafValues(

@@ -1,11 +1,16 @@
-import { keepLineBreaks, scanTemplate } from '../forms/fill-template.ts';
+import { keepLineBreaks, scanTemplate, withoutTemplateTags } from '../forms/fill-template.ts';
+
+export interface TemplatePaths {
+  /** The legacy field paths or document kinds that it may set. An empty string means everything. */
+  readonly places: readonly string[];
+  /** Those that it may delete. */
+  readonly deleted: readonly string[];
+}
 
 /** Holds a template without its loops and without the conditions that do not hold for all its machines. */
-interface StrippedTemplate {
+interface StrippedTemplate extends TemplatePaths {
   /** The line numbers are the same as in the template. */
   readonly text: string;
-  /** The legacy field paths or document kinds that were removed. An empty string means everything. */
-  readonly places: readonly string[];
 }
 
 const fieldNamePattern = /^["']?([\w./-]+)["']?\s*:(?:\s|$)/;
@@ -35,15 +40,15 @@ function withoutStatements(
   return { lines: text.split(/\r?\n/), inside: conditional };
 }
 
-/** Returns the kind of the document that contains this line, or undefined for the main document. */
-function findDocumentKind(lines: readonly string[], at: number): string | undefined {
-  const start = lines.findLastIndex((line, index) => index <= at && line.startsWith('---'));
-  const [own = ''] = lines
-    .slice(start + 1)
+/** Returns the kind of each line's document, which is undefined for the main document. */
+const getKindsByLine = (lines: readonly string[]): readonly (string | undefined)[] =>
+  lines
     .join('\n')
-    .split(/^---/m);
-  return /^kind:\s*["']?(\w+)/m.exec(own)?.[1];
-}
+    .split(/\n(?=---)/)
+    .flatMap((document) => {
+      const kind = /^kind:\s*["']?(\w+)/m.exec(document)?.[1];
+      return document.split('\n').map(() => kind);
+    });
 
 /** Blanks the keys of conditional sections that have lost all their lines. */
 function withoutEmptySections(lines: readonly string[], conditional: ReadonlySet<number>): readonly string[] {
@@ -71,6 +76,36 @@ function getFieldPathsByLine(lines: readonly string[]): readonly (readonly (stri
 /** Returns true if the line is a template expression that expands to whole fields. */
 const isExpressionLine = (line: string): boolean => /^\s*\{\{.*\}\}\s*$/.test(line) && !/\}\}["']?\s*:/.test(line);
 
+const isSectionKey = (line: string): boolean => /^[^:]*:\s*(?:#.*)?$/.test(line);
+
+/** Collects the paths of the lines at these indexes. */
+function collectPaths(lines: readonly string[], indexes: readonly number[]): TemplatePaths {
+  const paths = getFieldPathsByLine(lines);
+  const kinds = getKindsByLine(lines);
+  const { places = [], deleted = [] } = Object.groupBy(indexes, (index) =>
+    /^\s*\$+patch:\s*["']?delete\b/.test(lines[index] ?? '') ? 'deleted' : 'places',
+  );
+  const toPaths = (some: readonly number[]) => [
+    ...new Set(some.map((index) => kinds[index] ?? (paths[index] ?? []).filter(Boolean).join('.'))),
+  ];
+  return { places: toPaths(places), deleted: toPaths(deleted) };
+}
+
+/** Derives from the indentation what a template that cannot be parsed sets in any of its branches. */
+export function listTemplatePaths(template: string): TemplatePaths {
+  const lines = withoutTemplateTags(template).split(/\r?\n/);
+  const written = [...lines.entries()].filter(([, line]) => !isBlankOrComment(line));
+  const leaves = written.filter(([, line], at) => {
+    const [, next = ''] = written[at + 1] ?? [];
+    const hasChildren = isSectionKey(line) && !next.startsWith('---') && getIndentDepth(next) > getIndentDepth(line);
+    return !line.startsWith('---') && !hasChildren;
+  });
+  return collectPaths(
+    lines,
+    leaves.map(([index]) => index),
+  );
+}
+
 /**
  * Removes a template's conditional lines and records their field paths, which are derived from the indentation. Even a
  * branch that no machine takes is recorded, so that the user is never advised to remove its setting.
@@ -78,18 +113,17 @@ const isExpressionLine = (line: string): boolean => /^\s*\{\{.*\}\}\s*$/.test(li
  */
 export function withoutConditions(template: string, certain: readonly boolean[] = []): StrippedTemplate {
   const read = withoutStatements(template, certain);
-  if (!read) return { text: '', places: [''] };
-  const places = new Set<string>();
+  if (!read) return { text: '', places: [''], deleted: [] };
+  const removed: number[] = [];
   const paths = getFieldPathsByLine(read.lines);
+  const kinds = getKindsByLine(read.lines);
   const kept = read.lines.map((line, index) => {
     if (line.startsWith('---') || !(read.inside.has(index) || isExpressionLine(line))) return line;
     if (isBlankOrComment(line)) return '';
-    const path = paths[index] ?? [];
-    const kind = findDocumentKind(read.lines, index);
     // A section's key is kept, because lines outside the conditional block may belong to it.
-    if (kind === undefined && !path.includes(undefined) && /^[^:]*:\s*(?:#.*)?$/.test(line)) return line;
-    places.add(kind ?? path.filter(Boolean).join('.'));
+    if (kinds[index] === undefined && !paths[index]?.includes(undefined) && isSectionKey(line)) return line;
+    removed.push(index);
     return '';
   });
-  return { text: withoutEmptySections(kept, read.inside).join('\n'), places: [...places] };
+  return { text: withoutEmptySections(kept, read.inside).join('\n'), ...collectPaths(read.lines, removed) };
 }

@@ -1,20 +1,18 @@
+import { isDeletionDirective } from '../../domain/convert/old-form.ts';
 import type { MachineToConvert } from '../../domain/convert/plan.ts';
-import {
-  findPathsByFieldNames,
-  listLeafValues,
-  type UnanalysableSettings,
-} from '../../domain/convert/uncertainties.ts';
+import { listLeafValues, type UnanalysableSettings } from '../../domain/convert/uncertainties.ts';
 import { getDocumentValue } from '../../domain/drift/configuration-facts.ts';
 import type { ConfigDocuments } from '../../domain/drift/difference.ts';
 import { placeholderMarker } from '../../domain/drift/placeholder-values.ts';
+import { hasFeature } from '../../domain/talos/talos-features.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import type { ValidationTools } from '../../talosctl/validate-configuration.ts';
 import { AppError } from '../../text/errors.ts';
 import { isTalosDocument } from '../complete-configs.ts';
 import type { ParsedToolFolder, TextsByPath, ToolFolderNode } from '../forms/form.ts';
-import type { PatchLayer, ToolSetting } from '../forms/layer.ts';
+import { listJsonPatchPaths, type PatchLayer, type ToolSetting } from '../forms/layer.ts';
 import { withoutSopsMetadata } from '../sops.ts';
-import { withoutConditions } from './conditions.ts';
+import { listTemplatePaths, type TemplatePaths, withoutConditions } from './conditions.ts';
 import { generateBaseSources, lastLegacyContract } from './generated-base.ts';
 import { maskTemplate } from './masked.ts';
 import type { ReportedMachineInfo, SourceFile, SourceFolder } from './source-folder.ts';
@@ -24,13 +22,18 @@ const dependsOnTemplate = 'a condition, loop or variable in the template decides
 const listMainDocumentValues = (documents: ConfigDocuments) =>
   listLeafValues(documents.find(({ kind }) => kind === 'v1alpha1')?.value);
 
+const toUncertainties = ({ places, deleted }: TemplatePaths, reason: string): readonly UnanalysableSettings[] => [
+  { places, reason },
+  { places: deleted, reason, isDeletion: true },
+];
+
 /** Parses a file that is a single patch, as written. Returns null for other files, such as the tool's main file. */
 function parsePatchTemplate(
   original: string,
   { fixed, escapesDollars }: { readonly fixed: string; readonly escapesDollars: boolean },
   certain: readonly boolean[],
 ): Pick<SourceFile, 'text' | 'documents' | 'uncertainties' | 'fixed'> | null {
-  const { text, places } = withoutConditions(original, certain);
+  const { text, ...conditional } = withoutConditions(original, certain);
   const masked = maskTemplate(escapesDollars ? text.replaceAll('$$', '$') : text);
   const read = masked && parseConfigDocuments(masked.text);
   if (!read || !('documents' in read) || !read.documents.every(isTalosDocument)) return null;
@@ -38,18 +41,28 @@ function parsePatchTemplate(
   return {
     text,
     documents: withoutSopsMetadata(read.documents),
-    uncertainties: [{ places, reason: dependsOnTemplate }],
+    uncertainties: toUncertainties(conditional, dependsOnTemplate),
     fixed: hasDecided ? `${fixed} (put the condition of a setting around its new document too)` : fixed,
   };
 }
 
 /** Lists the paths with unknown values in a patch that was filled in for one machine or could not be read. */
-function listUnknownPaths({ documents, sets, isUnread }: PatchLayer): readonly string[] {
-  const isConditional = sets.size > 0 && !isUnread;
+function listUnknownPaths({ documents, sets, isUnread, template, certain }: PatchLayer): TemplatePaths {
   const open = listMainDocumentValues(documents).filter(
-    (one) => isConditional || JSON.stringify(one).includes(placeholderMarker),
+    (entry) => sets.size > 0 || JSON.stringify(entry).includes(placeholderMarker),
   );
-  return [...findPathsByFieldNames(sets), ...open.map(([path]) => path)];
+  const { places = [], deleted = [] } = Object.groupBy(open, ([, value]) =>
+    isDeletionDirective(value) ? 'deleted' : 'places',
+  );
+  const all = [
+    { places: places.map(([path]) => path), deleted: deleted.map(([path]) => path) },
+    withoutConditions(template, certain),
+    ...(isUnread ? [listTemplatePaths(template)] : []),
+  ];
+  return {
+    places: all.flatMap((paths) => paths.places).filter(isConfigPath),
+    deleted: all.flatMap((paths) => paths.deleted).filter(isConfigPath),
+  };
 }
 
 const explainUnknownLayer = ({ isUnread, unreadReason }: PatchLayer): string =>
@@ -84,16 +97,16 @@ function layerToSource(
   const escapesDollars = program === 'talhelper';
   const fixed = isEncrypted ? 'the file is encrypted with SOPS' : describeRenderingProgram(program);
   const own = { ...hidden, isByHand: true, fixed, escapesDollars };
-  if (isUnread && sets.has('op') && sets.has('path'))
-    return { ...own, file: `${file}, JSON patch`, ...buildJsonPatchSourceFields(findPathsByFieldNames(sets)) };
+  if (isUnread && sets.has('op') && sets.has('path')) {
+    const places = listJsonPatchPaths(layer.template).map((steps) => steps.join('.'));
+    return { ...own, file: `${file}, JSON patch`, ...buildJsonPatchSourceFields(places) };
+  }
   const original = files.get(file);
   const certain = getCertainSegments(file, form);
   const written = original === undefined || isUnread ? null : parsePatchTemplate(original, own, certain);
   if (written) return { ...own, file, ...written };
   const line = lineOf({ kind: documents[0]?.kind ?? 'v1alpha1', name: documents[0]?.name ?? null }, []);
-  const conditional = original === undefined ? [] : withoutConditions(original, certain).places;
-  const reason = explainUnknownLayer(layer);
-  const uncertainties = [{ places: [...listUnknownPaths(layer), ...conditional.filter(isConfigPath)], reason }];
+  const uncertainties = toUncertainties(listUnknownPaths(layer), explainUnknownLayer(layer));
   return { ...own, file: line === null ? file : `${file}, line ${line}`, uncertainties };
 }
 
@@ -156,10 +169,16 @@ export async function readToolFolderSources(
   const program = getProgramName(form);
   const sources = new Map<string, SourceFile>();
   const bases = new Map<string, ReturnType<typeof generateBaseSources>>();
+  const guesses = new Set<string>();
 
   async function getBase({ role, wanted }: ToolFolderNode): Promise<SourceFile> {
-    // If the folder names no Talos version, assume the last one that generates the old configuration form.
-    const contract = wanted.talos ?? lastLegacyContract;
+    const isOldOnly = program === 'talhelper' && hasFeature('allDocuments', wanted.talos) !== false;
+    const contract = isOldOnly ? lastLegacyContract : (wanted.talos ?? lastLegacyContract);
+    if (isOldOnly) guesses.add(`talhelper generates the old form, as for Talos ${contract}`);
+    else if (wanted.talos === null)
+      guesses.add(
+        `${program} generates the old form, as for Talos ${contract}: no version could be read in the folder`,
+      );
     const base = bases.getOrInsertComputed(contract, () => generateBaseSources(contract, null, tools));
     return (await base)[role ?? 'controlplane'];
   }
@@ -179,5 +198,10 @@ export async function readToolFolderSources(
   const layerErrors = form.nodes.flatMap(({ layers }) => layers.flatMap(({ fileError }) => fileError ?? []));
   if (machines.length + form.fileErrors.length === 0)
     throw new AppError('configuration', `No machine was found in this folder of ${program}, so nothing was examined.`);
-  return { files: [...sources.values()], machines, fileErrors: [...form.fileErrors, ...layerErrors] };
+  return {
+    files: [...sources.values()],
+    machines,
+    fileErrors: [...form.fileErrors, ...layerErrors],
+    guesses: [...guesses],
+  };
 }

@@ -140,6 +140,9 @@ export function createConversionValidator({
     }
     // If talosctl already refused the old configuration, the new one cannot be verified, as one error can hide others.
     if (hasUnknownValue(before)) return { unchecked: `it has values that another program fills in: ${reasons[0]}` };
+    // This was merged from the patches without the folder's tool, so the error need not be in what that generates.
+    if (machine.program !== undefined)
+      return { unchecked: `its configuration could not be rebuilt without ${machine.program}: ${reasons[0]}` };
     const reason = `talosctl refuses the configuration of ${machine.name} even before the conversion: ${reasons[0]}`;
     return isWritten ? { blamed: moved, reason, refused: reasons[0] } : { unchecked: reason };
   }

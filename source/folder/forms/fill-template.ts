@@ -28,6 +28,10 @@ const templateCommentPattern = /\{#[\s\S]*?#\}|\{\{-?\s*\/\*[\s\S]*?\*\/\s*-?\}\
 const templateStatementPattern =
   /\{%[-+]?\s*(\w+)([\s\S]*?)[-+]?%\}|\{\{-?\s*((?:else\s+if|if|else|end|range|with|define|block|template|break|continue)\b|\$\w+\s*:?=)([\s\S]*?)-?\}\}/g;
 
+/** Removes a template's comments and statements, and keeps every branch. */
+export const withoutTemplateTags = (text: string): string =>
+  text.replace(templateCommentPattern, keepLineBreaks).replace(templateStatementPattern, keepLineBreaks);
+
 /** Represents a condition or loop that has not ended yet. A null field means that only the tool knows. */
 interface OpenTemplateBlock {
   /** This says whether the current branch applies. */

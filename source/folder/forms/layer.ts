@@ -25,6 +25,8 @@ export interface PatchLayer {
   readonly documents: readonly ConfigDocument[];
   /** The names of fields with unknown values: the conditional ones, or all fields if the patch is unreadable. */
   readonly sets: ReadonlySet<string>;
+  /** The patch as it is written. */
+  readonly template: string;
   readonly isEncrypted: boolean;
   /** If set, only the folder's tool can read the patch. */
   readonly isUnread?: true;
@@ -38,13 +40,14 @@ export interface PatchLayer {
   readonly fileError: FolderFileError | null;
 }
 
+/** Returns the steps of each path in a JSON patch. */
+export const listJsonPatchPaths = (text: string): readonly (readonly string[])[] =>
+  [...text.matchAll(/\bpath["']?\s*:\s*["']?\/([^\s"',}]*)/g)].map(([, path = '']) => path.split('/'));
+
 /** Finds field names both in YAML keys and in the paths of a JSON patch. */
 function extractFieldNames(text: string): ReadonlySet<string> {
   const fields = [...text.matchAll(/^[\s-]*["']?([^\s"':{}]+)["']?\s*:/gm)].map(([, name = '']) => name);
-  const paths = [...text.matchAll(/\bpath["']?\s*:\s*["']?(\/[^\s"',}]*)/g)].flatMap(([, path = '']) =>
-    path.split('/'),
-  );
-  return new Set([...fields, ...paths]);
+  return new Set([...fields, ...listJsonPatchPaths(text).flat()]);
 }
 
 /** A JSON patch is recognised by being a list (of operations). */
@@ -64,7 +67,13 @@ const emptyLayer = {
 /** @param filled - null if the patch is a template that only its tool can read */
 export function parseLayer(file: string, filled: FilledTemplate | null, original: string, firstLine = 1): PatchLayer {
   const toFileLine = (line: number): number => line + firstLine - 1;
-  const unread = { ...emptyLayer, file, sets: extractFieldNames(original), isUnread: true } as const;
+  const unread = {
+    ...emptyLayer,
+    file,
+    template: original,
+    sets: extractFieldNames(original),
+    isUnread: true,
+  } as const;
   if (filled === null || isJsonPatch(filled.text)) return unread;
   const { text, left, certain } = filled;
   const read = parseConfigDocuments(text);
@@ -79,6 +88,7 @@ export function parseLayer(file: string, filled: FilledTemplate | null, original
   return {
     ...emptyLayer,
     file,
+    template: original,
     documents: withoutSopsMetadata(read.documents),
     sets: extractFieldNames(left),
     certain,

@@ -26,7 +26,9 @@ const renderRecipePattern = /^(render[\w-]*) +\w+ *:/m;
 const sharedTemplateNames = ['cluster', 'machineconfig', 'base', 'common', 'all'];
 
 const getFileStem = (file: string): string => file.replace(/^.*\//, '').replace(extensionPattern, '');
-const isTalosConfigText = (text: string): boolean => /^(?:machine:|cluster:|apiVersion: v1alpha1\b)/m.test(text);
+/** A secrets bundle has a `cluster` too. */
+const isTalosConfigText = (text: string): boolean =>
+  /^(?:machine:|cluster:|apiVersion: v1alpha1\b)/m.test(text) && !/^trustdinfo:/m.test(text);
 /** Only a complete configuration has a token. A patch does not. */
 const isCompleteConfig = (text = ''): boolean => /^version: /m.test(text) && /^ +token: /m.test(text);
 const getRoleFromFileName = (file: string): Role | null =>

@@ -172,3 +172,38 @@ describe('implicit defaults of the old form', () => {
     ]);
   });
 });
+
+describe('a patch that deletes an old part', () => {
+  const deletion = file('own.yaml', { cluster: { scheduler: { $patch: 'delete' } } });
+  const replacement = { kind: 'KubeSchedulerConfig', name: null, value: { extraArgs: { v: '2' } } };
+  const replacing = { ...deletion, documents: [...deletion.documents, replacement] };
+  const old = file('old.yaml', { cluster: { scheduler: { image: 'kube-scheduler:v1.36.1' } } });
+  const plan = (...files: readonly ConvertibleFile[]) =>
+    planned(files, [
+      machine(
+        'a',
+        files.map(({ file: name }) => name),
+        { role: 'controlplane' },
+      ),
+    ]);
+
+  it('is done if it or another file has the new document', () => {
+    expect(plan(replacing)).toEqual({ 'own.yaml': [] });
+    expect(plan(deletion, { file: 'new.yaml', documents: [replacement] })).toEqual({ 'own.yaml': [], 'new.yaml': [] });
+  });
+
+  it('keeps an earlier file from being converted, which would bring its values back', () => {
+    expect(plan(old, replacing)).toEqual({
+      'old.yaml': ['scheduler: cluster.scheduler is deleted in favour of a new document (own.yaml)'],
+      'own.yaml': [],
+    });
+  });
+
+  it('is still to be rewritten without a new document, or if it deletes only a field', () => {
+    const stays = [expect.stringContaining('scheduler: cluster.scheduler has a $patch')];
+    const field = file('own.yaml', { cluster: { scheduler: { extraArgs: { $patch: 'delete' } } } });
+    expect(plan(deletion)).toEqual({ 'own.yaml': stays });
+    expect(plan({ file: 'base', documents: [replacement], isGenerated: true }, deletion)['own.yaml']).toEqual(stays);
+    expect(plan({ ...field, documents: [...field.documents, replacement] })).toEqual({ 'own.yaml': stays });
+  });
+});

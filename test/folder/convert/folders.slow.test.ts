@@ -359,3 +359,54 @@ describe('reading a folder offline', () => {
     expect(await unread({ 'patches/all.yaml': 'machine: {sysctls: {a: b}}\n' })).toEqual(['worker.yaml']);
   });
 });
+
+describe('a folder that its tool has not rendered', () => {
+  function folderOf(files: Readonly<Record<string, string>>): string {
+    const top = mkdtempSync(join(tmpdir(), 'unrendered-'));
+    onTestFinished(() => rmSync(top, { recursive: true }));
+    for (const [file, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(top, file)), { recursive: true });
+      writeFileSync(join(top, file), text);
+    }
+    return top;
+  }
+  const listStaying = ({ files }: Conversion) => files.flatMap(({ stays }) => stays.map(({ subsystem }) => subsystem));
+  const talconfig = (version: string): string =>
+    `talosVersion: ${version}\nnodes:\n  - {hostname: ryzen, controlPlane: true}\npatches:\n  - "@./own.yaml"\n`;
+  const sysctls = 'machine:\n  sysctls:\n    vm.swappiness: "10"\n';
+
+  it.each([
+    ['machine:\n  type: controlplane\n', []],
+    ['machine:\n  udev:\n    rules: [a]\n', ['udev']],
+    ['machine:\n  udev:\n    $patch: delete\n', []],
+  ])('calls old only what an unparsed template sets in its main document: %j', async (main, old) => {
+    const top = folderOf({
+      'cluster.yaml.j2': 'version: v1alpha1\nmachine:\n  token: op://home/token\n',
+      'controlplane.yaml.j2': `${main}---\napiVersion: v1alpha1\nkind: KubeAuditPolicyConfig\nrules: |\n{{ ENV.RULES }}\n  end: {\n`,
+      'secrets.yaml.j2': 'cluster:\n  id: op://home/id\ntrustdinfo:\n  token: op://home/token\n',
+      'nodes/controlplane/ryzen.yaml.j2': 'machine:\n  type: controlplane\n',
+    });
+    expect(listStaying(await convertedFolder(top))).toEqual(old);
+  });
+
+  it('judges a JSON patch by its paths', async () => {
+    const patch = '- op: add\n  path: /cluster/apiServer/auditPolicy/rules\n  value: []\n';
+    const top = folderOf({ 'talconfig.yaml': talconfig('v1.13.3'), 'own.yaml': patch });
+    expect(listStaying(await convertedFolder(top))).toEqual(['api-server']);
+  });
+
+  it.each([
+    ['v1.14.6', ['talhelper generates the old form, as for Talos v1.13']],
+    ['v1.13.3', []],
+  ])('says what it assumes of the base that talhelper generates for %s', async (version, guesses) => {
+    const top = folderOf({ 'talconfig.yaml': talconfig(version), 'own.yaml': sysctls });
+    expect((await convertedFolder(top)).guesses).toEqual(guesses);
+  });
+
+  it('does not say that talosctl refuses what only the tool can generate', async () => {
+    const top = folderOf({ 'talconfig.yaml': talconfig('v1.13.3'), 'own.yaml': `${sysctls}typo: 1\n` });
+    expect((await convertedFolder(top)).machines).toMatchObject([
+      { refused: null, unchecked: expect.stringContaining('could not be rebuilt without talhelper') },
+    ]);
+  });
+});
