@@ -2,8 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { stringify } from 'yaml';
 import type { PatchAssignments } from '../domain/drift/assignment.ts';
-import type { ConfigDifference } from '../domain/drift/difference.ts';
-import type { FolderConfig, FolderFileError, FolderLocation } from '../domain/drift/drift-state.ts';
+import type { FolderFileError } from '../domain/drift/drift-state.ts';
 import type { ParsedFile } from './list-files.ts';
 import type { PatchFile } from './patches.ts';
 import { type FileReadResult, isParsedFile } from './read-files.ts';
@@ -79,13 +78,8 @@ export interface PatchDestination {
   write(patch: string): string;
 }
 
-/** Finds where values are defined in a folder, and where new ones belong. */
+/** Finds where new values belong in a folder. */
 export interface SourceLocator {
-  /**
-   * Returns the full path and line that set a value of a node, or null if they are unknown.
-   * @param file - the file that the node was compared with
-   */
-  place(address: string, file: string, difference: ConfigDifference): FolderLocation | null;
   /** Returns the destination of a patch for one node, or for all nodes if `address` is null. */
   home(address: string | null, file: string): PatchDestination;
 }
@@ -114,18 +108,8 @@ export interface PatchFolder {
 }
 
 /** Handles folders of complete configurations and folders of talosctl patches. */
-export function createFileLocator(
-  folder: string,
-  plain: PatchFolder | null,
-  entries: readonly FolderConfig[],
-  nodes: readonly RunningNode[],
-): SourceLocator {
+export function createFileLocator(plain: PatchFolder | null, nodes: readonly RunningNode[]): SourceLocator {
   return {
-    place(address, file, difference) {
-      const entry = entries.find((one) => (plain ? one.addresses.includes(address) : one.file === file));
-      const location = entry?.locate?.(difference);
-      return location ? { ...location, file: path.join(folder, location.file) } : null;
-    },
     home(address, file) {
       if (!plain) return { file, ...mergedPatchDestination };
       const node = nodes.find((one) => one.address === address);

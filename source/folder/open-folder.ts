@@ -3,7 +3,7 @@ import type { PatchAssignmentStore } from '../config/patch-answers.ts';
 import { readTextFile } from '../config/read-file.ts';
 import { pluralize } from '../domain/base/count-text.ts';
 import type { NodesByPatch } from '../domain/drift/assignment.ts';
-import type { FolderNote, FolderReading } from '../domain/drift/drift-state.ts';
+import type { FolderNote, FolderReading, FoundFolder, VersionSearch } from '../domain/drift/drift-state.ts';
 import type { ProgramRunner } from '../talosctl/child-process.ts';
 import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { AppError } from '../text/errors.ts';
@@ -30,6 +30,7 @@ import {
   findTerraformFile,
   searchForTerraformFolder,
 } from './terraform.ts';
+import { createVersionSearch } from './version-search.ts';
 
 export interface TrustedCommandStore {
   isTrusted(folder: string, command: readonly string[]): Promise<boolean>;
@@ -66,8 +67,13 @@ export interface ConfigFolder {
   read(cluster: RunningCluster, signal: AbortSignal): Promise<FolderReading>;
   /** Forces the next read to render everything again, because the output may depend on more than the folder's files. */
   again(): void;
-  /** Returns a locator for where values are defined, as of the last read. It is null if a command generates the values. */
+  /** Says where a patch belongs, as of the last read. It is null if a command generates the values. */
   written(): SourceLocator | null;
+  /**
+   * Searches the repository of the folder for the versions that it names.
+   * @param clusterNames - what a path may call this cluster
+   */
+  searchVersions(reading: FoundFolder, clusterNames: readonly string[], signal: AbortSignal): Promise<VersionSearch>;
   /**
    * Writes the values that the folder lacks into a new file, and returns it (null if there is nothing to write).
    * @throws a file system error
@@ -198,6 +204,15 @@ async function withOwner(reading: FolderReading, { owners }: FolderOptions): Pro
   return { ...reading, entries: reading.entries.map((entry) => ({ ...entry, otherOwner })) };
 }
 
+/** Without a comparison, only the remembered owner shows that a folder is another cluster's. */
+function createOwnedSearch({ run, owners }: FolderOptions): ConfigFolder['searchVersions'] {
+  const search = createVersionSearch(run);
+  return async ({ kind, path }, clusterNames, signal) => {
+    const isForeign = kind !== 'read' && (await owners?.findOther(path).catch(() => true));
+    return isForeign ? { mentions: [], notes: [] } : search(path, clusterNames, signal);
+  };
+}
+
 /** Returns a reader for the machine configurations in the user's folder. */
 export function openConfigFolder(options: FolderOptions): ConfigFolder {
   const { named, command, trust } = options;
@@ -245,7 +260,7 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
       const ofTerraform = explainTerraformFolder(terraform, 'compare');
       return createFailedFolderReading(path, ...explainNoConfigs(contents.files, ofTerraform, fileErrors));
     }
-    written = createFileLocator(path, plain, entries, cluster.nodes);
+    written = createFileLocator(plain, cluster.nodes);
     const notes = [...own, ...(rendered ? listPatchFolderNotes(whole, terraform) : []), ...contents.notes];
     return {
       kind: 'read',
@@ -288,6 +303,7 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
       renderer.forget();
     },
     written: () => written,
+    searchVersions: createOwnedSearch(options),
     async saveClusterSettings() {
       if (found === null || values === null || Object.keys(plain?.written ?? {}).length > 0) return null;
       return writeClusterValues(found, values);

@@ -8,6 +8,12 @@ import { AppError } from '../text/errors.ts';
 
 type FileChange = NonNullable<ConvertedFile['change']>;
 
+interface ContentChange {
+  readonly path: string;
+  readonly before: string | Uint8Array;
+  readonly after: string | Uint8Array;
+}
+
 const gitTimeoutMs = 10_000;
 
 /** Finds the files that differ from the last commit: they are ignored, new, changed or not in a repository. */
@@ -27,12 +33,12 @@ export async function findUncommittedFiles(
   return uncommittedFiles;
 }
 
-async function overwriteFile(file: string, text: string): Promise<void> {
+async function overwriteFile(file: string, content: string | Uint8Array): Promise<void> {
   // Writing to the link's target keeps a symbolic link intact.
   const real = await realpath(file);
   const { mode, uid, gid } = await stat(real);
   await replaceFileAtomically(real, async (handle) => {
-    await handle.writeFile(text);
+    await handle.writeFile(content);
     // This keeps the file's owner under sudo. Without root, chown may be refused, so a failure is ignored.
     await handle.chown(uid, gid).catch(() => {});
     await handle.chmod(mode & 0o777);
@@ -40,8 +46,8 @@ async function overwriteFile(file: string, text: string): Promise<void> {
 }
 
 /** Replaces the contents of all the files or of none. File system errors are thrown. */
-export async function replaceFileContents(changes: readonly FileChange[]): Promise<void> {
-  const done: FileChange[] = [];
+export async function replaceFileContents(changes: readonly ContentChange[]): Promise<void> {
+  const done: ContentChange[] = [];
   try {
     for (const change of changes) {
       await overwriteFile(change.path, change.after);

@@ -296,10 +296,12 @@ describe('a folder of secrets and patches', () => {
   it('locates each difference in the last patch that sets the field', async () => {
     cpSync(plain, top, { recursive: true });
     const folder = open({ run: programs(() => ({ stdout: rendered('ryzen') })).run });
-    await readWith(folder);
+    const reading = await folder.read(clusterOf(nodes), signal);
+    const entry =
+      reading.kind === 'read' ? reading.entries.find(({ addresses }) => addresses.includes('127.0.0.21')) : null;
     const differing = { kind: 'v1alpha1', name: null, folder: 1, node: 2, isSecret: false };
-    const at = (...path: string[]) => folder.written()?.place('127.0.0.21', 'x', { ...differing, path });
-    const file = (name: string): string => join(top, 'patches', name);
+    const at = (...path: string[]) => entry?.locate?.({ ...differing, path });
+    const file = (name: string): string => join('patches', name);
     expect(at('machine', 'sysctls', 'fs.inotify.max_user_watches')).toEqual({
       file: file('nodes/ryzen.yaml'),
       line: 8,

@@ -1,8 +1,10 @@
 import { createStore } from 'zustand/vanilla';
 import type { DriftState, FolderView, NodeComparison } from '../../source/domain/drift/drift-state.ts';
 import { computeNodeDrift, type PendingConfigKind } from '../../source/domain/drift/node-drift.ts';
+import { formatLinePlace } from '../../source/domain/drift/version-lines/line-text.ts';
 import { buildPatchForNode } from '../../source/folder/patches.ts';
 import { createPatchAssigner } from '../../source/program/drift/assign-patches.ts';
+import { createVersionWriter } from '../../source/program/drift/write-versions.ts';
 import type { DriftSource } from '../../source/ui/core/data-sources.ts';
 import { documentsOf, publicKeyOf } from './configurations.ts';
 import { readAt } from './nodes.ts';
@@ -59,19 +61,12 @@ export function fakeDrift(state: Partial<DriftState> = {}) {
         others: 0,
       };
     },
-    async findVersions() {
-      const edit = {
-        file: 'talconfig.yaml',
-        line: 5,
-        before: 'kubernetesVersion: v1.34.1',
-        after: 'kubernetesVersion: v1.36.1',
-      };
-      store.setState({ edits: { folder: folderRead.path, edits: [edit], texts: {} } });
-      return null;
-    },
-    async writeVersions() {
-      asked.push('write versions');
-      return { isWritten: true, message: 'written: talconfig.yaml' };
+    versions: {
+      ...createVersionWriter({ store, read: async () => {}, getComparedVersions: () => ({}) }),
+      async write() {
+        asked.push(`write ${store.getState().versionChoice?.chosen.map(formatLinePlace).join()}`);
+        return { isWritten: true, message: 'written' };
+      },
     },
     async saveClusterSettings() {
       asked.push('write down');

@@ -6,8 +6,10 @@ import { formatConfigLocation } from '../../source/domain/drift/difference.ts';
 import { type DriftState, formatComparison } from '../../source/domain/drift/drift-state.ts';
 import { getDesiredVersions } from '../../source/domain/drift/node-drift.ts';
 import { type FolderOptions, openConfigFolder } from '../../source/folder/open-folder.ts';
+import { createVersionSearch } from '../../source/folder/version-search.ts';
 import { compareNodesWithFolder, toMatchedNode } from '../../source/state/drift/compare-nodes.ts';
-import type { LocalProgram, ProgramRunner } from '../../source/talosctl/child-process.ts';
+import { listLinesAfterComparison } from '../../source/state/drift/version-lines.ts';
+import { type LocalProgram, type ProgramRunner, runLocalProgram } from '../../source/talosctl/child-process.ts';
 import type { CallResult } from '../../source/talosctl/runner.ts';
 import { clusterOf } from './cluster.ts';
 import { documentsOf, publicKeyOf } from './configurations.ts';
@@ -100,6 +102,7 @@ export function openCompared(
   });
   const cluster = createStore(() => clusterOf(nodes.map(({ record }) => record)));
   const { signal } = new AbortController();
+  const search = createVersionSearch(runLocalProgram);
 
   async function compare(): Promise<Compared> {
     const running = {
@@ -117,7 +120,10 @@ export function openCompared(
       ]),
     );
     const readConfigs = (async () => ({ values, errors: new Map(), endpointFailure: null })) as never;
-    await compareNodesWithFolder(reading, { cluster, readConfigs, publicKeyOf }, store, signal);
+    const { mentions } = await search(top, ['homelab'], signal);
+    await compareNodesWithFolder(reading, { cluster, readConfigs, publicKeyOf, mentions }, store, signal);
+    const records = nodes.map(({ record }) => record);
+    store.setState({ versionLines: listLinesAfterComparison(mentions, records, store.getState()) });
     const state = store.getState();
     const at = (machine: Machine) => state.nodes[addresses[machine]];
     return {

@@ -3,35 +3,47 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { formatConfigLocation } from '../../domain/drift/difference.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { getFolderVersionUpdate } from '../../domain/drift/meaning.ts';
+import { canWrite, isChosenAtFirst } from '../../domain/drift/version-lines/judge.ts';
+import {
+  explainVersionLine,
+  formatLineChange,
+  formatLinePlace,
+  listLineDiffs,
+} from '../../domain/drift/version-lines/line-text.ts';
 import { getKubeUpgrade } from '../../domain/run/machine/transitions.ts';
 import { findChangedParts } from '../../domain/upgrade-k8s/images.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { createFolderOpener, openDrift } from '../../program/drift/drift.ts';
 import { refreshLiveData } from '../../state/preflight/read-live.ts';
 import type { RunView } from '../../state/run/run-view.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DriftSource } from '../../ui/core/data-sources.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import { createOption, createQuestion, isFirstOption } from '../shared/question.ts';
 import type { PlainSession } from './plain-session.ts';
 
-/** Lists the old versions that remain in the folder, with file and line, and without duplicates. */
-function listOutdatedVersions({ nodes }: DriftState): readonly string[] {
-  const lines = Object.values(nodes).flatMap((one) =>
-    one.kind !== 'compared'
+/** Lists the lines that the search or the comparison finds, with the reason why they were not written. */
+function listRemainingLines({ nodes, versionLines = [] }: DriftState): readonly string[] {
+  const searched = versionLines.map((line) => {
+    const why = explainVersionLine(line)?.why;
+    return `${formatLinePlace(line)}: ${formatLineChange(line)}${why === undefined ? '' : `. ${why}`}`;
+  });
+  // The search leaves out a file that is encrypted or behind a link.
+  const compared = Object.values(nodes).flatMap((node) =>
+    node.kind !== 'compared'
       ? []
-      : one.drift.differences.flatMap((difference, index) => {
+      : node.drift.differences.flatMap((difference, index) => {
           const versions = getFolderVersionUpdate(difference);
-          const position = one.places?.[index];
+          const isSearched = versionLines.some(({ from }) => from === versions?.from);
+          const position = node.places?.[index];
           const where = position
             ? `${position.file}:${position.line}`
-            : `${one.file}, ${formatConfigLocation(difference)}`;
-          return versions ? [`${where}: ${versions.from} → ${versions.to}`] : [];
+            : `${node.file}, ${formatConfigLocation(difference)}`;
+          return versions && !isSearched ? `${where}: ${versions.from} → ${versions.to}. Change it by hand.` : [];
         }),
   );
-  return [...new Set(lines)];
+  return [...new Set([...searched, ...compared])].map(sanitizeLine);
 }
-
-const stripYamlComment = (line: string): string => line.replace(/\s#.*$/, '').trim();
 
 /** Lists the Kubernetes components whose images are set on the nodes but not in the folder. */
 function listUnsetKubernetesParts({ nodes }: DriftState): readonly string[] {
@@ -40,7 +52,7 @@ function listUnsetKubernetesParts({ nodes }: DriftState): readonly string[] {
 }
 
 /** The operations that update the versions in the user's folder after an upgrade. */
-export interface FolderVersionSource extends Pick<DriftSource, 'getState' | 'findVersions' | 'writeVersions'> {
+export interface FolderVersionSource extends Pick<DriftSource, 'getState' | 'versions'> {
   /** Compares the folder with the current state of the nodes. */
   read(): Promise<void>;
 }
@@ -58,8 +70,7 @@ export async function offerToUpdateVersions(
   if (folder.kind === 'none' || folder.kind === 'reading') return;
   if (folder.kind !== 'read') {
     const reason = folder.kind === 'failed' ? folder.error.message : 'its program is not allowed yet';
-    await dialogue.print([`${folder.path} may contain the old versions, but cannot be read: ${reason}`]);
-    return;
+    await dialogue.print([`${folder.path} could not be compared with the nodes: ${reason}`]);
   }
   const [unread, ...more] = Object.values(source.getState().nodes).filter(({ kind }) => kind === 'unread');
   if (unread?.kind === 'unread') {
@@ -73,34 +84,33 @@ export async function offerToUpdateVersions(
       `To add them, press ${keyLabel('compare', 'c')} in the live view, then ${keyLabel('copy-for-folder', 'Y')} on each.`,
     ]);
   }
-  if (listOutdatedVersions(source.getState()).length === 0) return;
-  const reason = (await source.findVersions()) ?? (await confirmAndWriteVersions(dialogue, source, folder.path));
-  if (reason === null) return;
-  const left = listOutdatedVersions(source.getState());
-  if (left.length > 0) await dialogue.print([`${folder.path} still has older versions: ${reason}`, ...left]);
+  const isProposed =
+    source.getState().versionLines?.some(isChosenAtFirst) && (await source.versions.propose()) === null;
+  if (isProposed && !(await confirmAndWriteVersions(dialogue, source, folder.path))) return;
+  const left = listRemainingLines(source.getState());
+  if (left.length === 0) return;
+  const keys = `${keyLabel('compare', 'c')} in the live view, then ${keyLabel('write-versions', 'v')}`;
+  const hint = source.getState().versionLines?.some(canWrite) ? [`To choose among them, press ${keys}.`] : [];
+  await dialogue.print([`${folder.path} still names other versions than the nodes run:`, ...left, ...hint]);
 }
 
-/** Writes the edits if the user confirms them. Returns why old versions may remain, or null if the user declines. */
+/** Writes the sure lines if the user confirms them. Returns false if the user declines. */
 async function confirmAndWriteVersions(
   dialogue: Pick<Dialogue, 'print' | 'ask'>,
   source: FolderVersionSource,
   path: string,
-): Promise<string | null> {
-  const edits = source.getState().edits?.edits ?? [];
+): Promise<boolean> {
   const text = [
     `${path} has the versions from before the upgrade. These lines get the new ones:`,
-    ...edits.map(
-      ({ file, line, before, after }) => `${file}:${line}: ${stripYamlComment(before)} → ${stripYamlComment(after)}`,
+    ...listLineDiffs(source.getState().versionChoice?.chosen ?? []).map(({ place, before, after }) =>
+      sanitizeLine(`${place}: ${before} → ${after}`),
     ),
   ];
   const answer = await dialogue.ask(createQuestion('folder', text, [createOption('write'), createOption('leave')]));
-  if (!isFirstOption(answer)) return null;
-  const { isWritten, message } = await source.writeVersions();
-  await dialogue.print([message]);
+  if (!isFirstOption(answer)) return false;
+  await dialogue.print([(await source.versions.write()).message]);
   await source.read();
-  return isWritten
-    ? 'these lines cannot be changed safely: change them by hand'
-    : 'make it writable, then run this again';
+  return true;
 }
 
 /** Returns true if the run has ended and upgraded a node. A Kubernetes upgrade counts only if no step failed. */

@@ -8,22 +8,14 @@ import { type ConfigDeletion, type ConfigDifference, type ConfigDocument, format
 import type { ValuesLeftToNode } from './left-to-node.ts';
 import type { FolderConfigEntry } from './match-nodes.ts';
 import type { NodeDrift, RunningVersions } from './node-drift.ts';
+import type { VersionLine } from './version-lines/judge.ts';
+import type { RepositoryMention } from './version-lines/repository.ts';
 
-export interface VersionEdit {
-  /** The path is relative to the folder. */
-  readonly file: string;
-  /** Lines are numbered from 1. */
-  readonly line: number;
-  readonly before: string;
-  readonly after: string;
-}
-
-/** These edits are shown to the user before they are written. */
-export interface PendingVersionEdits {
+/** The lines that the user is choosing from. They stay as they are while the nodes are compared again. */
+export interface VersionChoice {
   readonly folder: string;
-  readonly edits: readonly VersionEdit[];
-  /** The text of each file when it was read. A file is only written if it has not changed since. */
-  readonly texts: Readonly<Record<string, string>>;
+  readonly lines: readonly VersionLine[];
+  readonly chosen: readonly VersionLine[];
 }
 
 export interface FolderLocation {
@@ -98,6 +90,12 @@ export interface FolderNote extends FolderFileError {
   readonly next: string;
 }
 
+export interface VersionSearch {
+  readonly mentions: readonly RepositoryMention[];
+  /** These say what could not be searched. */
+  readonly notes: readonly FolderNote[];
+}
+
 /** Values that the folder lacks and that were taken from the running nodes, e.g. "cluster name homelab". */
 type ValuesFromNodes = readonly string[];
 
@@ -119,6 +117,8 @@ export type FolderReading =
       /** The command that would render complete configurations. Only set while the user has not allowed it yet. */
       readonly untrustedCommand?: readonly string[];
     };
+
+export type FoundFolder = Exclude<FolderReading, { readonly kind: 'none' }>;
 
 /** The folder reading as it is displayed, without the configurations. */
 export type FolderView =
@@ -156,6 +156,8 @@ export type NodeComparison =
       readonly skipped?: readonly string[];
       /** The location that each difference comes from, if it is known. */
       readonly places?: readonly (FolderLocation | null)[];
+      /** The sure lines that name another version than the node runs, and that no difference points to. */
+      readonly versionLines?: readonly VersionLine[];
     };
 
 interface LegacyFileCounts {
@@ -168,7 +170,9 @@ export interface DriftState {
   readonly folder: FolderView;
   /** The keys are node addresses. This is empty while there is no folder. */
   readonly nodes: Readonly<Record<string, NodeComparison>>;
-  readonly edits?: PendingVersionEdits | null;
+  /** The lines of the repository that name other versions than the nodes run, also those that are not sure. */
+  readonly versionLines?: readonly VersionLine[];
+  readonly versionChoice?: VersionChoice | null;
   /** The proposed patch assignments, while the user is being asked to confirm them. */
   readonly proposal?: { readonly folder: string; readonly patches: readonly PatchAssignment[] };
   /** The files that can be converted from the pre-1.14 format. They are searched for while the page is open. */
@@ -204,7 +208,7 @@ export function getDriftStatus(comparison: NodeComparison | undefined): DriftSta
   const { isThisCluster, pending, differences } = comparison.drift;
   if (!isThisCluster) return 'other cluster';
   if (pending !== null) return pending === 'trial' ? 'on trial' : 'staged';
-  if (differences.length > 0 || comparison.oldForm) return 'differs';
+  if (differences.length > 0 || comparison.oldForm || comparison.versionLines) return 'differs';
   return comparison.isPart || comparison.skipped ? 'in part' : 'in step';
 }
 
@@ -219,6 +223,11 @@ export function findDifferenceLocation(
   return comparison.places[at] ?? null;
 }
 
+export const countDifferences = ({
+  drift,
+  versionLines = [],
+}: NodeComparison & { readonly kind: 'compared' }): number => drift.differences.length + versionLines.length;
+
 /** Returns a short label such as "in sync", "3 differences" or "staged", or null while the node is being read. */
 export function formatComparison(comparison: NodeComparison | undefined): string | null {
   if (comparison === undefined || comparison.kind === 'reading') return null;
@@ -229,8 +238,8 @@ export function formatComparison(comparison: NodeComparison | undefined): string
   if (status === 'in step') return 'in sync';
   if (status === 'on trial') return 'in try mode';
   if (status !== 'differs' || comparison.kind !== 'compared') return status;
-  if (comparison.drift.differences.length === 0) return 'old form';
-  return pluralize(comparison.drift.differences.length, 'difference');
+  const count = countDifferences(comparison);
+  return count === 0 ? 'old form' : pluralize(count, 'difference');
 }
 
 interface SharedDifference {

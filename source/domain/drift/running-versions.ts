@@ -8,7 +8,7 @@ export type VersionsByNode = Readonly<Record<string, RunningVersions>>;
 const unknownVersions: RunningVersions = { talos: null, kubernetes: null, schematic: null };
 
 /** A node that is not responding may be booting another version. */
-function getRunningVersions({ contact, facts }: NodeRecord): RunningVersions {
+export function getRunningVersions({ contact, facts }: NodeRecord): RunningVersions {
   if (contact.state !== 'answering') return unknownVersions;
   return {
     talos: getLastValue(facts.version)?.talosVersion ?? null,

@@ -1,4 +1,3 @@
-import path from 'node:path';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { keepLastByKey } from '../../domain/base/order.ts';
 import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
@@ -240,16 +239,7 @@ function listUnassignedPatches({ nodes, notes }: ParsedToolFolder, files: TextsB
 /** Machines share patches, so the same entry can occur several times. */
 const uniqueByJson = <T>(items: readonly T[]): readonly T[] => keepLastByKey(items, JSON.stringify);
 
-const createSourceLocator = (
-  folder: string,
-  form: ParsedToolFolder,
-  machines: ReadonlyMap<string, ToolFolderNode>,
-): SourceLocator => ({
-  place(address, _file, difference) {
-    const node = machines.get(address);
-    const place = node && createDifferenceLocator(node)(difference);
-    return place ? { ...place, file: path.join(folder, place.file) } : null;
-  },
+const createSourceLocator = (form: ParsedToolFolder, machines: ReadonlyMap<string, ToolFolderNode>): SourceLocator => ({
   home: (address) => form.home(machines.get(address ?? '') ?? null),
 });
 
@@ -289,7 +279,7 @@ export async function readToolFolderConfigs(
       outputs.length === 0 ? [...describeEncryptedFiles(form), ...uniqueByJson(describeUndecidedBlocks(form))] : [],
     ...(blocker?.untrustedCommand && { untrustedCommand: blocker.untrustedCommand }),
   };
-  return { reading, written: createSourceLocator(folder, form, machines) };
+  return { reading, written: createSourceLocator(form, machines) };
 }
 
 export const isToolFolder = async (folder: string, signal: AbortSignal): Promise<boolean> => {

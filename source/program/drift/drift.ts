@@ -242,6 +242,9 @@ export function openDrift(
     folder: {
       read: async (state, readConfigs, signal) =>
         (await open()).read(createRunningClusterAccess(state, engine, readConfigs), signal),
+      async searchVersions(reading, { context, clusterName }, signal) {
+        return (await open()).searchVersions(reading, [context, getLastValue(clusterName) ?? context], signal);
+      },
       watch: watchFolder,
     },
   });

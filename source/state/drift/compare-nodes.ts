@@ -23,12 +23,15 @@ import {
   type NodeDrift,
 } from '../../domain/drift/node-drift.ts';
 import { listSkippedPlaces, type PublicKeyGetter, resolvePlaceholders } from '../../domain/drift/placeholder-values.ts';
+import type { VersionLine } from '../../domain/drift/version-lines/judge.ts';
+import type { RepositoryMention } from '../../domain/drift/version-lines/repository.ts';
 import { yieldToKeys } from '../../event-loop/turns.ts';
 import { splitIntoChunks } from '../batches.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import type { NodeConfigReader } from './kept-configs.ts';
+import { listSureLines, listUnreportedLines } from './version-lines.ts';
 
 /** Each node returns about 20 kB, and processing a response for more nodes than this would delay key presses. */
 const maxNodesPerConfigRead = 25;
@@ -37,6 +40,8 @@ export interface DriftCompareOptions {
   readonly cluster: ClusterStore;
   readonly readConfigs: NodeConfigReader;
   readonly publicKeyOf: PublicKeyGetter;
+  /** The versions that the folder's repository names. */
+  readonly mentions?: readonly RepositoryMention[];
 }
 
 type LoadedConfigFolder = Extract<FolderReading, { readonly kind: 'read' }>;
@@ -176,12 +181,13 @@ function convertToEntryLayout(
  */
 export async function compareNodesWithFolder(
   reading: LoadedConfigFolder,
-  { cluster, readConfigs, publicKeyOf }: DriftCompareOptions,
+  { cluster, readConfigs, publicKeyOf, mentions = [] }: DriftCompareOptions,
   store: StoreApi<DriftState>,
   signal: AbortSignal,
   readAt?: number,
 ): Promise<void> {
   const convertLayout = await loadLayoutConverter(reading);
+  let sureLines: readonly VersionLine[] = [];
 
   function compare(node: NodeRecord, entry: FolderConfig, own: ActiveAndDiskConfigs): NodeComparison {
     const { file, locate } = entry;
@@ -189,6 +195,8 @@ export async function compareNodesWithFolder(
     const { drift, missing } = compareNodeWithFolder(node, entry, current, publicKeyOf);
     if (!drift) return { kind: 'unread', reason: 'no configuration' };
     const skipped = listSkippedPlaces(getEntryDocuments(entry), getPersistedDocuments(current) ?? []);
+    const places = locate && drift.differences.map(locate);
+    const versionLines = drift.isThisCluster ? listUnreportedLines(sureLines, node, places) : [];
     return {
       kind: 'compared',
       file,
@@ -198,7 +206,8 @@ export async function compareNodesWithFolder(
       ...(oldForm && drift.isThisCluster && !missing && { oldForm }),
       ...(missing && { isPart: true, missing }),
       ...(skipped.length > 0 && !missing && { skipped }),
-      ...(locate && { places: drift.differences.map(locate) }),
+      ...(places && { places }),
+      ...(versionLines.length > 0 && { versionLines }),
     };
   }
 
@@ -227,6 +236,7 @@ export async function compareNodesWithFolder(
     const nodes = selectNodes(cluster.getState().nodes);
     const matched = nodes.map(toMatchedNode);
     const { entries, ambiguous, unmatched } = matchConfigsToNodes(reading.entries, matched);
+    sureLines = listSureLines(mentions, nodes);
     // If a node's hostname is unknown, its file would wrongly appear to match no node.
     const areAllNamed = matched.every(({ hostname }) => hostname !== null);
     const forbidden = findConfigReadBlocker(cluster.getState());

@@ -1,11 +1,13 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import type { DriftState, FolderReading } from '../../domain/drift/drift-state.ts';
+import type { DriftState, FolderReading, FoundFolder, VersionSearch } from '../../domain/drift/drift-state.ts';
 import type { VersionsByNode } from '../../domain/drift/running-versions.ts';
 import type { ClusterState } from '../cluster.ts';
 import { waitUntilFullyRead } from '../fully-read.ts';
 import { createPoller } from '../poller.ts';
+import { selectNodes } from '../selectors.ts';
 import { compareNodesWithFolder, type DriftCompareOptions } from './compare-nodes.ts';
 import { keepNodeConfigs, type NodeConfigReader } from './kept-configs.ts';
+import { listLinesAfterComparison } from './version-lines.ts';
 import { createVersionTracker } from './version-tracker.ts';
 
 // Nodes are read every 10 minutes and on `r`, because Talos does not report that a configuration was applied. A
@@ -34,6 +36,8 @@ export type DriftStore = StoreApi<DriftState>;
 export interface ConfigFolderSource {
   /** Reads or renders the folder. Values that it does not specify are taken from the running nodes. */
   read(cluster: ClusterState, readConfigs: NodeConfigReader, signal: AbortSignal): Promise<FolderReading>;
+  /** Searches the repository of the folder. */
+  searchVersions(reading: FoundFolder, cluster: ClusterState, signal: AbortSignal): Promise<VersionSearch>;
   /** Calls `changed` when a file in the folder changes. Returns a function that stops watching. */
   watch(path: string, changed: () => void): () => void;
 }
@@ -88,6 +92,19 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
     if (isWatching && versions.dropOutdated()) poller.refreshWithin(upgradeDebounceMs);
   }
 
+  const searchVersions = (reading: FolderReading): Promise<VersionSearch> | VersionSearch =>
+    reading.kind === 'none' ? { mentions: [], notes: [] } : folder.searchVersions(reading, cluster.getState(), signal);
+
+  async function compare(reading: FolderReading, { mentions, notes }: VersionSearch): Promise<void> {
+    const { readConfigs, at } = kept;
+    if (reading.kind === 'read') {
+      const noted = notes.length === 0 ? reading : { ...reading, notes: [...(reading.notes ?? []), ...notes] };
+      await compareNodesWithFolder(noted, { ...options, readConfigs, mentions }, store, signal, at);
+    } else store.setState({ folder: reading, nodes: {} });
+    const nodes = selectNodes(cluster.getState().nodes);
+    store.setState((state) => ({ versionLines: listLinesAfterComparison(mentions, nodes, state) }));
+  }
+
   async function readOnce(isFileChange: boolean): Promise<void> {
     await waitUntilFullyRead(cluster, firstReadTimeoutMs);
     if (signal.aborted) return;
@@ -99,11 +116,8 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
     const configs = serializeConfigs(reading);
     if (isFileChange && configs !== lastConfigs && cluster.getState().clock - at > maxKeptAgeMs) return readOnce(false);
     lastConfigs = configs;
-    await versions.track(async () => {
-      if (reading.kind === 'read')
-        await compareNodesWithFolder(reading, { ...options, readConfigs }, store, signal, at);
-      else store.setState({ folder: reading, nodes: {} });
-    });
+    const search = await searchVersions(reading);
+    if (!signal.aborted) await versions.track(() => compare(reading, search));
     readIfOutdated();
   }
 

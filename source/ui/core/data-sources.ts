@@ -3,6 +3,7 @@ import type { AppPod } from '../../domain/apps/types.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type { DriftState, FolderLocation } from '../../domain/drift/drift-state.ts';
+import type { VersionLine } from '../../domain/drift/version-lines/judge.ts';
 import type { SchematicProposal } from '../../domain/extensions/proposal.ts';
 import type { KubeconfigWriteOptions } from '../../domain/kubeconfig/types.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
@@ -268,13 +269,13 @@ export interface DriftSource extends DataSource<DriftState> {
     addresses: readonly string[],
     difference: ConfigDifference,
   ): Promise<FolderPatch | { readonly problem: string }>;
-  /**
-   * Finds the folder's version lines that an upgrade has made outdated, and puts them into the state.
-   * @returns the reason why there are none, or null
-   */
-  findVersions(): Promise<string | null>;
-  /** Writes the version lines as shown. The result's message is for the footer. */
-  writeVersions(): Promise<{ readonly isWritten: boolean; readonly message: string }>;
+  readonly versions: {
+    /** Puts the lines that disagree with the nodes into the state, to choose from. Returns why there are none, or null. */
+    propose(): Promise<string | null>;
+    toggle(line: VersionLine): void;
+    /** Writes the chosen lines as shown. The result's message is for the footer. */
+    write(): Promise<{ readonly isWritten: boolean; readonly message: string }>;
+  };
   /** Adds the cluster's name, endpoint and versions to the folder if missing. Returns a message for the footer. */
   saveClusterSettings(): Promise<string>;
   readonly patches: {

@@ -33,6 +33,7 @@ const generalPages = [
   'manifests',
   'patterns',
   'mutes',
+  'versions',
   'palette',
 ] as const;
 
@@ -66,6 +67,7 @@ const listsWithAnswer: readonly string[] = [
   'patterns',
   'pull',
   'mutes',
+  'versions',
   'palette',
   'faults',
 ];

@@ -100,6 +100,7 @@ async function findSelectedRowLocation(screen: Screen): Promise<FolderLocation |
   });
   if (finding.kind === 'mistake') return inFolder(finding.fileError.file, finding.fileError.line);
   if (finding.kind === 'note') return inFolder(finding.note.file, finding.note.line);
+  if (finding.kind === 'version') return inFolder(finding.line.file, finding.line.line);
   if (finding.kind === 'unmatched') {
     const location = folder.unmatchedPlaces?.[finding.file];
     return inFolder(location?.file ?? finding.file, location?.line ?? null);
@@ -111,7 +112,7 @@ async function findSelectedRowLocation(screen: Screen): Promise<FolderLocation |
 /** This opens the file in the user's editor, and compares again after the editor exits. */
 export const openDriftFileAction = defineKeyAction((screen) => {
   const kind = getSelectedRow(screen)?.finding.kind ?? '';
-  const hasFile = ['difference', 'mistake', 'note', 'unmatched'].includes(kind);
+  const hasFile = ['difference', 'version', 'mistake', 'note', 'unmatched'].includes(kind);
   return hasFile ? () => editSelectedFile(screen) : 'this row has no file';
 });
 

@@ -6,9 +6,10 @@ import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { getUniqueNodeName } from '../../domain/drift/match-nodes.ts';
 import { findOlderSide, getFolderVersionUpdate, isSchematicDifference } from '../../domain/drift/meaning.ts';
+import { canWrite, type VersionLine } from '../../domain/drift/version-lines/judge.ts';
+import { explainVersionLine } from '../../domain/drift/version-lines/line-text.ts';
 import { canChangeKubernetesVersion } from '../../domain/upgrade-k8s/images.ts';
 import { selectAdvise } from '../../state/advice.ts';
-import { memoize } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { formatUntrustedCommand, trustPromptDetails } from '../../views/drift/drift.ts';
 import type { DriftRow } from '../../views/drift/drift-rows.ts';
@@ -37,6 +38,7 @@ import {
   openDriftForNode,
   openNodeConfigAction,
 } from './commands.ts';
+import { countSureVersionLines, openVersionsPage } from './versions-page.ts';
 
 /** Returns the folder's program that still needs the user's permission, or null. */
 const getUntrustedProgram = (screen: Screen): string | null =>
@@ -67,12 +69,6 @@ const trustConfirmField = createConfirmField('allow', 'run it', async (screen, c
   getUntrustedProgram(screen) === command
     ? screen.sources.drift.trust()
     : 'not allowed: the command has changed; read it again',
-);
-
-const versionsConfirmField = createConfirmField(
-  'yes',
-  'write them',
-  async ({ sources }) => (await sources.drift.writeVersions()).message,
 );
 
 const conversionConfirmField = createConfirmField('convert', 'write the files', ({ sources }) =>
@@ -131,39 +127,9 @@ async function openConversionConfirm(screen: Screen): Promise<void> {
   if (blocker === null) openPageField(screen, 'drift', 'conversion', '', scrollingFieldTicket);
 }
 
-const hasOutdatedVersions = memoize(({ nodes }: DriftState): boolean =>
-  Object.values(nodes).some(
-    (one) => one.kind === 'compared' && one.drift.differences.some((difference) => getFolderVersionUpdate(difference)),
-  ),
-);
-
-const findWriteVersionsBlocker = (screen: Screen): string | null =>
-  hasOutdatedVersions(screen.sources.drift.getState()) ? null : 'the folder has no older version than the nodes';
-
-/** Finds the outdated version lines, and asks whether to update them. */
-async function openVersionsConfirm(screen: Screen): Promise<void> {
-  const blocker = await screen.sources.drift.findVersions();
-  if (blocker === null) openPageField(screen, 'drift', 'versions', '', scrollingFieldTicket);
-  else screen.showNote(blocker);
-}
-
-function versionEditDetails({ edits }: DriftState): readonly DetailLine[] {
-  const toDetail = (text: string, tone: DetailLine['tone'] = 'plain'): DetailLine => ({ label: null, text, tone });
-  return [
-    toDetail('These lines get what the nodes run. Nothing else in the files changes.'),
-    ...(edits?.edits ?? []).flatMap(({ file, line, before, after }) => [
-      toDetail(''),
-      toDetail(`${sanitizeLine(file)}:${line}`, 'bold'),
-      toDetail(`  - ${sanitizeLine(before)}`, 'blocked'),
-      toDetail(`  + ${sanitizeLine(after)}`, 'passed'),
-    ]),
-  ];
-}
-
 function getQuestionDetails(screen: Screen): readonly DetailLine[] | null {
   const kind = getPageViewState(screen, 'drift').field?.kind;
   const state = screen.sources.drift.getState();
-  if (kind === 'versions') return versionEditDetails(state);
   if (kind === 'patches') return patchAssignmentDetails(state);
   if (kind === 'conversion') {
     // File names are bold, so that they stand out from the settings that move within them.
@@ -177,11 +143,15 @@ function getQuestionDetails(screen: Screen): readonly DetailLine[] | null {
   return kind !== undefined && kind === getUntrustedProgram(screen) ? trustPromptDetails(state.folder) : null;
 }
 
-function describeFix(difference: ConfigDifference, removeCommand: string): string {
+function describeFix(difference: ConfigDifference, removeCommand: string, { versionLines = [] }: DriftState): string {
   const apply = keyLabel('apply', 'A');
+  const old = getFolderVersionUpdate(difference)?.from;
+  const canBeWritten = versionLines.some((line) => line.from === old && canWrite(line));
+  if (findOlderSide(difference) === 'folder' && !canBeWritten)
+    return `change the version in your files by hand; ${keyLabel('open-file', 'o')} opens the file`;
   if (findOlderSide(difference) === 'folder')
     return `press ${keyLabel('write-versions', 'v')} to write the newer version into your files; you see the line first`;
-  if (isSchematicDifference(difference))
+  if (isSchematicDifference(difference) && canBeWritten)
     return `press ${keyLabel('write-versions', 'v')} to write the running schematic into your files; or ${apply}, then ${keyLabel('upgrade', 'u')}, to install theirs`;
   if (isTalosUpgradeDifference(difference))
     return `press ${apply}, then ${keyLabel('upgrade', 'u')}, to upgrade to the image that your files name`;
@@ -192,13 +162,22 @@ function describeFix(difference: ConfigDifference, removeCommand: string): strin
     : `press ${apply} to apply your config files; you see the changes first`;
 }
 
+const describeVersionFix = (line: VersionLine): string =>
+  explainVersionLine(line)?.why ??
+  `press ${keyLabel('write-versions', 'v')} to write what the nodes run into your files; you see the lines first`;
+
 /** Shows the keys that fix a difference, and the reason if there is no patch. */
 function fixAdviceLines(screen: Screen, columns: number): readonly Line[] {
   const { finding, addresses } = getViewRowAtCursor(screen, 'drift') as DriftRow;
+  if (finding.kind === 'version') return labelledLines('to fix it', describeVersionFix(finding.line), columns);
   if (finding.kind !== 'difference') return [];
   const removeCommand = selectAdvise(screen.cluster())(openPlan('apply', '--remove', ...addresses));
   const patch = getSelectedRowPatch(screen);
-  const fixLines = labelledLines('to fix it', describeFix(finding.difference, removeCommand), columns);
+  const fixLines = labelledLines(
+    'to fix it',
+    describeFix(finding.difference, removeCommand, screen.sources.drift.getState()),
+    columns,
+  );
   if ('problem' in patch) return [...fixLines, ...labelledLines('no patch', patch.problem, columns)];
   return [...fixLines, ...labelledLines('or', `press ${keyLabel('copy', 'y')} to copy it as a patch`, columns)];
 }
@@ -247,9 +226,12 @@ const driftBindings = bindKeys('drift', [
     keys: ['v'],
     footer: 'write versions',
     description: 'update the versions in your files; shows the changes first',
-    urgent: (screen) => findWriteVersionsBlocker(screen) === null,
-    unavailable: findWriteVersionsBlocker,
-    run: (screen) => void openVersionsConfirm(screen),
+    urgent: (screen) => countSureVersionLines(screen) > 0,
+    unavailable: (screen) =>
+      screen.sources.drift.getState().versionLines?.length
+        ? null
+        : 'no line was found with other versions than the nodes run',
+    run: (screen) => void openVersionsPage(screen),
   },
   {
     name: 'convert',
@@ -303,7 +285,6 @@ export const driftPage = createViewPage('drift', {
   field: combineFieldsByKind(
     {
       filter: defineFilterField('drift'),
-      versions: versionsConfirmField,
       conversion: conversionConfirmField,
       patches: patchAssignmentField,
     },

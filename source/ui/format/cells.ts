@@ -14,7 +14,12 @@ import {
 } from '../../domain/cluster/nodes/node.ts';
 import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
 import { countNodeServices, describeLostContact, type Health } from '../../domain/cluster/status/health.ts';
-import { type DriftState, formatComparison, type NodeComparison } from '../../domain/drift/drift-state.ts';
+import {
+  countDifferences,
+  type DriftState,
+  formatComparison,
+  type NodeComparison,
+} from '../../domain/drift/drift-state.ts';
 import type { NodeLabel } from '../../domain/preflight/answers.ts';
 import type { NodeVerdict } from '../../domain/problems/problems.ts';
 import type { VerdictLookup } from '../../state/problems.ts';
@@ -33,9 +38,11 @@ const isOtherCluster = (comparison: NodeComparison): boolean =>
   comparison.kind === 'compared' && !comparison.drift.isThisCluster;
 
 export function summarizeDrift(nodes: readonly NodeComparison[]): string | null {
-  const compared = nodes.flatMap((one) => (one.kind === 'compared' ? one.drift : []));
+  const compared = nodes.flatMap((one) =>
+    one.kind === 'compared' ? { ...one.drift, count: countDifferences(one) } : [],
+  );
   const count = (predicate: (one: (typeof compared)[number]) => boolean): number => compared.filter(predicate).length;
-  const differing = count(({ pending, differences }) => pending === null && differences.length > 0);
+  const differing = count((node) => node.pending === null && node.count > 0);
   const parts = [
     [differing, differing === 1 ? 'node has config drift' : 'nodes have config drift'],
     [count(({ pending }) => pending === 'staged'), 'staged'],

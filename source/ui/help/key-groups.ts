@@ -29,6 +29,7 @@ export const keyGroups = [
   'action',
   'power',
   ...viewNames,
+  'drift: versions',
   'mutes',
   'backup and restore',
   'backup and restore: steps',
@@ -80,6 +81,7 @@ export const keyGroupByFocus: Readonly<Record<KeyboardFocus, KeyGroup>> = {
   recovery: 'backup and restore: steps',
   'share-parts': 'share: parts',
   mutes: 'mutes',
+  versions: 'drift: versions',
   palette: 'pages',
   ...(Object.fromEntries(deployPageNames.map((page) => [page, toDeployKeyGroup(page)])) as Record<
     DeployPageName,

@@ -381,7 +381,7 @@ const explicitBindings: readonly KeyBinding[] = [
   ...recoveryBindings,
   ...powerBindings,
   ...viewBindings,
-  ...([...toolPageNames, 'share-parts', 'mutes'] as const).flatMap(
+  ...([...toolPageNames, 'share-parts', 'mutes', 'versions'] as const).flatMap(
     (name) => pageDefinitionsByName[name].bindings ?? [],
   ),
   fixProblemBinding,

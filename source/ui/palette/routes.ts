@@ -71,6 +71,7 @@ const routesByFocus: Readonly<Record<Exclude<KeyboardFocus, ToolPageName>, Navig
   report: { ...routeToWizardPage('run'), first: 'finish the run' },
   manifests: { key: 'u', label: 'm', followUp: (screen) => openPage(screen, 'manifests') },
   'share-parts': { key: 'H', first: 'open the list of parts' },
+  versions: { key: 'c', first: 'open the lines with other versions' },
   actions: { key: 'a' },
   action: { key: 'a', first: 'choose an action' },
   power: { key: 'a', first: 'choose an action' },

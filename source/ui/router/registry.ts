@@ -10,6 +10,7 @@ import { deployMachinesPage } from '../deploy/machines-page.ts';
 import { deployRunPage } from '../deploy/run-page.ts';
 import { doctorPage } from '../doctor/doctor-page.ts';
 import { driftPage } from '../drift/drift-page.ts';
+import { versionsPage } from '../drift/versions-page.ts';
 import { extensionsPage } from '../extensions/extensions-page.ts';
 import { kubeconfigPage } from '../kubeconfig/kubeconfig-page.ts';
 import { patternsPage } from '../logs/patterns-page.ts';
@@ -55,6 +56,7 @@ export const pageDefinitionsByName: Readonly<Record<PageName, PageDefinition>> =
   kubeconfig: kubeconfigPage,
   support: supportPage,
   drift: driftPage,
+  versions: versionsPage,
   extensions: extensionsPage,
   certificate: certificatePage,
   share: sharePage,

@@ -14,9 +14,12 @@ import {
 } from '../../domain/drift/drift-state.ts';
 import { describeAmbiguousFiles } from '../../domain/drift/match-nodes.ts';
 import type { PendingConfigKind } from '../../domain/drift/node-drift.ts';
+import type { VersionLine } from '../../domain/drift/version-lines/judge.ts';
+import { formatLinePlace, versionSubjectLabels } from '../../domain/drift/version-lines/line-text.ts';
 
 export type DriftFinding =
   | { readonly kind: 'difference'; readonly difference: ConfigDifference }
+  | { readonly kind: 'version'; readonly line: VersionLine }
   | { readonly kind: 'pending'; readonly pending: PendingConfigKind }
   | { readonly kind: 'no file' }
   | { readonly kind: 'other cluster' }
@@ -44,6 +47,8 @@ export function driftFindingSummary(finding: DriftFinding): string {
   switch (finding.kind) {
     case 'difference':
       return formatConfigLocation(finding.difference);
+    case 'version':
+      return `${versionSubjectLabels[finding.line.subject]} in ${formatLinePlace(finding.line)}`;
     case 'pending':
       return finding.pending === 'trial' ? 'in try mode: it will revert' : 'staged for the next reboot';
     case 'no file':
@@ -73,6 +78,7 @@ export function driftFindingSummary(finding: DriftFinding): string {
 export function driftFindingCell(finding: DriftFinding): string {
   switch (finding.kind) {
     case 'difference':
+    case 'version':
       return driftFindingSummary(finding);
     case 'mistake':
       return `✖ mistake in ${formatFileAndLine(finding.fileError)}`;
@@ -92,7 +98,7 @@ export function driftFindingCell(finding: DriftFinding): string {
 
 /** Explains what a finding means and what to do next. For differences, see `explainDifference`. */
 export function getDriftAdvice(
-  finding: Exclude<DriftFinding, { readonly kind: 'difference' }>,
+  finding: Exclude<DriftFinding, { readonly kind: 'difference' | 'version' }>,
   isAdmin: boolean,
 ): readonly string[] {
   switch (finding.kind) {
@@ -207,6 +213,23 @@ function listNodeFindingRows(nodes: DriftState['nodes'], addresses: readonly str
   );
 }
 
+export function listVersionRows(nodes: DriftState['nodes'], addresses: readonly string[]) {
+  const entries = addresses.flatMap((address) => {
+    const comparison = nodes[address];
+    return comparison?.kind === 'compared' ? (comparison.versionLines ?? []).map((line) => ({ address, line })) : [];
+  });
+  const groups = Map.groupBy(entries, ({ line }) => `${formatLinePlace(line)}:${line.column}`);
+  return [...groups].flatMap(([key, same]) =>
+    same[0]
+      ? {
+          key,
+          finding: { kind: 'version', line: same[0].line } as const,
+          addresses: same.map(({ address }) => address),
+        }
+      : [],
+  );
+}
+
 /** If every configuration in the folder is for another cluster, one sentence replaces the rows. */
 export function isForOtherCluster({ nodes }: DriftState): boolean {
   const compared = Object.values(nodes).filter(({ kind }) => kind === 'compared');
@@ -227,6 +250,7 @@ export function listDriftRows(state: DriftState, addresses: readonly string[]): 
         addresses: own,
       }),
     ),
+    ...listVersionRows(nodes, addresses),
     ...(folder.notes ?? []).map((note) => toDriftRow({ kind: 'note', note })),
     ...folder.unmatched.map((file) => toDriftRow({ kind: 'unmatched', file })),
   ];

@@ -18,6 +18,8 @@ import {
   groupDifferences,
 } from '../../domain/drift/drift-state.ts';
 import { explainDifference, findOlderSide, getEffectTiming } from '../../domain/drift/meaning.ts';
+import { isSure, type VersionLine } from '../../domain/drift/version-lines/judge.ts';
+import { listLineDiffs, versionSubjectLabels } from '../../domain/drift/version-lines/line-text.ts';
 import { selectAdvise } from '../../state/advice.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
@@ -29,6 +31,7 @@ import type { Tone } from '../tone.ts';
 import { configValueLines, shortenValuePair } from '../value-lines.ts';
 import type { CommandReport, ViewDefinition, ViewInput } from '../view.ts';
 import {
+  type DriftFinding,
   type DriftRow,
   driftCountsText,
   driftFindingCell,
@@ -36,6 +39,7 @@ import {
   getDriftAdvice,
   isForOtherCluster,
   listDriftRows,
+  listVersionRows,
 } from './drift-rows.ts';
 
 type DriftInput = ViewInput<DriftState>;
@@ -101,9 +105,16 @@ function explainMissingFolder(folder: Exclude<FolderView, { readonly kind: 'read
   }
 }
 
+/** The search needs no machine configuration, so it also works in a folder whose layout is unknown. */
+function unreadFolderVersionDetails({ versionLines = [] }: DriftState): readonly DetailLine[] {
+  if (!versionLines.some(isSure)) return [];
+  const text = `▲ Your files name other versions than the nodes run: press ${keyLabel('write-versions', 'v')} to see the lines.`;
+  return [textDetail(''), textDetail(text, 'warning')];
+}
+
 function emptyPageDetails({ viewState, nodes: addresses, cluster }: DriftInput): readonly DetailLine[] {
   const { folder, nodes } = viewState;
-  if (folder.kind !== 'read') return explainMissingFolder(folder);
+  if (folder.kind !== 'read') return [...explainMissingFolder(folder), ...unreadFolderVersionDetails(viewState)];
   if (isForOtherCluster(viewState)) {
     return [
       textDetail(
@@ -216,16 +227,27 @@ function differenceDetails(
 
 const maxListedNodeNames = 6;
 
-function driftRowDetails(input: DriftInput, { finding, addresses }: DriftRow): readonly DetailLine[] {
+const versionLineDetails = (line: VersionLine): readonly DetailLine[] => [
+  { label: 'folder', text: line.from },
+  { label: 'node', text: line.to },
+  { label: 'line', text: sanitizeLine(listLineDiffs([line])[0]?.before ?? '') },
+];
+
+function findingDetails(input: DriftInput, { finding, addresses }: DriftRow): readonly DetailLine[] {
+  if (finding.kind === 'version') return versionLineDetails(finding.line);
+  if (finding.kind === 'difference')
+    return differenceDetails(input, addresses, finding.difference, comparedFilesText(input.viewState, addresses));
   const { roles } = input.cluster;
-  const names = addresses.map(selectNodeNameLookup(input.cluster));
+  return getDriftAdvice(finding, roles === null || roles.includes('os:admin')).map((text, at) => ({
+    ...textDetail(text),
+    label: at === 0 ? 'why' : 'what to do',
+  }));
+}
+
+function driftRowDetails(input: DriftInput, row: DriftRow): readonly DetailLine[] {
+  const names = row.addresses.map(selectNodeNameLookup(input.cluster));
   return [
-    ...(finding.kind === 'difference'
-      ? differenceDetails(input, addresses, finding.difference, comparedFilesText(input.viewState, addresses))
-      : getDriftAdvice(finding, roles === null || roles.includes('os:admin')).map((text, at) => ({
-          ...textDetail(text),
-          label: at === 0 ? 'why' : 'what to do',
-        }))),
+    ...findingDetails(input, row),
     // The names are listed here only if the table does not show them all.
     ...(nodesCellText(names) === names.join(', ')
       ? []
@@ -251,17 +273,22 @@ function nodesCellText(names: readonly string[]): string {
     : text;
 }
 
+function getValuePair(finding: DriftFinding): { readonly folder: unknown; readonly node: unknown } | null {
+  if (finding.kind === 'version') return { folder: finding.line.from, node: finding.line.to };
+  return finding.kind === 'difference' ? finding.difference : null;
+}
+
 function toSheetRow(input: DriftInput, row: DriftRow): SheetRow {
   const { finding, addresses } = row;
   const names = addresses.map(selectNodeNameLookup(input.cluster));
-  const isDifference = finding.kind === 'difference';
-  const { folder, node } = isDifference ? finding.difference : {};
+  const values = getValuePair(finding);
+  const isDifference = values !== null;
   return {
     key: row.key,
     cells: [
       sanitizeLine(driftFindingCell(finding)),
       nodesCellText(names),
-      ...(isDifference ? shortenValuePair(folder, node, maxValueWidth) : []),
+      ...(isDifference ? shortenValuePair(values.folder, values.node, maxValueWidth) : []),
     ],
     text: `${names.join(' ')} ${driftFindingSummary(finding)}`,
     ...(isDifference || names.length === 0 ? {} : { title: nodesCellText(names) }),
@@ -290,6 +317,27 @@ function groupedDifferenceRows(input: DriftInput): readonly SheetRow[] {
     ];
   });
 }
+
+function groupedVersionRows(input: DriftInput): readonly SheetRow[] {
+  const rows = listVersionRows(input.viewState.nodes, input.nodes);
+  return [...Map.groupBy(rows, ({ addresses }) => addresses.join(' '))].flatMap(([key, same]) => [
+    { key: `versions ${key}`, cells: [`${nodeNamesText(input, same[0]?.addresses ?? [])} (versions in your files)`] },
+    ...same.map(({ key: own, finding }) => ({
+      key: own,
+      cells: [sanitizeLine(driftFindingSummary(finding))],
+      depth: 1,
+      details: () => versionLineDetails(finding.line),
+    })),
+  ]);
+}
+
+const versionLineToJson = ({ file, line, subject, from, to }: VersionLine): object => ({
+  file,
+  line,
+  subject: versionSubjectLabels[subject],
+  folder: from,
+  node: to,
+});
 
 const keyStepText = (step: KeyPathSegment): string => (typeof step === 'string' ? step : step.label);
 
@@ -327,6 +375,7 @@ function nodeToJson(node: NodeRecord, { nodes }: DriftState): object {
           differenceToJson(one, getNodeTalosVersion(node), comparison.places?.[index]),
         )
       : null,
+    versionLines: isRead ? (comparison.versionLines ?? []).map(versionLineToJson) : null,
     ...(isRead && comparison.skipped && { skipped: comparison.skipped }),
     ...(isRead && comparison.oldForm && { oldForm: comparison.oldForm }),
     ...(isRead &&
@@ -451,7 +500,7 @@ export const driftView: ViewDefinition<DriftRow, DriftState> & CommandReport<Dri
   remarks: headerRemarks,
   table(input) {
     const rows = driftView.rows(input);
-    const hasValues = rows.some(({ finding }) => finding.kind === 'difference');
+    const hasValues = rows.some(({ finding }) => getValuePair(finding) !== null);
     return {
       key: 'drift',
       columns: hasValues ? driftColumns : driftColumns.slice(0, 2),
@@ -468,12 +517,19 @@ export const driftView: ViewDefinition<DriftRow, DriftState> & CommandReport<Dri
       ...(given === '' ? [] : [`Not in your files, taken from the nodes: ${given}`]),
     ];
   },
-  sections: (input) => [{ key: 'differences', columns: [], rows: groupedDifferenceRows(input), isList: true }],
+  sections: (input) => [
+    {
+      key: 'differences',
+      columns: [],
+      rows: [...groupedDifferenceRows(input), ...groupedVersionRows(input)],
+      isList: true,
+    },
+  ],
   foot(input) {
     const { viewState, nodes } = input;
     if (viewState.folder.kind !== 'read') return [];
     const notes = listDriftRows(viewState, nodes).flatMap(({ finding, addresses }) =>
-      finding.kind === 'difference' || addresses.length === 0
+      getValuePair(finding) !== null || addresses.length === 0
         ? []
         : [`${nodeNamesText(input, addresses)}: ${driftFindingSummary(finding)}`],
     );

@@ -80,6 +80,8 @@ function comparisonSuffixText(comparison: NodeComparison | undefined): string {
   const { pending, isThisCluster, differences } = comparison.drift;
   if (!isThisCluster) return '';
   if (pending !== null) return pending === 'trial' ? ', in try mode' : ', another one is staged for the next reboot';
+  if (differences.length === 0 && comparison.versionLines)
+    return `, your files name other versions: ${keyLabel('compare', 'c')} shows them`;
   if (differences.length === 0)
     return comparison.isPart || comparison.skipped ? ', partly compared with your files' : ', same as in your files';
   return `, ${pluralize(differences.length, 'difference')} from your files: ${keyLabel('compare', 'c')} ${differences.length === 1 ? 'shows it' : 'lists them'}`;

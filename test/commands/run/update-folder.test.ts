@@ -43,9 +43,8 @@ async function offer(top: string, onNode: (node: string) => string, answer = 0, 
       return { kind: 'option', index: answer } as const;
     },
   };
-  const writeVersions =
-    problem === undefined ? source.writeVersions : async () => ({ isWritten: false, message: problem });
-  await offerToUpdateVersions(dialogue, { ...source, writeVersions, read });
+  const write = problem === undefined ? source.versions.write : async () => ({ isWritten: false, message: problem });
+  await offerToUpdateVersions(dialogue, { ...source, versions: { ...source.versions, write }, read });
   // A write starts a read that nobody waits for. It must end before the folder is removed.
   await Promise.all(reads);
   return said.map((line) => line.replaceAll(top, 'FOLDER'));
@@ -77,7 +76,7 @@ describe('updating the folder after a Kubernetes upgrade', () => {
     const node = (machine: string) => upgraded(before[machine] ?? '');
     expect(await offer(top, node, 1)).toHaveLength(13);
     expect(text('ryzen.yaml')).toBe(before.ryzen);
-    expect((await offer(top, node)).at(-1)).toBe('written: ryzen.yaml, intel.yaml, m1mac.yaml');
+    expect((await offer(top, node)).at(-1)).toBe('written: intel.yaml, m1mac.yaml, ryzen.yaml');
     for (const machine of machines) expect(text(`${machine}.yaml`)).toBe(node(machine));
   });
 
@@ -103,13 +102,14 @@ describe('updating the folder after a Kubernetes upgrade', () => {
     ]);
   });
 
-  it('asks to make the folder writable if writing fails', async () => {
+  it('lists the lines that remain if writing fails', async () => {
     const { top } = open('talhelper');
     const node = (machine: string) => upgraded(expectedOf('talhelper', machine));
-    expect((await offer(top, node, 0, 'not written: permission denied')).slice(-3)).toEqual([
+    expect((await offer(top, node, 0, 'not written: permission denied')).slice(-4)).toEqual([
       'not written: permission denied',
-      'FOLDER still has older versions: make it writable, then run this again',
-      'talenv.yaml:4: 1.36.1 → 1.36.2',
+      'FOLDER still names other versions than the nodes run:',
+      'talenv.yaml:4: Kubernetes 1.36.1 → 1.36.2',
+      'To choose among them, press c in the live view, then v.',
     ]);
   });
 
@@ -138,16 +138,17 @@ describe('updating the folder after a Kubernetes upgrade', () => {
     put('intel.yaml', `${whole.intel}\nsops:\n  mac: x\n`);
     const said = await offer(top, (machine) => upgraded(whole[machine] ?? ''));
     expect(said.slice(-5)).toEqual([
-      'FOLDER still has older versions: these lines cannot be changed safely: change them by hand',
-      ...['12', '60', '86', '90'].map((line) => `intel.yaml:${line}: 1.36.1 → 1.36.2`),
+      'FOLDER still names other versions than the nodes run:',
+      ...['12', '60', '86', '90'].map((line) => `intel.yaml:${line}: 1.36.1 → 1.36.2. Change it by hand.`),
     ]);
     copy?.remove();
     const shared = open('talhelper');
     const first = (machine: string) =>
       machine === 'ryzen' ? upgraded(expectedOf('talhelper', machine)) : expectedOf('talhelper', machine);
     expect(await offer(shared.top, first)).toEqual([
-      expect.stringMatching(/still has older versions: not all nodes run 1\.36\.2 yet/),
-      'talenv.yaml:4: 1.36.1 → 1.36.2',
+      'FOLDER still names other versions than the nodes run:',
+      'talenv.yaml:4: Kubernetes 1.36.1 → 1.36.2. The nodes do not all run the same. Upgrade the others first.',
+      'To choose among them, press c in the live view, then v.',
     ]);
   });
 });
@@ -178,16 +179,16 @@ describe('after the versions of the nodes have changed', () => {
   it('compares again before it proposes an edit', async () => {
     const { source, goBack } = await compareUpgraded();
     goBack();
-    expect(await source.findVersions()).not.toBeNull();
-    expect(source.getState().edits).toBeUndefined();
+    expect(await source.versions.propose()).not.toBeNull();
+    expect(source.getState().versionChoice).toBeUndefined();
   });
 
   it('does not write an edit that was proposed before', async () => {
     const { source, goBack, readFile } = await compareUpgraded();
     const before = readFile();
-    expect(await source.findVersions()).toBeNull();
+    expect(await source.versions.propose()).toBeNull();
     goBack();
-    expect(await source.writeVersions()).toMatchObject({ isWritten: false });
+    expect(await source.versions.write()).toMatchObject({ isWritten: false });
     expect(readFile()).toBe(before);
   });
 });

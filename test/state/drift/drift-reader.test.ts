@@ -21,6 +21,7 @@ it('the folder is compared again when a node runs another version', async () => 
         readings += 1;
         return { kind: 'none' };
       },
+      searchVersions: async () => ({ mentions: [], notes: [] }),
       watch: () => () => {},
     },
   });
@@ -61,6 +62,7 @@ async function watchHomelab(isAnswering = true) {
         const entries = [{ ...getConfigFacts(documents), file: 'controlplane.yaml', documents }];
         return { kind: 'read', path: '/talos', entries, fileErrors: [], given: [] };
       },
+      searchVersions: async () => ({ mentions: [], notes: [] }),
       watch(_path, changed) {
         notify = changed;
         return () => {};

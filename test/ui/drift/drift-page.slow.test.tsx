@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { DriftState, FolderView } from '../../../source/domain/drift/drift-state.ts';
+import type { VersionLine } from '../../../source/domain/drift/version-lines/judge.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { compared, fakeDrift, folderRead } from '../../helpers/drift.ts';
@@ -81,6 +82,36 @@ const ofTool: Partial<DriftState> = {
       return [address, { ...one, isPart: true, places }];
     }),
   ),
+  versionLines: [{ ...oldLine('talconfig.yaml', 4, 'talosVersion: v1.13.1'), column: 15, from: '1.13.1' }],
+};
+
+function oldLine(file: string, line: number, content: string, doubt: VersionLine['doubt'] = null): VersionLine {
+  const column = content.indexOf('1.12.4');
+  const addresses = [ryzen, intel, m1mac];
+  return {
+    file,
+    line,
+    column,
+    content,
+    subject: 'talos',
+    from: '1.12.4',
+    to: '1.13.3',
+    addresses,
+    doubt,
+    caution: null,
+  };
+}
+
+const sureLines = [
+  oldLine('../../Makefile', 1, 'TALOS_VERSION := v1.12.4'),
+  oldLine('../../kubernetes/apps/system-upgrade/tuppr/upgrades/talos.yaml', 9, '    version: v1.12.4'),
+];
+
+const withOldLines: Partial<DriftState> = {
+  nodes: Object.fromEntries(
+    [ryzen, intel, m1mac].map((address) => [address, { ...compared(folder, folder), versionLines: sureLines }]),
+  ),
+  versionLines: [...sureLines, oldLine('../../.mise.toml', 4, 'talosctl = "1.12.4"', 'client')],
 };
 
 describe('the drift page', () => {
@@ -242,19 +273,38 @@ describe('drift page keys', () => {
     expect(app.lastFrame()).toContain(otherRow);
   });
 
-  it('v shows version lines outdated by an upgrade, and updates them after confirmation', async () => {
-    const app = await openDrift(ofTool);
-    await app.press('v');
+  it('shows a line with another version as a difference', async () => {
+    const app = await openDrift(withOldLines);
+    expect(app.lastFrame()).toMatchSnapshot();
+    expect(app.lastFrame()).not.toContain('in sync');
+  });
+
+  it('does not advise v for a version that the search has not found', async () => {
+    expect((await openDrift({ ...ofTool, versionLines: [] })).lastFrame()).toContain('in your files by hand');
+  });
+
+  it('v lists the lines with other versions', async () => {
+    await expectAtEverySize(async (size) => {
+      const app = await openDrift(withOldLines, size);
+      await app.press('v');
+      return app.lastFrame();
+    });
+  });
+
+  it('v writes only the lines that are chosen and confirmed', async () => {
+    const app = await openDrift(withOldLines);
+    for (const key of ['v', 'j', ' ', 'j', ' ', '\r']) await app.press(key);
     expect(app.lastFrame()).toMatchSnapshot();
     await app.press('no');
     await app.press('\r');
     expect(app.lastFrame()).toContain('does not match');
+    expect(app.drift.asked).toEqual([]);
     await app.press('yes');
     await app.press('\r');
-    expect(app.drift.asked).toEqual(['write versions']);
+    expect(app.drift.asked).toEqual(['write ../../Makefile:1,../../.mise.toml:4']);
     const current = await openDrift(inStep);
     await current.press('v');
-    expect(current.lastFrame()).toContain('v: the folder has no older version than the nodes');
+    expect(current.lastFrame()).toContain('v: no line was found with other versions than the nodes run');
   });
 
   it('Y copies the node’s value as a patch for the folder, naming the target file', async () => {

@@ -357,6 +357,7 @@ const questions = ['quit', 'rehearsal', 'pull'];
 /** Where one chooses what these pages are about. */
 const chosenAt: Readonly<Record<string, string>> = {
   'share-parts': 'share',
+  versions: 'drift',
   line: 'log',
   logs: 'log',
   action: 'actions',

@@ -1,0 +1,129 @@
+import { type Doubt, joinWords, type Mention, splitWords, type VersionSubject } from './mention.ts';
+
+type Meaning = Pick<Mention, 'subject' | 'doubt' | 'variable'>;
+
+/** A version with three parts, but no part of an address; or a schematic ID, but no digest. */
+const valuePattern =
+  /(?<=(?<![\da-z.])v?)1\.\d\d?\.\d+(?:-(?:alpha|beta|rc)\.\d+)?(?!\.?\d)|(?<!\w|sha256[:-])[\da-f]{64}(?!\w)/gi;
+
+/** Longer lines are generated. */
+const maxLineLength = 500;
+/** A key's parent is at most this many lines above it. */
+const maxParentDistance = 30;
+
+/** These match the text before a value. The first match counts. */
+const meaningsByPrefix: readonly (readonly [RegExp, VersionSubject, Doubt | null])[] = [
+  [/installer(?:-secureboot)?\/$/, 'schematic', null],
+  [/(?:factory\.talos\.dev|\/image|\/pxe)\/$|schematic=$/, 'schematic', 'boot image'],
+  [/(?:siderolabs\/installer|installer(?:-secureboot)?\/(?:[^\s:{]|\{[^}]*\})+\}?|\/[\da-f]{64}):$/, 'talos', null],
+  [/talosctl:$/, 'talos', 'client'],
+  [/factory\.talos\.dev\/\S*[/=]$|siderolabs\/(?:imager:|talos:|talos\/releases\/download\/)$/, 'talos', 'boot image'],
+  [/(?:\/kubelet|\/kube-(?:apiserver|controller-manager|scheduler|proxy)):$/, 'kubernetes', null],
+  [/upgrade-k8s\b.*--to[ =]["']?$/, 'kubernetes', null],
+  [/kubectl:$|k8s\.io\/release\/$/, 'kubernetes', 'client'],
+];
+
+const subjectsByWord: ReadonlyMap<string, VersionSubject> = new Map([
+  ['talos', 'talos'],
+  ['talosctl', 'talos'],
+  ['kubernetes', 'kubernetes'],
+  ['k8s', 'kubernetes'],
+  ['kube', 'kubernetes'],
+  ['kubelet', 'kubernetes'],
+  ['kubectl', 'kubernetes'],
+]);
+
+/** These add nothing to what a name is about. */
+const neutralWordPattern =
+  /^(?:version|ver|tag|release|default|value|id|image|installer|install|factory|linux|os|cluster|nodes?|target|desired|current|upgrade|update|tf|var|variable|env|spec)$/;
+const clientPattern = /talosctl|kubectl/i;
+
+/** The name before `: `, ` := `, `:-`, ` = "`, `| default "` or `@`, or a flag. A range such as `>=` has none. */
+const keyPattern =
+  /([\w./-]+)["']?(?:\s*(?::\s*str(?:ing)?\s*=|[:?]*=|:-?|@|\|\s*default\(?)\s*(?:&\S+\s+)?["']?|\s+["']?)$/;
+const commentPattern = /(?:^|\s)(?:#|\/\/)/;
+const renovatePattern = /renovate:.*\b(?:depName|packageName)=["']?([^\s"']+)/;
+const subjectsByDependency: readonly (readonly [RegExp, VersionSubject])[] = [
+  [/siderolabs\/(?:installer|talos|talosctl|imager)$|factory\.talos\.dev|^talos$/, 'talos'],
+  [/(?:kubelet|kube-apiserver|kubectl|kubernetes\/kubernetes)$|^kubernetes$/, 'kubernetes'],
+];
+
+const getIndent = (content: string): number => content.search(/\S/);
+const isNeutral = (word: string): boolean => neutralWordPattern.test(word);
+
+/** Returns the nearest line above that is indented less, or the heading of a section in TOML. */
+export function findParentLine(lines: readonly string[], index: number): string {
+  const indent = getIndent(lines[index] ?? '');
+  const above = lines.slice(Math.max(0, index - maxParentDistance), index);
+  if (indent === 0) return above.findLast((content) => content.startsWith('[')) ?? '';
+  return above.findLast((content) => /^\s*[^\s#]/.test(content) && getIndent(content) < indent) ?? '';
+}
+
+/** A key such as `version` or `default` is named by the line above (`name: TALOS_VERSION`), or by its parent. */
+function findOwnerName(lines: readonly string[], index: number, before: string): string {
+  const inline = /([\w-]+)["']?\s*[:=]?\s*\{[^{}]*$/.exec(before);
+  const sibling = /^[\s-]*(?:name|repository|image):\s*["']?(?:\S*\/)?([\w-]+)["']?\s*$/.exec(lines[index - 1] ?? '');
+  const parent = /([\w-]+)["'\]]?\s*[:=]?\s*\{?\s*$/.exec(findParentLine(lines, index));
+  return (inline ?? sibling ?? parent)?.[1] ?? '';
+}
+
+function readName(name: string, isId: boolean): Meaning | null {
+  const words = splitWords(name);
+  const subjects = words.flatMap((word) => subjectsByWord.get(word) ?? []);
+  const subject = isId ? words.some((word) => word.startsWith('schematic')) && 'schematic' : subjects.at(-1);
+  if (!subject) return null;
+  const isPlain = words.every((word) => isNeutral(word) || subjectsByWord.has(word) || word === 'schematic');
+  const doubt = clientPattern.test(name) ? 'client' : isPlain ? null : 'name';
+  return { subject, doubt, variable: joinWords(name) };
+}
+
+function readAssignment(lines: readonly string[], index: number, before: string, isId: boolean): Meaning | null {
+  const key = keyPattern.exec(before)?.[1];
+  if (key === undefined) return null;
+  const name = splitWords(key).every(isNeutral) ? findOwnerName(lines, index, before) : key;
+  const named = readName(name, isId);
+  const above = lines[index - 1] ?? '';
+  const comments = [lines[index] ?? '', /^\s*(?:#|\/\/)/.test(above) ? above : ''];
+  const dependency = comments.map((content) => renovatePattern.exec(content)?.[1]).find(Boolean);
+  if (isId || dependency === undefined) return named;
+  const subject = subjectsByDependency.find(([pattern]) => pattern.test(dependency))?.[1];
+  if (!subject) return null;
+  // Renovate follows Talos' releases for talosctl too.
+  const doubt = clientPattern.test(`${name} ${dependency}`) ? 'client' : (named?.doubt ?? null);
+  return { subject, doubt, variable: joinWords(name) };
+}
+
+/** In a sentence or a badge, the nearest name before a version says what it is. */
+function readSentence(before: string): Meaning | null {
+  const subject = splitWords(before)
+    .slice(-3)
+    .flatMap((word) => subjectsByWord.get(word) ?? [])
+    .at(-1);
+  return subject ? { subject, doubt: 'prose' } : null;
+}
+
+function readValue(lines: readonly string[], index: number, column: number, value: string): Meaning | null {
+  const content = lines[index] ?? '';
+  const before = content.slice(0, column).replace(/v$/i, '');
+  const after = content.slice(column + value.length);
+  const isId = !value.includes('.');
+  // This is a range, or the version of another distribution, such as 1.31.2+k3s1.
+  if (/[<>~^]=?\s*$|[=!]=\s*["']?$/.test(before) || /^(?:\+|-(?:eks|gke|k3s|rke))/.test(after)) return null;
+  const [, subject, doubt = null] =
+    meaningsByPrefix.find(([pattern, kind]) => (kind === 'schematic') === isId && pattern.test(before)) ?? [];
+  const meaning = subject
+    ? { subject, doubt: /^\S*talosctl/.test(after) ? ('client' as const) : doubt }
+    : (readAssignment(lines, index, before, isId) ?? (isId ? null : readSentence(before)));
+  const isProse = commentPattern.test(before) || /^\s*(?:@?echo|desc(?:ription)?)\b/.test(before);
+  return meaning && isProse ? { ...meaning, doubt: 'prose' } : meaning;
+}
+
+/** Finds the versions and schematics in a line, if it or a neighbour says what they are. */
+export function readLine(lines: readonly string[], index: number): readonly Mention[] {
+  const content = lines[index] ?? '';
+  if (content.length > maxLineLength) return [];
+  return [...content.matchAll(valuePattern)].flatMap(({ 0: value, index: column }) => {
+    const meaning = readValue(lines, index, column, value);
+    return meaning ? { ...meaning, value, line: index + 1, column, content } : [];
+  });
+}
