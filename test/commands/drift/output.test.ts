@@ -178,6 +178,7 @@ it('the JSON output gives each node a one-word state, and null for a value missi
       "hostname": "ryzen",
       "reason": null,
       "state": "differs",
+      "versionLines": [],
     }
   `);
 });
