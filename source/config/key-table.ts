@@ -97,6 +97,7 @@ later | J | plan
 sooner | K | plan
 exclude | x | plan
 canary | c | plan
+skip-patch | S | plan
 order | o | plan
 - | space | plan
 pull | P | preflight

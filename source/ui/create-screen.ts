@@ -78,6 +78,7 @@ import { createPromptGuard, type PromptGuard } from './run/prompt-guard.ts';
 import { helpDialogLines } from './screens/help.tsx';
 import { buildTabReadRequest } from './tabs/tab-state.ts';
 import { openWizardFromArgs } from './upgrade/commands.ts';
+import { continueTowardsGoal } from './upgrade/goal.ts';
 import { startBlockerRechecks } from './upgrade/recheck-blockers.ts';
 
 /** When a node's address changes, this moves its selection, mark, open screen and chosen logs to the new address. */
@@ -210,6 +211,7 @@ function openInitialPage(screen: Screen): void {
   const { commandLine } = screen.upgrade;
   if (!commandLine) return;
   openWizardFromArgs(screen, commandLine);
+  continueTowardsGoal(screen);
   // A practice upgrade starts with the list of faults.
   openFaultPicker(screen);
 }

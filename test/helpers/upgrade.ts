@@ -11,7 +11,12 @@ import type {
   UpgradePlan,
 } from '../../source/domain/preflight/plan.ts';
 import { createEmptySurvey, type Finding, type PlanSurvey } from '../../source/domain/preflight/survey.ts';
-import { describeRunDuration, estimateRunDuration } from '../../source/domain/run/overview/estimate.ts';
+import {
+  describeRunDuration,
+  estimateRunDuration,
+  estimateWayDuration,
+} from '../../source/domain/run/overview/estimate.ts';
+import type { UpgradeGoal } from '../../source/domain/upgrade/goal.ts';
 import type { RunSource, UpgradeSource } from '../../source/ui/core/screen.ts';
 import { image, keptImage, makeChoices } from './plans.ts';
 import { releases } from './releases.ts';
@@ -164,11 +169,19 @@ export function fakeUpgrade(
   run: RunSource = noRun,
 ): FakeUpgrade {
   const asked: string[] = [];
+  let goal: UpgradeGoal | null = null;
   const survey = createStore<PlanSurvey>()(() => createEmptySurvey([{ path: 'talosctl', minor: null }]));
   return {
     survey,
     releases,
     releaseList: null,
+    goal: {
+      read: () => goal,
+      save(saved) {
+        goal = saved;
+      },
+    },
+    estimateWay: (size) => estimateWayDuration(size, survey.getState(), { steadyTime: 10, podWatchTime: 30, soak: 0 }),
     defaults,
     commandLine,
     asked,

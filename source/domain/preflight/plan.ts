@@ -108,12 +108,12 @@ export interface TalosUpgradeStep {
   readonly etcd: { readonly from: string; readonly to: string } | null;
 }
 
-/** This Kubernetes upgrade is required before the next Talos step. */
+/** This Kubernetes upgrade is required before the next Talos step, or follows the last one. */
 export interface KubernetesUpgradeStep {
   readonly kind: 'kubernetes';
   readonly from: string;
   readonly to: string;
-  /** This names the Talos version that requires it, e.g. "Talos v1.12.11 works with Kubernetes 1.30 to 1.35". */
+  /** This says why it is there, e.g. "Talos v1.12.11 works with Kubernetes 1.30 to 1.35". */
   readonly why: string;
 }
 

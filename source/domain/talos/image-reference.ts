@@ -99,4 +99,8 @@ export interface UpgradeTarget {
   readonly image: string | null;
   /** The new schematics after extensions or kernel arguments changed. This is never set together with `image`. */
   readonly schematics?: readonly SchematicChange[] | undefined;
+  /** Kubernetes is upgraded to this version afterwards. */
+  readonly kubernetes?: string | undefined;
+  /** The way leaves the running minor without installing its latest patch first. */
+  readonly skipsPatchRound?: boolean | undefined;
 }

@@ -157,6 +157,31 @@ export function withKubernetesSteps(
   return { steps: all, problems };
 }
 
+/** Adds the Kubernetes upgrades from the end of a path up to `goal`, as far as its last Talos supports them. */
+export function withKubernetesGoal(
+  steps: readonly PathStep[],
+  goal: string | undefined,
+  versions: readonly (string | null)[],
+  table: ReleaseTable,
+): readonly PathStep[] {
+  const talos = steps.findLast(({ kind }) => kind === 'talos')?.to;
+  const reached = steps.findLast(({ kind }) => kind === 'kubernetes')?.to;
+  const kubernetes = reached === undefined ? sortKnownVersions(versions) : [reached];
+  const [oldest] = kubernetes;
+  if (goal === undefined || talos === undefined || oldest === undefined) return steps;
+  const stages = planUpgradeStages(goal, { talos: [talos], kubernetes }, table);
+  const unsupported = stages.findIndex(({ kind }) => kind === 'talos');
+  const later = stages.slice(0, unsupported === -1 ? undefined : unsupported).map(
+    ({ to }, index): PathStep => ({
+      kind: 'kubernetes',
+      from: stages[index - 1]?.to ?? oldest,
+      to,
+      why: to === goal ? 'the target' : 'next minor',
+    }),
+  );
+  return [...steps, ...later];
+}
+
 /** A stage is one upgrade towards a Kubernetes version. Each stage is planned and run separately. */
 export interface UpgradeStage {
   readonly kind: PathStep['kind'];

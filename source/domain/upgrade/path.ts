@@ -2,6 +2,7 @@ import { pluralize } from '../base/count-text.ts';
 import { makeClusterBlocker, makeWarning } from '../preflight/finding.ts';
 import type { TalosUpgradeStep, UpgradePath } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
+import type { UpgradeTarget } from '../talos/image-reference.ts';
 import {
   compareMinors,
   getMinorDistance,
@@ -12,7 +13,7 @@ import {
 } from '../talos/minor-versions.ts';
 import { describeWithdrawal, findLatestStablePatch, findRelease, type ReleaseTable } from '../talos/releases.ts';
 import { compareVersions } from '../talos/versions.ts';
-import { withKubernetesSteps } from '../upgrade-k8s/path.ts';
+import { withKubernetesGoal, withKubernetesSteps } from '../upgrade-k8s/path.ts';
 
 /** The steps stop short of the target if the rest of the path is unknown. */
 interface TalosPath {
@@ -31,7 +32,12 @@ const formatAddReleaseRemedy = (minor: string) =>
   `add the latest patch of Talos ${minor} to the releases in config.json`;
 
 /** Lists the latest patch of the running minor, then of each minor in between (Talos docs, Upgrading Talos). */
-function findIntermediateVersions(from: string, target: string, table: ReleaseTable): IntermediateVersions {
+function findIntermediateVersions(
+  from: string,
+  target: string,
+  table: ReleaseTable,
+  skipsPatchRound: boolean,
+): IntermediateVersions {
   const source = getMinorVersion(from);
   const goal = getMinorVersion(target);
   if (source === null || goal === null || source === goal) {
@@ -43,7 +49,7 @@ function findIntermediateVersions(from: string, target: string, table: ReleaseTa
     return { versions: [], problems: [unknown], reachesTarget: false };
   }
   const latest = findLatestStablePatch(table, source);
-  const versions = latest !== null && compareVersions(from, latest) < 0 ? [latest] : [];
+  const versions = !skipsPatchRound && latest !== null && compareVersions(from, latest) < 0 ? [latest] : [];
   const unknownPatch = makeWarning(
     `patch-unknown/${source}`,
     `the latest patch of Talos ${source} is unknown`,
@@ -95,8 +101,9 @@ export function computeTalosPath(
   target: string,
   table: ReleaseTable,
   controlPlane: string | null = from,
+  skipsPatchRound = false,
 ): TalosPath {
-  const { versions, problems, reachesTarget } = findIntermediateVersions(from, target, table);
+  const { versions, problems, reachesTarget } = findIntermediateVersions(from, target, table, skipsPatchRound);
   const all = reachesTarget ? [...versions, target] : versions;
   const steps = all.map((to, index): TalosUpgradeStep => {
     const before = all[index - 1] ?? from;
@@ -119,7 +126,7 @@ function computePathBack(from: string, to: string, table: ReleaseTable): TalosPa
 }
 
 /** Each version list has one entry per node, which is null if that node's version is unknown. */
-interface PathInput {
+interface PathInput extends Pick<UpgradeTarget, 'kubernetes' | 'skipsPatchRound'> {
   readonly talosVersions: readonly (string | null)[];
   /** If this is omitted, any node may be a control plane. */
   readonly controlPlaneVersions?: readonly (string | null)[];
@@ -211,8 +218,11 @@ export function computeUpgradePath(input: PathInput): UpgradePath {
   const talosPath =
     compareVersions(target, oldest) <= 0
       ? computePathBack(newest, target, releases)
-      : computeTalosPath(oldest, target, releases, hasUnknown ? oldest : controlPlane);
+      : computeTalosPath(oldest, target, releases, hasUnknown ? oldest : controlPlane, input.skipsPatchRound);
   const { steps, problems: kubernetesProblems } = withKubernetesSteps(talosPath.steps, kubernetesVersions, releases);
   const targetProblems = listTargetVersionWarnings(target, releases);
-  return { steps, problems: [...talosPath.problems, ...targetProblems, ...problems, ...kubernetesProblems] };
+  return {
+    steps: withKubernetesGoal(steps, input.kubernetes, kubernetesVersions, releases),
+    problems: [...talosPath.problems, ...targetProblems, ...problems, ...kubernetesProblems],
+  };
 }

@@ -29,8 +29,11 @@ export function computePathForNodes(
   all: readonly NodeRecord[],
   target: string | null,
   releases: ReleaseTable,
+  { kubernetes, skipsPatchRound }: Partial<UpgradeTarget> = {},
 ): UpgradePath {
   return computeUpgradePath({
+    kubernetes,
+    skipsPatchRound,
     talosVersions: nodes.map(getTalosVersion),
     controlPlaneVersions: nodes.filter((node) => getNodeRole(node) !== 'worker').map(getTalosVersion),
     kubernetesVersions: all.map(getKubernetesVersion),
@@ -43,7 +46,7 @@ export function computePathForNodes(
 export function computePlanPath(input: PlanInput): UpgradePath {
   const target = getTargetVersion(input.choices.target);
   const nodes = listIncludedNodes(input);
-  const path = computePathForNodes(nodes, input.nodes, target, input.releases);
+  const path = computePathForNodes(nodes, input.nodes, target, input.releases, input.choices.target);
   if (path.steps.length > 0 || target === null) return path;
   return { ...path, steps: planReinstallSteps(input, nodes, target) };
 }

@@ -1,5 +1,5 @@
 import { hasQuotedField } from '../../domain/preflight/older-talos.ts';
-import { describeRunDuration, estimateRunDuration } from '../../domain/run/overview/estimate.ts';
+import { describeRunDuration, estimateRunDuration, estimateWayDuration } from '../../domain/run/overview/estimate.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { listVersionChanges } from '../../domain/upgrade/preflight/check.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
@@ -15,6 +15,7 @@ import { getReleaseCatalogue } from '../releases/releases.ts';
 import { openRun, type RunServices } from '../run/run.ts';
 import { buildUpgradeChoices, readCommandLineChoices } from './choices.ts';
 import { createFolderSchematicReader } from './folder-schematics.ts';
+import { openGoalFile } from './goal-file.ts';
 import { resolveUpgradeTarget } from './target.ts';
 
 const defaultUpgradeArgs: UpgradeArgs = { to: null, image: null, nodes: [], leaveOut: [], canary: null, order: null };
@@ -64,6 +65,7 @@ export function openUpgradeServices(
   }
   const upgrade: UpgradeSource = {
     run,
+    goal: openGoalFile(setup.stateFolder, store.getState()),
     survey: surveyStore,
     releases,
     releaseList,
@@ -94,6 +96,7 @@ export function openUpgradeServices(
     },
     estimateDuration: (plan) => estimateRunDuration(plan, surveyStore.getState(), configured),
     describeDuration: (plan) => describeRunDuration(plan, surveyStore.getState(), configured),
+    estimateWay: (size) => estimateWayDuration(size, surveyStore.getState(), configured),
     shown: setup.commandLines.formatPlanned,
   };
   return {

@@ -6,7 +6,9 @@ import type { MachinePatchFile } from '../../domain/deploy/machine.ts';
 import type { ListedContainer, LogSource } from '../../domain/logs/source.ts';
 import type { PlannedCommand, UpgradeChoices, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
+import type { WaySize } from '../../domain/run/overview/estimate.ts';
 import type { ReleaseTable } from '../../domain/talos/releases.ts';
+import type { UpgradeGoal } from '../../domain/upgrade/goal.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { DataSource } from '../../state/data-source.ts';
 import type { DeployedCluster } from '../../state/deploy/deploy-state.ts';
@@ -83,7 +85,15 @@ export interface ReleaseListUpdater {
   refresh(): Promise<string | null>;
 }
 
+/** Where the last run was one step towards. It outlasts the program. */
+export interface GoalRecord {
+  read(): UpgradeGoal | null;
+  /** Null forgets it. */
+  save(goal: UpgradeGoal | null): void;
+}
+
 export interface UpgradeSource {
+  readonly goal: GoalRecord;
   readonly survey: SurveySource;
   /** This table is always current, because it changes when the list of releases is updated. */
   readonly releases: ReleaseTable;
@@ -108,6 +118,7 @@ export interface UpgradeSource {
   describeDuration(plan: UpgradePlan): string | null;
   /** Only the time, e.g. "7 to 16 min". */
   estimateDuration(plan: UpgradePlan): string | null;
+  estimateWay(size: WaySize): string;
   /** Returns the exact command line as a user would type it. */
   shown(command: PlannedCommand): string;
   readonly run: RunSource;

@@ -26,6 +26,7 @@ import { faultPickerBindings } from '../rehearsal/bindings.ts';
 import { pageDefinitionsByName } from '../router/registry.ts';
 import { requestQuit } from '../run/quit.ts';
 import { openWizardForMarks } from '../upgrade/commands.ts';
+import { continueTowardsGoal } from '../upgrade/goal.ts';
 import { actionsBindings } from './actions.ts';
 import { applyBindings } from './apply.ts';
 import { copyBindings } from './copy.ts';
@@ -85,7 +86,10 @@ const coreBindings: readonly KeyBinding[] = [
     description: 'plan an upgrade: Talos or Kubernetes; or open the run in progress',
     searchNames: ['upgrade', 'update', 'upgrade-k8s'],
     unavailable: (screen) => (screen.cluster().nodes.ids.length === 0 ? 'no nodes found yet' : null),
-    run: openWizardForMarks,
+    run(screen) {
+      openWizardForMarks(screen);
+      continueTowardsGoal(screen);
+    },
   },
   {
     name: 'sort',

@@ -35,6 +35,7 @@ import {
 } from '../run/commands.ts';
 import { findPodWithCrashLog } from '../run/crash-log.ts';
 import { buildScreenRunPage } from '../run/overview.ts';
+import { planNextStep } from '../upgrade/goal.ts';
 import { openView } from '../views/commands.ts';
 
 /** A stop lists its choices on the page. Ending talosctl is of interest only once a step is late. */
@@ -171,7 +172,10 @@ const reportPageBindings = bindKeys('report', [
     footer: 'new plan',
     description: 'close the run and plan the next step, or the remaining nodes',
     unavailable: findDismissBlocker,
-    run: dismissRun,
+    run(screen) {
+      dismissRun(screen);
+      planNextStep(screen);
+    },
   },
   {
     name: 'go-back',

@@ -40,7 +40,7 @@ export function listNodeFindings({ checks }: AnyPlan, address: string): readonly
 }
 
 const stepReasonLabels: Readonly<Record<TalosUpgradeStep['why'], string>> = {
-  'latest patch': 'latest patch of its minor, before the next one',
+  'latest patch': 'the latest patch first, as Talos advises',
   'next minor': 'next minor',
   target: 'the target',
 };
@@ -63,8 +63,10 @@ export function upgradePathLines({ steps, problems }: UpgradePath, columns: numb
   );
 }
 
-function shortStepText({ kind, to }: PathStep): string {
-  return kind === 'kubernetes' ? `Kubernetes ${to}` : to;
+/** Kubernetes is named once for steps that follow each other. */
+function shortStepText({ kind, to }: PathStep, before: PathStep | undefined): string {
+  if (kind === 'talos') return before?.kind === 'kubernetes' ? `Talos ${to}` : to;
+  return before?.kind === 'kubernetes' ? to : `Kubernetes ${to}`;
 }
 
 /** Formats the path with the planned step in brackets, e.g. "v1.6.4 → [v1.6.8] → v1.7.7". */
@@ -74,7 +76,10 @@ export function upgradePathText({ steps, problems }: UpgradePath, planned: Talos
   if (!first) return refused ? `none: ${refused.reason}` : 'nothing to do';
   const talos = steps.find(({ kind }) => kind === 'talos');
   const from = talos?.from ?? `Kubernetes ${first.from}`;
-  const stops = steps.map((step) => (isPlannedStep(step, planned) ? `[${shortStepText(step)}]` : shortStepText(step)));
+  const stops = steps.map((step, index) => {
+    const text = shortStepText(step, steps[index - 1]);
+    return isPlannedStep(step, planned) ? `[${text}]` : text;
+  });
   return [from, ...stops].join(' → ');
 }
 

@@ -8,7 +8,14 @@ import type { RunProgress } from '../../state/run/run-view.ts';
 import type { Screen } from '../core/screen.ts';
 import { getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
 import { toKeyChoice } from '../text/frame-lines.ts';
-import { findDismissBlocker, findGoBackBlocker, findRunControlBlocker, findRunUncordonBlocker } from './commands.ts';
+import { findOpenGoal } from '../upgrade/goal.ts';
+import {
+  findDismissBlocker,
+  findGoBackBlocker,
+  findRunControlBlocker,
+  findRunUncordonBlocker,
+  isUpgradeRun,
+} from './commands.ts';
 
 /** If the user's own keys have taken an action's key, the palette still finds the action. */
 export function getActionKey({ bindings }: Screen, name: string): string {
@@ -30,9 +37,10 @@ export function isFolderOutdated(screen: Screen): boolean {
 function listNextSteps(screen: Screen, { state, report, ended }: RunProgress): readonly KeyChoice[] {
   const isComplete = isRunComplete(state);
   const isKubernetes = getKubeUpgrade(state.plan.task) !== null;
-  const isUnfinished =
-    !isComplete && (state.plan.task.kind === 'upgrade' || isKubernetes) && !ended?.wayBack?.isLikelyCause;
+  const isUnfinished = !isComplete && isUpgradeRun(state) && !ended?.wayBack?.isLikelyCause;
   const canPlan = findDismissBlocker(screen) === null;
+  const hasNextStep =
+    isComplete && isUpgradeRun(state) && (describeNextUpgradeStep(state) !== null || findOpenGoal(screen) !== null);
   const chores = [
     [
       findRunUncordonBlocker(screen) === null,
@@ -46,6 +54,7 @@ function listNextSteps(screen: Screen, { state, report, ended }: RunProgress): r
       'update the manifests',
       'kube-proxy, CoreDNS and the network',
     ],
+    [canPlan && hasNextStep, keyLabel('new-plan', 'n'), 'plan the next step', 'the path has another one'],
     [isFolderOutdated(screen), keyLabel('compare', 'c'), 'update your files', 'they may still name the old versions'],
   ] as const;
   const others = [
@@ -54,12 +63,6 @@ function listNextSteps(screen: Screen, { state, report, ended }: RunProgress): r
       formatKey('enter'),
       'read the report',
       state.snapshot ? 'with the path of the etcd snapshot' : '',
-    ],
-    [
-      canPlan && isComplete && describeNextUpgradeStep(state) !== null,
-      keyLabel('new-plan', 'n'),
-      'plan the next upgrade',
-      'the path has another step',
     ],
     [canPlan && isUnfinished, keyLabel('new-plan', 'n'), 'plan the rest', 'for the nodes that are not upgraded'],
     [

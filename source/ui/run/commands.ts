@@ -2,9 +2,9 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { runChoices } from '../../domain/run/choices/choices.ts';
 import { canChoose } from '../../domain/run/choices/prompts.ts';
-import { getKubeUpgrade, isInFinalCheck } from '../../domain/run/machine/transitions.ts';
+import { getKubeUpgrade, isInFinalCheck, isRunComplete } from '../../domain/run/machine/transitions.ts';
 import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
-import type { RunPhase, RunUserChoice } from '../../domain/run/types.ts';
+import type { RunPhase, RunState, RunUserChoice } from '../../domain/run/types.ts';
 import { getGoBackChoices } from '../../domain/run/undo/go-back-text.ts';
 import { isDowngradeChosen } from '../../domain/run/undo/undo-state.ts';
 import { findPermissionBlocker } from '../../domain/talos/roles.ts';
@@ -127,6 +127,7 @@ export function planGoingBack(screen: Screen): void {
   const choices = state && getGoBackChoices(state);
   if (!choices) return;
   screen.upgrade.run.dismiss();
+  screen.upgrade.goal.save(null);
   updateUpgradeView(screen, { choices });
   goToWizardPage(screen, 'nodes');
 }
@@ -193,8 +194,14 @@ export function cycleRunLog(screen: Screen): void {
   else updateRunPageView(screen, { log: isLast ? 'none' : 'kernel' });
 }
 
+export const isUpgradeRun = ({ plan }: RunState): boolean =>
+  plan.task.kind === 'upgrade' || getKubeUpgrade(plan.task) !== null;
+
 /** Closes a finished run, so that a new plan is possible. */
 export function dismissRun(screen: Screen): void {
+  // A user who has ended a run early chooses anew where to go.
+  const state = getRunState(screen);
+  if (state && isUpgradeRun(state) && !isRunComplete(state)) screen.upgrade.goal.save(null);
   // A target that the nodes have reached would hide the next recommendation.
   if (screen.plan().verdict === 'nothing to do')
     updateUpgradeChoices(screen, { target: { version: null, image: null } });

@@ -21,6 +21,7 @@ import { joinParagraphs, type Line, labelledLines, statusGlyphs, wrapHanging } f
 import { kubernetesNodesContent } from './kubernetes/plan-pages.ts';
 import { getKubernetesPlan } from './kubernetes/planned-upgrade.ts';
 import { listUpgradeChoices } from './plan-choices.ts';
+import { describeWholeWay } from './way-text.ts';
 
 function schematicText(choice: ImageChoice): string {
   return formatSchematicChange(choice) ?? (choice.schematicBefore === null ? 'none' : 'unchanged');
@@ -106,7 +107,14 @@ function listChosenFacts(screen: Screen, plan: UpgradePlan): readonly Fact[] {
   if (canary !== null) phrases.push(`${screen.nodeName(canary)} as canary`);
   return [
     { label: 'change', mood: 'plain', items: [...new Set(edits)], isList: true },
-    { label: 'path', mood: 'plain', items: plan.path.steps.length > 1 ? [upgradePathText(plan.path, plan.step)] : [] },
+    {
+      label: 'path',
+      mood: 'plain',
+      items:
+        plan.path.steps.length > 1
+          ? [upgradePathText(plan.path, plan.step), ...describeWholeWay(screen, plan.path)]
+          : [],
+    },
     { label: 'order', mood: 'plain', items: phrases, isList: true },
   ];
 }

@@ -2,6 +2,7 @@ import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
 import type { KeyChoice } from '../../domain/base/frame.ts';
 import { isTargetSet, type KubernetesUpgradeStep } from '../../domain/preflight/plan.ts';
 import { getPreparation } from '../../domain/preflight/preparation.ts';
+import { canSkipPatchRound } from '../../domain/upgrade/goal.ts';
 import type { Screen } from '../core/screen.ts';
 import { listPlanChoices } from '../pages/plan-lines.ts';
 import { findRunStartBlocker } from '../pages/upgrade-view.ts';
@@ -30,7 +31,9 @@ export function listUpgradeChoices(screen: Screen): readonly KeyChoice[] {
   const plan = getWizardPlan(screen);
   const refusal = findWizardStartBlocker(screen);
   const choices = listPlanChoices(plan, refusal ?? describeStart(screen), formatKey('enter'));
-  if (plan.verdict === 'ready') return choices;
+  const canSkip = 'path' in plan && canSkipPatchRound(plan.path, screen.upgrade.releases);
+  const skip = toKeyChoice(keyLabel('skip-patch', 'S'), 'skip this round', 'Talos advises it, but does not need it');
+  if (plan.verdict === 'ready') return canSkip ? [...choices, skip] : choices;
   const needsTarget = 'target' in plan && !isTargetSet(plan.target);
   if (needsTarget || plan.verdict === 'nothing to do') return [toKeyChoice('1', 'choose a version'), ...choices];
   if (getKubernetesPlan(screen) || !getLeadingKubernetesStep(screen)) return choices;

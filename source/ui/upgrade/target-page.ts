@@ -7,6 +7,7 @@ import { isTargetSet, type UpgradePath } from '../../domain/preflight/plan.ts';
 import { findFailedUpgrade, findWayBackResult } from '../../domain/preflight/survey.ts';
 import type { UpgradeTarget } from '../../domain/talos/image-reference.ts';
 import { describeReleaseTableAge } from '../../domain/talos/releases.ts';
+import { suggestNewestGoal } from '../../domain/upgrade/goal.ts';
 import { findPreviousVersion } from '../../domain/upgrade/going-back.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { createRegressionWarnings, listBrokenSubjects, listRegressionHits } from '../../domain/upgrade/regressions.ts';
@@ -20,11 +21,12 @@ import { getPageViewState } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
 import { findingLines, upgradePathLines } from '../pages/plan-lines.ts';
 import { answerLines } from '../text/frame-lines.ts';
-import { type Line, labelledLines, span, toLine, wrapHanging } from '../text/lines.ts';
+import { type Line, labelledLines, toLine, wrapHanging } from '../text/lines.ts';
 import { getKubernetesPlan } from './kubernetes/planned-upgrade.ts';
 import { getNodeVersions, kubernetesPathLines, kubernetesTargetCells } from './kubernetes/targets.ts';
 import { releaseLines } from './release-lines.ts';
 import { wizardTabsLine } from './tabs-line.ts';
+import { describeWholeWay } from './way-text.ts';
 
 /** A row offers a target, or lets the user type another one. */
 export interface TargetRow {
@@ -34,6 +36,8 @@ export interface TargetRow {
   readonly kubernetes?: string | null;
   /** Only the row that goes back has this. It is the day of the upgrade. */
   readonly upgradedOn?: string;
+  /** Only the row with the newest Talos and Kubernetes has this. */
+  readonly isNewest?: true;
   /** Only the row that shows the remaining targets has this. */
   readonly isMore?: true;
 }
@@ -42,7 +46,7 @@ const countBlamedApps = (screen: Screen): number =>
   listTroubledApps(screen.cluster()).filter(({ blame }) => blame?.isProven).length;
 
 function isSameTarget(a: UpgradeTarget, b: UpgradeTarget | null): boolean {
-  return b !== null && a.version === b.version && a.image === b.image;
+  return b !== null && a.version === b.version && a.image === b.image && a.kubernetes === b.kubernetes;
 }
 
 /** Returns true while no node has reported its version yet, but at least one may still respond. */
@@ -84,9 +88,12 @@ function listAllTargetRows(screen: Screen): readonly TargetRow[] {
     : [];
   const added = back.filter((one) => !suggested.some((row) => isSameTarget(one.target, row.target)));
   const offered = countBlamedApps(screen) > 0 ? [...added, ...suggested] : [...suggested, ...added];
-  const isGiven = isTargetSet(target) && !offered.some((row) => isSameTarget(target, row.target));
+  const newest = suggestNewestGoal(getNodeVersions(screen), screen.upgrade.releases);
+  const goals = newest?.kubernetes ? [{ target: newest, suggestion: null, isNewest: true as const }] : [];
+  const isGiven = isTargetSet(target) && ![...offered, ...goals].some((row) => isSameTarget(target, row.target));
   return [
     ...offered,
+    ...goals,
     ...(isGiven ? [{ target, suggestion: null }] : []),
     ...[...kubernetesVersions, null].map((kubernetes) => ({
       target: null,
@@ -100,7 +107,7 @@ function listAllTargetRows(screen: Screen): readonly TargetRow[] {
 /** The nearest Talos versions that the short list offers. */
 const maxNextVersions = 2;
 
-/** The next Talos versions, the way back, what the user or the folder has chosen, and the nearest Kubernetes version. */
+/** The next Talos versions, the newest, the way back, what the user or the folder has chosen, and the nearest Kubernetes version. */
 function isNextStep(row: TargetRow, all: readonly TargetRow[], screen: Screen): boolean {
   const { target, suggestion, kubernetes } = row;
   if (kubernetes) {
@@ -109,7 +116,12 @@ function isNextStep(row: TargetRow, all: readonly TargetRow[], screen: Screen): 
   }
   if (!target) return false;
   if (!suggestion || isSameTarget(screen.view.getState().upgrade.choices.target, target)) return true;
-  const next = [...listSuggestions(screen).slice(0, maxNextVersions), ...listSoundSuggestions(screen).slice(0, 1)];
+  const newest = all.some(({ isNewest }) => isNewest) ? [] : listSuggestions(screen).slice(-1);
+  const next = [
+    ...listSuggestions(screen).slice(0, maxNextVersions),
+    ...listSoundSuggestions(screen).slice(0, 1),
+    ...newest,
+  ];
   return next.some(({ version }) => version === suggestion.version);
 }
 
@@ -132,7 +144,8 @@ export function findFirstHiddenTargetKey(screen: Screen): string | null {
 function getRowKey({ target, kubernetes, isMore }: TargetRow): string {
   if (isMore) return 'more';
   if (kubernetes !== undefined) return kubernetes === null ? 'another Kubernetes' : `Kubernetes ${kubernetes}`;
-  return target ? upgradeTargetText(target) : 'another';
+  if (!target) return 'another';
+  return `${upgradeTargetText(target)}${target.kubernetes ? ` and Kubernetes ${target.kubernetes}` : ''}`;
 }
 
 /** This placeholder matches the first Kubernetes row, whose real key is unknown while the versions load. */
@@ -163,7 +176,7 @@ export function upgradeTargetText({ version, image }: UpgradeTarget): string {
 
 function getUpgradePathTo(screen: Screen, target: UpgradeTarget): UpgradePath {
   const nodes = selectNodes(screen.cluster().nodes);
-  return computePathForNodes(nodes, nodes, target.version, screen.upgrade.releases);
+  return computePathForNodes(nodes, nodes, target.version, screen.upgrade.releases, target);
 }
 
 function pathSummaryText({ steps, problems }: UpgradePath, { schematics }: UpgradeTarget): string {
@@ -188,16 +201,23 @@ function describeWayBack(day: string, screen: Screen): string {
 }
 
 function targetRowCells(
-  { target, suggestion, kubernetes, upgradedOn, isMore }: TargetRow,
+  { target, suggestion, kubernetes, upgradedOn, isMore, isNewest }: TargetRow,
   screen: Screen,
 ): readonly string[] {
   if (isMore) return ['other versions or an image…'];
   if (kubernetes === null) return ['another Kubernetes version…'];
   if (kubernetes) return kubernetesTargetCells(screen, kubernetes);
   if (!target) return ['another Talos version or image…'];
+  const summary = pathSummaryText(getUpgradePathTo(screen, target), target);
+  if (target.kubernetes)
+    return [
+      `Talos ${target.version}`,
+      summary,
+      `${isNewest ? 'the newest, ' : ''}with Kubernetes ${target.kubernetes}`,
+    ];
   return [
     target.image ?? `Talos ${target.version}`,
-    upgradedOn ? 'downgrade' : pathSummaryText(getUpgradePathTo(screen, target), target),
+    upgradedOn ? 'downgrade' : summary,
     suggestion
       ? suggestionNoteText(suggestion, screen)
       : upgradedOn
@@ -309,10 +329,10 @@ function targetDetailLines(screen: Screen, row: TargetRow | undefined, columns: 
     ...(result ? wrapHanging(' ', `After going back on ${result.day}, ${result.result}.`, columns) : []),
     ...image,
     ...problems.flatMap((one) => findingLines(one, null, columns)),
+    ...describeWholeWay(screen, path).flatMap((text) => wrapHanging(' ', text, columns)),
     ...(row.target.schematics && path.steps.length === 0
       ? wrapHanging(' ', 'Only the extensions or kernel arguments change.', columns)
       : stepLines(path, columns)),
-    ...(path.steps.length > 1 ? [[span(' You plan and run one step at a time.', 'dim')]] : []),
     ...releaseLines(path, screen.upgrade.releases, columns),
   ];
 }

@@ -136,7 +136,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     unavailable: 'no difference has stopped the run',
     does: (state) =>
       isStoppedAsUntried(state)
-        ? 'Goes on untried, and does not ask again. The report will say so.'
+        ? 'Upgrades the next node anyway, and does not ask again. The report will say so.'
         : `Goes on despite ${pluralize(listDecisiveDifferences(state.comparison).length, 'new problem')}, which the report will list.`,
     prompt: () => ({ word: 'accept', purpose: 'go on with these differences' }),
   },

@@ -43,6 +43,8 @@ const choicesSchema = schemaOf<Omit<UpgradeChoices, 'chosenAmong'>>()(
       version: nullableSchemas.text,
       image: nullableSchemas.text,
       schematics: z.array(schematicChangeSchema).optional(),
+      kubernetes: z.string().optional(),
+      skipsPatchRound: z.boolean().optional(),
     }),
     order: z.enum(['controlplanes-first', 'workers-first']),
     sequence: textsSchema,

@@ -96,6 +96,30 @@ export function estimateRunDuration({ step, nodes }: UpgradePlan, survey: PlanSu
     : `about ${formatEstimate(getTotalMs(pastMs))}`;
 }
 
+/** One image of Kubernetes on one node, with its trial. */
+const usualImageMs = { min: 30 * secondMs, max: 90 * secondMs };
+
+/** For a way of several runs. */
+export interface WaySize {
+  readonly runs: number;
+  readonly reboots: number;
+  /** One for each component of Kubernetes on each node, in each of its upgrades. */
+  readonly images: number;
+}
+
+/** Returns e.g. "50 min to 2 h". */
+export function estimateWayDuration({ runs, reboots, images }: WaySize, survey: PlanSurvey, waits: RunWaits): string {
+  const pastMs = findPastNodeMs(survey);
+  const getTotalMs = (end: 'min' | 'max'): number => {
+    const nodeMs = pastMs ?? usualNodeMs[end] + waits.steadyTime * secondMs;
+    const runMs = usualPreparationMs + waits.podWatchTime * secondMs;
+    return runs * runMs + reboots * (usualCheckMs + nodeMs + waits.soak * secondMs) + images * usualImageMs[end];
+  };
+  const minMs = getTotalMs('min');
+  const maxMs = getTotalMs('max');
+  return minMs === maxMs ? `about ${formatEstimate(minMs)}` : formatRange(minMs, maxMs);
+}
+
 export function describeRunDuration(plan: UpgradePlan, survey: PlanSurvey, waits: RunWaits): string | null {
   const time = estimateRunDuration(plan, survey, waits);
   return time && `The run should take ${time}, plus the time for your answers.`;

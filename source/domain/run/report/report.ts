@@ -308,7 +308,9 @@ export function describeNextUpgradeStep(state: RunState): string | null {
       : listStageCommands([{ kind: 'kubernetes', to: path.to }], path.to, state.advise);
     return `This was one step on the path to Kubernetes ${path.to}. For the next one, run: ${next.join(', then ')}`;
   }
-  const { version } = plan.choices.target;
+  const { version, kubernetes } = plan.choices.target;
+  if (kubernetes !== undefined && version === plan.step?.to)
+    return `This was one step on the path to Kubernetes ${kubernetes}. For the next one, run: ${state.advise({ action: 'upgrade Kubernetes', to: kubernetes })}`;
   return version === null || plan.step === null || version === plan.step.to
     ? null
     : `This was one step on the path to ${version}. For the next one, run: ${state.advise({ action: 'upgrade', to: version })}`;

@@ -109,7 +109,7 @@ function describeWorseCluster(stop: Stop, input: RunPageInput, { task }: Current
   const { state } = input;
   const { step } = state.plan;
   if (isStoppedAsUntried(state))
-    return stopBecause(`${step && step.from !== step.to ? step.to : 'the new image'} has not been tried`);
+    return stopBecause(`no app has run on ${step && step.from !== step.to ? step.to : 'the new image'} yet`);
   if (listStoppingDifferences(state).every(isUnread)) return stopBecause('the state of the cluster is unknown');
   const fault = describeFault(stop, input);
   if (fault) return fault;

@@ -227,7 +227,12 @@ export function acceptDifferences(state: RunState, isForAll: boolean): RunTransi
 }
 
 export const describeAccepted = ({ acceptedDifferences = [] }: RunState): readonly string[] =>
-  acceptedDifferences.map((one) => `${formatDifference(one)}${one.extent === null ? ' (on all nodes)' : ''}`);
+  acceptedDifferences.map((accepted) =>
+    // Its own text would no longer be true once pods have moved to the upgraded nodes.
+    accepted.subject.kind === 'untried'
+      ? 'going on before any application had run on the new version'
+      : `${formatDifference(accepted)}${accepted.extent === null ? ' (on all nodes)' : ''}`,
+  );
 
 export interface ReportComparison extends Pick<Comparison, 'workloads'> {
   readonly differences: readonly Pick<Difference, 'key' | 'subject' | 'node' | 'verdict' | 'isNote' | 'text'>[];

@@ -45,9 +45,11 @@ export const getNextUpgradeTowards = (screen: Screen, goal: string): KubernetesU
 
 /** Plans the first step of the path to this version, which may be a Talos upgrade. */
 function planPathTo(screen: Screen, goal: string): void {
-  const [first] = getUpgradeStages(screen, goal);
+  const stages = getUpgradeStages(screen, goal);
+  const [first] = stages;
+  const version = stages.findLast(({ kind }) => kind === 'talos')?.to ?? null;
+  chooseTarget(screen, { version, image: null, kubernetes: goal });
   if (first?.kind === 'talos') {
-    chooseTarget(screen, { version: first.to, image: null });
     goToAdjacentPage(screen, 1);
     screen.showNote(`Kubernetes ${goal} needs a newer Talos, so Talos ${first.to} comes first`);
     return;

@@ -57,7 +57,6 @@ export function kubernetesPathLines(screen: Screen, goal: string, columns: numbe
   );
   const notes = [
     ...supported,
-    ...(stages.length > 1 ? ['You plan and run one step at a time.'] : []),
     `After the upgrade, ${keyLabel('manifests', 'm')} updates the manifests of kube-proxy, CoreDNS and the network.`,
     `Release notes: https://github.com/kubernetes/kubernetes/releases/tag/${goal}`,
   ];
