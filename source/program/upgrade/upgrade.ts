@@ -1,5 +1,6 @@
 import { hasQuotedField } from '../../domain/preflight/older-talos.ts';
 import { describeRunDuration, estimateRunDuration, estimateWayDuration } from '../../domain/run/overview/estimate.ts';
+import { toUpgradeGoal } from '../../domain/upgrade/goal.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { listVersionChanges } from '../../domain/upgrade/preflight/check.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
@@ -63,9 +64,18 @@ export function openUpgradeServices(
     if (hasQuotedField(plan.checks)) void locateFields();
     return plan;
   }
+  const goal = openGoalFile(setup.stateFolder, store.getState());
   const upgrade: UpgradeSource = {
-    run,
-    goal: openGoalFile(setup.stateFolder, store.getState()),
+    run: {
+      ...run,
+      begin(choices) {
+        const wanted = toUpgradeGoal(choices, upgrade.plan(choices).path.steps.length);
+        const refusal = run.begin(choices);
+        if (refusal === null) goal.save(wanted);
+        return refusal;
+      },
+    },
+    goal,
     survey: surveyStore,
     releases,
     releaseList,

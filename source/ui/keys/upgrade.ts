@@ -31,7 +31,7 @@ import {
   updateReleases,
 } from '../upgrade/commands.ts';
 import { copyUpgradeCommands } from '../upgrade/commands-page.ts';
-import { findPatchRoundBlocker, prepareToSaveGoal, togglePatchRound } from '../upgrade/goal.ts';
+import { findPatchRoundBlocker, saveGoalOfKubernetesRun, togglePatchRound } from '../upgrade/goal.ts';
 import {
   chooseKubernetesTarget,
   getNextUpgradeTowards,
@@ -55,13 +55,13 @@ const textsByPage: Readonly<Record<WizardPage, Pick<KeyBinding, 'description' | 
 /** Starts the run, or plans the Kubernetes upgrade that Talos needs first. */
 function startUpgrade(screen: Screen): void {
   const first = getLeadingKubernetesStep(screen);
-  const saveGoal = prepareToSaveGoal(screen);
   if (getKubernetesPlan(screen)) {
     startPowerRun(screen);
-    if (getUpgradeView(screen).page === 'run') discardKubernetesPlan(screen);
+    if (getUpgradeView(screen).page !== 'run') return;
+    saveGoalOfKubernetesRun(screen);
+    discardKubernetesPlan(screen);
   } else if (first) openKubernetesPlan(screen, getNextUpgradeTowards(screen, first.to));
   else startPlannedRun(screen);
-  if (getUpgradeView(screen).page === 'run') saveGoal();
 }
 
 /** Disables a key that changes the nodes or their order while a Kubernetes upgrade is being planned. */

@@ -14,13 +14,12 @@ export function findOpenGoal(screen: Screen): UpgradeGoal | null {
   return goal && findOpenPart(goal, getNodeVersions(screen)) !== null ? goal : null;
 }
 
-/** Call this right before a run starts, and the result once it has. Any other plan replaces the goal. */
-export function prepareToSaveGoal(screen: Screen): () => void {
+/** A run of Talos saves its goal by itself. That of Kubernetes does not know what follows it. */
+export function saveGoalOfKubernetesRun(screen: Screen): void {
   const { choices } = getUpgradeView(screen);
   const { kubernetes } = choices.target;
   const stages = kubernetes === undefined ? [] : getUpgradeStages(screen, kubernetes);
-  const goal = toUpgradeGoal(choices, Math.max(screen.plan().path.steps.length, stages.length));
-  return () => screen.upgrade.goal.save(goal);
+  screen.upgrade.goal.save(toUpgradeGoal(choices, Math.max(screen.plan().path.steps.length, stages.length)));
 }
 
 /** Shows the plan of the next step towards the goal. Returns false if there is none. */

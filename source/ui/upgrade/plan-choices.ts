@@ -32,7 +32,11 @@ export function listUpgradeChoices(screen: Screen): readonly KeyChoice[] {
   const refusal = findWizardStartBlocker(screen);
   const choices = listPlanChoices(plan, refusal ?? describeStart(screen), formatKey('enter'));
   const canSkip = 'path' in plan && canSkipPatchRound(plan.path, screen.upgrade.releases);
-  const skip = toKeyChoice(keyLabel('skip-patch', 'S'), 'skip this round', 'Talos advises it, but does not need it');
+  const skip = toKeyChoice(
+    keyLabel('skip-patch', 'S'),
+    'skip this round',
+    'Talos advises the latest patch before a new minor',
+  );
   if (plan.verdict === 'ready') return canSkip ? [...choices, skip] : choices;
   const needsTarget = 'target' in plan && !isTargetSet(plan.target);
   if (needsTarget || plan.verdict === 'nothing to do') return [toKeyChoice('1', 'choose a version'), ...choices];

@@ -103,7 +103,7 @@ describe('a dry run on recordings', () => {
     const ended = await replayed('v1.9.5/healthy', '--to', 'v1.13.14');
     expect(short(ended.stdout).split('\n\n')[2]).toMatchInlineSnapshot(`
       "Path: v1.9.3 → [v1.9.6] → v1.10.9 → v1.11.6 → v1.12.12 → v1.13.14
-        1  Talos v1.9.3 → v1.9.6: latest patch of its minor, before the next one
+        1  Talos v1.9.3 → v1.9.6: the latest patch first, as Talos advises
         2  Talos v1.9.6 → v1.10.9: next minor
         3  Talos v1.10.9 → v1.11.6: next minor; etcd 3.5 → 3.6
         4  Talos v1.11.6 → v1.12.12: next minor
@@ -152,7 +152,7 @@ describe('a dry run on recordings', () => {
     const ended = await replayed('v1.6.4/healthy', '--to', '1.13');
     expect(short(ended.stdout).split('\n\n')[2]).toMatchInlineSnapshot(`
       "Path: v1.6.1 → [v1.6.8] → v1.7.7 → v1.8.4 → v1.9.6 → v1.10.9 → v1.11.6 → Kubernetes v1.30.14 → v1.12.12 → Kubernetes v1.31.14 → v1.13.14
-         1  Talos v1.6.1 → v1.6.8: latest patch of its minor, before the next one
+         1  Talos v1.6.1 → v1.6.8: the latest patch first, as Talos advises
          2  Talos v1.6.8 → v1.7.7: next minor
          3  Talos v1.7.7 → v1.8.4: next minor
          4  Talos v1.8.4 → v1.9.6: next minor
