@@ -7,7 +7,7 @@ import { selectNodes } from '../../../state/selectors.ts';
 import type { Screen } from '../../core/screen.ts';
 import { closePageField, openPageField, showFieldError, updatePageView } from '../../pages/commands.ts';
 import type { FieldDefinition } from '../../pages/page.ts';
-import { goToWizardPage, updateUpgradeView } from '../../pages/upgrade-view.ts';
+import { goToWizardPage, updateUpgradeChoices, updateUpgradeView } from '../../pages/upgrade-view.ts';
 import { findPowerPageBlocker } from '../../power/commands.ts';
 import { chooseTarget, goToAdjacentPage } from '../commands.ts';
 import { firstKubernetesRowKey, getTargetCursorIndex, listTargetRows } from '../target-page.ts';
@@ -48,15 +48,20 @@ function planPathTo(screen: Screen, goal: string): void {
   const stages = getUpgradeStages(screen, goal);
   const [first] = stages;
   const version = stages.findLast(({ kind }) => kind === 'talos')?.to ?? null;
-  chooseTarget(screen, { version, image: null, kubernetes: goal });
+  const target = { version, image: null, kubernetes: goal };
   if (first?.kind === 'talos') {
+    chooseTarget(screen, target);
     goToAdjacentPage(screen, 1);
     screen.showNote(`Kubernetes ${goal} needs a newer Talos, so Talos ${first.to} comes first`);
     return;
   }
   const blocker = findKubernetesBlocker(screen);
-  if (blocker === null) openKubernetesPlan(screen, getNextUpgradeTowards(screen, goal));
-  else screen.showNote(blocker);
+  if (blocker !== null) {
+    screen.showNote(blocker);
+    return;
+  }
+  updateUpgradeChoices(screen, { target, overrides: [] });
+  openKubernetesPlan(screen, getNextUpgradeTowards(screen, goal));
 }
 
 /** Plans or asks for the selected row's Kubernetes version. Returns false and does nothing if the row is for Talos. */
