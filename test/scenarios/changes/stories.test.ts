@@ -193,3 +193,12 @@ it('finds the data of a user disk again after its wipe has failed', async () => 
   });
   expect(transcript).toContain('was not wiped');
 });
+
+it('advises another role, and not waiting, if the talosconfig may no longer read the configuration', async () => {
+  const transcript = await play({
+    ...{ output: 'plain', user: 'repairs' },
+    change: { edits: ['boot setting'], trialS: 60 },
+    faults: [{ kind: 'allows only a reader', node: null, time: [2, 'verification', 0], course: 'lasts', seconds: 0 }],
+  });
+  expect(transcript).toMatch(/what to do: Use a talosconfig with the role os:admin.*the user repairs/s);
+});
