@@ -8,6 +8,7 @@ import type { PlanInput } from '../../preflight/plan.ts';
 import { checkStorageForPlan, formatStoragePassed } from '../../preflight/storage.ts';
 import { type Finding, findFailedUpgrade } from '../../preflight/survey.ts';
 import { compareMinors, getMinorDistance, getMinorVersion } from '../../talos/minor-versions.ts';
+import { findTalosctlProblem } from '../other-talosctl.ts';
 import { accessCheck, talosctlCheck } from './access.ts';
 import { lastApiServerCheck } from './api-servers.ts';
 import { bootLoaderCheck } from './boot-loader.ts';
@@ -63,6 +64,15 @@ function warnOfEarlierFailure({ survey }: PlanInput, { step }: PlanDraft): reado
   ];
 }
 
+/** The user can fetch another talosctl before the first node goes down. The last step needs the newest. */
+function warnOfLaterTalosctl(input: PlanInput, { path }: PlanDraft): readonly Finding[] {
+  const problems = path.steps.flatMap((step, index) => {
+    const problem = index > 0 && step.kind === 'talos' ? findTalosctlProblem(input, step) : null;
+    return problem ? makeWarning('later-talosctl', `for step ${index + 1}, ${problem.reason}`, problem.remedy) : [];
+  });
+  return problems.slice(-1);
+}
+
 const pathCheck: UpgradeRule = (input, draft) => {
   const included = draft.nodes.filter(({ part }) => part !== 'left out');
   const { reading } = groupFact(included, input, 'version');
@@ -77,6 +87,7 @@ const pathCheck: UpgradeRule = (input, draft) => {
           ...problems,
           ...regressions.findings,
           ...warnOfEarlierFailure(input, draft),
+          ...warnOfLaterTalosctl(input, draft),
           ...warnLaggingExcludedNodes(draft),
           ...checkGoingBack(input, draft),
         ];

@@ -16,10 +16,10 @@ describe('path', () => {
   });
 
   it('shows the step number for a multi-step path', () => {
-    const nodes = controlPlanes(3, { version: version('v1.6.4'), kubernetesVersion: 'v1.29.7' });
+    const nodes = controlPlanes(3, { version: version('v1.11.2'), kubernetesVersion: 'v1.34.1' });
     const check = pathCheck({ nodes });
     expect(check.status).toBe('passed');
-    expect(check.summary).toMatch(/^v1\.6\.4 → v1\.6\.8: step 1 of \d+$/);
+    expect(check.summary).toMatch(/^v1\.11\.2 → v1\.11\.6: step 1 of 3$/);
   });
 
   it('passes with nothing to do', () => {

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/base/loaded.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import type { TalosctlProgram } from '../../../../source/domain/preflight/survey.ts';
+import { builtInReleases } from '../../../../source/domain/talos/releases.ts';
 import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { findTalosctlProblem } from '../../../../source/domain/upgrade/other-talosctl.ts';
 import { denied, readAt } from '../../../helpers/nodes.ts';
@@ -133,4 +134,22 @@ it('blocks if talosctl reports an invalid version', () => {
     status: 'blocked',
     summary: 'the version of talosctl, for intel, m1mac, ryzen, is unknown: it reports master',
   });
+});
+
+it.each([
+  [
+    'v1.13.9',
+    [expect.stringMatching(/^for step 3, talosctl v1.13.9 on this computer is untested with Talos 1.14 to 1.15/)],
+  ],
+  ['v1.15.0', []],
+])('a way of several minors says at its start whether talosctl %s will do', (client, reasons) => {
+  const input = makeInput({
+    releases: builtInReleases,
+    cluster: { programs: [talosctl(client)] },
+    choices: { target: { version: 'v1.15.0', image: null } },
+  });
+  const later = checkOf(buildUpgradePlan(input), 'path').findings.filter(({ remedy }) =>
+    remedy?.includes('get talosctl v1.15.0'),
+  );
+  expect(later.map(({ reason }) => reason)).toEqual(reasons);
 });
