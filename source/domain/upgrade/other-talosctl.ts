@@ -15,8 +15,6 @@ interface VersionChange {
   readonly to: string;
   /** A rollback pulls no image. */
   readonly isRollback?: boolean | undefined;
-  /** The node, if the change is that of one. */
-  readonly address?: string;
 }
 
 const getDownloadFolder = (version: string): string => `~/talosctl-${version}`;
@@ -61,15 +59,14 @@ function judgeProgram(program: TalosctlProgram, { from, to }: VersionChange) {
  */
 export function findTalosctlProblem(input: TalosctlInput, change: VersionChange): Finding | null {
   const { programs } = input.survey.cluster;
-  const { from, to, isRollback, address } = change;
+  const { from, to, isRollback } = change;
   const describe = (program: TalosctlProgram) =>
     `talosctl ${getLastValue(program.version)} on ${input.remoteHost ?? 'this computer'}`;
   // The default talosctl makes every pull.
   const puller = chooseTalosctl(null, programs);
   if (!isRollback && judgeProgram(puller, change) === 'cannot pull') {
     const reason = `${describe(puller)} cannot pull an image on Talos ${getMinorVersion(from)}`;
-    const about = { key: 'talosctl-skew', ...(address !== undefined && { address }) };
-    return makeFinding('blocked', reason, describeReplacement(input, puller, change), about);
+    return makeFinding('blocked', reason, describeReplacement(input, puller, change));
   }
   const program = chooseTalosctl(from, programs);
   if ((judgeProgram(program, change) ?? 'works') === 'works') return null;

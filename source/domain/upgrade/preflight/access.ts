@@ -1,5 +1,6 @@
 import { lookWithTalosctl } from '../../advice/steps.ts';
 import { getLastValue, getLoadError } from '../../base/loaded.ts';
+import { keepLastByKey } from '../../base/order.ts';
 import { formatNodePlanNames } from '../../preflight/answers.ts';
 import { makeFinding, makeWarning } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
@@ -74,12 +75,12 @@ function checkTalosctlVersionKnown({ program, nodes }: TalosctlAssignment): read
   return [makeFinding('blocked', reason, error?.hint ?? 'check that it can be started')];
 }
 
-/** Nodes of one minor share a warning. A blocker is overridden node by node. */
+/** Nodes of one minor share a finding. */
 function listTalosctlProblems(input: PlanInput, draft: PlanDraft): readonly Finding[] {
-  const problems = getUpgradeTargets(draft).flatMap(({ from, to, isRollback, address }) =>
-    from === null || to === null ? [] : (findTalosctlProblem(input, { from, to, isRollback, address }) ?? []),
+  const problems = getUpgradeTargets(draft).flatMap(({ from, to, isRollback }) =>
+    from === null || to === null ? [] : (findTalosctlProblem(input, { from, to, isRollback }) ?? []),
   );
-  return [...new Map(problems.map((problem) => [`${problem.address} ${problem.reason}`, problem])).values()];
+  return keepLastByKey(problems, ({ reason }) => reason);
 }
 
 export const talosctlCheck: UpgradeRule = (input, draft) => {

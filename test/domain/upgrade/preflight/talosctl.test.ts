@@ -37,6 +37,7 @@ describe('talosctl', () => {
   it('blocks one that cannot pull, and says how to get another on this computer', () => {
     const { status, findings } = talosctlCheck([talosctl('v1.15.0')], older);
     expect(status).toBe('blocked');
+    expect(findings).toMatchObject([{ address: null, canOverride: false }]);
     expect(findings[0]?.reason).toBe('talosctl v1.15.0 on this computer cannot pull an image on Talos 1.12');
     expect(findings[0]?.remedy).toMatch(
       /^get talosctl v1.13.9 on this computer, then pass --talosctl ~\/talosctl-v1.13.9\/talosctl\. .*download\/v1.13.9\//,
@@ -71,15 +72,6 @@ describe('talosctl', () => {
       status: 'warning',
       remedy: expect.stringContaining('get talosctl v1.12.11 '),
     });
-  });
-
-  it('can be overridden, node by node', () => {
-    const programs = [talosctl('v1.15.0')];
-    const of = (numbers: readonly number[]) =>
-      numbers.map((number) => ({ check: 'talosctl', address: `10.0.0.${number}` }) as const);
-    const { nodes } = older;
-    expect(talosctlCheck(programs, { nodes, choices: { overrides: of([1, 2]) } }).status).toBe('blocked');
-    expect(talosctlCheck(programs, { nodes, choices: { overrides: of([1, 2, 3]) } }).status).toBe('warning');
   });
 
   it("checks the binary configured for the node's minor, and only for nodes being upgraded", () => {
