@@ -18,12 +18,8 @@ const maxFileBytes = 1024 * 1024;
 const gitOptions = ['-c', 'core.fsmonitor=false'];
 /** git picks the files that are worth reading, which keeps a large repository quick. */
 const grepArguments = [
-  ...['grep', '--no-color', '--no-recurse-submodules', '-lzIiE', '--all-match'],
-  ...['-e', 'talos|kube|k8s|schematic|installer|^machine:'],
-  ...[
-    '-e',
-    String.raw`(^|[^0-9.])1\.[0-9]+\.[0-9]+([^0-9.]|\.[^0-9]|\.?$)|schematic|installer|talos.?version|^machine:`,
-  ],
+  ...['grep', '--no-color', '--no-recurse-submodules', '-lzIiE'],
+  ...['-e', '1[.][0-9][0-9]?[.][0-9]|schematic|installer|talos.?version|^machine:'],
 ];
 
 /** Latin-1 maps each byte to a character, so a file in any such encoding is written back unchanged. */
@@ -34,7 +30,8 @@ async function askGit(top: string, words: readonly string[], run: ProgramRunner,
   const { exitCode, stdout, stderr, failure } = await run({
     file: 'git',
     arguments: [...gitOptions, ...words],
-    environment: { GIT_NO_LAZY_FETCH: '1', GIT_OPTIONAL_LOCKS: '0' },
+    // In another locale, the search takes several times as long.
+    environment: { LC_ALL: 'C', GIT_NO_LAZY_FETCH: '1', GIT_OPTIONAL_LOCKS: '0' },
     folder: top,
     timeoutMs: gitTimeoutMs,
     signal,

@@ -54,6 +54,10 @@ describe('what a line says', () => {
     ['versions.json', '{\n  "kubeletImage": "ghcr.io/siderolabs/kubelet:v1.34.1-fat"\n}'],
     ['.mise.toml', '[env]\nTALOS_VERSION = "v1.13.3"'],
     ['talos/talconfig.yaml', 'talosVersion: v1.14.0-rc.1'],
+    ['apps/tuppr/templates/upgrade.yaml', 'kubernetes:\n  version: v1.34.1'],
+    ['apps/prod/values.yaml', 'repository: ghcr.io/siderolabs/installer\ntag: v1.13.3'],
+    ['up.sh', 'TALOS_VERSION=v1.13.3\n./provision --talos-version "$TALOS_VERSION"'],
+    ['Makefile', 'KUBE_VERSION := 1.34.1'],
   ])('%s: %j is chosen, and is gone once it is written', (file, text) => {
     const lines = find({ [file]: text });
     expect(lines.map(isChosenAtFirst)).toEqual([true]);
@@ -69,6 +73,8 @@ describe('what a line says', () => {
     ['Dockerfile', 'RUN curl https://github.com/siderolabs/talos/releases/download/v1.13.3/talosctl-linux', 'client'],
     ['.mise.toml', '[tools]\n"aqua:siderolabs/talos" = "1.13.3"', 'client'],
     ['.tool-versions', 'kubectl 1.34.1', 'client'],
+    ['apps/kustomization.yaml', 'helmCharts:\n  - name: app\n    kubeVersion: 1.34.1', 'client'],
+    ['apps/job.yaml', 'containers:\n- env:\n  - name: TALOS_VERSION\n    value: v1.13.3', 'application'],
     ['Makefile', 'MIN_TALOS_VERSION := v1.13.3', 'name'],
     ['vm.tf', `url = "https://factory.talos.dev/image/${newId}/v1.13.3/nocloud-amd64.iso"`, 'boot image'],
     ['main.go', 'const talosVersion = "v1.13.3"', 'code'],
@@ -92,6 +98,13 @@ describe('what a line says', () => {
     ['Makefile', 'KUBERNETES_VERSION := v1.34.1+k3s1'],
     ['Chart.yaml', 'kubeVersion: ">=1.34.1"'],
     ['apps/release.yaml', `talos:\n  ${renovate('ghcr.io/siderolabs/talos-backup')}\n  version: 1.13.3`],
+    ['apps/values.yaml', 'image:\n  repository: alpine/k8s\n  tag: 1.34.1'],
+    ['apps/job.yaml', 'image: alpine/k8s:1.34.1'],
+    ['apps/job.yaml', `image: ghcr.io/siderolabs/talosctl:v1.13.3@sha256:${oldId}`],
+    ['notes/2026-03-01.env', talosLine],
+    ['Makefile', `${talosLine} # talos-tui: ignore`],
+    ['up.sh', 'check || echo "such as ghcr.io/siderolabs/installer:v1.13.3"'],
+    ['notes.yaml', 'note: there was a bug in k8s v1.34.1'],
     ['CHANGELOG.md', talosLine],
     ['mise.lock', talosLine],
     ['.archive/Makefile', talosLine],
@@ -235,6 +248,15 @@ describe('nodes that differ', () => {
     const files = { 'talos/ryzen.yaml': patch, 'talos/intel.yaml': patch, 'talos/spare.yaml': patch };
     const nodes = [node('ryzen', {}, compared('1.13.3', '1.15.0', { file: 'ryzen.yaml' })), behind];
     expect(byFile(files, nodes)).toEqual({ 'ryzen.yaml': 'chosen', 'spare.yaml': 'unused' });
+  });
+
+  it('a command’s output proves only the patches in its folder', () => {
+    const patch = 'machine:\n  install:\n    image: ghcr.io/siderolabs/installer:v1.13.3';
+    const nodes = [node('ryzen', {}, compared('1.13.3', '1.15.0'))];
+    expect(byFile({ 'talos/all.yaml': patch, 'scripts/all.yaml': patch }, nodes)).toEqual({
+      'all.yaml': 'chosen',
+      '../scripts/all.yaml': 'unused',
+    });
   });
 
   it('a complete configuration that no node is compared with is left alone', () => {

@@ -64,7 +64,8 @@ function findCompared(mention: RepositoryMention, node: VersionedNode): Compared
   return node.compared.find((compared) => {
     if (compared.from !== value || isProxy !== (compared.image?.includes('/kube-proxy:') ?? false)) return false;
     if (config === null) return true;
-    const isItsFile = file === node.file || file === compared.file || (compared.file === null && config === 'patch');
+    const mayBeItsPatch = compared.file === null && config === 'patch' && !file.startsWith('../');
+    const isItsFile = file === node.file || file === compared.file || mayBeItsPatch;
     return isItsFile && content.includes(compared.image ?? '');
   });
 }
@@ -149,6 +150,10 @@ export const isChosenAtFirst = (line: VersionLine): boolean => isSure(line) && l
 /** A digest overrides the tag, so a new tag alone would only mislead. */
 export const canWrite = ({ caution }: VersionLine): boolean => caution !== 'digest';
 
+/** A text may name any version of the past, and a client may well be newer than the nodes. */
+const isWorthOffering = (line: VersionLine, outdated: ReadonlySet<string>): boolean =>
+  canWrite(line) && line.caution !== 'newer' && (line.doubt !== 'prose' || outdated.has(line.from));
+
 const getRank = (line: VersionLine): number => (isChosenAtFirst(line) ? 0 : isSure(line) ? 1 : 2);
 
 /** Lists the mentions that disagree with the nodes, with the sure ones first. */
@@ -166,10 +171,7 @@ export function listVersionLines(
   );
   return (
     lines
-      // A text may name any version of the past, and a client may well be newer than the nodes.
-      .filter(
-        (line) => isSure(line) || (line.caution !== 'newer' && (line.doubt !== 'prose' || outdated.has(line.from))),
-      )
+      .filter((line) => isSure(line) || isWorthOffering(line, outdated))
       // A schematic beside a newer version is a plan too.
       .map((line) =>
         line.subject === 'schematic' && plannedFiles.has(line.file)

@@ -10,7 +10,8 @@ export const versionSubjectLabels: Readonly<Record<VersionSubject, string>> = {
 
 const textsByReason: Readonly<Record<Doubt | Caution, { readonly brief: string; readonly why: string }>> = {
   prose: { brief: 'a text', why: 'It is a comment, a document or an example, and may speak of the past.' },
-  client: { brief: 'a tool', why: 'It seems to be the version of a tool, such as talosctl or kubectl.' },
+  client: { brief: 'a tool', why: 'It seems to be a version for a tool, such as talosctl, kubectl or Helm.' },
+  application: { brief: 'an application', why: 'It is a setting of a container, which may need another version.' },
   'boot image': {
     brief: 'a boot image',
     why: 'It names an image to boot from. Terraform may replace a machine whose image changes.',

@@ -3,7 +3,8 @@ import type { RunningVersions } from '../node-drift.ts';
 export type VersionSubject = keyof RunningVersions;
 
 /** Why a line may mean something other than what this cluster runs. */
-export type Doubt = 'prose' | 'client' | 'boot image' | 'name' | 'code' | 'shared' | 'unused' | 'other machine';
+export type Doubt =
+  'prose' | 'client' | 'application' | 'boot image' | 'name' | 'code' | 'shared' | 'unused' | 'other machine';
 
 /** A version or a schematic ID in a line of a file. */
 export interface Mention {

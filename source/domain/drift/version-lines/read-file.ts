@@ -18,7 +18,7 @@ export const lineEndPattern = /(\r\n|\n|\r)/;
 
 /** These record the past, or are written by a program. */
 const untouchedPathPattern =
-  /(?:^|\/)(?:(?:change-?log|changes|history|news|release[-_]?notes)(?:\.[^/]*)?$|go\.(?:mod|sum)$|(?:\.?archived?|vendor|node_modules|changelogs?)\/)|[.-]lock(?:\.\w+)?$|\.(?:sops|enc)\.|\.(?:tfstate|log|diff|svg|bak|orig)(?:\.backup)?$/i;
+  /(?:^|\/)(?:(?:change-?log|changes|history|news|release[-_]?notes)(?:\.[^/]*)?$|go\.(?:mod|sum)$|(?:[._]?archived?|vendor|node_modules|changelogs?)\/)|\d{4}-\d\d-\d\d|[.-]lock(?:\.\w+)?$|\.(?:sops|enc)\.|\.(?:tfstate|log|diff|svg|bak|orig)(?:\.backup)?$/i;
 const encryptedPattern = /ENC\[AES256_GCM,|^sops(?::|_mac=)/m;
 
 export const isEncrypted = (text: string): boolean => encryptedPattern.test(text);
@@ -46,6 +46,8 @@ function getPathDoubt(path: string, lines: readonly string[], { line }: Mention)
  */
 const contractFlagPattern = /--talos-version[ =]+((?:\{\{[^}]*\}\}|\S)+)/;
 const contractParentPattern = /"talos_machine_(?:secrets|configuration)"|templateOptions:/;
+/** A script of the user's may have a flag of the same name, with another meaning. */
+const generatorPattern = /\bgen\s+(?:config|secrets)\b|talos_machine_|\btalm\b/;
 const clusterApiPattern = /^kind:\s+Talos(?:ControlPlane|Config)/m;
 
 /** Returns the part of a line that sets the contract, if it does. */
@@ -70,7 +72,7 @@ const imageUsePattern = /installer|factory|--(?:install-)?image\b/;
 
 function listImageVariables(lines: readonly string[], index: number): readonly string[] {
   const content = lines[index] ?? '';
-  if (content.length > 500 || !/version/i.test(content) || /^\s*#/.test(content)) return [];
+  if (content.length > 500 || !/talos|version/i.test(content) || /^\s*#/.test(content)) return [];
   const isImage = imageUsePattern.test(content) || findParentLine(lines, index).includes('talos_image_factory');
   // The key on the left is no use of a variable, and neither is the contract's flag on the same line.
   return isImage ? listVariables(content.replace(/^\s*\w+\s*=/, '').replace(contractFlagPattern, '')) : [];
@@ -100,7 +102,9 @@ export function readFileMentions(path: string, text: string): FileMentions {
     path,
     mentions,
     config: getConfigKind(text),
-    contractVariables: code.flatMap((_, index) => listVariables(findContractValue(code, index) ?? '')),
+    contractVariables: generatorPattern.test(text)
+      ? code.flatMap((_, index) => listVariables(findContractValue(code, index) ?? ''))
+      : [],
     imageVariables: code.flatMap((_, index) => listImageVariables(code, index)),
   };
 }

@@ -9,7 +9,7 @@ const valuePattern =
 /** Longer lines are generated. */
 const maxLineLength = 500;
 /** A key's parent is at most this many lines above it. */
-const maxParentDistance = 30;
+const maxParentDistance = 100;
 
 /** These match the text before a value. The first match counts. */
 const meaningsByPrefix: readonly (readonly [RegExp, VersionSubject, Doubt | null])[] = [
@@ -38,31 +38,43 @@ const neutralWordPattern =
   /^(?:version|ver|tag|release|default|value|id|image|installer|install|factory|linux|os|cluster|nodes?|target|desired|current|upgrade|update|tf|var|variable|env|spec)$/;
 const clientPattern = /talosctl|kubectl/i;
 
-/** The name before `: `, ` := `, `:-`, ` = "`, `| default "` or `@`, or a flag. A range such as `>=` has none. */
-const keyPattern =
-  /([\w./-]+)["']?(?:\s*(?::\s*str(?:ing)?\s*=|[:?]*=|:-?|@|\|\s*default\(?)\s*(?:&\S+\s+)?["']?|\s+["']?)$/;
+/** The name before `: `, ` := `, `:-`, ` = "`, `| default "` or `@`. A range such as `>=` has none. */
+const keyPattern = /([\w./-]+)["']?(?:\s*(?::\s*str(?:ing)?\s*=|[:?]*=|:-?|@|\|\s*default\(?)\s*(?:&\S+\s+)?["']?)$/;
+/** Only a flag, or the first name of a line, needs nothing but a space before its value. */
+const spacedKeyPattern = /(?:^\s*(?:ENV\s+)?|\s--)([\w-]+)\s+["']?$/;
+const messagePattern = /^\s*(?:@?echo|desc(?:ription)?)\b|\b(?:echo|printf)\s+"[^"]*$/;
 const commentPattern = /(?:^|\s)(?:#|\/\/)/;
+/** With this comment, the user says that a line differs on purpose. */
+const ignorePattern = /talos-tui:\s*ignore/;
 const renovatePattern = /renovate:.*\b(?:depName|packageName)=["']?([^\s"']+)/;
 const subjectsByDependency: readonly (readonly [RegExp, VersionSubject])[] = [
   [/siderolabs\/(?:installer|talos|talosctl|imager)$|factory\.talos\.dev|^talos$/, 'talos'],
   [/(?:kubelet|kube-apiserver|kubectl|kubernetes\/kubernetes)$|^kubernetes$/, 'kubernetes'],
 ];
 
-const getIndent = (content: string): number => content.search(/\S/);
+/** The dash of a list's entry counts as indentation. */
+const getIndent = (content: string): number => content.search(/[^\s-]/);
 const isNeutral = (word: string): boolean => neutralWordPattern.test(word);
 
-/** Returns the nearest line above that is indented less, or the heading of a section in TOML. */
-export function findParentLine(lines: readonly string[], index: number): string {
-  const indent = getIndent(lines[index] ?? '');
-  const above = lines.slice(Math.max(0, index - maxParentDistance), index);
-  if (indent === 0) return above.findLast((content) => content.startsWith('[')) ?? '';
-  return above.findLast((content) => /^\s*[^\s#]/.test(content) && getIndent(content) < indent) ?? '';
+/** Returns the lines above that a line is nested in, with the nearest first. In TOML, that is a section's heading. */
+function* listParentLines(lines: readonly string[], index: number): Generator<string> {
+  let indent = getIndent(lines[index] ?? '');
+  const isTopLevel = indent === 0;
+  for (const content of lines.slice(Math.max(0, index - maxParentDistance), index).reverse()) {
+    if (isTopLevel ? content.startsWith('[') : /^[\s-]*[^\s#-]/.test(content) && getIndent(content) < indent) {
+      indent = getIndent(content);
+      yield content;
+    }
+  }
 }
+
+export const findParentLine = (lines: readonly string[], index: number): string =>
+  listParentLines(lines, index).next().value ?? '';
 
 /** A key such as `version` or `default` is named by the line above (`name: TALOS_VERSION`), or by its parent. */
 function findOwnerName(lines: readonly string[], index: number, before: string): string {
   const inline = /([\w-]+)["']?\s*[:=]?\s*\{[^{}]*$/.exec(before);
-  const sibling = /^[\s-]*(?:name|repository|image):\s*["']?(?:\S*\/)?([\w-]+)["']?\s*$/.exec(lines[index - 1] ?? '');
+  const sibling = /^[\s-]*name:\s*["']?([\w-]+)["']?\s*$/.exec(lines[index - 1] ?? '');
   const parent = /([\w-]+)["'\]]?\s*[:=]?\s*\{?\s*$/.exec(findParentLine(lines, index));
   return (inline ?? sibling ?? parent)?.[1] ?? '';
 }
@@ -73,12 +85,13 @@ function readName(name: string, isId: boolean): Meaning | null {
   const subject = isId ? words.some((word) => word.startsWith('schematic')) && 'schematic' : subjects.at(-1);
   if (!subject) return null;
   const isPlain = words.every((word) => isNeutral(word) || subjectsByWord.has(word) || word === 'schematic');
-  const doubt = clientPattern.test(name) ? 'client' : isPlain ? null : 'name';
+  // Helm's `kubeVersion` is what charts are rendered for.
+  const doubt = clientPattern.test(name) || name === 'kubeVersion' ? 'client' : isPlain ? null : 'name';
   return { subject, doubt, variable: joinWords(name) };
 }
 
 function readAssignment(lines: readonly string[], index: number, before: string, isId: boolean): Meaning | null {
-  const key = keyPattern.exec(before)?.[1];
+  const key = (keyPattern.exec(before) ?? spacedKeyPattern.exec(before))?.[1];
   if (key === undefined) return null;
   const name = splitWords(key).every(isNeutral) ? findOwnerName(lines, index, before) : key;
   const named = readName(name, isId);
@@ -102,6 +115,21 @@ function readSentence(before: string): Meaning | null {
   return subject ? { subject, doubt: 'prose' } : null;
 }
 
+/** Helm's values have an image's name and its tag on two lines. */
+function withRepository(before: string, above: string): string {
+  const repository = /^\s*(?:repository|image):\s*["']?([^\s"']+)/.exec(above)?.[1];
+  return repository !== undefined && /^\s*tag:/.test(before) ? `/${repository}:` : before;
+}
+
+function readPrefix(lines: readonly string[], index: number, before: string, isId: boolean): Meaning | null {
+  const [, subject, doubt = null] =
+    meaningsByPrefix.find(([pattern, kind]) => (kind === 'schematic') === isId && pattern.test(before)) ?? [];
+  if (subject) return { subject, doubt };
+  const isOtherImage = /\/[\w.-]+:$/.test(before);
+  if (isOtherImage) return null;
+  return readAssignment(lines, index, before, isId) ?? (isId ? null : readSentence(before));
+}
+
 function readValue(lines: readonly string[], index: number, column: number, value: string): Meaning | null {
   const content = lines[index] ?? '';
   const before = content.slice(0, column).replace(/v$/i, '');
@@ -109,19 +137,18 @@ function readValue(lines: readonly string[], index: number, column: number, valu
   const isId = !value.includes('.');
   // This is a range, or the version of another distribution, such as 1.31.2+k3s1.
   if (/[<>~^]=?\s*$|[=!]=\s*["']?$/.test(before) || /^(?:\+|-(?:eks|gke|k3s|rke))/.test(after)) return null;
-  const [, subject, doubt = null] =
-    meaningsByPrefix.find(([pattern, kind]) => (kind === 'schematic') === isId && pattern.test(before)) ?? [];
-  const meaning = subject
-    ? { subject, doubt: /^\S*talosctl/.test(after) ? ('client' as const) : doubt }
-    : (readAssignment(lines, index, before, isId) ?? (isId ? null : readSentence(before)));
-  const isProse = commentPattern.test(before) || /^\s*(?:@?echo|desc(?:ription)?)\b/.test(before);
-  return meaning && isProse ? { ...meaning, doubt: 'prose' } : meaning;
+  const meaning = readPrefix(lines, index, withRepository(before, lines[index - 1] ?? ''), isId);
+  if (!meaning) return null;
+  if (commentPattern.test(before) || messagePattern.test(before)) return { ...meaning, doubt: 'prose' };
+  if (/^\S*talosctl/.test(after)) return { ...meaning, doubt: 'client' };
+  const isInContainer = listParentLines(lines, index).some((parent) => /containers:/i.test(parent));
+  return isInContainer ? { ...meaning, doubt: meaning.doubt ?? 'application' } : meaning;
 }
 
 /** Finds the versions and schematics in a line, if it or a neighbour says what they are. */
 export function readLine(lines: readonly string[], index: number): readonly Mention[] {
   const content = lines[index] ?? '';
-  if (content.length > maxLineLength) return [];
+  if (content.length > maxLineLength || ignorePattern.test(content)) return [];
   return [...content.matchAll(valuePattern)].flatMap(({ 0: value, index: column }) => {
     const meaning = readValue(lines, index, column, value);
     return meaning ? { ...meaning, value, line: index + 1, column, content } : [];

@@ -21,7 +21,7 @@ export interface RepositoryMention extends Mention {
 
 /** A folder with such a file describes a cluster. */
 const clusterFilePattern = /(?:^|\/)(?:talconfig|talsecret|topf|talstomize)\.[^/]*ya?ml$/;
-const examplePattern = /^\.?(?:docs?|examples?|samples?|templates?|tests?|testdata|fixtures|old|backups?|archived?)$/;
+const examplePattern = /^\.?(?:docs?|examples?|samples?|tests?|testdata|fixtures|old|backups?|archived?)$/;
 /** These say what a folder holds, and not which cluster it is for. */
 const commonNamePattern =
   /^\.?(?:talos|kubernetes|k8s|clusters?|infra|infrastructure|bootstrap|provision|setup|apps|base|configs?|clusterconfig|patches|nodes|terraform|tofu|modules|scripts|taskfiles|envs|environments|generated|_?out|output)$/;
@@ -69,9 +69,11 @@ function listOtherFolders({ folder, paths, files }: Repository): readonly string
       return name === undefined || commonNamePattern.test(name) ? [] : twin;
     }),
   ];
-  const isTemplate = (other: string): boolean =>
-    listOwnParts(folder, other).some((part) => examplePattern.test(part) && !stagePattern.test(part));
-  return [...new Set(found)].filter((other) => other !== folder && !isTemplate(other));
+  const isOnlyExample = (other: string): boolean =>
+    listOwnParts(folder, other).some(
+      (part) => (examplePattern.test(part) || part === 'templates') && !stagePattern.test(part),
+    );
+  return [...new Set(found)].filter((other) => other !== folder && !isOnlyExample(other));
 }
 
 /** Decides by its path whether a file is for this cluster, for another, or perhaps for both. */
@@ -90,6 +92,12 @@ function createOwnerTest(repository: Repository, clusterNames: readonly string[]
   const hasOthers = otherFolders.length > 0 || otherNames.length > 0;
   const sureFiles = files.filter(({ mentions }) => mentions.some(({ doubt }) => doubt === null));
 
+  const listStages = (name: string): readonly string[] => splitWords(name).filter((word) => stagePattern.test(word));
+  // A repository that knows only production has one cluster.
+  const hasStages = [...ownNames, ...sureFiles.map(({ path }) => path)]
+    .flatMap(listStages)
+    .some((stage) => !stage.startsWith('prod'));
+
   /** The same file under another name of a folder, as in main/apps/upgrade.yaml and edge/apps/upgrade.yaml. */
   const hasTwin = (path: string): boolean =>
     sureFiles.some((other) => {
@@ -97,15 +105,19 @@ function createOwnerTest(repository: Repository, clusterNames: readonly string[]
       return name !== undefined && name !== splitPath(path).at(-1) && !commonNamePattern.test(name);
     });
 
+  function isOthers(path: string, rest: string): boolean {
+    // A folder above ours has only the files that are directly in it.
+    const isInOther = otherFolders.some((other) =>
+      isInside(other, folder) ? getDirectory(path) === other : isInside(other, path),
+    );
+    return isInOther || (!isInside(folder, path) && otherNames.some((name) => hasWords(rest, name)));
+  }
+
   return (path: string): 'own' | 'other' | 'shared' => {
     const isInFolder = isInside(folder, path);
-    // A folder above ours has only the files that are directly in it.
-    const isOthers = (other: string): boolean =>
-      isInside(other, folder) ? getDirectory(path) === other : isInside(other, path);
-    if (otherFolders.some(isOthers)) return 'other';
     const rest = listOwnParts(folder, path).join('/');
-    if (!isInFolder && otherNames.some((name) => hasWords(rest, name))) return 'other';
-    if (splitWords(rest).some((word) => stagePattern.test(word) && !isOwnName(word))) return 'shared';
+    if (isOthers(path, rest)) return 'other';
+    if (hasStages && !listStages(rest).every(isOwnName)) return 'shared';
     if ((isInFolder && folder !== '') || ownNames.some((name) => hasWords(path, name))) return 'own';
     return (hasOthers && !isInFolder) || hasTwin(path) ? 'shared' : 'own';
   };
