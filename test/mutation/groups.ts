@@ -236,6 +236,7 @@ export const mutationGroups = [
   glue('other upgraders', ['domain/upgraders/excused-apps'], ['state/upgraders/judge-apps']),
   glue('other upgraders', ['domain/timeline/upgrades'], ['domain/timeline/upgrades']),
   group('spellings', ['domain/drift/{spellings,renamed-fields}'], ['domain/drift/compare']),
+  group('version lines', ['domain/drift/version-lines/judge'], ['domain/drift/version-lines']),
   group('report to share', ['domain/share/{anonymize,addresses,domains,serial-names}'], ['domain/share/anonymize']),
   group('report to share', ['domain/share/quotes'], ['domain/share/quotes']),
   group('report to share', ['domain/share/settings'], ['domain/share/settings']),

@@ -57,7 +57,7 @@ describe('what a line says', () => {
     ['apps/tuppr/templates/upgrade.yaml', 'kubernetes:\n  version: v1.34.1'],
     ['apps/prod/values.yaml', 'repository: ghcr.io/siderolabs/installer\ntag: v1.13.3'],
     ['up.sh', 'TALOS_VERSION=v1.13.3\n./provision --talos-version "$TALOS_VERSION"'],
-    ['Makefile', 'KUBE_VERSION := 1.34.1'],
+    ['Makefile', 'KUBE_VERSION := 1.28.0'],
   ])('%s: %j is chosen, and is gone once it is written', (file, text) => {
     const lines = find({ [file]: text });
     expect(lines.map(isChosenAtFirst)).toEqual([true]);
@@ -257,6 +257,39 @@ describe('nodes that differ', () => {
       'all.yaml': 'chosen',
       '../scripts/all.yaml': 'unused',
     });
+  });
+
+  it('the comparison makes a patch sure wherever it is, but no comment and no tool', () => {
+    const image = 'image: ghcr.io/siderolabs/installer:v1.13.3';
+    const files = {
+      'talos/old/all.yaml': `machine:\n  ${image} # since Talos v1.13.3`,
+      'talos/Makefile': 'TALOSCTL := v1.13.3',
+    };
+    const nodes = [node('ryzen', {}, { ...compared('1.13.3', '1.15.0'), hostname: null }), node('intel')];
+    expect(verdicts(files, nodes)).toEqual(['chosen', 'prose', 'client']);
+    expect(verdicts(files, [node('ryzen', {}, compared('1.14.9', '1.15.0'))])).toEqual(['client']);
+  });
+
+  it('a line that is no machine configuration is for all nodes, whatever its file is called', () => {
+    expect(verdicts({ 'ryzen.env': talosLine }, [node('ryzen'), behind])).toEqual(['mixed']);
+  });
+
+  it('a node whose version is unknown does not disagree', () => {
+    const nodes = [node('ryzen'), node('intel', { talos: null })];
+    expect(find({ Makefile: talosLine }, nodes)).toMatchObject([{ addresses: ['ryzen'] }]);
+  });
+
+  it('a version is sure whatever schematics, plans and comments stand beside it', () => {
+    const others = `A_SCHEMATIC := ${otherId}\nSCHEMATIC := ${newId}\nK8S_VERSION := 1.37.0`;
+    const files = { Makefile: `${talosLine}\n${others}`, 'gpu.mk': `SCHEMATIC := ${oldId}` };
+    expect(find(files).find(({ subject }) => subject === 'talos')).toMatchObject({ doubt: null, caution: null });
+    expect(verdicts({ Makefile: `SCHEMATIC := ${oldId}\n# SCHEMATIC := ${otherId}` })).toEqual(['chosen']);
+  });
+
+  it('two versions in a line are replaced, even if they grow', () => {
+    expect(listLineDiffs(find({ 'up.sh': 'TALOS_VERSION=v1.9.0 K8S_VERSION=1.34.10 ./up' }))).toMatchObject([
+      { after: 'TALOS_VERSION=v1.15.0 K8S_VERSION=1.36.2 ./up' },
+    ]);
   });
 
   it('a complete configuration that no node is compared with is left alone', () => {

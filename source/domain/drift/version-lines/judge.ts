@@ -133,7 +133,7 @@ function judgeMention(
   const isOneOfSeveral = subject === 'schematic' && schematics.size > 1;
   const unconfirmed = config !== null ? 'unused' : isOneOfSeveral ? 'other machine' : null;
   // The comparison proves that a machine configuration is in use, wherever it is.
-  const doubt = isCompared && config !== null && !/^\s*#/.test(content) ? null : mention.doubt;
+  const doubt = isCompared && config !== null && !content.slice(0, column).includes('#') ? null : mention.doubt;
   return {
     ...{ file, line, column, content, subject, from, to },
     addresses: disagreeing.map(({ address }) => address),
