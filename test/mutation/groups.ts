@@ -153,6 +153,12 @@ export const mutationGroups = [
     ['domain/preflight/{preparation,drain-mode}', 'domain/run/undo/missing-snapshot'],
     ['domain/run/{undo/missing-snapshot,drain/drain-first}', 'domain/upgrade/{going-back,preflight/drain*}'],
   ),
+  group(
+    'talosctl and schematic',
+    ['domain/talos/talosctl-fit', 'domain/upgrade/{other-talosctl,preflight/wanted-schematic}'],
+    ['domain/talos/talosctl-fit', 'domain/upgrade/preflight/{talosctl,wanted-schematic}'],
+    90,
+  ),
   group('regressions', ['domain/upgrade/{,preflight/}regressions'], ['domain/upgrade/regressions']),
   group('stops', ['domain/run/stop/*'], ['domain/run/{stop/*,page/{nodes,page},undo/go-back}'], 85),
   group(

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ImageChoice, PlanInput } from '../../../../source/domain/preflight/plan.ts';
 import { vanillaSchematicId } from '../../../../source/domain/talos/image-reference.ts';
-import { ok, schematic } from '../../../helpers/nodes.ts';
+import { homelabNode, ok, schematic } from '../../../helpers/nodes.ts';
 import { addresses, imageWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
 import { runUpgradeCheck } from './run-check.ts';
 
@@ -60,6 +60,8 @@ const forAll = (id: string) => Object.fromEntries(addresses.map((address) => [ad
 
 it('names a schematic that a node with the stock image does not get', () => {
   expect(listOmissions({ folder: forAll(other), choice: stock })).toHaveLength(1);
+  const empty = { how: 'empty schematic', schematicBefore: null, schematicAfter: vanillaSchematicId } as const;
+  expect(listOmissions({ folder: forAll(other), choice: empty })).toHaveLength(1);
 });
 
 it.each<[string, Wishes]>([
@@ -67,6 +69,7 @@ it.each<[string, Wishes]>([
   ['only the node is outdated', { folder: { [intel]: schematic }, configured: imageOf(other, 'v1.13.1') }],
   ['the install image is from before an upgrade', { configured: imageOf(other, 'v1.13.0') }],
   ['the stock image stands for the empty schematic', { folder: forAll(vanillaSchematicId), choice: stock }],
+  ['the node has no image at all', { folder: forAll(other), choice: { image: null } }],
   ['the user has given the image', { folder: forAll(other), choice: { how: 'given' } }],
   ['the user has edited the schematic', { folder: forAll(other), choice: { edits: [] } }],
   [
@@ -75,6 +78,16 @@ it.each<[string, Wishes]>([
   ],
 ])('says nothing if %s', (_, wishes) => {
   expect(listOmissions(wishes)).toEqual([]);
+});
+
+it("names the image for each node's own platform", () => {
+  const version = { talosVersion: 'v1.13.1', architecture: 'amd64', platform: 'nocloud' };
+  const nodes = [homelabNode('ryzen'), homelabNode('intel', { version })];
+  const input = makeInput({ nodes, survey: { ...surveyWith(), folderSchematics: forAll(other) } });
+  expect(runUpgradeCheck('images', input, makeDraft(input)).findings).toMatchObject([
+    { address: addresses[0], remedy: expect.stringContaining('/metal-installer/') },
+    { address: intel, remedy: expect.stringContaining('/nocloud-installer/') },
+  ]);
 });
 
 it('waits for the folder, unless no node has an image', () => {
