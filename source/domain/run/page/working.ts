@@ -113,7 +113,7 @@ function describeLateWait({ node }: CurrentStep, step: PageStep | undefined): re
 /** A late step has nothing to report between the stages of a drain, or just after the computer has slept. */
 function withLateStep(facts: readonly Fact[], { node }: CurrentStep, step: PageStep | undefined): readonly Fact[] {
   if (!step?.isLate || facts.some(({ items }) => items.length > 0)) return facts;
-  const text = step.name === 'move pods' ? 'for the drain to finish' : `for a full reading of ${node.name}`;
+  const text = step.name === 'move pods' ? 'for the drain to finish' : `for ${node.name} to report its state`;
   return [{ label: 'waiting', mood: 'plain', items: [text], keep: 1 }];
 }
 
@@ -147,7 +147,7 @@ function listNodeWaits(
   if (!isDownAfterTask(turn.task)) {
     if (isCurrentNodeSilent(input) && !observation?.isUnreadable) return describeSilence(input, turn, step, now);
     if (observation?.answers === false || (isDue && condition === 'does not answer'))
-      return [`for a full reading of ${turn.node.name}`];
+      return [`for ${turn.node.name} to report its state`];
   }
   const services = listAwaitedServices(turn, step);
   if (services.length > 0) return [`for ${joinFirst(services, 4)} to be healthy`];

@@ -492,7 +492,7 @@ describe('whether the node responds', () => {
 
   it('follows a response that is newer than the observation', () => {
     const page = pageAfter(silent, { isUnresponsive: false, respondedAt: 190_000 });
-    expect(itemsOf(page, 'waiting')).toEqual(['for a full reading of m1mac']);
+    expect(itemsOf(page, 'waiting')).toEqual(['for m1mac to report its state']);
     expect(itemsOf(page, 'what to do')).toEqual([]);
   });
 
