@@ -80,12 +80,12 @@ it('chooses a shared line only once all nodes are upgraded, but a node’s own f
   expect(lines).toEqual(chosen);
 });
 
-it('after a change of extensions, the image gets the new schematic together with the new version', async () => {
+it('an image gets a new schematic together with the new version', async () => {
   const { top, text } = open('whole-configurations');
   const before = text('ryzen.yaml');
   const changed = before.replace(/\/[0-9a-f]{64}:v[\d.]+/, `/${'ab'.repeat(32)}:v1.13.14`);
-  const { chosen } = await find(top, (node) => (node === 'ryzen' ? changed : text(`${node}.yaml`)));
-  expect(await writeVersionLines(top, chosen)).toEqual(['ryzen.yaml']);
+  const { lines } = await find(top, (node) => (node === 'ryzen' ? changed : text(`${node}.yaml`)));
+  expect(await writeVersionLines(top, lines)).toEqual(['ryzen.yaml']);
   expect(text('ryzen.yaml')).toBe(changed);
 });
 

@@ -106,3 +106,14 @@ export function listBrokenNodes(input: PlanInput): readonly string[] {
     .map((record) => ({ address: record.address, name: nodeName(record) }))
     .flatMap((node) => (names.has(getKubernetesNodeName(input, node)) || blamed.has(node.name) ? node.address : []));
 }
+
+/** The changes come newest first. A schematic that a run kept or installed again does not count. */
+export function listReplacedSchematics(changes: readonly PastVersionChange[]): ReadonlySet<string> {
+  const replaced = new Set<string>();
+  for (const { before, schematic } of changes.toReversed().flatMap(({ nodes }) => nodes)) {
+    if (schematic === null) continue;
+    if (before?.schematic) replaced.add(before.schematic);
+    replaced.delete(schematic);
+  }
+  return replaced;
+}

@@ -13,6 +13,7 @@ import type { FolderConfig } from '../../domain/drift/drift-state.ts';
 import { matchConfigsToNodes } from '../../domain/drift/match-nodes.ts';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import { withoutSecrets } from '../../domain/tabs/secrets.ts';
+import { listReplacedSchematics } from '../../domain/upgrade/going-back.ts';
 import { watchFolder } from '../../folder/list-files.ts';
 import type { ConfigFolder, FolderOptions } from '../../folder/open-folder.ts';
 import { toPlannedMachine } from '../../folder/planned-machine.ts';
@@ -239,6 +240,10 @@ export function openDrift(
     cluster,
     readConfigs: createNodeConfigReader(feed, client),
     publicKeyOf: getCertificatePublicKey,
+    readReplacedSchematics() {
+      engine.survey.refreshPast();
+      return listReplacedSchematics(engine.surveyStore.getState().past?.versionChanges ?? []);
+    },
     folder: {
       read: async (state, readConfigs, signal) =>
         (await open()).read(createRunningClusterAccess(state, engine, readConfigs), signal),

@@ -20,7 +20,9 @@ export function createVersionWriter(
 
   return {
     async propose() {
-      if (reader.getComparedVersions() === null) await reader.read();
+      // The report that names a replaced schematic is written after the comparison that follows a run.
+      const mayBeReplaced = store.getState().versionLines?.some(({ caution }) => caution === 'not replaced');
+      if (reader.getComparedVersions() === null || mayBeReplaced) await reader.read();
       proposedFor = reader.getComparedVersions();
       if (proposedFor === null) return changedVersionsText;
       const { folder, versionLines: lines = [] } = store.getState();

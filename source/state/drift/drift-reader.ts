@@ -44,6 +44,8 @@ export interface ConfigFolderSource {
 
 export interface DriftReaderOptions extends DriftCompareOptions {
   readonly folder: ConfigFolderSource;
+  /** Returns the schematics that earlier runs have taken off a node. */
+  readonly readReplacedSchematics?: () => ReadonlySet<string>;
 }
 
 /** Compares the nodes with their configuration in the folder. */
@@ -102,7 +104,9 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
       await compareNodesWithFolder(noted, { ...options, readConfigs, mentions }, store, signal, at);
     } else store.setState({ folder: reading, nodes: {} });
     const nodes = selectNodes(cluster.getState().nodes);
-    store.setState((state) => ({ versionLines: listLinesAfterComparison(mentions, nodes, state) }));
+    const hasSchematic = mentions.some(({ subject }) => subject === 'schematic');
+    const replaced = hasSchematic ? options.readReplacedSchematics?.() : undefined;
+    store.setState((state) => ({ versionLines: listLinesAfterComparison(mentions, nodes, state, replaced) }));
   }
 
   async function readOnce(isFileChange: boolean): Promise<void> {

@@ -64,6 +64,7 @@ export function listLinesAfterComparison(
   mentions: readonly RepositoryMention[],
   nodes: readonly NodeRecord[],
   { folder, nodes: comparisons }: DriftState,
+  replacedSchematics?: ReadonlySet<string>,
 ): readonly VersionLine[] {
   const isOwn = Object.values(comparisons).some((found) => found.kind === 'compared' && found.drift.isThisCluster);
   if (folder.kind === 'read' && !isOwn) return [];
@@ -72,5 +73,5 @@ export function listLinesAfterComparison(
     const isCompared = comparison?.kind === 'compared' && comparison.drift.isThisCluster;
     return toVersionedNode(node, isCompared ? comparison.file : undefined, comparison);
   });
-  return listVersionLines(mentions, versioned);
+  return listVersionLines(mentions, versioned, replacedSchematics);
 }

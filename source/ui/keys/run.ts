@@ -8,6 +8,7 @@ import type { RunUserChoice } from '../../domain/run/types.ts';
 import { getOwnStep, toRunFacts } from '../../state/run/run-summary.ts';
 import { showCrashLog } from '../apps/apps-page.ts';
 import { bindKeys, defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
+import { countSureVersionLines, openVersionsPage } from '../drift/versions-page.ts';
 import { getPageViewState, openPage, toggleFullDetails } from '../pages/commands.ts';
 import { getActiveRunNode, getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
 import { isFolderOutdated, listKeyChoices } from '../run/choice-keys.ts';
@@ -137,9 +138,9 @@ const reportPageBindings = bindKeys('report', [
     name: 'compare',
     keys: ['c'],
     footer: 'drift',
-    description: 'show drift: your files may still name the old versions',
+    description: 'update the old versions in your files, or show drift',
     unavailable: (screen) => (isFolderOutdated(screen) ? null : 'no folder to update'),
-    run: (screen) => openView(screen, 'drift'),
+    run: (screen) => (countSureVersionLines(screen) > 0 ? void openVersionsPage(screen) : openView(screen, 'drift')),
   },
   {
     name: 'uncordon',

@@ -1,3 +1,4 @@
+import { pluralize } from '../../domain/base/count-text.ts';
 import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
 import type { KeyChoice } from '../../domain/base/frame.ts';
 import { getKubeUpgrade, isRunComplete } from '../../domain/run/machine/transitions.ts';
@@ -6,6 +7,7 @@ import { describeNextUpgradeStep } from '../../domain/run/report/report.ts';
 import type { OfferedChoice } from '../../domain/run/types.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import type { Screen } from '../core/screen.ts';
+import { countSureVersionLines } from '../drift/versions-page.ts';
 import { getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
 import { toKeyChoice } from '../text/frame-lines.ts';
 import { findOpenGoal } from '../upgrade/goal.ts';
@@ -30,8 +32,13 @@ export const getChoiceKey = (screen: Screen, choice: OfferedChoice): string =>
 export function isFolderOutdated(screen: Screen): boolean {
   const state = getRunProgress(screen.upgrade.run.getState())?.state;
   const { folder } = screen.sources.drift.getState();
-  if (!state || !isRunComplete(state) || folder.kind !== 'read') return false;
+  if (!state || !isRunComplete(state) || (folder.kind !== 'read' && countSureVersionLines(screen) === 0)) return false;
   return state.plan.step !== null || getKubeUpgrade(state.plan.task) !== null;
+}
+
+function describeOldLines(screen: Screen): string {
+  const count = countSureVersionLines(screen);
+  return count > 0 ? `old versions in ${pluralize(count, 'line')}` : 'they may still name the old versions';
 }
 
 function listNextSteps(screen: Screen, { state, report, ended }: RunProgress): readonly KeyChoice[] {
@@ -55,7 +62,7 @@ function listNextSteps(screen: Screen, { state, report, ended }: RunProgress): r
       'kube-proxy, CoreDNS and the network',
     ],
     [canPlan && hasNextStep, keyLabel('new-plan', 'n'), 'plan the next step', 'the path has another one'],
-    [isFolderOutdated(screen), keyLabel('compare', 'c'), 'update your files', 'they may still name the old versions'],
+    [isFolderOutdated(screen), keyLabel('compare', 'c'), 'update your files', describeOldLines(screen)],
   ] as const;
   const others = [
     [

@@ -9,6 +9,7 @@ import {
 import { explainVersionLine, listLineDiffs } from '../../../source/domain/drift/version-lines/line-text.ts';
 import { isUntouchedPath, readFileMentions } from '../../../source/domain/drift/version-lines/read-file.ts';
 import { listClusterMentions } from '../../../source/domain/drift/version-lines/repository.ts';
+import { listReplacedSchematics } from '../../../source/domain/upgrade/going-back.ts';
 
 const [oldId, newId, otherId] = ['a', 'b', 'c'].map((digit) => digit.repeat(64)) as [string, string, string];
 
@@ -22,7 +23,7 @@ function node(address: string, running: Partial<VersionedNode['running']> = {}, 
 function find(files: Files, nodes: readonly VersionedNode[] = [node('ryzen'), node('intel')], folder = 'talos') {
   const paths = Object.keys(files);
   const read = paths.filter((path) => !isUntouchedPath(path)).map((path) => readFileMentions(path, files[path] ?? ''));
-  return listVersionLines(listClusterMentions({ folder, paths, files: read }, ['homelab']), nodes);
+  return listVersionLines(listClusterMentions({ folder, paths, files: read }, ['homelab']), nodes, new Set([oldId]));
 }
 
 /** "chosen", or why not. */
@@ -233,6 +234,26 @@ describe('nodes that differ', () => {
     expect(find(two, [node('ryzen', {}, compared(oldId, newId)), gpu])).toMatchObject([
       { addresses: ['ryzen'], to: newId, doubt: null, caution: null },
     ]);
+  });
+
+  it('a schematic that no run has replaced may be wanted, so it is drift, but is not chosen', () => {
+    const lines = find({ Makefile: `IMAGE := factory.talos.dev/installer/${otherId}:v1.13.3` });
+    expect(lines).toMatchObject([
+      { subject: 'talos', doubt: null, caution: null },
+      { subject: 'schematic', doubt: null, caution: 'not replaced' },
+    ]);
+  });
+
+  it('a schematic counts as replaced until a run installs it again', () => {
+    const run = (from: string | null, schematic: string | null) => ({
+      ...{ clusterId: 'id', day: '2027-01-01', working: [] },
+      nodes: [
+        { address: 'ryzen', name: 'ryzen', from: 'v1.15.0', to: 'v1.15.0', schematic, before: { schematic: from } },
+      ],
+    });
+    expect([...listReplacedSchematics([run(oldId, newId)])]).toEqual([oldId]);
+    expect([...listReplacedSchematics([run(newId, oldId), run(oldId, newId)])]).toEqual([newId]);
+    expect([...listReplacedSchematics([run(oldId, oldId), run(otherId, null), run(null, newId)])]).toEqual([]);
   });
 
   it('a schematic beside a newer version is a plan, and is not taken back unasked', () => {

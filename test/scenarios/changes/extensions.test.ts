@@ -1,3 +1,5 @@
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { createHomelabScenario } from '../../../source/simulator/cluster/scenario.ts';
 import { simulateImageFactory } from '../../../source/simulator/upgrade/factory.ts';
@@ -13,6 +15,9 @@ it('adds an extension in the TUI, even after an Image Factory response is lost',
   const lab = await openRunPractice({
     scenario: { nodes },
     config: { upgrade: { imageFactory: factory.url } },
+  });
+  cpSync(join(lab.practice.directory, 'configuration'), join(lab.sandbox.workingDirectory, 'talos'), {
+    recursive: true,
   });
   files['/version/v1.13.1/extensions/official'] = '[{"name":"siderolabs/iscsi-tools","description":"iSCSI"}]';
   files['/schematics'] = (response) =>
@@ -43,6 +48,9 @@ it('adds an extension in the TUI, even after an Image Factory response is lost',
   await begin();
   await confirm('ryzen');
   await sees('Complete');
+  await sees(/c update your files +old versions in/);
+  key('c');
+  await sees(/\[x\] ryzen\.yaml:\d+ +schematic/);
   const { stdout } = await lab.run('extensions');
   expect(stdout).toMatch(/amd-ucode +✔ +– +–[\s\S]*iscsi-tools +✔ +– +–/);
   expect(lab.installs()).toEqual({ '192.168.1.101': 1 });

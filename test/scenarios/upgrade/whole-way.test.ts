@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { createNewestScenario } from '../../../source/simulator/cluster/clusters.ts';
@@ -40,8 +40,12 @@ async function upgradeTalos(lab: RunPractice): Promise<RunDriver> {
   return run;
 }
 
-it('one choice leads through Talos and Kubernetes, also after a kill between the steps', async () => {
+it('one choice leads through Talos and Kubernetes to files that match, also after a kill between the steps', async () => {
   const lab = await openCluster();
+  const folder = join(lab.sandbox.workingDirectory, 'talos');
+  cpSync(join(lab.practice.directory, 'configuration'), folder, { recursive: true });
+  const makefile = join(folder, 'Makefile');
+  writeFileSync(makefile, 'TALOS_VERSION := v1.14.8\nKUBERNETES_VERSION := 1.37.1\n');
   const first = await upgradeTalos(lab);
   first.key('n');
   await first.sees('Ready to upgrade Kubernetes to v1.38');
@@ -55,6 +59,17 @@ it('one choice leads through Talos and Kubernetes, also after a kill between the
   await second.sees('m update the manifests');
   expect(second.terminal.text()).not.toContain('plan the next step');
   expect([lab.installs(), readdirSync(join(lab.stateFolder, 'goals'))]).toEqual([{ '192.168.1.101': 1 }, []]);
+
+  await second.sees(/c update your files +old versions in \d+ lines/);
+  second.key('c');
+  await second.sees(/\[x\] Makefile:1 +Talos 1\.14\.8 → 1\.15\.0/);
+  second.key('\r');
+  await second.sees('Type yes');
+  second.key('yes');
+  await second.sees(': yes');
+  second.key('\r');
+  await second.sees('written: ');
+  expect(readFileSync(makefile, 'utf8')).toMatch(/^TALOS_VERSION := v1\.15\.0\nKUBERNETES_VERSION := 1\.38\.\d+\n$/);
 });
 
 it('a downgrade ends the way', async () => {

@@ -5,7 +5,7 @@ import { type Doubt, hasWords, type VersionSubject } from './mention.ts';
 import type { RepositoryMention } from './repository.ts';
 
 /** Why a line that does disagree with the nodes is not simply given their version. */
-export type Caution = 'digest' | 'newer' | 'contract' | 'mixed' | 'unknown';
+export type Caution = 'digest' | 'newer' | 'not replaced' | 'contract' | 'mixed' | 'unknown';
 
 /** A version or schematic in a file that is not what the nodes run. */
 export interface VersionLine extends Pick<RepositoryMention, 'file' | 'line' | 'column' | 'content' | 'subject'> {
@@ -107,11 +107,16 @@ function findCaution(mention: RepositoryMention, values: readonly NodeValue[], t
   return values.some((node) => node.value === null) ? 'unknown' : null;
 }
 
+/** An ID does not say which of two schematics is the newer. */
+const findSchematicCaution = ({ subject, value }: RepositoryMention, replaced: ReadonlySet<string>): Caution | null =>
+  subject === 'schematic' && !replaced.has(value) ? 'not replaced' : null;
+
 interface MentionContext {
   /** The mentions in the same file. */
   readonly neighbours: readonly RepositoryMention[];
   /** All that the repository surely names. */
   readonly schematics: ReadonlySet<string>;
+  readonly replaced: ReadonlySet<string>;
 }
 
 const listSureValues = (mentions: readonly RepositoryMention[], subject: VersionSubject): ReadonlySet<string> =>
@@ -119,7 +124,7 @@ const listSureValues = (mentions: readonly RepositoryMention[], subject: Version
 
 function judgeMention(
   mention: RepositoryMention,
-  { neighbours, schematics }: MentionContext,
+  { neighbours, schematics, replaced }: MentionContext,
   nodes: readonly VersionedNode[],
 ): VersionLine | null {
   const { file, line, column, content, subject, value: from, config } = mention;
@@ -138,7 +143,7 @@ function judgeMention(
     ...{ file, line, column, content, subject, from, to },
     addresses: disagreeing.map(({ address }) => address),
     doubt: doubt ?? (isCompared ? null : unconfirmed),
-    caution: findCaution(mention, values, targets),
+    caution: findCaution(mention, values, targets) ?? findSchematicCaution(mention, replaced),
   };
 }
 
@@ -156,14 +161,18 @@ const isWorthOffering = (line: VersionLine, outdated: ReadonlySet<string>): bool
 
 const getRank = (line: VersionLine): number => (isChosenAtFirst(line) ? 0 : isSure(line) ? 1 : 2);
 
-/** Lists the mentions that disagree with the nodes, with the sure ones first. */
+/**
+ * Lists the mentions that disagree with the nodes, with the sure ones first.
+ * @param replaced - the schematics that earlier runs have taken off a node
+ */
 export function listVersionLines(
   mentions: readonly RepositoryMention[],
   nodes: readonly VersionedNode[],
+  replaced: ReadonlySet<string> = new Set(),
 ): readonly VersionLine[] {
   const schematics = listSureValues(mentions, 'schematic');
   const lines = [...Map.groupBy(mentions, ({ file }) => file).values()].flatMap((neighbours) =>
-    neighbours.flatMap((mention) => judgeMention(mention, { neighbours, schematics }, nodes) ?? []),
+    neighbours.flatMap((mention) => judgeMention(mention, { neighbours, schematics, replaced }, nodes) ?? []),
   );
   const outdated = new Set(lines.filter(isSure).map(({ from }) => from));
   const plannedFiles = new Set(

@@ -26,6 +26,10 @@ const textsByReason: Readonly<Record<Doubt | Caution, { readonly brief: string; 
   },
   digest: { brief: 'has a digest', why: 'The digest decides which image is used. Change both by hand.' },
   newer: { brief: 'ahead of nodes', why: 'The file is ahead of the nodes. Upgrade them, or take the line back.' },
+  'not replaced': {
+    brief: 'to install?',
+    why: 'No run on this computer has replaced this schematic. It may be one that you have yet to install.',
+  },
   contract: {
     brief: 'also the contract',
     why: 'It also sets the version that configurations are generated for, and raising that changes their defaults. Give the contract a variable of its own first.',
