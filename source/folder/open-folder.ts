@@ -9,7 +9,7 @@ import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { AppError } from '../text/errors.ts';
 import { explainError } from '../text/file-text.ts';
 import { createFileLocator, type PatchFolder, type SourceLocator, writeClusterValues } from './cluster-values.ts';
-import { type CommandFolder, createCommandFolder } from './command-folder.ts';
+import { createCommandFolder } from './command-folder.ts';
 import { explainNoConfigs, type FolderEntries, findCompleteConfigs } from './complete-configs.ts';
 import { findConfigFolder, findDefaultFolder, listFoldersUpToRepoRoot } from './find-folder.ts';
 import { isToolFolder, readToolFolderConfigs } from './forms/read-form.ts';
@@ -229,17 +229,6 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
   let isWanted = options.isWanted;
   const formOptions = { ...options, renderer, isTrusted: trust.isTrusted, isWanted: () => isWanted };
 
-  async function readByCommand(
-    path: string,
-    commandFolder: CommandFolder,
-    commandLine: readonly string[],
-    cluster: RunningCluster,
-    signal: AbortSignal,
-  ): Promise<FolderReading> {
-    if (!(await trust.isTrusted(path, commandLine))) return { kind: 'untrusted', path, command: commandLine };
-    return { kind: 'read', path, ...(await commandFolder.read(path, cluster, signal)) };
-  }
-
   async function readFilesOf(path: string, cluster: RunningCluster, signal: AbortSignal): Promise<FolderReading> {
     const list = await listFiles(path, yamlFilePattern, signal);
     if ('problem' in list) return createFailedFolderReading(path, `the folder cannot be read: ${list.problem}`);
@@ -275,7 +264,10 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
   }
 
   async function readAt(path: string, cluster: RunningCluster, signal: AbortSignal): Promise<FolderReading> {
-    if (command && byCommand) return readByCommand(path, byCommand, command, cluster, signal);
+    if (command && byCommand) {
+      if (!(await trust.isTrusted(path, command))) return { kind: 'untrusted', path, command };
+      return { kind: 'read', path, ...(await byCommand.read(path, cluster, signal)) };
+    }
     const form = await readToolFolderConfigs(path, cluster, formOptions, signal);
     ({ isWanted } = options);
     if (form === null) return readFilesOf(path, cluster, signal);
