@@ -73,6 +73,8 @@ export interface EffectContext {
   readonly reporter: (signal: AbortSignal) => { readonly notify: StatusReporter; readonly done: () => void };
   /** Shows a message until the run advances. */
   readonly showMessage: (text: string) => void;
+  /** Says whether the run's own drain still moves pods beside the installation. */
+  readonly onPodMove: (isMoving: boolean) => void;
   readonly onChecks: (checks: readonly RunCheck[]) => void;
   readonly onObservation: (observation: NodeObservation) => void;
   readonly answeredAt: () => number | null;

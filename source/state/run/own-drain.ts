@@ -105,11 +105,13 @@ async function drain(
         const mismatch = await findTargetMismatch(context, target, signal);
         const clearance = mismatch === null ? await guard.clear(target, true, signal) : { problem: mismatch };
         if ('problem' in clearance) return object(clearance.problem);
+        context.onPodMove(true);
         installing = install(context, { ...target, ...clearance }, signal).then(interrupt);
         return null;
       },
       'await install'() {
         done();
+        context.onPodMove(false);
         return installing;
       },
       check: () => guard.mayStart(target, true, signal).then(object),

@@ -171,6 +171,7 @@ export interface LiveRun {
   track: RunTracker;
   entries: readonly TimedEvent[];
   activity: RunActivity | null;
+  podMove?: RunProgress['podMove'];
   evidence?: RunEvidence | undefined;
   checks: readonly RunCheck[];
   /** The state before the run was resumed. It is null for a new run, and is reset to null once `meanwhile` is filled. */
@@ -226,6 +227,7 @@ export function toRunProgress(
     milestones: track.milestones,
     trialEndsAt: getTrialDeadline(track.state, track.appliedAt),
     activity,
+    podMove: live.podMove,
     evidence: live.evidence,
     isUserPresent: live.isUserPresent,
     checks,

@@ -1,6 +1,7 @@
 import type { NodeMilestoneTimes } from '../../domain/run/machine/node-steps.ts';
 import type { ReportedProgress } from '../../domain/run/machine/progress.ts';
 import type { RunTimes } from '../../domain/run/overview/estimate.ts';
+import type { RunPageInput } from '../../domain/run/page/types.ts';
 import type { RunCheck } from '../../domain/run/preflight/recheck-repair.ts';
 import type { RunReport } from '../../domain/run/report/report.ts';
 import type { Breakage } from '../../domain/run/verify/breakage.ts';
@@ -42,6 +43,7 @@ export interface RunProgress extends RunTimes {
   /** When the trial configuration reverts, in ms, or null if there is no trial. */
   readonly trialEndsAt: number | null;
   readonly activity: RunActivity | null;
+  readonly podMove?: RunPageInput['podMove'];
   /** Only the talos-tui that owns the run has it, once a node has the change. */
   readonly evidence?: RunEvidence | undefined;
   /** Whether the user has confirmed anything in this talos-tui. Only the one that owns the run knows. */

@@ -140,6 +140,32 @@ function watchCluster(
   };
 }
 
+/** The effects report through these what the journal does not keep. */
+function createLiveUpdaters(live: LiveRun, now: () => number, onChange: () => void) {
+  return {
+    reporter: (signal) => createActivityReporter(live, signal, now, onChange),
+    showMessage(message) {
+      live.activity = { text: message, since: now(), until: null };
+      onChange();
+    },
+    onPodMove(isMoving) {
+      const { step } = live.track.state;
+      live.podMove = step ? { ticket: step.ticket, endedAt: isMoving ? null : now() } : undefined;
+      onChange();
+    },
+    onChecks(checks) {
+      live.checks = checks;
+    },
+    onObservation(observation) {
+      const { milestones } = live.track;
+      live.track = { ...live.track, milestones: withObservation(milestones, live.track.state, observation, now()) };
+      onChange();
+    },
+    answeredAt: () => live.track.milestones?.answeredAt ?? null,
+    stepAt: () => live.track.stepAt,
+  } satisfies Partial<EffectContext>;
+}
+
 function createSession(options: RunSessionOptions, entries: readonly TimedEvent[]) {
   const { tools, journal, plan, onAdvance, onChange } = options;
   const live = createLiveRun(journal.path, { plan, begunAt: options.begunAt, entries }, options.tools.advise);
@@ -170,21 +196,7 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
   const effects: EffectRunner = createEffectRunner({
     ...context,
     journal: journal.path,
-    reporter: (signal) => createActivityReporter(live, signal, tools.now, onChange),
-    showMessage(message) {
-      live.activity = { text: message, since: tools.now(), until: null };
-      onChange();
-    },
-    onChecks(checks) {
-      live.checks = checks;
-    },
-    onObservation(observation) {
-      const { milestones } = live.track;
-      live.track = { ...live.track, milestones: withObservation(milestones, state(), observation, tools.now()) };
-      onChange();
-    },
-    answeredAt: () => live.track.milestones?.answeredAt ?? null,
-    stepAt: () => live.track.stepAt,
+    ...createLiveUpdaters(live, tools.now, onChange),
     report: (signal) => runReportEffect(options, live, stepHandler, finish.now, signal),
   });
   const followTrial = createTrialTimer(context, tools.now);

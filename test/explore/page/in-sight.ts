@@ -59,7 +59,9 @@ export const inSightRules: Rules = {
 
   *'no step is done while an earlier one runs'(record) {
     for (const { at, data } of listLooks(record)) {
-      const states = data.steps.map(({ state }) => state);
+      // The pods move beside the installation.
+      const isMoving = data.steps.some(({ name, state }) => name === 'move pods' && state === 'running');
+      const states = data.steps.filter(({ name }) => !isMoving || name !== 'install').map(({ state }) => state);
       if (states.includes('running'))
         yield failIf(states.lastIndexOf('done') > states.indexOf('running'), at, states.join(', '));
     }

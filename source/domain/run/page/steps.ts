@@ -65,7 +65,7 @@ function joinRows(name: PageStep['name'], rows: readonly StepRow[], isFurthest: 
 }
 
 function listTimedSteps(
-  { state, step = null, milestones = null, turns }: RunPageInput,
+  { state, step = null, milestones = null, turns, podMove }: RunPageInput,
   turn: CurrentStep,
 ): readonly TimedStep[] {
   const rows = buildNodeStepRows({ state, step, milestones });
@@ -85,27 +85,36 @@ function listTimedSteps(
       one.name === 'verify' && one.state === 'waiting' ? { ...one, state: 'running', startedAt } : one,
     );
   if (!turn.nodeState.before?.isDrainedFirst) return steps;
+  const move = podMove?.ticket === state.step?.ticket ? podMove : undefined;
+  const isMoving = state.step?.isStarted === false && (!state.step.install || move?.endedAt === null);
   // The last evictions and checks belong to the reboot.
-  const isLastDrain = isBeforeReboot(state.step) && state.step?.install?.installed === 'yes';
+  const isLastDrain = !isMoving && isBeforeReboot(state.step) && state.step?.install?.installed === 'yes';
+  const readyAt = Math.max(steps[0]?.endedAt ?? 0, move?.endedAt ?? 0);
   const withLastDrain = (one: TimedStep): TimedStep =>
-    isLastDrain && one.name === 'reboot' ? { ...one, state: 'running', startedAt: steps[0]?.endedAt ?? null } : one;
-  const isMoving = state.step?.isStarted === false && !state.step.install;
+    isLastDrain && one.name === 'reboot' ? { ...one, state: 'running', startedAt: readyAt || null } : one;
   return [
     {
       name: 'move pods',
       state: isMoving ? 'running' : 'done',
       text: null,
       startedAt,
-      endedAt: steps[0]?.startedAt ?? null,
+      endedAt: move ? move.endedAt : (steps[0]?.startedAt ?? null),
     },
     ...steps.map(withLastDrain),
   ];
 }
 
-/** A node may pass its verification while an earlier step still runs, for example if it has rebooted by itself. */
-function withLaterStepsWaiting(steps: readonly TimedStep[]): readonly TimedStep[] {
+/**
+ * A node may pass its verification while an earlier step still runs, for example if it has rebooted by itself. Only the
+ * installation really runs beside an earlier step.
+ */
+function withLaterStepsWaiting(steps: readonly TimedStep[], hasInstallBegun: boolean): readonly TimedStep[] {
   const running = steps.findIndex(({ state }) => state === 'running');
-  return steps.map((one, index) => (running >= 0 && index > running ? { ...one, state: 'waiting' } : one));
+  return steps.map((step, index) =>
+    running >= 0 && index > running && !(step.name === 'install' && hasInstallBegun)
+      ? { ...step, state: 'waiting' }
+      : step,
+  );
 }
 
 function getUsualMs({ name }: TimedStep, { state, turns, podWatchMs = 0 }: RunPageInput): number | null {
@@ -125,7 +134,8 @@ const getFirstSight = ({ name, state }: TimedStep, { step, milestones }: RunPage
 export function listPageSteps(input: RunPageInput, now: number): readonly PageStep[] {
   const turn = getCurrentStep(input.state);
   if (!turn || input.state.phase !== 'working') return [];
-  return withLaterStepsWaiting(listTimedSteps(input, turn)).map((step, index, all) => {
+  const steps = withLaterStepsWaiting(listTimedSteps(input, turn), Boolean(input.state.step?.install));
+  return steps.map((step, index, all) => {
     const usualMs = getUsualMs(step, input);
     // Verifying begins with the boot, but is not waited for until the node has started.
     const startedAt =

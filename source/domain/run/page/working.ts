@@ -39,7 +39,7 @@ function describeStep(state: RunState, turn: CurrentStep, step: PageStep | undef
   if (state.step?.isStarted === false) {
     if (state.isAwaitingJobs) return `Waiting for the Jobs on ${name}`;
     if (state.podWatch === 'running') return `Watching the moved pods before ${name} reboots`;
-    if (state.step.install?.end) return `Checking once more before ${name} reboots`;
+    if (state.step.install?.end && step?.name !== 'move pods') return `Checking once more before ${name} reboots`;
   }
   const texts: Record<PageStep['name'], string> = {
     'move pods': `Moving the pods off ${name}`,

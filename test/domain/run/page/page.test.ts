@@ -213,6 +213,25 @@ describe('a node in progress', () => {
     expect(steps.map(({ name }) => name)).toEqual(['move pods', 'install', 'reboot', 'start', 'verify']);
     expect(answer.text).toBe('Moving the pods off m1mac.');
   });
+
+  it('does not tick the move of the pods while it goes on beside the installation, or after it', () => {
+    const run = drive();
+    run.toQuestion({ isDrainedFirst: true });
+    run.confirm();
+    const step = run.state().step as NonNullable<RunState['step']>;
+    const look = (installed: 'yes' | 'not known', endedAt: number | null, ticket = step.ticket) => {
+      const install = { installed, end: installed === 'yes' ? ({ kind: 'code', code: 0 } as const) : null };
+      const { steps, answer } = pageOf(
+        { ...run.state(), step: { ...step, install } },
+        { podMove: { ticket, endedAt } },
+      );
+      return [steps[0]?.state, steps[2]?.state, answer.text];
+    };
+    const moving = ['running', 'waiting', 'Moving the pods off m1mac.'];
+    const moved = ['done', 'running', 'Checking once more before m1mac reboots, as planned.'];
+    expect([look('not known', null), look('yes', null)]).toEqual([moving, moving]);
+    expect([look('yes', 0), look('yes', null, step.ticket - 1)]).toEqual([moved, moved]);
+  });
 });
 
 describe('a stop', () => {
