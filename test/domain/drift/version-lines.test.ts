@@ -51,6 +51,7 @@ describe('what a line says', () => {
     ['apps/upgrade.yaml', 'kind: TalosUpgrade\nspec:\n  talos:\n    # ours\n    version: v1.13.3'],
     ['apps/plan.yaml', `spec:\n  ${renovate('ghcr.io/siderolabs/kubelet')}\n  version: &version v1.34.1`],
     ['apps/plan.yaml', `tag: v1.13.3 ${renovate('ghcr.io/siderolabs/installer')}`],
+    ['apps/plan.yaml', 'kind: Plan\nmetadata:\n  namespace: ops\n  name: talos\nspec:\n  version: v1.13.3'],
     ['apps/job.yaml', 'env:\n  - name: KUBERNETES_VERSION\n    value: v1.34.1'],
     ['versions.json', '{\n  "kubeletImage": "ghcr.io/siderolabs/kubelet:v1.34.1-fat"\n}'],
     ['.mise.toml', '[env]\nTALOS_VERSION = "v1.13.3"'],
@@ -148,6 +149,19 @@ describe('what a line says', () => {
 });
 
 describe('several clusters', () => {
+  it('a path without a name is for the only cluster whose folder has none', () => {
+    const upgrade = 'kubernetes/apps/upgrade.yaml';
+    const files = {
+      'infra/talos-offsite/talconfig.yaml': talosLine,
+      'infra/talos/talconfig.yaml': '',
+      [upgrade]: talosLine,
+    };
+    const find = (all: Files, folder: string) => byFile(all, undefined, folder)[`../../${upgrade}`];
+    expect(find(files, 'infra/talos')).toBe('chosen');
+    expect(find(files, 'infra/talos-offsite')).toBe('shared');
+    expect(find({ ...files, 'setup/talconfig.yaml': '' }, 'infra/talos')).toBe('shared');
+  });
+
   it('another cluster’s files are left alone, and shared ones are not sure', () => {
     const files = {
       'kubernetes/main/talos/talconfig.yaml': talosLine,
@@ -305,6 +319,12 @@ describe('nodes that differ', () => {
     const files = { Makefile: `${talosLine}\n${others}`, 'gpu.mk': `SCHEMATIC := ${oldId}` };
     expect(find(files).find(({ subject }) => subject === 'talos')).toMatchObject({ doubt: null, caution: null });
     expect(verdicts({ Makefile: `SCHEMATIC := ${oldId}\n# SCHEMATIC := ${otherId}` })).toEqual(['chosen']);
+  });
+
+  it('a resource’s version is named only by its own metadata', () => {
+    const spec = 'spec:\n  version: v1.13.3';
+    expect(find({ 'a.yaml': `metadata:\n  name: cilium\n${spec}` })).toEqual([]);
+    expect(find({ 'a.yaml': `metadata:\n  name: talos\n---\n${spec}` })).toEqual([]);
   });
 
   it('two versions in a line are replaced, even if they grow', () => {

@@ -71,12 +71,20 @@ function* listParentLines(lines: readonly string[], index: number): Generator<st
 export const findParentLine = (lines: readonly string[], index: number): string =>
   listParentLines(lines, index).next().value ?? '';
 
+/** The name in the metadata of the Kubernetes resource that has this line. */
+function findResourceName(lines: readonly string[], index: number): string {
+  const above = lines.slice(Math.max(0, index - maxParentDistance), index);
+  const own = above.slice(above.findLastIndex((content) => content.startsWith('---')) + 1).join('\n');
+  return /^metadata:\n(?: .*\n)*? +name: *(?:&\S+ )?["']?([\w-]+)/m.exec(own)?.[1] ?? '';
+}
+
 /** A key such as `version` or `default` is named by the line above (`name: TALOS_VERSION`), or by its parent. */
 function findOwnerName(lines: readonly string[], index: number, before: string): string {
   const inline = /([\w-]+)["']?\s*[:=]?\s*\{[^{}]*$/.exec(before);
   const sibling = /^[\s-]*name:\s*["']?([\w-]+)["']?\s*$/.exec(lines[index - 1] ?? '');
   const parent = /([\w-]+)["'\]]?\s*[:=]?\s*\{?\s*$/.exec(findParentLine(lines, index));
-  return (inline ?? sibling ?? parent)?.[1] ?? '';
+  const name = (inline ?? sibling ?? parent)?.[1] ?? '';
+  return name === 'spec' ? findResourceName(lines, index) : name;
 }
 
 function readName(name: string, isId: boolean): Meaning | null {

@@ -89,7 +89,12 @@ function createOwnerTest(repository: Repository, clusterNames: readonly string[]
     ...otherFolders.flatMap((other) => listOwnParts(folder, other)),
     ...(listed.some(isOwnName) ? listed : []),
   ].filter((name) => !commonNamePattern.test(name) && !isOwnName(name));
-  const hasOthers = otherFolders.length > 0 || otherNames.length > 0;
+  const hasName = (parts: readonly string[]): boolean => parts.some((name) => !commonNamePattern.test(name));
+  // If only the other clusters' paths have names, a path without one is ours.
+  const isOnlyUnnamed =
+    !hasName([...splitPath(folder), ...listed.filter(isOwnName)]) &&
+    otherFolders.every((other) => hasName(listOwnParts(folder, other)));
+  const hasOthers = !isOnlyUnnamed && (otherFolders.length > 0 || otherNames.length > 0);
   const sureFiles = files.filter(({ mentions }) => mentions.some(({ doubt }) => doubt === null));
 
   const listStages = (name: string): readonly string[] => splitWords(name).filter((word) => stagePattern.test(word));
