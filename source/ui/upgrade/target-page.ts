@@ -7,7 +7,7 @@ import { isTargetSet, type UpgradePath } from '../../domain/preflight/plan.ts';
 import { findFailedUpgrade, findWayBackResult } from '../../domain/preflight/survey.ts';
 import type { UpgradeTarget } from '../../domain/talos/image-reference.ts';
 import { describeReleaseTableAge } from '../../domain/talos/releases.ts';
-import { suggestNewestGoal } from '../../domain/upgrade/goal.ts';
+import { findOpenPart, suggestNewestGoal } from '../../domain/upgrade/goal.ts';
 import { findPreviousVersion } from '../../domain/upgrade/going-back.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { createRegressionWarnings, listBrokenSubjects, listRegressionHits } from '../../domain/upgrade/regressions.ts';
@@ -71,6 +71,12 @@ const getRegressionInput = (screen: Screen) => ({
 const listSoundSuggestions = (screen: Screen): readonly TargetSuggestion[] =>
   listSuggestions(screen).filter(({ version }) => listBrokenSubjects(getRegressionInput(screen), version).length === 0);
 
+/** The rows of Kubernetes then have the rest of the way. */
+function isOnlyKubernetesLeft(screen: Screen): boolean {
+  const { target } = screen.view.getState().upgrade.choices;
+  return findOpenPart(target, getNodeVersions(screen)) === 'kubernetes';
+}
+
 /** Lists Talos suggestions, the previous version, the chosen target if not among them, Kubernetes versions, and the input rows. */
 function listAllTargetRows(screen: Screen): readonly TargetRow[] {
   const { target } = screen.view.getState().upgrade.choices;
@@ -90,7 +96,10 @@ function listAllTargetRows(screen: Screen): readonly TargetRow[] {
   const offered = countBlamedApps(screen) > 0 ? [...added, ...suggested] : [...suggested, ...added];
   const newest = suggestNewestGoal(getNodeVersions(screen), screen.upgrade.releases);
   const goals = newest?.kubernetes ? [{ target: newest, suggestion: null, isNewest: true as const }] : [];
-  const isGiven = isTargetSet(target) && ![...offered, ...goals].some((row) => isSameTarget(target, row.target));
+  const isGiven =
+    isTargetSet(target) &&
+    !isOnlyKubernetesLeft(screen) &&
+    ![...offered, ...goals].some((row) => isSameTarget(target, row.target));
   return [
     ...offered,
     ...goals,
@@ -162,7 +171,9 @@ export function getTargetCursorIndex(screen: Screen): number {
   const moved = rows.findIndex((row) =>
     cursor === firstKubernetesRowKey ? row.kubernetes !== undefined : getRowKey(row) === cursor,
   );
-  const chosen = rows.findIndex((row) => isSameTarget(target, row.target));
+  const chosen = isOnlyKubernetesLeft(screen)
+    ? rows.findIndex((row) => row.kubernetes === target.kubernetes)
+    : rows.findIndex((row) => isSameTarget(target, row.target));
   const back = countBlamedApps(screen) > 0 ? rows.findIndex((row) => row.upgradedOn !== undefined) : -1;
   const first = rows.findIndex((row) => row.kubernetes === undefined && row.upgradedOn === undefined);
   const [sound] = listSoundSuggestions(screen);

@@ -49,6 +49,9 @@ it('one choice leads through Talos and Kubernetes to files that match, also afte
   const first = await upgradeTalos(lab);
   first.key('n');
   await first.sees('Ready to upgrade Kubernetes to v1.38');
+  first.key('1');
+  await first.sees(/▸ ● Kubernetes v1\.38/);
+  expect(first.terminal.text()).not.toContain('up to date   with Kubernetes');
   first.terminal.kill('SIGKILL');
   await first.terminal.waitForExit();
 
