@@ -61,7 +61,7 @@ function listNextSteps(screen: Screen, { state, report, ended }: RunProgress): r
       'update the manifests',
       'kube-proxy, CoreDNS and the network',
     ],
-    [canPlan && hasNextStep, keyLabel('new-plan', 'n'), 'plan the next step', 'the path has another one'],
+    [canPlan && hasNextStep, keyLabel('new-plan', 'n'), 'plan the next step', 'shows its plan first'],
     [isFolderOutdated(screen), keyLabel('compare', 'c'), 'update your files', describeOldLines(screen)],
   ] as const;
   const others = [

@@ -43,10 +43,10 @@ function warnEtcdRollbackLimit(
   const staying = listNodesKeepingOldEtcd(to, input, draft);
   const about = { address: last.address };
   if (staying.length > 0) {
-    const reason = `${change}: going back needs an etcd downgrade unless ${formatNodePlanNames(staying)} still runs the old version`;
+    const reason = `${change}: once you also upgrade ${formatNodePlanNames(staying)}, going back needs an etcd downgrade`;
     return [makeWarning('old-etcd-stays', reason, 'keep the etcd snapshot', about)];
   }
-  const reason = `${change}: going back needs an etcd downgrade after the last control plane, ${last.name}`;
+  const reason = `${change}: once ${last.name} is upgraded, going back needs an etcd downgrade`;
   return [makeWarning('last-old-etcd', reason, 'check the others before it, and keep the etcd snapshot', about)];
 }
 

@@ -240,10 +240,10 @@ describe('recheck when the etcd minor version changes', () => {
   it('names the nodes that keep a rollback possible, and warns at the last one', () => {
     const one = { nodes: afterFirst(1), choices, cluster };
     expect(recheckOf({ began, now: one, name: 'cp-3' }).found?.warnings).toContain(
-      'etcd goes from 3.5 to 3.6: going back needs an etcd downgrade unless cp-1 still runs the old version',
+      'etcd goes from 3.5 to 3.6: once you also upgrade cp-1, going back needs an etcd downgrade',
     );
     const two = { nodes: afterFirst(2), choices, cluster };
-    const none = 'etcd goes from 3.5 to 3.6: going back needs an etcd downgrade after the last control plane, cp-1';
+    const none = 'etcd goes from 3.5 to 3.6: once cp-1 is upgraded, going back needs an etcd downgrade';
     expect(recheckOf({ began, now: two, name: 'cp-1' }).found?.warnings).toContain(none);
     expect(recheckOf({ began, now: two, name: 'cp-1', action: 'reboot' }).found?.warnings).toContain(none);
   });

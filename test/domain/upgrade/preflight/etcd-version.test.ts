@@ -21,16 +21,8 @@ describe('etcd-version', () => {
   });
 
   it.each([
-    [
-      'v1.10.9',
-      'v1.11.6',
-      'etcd goes from 3.5 to 3.6: going back needs an etcd downgrade after the last control plane, cp-1',
-    ],
-    [
-      'v1.13.9',
-      'v1.14.0',
-      'etcd goes from 3.6 to 3.7: going back needs an etcd downgrade after the last control plane, cp-1',
-    ],
+    ['v1.10.9', 'v1.11.6', 'etcd goes from 3.5 to 3.6: once cp-1 is upgraded, going back needs an etcd downgrade'],
+    ['v1.13.9', 'v1.14.0', 'etcd goes from 3.6 to 3.7: once cp-1 is upgraded, going back needs an etcd downgrade'],
   ])('warns on the last control plane from %s to %s', (from, to, summary) => {
     expect(versionCheck(from, to)).toMatchObject({
       status: 'warning',
@@ -46,7 +38,7 @@ describe('etcd-version', () => {
   it('names the excluded control plane that keeps a rollback possible', () => {
     const check = versionCheck('v1.10.9', 'v1.11.6', { choices: { leftOut: ['10.0.0.2'] } });
     expect(check.summary).toBe(
-      'etcd goes from 3.5 to 3.6: going back needs an etcd downgrade unless cp-2 still runs the old version',
+      'etcd goes from 3.5 to 3.6: once you also upgrade cp-2, going back needs an etcd downgrade',
     );
   });
 
@@ -60,7 +52,7 @@ describe('etcd-version', () => {
     const nodes = [first, second, third].filter((node) => node !== undefined);
     const choices = { target: { version: 'v1.11.6', image: null }, leftOut: ['10.0.0.2'] };
     expect(checkOf(buildUpgradePlan(makeInput({ nodes, choices })), 'etcd-version').summary).toBe(
-      'etcd goes from 3.5 to 3.6: going back needs an etcd downgrade after the last control plane, cp-1',
+      'etcd goes from 3.5 to 3.6: once cp-1 is upgraded, going back needs an etcd downgrade',
     );
   });
 
