@@ -159,6 +159,7 @@ export const mutationGroups = [
     ['domain/talos/talosctl-fit', 'domain/upgrade/preflight/{talosctl,wanted-schematic}'],
     90,
   ),
+  group('goal', ['domain/upgrade/goal'], ['domain/upgrade/goal']),
   group('regressions', ['domain/upgrade/{,preflight/}regressions'], ['domain/upgrade/regressions']),
   group('stops', ['domain/run/stop/*'], ['domain/run/{stop/*,page/{nodes,page},undo/go-back}'], 85),
   group(

@@ -155,7 +155,10 @@ it('talstomize ignores fields that only newer versions know, and so does the com
   const run = async (program: LocalProgram): Promise<CallResult> =>
     program.file === 'talosctl' ? answer({}) : whole(program);
   expect((await openCompared(top, forms.talstomize.made, untrusted).compare()).of('ryzen')).toEqual([]);
-  expect((await openCompared(top, forms.talstomize.made, { run }).compare()).states.ryzen).toBe('in sync');
+  const { of, state } = await openCompared(top, forms.talstomize.made, { run }).compare();
+  expect(of('ryzen')).toEqual([]);
+  // The line still names a version that no node runs.
+  expect(state.versionLines).toMatchObject([{ file: 'talstomize.yaml', from: '1.14.4', caution: 'newer' }]);
 });
 
 it("reads talstomize's talosVersion from the top level (since 1.0) or from `installer`", async () => {

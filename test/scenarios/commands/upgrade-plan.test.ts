@@ -136,6 +136,7 @@ describe('a dry run on recordings', () => {
 
       down with intel, m1mac, ryzen: unknown
       risk: the storage is not checked, because Kubernetes cannot be read
+      risk: for step 5, talosctl v1.9.5 on this computer is untested with Talos 1.12 to 1.13, though no call is known to fail
       risk: could not check whether the talosconfig has the role os:admin
       risk: could not check when the client certificate expires
       risk: the Kubernetes API cannot be reached from here (the Kubernetes API at 127.0.0.1:6443 refused the connection): the nodes (intel, m1mac, ryzen) drain themselves; unknown whether anything blocks that
@@ -143,7 +144,7 @@ describe('a dry run on recordings', () => {
       risk: intel, m1mac, ryzen: unknown whether factory.talos.dev signed its current image
       risk: could not check whether the target accepts the configuration of intel, m1mac, ryzen: talosctl ended with exit code 97
       The run should take 11 to 20 min, plus the time for your answers.
-      ✔ ready for step 1 of 5: 17 passed, 6 warnings, 1 checked later; then plan the next 4 steps
+      ✔ ready for step 1 of 5: 16 passed, 7 warnings, 1 checked later; then plan the next 4 steps
       "
     `);
   });
@@ -151,7 +152,7 @@ describe('a dry run on recordings', () => {
   it('prints the upgrade path and commands for talosctl 1.6.4', async ({ expect }) => {
     const ended = await replayed('v1.6.4/healthy', '--to', '1.13');
     expect(short(ended.stdout).split('\n\n')[2]).toMatchInlineSnapshot(`
-      "Path: v1.6.1 → [v1.6.8] → v1.7.7 → v1.8.4 → v1.9.6 → v1.10.9 → v1.11.6 → Kubernetes v1.30.14 → v1.12.12 → Kubernetes v1.31.14 → v1.13.14
+      "Path: v1.6.1 → [v1.6.8] → v1.7.7 → v1.8.4 → v1.9.6 → v1.10.9 → v1.11.6 → Kubernetes v1.30.14 → Talos v1.12.12 → Kubernetes v1.31.14 → Talos v1.13.14
          1  Talos v1.6.1 → v1.6.8: the latest patch first, as Talos advises
          2  Talos v1.6.8 → v1.7.7: next minor
          3  Talos v1.7.7 → v1.8.4: next minor
@@ -190,6 +191,7 @@ describe('a dry run on recordings', () => {
 
       down with intel, m1mac, ryzen: unknown
       risk: the storage is not checked, because Kubernetes cannot be read
+      risk: for step 10, talosctl v1.6.4 on this computer is untested with Talos 1.12 to 1.13, though no call is known to fail
       risk: could not check whether the talosconfig has the role os:admin
       risk: could not check when the client certificate expires
       risk: the Kubernetes API cannot be reached from here (the Kubernetes API at 127.0.0.1:6443 refused the connection): the nodes (intel, m1mac, ryzen) drain themselves; unknown whether anything blocks that
@@ -201,7 +203,7 @@ describe('a dry run on recordings', () => {
       risk: could not check the boot volume of intel, m1mac, ryzen: not reported by Talos before 1.8
       risk: could not check whether the target accepts the configuration of intel, m1mac, ryzen: talosctl ended with exit code 97
       The run should take 11 to 20 min, plus the time for your answers.
-      ✔ ready for step 1 of 10: 15 passed, 8 warnings, 1 checked later; then plan the next 9 steps
+      ✔ ready for step 1 of 10: 14 passed, 9 warnings, 1 checked later; then plan the next 9 steps
       "
     `);
   });
