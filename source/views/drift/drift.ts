@@ -163,7 +163,7 @@ function headerRemarks({ cluster, viewState }: DriftInput): readonly DetailLine[
     ...(viewState.proofs ?? []).map(({ text, isSame }) =>
       isSame ? textDetail(`✔ ${text}`, 'passed') : textDetail(`▲ ${text}`, 'warning'),
     ),
-    ...(given.length === 0 ? [] : [textDetail(`not in your files, taken from the nodes: ${given.join(', ')}`)]),
+    ...(given.length === 0 ? [] : [textDetail(`not in your patches, so taken from the nodes: ${given.join(', ')}`)]),
     ...(folder.assignments?.isConfirmed === false
       ? [textDetail(`▲ press ${keyLabel('assign-patches', 'P')} to confirm which nodes get which patch`, 'warning')]
       : []),
@@ -514,7 +514,7 @@ export const driftView: ViewDefinition<DriftRow, DriftState> & CommandReport<Dri
     const given = folder.given.join(', ');
     return [
       `${clusterNameText(cluster)}, compared with ${folder.path}`,
-      ...(given === '' ? [] : [`Not in your files, taken from the nodes: ${given}`]),
+      ...(given === '' ? [] : [`Not in your patches, so taken from the nodes: ${given}`]),
     ];
   },
   sections: (input) => [

@@ -59,7 +59,7 @@ describe('the text output', () => {
     const withGiven = withFolder(result, { ...folder, given: ['Kubernetes v1.34.1'] });
     expect(driftText(withGiven).text).toMatchInlineSnapshot(`
       "homelab, compared with /home/anna/talos
-      Not in your files, taken from the nodes: Kubernetes v1.34.1
+      Not in your patches, so taken from the nodes: Kubernetes v1.34.1
 
       ryzen, intel (all.yaml)
         machine.token
