@@ -190,7 +190,7 @@ export function findOlderSide(difference: ConfigDifference): 'folder' | 'node' |
 const fieldDescriptions: readonly (readonly [place: RegExp, subject: string])[] = [
   [matchSettings('kubeletImage'), 'the Kubernetes version of this node'],
   [matchSettings('etcd'), 'a setting of etcd'],
-  [/^(KubeProxy\w*|v1alpha1 cluster\.proxy) ?\.?image$/, 'the version of kube-proxy'],
+  [matchSettings('proxyImage'), 'the version of kube-proxy'],
   [/^(Kube\w+|v1alpha1 cluster\.\w+) ?\.?image$/, 'the Kubernetes version of the control plane'],
   [matchSettings('install'), 'only used when Talos is installed'],
   [matchSettingsOrParents('sysctls'), 'a kernel parameter'],

@@ -112,6 +112,7 @@ const since14 = {
   schedulerVolumes: ['cluster.scheduler.extraVolumes'],
   proxy: ['cluster.proxy', 'KubeProxyConfig'],
   proxyFlags: ['cluster.proxy.extraArgs', 'KubeProxyConfig extraArgs'],
+  proxyImage: ['cluster.proxy.image', 'KubeProxyConfig image'],
   proxyMode: ['cluster.proxy.mode', 'KubeProxyConfig mode'],
   coreDns: ['cluster.coreDNS', 'KubeCoreDNSConfig'],
   inlineManifests: ['cluster.inlineManifests', 'KubeInlineManifestConfig'],
