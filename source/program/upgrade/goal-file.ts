@@ -1,10 +1,10 @@
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import { hashText } from '../../domain/base/hash.ts';
 import { isFullVersion } from '../../domain/talos/minor-versions.ts';
 import { makePrivateFolderSync, tryReadJson, writeJsonAtomically } from '../../run-step/durable-files.ts';
 import type { ClusterState } from '../../state/cluster.ts';
+import { getClusterFileName } from '../../state/cluster-file-name.ts';
 import type { GoalRecord } from '../../ui/core/screen.ts';
 
 const versionSchema = z.string().refine(isFullVersion);
@@ -23,7 +23,7 @@ export function openGoalFile(
   stateFolder: string,
   { clusterKey, context }: Pick<ClusterState, 'clusterKey' | 'context'>,
 ): GoalRecord {
-  const file = path.join(stateFolder, 'goals', `${clusterKey ?? `context-${hashText(context).toString(16)}`}.json`);
+  const file = path.join(stateFolder, 'goals', `${getClusterFileName({ clusterKey, context })}.json`);
   return {
     read: () => fileSchema.safeParse(tryReadJson(file)).data?.goal ?? null,
     save(goal) {

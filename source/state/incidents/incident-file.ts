@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
 import type { ReadingName } from '../../domain/base/freshness.ts';
-import { hashText } from '../../domain/base/hash.ts';
 import { faultLevels, getWorstLevel, type Mute } from '../../domain/base/mutes.ts';
 import { parseJsonOrUndefined } from '../../domain/base/parse-json.ts';
 import { findingNames } from '../../domain/cluster/status/finding-kinds.ts';
@@ -13,6 +12,7 @@ import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { makePrivateFolderSync, tryReadJson, writeTextAtomically } from '../../run-step/durable-files.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ClusterState } from '../cluster.ts';
+import { getClusterFileName } from '../cluster-file-name.ts';
 import { lockCluster } from '../run/lock.ts';
 
 const lineSchema = z.string().transform((text) => sanitizeLine(text));
@@ -144,7 +144,7 @@ export function openIncidentFile(
   { clusterKey, context }: Pick<ClusterState, 'clusterKey' | 'context'>,
 ): IncidentFile {
   // A cluster without a CA, as with Omni, can be identified only by its context.
-  const name = `${clusterKey ?? `context-${hashText(context).toString(16)}`}.json`;
+  const name = `${getClusterFileName({ clusterKey, context })}.json`;
   const folder = path.join(stateFolder, 'incidents');
   const file = path.join(folder, name);
   let lastText: string | null | undefined;

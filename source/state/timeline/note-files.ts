@@ -1,12 +1,12 @@
 import { lstatSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import { hashText } from '../../domain/base/hash.ts';
 import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { getNoteEndTime, maxTimelineAgeMs, periodKinds, type TimelineNote } from '../../domain/timeline/notes.ts';
 import { makePrivateFolderSync, writeTextAtomically } from '../../run-step/durable-files.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import type { ClusterState } from '../cluster.ts';
+import { getClusterFileName } from '../cluster-file-name.ts';
 
 /**
  * Each process writes its own file and only reads those of the others, so no lock is needed. A file has one note per
@@ -128,7 +128,7 @@ const noteSchema = z.discriminatedUnion('kind', [
 export const getTimelineFolder = (
   stateFolder: string,
   { clusterKey, context }: Pick<ClusterState, 'clusterKey' | 'context'>,
-): string => path.join(stateFolder, 'timeline', clusterKey ?? `context-${hashText(context).toString(16)}`);
+): string => path.join(stateFolder, 'timeline', getClusterFileName({ clusterKey, context }));
 
 /** Writes the newest notes that fit in a file. File system errors are thrown. */
 export function writeNotes(folder: string, name: string, notes: readonly TimelineNote[]): void {
