@@ -14,6 +14,7 @@ const sgrCodeByColour = {
   blue: '34',
   magenta: '35',
   cyan: '36',
+  frame: '37',
   gray: '90',
   greenBright: '92',
   blueBright: '94',
@@ -37,6 +38,7 @@ export const palettesByContrast: Readonly<
       blue: 111,
       magenta: 177,
       cyan: 80,
+      frame: 241,
       gray: 248,
       greenBright: 157,
       blueBright: 153,
@@ -51,6 +53,7 @@ export const palettesByContrast: Readonly<
       blue: 26,
       magenta: 91,
       cyan: 24,
+      frame: 248,
       gray: 241,
       greenBright: 58,
       blueBright: 19,
@@ -67,6 +70,7 @@ export const palettesByContrast: Readonly<
       blue: 153,
       magenta: 219,
       cyan: 87,
+      frame: 248,
       gray: 252,
       greenBright: 157,
       blueBright: 189,
@@ -81,6 +85,7 @@ export const palettesByContrast: Readonly<
       blue: 18,
       magenta: 90,
       cyan: 23,
+      frame: 241,
       gray: 238,
       greenBright: 58,
       blueBright: 19,
@@ -114,8 +119,6 @@ const selectedRowCode = '44';
  * must not be bold, because many terminals show bold black as grey.
  */
 const basicStylesByProblemRowCode: SgrReplacements = { 41: sgrCodeByColour.red, 43: '22;27;30;43' };
-/** A magenta background marks the part of the selected row that keeps its colours even when the rest is inverted. */
-const selectionTintCode = '45';
 
 /** Maps SGR parameters to replacements. Unlisted parameters are unchanged, and an empty replacement drops one. */
 type SgrReplacements = Readonly<Record<string, string>>;
@@ -136,7 +139,7 @@ function createTheme(
     const isSelected = parameters.some((one) => one === selectedRowCode || one in basicStylesByProblemRowCode);
     const all = parameters.map((one) => {
       if (one in basicStylesByProblemRowCode) return problems[one] ?? selected[selectedRowCode];
-      return (isSelected ? selected : normal)[one] ?? (one === selectionTintCode ? '' : one);
+      return (isSelected ? selected : normal)[one] ?? one;
     });
     return applySgr('', [isSelected ? start : '', ...all].filter((one) => one !== '').join(';'));
   };
@@ -163,7 +166,9 @@ function createBasicTheme(name: ThemeName, brightness: BackgroundBrightness | nu
   const withoutFaint = name === 'high-contrast' ? { [sgrCodeByColour.faint]: '', [sgrCodeByColour.gray]: '' } : {};
   // On white, xterm's yellow has a contrast of 1.7:1, and its magenta of 4.7:1.
   const withoutYellow = brightness === 'light' ? { [sgrCodeByColour.yellow]: sgrCodeByColour.magenta } : {};
-  return createTheme({ ...withoutFaint, ...withoutYellow }, inverseRowReplacements, '7', basicStylesByProblemRowCode);
+  const frame = name === 'high-contrast' ? '' : sgrCodeByColour.faint;
+  const colours = { ...withoutFaint, ...withoutYellow, [sgrCodeByColour.frame]: frame };
+  return createTheme(colours, inverseRowReplacements, '7', basicStylesByProblemRowCode);
 }
 
 const monochromeTheme = createTheme(noColourReplacements, inverseRowReplacements, '7');
@@ -189,7 +194,6 @@ export function resolveTheme(
     const colours = {
       ...paletteToReplacements(palettesByContrast.normal[brightness]),
       [selectedRowCode]: backgroundCode,
-      [selectionTintCode]: backgroundCode,
     };
     return createTheme(colours, colours, '');
   }

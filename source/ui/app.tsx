@@ -1,7 +1,6 @@
 import { Box, useApp, useInput, usePaste, useWindowSize } from 'ink';
 import { type ReactElement, useEffect } from 'react';
-import { hasGraphHistory } from '../domain/meters/meters.ts';
-import { selectMeters } from '../state/meters/select-meters.ts';
+import { ErrorBoundary } from './components/error-boundary.tsx';
 import { LineList } from './components/lines.tsx';
 import type { Screen } from './core/screen.ts';
 import { useCluster, useView } from './core/stores.tsx';
@@ -15,11 +14,8 @@ import { LogLinePage } from './logs/log-line.tsx';
 import { LogPickerPage } from './logs/log-sources.tsx';
 import { isLogInBackground } from './logs/warnings-view.ts';
 import { ClusterAnswer } from './overview/answer-row.tsx';
-import { getExplanationNeeds } from './overview/explanation-lines.ts';
 import { useExplanation } from './overview/explanation-pane.tsx';
-import { selectMutedProblems } from './overview/muted-row.ts';
 import { Overview } from './overview/overview.tsx';
-import { ErrorBoundary } from './overview/panes.tsx';
 import { fitNoteLines, noticeLines } from './overview/table-note.ts';
 import { Page } from './router/page-view.tsx';
 import { QuitDialog } from './run/quit-dialog.tsx';
@@ -28,6 +24,7 @@ import { FaultPickerDialog, PracticeFaultsPage } from './screens/fault-picker.ts
 import { FieldOnPage, Footer } from './screens/footer.tsx';
 import { Header } from './screens/header.tsx';
 import { HelpDialog } from './screens/help.tsx';
+import { frameColumns } from './text/edges.ts';
 
 export interface AppProps {
   readonly screen: Screen;
@@ -39,16 +36,15 @@ export interface AppProps {
 
 interface AppBodyProps {
   readonly screen: Screen;
-  readonly columns: number;
   readonly layout: ScreenLayout;
   readonly notice: readonly string[];
   readonly colours: boolean;
 }
 
-function AppBody({ screen, columns, layout, notice, colours }: AppBodyProps): ReactElement {
+function AppBody({ screen, layout, notice, colours }: AppBodyProps): ReactElement {
   const dialog = useView((view) => view.dialog);
   const top = useView((view) => view.pages.at(-1));
-  const { page } = layout;
+  const { page, pageColumns: columns } = layout;
   if (dialog === 'help') return <HelpDialog screen={screen} columns={columns} rows={page} />;
   if (dialog === 'quit') return <QuitDialog screen={screen} columns={columns} rows={page} />;
   if (dialog === 'faults') return <PracticeFaultsPage columns={columns} rows={page} />;
@@ -59,7 +55,7 @@ function AppBody({ screen, columns, layout, notice, colours }: AppBodyProps): Re
   }
   const field = <FieldOnPage screen={screen} columns={columns} colours={colours} />;
   if (top) return <Page key={top} field={field} name={top} screen={screen} columns={columns} rows={page} />;
-  return <Overview screen={screen} columns={columns} layout={layout} notice={notice} />;
+  return <Overview screen={screen} columns={columns + frameColumns} layout={layout} notice={notice} />;
 }
 
 function useLayout(screen: Screen, columns: number, rows: number, noticeLines: number): ScreenLayout {
@@ -71,15 +67,11 @@ function useLayout(screen: Screen, columns: number, rows: number, noticeLines: n
   const sort = useView((view) => view.sort);
   const isTyping = useView((view) => view.filterField !== null);
   const nodes = useCluster((state) => countDesiredTableRows(state, { filter, sort }, isTyping));
-  const hasOnlyGauges = useCluster((state) => !hasGraphHistory(selectMeters(state)));
   const explanation = useExplanation(screen);
   const hasAnswerAbove = useCluster(() => screen.hasAnswerAbove());
-  const hasMuted = useCluster((state) => selectMutedProblems(state).length > 0);
   return layoutScreen({
-    hasMuted,
-    ...getExplanationNeeds(explanation, columns),
+    hasFault: explanation !== null,
     hasAnswerAbove,
-    hasOnlyGauges,
     columns,
     rows,
     noticeLines,
@@ -102,7 +94,7 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
   const lines = noticeLines(notice, columns);
   const layout = useLayout(screen, columns, rows, lines.length);
   const hasTable = useView(isOverviewFocused) && layout.table > 0;
-  const hasAnswer = !hasTable && layout.page + layout.notice < rows - 2;
+  const hasAnswer = !hasTable && layout.page + layout.notice < rows - 3;
 
   useEffect(() => onSuspender(suspendTerminal), [onSuspender, suspendTerminal]);
   useInput((input, key) => {
@@ -122,7 +114,7 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
         {hasTable ? null : <LineList lines={fitNoteLines(lines, columns, layout.notice)} />}
       </ErrorBoundary>
       <ErrorBoundary pane="this page">
-        <AppBody screen={screen} columns={columns} layout={layout} notice={lines} colours={colours} />
+        <AppBody screen={screen} layout={layout} notice={lines} colours={colours} />
       </ErrorBoundary>
       <ErrorBoundary pane="the footer">
         <Footer screen={screen} columns={columns} colours={colours} />

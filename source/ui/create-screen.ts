@@ -8,10 +8,8 @@ import { isClientSideFailure } from '../domain/base/failure.ts';
 import { getLastValue } from '../domain/base/loaded.ts';
 import type { LogArchive } from '../domain/logs/archive.ts';
 import type { LogTarget } from '../domain/logs/container-selection.ts';
-import { hasGraphHistory } from '../domain/meters/meters.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { selectLinkLoss } from '../state/link-loss.ts';
-import { selectMeters } from '../state/meters/select-meters.ts';
 import { selectNodeNameLookup, selectNodes } from '../state/selectors.ts';
 import { tryOpenActionConfirm } from './actions/commands.ts';
 import { pruneNodeMarks } from './actions/marks.ts';
@@ -60,9 +58,7 @@ import { createLogReader } from './logs/reader.ts';
 import { createLogSync } from './logs/sync-followed-logs.ts';
 import { isLogInBackground } from './logs/warnings-view.ts';
 import { buildLogPaneLayout, getLogWindowSize } from './logs/window.ts';
-import { getExplanationNeeds } from './overview/explanation-lines.ts';
 import { createProblemFollower } from './overview/follow-problems.ts';
-import { selectMutedProblems } from './overview/muted-row.ts';
 import { getSoleControlPlaneNotice, listPlannedOutages, selectRunOutage } from './overview/planned-outage.ts';
 import { selectExplanation } from './overview/select-explanation.ts';
 import { isErrorNotice, listPendingBootNotices, noticeLines, pickTableNote } from './overview/table-note.ts';
@@ -196,11 +192,9 @@ function createLayoutReader({
       nodes: countDesiredTableRows(state, { filter, sort }, filterField !== null),
       tableShare,
       pane,
-      ...getExplanationNeeds(explanation(), columns),
-      hasMuted: selectMutedProblems(state).length > 0,
+      hasFault: explanation() !== null,
       hasAnswerAbove: hasAnswerAbove(),
       isLogFull: log.isFull,
-      hasOnlyGauges: !hasGraphHistory(selectMeters(state)),
       isLogInBackground: isLogInBackground(view.getState()),
     };
     return { ...layoutScreen(needs), needs };
@@ -422,7 +416,8 @@ export function createScreen(options: ScreenOptions): Screen {
     pageControls: (page) => pageDefinitionsByName[page],
     showNote: (note) => view.setState({ note }),
     layout,
-    dialogOverflow: () => Math.max(0, countDialogLines(screen, size().columns) - getDialogTextHeight(layout().page)),
+    dialogOverflow: () =>
+      Math.max(0, countDialogLines(screen, layout().pageColumns) - getDialogTextHeight(layout().page)),
     syncLogs,
     ...pickTerminalActions(options),
   };

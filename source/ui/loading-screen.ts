@@ -8,6 +8,8 @@ import {
   type NodeColumn,
   rowMarkWidth,
 } from './format/columns.ts';
+import { edgeLine, frameColumns } from './text/edges.ts';
+import { lineToText, toLine } from './text/lines.ts';
 
 type EarlyVerdict = Readonly<Record<'health' | 'text' | 'services', string>>;
 
@@ -51,13 +53,14 @@ export function renderLoadingScreen(options: LoadingScreenOptions): string {
   const { context, nodes, remembered, states, columns, rows, colours } = options;
   const dim = (text: string): string => (colours ? `\u001b[2m${text}\u001b[22m` : text);
   const getName = (address: string): string => remembered[address]?.hostname ?? address;
-  const shape = { columns, nodes: nodes.length, name: maxWidth(nodes.map(getName)), address: maxWidth(nodes) };
+  const inner = columns - frameColumns;
+  const shape = { columns: inner, nodes: nodes.length, name: maxWidth(nodes.map(getName)), address: maxWidth(nodes) };
   const placed = layoutNodeColumns({ ...shape, urgent: [] }).filter(({ name }) => name !== 'config');
   const left = placed.slice(
     0,
     placed.findIndex(({ name }) => name === 'health'),
   );
-  const lines = nodes.slice(0, Math.max(0, rows - 3)).map((address) => {
+  const lines = nodes.slice(0, Math.max(0, rows - 4)).map((address) => {
     const role = remembered[address]?.role ?? '–';
     const texts: Partial<Record<ColumnName, string>> = {
       name: getName(address),
@@ -65,19 +68,24 @@ export function renderLoadingScreen(options: LoadingScreenOptions): string {
       role: role === 'controlplane' ? 'control plane' : role,
     };
     const cells = left.map(({ name, width }) => fitToWidth(texts[name] ?? '', width) + columnSeparatorText);
-    const before = truncate(' '.repeat(rowMarkWidth) + cells.join(''), columns);
+    const before = truncate(' '.repeat(rowMarkWidth) + cells.join(''), inner);
     const verdict = options.verdicts?.get(address);
     const state = verdict ? formatVerdict(verdict, placed.slice(left.length)) : formatNodeState(states.get(address));
-    const shown = truncate(state.text, columns - displayWidth(before));
-    return dim(before) + (colours && state.colour !== '' ? `${state.colour}${shown}\u001b[39m` : dim(shown));
+    const shown = truncate(state.text, inner - displayWidth(before));
+    const padded = fitToWidth(shown, inner - displayWidth(before));
+    return (
+      dim(`│${before}`) +
+      (colours && state.colour !== '' ? `${state.colour}${padded}\u001b[39m` : dim(padded)) +
+      dim('│')
+    );
   });
   const activity = states.size === 0 ? 'connecting' : 'loading';
-  const counts = `OK:  ${`nodes ?/${nodes.length}`.padEnd(11)}  apps ?      etcd ?`;
+  const counts = `${`nodes ?/${nodes.length}`.padEnd(11)}  apps ?      etcd ?`;
   const gap = columns - 4 - displayWidth(context + counts);
   const top = [
     truncate(` ${context}${gap < 2 ? '' : ' '.repeat(gap) + counts}`, columns),
-    truncate(` ○ ${activity}`, columns),
-    dim(truncate(columnHeadingsLine(placed), columns)),
+    dim(lineToText(edgeLine('top', toLine(`○ ${activity}`), columns, 'frame'))),
+    dim(`│${fitToWidth(columnHeadingsLine(placed), inner)}│`),
   ];
-  return [...top, ...lines].slice(0, rows).join('\n');
+  return [...top, ...lines, dim(lineToText(edgeLine('bottom', [], columns, 'frame')))].slice(0, rows).join('\n');
 }

@@ -2,6 +2,7 @@ import { setImmediate as nextTurn, setTimeout as wait } from 'node:timers/promis
 import { Box } from 'ink';
 import { render } from 'ink-testing-library';
 import type { ReactElement } from 'react';
+import { withoutFrames } from './without-frames.ts';
 
 /** A spinner turns with the clock: how far it was says nothing. */
 const stilled = (frame: string): string => frame.replace(/[⠙⠹⠸⠼⠴⠦⠧⠇⠏]/g, '⠋');
@@ -14,6 +15,8 @@ export interface FrameOptions {
 export interface Frame {
   /** The last frame that was painted; after `unmount`, still the last one before it. */
   lastFrame(): string;
+  /** The same with the frames of its panes, which `lastFrame` leaves out. */
+  picture(): string;
   /** Types: the bytes as a terminal sends them, all at once. Ends when the frame has settled. */
   press(keys: string): Promise<void>;
   /** Pastes in brackets. Ends when the frame has settled. */
@@ -62,7 +65,8 @@ export async function renderFrame(element: ReactElement, options: FrameOptions):
   };
 
   const frame: Frame = {
-    lastFrame: () => stilled(last ?? stdout.lastFrame() ?? ''),
+    picture: () => stilled(last ?? stdout.lastFrame() ?? ''),
+    lastFrame: () => withoutFrames(frame.picture().split('\n')).join('\n'),
     press: send,
     paste: (text) => send(`\x1b[200~${text}\x1b[201~`),
     rerender: async (next) => {
@@ -81,7 +85,7 @@ export async function renderFrame(element: ReactElement, options: FrameOptions):
       waitForFrame(stdout, () => frame.lastFrame(), expected, timeoutMs),
     unmount: () => {
       // Ink ends with an empty line.
-      last = frame.lastFrame();
+      last = frame.picture();
       instance.unmount();
       mounted.delete(frame);
     },

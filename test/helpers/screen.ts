@@ -1,4 +1,5 @@
 import headless from '@xterm/headless';
+import { withoutFrames } from './without-frames.ts';
 
 export interface Cell {
   readonly text: string;
@@ -65,7 +66,12 @@ export class Screen {
     this.#xterm.onData(listener);
   }
 
+  /** What the rows say, without the frames of the panes. */
   rows(): string[] {
+    return withoutFrames(this.picture());
+  }
+
+  picture(): string[] {
     return this.#rowsFrom(this.#xterm.buffer.active.baseY);
   }
 

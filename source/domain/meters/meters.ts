@@ -96,13 +96,17 @@ export function buildLoadGraph(
   return { values, minutes: scale * columns };
 }
 
-/** Until then, a gauge says more than a graph. */
+/** A shorter time has too few samples for a graph. */
 const minGraphSeconds = 20;
-export const minGraphColumns = 8;
 
-export const hasGraphHistory = ({ watched, byAddress }: ClusterMeters): boolean =>
-  watched.subarray(-60).filter((value) => value !== unmeasuredMark).length >= minGraphColumns ||
-  Object.values(byAddress).some(({ recent }) => (recent?.seconds ?? 0) >= minGraphSeconds);
+/** A shorter history than the graph has room for fills it all the same. */
+function stretchOverStart(values: LoadGraph['values'], seconds: number) {
+  const known = values.slice(Math.max(0, values.findIndex((value) => value !== null)));
+  return {
+    values: values.map((_, column) => known[Math.floor((column * known.length) / values.length)] ?? null),
+    seconds: (seconds * known.length) / values.length,
+  };
+}
 
 /** Uses the per-minute values once they fill half of the graph, and the per-second values until then. */
 export function buildLargeLoadGraph(
@@ -115,7 +119,7 @@ export function buildLargeLoadGraph(
   const { recent } = getNodeMeters(meters, address);
   const isFilled = 2 * values.filter((value) => value !== null).length >= columns;
   return isFilled || recent === null || recent.seconds < minGraphSeconds
-    ? { values, seconds: 60 * minutes }
+    ? stretchOverStart(values, 60 * minutes)
     : buildRecentGraph(recent, name, columns);
 }
 

@@ -183,7 +183,7 @@ function commandSectionLines(screen: Screen, columns: number): readonly Line[] {
   // Row 2 asks about the current step, which need not be the selected one.
   const state = getUnfinishedAction(screen);
   const isAnother = state && getCurrentActionStep(state)?.step !== step;
-  return [blankLine, sectionLine(isAnother ? `command for ${step.name}` : 'command', hint, columns), ...lines];
+  return [blankLine, sectionLine(isAnother ? `command for ${step.name}` : 'command', hint), ...lines];
 }
 
 /** An open field stands under these lines. */

@@ -117,7 +117,7 @@ function renewalPromptLines(screen: Screen, columns: number): readonly Line[] {
   ];
   return [
     ...factLines([toWholeFact('effect', 'plain', effects)], columns),
-    ...(commands.length === 0 ? [] : [blankLine, sectionLine('command', '', columns), ...commands]),
+    ...(commands.length === 0 ? [] : [blankLine, sectionLine('command'), ...commands]),
     ...(blocker === null ? [] : [blankLine, ...wrapHanging(` ${statusGlyphs.blocked} `, blocker, columns, 'blocked')]),
   ];
 }

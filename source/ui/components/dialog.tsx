@@ -1,8 +1,9 @@
-import { Box } from 'ink';
 import type { ReactElement } from 'react';
-import { getDialogTextHeight } from '../format/layout.ts';
-import { TitleRule } from './lines.tsx';
+import { formatRange, getDialogTextHeight } from '../format/layout.ts';
+import { sectionLine } from '../text/frame-lines.ts';
+import { asideSpan } from '../text/lines.ts';
 import { findRowTarget, rowWheelSteps, scrollWheelSteps, useMouseArea } from './mouse-areas.tsx';
+import { PagePane } from './pane.tsx';
 
 export interface DialogProps {
   readonly title: string;
@@ -25,14 +26,10 @@ export function Dialog({ title, columns, rows, lines, top, cursor }: DialogProps
     targetAt: (line) => (cursor === undefined ? null : findRowTarget(visible, line - 1)),
     wheelSteps: cursor === undefined ? scrollWheelSteps : rowWheelSteps(visible),
   });
-  const rangeText = lines.length > capacity ? `${top + 1}–${end} of ${lines.length}` : '';
+  const foot = [asideSpan(formatRange(top, end, lines.length))];
   return (
-    <Box ref={area} flexDirection="column" height={rows} overflow="hidden">
-      <TitleRule title={title} columns={columns} />
-      <Box flexDirection="column" flexGrow={1} overflow="hidden">
-        {lines.slice(top, end)}
-      </Box>
-      <TitleRule title={rangeText} columns={columns} />
-    </Box>
+    <PagePane area={area} title={sectionLine(title)} foot={foot} columns={columns} rows={rows}>
+      {lines.slice(top, end)}
+    </PagePane>
   );
 }

@@ -1,9 +1,10 @@
 import chalk from 'chalk';
 import { Box, Text } from 'ink';
-import { memo, type ReactElement, type ReactNode } from 'react';
-import { displayWidth, truncate } from '../../text/width.ts';
+import { createContext, memo, type ReactElement, type ReactNode, useContext } from 'react';
 import { selectedProblemColours, selectedRowColour, stylesByTone } from '../core/theme.ts';
+import { edgeLine } from '../text/edges.ts';
 import type { Line, Span, Tone } from '../text/lines.ts';
+import { span } from '../text/lines.ts';
 
 interface RowProps {
   readonly isSelected: boolean;
@@ -12,46 +13,30 @@ interface RowProps {
   readonly children: ReactNode;
 }
 
-/** Draws a full-width background behind the selected row, which can have several lines. */
-export function SelectionBar({ isSelected, tone = 'plain', children }: RowProps): ReactNode {
-  if (!isSelected) return children;
-  return (
-    <Box flexDirection="column" backgroundColor={selectedProblemColours[tone] ?? selectedRowColour}>
+/** The selected row of every list has a background over its full width. */
+export function ListRow({ isSelected, tone = 'plain', children }: RowProps): ReactElement {
+  const text = (
+    <Text wrap="truncate" bold={isSelected}>
       {children}
-    </Box>
-  );
-}
-
-export function ListRow({ isSelected, tone, children }: RowProps): ReactElement {
-  return (
-    <SelectionBar isSelected={isSelected} tone={tone}>
-      <Text wrap="truncate" bold={isSelected}>
-        {children}
-      </Text>
-    </SelectionBar>
-  );
-}
-
-interface TitleRuleProps {
-  readonly title: string;
-  readonly columns: number;
-  readonly focused?: boolean;
-  /** The column where the divider of the two panes above meets this rule. */
-  readonly joint?: number | undefined;
-}
-
-export function TitleRule({ title, columns, focused = false, joint }: TitleRuleProps): ReactElement {
-  const marked = focused ? `▸ ${title}` : title;
-  const text = title === '' ? '' : ` ${truncate(marked, Math.max(0, columns - 4))} `;
-  const rest = Math.max(0, columns - 1 - displayWidth(text));
-  const at = joint === undefined ? -1 : joint - (columns - rest);
-  const line = at < 0 || at >= rest ? '─'.repeat(rest) : `${'─'.repeat(at)}┴${'─'.repeat(rest - at - 1)}`;
-  return (
-    <Text wrap="truncate">
-      <Text dimColor>─</Text>
-      <Text {...stylesByTone[focused ? 'accent' : 'plain']}>{text}</Text>
-      <Text dimColor>{line}</Text>
     </Text>
+  );
+  return isSelected ? <Box backgroundColor={selectedProblemColours[tone] ?? selectedRowColour}>{text}</Box> : text;
+}
+
+/** The frame around the lines, which a section divides. */
+export const FrameContext = createContext<{ readonly columns: number; readonly tone: Tone }>({
+  columns: 0,
+  tone: 'frame',
+});
+
+function SectionDivider({ line }: { readonly line: Line }): ReactElement {
+  const { columns, tone } = useContext(FrameContext);
+  return (
+    <Box marginX={-1} width={columns} flexShrink={0}>
+      <Text wrap="truncate">
+        <Spans line={edgeLine('divider', line, columns, tone)} />
+      </Text>
+    </Box>
   );
 }
 
@@ -80,6 +65,7 @@ const isSameLine = (a: LineTextProps, b: LineTextProps): boolean =>
 
 /** Pages build their lines anew for each frame, but few of them change. */
 export const LineText = memo(function LineText({ line, isSelected = false }: LineTextProps): ReactElement {
+  if (line[0]?.role === 'section') return <SectionDivider line={line} />;
   return (
     <ListRow isSelected={isSelected} tone={findWorstTone(line)}>
       {line.length === 0 ? ' ' : null}
@@ -88,19 +74,9 @@ export const LineText = memo(function LineText({ line, isSelected = false }: Lin
   );
 }, isSameLine);
 
-/** Renders the lines of a pane with one column of padding on each side. */
-export function PaneLines({
-  lines,
-  columns,
-}: {
-  readonly lines: readonly Line[];
-  readonly columns: number;
-}): ReactElement {
-  return (
-    <Box flexDirection="column" width={columns} paddingX={1}>
-      <LineList lines={lines} />
-    </Box>
-  );
+/** Renders lines that have no margins of their own. */
+export function PaneLines({ lines }: { readonly lines: readonly Line[] }): ReactElement {
+  return <LineList lines={lines.map((line) => (line[0]?.role === 'section' ? line : [span(' '), ...line]))} />;
 }
 
 export function LineList({ lines }: { readonly lines: readonly Line[] }): ReactElement {
@@ -112,11 +88,4 @@ export function LineList({ lines }: { readonly lines: readonly Line[] }): ReactE
       ))}
     </>
   );
-}
-
-export interface PaneProps {
-  readonly columns: number;
-  /** The height in lines, including the title. */
-  readonly rows: number;
-  readonly focused: boolean;
 }

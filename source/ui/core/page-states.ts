@@ -132,6 +132,8 @@ export interface RunPageState extends PromptHoldState {
   readonly log: RunLogName | null;
   /** True once the user has dismissed the "While you were away" list. */
   readonly isNewsRead: boolean;
+  /** The question shows its commands in full. */
+  readonly isCommandWhole?: boolean;
 }
 
 export const initialRunPageState: RunPageState = {

@@ -22,9 +22,6 @@ export const selectedProblemColours: Readonly<Partial<Record<Tone, string>>> = {
   blocked: 'red',
 };
 
-/** This background marks the part of a selected row that must keep its colours. Themes that invert the row drop it. */
-export const selectedTintColour = 'magenta';
-
 /** A null colour means the terminal's default. */
 export const levelColours: Readonly<Record<LogLevel, 'gray' | 'yellow' | 'red' | null>> = {
   0: null,
@@ -52,6 +49,10 @@ export const stylesByTone: Readonly<Record<Tone, TextStyle>> = {
   passed: { color: 'green' },
   warning: { color: 'yellow' },
   blocked: { color: 'red' },
-  cpu: { color: 'blue' },
-  memory: { color: 'magenta' },
+  focus: { color: accentColour },
+  frame: { color: 'white' },
+  low: { color: 'blue' },
+  medium: { color: 'green' },
+  high: { color: 'yellow' },
+  full: { color: 'red' },
 };

@@ -24,7 +24,7 @@ export function withDeployStatus({ busy, lastFailure }: DeployState, page: TaskP
     ...page,
     answer: { mood: 'failure', text: 'The last step failed.' },
     title: 'what happened',
-    details: [...factLines(facts, columns), sectionLine(page.title, '', columns), ...page.details],
+    details: [...factLines(facts, columns), sectionLine(page.title), ...page.details],
   };
 }
 

@@ -1,4 +1,4 @@
-import { displayWidth, fitToWidth } from '../../text/width.ts';
+import { displayWidth, truncate } from '../../text/width.ts';
 
 /** The columns are listed in display order. */
 const columnTitles = {
@@ -42,12 +42,16 @@ export const preferredNameWidth = 24;
 const meterColumns: readonly ColumnName[] = ['cpu', 'memory', 'disk'];
 const numericColumns: readonly ColumnName[] = [...meterColumns, 'services', 'temperature', 'uptime'];
 
-/** The heading of a graph or bar is aligned with its percentage. */
+/** The heading of a graph or meter is aligned with its percentage. One that is wider than its cells starts earlier. */
 export function columnHeadingsLine(placed: readonly NodeColumn[]): string {
-  const cells = placed.map(({ name, title, width, align }) =>
-    meterColumns.includes(name) ? title.padStart(percentWidth).padEnd(width) : fitToWidth(title, width, align),
-  );
-  return `${' '.repeat(rowMarkWidth)}${cells.join(columnSeparatorText)}`.trimEnd();
+  let start = rowMarkWidth;
+  let text = '';
+  for (const { name, title, width, align } of placed) {
+    const end = start + (meterColumns.includes(name) ? Math.max(percentWidth, title.length) : width);
+    text = align === 'right' ? text.padEnd(end - title.length) + title : text.padEnd(start) + truncate(title, width);
+    start += width + columnSeparatorText.length;
+  }
+  return text;
 }
 
 function toOrderedColumns<Name extends ColumnName>(widths: Partial<Record<Name, number>>): NodeColumn<Name>[] {
@@ -84,29 +88,31 @@ export interface TableLayoutInput {
   readonly urgent: readonly ColumnName[];
 }
 
-/** With more nodes than this, the graphs would only be noise. */
-const maxNodesWithGraphs = 24;
 /** Each temperature needs a separate call, so larger clusters show it only on the card. */
 const maxNodesWithTemperature = 6;
-/** This fits an IPv4 address, which is shown while a node's name is still unknown. */
-const maxAddressAsNameWidth = 15;
 
 const maxPoolWidth = 14;
+const maxMeterWidth = 10;
 
 type ColumnWidths = Partial<Record<ColumnName, number>>;
 
 /** Lists the columns to add or widen as more space becomes available, in order of priority. */
 function listGrowthSteps({ nodes, name, address, pool = 0 }: TableLayoutInput): readonly ColumnWidths[] {
-  const graphs = (cells: number): ColumnWidths[] =>
-    nodes > maxNodesWithGraphs ? [] : [{ cpu: cells + 1 + percentWidth, memory: cells + 1 + percentWidth }];
+  const graphs = (cells: number): ColumnWidths => ({
+    cpu: percentWidth + 1 + cells,
+    memory: percentWidth + 1 + Math.min(maxMeterWidth, cells - 1),
+  });
   return [
     { talos: 8 },
     ...(pool > 0 ? [{ pool: Math.min(maxPoolWidth, Math.max(columnTitles.pool.length, pool)) }] : []),
-    { services: 8 },
+    { services: 5 },
     { cpu: percentWidth, memory: percentWidth },
-    { etcd: 8 },
+    graphs(6),
+    { etcd: 7 },
+    { health: 18 },
+    { services: 8, etcd: 8 },
     { disk: percentWidth },
-    ...graphs(8),
+    graphs(9),
     ...(nodes > maxNodesWithTemperature ? [] : [{ temperature: 5 }]),
     { uptime: 7 },
     { address: Math.max(columnTitles.address.length, address) },
@@ -115,12 +121,11 @@ function listGrowthSteps({ nodes, name, address, pool = 0 }: TableLayoutInput): 
     { kubernetes: 15 },
     { config: 13 },
     { disk: 6 + 1 + percentWidth },
-    ...graphs(14),
+    graphs(14),
     { health: 25 },
     { kubernetesVersion: 10 },
     { image: 8 },
     { stage: 13 },
-    ...graphs(24),
   ];
 }
 
@@ -135,20 +140,20 @@ function applyGrowthStep(widths: ColumnWidths, step: ColumnWidths): ColumnWidths
 /** A graph grows up to this width into space that no other column needs. */
 const maxGraphWidth = 40;
 
-/** Divides the free space between the two graphs, if they are shown. */
+/** Gives the free space to the graph, if it is shown. */
 function withWiderGraphs(widths: ColumnWidths, available: number): ColumnWidths {
   const { cpu = 0 } = widths;
   if (cpu <= percentWidth) return widths;
-  const width = Math.min(maxGraphWidth + 1 + percentWidth, cpu + Math.floor((available - getTotalWidth(widths)) / 2));
-  return applyGrowthStep(widths, { cpu: width, memory: width });
+  const width = Math.min(maxGraphWidth + 1 + percentWidth, cpu + available - getTotalWidth(widths));
+  return applyGrowthStep(widths, { cpu: width });
 }
 
 /** Returns the columns that fit, with their widths. Name and health are always included. */
 export function layoutNodeColumns(shape: TableLayoutInput): readonly NodeColumn[] {
   const available = shape.columns - rowMarkWidth - 1;
-  const desired = Math.max(columnTitles.name.length, shape.name, Math.min(maxAddressAsNameWidth, shape.address));
+  const desired = Math.max(columnTitles.name.length, shape.name);
   const name = Math.max(1, Math.min(desired, preferredNameWidth, Math.floor(available * 0.6)));
-  let widths: ColumnWidths = { name, health: Math.max(1, Math.min(18, available - name - columnSeparatorText.length)) };
+  let widths: ColumnWidths = { name, health: Math.max(1, Math.min(16, available - name - columnSeparatorText.length)) };
   const steps = listGrowthSteps(shape);
   const urgent = shape.urgent.flatMap((one) => steps.find((step) => one in step) ?? []);
   for (const step of urgent)

@@ -1,46 +1,48 @@
-import { renderGraphColumn } from '../../text/blocks.ts';
+import { drawGraph, valuesPerCell } from '../../text/graph.ts';
+import type { LoadTone, Tone } from '../../views/tone.ts';
+import type { Line } from '../text/lines.ts';
+import { joinSameTones, span, toLine } from '../text/lines.ts';
 
 /** The newest value comes last, and null is a gap. */
-type PercentSeries = readonly (number | null)[];
+type LoadValues = readonly (number | null)[];
 
-interface GraphOptions {
-  /** The percentage that fills the full height. It defaults to 100. */
-  readonly top?: number;
-  /** The terminal type. It defaults to TERM. */
-  readonly term?: string;
+export function getLoadTone(percent: number): LoadTone {
+  if (percent >= 90) return 'full';
+  if (percent >= 75) return 'high';
+  return percent >= 20 ? 'medium' : 'low';
 }
 
-/** Returns the rows from top to bottom. */
-export function renderGraphRows(values: PercentSeries, height: number, options: GraphOptions = {}): readonly string[] {
-  const { top = 100, term } = options;
-  const columns = values.map((value) => renderGraphColumn(value === null ? null : value / top, height, term));
-  return Array.from({ length: height }, (_, row) => columns.map((cells) => cells[row]).join(''));
+/**
+ * Each row has the colour of the load at its height. A graph of one row has that of each cell's load.
+ * @param top - the percentage that fills the full height
+ */
+export function graphLines(values: LoadValues, height: number, top: number): readonly Line[] {
+  const rows = drawGraph(
+    values.map((value) => value && value / top),
+    height,
+  );
+  if (height > 1) return rows.map((text, row) => toLine(text, getLoadTone((top * (height - row - 0.5)) / height)));
+  const getCellLoad = (cell: number): number =>
+    Math.max(values[cell * valuesPerCell] ?? 0, values[cell * valuesPerCell + 1] ?? 0);
+  return rows.map((text) => joinSameTones([...text].map((glyph, cell) => span(glyph, getLoadTone(getCellLoad(cell))))));
 }
-
-export const renderSparkline = (values: PercentSeries, options?: GraphOptions): string =>
-  renderGraphRows(values, 1, options).join('');
 
 /** Returns a `top` that is low enough for an idle machine's graph not to be flat. */
-export function chooseGraphMaximum(values: PercentSeries): number {
+export function chooseGraphMaximum(values: LoadValues): number {
   const highest = Math.max(...values.map((value) => value ?? 0));
   return [25, 50].find((top) => highest <= top) ?? 100;
 }
 
-/** A curve that varies by fewer percentage points than this looks like a line at any height. */
-const minVisibleSpread = 5;
-
-export function isFlatSeries(values: PercentSeries): boolean {
-  const known = values.filter((value) => value !== null);
-  return Math.max(...known) - Math.min(...known) < minVisibleSpread;
-}
-
-/** Returns two parts that can be coloured separately. The bar is empty only at 0 % and full only from 95 %. */
-export function renderMeterBar(percent: number, width: number): { filled: string; rest: string } {
+/**
+ * A meter is empty only at 0 % and full only from 95 %.
+ * @param tone - replaces the colour of the load, as in a progress bar
+ */
+export function meterLine(percent: number, width: number, tone?: Tone): Line {
   const minCells = percent > 0 ? 1 : 0;
   const maxCells = percent >= 95 ? width : width - 1;
-  const cells = Math.max(0, Math.min(maxCells, Math.max(minCells, Math.round((percent * width) / 100))));
+  const count = Math.max(0, Math.min(maxCells, Math.max(minCells, Math.round((percent * width) / 100))));
   // Full blocks would merge with the rows above and below. The Linux console has both characters.
-  return { filled: '■'.repeat(cells), rest: '·'.repeat(width - cells) };
+  return [span('■'.repeat(count), tone ?? getLoadTone(percent)), span('·'.repeat(Math.max(0, width - count)), 'frame')];
 }
 
 const bitRateUnits = ['bit/s', 'kbit/s', 'Mbit/s', 'Gbit/s'];

@@ -42,7 +42,6 @@ const partKindsByPriority = [
   'certificate',
   'link lost',
   'role',
-  'ok',
   'talos',
   'kubernetes',
   'context',
@@ -179,7 +178,6 @@ function buildHeaderParts(state: ClusterState): readonly HeaderPart[] {
   return [
     ...shown,
     ...otherClusterParts(state),
-    ...optionalPart('ok', 'right', 'OK:'),
     countPart('nodes', countReadyNodes(state), 2),
     countPart('apps', countReadyApps(state), 2),
     countPart('etcd', countReadyVoters(state), 1),

@@ -21,8 +21,6 @@ interface TableContent {
   readonly shown: readonly NodeRecord[];
   readonly cells: readonly NodeCells[];
   readonly placed: readonly NodeColumn[];
-  /** The drift summary, shown if the DRIFT column does not fit. It is null if there is nothing to report. */
-  readonly configs: string | null;
 }
 
 interface TableCacheEntry extends NodeCellsContext {
@@ -123,16 +121,14 @@ export function buildTableContent(
   if (
     cachedTable &&
     isSameLayout &&
-    cachedTable.configs?.summary === configs?.summary &&
+    Boolean(cachedTable.configs?.texts) === Boolean(configs?.texts) &&
     hasSameItems(fullCells, cachedTable.whole)
   ) {
     cachedTable = { ...cachedTable, ...context };
     return cachedTable.content;
   }
   const placed = layoutTableColumns(state, columns, sort, Boolean(configs?.texts));
-  const hasDriftColumn = placed.some(({ name }) => name === 'config');
-  const summary = hasDriftColumn ? null : (configs?.summary ?? null);
-  const content = { shown, cells: withFittingNames(fullCells, placed), placed, configs: summary };
+  const content = { shown, cells: withFittingNames(fullCells, placed), placed };
   cachedTable = { ...context, content, columns, sort, whole: fullCells };
   return content;
 }

@@ -2,6 +2,7 @@ import { formatKey } from '../../domain/base/custom-keys.ts';
 import { fitToWidth, splitGraphemes, wrapWords } from '../../text/width.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
+import { sectionLine } from '../text/frame-lines.ts';
 import { blankLine, type Line, span, toLine } from '../text/lines.ts';
 import { getKeyGroups, type KeyGroup, keyGroupByFocus, keyGroups } from './key-groups.ts';
 import { sortByUsage } from './key-order.ts';
@@ -84,6 +85,6 @@ export function allKeysHelpLines(screen: Screen, columns: number): readonly Line
     return [toLine(` No key matches “${search}”. Esc clears the search.`)];
   return [
     ...currentLines,
-    ...(otherLines.length === 0 ? [] : [toLine(' ── on other pages ──', 'dim'), blankLine, ...otherLines]),
+    ...(otherLines.length === 0 ? [] : [sectionLine('on other pages'), blankLine, ...otherLines]),
   ];
 }

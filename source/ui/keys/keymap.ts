@@ -13,6 +13,7 @@ import { pageNames, tabPages, toolPageNames } from '../core/page-names.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { findServicesBlocker } from '../core/services.ts';
 import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
+import { minWideColumns } from '../format/layout.ts';
 import { cycleSortColumn, reverseSort } from '../format/node-rows.ts';
 import { isTextKey, type KeyName } from '../input/keys.ts';
 import { createTextField } from '../input/text-field.ts';
@@ -312,7 +313,8 @@ const coreBindings: readonly KeyBinding[] = [
     focus: nonTypingFocuses.filter((focus) => !['palette', 'faults', 'rehearsal', 'node-files'].includes(focus)),
     footer: null,
     // In a narrow footer, this key would displace Enter.
-    footerNow: (screen) => (getFocus(screen.view.getState()) === 'table' && screen.layout().side > 0 ? 'find' : null),
+    footerNow: (screen) =>
+      getFocus(screen.view.getState()) === 'table' && screen.layout().needs.columns >= minWideColumns ? 'find' : null,
     description: 'find any action or page',
     run: openPalette,
   },

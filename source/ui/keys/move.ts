@@ -88,13 +88,13 @@ export function moveFocusedCursor(screen: Screen, steps: number): void {
 }
 
 /** A page step is the pane's height minus this many lines, for headings, titles, rules and one line of overlap. */
-const fixedLinesByPane: Readonly<Record<Pane, number>> = { table: 3, services: 2, log: 2 };
+const fixedLinesByPane: Readonly<Record<Pane, number>> = { table: 3, services: 3, log: 3 };
 
 export function getPageStepSize(screen: Screen): number {
   const focus = getFocus(screen.view.getState());
   const { page, table, card, log: logRows } = screen.layout();
   const isPage = focus !== 'table' && focus !== 'services' && focus !== 'log' && focus !== 'logs';
-  if (isPage) return screen.view.getState().dialog === 'none' ? getTopPageScrollStep(screen) : Math.max(1, page - 3);
+  if (isPage) return screen.view.getState().dialog === 'none' ? getTopPageScrollStep(screen) : Math.max(1, page - 2);
   const { log } = screen.view.getState();
   // With wrapping, a step counts the visible log lines rather than the screen rows, so that no line is skipped.
   if ((focus === 'log' || focus === 'logs') && log.wrap) {

@@ -33,6 +33,7 @@ import {
   startUncordonAction,
   submitRunChoice,
   toggleRunPause,
+  updateRunPageView,
 } from '../run/commands.ts';
 import { findPodWithCrashLog } from '../run/crash-log.ts';
 import { buildScreenRunPage } from '../run/overview.ts';
@@ -89,6 +90,13 @@ const runPageBindings = bindKeys('run', [
 ]);
 
 const runDetailBindings = bindKeys('run', [
+  {
+    keys: ['tab'],
+    description: 'show the question’s command in full, or in short',
+    unavailable: (screen) =>
+      getRunProgress(screen.upgrade.run.getState())?.state.pendingConfirmation ? null : 'no question is open',
+    run: (screen) => updateRunPageView(screen, { isCommandWhole: !screen.view.getState().upgrade.run.isCommandWhole }),
+  },
   {
     name: 'run-log',
     keys: ['l'],

@@ -296,6 +296,7 @@ const navigationBindings = bindKeys(wizardStepPageNames, [
   },
   {
     keys: ['tab', 'right'],
+    focus: ['target', 'plan', 'preflight', 'commands'],
     description: 'go to the next page',
     unavailable: (screen) => findPageTurnBlocker(screen, 1),
     run: (screen) => goToAdjacentPage(screen, 1),

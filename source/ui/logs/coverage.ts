@@ -8,6 +8,7 @@ import { formatLogDateTime, formatShortLogTime } from '../../domain/logs/times.t
 import type { LogState } from '../../state/logs/log-tail.ts';
 import { truncate, wrapWords } from '../../text/width.ts';
 import type { LogView } from '../core/log-view.ts';
+import { frameColumns } from '../text/edges.ts';
 import { getFollowedLogLabels } from './source-names.ts';
 
 /** Returns a text such as "2026-11-23 04:20:31". */
@@ -49,7 +50,7 @@ export function listCoverageRows(
     formatShortLogTime(at, 'local', Date.now()),
   ).join('; ');
   if (text === '') return [];
-  const width = pane.columns - 4;
+  const width = pane.columns - frameColumns - 4;
   const rows = wrapWords(`${text}.`, width);
   const last = Math.min(rows.length, Math.ceil(pane.rows / 5)) - 1;
   return [...rows.slice(0, last), truncate(rows.slice(last).join(' '), width)];

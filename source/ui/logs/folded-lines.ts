@@ -3,33 +3,37 @@ import { findLastMark } from '../../domain/logs/ring.ts';
 import { formatShortLogTime } from '../../domain/logs/times.ts';
 import { type Line, span, toLine } from '../text/lines.ts';
 import { describeLogMark, type LogLayout } from './format.ts';
-import { patternMessageLines } from './pattern-rows.ts';
+import { isHarmlessPattern, patternMessageLines } from './pattern-rows.ts';
 
 export const formatRepeats = (count: number): string => (count > 1 ? `${count}×` : '');
 
 const maxRowsPerMessage = 3;
 
+const listUnusualPatterns = ({ patterns }: PatternTable, newSince = -Infinity): readonly LogPattern[] =>
+  [...patterns.values()].filter((pattern) => pattern.firstAt >= newSince && !isHarmlessPattern(pattern));
+
+export const countUnusualLines = (table: PatternTable, newSince?: number): number =>
+  listUnusualPatterns(table, newSince).reduce((sum, { count }) => sum + count, 0);
+
 /**
- * Shows each recent message once, with its last time and count, and each log's last interruption. The latest comes
+ * Shows each unusual message once, with its last time and count, and each log's last interruption. The latest comes
  * last. Messages wrap into the spare rows.
  * @param newSince - leaves out the messages that were first written before then
  */
 export function foldedLogLines(
-  { patterns, startByRing }: PatternTable,
+  table: PatternTable,
   { rows, columns, view, clock }: LogLayout,
   nodeNames: (address: string) => string,
-  newSince = -Infinity,
+  newSince?: number,
 ): readonly Line[] {
-  const interruptions = [...startByRing.keys()].flatMap((ring) => {
+  const interruptions = [...table.startByRing.keys()].flatMap((ring) => {
     const line = findLastMark(ring) ?? -1;
     const mark = ring.mark(line);
     if (!mark) return [];
     const notice = `── ${describeLogMark(mark, nodeNames(ring.source.address))} ──`;
     return { lastAt: ring.time(line), count: 1, notice };
   });
-  const messages = [...patterns.values()].filter(
-    ({ id, firstAt }) => firstAt >= newSince && !view.hiddenPatterns.includes(id),
-  );
+  const messages = listUnusualPatterns(table, newSince).filter(({ id }) => !view.hiddenPatterns.includes(id));
   const shown = [...messages, ...interruptions].sort((a, b) => a.lastAt - b.lastAt).slice(-rows);
   const countWidth = Math.max(4, ...shown.map(({ count }) => formatRepeats(count).length));
 

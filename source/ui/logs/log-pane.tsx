@@ -13,18 +13,20 @@ import { selectConnectionFailure, selectLinkLoss } from '../../state/link-loss.t
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { FollowedLog } from '../../state/logs/track.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
-import { truncate } from '../../text/width.ts';
-import { AnswerRow } from '../components/frame.tsx';
-import { PaneLines, type PaneProps, TitleRule } from '../components/lines.tsx';
+import { LineText, PaneLines } from '../components/lines.tsx';
 import { scrollWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
+import type { PaneSize } from '../components/pane.tsx';
+import { FramedPane } from '../components/pane.tsx';
 import { isSameLinePosition, type LogReader, type LogView, type VisibleLogPage } from '../core/log-view.ts';
 import { useCluster, useLogReader, useLogState, useSelectedNode, useView } from '../core/stores.tsx';
-import { type Line, toLine, wrapHanging } from '../text/lines.ts';
+import { edgeColumns, frameColumns } from '../text/edges.ts';
+import { oneAnswerLine, paneTitleLine } from '../text/frame-lines.ts';
+import { asideSpan, type Line, span, toLine, wrapHanging } from '../text/lines.ts';
 import { buildLogAnswer } from './answer.ts';
 import { goToLogLine } from './commands.ts';
 import { findEndBefore, findFilterStart, formatLocalDateTime, listCoverageRows } from './coverage.ts';
-import { type DecidingEntries, decidingLogLines, findDecidingEntries } from './deciding-lines.ts';
-import { foldedLogLines } from './folded-lines.ts';
+import { countDecidingRows, type DecidingEntries, decidingLogLines, findDecidingEntries } from './deciding-lines.ts';
+import { countUnusualLines, foldedLogLines } from './folded-lines.ts';
 import type { LogLayout } from './format.ts';
 import { createLineRenderer, LogRow } from './log-row.tsx';
 import { getSelectionBounds, isInSelection } from './range.ts';
@@ -37,7 +39,7 @@ import {
   explainMissingLog,
   formatLogTitle,
 } from './title.ts';
-import { formatBackgroundLabel, isLogUntouched, isServiceBrokenOnNode } from './warnings-view.ts';
+import { describeHiddenLines, formatBackgroundLabel, isLogUntouched, isServiceBrokenOnNode } from './warnings-view.ts';
 import { buildLogPaneLayout, getLogWindowSize } from './window.ts';
 
 interface VisibleLogLinesProps {
@@ -89,29 +91,25 @@ function VisibleLogLines({ page, format, view, focused }: VisibleLogLinesProps):
 }
 
 /** Shows folded lines or a notice. The wheel scrolls the log behind them, which unfolds it. */
-function PlainLogLines({
-  lines,
-  columns,
-  rows,
-}: Omit<PaneProps, 'focused'> & { readonly lines: readonly Line[] }): ReactElement {
+function PlainLogLines({ lines, rows }: { readonly lines: readonly Line[]; readonly rows: number }): ReactElement {
   const area = useMouseArea({
     pane: 'log',
     targetAt: () => null,
     wheelSteps: (direction) => scrollWheelSteps(direction) + (direction === 1 ? 0 : 1 - rows),
   });
   return (
-    <Box ref={area} flexGrow={1} overflow="hidden">
-      <PaneLines lines={lines} columns={columns} />
+    <Box ref={area} flexDirection="column" flexGrow={1} overflow="hidden">
+      <PaneLines lines={lines} />
     </Box>
   );
 }
 
 /** A separate component, so that a log with lines does not re-render when its node changes. */
-function NoLogPlaceholder({ columns, rows }: Omit<PaneProps, 'focused'>): ReactElement {
+function NoLogPlaceholder({ columns, rows }: PaneSize): ReactElement {
   const node = useSelectedNode();
   const isCutOff = useCluster((state) => selectConnectionFailure(state) !== null);
   const lines = wrapHanging('', isCutOff ? 'No log can be read now.' : explainMissingLog(node), columns - 2, 'dim');
-  return <PaneLines lines={lines.slice(0, rows)} columns={columns} />;
+  return <PaneLines lines={lines.slice(0, rows)} />;
 }
 
 /** `warnings` is set if the pane shows only warnings. */
@@ -119,11 +117,11 @@ function explainEmptyPane(log: LogState, view: LogView, reader: LogReader, warni
   const passed = warnings ? null : reader.passed(view);
   const lineCount = warnings?.lineCount ?? passed?.count ?? reader.everything.count;
   if (lineCount > 0 && view.hiddenPatterns.length > 0) return explainHiddenLines();
-  if (warnings && lineCount > 0) return 'It has no new warnings or errors.';
+  if (warnings && lineCount > 0) return 'Nothing unusual.';
   if (warnings && warnings.progress < 1) return 'No warnings so far …';
   const end = log.earlier === 'loading' ? null : findEndBefore(reader.archive.rings, findFilterStart(view.filter));
   if (end !== null) return `No lines after ${formatLocalDateTime(end)}. Esc clears the filter.`;
-  if (warnings && reader.everything.count > 0) return 'The recent lines have no warnings or errors.';
+  if (warnings && reader.everything.count > 0) return 'Nothing unusual.';
   return explainEmptyLog(log, passed, reader.hidesRequests(view));
 }
 
@@ -139,7 +137,7 @@ function LogAnswer({
   const silence = useCluster((state) => describeSilentNodes(log.sources, state.nodes));
   const unseen = page.cursor || view.pause ? page.unseen : null;
   const answer = useCluster(selectLinkAnswer) ?? buildLogAnswer({ ...log, unseen, silence, hasSelection }, nodeNames);
-  return <AnswerRow answer={{ ...answer, text: truncate(answer.text, columns - 4) }} columns={columns} />;
+  return <LineText line={oneAnswerLine(answer, columns)} />;
 }
 
 function CoverageNotice({ rows }: { readonly rows: readonly string[] }): ReactElement | null {
@@ -161,12 +159,8 @@ const getStartOfNews = (explanation: LogPaneProps['explanation'], now: number): 
 
 const emptyPage: VisibleLogPage = { places: [], cursor: null, unseen: 0 };
 
-/** The pane needs this many rows to show its title, and its error line. */
-const minPaneRows = { withTitle: 2, withProblem: 3 };
-
-interface LogPaneProps extends PaneProps {
-  /** The column of the divider between the two panes above this one. */
-  readonly joint?: number | undefined;
+interface LogPaneProps extends PaneSize {
+  readonly focused: boolean;
   readonly explanation?: Pick<Explanation, 'log' | 'problem'> | null;
   /** Gets the message of the line that decides the problem, or null while the pane shows none. */
   readonly onDecidingLine?: (message: string | null) => void;
@@ -185,6 +179,16 @@ function useDecidingEntries(log: ExplanationLog | null | undefined, { sources }:
     () => (ring && explanationLog && end !== undefined ? findDecidingEntries(ring, explanationLog, clock) : null),
     [ring, end, explanationLog, clock],
   );
+}
+
+/** "What happened" leaves out the error that this pane shows in full. */
+function useErrorInSight(deciding: DecidingEntries | null, { columns, rows }: PaneSize, report: LogPaneProps['onDecidingLine']): void {
+  const quote = deciding?.entries[deciding.index]?.quote;
+  const message = quote && countDecidingRows(quote, columns - frameColumns) <= rows - 2 ? quote : null;
+  useLayoutEffect(() => {
+    report?.(message);
+    return () => report?.(null);
+  }, [report, message]);
 }
 
 /** The live view explains a failed connection and silent nodes above the pane. */
@@ -206,7 +210,6 @@ export const LogPane = memo(function LogPane({
   columns,
   rows,
   focused,
-  joint,
   explanation,
   onDecidingLine,
 }: LogPaneProps): ReactElement {
@@ -220,11 +223,7 @@ export const LogPane = memo(function LogPane({
     ),
   );
   const deciding = useDecidingEntries(explanation?.log, log);
-  const decidingMessage = deciding?.entries[deciding.index]?.quote ?? null;
-  useLayoutEffect(() => {
-    onDecidingLine?.(decidingMessage);
-    return () => onDecidingLine?.(null);
-  }, [onDecidingLine, decidingMessage]);
+  useErrorInSight(deciding, { columns, rows }, onDecidingLine);
   const isWarningsOnly = isUntouched && !isBroken && !deciding && log.sources.length > 0;
   const view = useMemo(
     () => ({ ...chosen, isFull: chosen.isFull && focused, ...(isWarningsOnly && { level: warningLevel }) }),
@@ -243,31 +242,29 @@ export const LogPane = memo(function LogPane({
   const page = folded ? emptyPage : reader.page(view, getLogWindowSize(format));
   const filterLabel = formatBackgroundLabel(deciding !== null, isWarningsOnly, newSince !== undefined);
   const getPlainLines = () => (folded?.length ? folded : [toLine(explainEmptyPane(log, view, reader, table), 'dim')]);
+  const titleOptions = { nodeNames, columns: columns - edgeColumns - 2, silence, filterLabel };
+  const title = deciding?.title ?? formatLogTitle(log, view, reader, page, titleOptions);
+  const hiddenCount = warnings && table ? reader.everything.count - countUnusualLines(table, newSince) : 0;
+  const foot = [span(problem ? `✖ ${problem}` : '', 'warning'), asideSpan(filterLabel ? describeHiddenLines(hiddenCount) : '')];
   return (
-    <Box flexDirection="column" height={rows} overflow="hidden">
+    <>
       {view.isFull && <LogAnswer page={page} view={view} columns={columns} />}
-      {rows < minPaneRows.withTitle ? null : (
-        <TitleRule
-          title={
-            deciding?.title ??
-            formatLogTitle(log, view, reader, page, { nodeNames, columns: columns - 6, silence, filterLabel })
-          }
-          columns={columns}
-          focused={focused}
-          joint={joint}
-        />
-      )}
-      <CoverageNotice rows={listCoverageRows(log, view, { columns, rows }, nodeNames)} />
-      {log.sources.length === 0 && !view.picked ? (
-        <NoLogPlaceholder columns={columns} rows={Math.max(1, rows - 1)} />
-      ) : page.places.length === 0 ? (
-        <PlainLogLines lines={getPlainLines()} columns={columns} rows={format.rows} />
-      ) : (
-        <VisibleLogLines page={page} format={format} view={view} focused={focused} />
-      )}
-      {problem === null || rows < minPaneRows.withProblem ? null : (
-        <Text color="yellow" wrap="truncate">{` ✖ ${truncate(problem, columns - 4)}`}</Text>
-      )}
-    </Box>
+      <FramedPane
+        title={paneTitleLine(title, '', focused)}
+        foot={foot}
+        isFocused={focused}
+        columns={columns}
+        rows={rows - Number(view.isFull)}
+      >
+        <CoverageNotice rows={listCoverageRows(log, view, { columns, rows }, nodeNames)} />
+        {log.sources.length === 0 && !view.picked ? (
+          <NoLogPlaceholder columns={format.columns} rows={format.rows} />
+        ) : page.places.length === 0 ? (
+          <PlainLogLines lines={getPlainLines()} rows={format.rows} />
+        ) : (
+          <VisibleLogLines page={page} format={format} view={view} focused={focused} />
+        )}
+      </FramedPane>
+    </>
   );
 });

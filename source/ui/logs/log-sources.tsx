@@ -1,16 +1,18 @@
-import { Box, Text } from 'ink';
+import { Text } from 'ink';
 import { type ReactElement, useRef } from 'react';
 import { displayWidth, truncateMiddle } from '../../text/width.ts';
-import { LineText, TitleRule } from '../components/lines.tsx';
+import { LineText } from '../components/lines.tsx';
 import { ClickableRows } from '../components/mouse-areas.tsx';
+import { PagePane } from '../components/pane.tsx';
 import { TextField } from '../components/text-field.tsx';
 import type { LogPickerEntry } from '../core/log-view.ts';
 import type { PageProps, Screen } from '../core/screen.ts';
 import { getServiceCursorIndex } from '../core/services.ts';
 import { useCluster, useView } from '../core/stores.tsx';
 import { getSelectedService } from '../core/view-state.ts';
-import { getRowsAroundCursor } from '../format/layout.ts';
-import { type Line, span } from '../text/lines.ts';
+import { formatRange, getRowsAroundCursor } from '../format/layout.ts';
+import { sectionLine } from '../text/frame-lines.ts';
+import { asideSpan, type Line, span } from '../text/lines.ts';
 import { getChoiceCheckState, selectedServiceChoice } from './picker.ts';
 import { getPickedKey } from './targets.ts';
 
@@ -55,17 +57,6 @@ function nameSelectedService(screen: Screen): LogPickerEntry {
   return { ...selectedServiceChoice, place: address && service ? `${service.id} on ${screen.nodeName(address)}` : '' };
 }
 
-/** Decides what fits into this many rows. The field and one line of the list take priority. */
-function layoutPicker(rows: number): {
-  readonly hasTitle: boolean;
-  readonly hasPart: boolean;
-  readonly list: number;
-} {
-  const hasTitle = rows >= 5;
-  const hasPart = rows >= 4;
-  return { hasTitle, hasPart, list: Math.max(1, rows - 1 - Number(hasTitle) - Number(hasPart)) };
-}
-
 /** On this page the user types to search the logs, marks several with Space or Tab, and shows them with Enter. */
 export function LogPickerPage({ screen, columns, rows, colours }: LogPickerPageProps): ReactElement {
   const picker = useView((view) => view.picker);
@@ -74,18 +65,16 @@ export function LogPickerPage({ screen, columns, rows, colours }: LogPickerPageP
   const choices = screen.choices();
   const previousTop = useRef(0);
   const heights = choices.map(() => 1);
-  const { hasTitle, hasPart, list } = layoutPicker(rows);
-  const { top, end } = getRowsAroundCursor(heights, picker.cursor, previousTop.current, list);
+  const { top, end } = getRowsAroundCursor(heights, picker.cursor, previousTop.current, Math.max(1, rows - 2));
   previousTop.current = top;
   const chosen = new Set(picker.chosen.map(getPickedKey));
   const availableWidth = columns - ' ▸ [x] '.length - 1;
   const nameWidth = getNameWidth(choices, availableWidth);
   const count = chosen.size === 0 ? '' : ` · ${chosen.size} marked`;
   const isLoading = Object.values(picker.containers).some(({ state }) => state === 'reading');
-  const rangeText = end - top < choices.length ? `${top + 1}–${end} of ${choices.length}` : '';
+  const foot = [asideSpan(formatRange(top, end, choices.length))];
   return (
-    <Box flexDirection="column" height={rows} overflow="hidden">
-      {hasTitle ? <TitleRule title={`which logs?${count}`} columns={columns} /> : null}
+    <PagePane title={sectionLine(`which logs?${count}`)} foot={foot} columns={columns} rows={rows}>
       <TextField label=" find:" state={picker.query} columns={columns - 8} colours={colours} />
       <ClickableRows pane={null} visible={{ heights, top, end, cursor: picker.cursor }}>
         {choices.length === 0 ? (
@@ -112,7 +101,6 @@ export function LogPickerPage({ screen, columns, rows, colours }: LogPickerPageP
           );
         })}
       </ClickableRows>
-      {hasPart ? <TitleRule title={rangeText} columns={columns} /> : null}
-    </Box>
+    </PagePane>
   );
 }

@@ -8,8 +8,9 @@ import type { PatternOrder } from '../../domain/logs/pattern-order.ts';
 import { splitPatternParts } from '../../domain/logs/pattern-parts.ts';
 import { countOverTime, type LogPattern, type PatternTable } from '../../domain/logs/pattern-table.ts';
 import { formatShortLogTime, type LogTimeMode } from '../../domain/logs/times.ts';
+import { drawGraph, valuesPerCell } from '../../text/graph.ts';
 import { fitToWidth, maxWidth, truncate, truncateMiddle, wrapWords } from '../../text/width.ts';
-import { renderSparkline } from '../format/graph.ts';
+import { minWideColumns } from '../format/layout.ts';
 import { type Line, type Span, span, type Tone } from '../text/lines.ts';
 
 /** Returns the pattern's newest line, or '' if it has been dropped. */
@@ -79,20 +80,18 @@ interface PatternColumn {
   cell(pattern: LogPattern): Span;
 }
 
-const minWideColumns = 110;
 const maxNodeNameWidth = 16;
-const maxTrendHeight = 5 / 8;
+const maxTrendHeight = 3 / 4;
 
 function defineTrendColumn({ startByRing, patterns }: PatternTable, width: number): PatternColumn {
   const from = Math.min(...startByRing.values());
   const to = [...patterns.values()].reduce((max, { lastAt }) => Math.max(max, lastAt), from);
   const first = [...patterns.values()].reduce((min, { firstAt }) => Math.min(min, firstAt), from);
   const cell = (pattern: LogPattern): Span => {
-    const counts = countOverTime(pattern, first, to, width);
+    const counts = countOverTime(pattern, first, to, width * valuesPerCell);
     // A single line makes a low bar, and no bar touches the row above.
     const top = Math.max(4, ...counts) / maxTrendHeight;
-    const values = counts.map((count) => count || null);
-    return span(renderSparkline(values, { top }), 'cpu');
+    return span(drawGraph(counts.map((count) => (count === 0 ? null : count / top))).join(''), 'low');
   };
   return { title: 'TREND', width, cell };
 }

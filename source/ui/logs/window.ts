@@ -2,12 +2,11 @@ import type { LogArchive } from '../../domain/logs/archive.ts';
 import type { LinePosition, LogSequence } from '../../domain/logs/order.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import { isSameLinePosition, type LineHeightGetter, type LogView, type LogWindowSize } from '../core/log-view.ts';
-import { getLogTextHeight } from '../format/layout.ts';
+import { frameColumns } from '../text/edges.ts';
 import { listCoverageRows } from './coverage.ts';
 import { createLineHeightGetter } from './entry-rows.ts';
 import { computeLogLayout, type LogLayout } from './format.ts';
 import { getFollowedLogLabels } from './source-names.ts';
-import { describeLogErrors } from './title.ts';
 
 /** The window holds the visible lines. The last line may be cut off at the bottom. */
 interface LogWindow {
@@ -149,7 +148,7 @@ interface LogFormatContext {
   readonly clock: number;
 }
 
-/** The size of the pane includes its title, and the answer of the log page. */
+/** The size of the pane includes its frame, and the answer of the log page. */
 export function buildLogPaneLayout(
   log: LogState,
   view: LogView,
@@ -158,9 +157,9 @@ export function buildLogPaneLayout(
 ): LogLayout {
   const { sources } = log;
   const rowsAbove = Number(view.isFull) + listCoverageRows(log, view, pane, nodeNames).length;
-  const rows = getLogTextHeight(pane.rows - rowsAbove, describeLogErrors(sources, nodeNames) !== null);
+  const rows = Math.max(1, pane.rows - rowsAbove - 2);
   const names = getFollowedLogLabels(sources)(nodeNames);
-  return computeLogLayout(view, names, { columns: pane.columns, rows }, clock);
+  return computeLogLayout(view, names, { columns: pane.columns - frameColumns, rows }, clock);
 }
 
 export function getLogWindowSize(format: LogLayout): LogWindowSize {

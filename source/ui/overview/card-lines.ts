@@ -1,25 +1,24 @@
-import { formatBytes, formatMemory } from '../../domain/base/bytes.ts';
-import type { Fact } from '../../domain/base/frame.ts';
+import { formatBytes, formatGibibytes, formatMemory } from '../../domain/base/bytes.ts';
+import { formatTimeSpan } from '../../domain/base/duration.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
-import { isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
-import { isTransitionalStage } from '../../domain/cluster/status/transitions.ts';
-import { type ClusterMeters, getNodeMeters, hasGraphHistory } from '../../domain/meters/meters.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
+import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
+import type { ClusterMeters } from '../../domain/meters/meters.ts';
+import { buildLargeLoadGraph, getDisplayedCpu, getNodeMeters } from '../../domain/meters/meters.ts';
 import { formatHealthReason } from '../../domain/problems/problems.ts';
-import { displayWidth, fitToWidth, joinToFit, truncate, truncateMiddle } from '../../text/width.ts';
+import type { PodUsage } from '../../domain/tabs/pods.ts';
+import { valuesPerCell } from '../../text/graph.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+import { displayWidth, joinToFit, padEnd, padStart, truncateMiddle } from '../../text/width.ts';
 import { contactProblemText } from '../../views/format.ts';
-import { classifyServiceStatus, getServicesNotice } from '../core/services.ts';
-import {
-  formatPercentCell,
-  healthGlyphs,
-  type NodeCells,
-  plannedOutageGlyph,
-  unknownCellText,
-} from '../format/cells.ts';
-import { formatBitRate } from '../format/graph.ts';
-import { fullCardHeight, minCardRowsForPods } from '../format/layout.ts';
-import { factLines } from '../text/frame-lines.ts';
-import { blankLine, type Line, lineToText, span, type Tone, toLine } from '../text/lines.ts';
-import { graphLines, usageRows } from './graph-lines.ts';
+import { getServicesNotice } from '../core/services.ts';
+import type { NodeCells } from '../format/cells.ts';
+import { formatPercentCell, plannedOutageGlyph, unknownCellText } from '../format/cells.ts';
+import { chooseGraphMaximum, formatBitRate, graphLines, meterLine } from '../format/graph.ts';
+import { stylesByMood } from '../text/frame-lines.ts';
+import type { Line } from '../text/lines.ts';
+import { blankLine, span, wrapHanging } from '../text/lines.ts';
 import type { PlannedOutage } from './planned-outage.ts';
 import { gaugeTones } from './row-line.ts';
 
@@ -30,209 +29,138 @@ export interface CardInput {
   readonly isExplained?: boolean;
   readonly meters: ClusterMeters;
   readonly planned: readonly PlannedOutage[];
-  /** The size excludes the margins and the title. */
+  /** The size excludes the frame and the margins. */
   readonly columns: number;
   readonly rows: number;
-  /** True if the graphs are drawn in a strip above the card. */
-  readonly hasStrip?: boolean;
+  /** The nodes whose graphs stand side by side, and so share one scale. */
+  readonly beside?: readonly string[];
   readonly pauseReason?: string | null;
 }
 
-const graphGap = 3;
-const minRowsForBlankLines = 9;
-
 /** Lists the node's facts that the table leaves out when the terminal is too narrow for their columns. */
-function nodeFactsLine({ node, cells, columns }: CardInput): Line {
+export function describeNodeFacts({ node, cells }: CardInput, columns: number): string {
   const ifKnown = (before: string, text: string): string[] => (text === unknownCellText ? [] : [`${before}${text}`]);
   const parts = [
-    ...(cells.age === '' ? [] : [`data ${cells.age} old`]),
     ...ifKnown('', cells.role),
-    ...ifKnown('Talos ', cells.talos),
+    ...ifKnown('up ', cells.uptime),
     ...ifKnown('kubelet ', cells.kubernetesVersion),
     ...(isUnresponsive(node) ? [] : ifKnown('', cells.kubernetes)),
-    ...ifKnown('up ', cells.uptime),
     ...ifKnown('', getLastValue(node.facts.version)?.architecture ?? unknownCellText),
     ...ifKnown('image ', cells.image),
   ];
-  return toLine(joinToFit(parts, columns), 'dim');
+  return joinToFit(parts, columns);
 }
 
-const getGraphWidth = ({ columns }: CardInput): number => Math.floor((columns - graphGap) / 2);
+const meterWidths = { label: 5, value: 15 };
 
-/** Draws the CPU and memory graphs side by side, below their current values. */
-function cpuAndMemoryGraphLines(input: CardInput, height: number): readonly Line[] {
-  const graph = { ...input, width: getGraphWidth(input), height };
-  const right = graphLines({ ...graph, name: 'memory' });
-  const left = graphLines({ ...graph, name: 'cpu' });
-  return left.map((line, at) => [...line, span(' '.repeat(graphGap)), ...(right[at] ?? [])]);
-}
-
-interface Gauge {
-  readonly name: string;
-  readonly value: string;
-  readonly tone: Tone;
-}
-
-/** Returns the network rates, the /var usage and the temperature, as far as they are known. */
-function listGauges({ node, meters }: CardInput): readonly Gauge[] {
-  const { traffic, disk, temperature } = getNodeMeters(meters, node.address);
-  const gauge = (name: string, value: string, severity?: keyof typeof gaugeTones | null): Gauge => ({
-    name,
-    value,
-    tone: severity ? gaugeTones[severity] : 'plain',
-  });
+/** One row each for CPU, memory and disk, also while their values are unknown. */
+function usageLines({ node, meters, columns }: CardInput): readonly Line[] {
+  const row = (label: string, percent: number | null | undefined, value: string): Line => [
+    span(label.padEnd(meterWidths.label), 'dim'),
+    ...meterLine(percent ?? 0, Math.max(1, columns - meterWidths.label - meterWidths.value)),
+    span(padStart(value, meterWidths.value)),
+  ];
+  const cpu = getDisplayedCpu(node);
+  const memory = node.shown.memory ?? getLastValue(node.facts.memory);
+  const used =
+    memory && `${formatGibibytes(memory.usedBytes).replace(' GiB', '')} of ${formatGibibytes(memory.totalBytes)}`;
+  const { disk } = getNodeMeters(meters, node.address);
   const size = disk?.totalBytes ? ` of ${formatBytes(disk.totalBytes)}` : '';
   return [
-    traffic &&
-      gauge(
-        traffic.link,
-        `↓ ${formatBitRate(traffic.receivedBitsPerSecond)}  ↑ ${formatBitRate(traffic.sentBitsPerSecond)}`,
-      ),
-    disk && gauge('/var', `${formatPercentCell(disk.usedPercent)}${size}`, disk.fullness),
-    temperature && gauge('temp', `${Math.round(temperature.celsius)}°C`, temperature.heat),
-  ].filter((one) => one !== null);
+    row('CPU', cpu?.percent, `${formatPercentCell(cpu?.percent ?? null)}${cpu?.isRough ? ' since boot' : ''}`),
+    row('mem', memory && getMemoryPercent(memory), used ?? unknownCellText),
+    row('/var', disk?.usedPercent, formatPercentCell(disk?.usedPercent ?? null) + size),
+  ];
 }
 
-function gaugesLine(input: CardInput): Line {
-  const gauges = listGauges(input);
-  const first = (count: number): Line =>
-    gauges
-      .slice(0, count)
-      .flatMap(({ name, value, tone }, at) => [
-        span(`${' '.repeat(at === 0 ? 0 : graphGap)}${name} `, 'dim'),
-        span(value, tone),
-      ]);
-  return [3, 2, 1].map(first).find((line) => displayWidth(lineToText(line)) <= input.columns) ?? blankLine;
+/** The network rates and the temperature, as far as they are known. */
+function gaugesLine({ node, meters, columns }: CardInput): Line {
+  const { traffic, temperature } = getNodeMeters(meters, node.address);
+  const heat = temperature ? `${Math.round(temperature.celsius)}°C` : '';
+  const rates = traffic
+    ? `↓ ${formatBitRate(traffic.receivedBitsPerSecond)}  ↑ ${formatBitRate(traffic.sentBitsPerSecond)}`
+    : '';
+  const link = traffic && displayWidth(`${traffic.link} ${rates} ${heat}`) < columns ? `${traffic.link} ` : '';
+  return [
+    span(link, 'dim'),
+    span(padEnd(rates, columns - displayWidth(link + heat))),
+    span(heat, temperature?.heat ? gaugeTones[temperature.heat] : 'plain'),
+  ];
 }
 
-const minShownPods = 3;
-
-/** The number of lines is constant, so that the graphs keep their height while the pods are read. */
-function busiestPodLines({ node, meters, columns, pauseReason }: CardInput, count: number): readonly Line[] {
-  const { pods } = getNodeMeters(meters, node.address);
-  const figures = (cpu: string, memory: string): string =>
-    `${fitToWidth(cpu, 9, 'right')}${fitToWidth(memory, 9, 'right')}`;
-  const width = columns - displayWidth(figures('', ''));
-  const unread = pauseReason ? 'paused' : 'not read yet';
-  const rows = Array.from({ length: count }, (_, at): Line => {
-    const pod = pods?.[at];
-    if (!pod) return at === 0 ? toLine(pods ? 'none running' : unread, 'dim') : blankLine;
-    const cpu = pod.cpuPercent === null ? unknownCellText : `${pod.cpuPercent.toFixed(1)} %`;
-    return toLine(`${fitToWidth(truncateMiddle(pod.id, width), width)}${figures(cpu, formatMemory(pod.memoryBytes))}`);
-  });
-  return [toLine(`${fitToWidth('busiest pods', width)}${figures('CPU', 'MEMORY')}`, 'dim'), ...rows];
-}
-
-/** From this width on, half of the card is wide enough for pod names. */
-const minSideBySideWidth = 100;
-const gaugeNameWidth = 10;
-
-/** In a wide card, the pods go below the first graph and the gauges below the second. */
-function linesBelowGraphs(input: CardInput, podCount: number): readonly Line[] {
-  if (podCount === 0) return [gaugesLine(input), blankLine];
-  if (input.columns < minSideBySideWidth) return [gaugesLine(input), blankLine, ...busiestPodLines(input, podCount)];
-  const width = getGraphWidth(input);
-  const gauges = listGauges(input);
-  const beside = busiestPodLines({ ...input, columns: width }, podCount).map((line, at) => {
-    const gauge = gauges[at - 1];
-    if (!gauge) return line;
-    const before = ' '.repeat(width + graphGap - displayWidth(lineToText(line)));
-    const name = fitToWidth(gauge.name, Math.max(gaugeNameWidth, ...gauges.map((one) => one.name.length + 1)));
-    return [...line, span(`${before}${name}`, 'dim'), span(gauge.value, gauge.tone)];
-  });
-  return [blankLine, ...beside];
-}
-
-/** A node that only responds slowly still counts as healthy. */
 const moodsByHealth = { healthy: 'unknown', unknown: 'unknown', degraded: 'warning', unhealthy: 'failure' } as const;
 
-/** Explains why the node is unhealthy in at most `rows` lines. Each service that is not up gets its own line. */
-function problemLines(
-  { node, cells: { verdict }, planned, isExplained, columns }: CardInput,
-  rows: number,
-): readonly Line[] {
+/** Explains why the node is unhealthy. Each service that is not up gets its own line. */
+function problemLines({ node, cells: { verdict }, planned, isExplained, columns }: CardInput): readonly Line[] {
   const outage = planned.find(({ address }) => address === node.address);
-  // Row 2 describes a single outage.
-  if (outage) return planned.length > 1 ? [toLine(`${plannedOutageGlyph} ${outage.text}`, 'accent')] : [];
-  // The node's row names its stage, and what has not started or has stopped in that stage is no error.
-  const isInTransition = isTransitionalStage(getLastValue(node.facts.machineStatus)?.stage ?? 'running');
+  if (outage) return wrapHanging(`${plannedOutageGlyph} `, outage.text, columns + 1, 'accent');
+  if (isExplained) return [];
+  // The node's row names its stage.
   const own = verdict.details.filter(({ key }) => !key.startsWith('stage ')).map(formatHealthReason);
   const contact = contactProblemText(node, false);
   const reasons = contact === null ? own : [contact, ...(verdict.health === 'degraded' ? own : [])];
-  if (reasons.length === 0 || isExplained) return [];
-  const mood = moodsByHealth[verdict.health];
-  const label = mood === 'unknown' || (isInTransition && contact === null) ? 'now' : 'error';
-  const all: readonly Fact[] = [{ label, mood, items: reasons }];
-  // The pane has its own margins.
-  return factLines(all, columns + 2, rows)
-    .slice(0, rows)
-    .map((line) => line.map((one, at) => (at === 0 ? { ...one, text: one.text.slice(1) } : one)));
+  // A node that only responds slowly still counts as healthy.
+  const { mark, tone } = stylesByMood[moodsByHealth[verdict.health]];
+  return reasons.flatMap((reason) => wrapHanging(mark, sanitizeLine(reason), columns + 1, tone));
 }
 
-function healthyServicesLine({ node, cells, planned, columns }: CardInput): Line {
-  const label = span('services  ', 'dim');
-  const services = getLastValue(node.facts.services);
-  const up = (services ?? []).filter((service) => classifyServiceStatus(service) === 'up');
-  // The problem line above this one already says why the node is not responding, and since when.
-  const isSilent = contactProblemText(node) !== null && (node.contact.state !== 'waiting' || services === null);
-  if (isSilent || (services !== null && cells.isOld)) {
-    return [label, span(services ? `last known: ${up.length} healthy` : 'unknown', 'dim')];
-  }
-  const notice = getServicesNotice(node);
+/** Says why values are missing or old. */
+function noteLines({ node, cells, planned, pauseReason, columns }: CardInput): readonly Line[] {
   const isExpected =
-    planned.some(({ address }) => address === node.address) || node.facts.services.status === 'loading';
-  if (notice !== null) return [label, span(notice, isExpected ? 'dim' : 'warning')];
-  if (up.length === 0) return [label, span('none is up', 'dim')];
-  const head = [label, span(`${healthGlyphs.healthy} ${up.length} healthy`, 'passed')];
-  const names = `: ${up.map(({ id }) => id).join(', ')}`;
-  // The list is cut after a whole name.
-  const shown = truncate(names, columns - displayWidth(lineToText(head))).replace(/(?:, [^,]*|,)…$/, ' …');
-  return [...head, span(shown, 'dim')];
-}
-
-function linesWithGraphs(input: CardInput, rows: number): readonly Line[] {
-  const hasBlankLines = rows + 1 >= minRowsForBlankLines;
-  const above = hasBlankLines ? [nodeFactsLine(input), blankLine] : [nodeFactsLine(input)];
-  const hasPods = rows + 2 >= minCardRowsForPods && !isUnresponsive(input.node);
-  const podCount = hasPods ? minShownPods + Math.max(0, rows + 2 - fullCardHeight) : 0;
-  const listBelow = (count: number) => (hasBlankLines ? linesBelowGraphs(input, count) : []);
-  const free = rows - above.length - 1 - listBelow(podCount).length;
-  // The pods have the rows until the graphs have something to show.
-  const height = hasGraphHistory(input.meters) ? free : Math.min(1, free);
-  const below = listBelow(hasPods ? podCount + free - height : 0);
-  return height < 1 ? [...above, gaugesLine(input)] : [...above, ...cpuAndMemoryGraphLines(input, height), ...below];
-}
-
-const smallCardRows = 4;
-
-/** A small card has labelled rows: the problem if there is one, and otherwise the usage. */
-function smallCardLines(input: CardInput): readonly Line[] {
-  const { node, rows, pauseReason, cells } = input;
-  const problems = problemLines(input, rows);
-  if (isUnresponsive(node)) return problems.length > 0 ? problems : [nodeFactsLine(input), healthyServicesLine(input)];
+    isUnresponsive(node) ||
+    node.facts.services.status === 'loading' ||
+    planned.some(({ address }) => address === node.address);
+  const services = isExpected ? null : getServicesNotice(node);
   const notes = [
-    ...(pauseReason ? [toLine(`graphs paused: ${pauseReason}`, 'dim')] : []),
-    ...(getServicesNotice(node) === null ? [] : [healthyServicesLine(input)]),
-    ...(cells.age === '' ? [] : [nodeFactsLine(input)]),
+    services && `services: ${services}`,
+    cells.age && `data ${cells.age} old`,
+    pauseReason && `graphs paused: ${pauseReason}`,
   ];
-  return [
-    ...problems,
-    ...usageRows(input).slice(0, Math.max(0, rows - problems.length - notes.length)),
-    ...notes,
-  ].slice(0, rows);
+  return notes.flatMap((note) => (note ? wrapHanging('', note, columns + 1, 'dim') : []));
 }
 
-/** Returns at most `rows` lines. The pods and graphs shrink to make room for problem lines, so nothing else moves. */
-export function nodeCardLines(input: CardInput): readonly Line[] {
-  const { rows } = input;
-  if (rows <= smallCardRows) return smallCardLines(input);
-  const problems = problemLines(input, rows - 1);
-  const hasNote = input.pauseReason && rows > problems.length + 2;
-  const note = hasNote ? [toLine(`graphs paused: ${input.pauseReason}`, 'dim')] : [];
-  const bottom = [...note, ...problems, healthyServicesLine(input)];
-  const topRows = Math.max(0, rows - bottom.length);
-  const top = input.hasStrip
-    ? [nodeFactsLine(input), ...linesBelowGraphs(input, isUnresponsive(input.node) ? 0 : topRows)]
-    : linesWithGraphs(input, topRows);
-  return [...Array.from({ length: topRows }, (_, at) => top[at] ?? blankLine), ...bottom].slice(0, rows);
+/** From this height on, memory has a graph too. */
+const minRowsForTwoGraphs = 10;
+
+/** The graphs, and what their edges stand for, e.g. "CPU 0–50 % · last 60 min". */
+function buildGraphs({ node, meters, columns, beside = [node.address] }: CardInput, height: number) {
+  const build = (address: string, name: 'cpu' | 'memory') =>
+    buildLargeLoadGraph(meters, address, name, columns * valuesPerCell);
+  const { values, seconds } = build(node.address, 'cpu');
+  if (height < 1 || values.every((value) => value === null))
+    return { cpu: Array<Line>(Math.max(0, height)).fill(blankLine), memory: [], scale: '' };
+  const top = chooseGraphMaximum(beside.flatMap((address) => build(address, 'cpu').values));
+  const memoryHeight = height < minRowsForTwoGraphs ? 0 : Math.floor(height / 4);
+  return {
+    cpu: graphLines(values, height - memoryHeight, top),
+    memory: graphLines(build(node.address, 'memory').values, memoryHeight, 100),
+    scale: `0–${top} % · last ${formatTimeSpan(seconds)}`,
+  };
+}
+
+/** Returns at most `rows` lines. The graphs shrink to make room for problems, so nothing else moves. */
+export function buildNodeCard(input: CardInput): { readonly lines: readonly Line[]; readonly scale: string } {
+  const texts = [...problemLines(input), ...noteLines(input)];
+  if (isUnresponsive(input.node)) return { lines: texts.slice(0, input.rows), scale: '' };
+  const [cpu = blankLine, ...others] = [...usageLines(input), gaugesLine(input)];
+  const graphs = buildGraphs(input, input.rows - texts.length - 1 - others.length);
+  return {
+    lines: [...texts, ...graphs.cpu, cpu, ...graphs.memory, ...others].slice(0, input.rows),
+    scale: graphs.scale,
+  };
+}
+
+const podWidths = { cpu: 9, memory: 9, maxName: 44 };
+
+/** A meter is full for a pod that keeps one core busy, or for the busiest if that takes more. */
+export function busiestPodLines(pods: readonly PodUsage[], columns: number): readonly Line[] {
+  const room = columns - podWidths.cpu - podWidths.memory;
+  const nameWidth = Math.min(podWidths.maxName, Math.round(room * 0.7));
+  const top = Math.max(100, ...pods.map(({ cpuPercent }) => cpuPercent ?? 0));
+  return pods.map(({ id, cpuPercent, memoryBytes }) => [
+    span(padEnd(truncateMiddle(id, nameWidth - 1), nameWidth)),
+    ...meterLine((100 * (cpuPercent ?? 0)) / top, room - nameWidth, 'low'),
+    span(padStart(cpuPercent === null ? unknownCellText : `${cpuPercent.toFixed(1)} %`, podWidths.cpu)),
+    span(padStart(formatMemory(memoryBytes), podWidths.memory)),
+  ]);
 }

@@ -1,36 +1,33 @@
-import { Box } from 'ink';
-import { memo, type ReactElement } from 'react';
+import type { ReactElement } from 'react';
+import { memo } from 'react';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { nodeName } from '../../domain/cluster/nodes/node.ts';
+import { getNodeMeters } from '../../domain/meters/meters.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import { selectVerdictLookup } from '../../state/problems.ts';
 import { selectEtcd, selectStaleNodeAges } from '../../state/selectors.ts';
-import { PaneLines, TitleRule } from '../components/lines.tsx';
+import { PaneLines } from '../components/lines.tsx';
 import { useMouseArea } from '../components/mouse-areas.tsx';
+import type { PaneSize } from '../components/pane.tsx';
+import { FramedPane } from '../components/pane.tsx';
 import { useCluster, useSelectedNode } from '../core/stores.tsx';
 import { getNodeCells } from '../format/cells.ts';
-import { nodeCardLines } from './card-lines.ts';
-import type { PlannedOutage } from './planned-outage.ts';
+import { edgeColumns } from '../text/edges.ts';
+import { sectionLine } from '../text/frame-lines.ts';
+import { toLine } from '../text/lines.ts';
+import type { CardInput } from './card-lines.ts';
+import { buildNodeCard, busiestPodLines, describeNodeFacts } from './card-lines.ts';
 
-interface NodeCardProps {
-  readonly columns: number;
-  /** The height includes the title line. */
-  readonly rows: number;
-  readonly planned: readonly PlannedOutage[];
-  readonly hasStrip: boolean;
-  /** The address of the node that "what happened" is about. */
-  readonly explained: string | null;
+/** The frame and a blank on each side. */
+const marginColumns = 4;
+
+interface NodeCardProps extends PaneSize, Pick<CardInput, 'planned' | 'isExplained' | 'beside'> {
+  readonly address: string | null;
 }
 
-/** Shows the selected node. A click expands its services. */
-export const NodeCard = memo(function NodeCard({
-  columns,
-  rows,
-  planned,
-  hasStrip,
-  explained,
-}: NodeCardProps): ReactElement {
-  const node = useSelectedNode();
+/** Shows a node's load. A click expands the selected node's services. */
+export const NodeCard = memo(function NodeCard({ address, columns, rows, ...given }: NodeCardProps): ReactElement {
+  const node = useCluster((state) => state.nodes.byId[address ?? '']);
   const meters = useCluster(selectMeters);
   const etcd = useCluster(selectEtcd);
   const getVerdict = useCluster(selectVerdictLookup);
@@ -40,24 +37,38 @@ export const NodeCard = memo(function NodeCard({
   const members = useCluster((state) => getLastValue(state.etcdMembers));
   const area = useMouseArea({ pane: 'services', targetAt: () => null, wheelSteps: () => 0 });
   const cells = node && getNodeCells(node, { etcd, members, clock, late, configs: null, getVerdict });
-  const lines =
-    node && cells
-      ? nodeCardLines({
-          node,
-          cells,
-          isExplained: node.address === explained,
-          meters,
-          planned,
-          hasStrip,
-          pauseReason,
-          columns: columns - 2,
-          rows: rows - 1,
-        })
-      : [];
+  const size = { columns: columns - marginColumns, rows: rows - 2 };
+  const input = node && cells && { ...given, ...size, node, cells, meters, pauseReason };
+  const card = input && buildNodeCard(input);
+  const foot = toLine(input ? describeNodeFacts(input, columns - edgeColumns) : '', 'dim');
   return (
-    <Box ref={area} flexDirection="column" height={rows} overflow="hidden">
-      <TitleRule title={node ? [...new Set([nodeName(node), node.address])].join(' ') : ''} columns={columns} />
-      <PaneLines lines={lines} columns={columns} />
-    </Box>
+    <FramedPane
+      area={area}
+      title={sectionLine(node ? nodeName(node) : '', card?.scale)}
+      foot={foot}
+      columns={columns}
+      rows={rows}
+    >
+      <PaneLines lines={card?.lines ?? []} />
+    </FramedPane>
   );
 });
+
+export function PodsPane({ columns, rows }: PaneSize): ReactElement {
+  const node = useSelectedNode();
+  const pods = useCluster((state) => getNodeMeters(selectMeters(state), node?.address ?? '').pods);
+  const isPaused = useCluster((state) => Boolean(state.allowance.reason));
+  const unread = isPaused ? 'paused' : 'not read yet';
+  const lines = pods?.length
+    ? busiestPodLines(pods.slice(0, rows - 2), columns - marginColumns)
+    : [toLine(pods ? 'none running' : unread, 'dim')];
+  return (
+    <FramedPane
+      title={sectionLine(`busiest pods${node ? ` on ${nodeName(node)}` : ''}`, 'CPU · memory')}
+      columns={columns}
+      rows={rows}
+    >
+      <PaneLines lines={lines} />
+    </FramedPane>
+  );
+}

@@ -1,51 +1,44 @@
-import { Box } from 'ink';
 import { type ReactElement, useRef, useSyncExternalStore } from 'react';
 import { memoizeStable } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { maxWidth, padEnd, truncate } from '../../text/width.ts';
-import { LineList, TitleRule } from '../components/lines.tsx';
+import { maxWidth, padEnd } from '../../text/width.ts';
+import { PaneLines } from '../components/lines.tsx';
+import type { PaneSize } from '../components/pane.tsx';
+import { FramedPane } from '../components/pane.tsx';
 import type { PageSources } from '../core/data-sources.ts';
 import { useCluster } from '../core/stores.tsx';
-import { stylesByMood } from '../text/frame-lines.ts';
-import { type Line, span, wrapText } from '../text/lines.ts';
+import { sectionLine, stylesByMood } from '../text/frame-lines.ts';
+import { asideSpan, type Line, span, toLine, wrapToRows } from '../text/lines.ts';
+import { timelinePaneLines } from '../timeline/pane-lines.ts';
 import { type ClusterRow, listClusterRows } from './cluster-rows.ts';
 
-const labelWidth = 10;
 const stabilizeRows = memoizeStable((rows: readonly ClusterRow[]) => rows);
 
-/**
- * The first row is left out if one must be, because the header counts the applications too. What is unknown may
- * push out the last rows, unless they warn.
- */
+/** Each row gets one line, and the first ones wrap into those that are left. */
 function clusterLines(rows: readonly ClusterRow[], columns: number, height: number): readonly Line[] {
-  const keyWidth = maxWidth(rows.map(({ key }) => key)) + 2;
-  const indent = keyWidth + labelWidth + 2;
-  const width = Math.max(1, columns - indent - 1);
+  const indent = maxWidth(rows.map(({ key }) => key)) + 1;
   let spare = Math.max(0, height - rows.length);
-  const calmAtEnd = rows.length - 1 - rows.findLastIndex(({ mood }) => mood !== 'plain' && mood !== 'healthy');
-  const lines = rows.slice(-height).flatMap(({ key, label, mood, text }) => {
+  return rows.slice(0, height).flatMap(({ key, mood, text }) => {
     const { mark, tone } = stylesByMood[mood];
-    const wrapped = wrapText(sanitizeLine(text), width);
-    const room = mood === 'unknown' ? spare + calmAtEnd : spare;
-    const [first = '', ...rest] = wrapped.length - 1 <= room ? wrapped : [truncate(wrapped.join(' '), width)];
-    spare -= rest.length;
-    const head = [span(padEnd(` ${key}`, keyWidth), 'accent'), span(padEnd(label, labelWidth), 'dim')];
-    return [
-      [...head, span(padEnd(mark, 2), tone), span(first)],
-      ...rest.map((row) => [span(' '.repeat(indent) + row)]),
-    ];
+    const wrapped = wrapToRows(mark + sanitizeLine(text), Math.max(1, columns - indent), 1 + spare);
+    spare -= wrapped.length - 1;
+    return wrapped.map((row, index) => [span(padEnd(index === 0 ? key : '', indent), 'accent'), span(row, tone)]);
   });
-  return lines.slice(0, height);
 }
 
-interface ClusterPaneProps {
-  readonly sources: Pick<PageSources, 'drift' | 'files'>;
-  readonly columns: number;
-  /** The height includes the title line. */
-  readonly rows: number;
+interface ClusterPaneProps extends PaneSize {
+  readonly sources: Pick<PageSources, 'drift' | 'files' | 'timeline'>;
+  /** The row of the muted problems. */
+  readonly muted: ClusterRow | null;
 }
 
-export function ClusterPane({ sources, columns, rows }: ClusterPaneProps): ReactElement {
+/** A title and one event. */
+const minTimelineRows = 2;
+
+/** Shows what is worth a look, and below that the timeline. What is fine takes no row. */
+export function ClusterPane({ sources, muted, columns, rows }: ClusterPaneProps): ReactElement {
+  const timeline = useSyncExternalStore(sources.timeline.subscribe, sources.timeline.getState);
+  const now = useCluster(({ clock }) => clock);
   const drift = useSyncExternalStore(sources.drift.subscribe, sources.drift.getState);
   // Asking polls the disk, so it is done once per round. A page that makes a backup mounts this pane anew.
   const backupAt = useRef<number | null | undefined>(undefined);
@@ -58,10 +51,16 @@ export function ClusterPane({ sources, columns, rows }: ClusterPaneProps): React
     }
     return stabilizeRows(listClusterRows(state, drift, backupAt.current));
   });
+  const all = muted ? [...clusterRows, muted] : clusterRows;
+  const width = columns - 4;
+  const lines = all.length === 0 ? [toLine('nothing', 'dim')] : clusterLines(all, width, rows - 2);
+  const spare = rows - 2 - lines.length;
+  const hidden = all.length > rows - 2 ? `+${all.length - (rows - 2)}` : '';
   return (
-    <Box flexDirection="column" height={rows} flexShrink={0} overflow="hidden">
-      <TitleRule title="cluster" columns={columns} />
-      <LineList lines={clusterLines(clusterRows, columns, rows - 1)} />
-    </Box>
+    <FramedPane title={sectionLine('worth a look')} foot={[asideSpan(hidden)]} columns={columns} rows={rows}>
+      <PaneLines
+        lines={spare < minTimelineRows ? lines : [...lines, ...timelinePaneLines(timeline, now, width, spare)]}
+      />
+    </FramedPane>
   );
 }

@@ -1,8 +1,9 @@
 import { getCurrentApps, isAppMuted } from '../../domain/apps/summary.ts';
 import { formatTimeSince } from '../../domain/base/age.ts';
-import { formatNameList, pluralize } from '../../domain/base/count-text.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
-import type { Answer } from '../../domain/base/frame.ts';
+import { dayMs } from '../../domain/base/duration.ts';
+import type { Answer, Mood } from '../../domain/base/frame.ts';
 import { getLastList, getLoadError, loadingState } from '../../domain/base/loaded.ts';
 import { findFailingPod } from '../../domain/doctor/pods/app-facts.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
@@ -19,107 +20,111 @@ import { formatPercentCell, selectDriftTexts, summarizeDrift } from '../format/c
 
 export interface ClusterRow extends Answer {
   readonly key: string;
-  readonly label: string;
 }
 
-const unread: Answer = { mood: 'unknown', text: 'not checked' };
+const toUnchecked = (subject: string, reason?: string): Answer => ({
+  mood: 'unknown',
+  text: `${subject} not checked${reason ? `: ${reason}` : ' yet'}`,
+});
 
-function describeApps(state: ClusterState): Answer {
+function describeApps(state: ClusterState): Answer | null {
   const { ready, total } = countReadyApps(state);
   const error = getLoadError(state.apps ?? loadingState) ?? getLoadError(state.kubernetesNodes);
-  if (ready === null) return error ? { mood: 'unknown', text: `not checked: ${error.message}` } : unread;
+  if (ready === null) return toUnchecked('apps', error?.message);
   const apps = [...(getCurrentApps(state)?.values() ?? [])];
   const muted = apps.filter((app) => app.state === 'down' && !app.isFiller && isAppMuted(app, state)).length;
-  if (muted > 0 && ready + muted === total) return { mood: 'healthy', text: `${ready} up, ${muted} muted` };
-  if (ready === total) return { mood: 'healthy', text: `${ready} up` };
+  if (ready === total || ready + muted === total) return null;
   const [first] = listUnreadyApps(state);
   const reason = first?.reason
     ? `; ${parseWorkloadKey(first.key).name}: ${findFailingPod(first)?.failing?.waiting?.reason ?? first.reason}`
     : '';
-  return { mood: 'warning', text: `${ready} of ${total} up${reason}` };
+  return { mood: 'warning', text: `${ready} of ${total} apps up${reason}` };
 }
 
-function describeFullestDisk(state: ClusterState): Answer {
+function describeFullestDisk(state: ClusterState): Answer | null {
   const disks = state.nodes.ids.flatMap((address) => {
     const { disk } = getNodeMeters(selectMeters(state), address);
     return disk ? { ...disk, address } : [];
   });
   const [fullest] = disks.toSorted((a, b) => b.usedPercent - a.usedPercent);
-  if (!fullest) return unread;
-  const text = `fullest /var: ${formatPercentCell(fullest.usedPercent)}, on ${selectNodeNameLookup(state)(fullest.address)}`;
-  if (fullest.fullness) return { mood: 'warning', text };
+  if (fullest?.fullness) {
+    const name = selectNodeNameLookup(state)(fullest.address);
+    return { mood: 'warning', text: `/var is ${formatPercentCell(fullest.usedPercent)} full on ${name}` };
+  }
   const missing = state.nodes.ids.length - disks.length;
-  return missing === 0 ? { mood: 'healthy', text } : { mood: 'unknown', text: `${text}; ${missing} not checked` };
+  return missing === 0 ? null : toUnchecked(fullest ? `the disks of ${pluralize(missing, 'node')}` : 'disks');
 }
 
-function describeStorage(state: ClusterState): Answer {
-  const { storage = loadingState } = state;
+function describeStorage({ storage = loadingState }: ClusterState): Answer | null {
   const systems = getLastList(storage);
-  const disk = describeFullestDisk(state);
-  if (systems.length === 0 || disk.mood === 'warning') return disk;
-  const [unknown] = describeUnknownStorage(storage);
+  const [unknown] = systems.length === 0 ? [] : describeUnknownStorage(storage);
   if (unknown) return { mood: 'unknown', text: unknown };
   const damages = systems.flatMap((system) => ('state' in system ? system.state.damages : []));
   const damage = damages.find(({ severity }) => severity !== 'notice') ?? damages[0];
-  if (damage) return { mood: damage.severity === 'notice' ? 'plain' : 'warning', text: damage.message };
-  return { mood: 'healthy', text: `no data is missing in ${formatNameList(systems.map(({ title }) => title))}` };
+  return damage ? { mood: damage.severity === 'notice' ? 'plain' : 'warning', text: damage.message } : null;
 }
 
-function describeBackup(backupAt: number | null | undefined, now: number): string {
-  if (backupAt === undefined) return '';
-  return backupAt === null ? '; no backup from this computer' : `; backed up ${formatTimeSince(backupAt, now)} ago`;
-}
-
-function describeEtcd(state: ClusterState, backupAt: number | null | undefined): Answer {
+function describeEtcd(state: ClusterState): Answer | null {
   const { quorum, alarms } = selectEtcd(state);
   const { ready, total } = countReadyVoters(state);
-  if (!quorum || ready === null) return unread;
-  if (!quorum.held) return { mood: 'failure', text: 'no quorum' };
+  if (!quorum || ready === null) return toUnchecked('etcd');
+  if (!quorum.held) return { mood: 'failure', text: 'etcd has no quorum' };
+  if (ready === total) return alarms?.length ? { mood: 'warning', text: 'etcd has an alarm' } : null;
   const margin = quorum.tolerates === 0 ? 'cannot lose a member' : `can lose ${pluralize(quorum.tolerates, 'member')}`;
-  const mood = ready === total && !alarms?.length ? 'healthy' : 'warning';
-  return { mood, text: margin + describeBackup(backupAt, state.clock) };
+  return { mood: 'warning', text: `etcd ${margin}` };
 }
 
-function describeConfig(state: ClusterState, drift: DriftState): Answer {
-  const texts = selectDriftTexts(drift);
-  if (texts?.summary) return { mood: 'plain', text: summarizeDrift(Object.values(drift.nodes)) ?? texts.summary };
-  const compared = Object.values(drift.nodes).filter(({ kind }) => kind === 'compared').length;
-  if (!texts || compared === 0) return { mood: 'plain', text: 'not compared with any files' };
-  const total = state.nodes.ids.length;
-  if (compared < total) return { mood: 'plain', text: `no drift found; ${compared} of ${total} nodes compared` };
-  return { mood: 'healthy', text: 'no drift found' };
+const maxBackupAgeMs = 7 * dayMs;
+
+function describeBackup(backupAt: number | null | undefined, now: number): Answer | null {
+  if (backupAt === null) return { mood: 'plain', text: 'this computer has no etcd backup' };
+  if (backupAt === undefined || now - backupAt < maxBackupAgeMs) return null;
+  return { mood: 'plain', text: `the last etcd backup is ${formatTimeSince(backupAt, now)} old` };
 }
 
-function describeRelease(state: ClusterState): Answer {
+function describeDrift(drift: DriftState): Answer | null {
+  const summary = selectDriftTexts(drift)?.summary;
+  return summary ? { mood: 'plain', text: summarizeDrift(Object.values(drift.nodes)) ?? summary } : null;
+}
+
+function describeRelease(state: ClusterState): Answer | null {
   const due = selectReleaseNotices(state).find(shouldShowNotice);
-  if (!due) return { mood: 'plain', text: 'none is known to be due' };
+  if (!due) return null;
   if (due.notices[0] === 'withdrawn') return { mood: 'warning', text: `${due.product} ${due.version} was withdrawn` };
   const news = due.patches > 0 ? `${due.latest} is available` : `${due.version} is no longer supported`;
   return { mood: 'plain', text: `${due.product} ${news}` };
 }
 
 /** Names the possible problem of row 2, without raising an alarm. */
-function listSuspicionRows(state: ClusterState): readonly ClusterRow[] {
+function describeSuspicion(state: ClusterState): Answer | null {
   const [finding] = state.round?.suspected.values() ?? [];
-  if (!finding) return [];
+  if (!finding) return null;
   const where = finding.node === null ? '' : ` on ${selectNodeNameLookup(state)(finding.node)}`;
-  const text = `seen once${where}: ${finding.text}`;
-  return [{ key: keyLabel('health', 'h'), label: 'doctor', mood: 'unknown', text }];
+  return { mood: 'unknown', text: `seen once${where}: ${finding.text}` };
 }
 
+const moodsByUrgency: readonly Mood[] = ['failure', 'warning', 'unknown', 'plain'];
+
 /**
- * Says what has been read about each subject, and reads nothing itself.
+ * Lists what is not known to be fine, the worst first. It reads nothing itself.
  * @param backupAt - the time of the last etcd snapshot: null if there is none, and undefined if that is unknown
  */
-export const listClusterRows = (
+export function listClusterRows(
   state: ClusterState,
   drift: DriftState,
   backupAt: number | null | undefined,
-): readonly ClusterRow[] => [
-  { key: keyLabel('apps', 'p'), label: 'apps', ...describeApps(state) },
-  ...listSuspicionRows(state),
-  { key: keyLabel('health', 'h'), label: 'storage', ...describeStorage(state) },
-  { key: keyLabel('etcd', 'e'), label: 'etcd', ...describeEtcd(state, backupAt) },
-  { key: keyLabel('compare', 'c'), label: 'config', ...describeConfig(state, drift) },
-  { key: keyLabel('upgrade', 'u'), label: 'upgrade', ...describeRelease(state) },
-];
+): readonly ClusterRow[] {
+  const answers = [
+    [keyLabel('health', 'h'), describeSuspicion(state)],
+    [keyLabel('apps', 'p'), describeApps(state)],
+    [keyLabel('health', 'h'), describeFullestDisk(state)],
+    [keyLabel('health', 'h'), describeStorage(state)],
+    [keyLabel('etcd', 'e'), describeEtcd(state)],
+    [keyLabel('etcd', 'e'), describeBackup(backupAt, state.clock)],
+    [keyLabel('compare', 'c'), describeDrift(drift)],
+    [keyLabel('upgrade', 'u'), describeRelease(state)],
+  ] as const;
+  return answers
+    .flatMap(([key, answer]) => (answer ? { key, ...answer } : []))
+    .sort((a, b) => moodsByUrgency.indexOf(a.mood) - moodsByUrgency.indexOf(b.mood));
+}

@@ -25,11 +25,11 @@ function textLines(text: string, columns: number, rows: number, tone?: Tone): re
 }
 
 /** The doctor's page has the rest. */
-const maxFactRows = 10;
+const maxFactRows = 16;
 const minRemedyRows = 2;
 const maxCommandRows = 3;
 const minRowsForCommand = 5;
-const maxBlankRows = 2;
+const maxBlankRows = 1;
 
 /** Rows go to one choice, the command, a row for each fact, the remedy, the rest of the facts, and the other choices. */
 export function explanationLines(
@@ -57,17 +57,7 @@ export function explanationLines(
   const left = room - remedy.length - happened.length;
   const offered = firstChoices(1 + choices.findLastIndex((_, index) => firstChoices(index + 1).length <= left));
   const gap = left - offered.length >= 2 ? [blankLine] : [];
-  const top = happened.length === 0 ? [] : [sectionLine('what happened', '', columns), ...happened, ...gap];
+  const top = happened.length === 0 ? [] : [sectionLine('what happened'), ...happened, ...gap];
   const title = explanation.subjectName ? `what now for ${explanation.subjectName}` : 'what now';
-  return [...top, sectionLine(title, '', columns), ...remedy, ...command, ...offered, ...gap];
+  return [...top, sectionLine(title), ...remedy, ...command, ...offered];
 }
-
-const usualKeys: ChoiceKeys = { fixKey: 'f', muteKey: 'm' };
-
-export const countExplanationRows = (explanation: ShownExplanation | null, columns: number): number =>
-  explanation ? explanationLines(explanation, usualKeys, columns).length : 0;
-
-export const getExplanationNeeds = (explanation: ShownExplanation | null, columns: number) => ({
-  explanationRows: countExplanationRows(explanation, columns),
-  isCardUseless: explanation?.accessFailure?.kind === 'certificate-expired',
-});

@@ -4,9 +4,8 @@ import type { ClusterState } from '../../state/cluster.ts';
 import { selectProblems } from '../../state/problems.ts';
 import { memoizeStable } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { displayWidth, padEnd, truncate } from '../../text/width.ts';
-import { factIndent } from '../text/frame-lines.ts';
-import { type Line, span } from '../text/lines.ts';
+import { displayWidth, truncate } from '../../text/width.ts';
+import type { ClusterRow } from './cluster-rows.ts';
 
 interface MutedProblem {
   readonly text: string;
@@ -34,8 +33,8 @@ function fitProblems(problems: readonly MutedProblem[], width: number): string {
   return join(count);
 }
 
-export function mutedLine(problems: readonly MutedProblem[], key: string | null, columns: number): Line {
-  const lead = ` ${key ?? ' '} `;
-  const label = padEnd('muted ', factIndent - displayWidth(lead));
-  return [span(lead, 'accent'), span(label + fitProblems(problems, columns - displayWidth(lead + label) - 1), 'dim')];
+export function toMutedRow(problems: readonly MutedProblem[], key: string | null, columns: number): ClusterRow | null {
+  const label = 'muted: ';
+  const text = label + fitProblems(problems, columns - displayWidth(`${key} ${label}`));
+  return problems.length === 0 ? null : { key: key ?? '', mood: 'plain', text };
 }

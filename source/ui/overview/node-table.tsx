@@ -1,73 +1,38 @@
-import { Box, Text } from 'ink';
-import { memo, type ReactElement, useEffect, useMemo, useRef, useSyncExternalStore } from 'react';
+import { type ReactElement, useEffect, useMemo, useRef, useSyncExternalStore } from 'react';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { getCachedNodeInfo } from '../../domain/cluster/nodes/node.ts';
 import type { VisibleMeters } from '../../domain/meters/meters.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import { selectPendingBoots } from '../../state/pending-boots.ts';
-import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
-import { LineList, Spans } from '../components/lines.tsx';
+import { fitToWidth } from '../../text/width.ts';
+import { LineList, LineText } from '../components/lines.tsx';
 import { ClickableRows } from '../components/mouse-areas.tsx';
+import type { PaneSize } from '../components/pane.tsx';
+import { FramedPane } from '../components/pane.tsx';
 import type { PageSources } from '../core/data-sources.ts';
 import { useCluster, useView } from '../core/stores.tsx';
-import { selectedRowColour, selectedTintColour, stylesByTone } from '../core/theme.ts';
 import { getCursorIndex } from '../core/view-state.ts';
 import type { NodeCells } from '../format/cells.ts';
 import { columnHeadingsLine } from '../format/columns.ts';
-import { getRowsAroundCursor } from '../format/layout.ts';
+import { formatRange, getRowsAroundCursor } from '../format/layout.ts';
 import { describeSort, type NodeSort, selectNodeAddresses } from '../format/node-rows.ts';
 import { buildTableContent } from '../format/table-content.ts';
+import { frameColumns } from '../text/edges.ts';
 import type { Line } from '../text/lines.ts';
-import { GraphStrip, pickStripNodes } from './graph-strip.tsx';
+import { asideSpan, blankLine, span, toLine } from '../text/lines.ts';
 import type { PlannedOutage } from './planned-outage.ts';
 import { chooseTableCpuTop, nodeRowLine } from './row-line.ts';
 import { fitNoteLines } from './table-note.ts';
 
-interface NodeRowProps {
-  /** The name is already padded to the width of its column. */
-  readonly name: string;
-  readonly line: Line;
-  readonly selected: boolean;
-  /** True if the row is selected and the table has the focus. */
-  readonly focused: boolean;
-  /** True if the node is marked, so keys act on it together with the other marked nodes. */
-  readonly marked: boolean;
-  /** True if the name is remembered from an earlier session. */
-  readonly remembered: boolean;
-}
-
-const hasSameRowProps = (before: NodeRowProps, now: NodeRowProps): boolean =>
-  JSON.stringify(before) === JSON.stringify(now);
-
-/** A row re-renders only if its props change. Selection and mark are visible even without colours. */
-const NodeRow = memo(function NodeRow(props: NodeRowProps): ReactElement {
-  const { name, line, selected, focused, marked, remembered } = props;
-  const row = (
-    <Text wrap="truncate">
-      <Text {...(focused && { backgroundColor: selectedRowColour })}>
-        {marked ? '*' : ' '}
-        <Text {...stylesByTone[remembered ? 'dim' : focused ? 'accent' : selected ? 'bold' : 'plain']}>
-          {`${selected ? '▸' : ' '} ${name}`}
-        </Text>
-      </Text>
-      <Spans line={line} />
-    </Text>
-  );
-  return focused ? <Box backgroundColor={selectedTintColour}>{row}</Box> : row;
-}, hasSameRowProps);
-
-interface NodeTableProps {
-  readonly columns: number;
-  /** The height in lines, including the heading and the notice. */
-  readonly rows: number;
+interface NodeTableProps extends PaneSize {
+  readonly answer: Line;
   readonly notice: { readonly lines: readonly string[]; readonly rows: number };
   readonly planned: readonly PlannedOutage[];
   readonly sources: Pick<PageSources, 'drift' | 'meters'>;
-  readonly hasCard: boolean;
-  /** True if the cluster's rows or a fault are shown, which leave no need or no room for the drift. */
-  readonly isDriftHidden?: boolean;
-  readonly hasPods?: boolean;
-  /** The height of the graphs below the table, or 0 if the card shows them. */
-  readonly graphRows?: number;
+  /** The panes below the table that need meters. */
+  readonly wanted: Omit<VisibleMeters, 'rows'>;
+  /** A fault continues the frame. */
+  readonly isOpen?: boolean;
 }
 
 function emptyTableText(filter: string): string {
@@ -83,7 +48,7 @@ interface VisibleRange {
 
 /** Returns a text such as "by health · 1–20 of 50". */
 function describeSortAndRange({ top, end, shown, all }: VisibleRange, sort: NodeSort): string {
-  const part = end - top < shown ? `${top + 1}–${end} of ${shown}` : '';
+  const part = formatRange(top, end, shown);
   const count = shown < all ? `${part || shown} shown, ${all} total` : part;
   return [describeSort(sort), count].filter(Boolean).join(' · ');
 }
@@ -92,32 +57,6 @@ function describeRowsBelow(below: readonly NodeCells[]): string {
   if (below.length === 0) return '';
   const isHealthy = below.every(({ verdict, isOld }) => verdict.health === 'healthy' && !isOld);
   return ` ↓ ${below.length} more${isHealthy ? ', all healthy' : ''}`;
-}
-
-interface StatusLineProps extends Pick<NodeTableProps, 'columns' | 'notice'> {
-  readonly configs: string | null;
-  readonly place: string;
-  readonly below: string;
-}
-
-/** This line is always rendered, so that a notice does not shift the layout when it appears. */
-function TableStatusLine({ columns, notice, configs, below, place: rangeText }: StatusLineProps): ReactElement {
-  const needed = displayWidth(notice.lines[0] ?? '') + 2;
-  const all = [configs, rangeText].filter(Boolean).join(' · ');
-  const text = notice.rows > 1 ? '' : notice.rows === 0 || needed + displayWidth(all) < columns ? all : rangeText;
-  const right = text === '' ? '' : ` ${truncate(text, columns - 2)} `;
-  const left = columns - displayWidth(right);
-  return (
-    <Box height={Math.max(1, notice.rows)} flexShrink={0}>
-      <Box width={left} flexDirection="column" flexShrink={0}>
-        <LineList lines={fitNoteLines(notice.lines, left, notice.rows)} />
-        {notice.rows === 0 && below !== '' ? <Text dimColor>{truncate(below, left)}</Text> : null}
-      </Box>
-      <Text dimColor wrap="truncate">
-        {right}
-      </Text>
-    </Box>
-  );
 }
 
 /** Requests only the meter values that are on the screen. */
@@ -130,13 +69,12 @@ function useRequestMeters(meters: PageSources['meters'], requested: VisibleMeter
 export function NodeTable({
   columns,
   rows,
+  answer,
   notice,
   planned,
   sources,
-  hasCard,
-  isDriftHidden = false,
-  hasPods = false,
-  graphRows = 0,
+  wanted,
+  isOpen = false,
 }: NodeTableProps): ReactElement {
   const { drift } = sources;
   const all = useCluster((state) => state.nodes.ids.length);
@@ -146,63 +84,56 @@ export function NodeTable({
   const marked = useView((view) => view.marked);
   const focused = useView((view) => view.pane === 'table');
   const driftState = useSyncExternalStore(drift.subscribe, drift.getState);
-  const content = useCluster((state) => buildTableContent(state, { filter, sort }, columns, driftState));
-  const { shown, cells, placed, configs } = content;
+  const content = useCluster((state) => buildTableContent(state, { filter, sort }, columns - frameColumns, driftState));
+  const { shown, cells, placed } = content;
   const meters = useCluster(selectMeters);
   const pendingBoots = useCluster(selectPendingBoots);
   const heights = useMemo(() => shown.map(() => 1), [shown]);
   const markedSet = useMemo(() => new Set(marked), [marked]);
   const previousTop = useRef(0);
   const cursor = getCursorIndex(selectNodeAddresses(shown), selected);
-  const capacity = Math.max(1, rows - 1 - Math.max(1, notice.rows));
+  const noticeLines = fitNoteLines(notice.lines, columns - frameColumns, notice.rows);
+  const linesInside = noticeLines.length > 1 ? noticeLines : [];
+  const capacity = Math.max(1, rows - (isOpen ? 2 : 3) - linesInside.length);
   const { top, end } = getRowsAroundCursor(heights, cursor, previousTop.current, capacity);
   previousTop.current = top;
   const visibleAddresses = selectNodeAddresses(shown).slice(top, end);
   const meteredAddresses = placed.some(({ name }) => name === 'disk') ? visibleAddresses : [];
   const cpuTop = chooseTableCpuTop(meters, visibleAddresses, placed);
-  const graphs = pickStripNodes(selectNodeAddresses(shown), shown[cursor]?.address ?? null);
-  useRequestMeters(sources.meters, {
-    rows: meteredAddresses,
-    card: (hasCard && shown[cursor]?.address) || null,
-    hasPods,
-    ...(graphRows > 0 && { graphs }),
-  });
+  useRequestMeters(sources.meters, { ...wanted, rows: meteredAddresses });
 
-  const table = (
-    <Box flexDirection="column" height={rows} flexShrink={0} overflow="hidden">
-      <Text dimColor wrap="truncate">
-        {columnHeadingsLine(placed)}
-      </Text>
-      <ClickableRows pane="table" visible={{ heights, top, end, cursor }}>
-        {shown.length === 0 ? <Text dimColor>{`   ${emptyTableText(filter)}`}</Text> : null}
-        {shown.slice(top, end).map((node, offset) => {
-          const row = cells[top + offset];
-          return row ? (
-            <NodeRow
-              key={node.address}
-              name={fitToWidth(row.name, placed[0]?.width ?? 0)}
-              line={nodeRowLine({ node, cells: row, placed, meters, planned, pendingBoots, cpuTop })}
-              selected={top + offset === cursor}
-              focused={focused && top + offset === cursor}
-              marked={markedSet.has(node.address)}
-              remembered={getCachedNodeInfo(node) !== null}
-            />
-          ) : null;
-        })}
-      </ClickableRows>
-      <TableStatusLine
-        columns={columns}
-        notice={notice}
-        configs={isDriftHidden ? null : configs}
-        below={describeRowsBelow(cells.slice(end))}
-        place={describeSortAndRange({ top, end, shown: shown.length, all }, sort)}
-      />
-    </Box>
-  );
+  /** Selection and mark are visible even without colours. */
+  function rowLine(node: NodeRecord, index: number): Line {
+    const row = cells[index];
+    if (!row) return blankLine;
+    const marks = `${markedSet.has(node.address) ? '*' : ' '}${index === cursor ? '▸' : ' '} `;
+    const name = span(marks + fitToWidth(row.name, placed[0]?.width ?? 0), getCachedNodeInfo(node) ? 'dim' : 'plain');
+    return [name, ...nodeRowLine({ node, cells: row, placed, meters, planned, pendingBoots, cpuTop })];
+  }
+
+  const [foot = toLine(describeRowsBelow(cells.slice(end)), 'dim')] = linesInside.length > 0 ? [] : noticeLines;
+  const place = asideSpan(describeSortAndRange({ top, end, shown: shown.length, all }, sort));
   return (
-    <>
-      {table}
-      {graphRows === 0 ? null : <GraphStrip addresses={graphs} columns={columns} rows={graphRows} />}
-    </>
+    <FramedPane
+      title={answer}
+      foot={[...foot, place]}
+      isFocused={focused}
+      isOpen={isOpen}
+      columns={columns}
+      rows={rows}
+    >
+      {rows > (isOpen ? 2 : 3) && <LineText line={toLine(columnHeadingsLine(placed), 'dim')} />}
+      <ClickableRows pane="table" visible={{ heights, top, end, cursor }}>
+        {shown.length === 0 && <LineText line={toLine(`   ${emptyTableText(filter)}`, 'dim')} />}
+        {shown.slice(top, end).map((node, offset) => (
+          <LineText
+            key={node.address}
+            line={rowLine(node, top + offset)}
+            isSelected={focused && top + offset === cursor}
+          />
+        ))}
+      </ClickableRows>
+      <LineList lines={linesInside} />
+    </FramedPane>
   );
 }

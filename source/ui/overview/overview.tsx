@@ -1,23 +1,28 @@
-import { type ReactElement, useMemo, useState } from 'react';
-import { isCalmAnswer } from '../../domain/base/frame.ts';
-import type { ClusterState } from '../../state/cluster.ts';
-import { selectClusterAnswer } from '../../state/cluster-answer.ts';
-import { selectNodeVerdict } from '../../state/problems.ts';
-import { selectStaleNodeAges } from '../../state/selectors.ts';
-import { LineList } from '../components/lines.tsx';
+import { Box } from 'ink';
+import type { ReactElement } from 'react';
+import { useMemo, useState } from 'react';
+import { memoizeStable } from '../../state/selectors.ts';
+import { ErrorBoundary } from '../components/error-boundary.tsx';
+import type { PaneSize } from '../components/pane.tsx';
 import type { Screen } from '../core/screen.ts';
 import { useCluster, useView } from '../core/stores.tsx';
-import { minCardRowsForPods, type ScreenLayout } from '../format/layout.ts';
+import type { ScreenLayout } from '../format/layout.ts';
+import { minWideColumns } from '../format/layout.ts';
+import { describeSort } from '../format/node-rows.ts';
+import { LogPane } from '../logs/log-pane.tsx';
 import { findBoundKey } from '../mutes/commands.ts';
-import { ClusterAnswer } from './answer-row.tsx';
+import { edgeColumns, frameColumns, getFrameTone } from '../text/edges.ts';
+import { useClusterAnswerLine } from './answer-row.tsx';
+import { NodeCard, PodsPane } from './card.tsx';
+import { ClusterPane } from './cluster-pane.tsx';
 import { planExplainedFix } from './explanation-keys.ts';
 import { ExplanationPane, useExplanation } from './explanation-pane.tsx';
 import { leaveErrorToLog } from './leave-error-to-log.ts';
-import { mutedLine, selectMutedProblems } from './muted-row.ts';
+import { selectMutedProblems, toMutedRow } from './muted-row.ts';
 import { NodeTable } from './node-table.tsx';
-import { dividePanes } from './pane-heights.ts';
-import { DetailPanes, ErrorBoundary } from './panes.tsx';
+import type { PlannedOutage } from './planned-outage.ts';
 import { usePlannedOutages } from './planned-outage.ts';
+import { ServicesPane } from './services-pane.tsx';
 
 interface OverviewProps {
   readonly screen: Screen;
@@ -26,70 +31,159 @@ interface OverviewProps {
   readonly notice: readonly string[];
 }
 
-/** With fewer rows, the answer would leave none for a node. */
-const minRowsForAnswer = 4;
+const minCardColumns = 38;
+const maxGraphs = 3;
+/** Beside a fault, a graph needs a terminal this wide. */
+const minColumnsForGraphBesideFault = 150;
 
-/** The card explains a muted problem, a slow response, old data and paused graphs. */
-function isCalmAt(state: ClusterState, address: string | null): boolean {
-  if (address === null || !isCalmAnswer(selectClusterAnswer(state)) || state.allowance.reason) return false;
-  const isLate = Boolean(state.nodes.byId[address]?.contact.error) || address in selectStaleNodeAges(state);
-  return !isLate && selectNodeVerdict(state, address).health === 'healthy';
+/** Returns the group of table rows that contains the selected node. */
+export function pickGraphNodes(
+  addresses: readonly string[],
+  selected: string | null,
+  count: number,
+): readonly string[] {
+  const index = Math.max(0, addresses.indexOf(selected ?? ''));
+  const start = Math.max(0, Math.min(index - (index % count), addresses.length - count));
+  return addresses.slice(start, start + count);
 }
 
-/** The main screen shows the answer, the node table, a fault or the cluster's rows, and the selected node's log. */
-export function Overview({ screen, columns, layout: fullLayout, notice }: OverviewProps): ReactElement {
-  const planned = usePlannedOutages(screen.upgrade.run);
-  const fullExplanation = useExplanation(screen);
-  const [loggedError, setLoggedError] = useState<string | null>(null);
-  const { explanation, layout } = useMemo(
-    () => leaveErrorToLog({ explanation: fullExplanation, layout: fullLayout }, loggedError, columns),
-    [fullExplanation, fullLayout, loggedError, columns],
-  );
-  const muted = useCluster(selectMutedProblems);
-  const subject = layout.explanation ? explanation?.problem.subject : undefined;
-  const isCalm = () => planned.length === 0 && isCalmAt(screen.cluster(), screen.selectedId());
-  useView(isCalm);
+const stabilizeAddresses = memoizeStable((addresses: readonly string[]) => addresses);
+
+/** Returns the selected node, and those that have a large graph. */
+function useShownNodes(screen: Screen, graphCount: number) {
+  const pick = () =>
+    stabilizeAddresses(graphCount === 0 ? [] : pickGraphNodes(screen.shownIds(), screen.selectedId(), graphCount));
+  useView(screen.selectedId);
+  useView(pick);
+  return { selected: useCluster(screen.selectedId), graphs: useCluster(pick) };
+}
+
+function countGraphs({ graphs, explanation }: ScreenLayout, columns: number): number {
+  if (graphs === 0) return 0;
+  if (explanation > 0) return Number(columns >= minColumnsForGraphBesideFault);
+  return Math.min(maxGraphs, Math.floor(columns / minCardColumns));
+}
+
+interface CardRowProps extends PaneSize {
+  readonly screen: Screen;
+  readonly planned: readonly PlannedOutage[];
+  readonly selected: string | null;
+  /** The graphs above show the node, so its pods take the card's place. */
+  readonly hasPods: boolean;
+}
+
+function CardRow({ screen, planned, selected, hasPods, columns, rows }: CardRowProps): ReactElement {
   const hasServices = useView((view) => view.pane === 'services');
-  const heights = dividePanes(layout, useCluster(isCalm) && (layout.side > 0 || !hasServices));
-  const hasAnswer = layout.table >= minRowsForAnswer;
+  const muted = useCluster(selectMutedProblems);
+  const isAlone = columns < (hasServices ? minWideColumns : 2 * minCardColumns);
+  const left = isAlone
+    ? columns
+    : Math.max(minCardColumns, Math.floor(columns * (columns < minWideColumns ? 0.48 : 0.55)));
+  const mutedRow = toMutedRow(muted, findBoundKey(screen, 'mutes', 'table'), 2 * (columns - left - edgeColumns));
+  const card = hasPods ? (
+    <PodsPane columns={left} rows={rows} />
+  ) : (
+    <NodeCard address={selected} planned={planned} columns={left} rows={rows} />
+  );
+  return (
+    <Box height={rows} flexShrink={0}>
+      <ErrorBoundary pane="the selected node">
+        {hasServices ? <ServicesPane columns={left} rows={rows} /> : card}
+      </ErrorBoundary>
+      <ErrorBoundary pane="the cluster">
+        {!isAlone && <ClusterPane sources={screen.sources} muted={mutedRow} columns={columns - left} rows={rows} />}
+      </ErrorBoundary>
+    </Box>
+  );
+}
+
+/** The main screen shows the answer and the nodes, then a fault or the load, and the selected node's log. */
+export function Overview({ screen, columns, layout, notice }: OverviewProps): ReactElement {
+  const planned = usePlannedOutages(screen.upgrade.run);
+  const answer = useClusterAnswerLine(screen.upgrade.run, columns - frameColumns);
+  const pane = useView((view) => view.pane);
+  const muted = useCluster(selectMutedProblems);
+  const explanation = useExplanation(screen);
+  const [loggedError, setLoggedError] = useState<string | null>(null);
+  const shown = useMemo(() => explanation && leaveErrorToLog(explanation, loggedError), [explanation, loggedError]);
+  const fault = layout.explanation > 0 ? shown : null;
+  const { selected, graphs } = useShownNodes(screen, countGraphs(layout, columns));
+  const hasTableFoot = useView(({ filter, sort }) => filter !== '' || describeSort(sort) !== null);
+  const isTableCut = useCluster(() => screen.shownIds().length + 3 > layout.table);
+  // The fault gains the row of the table's bottom edge, unless that has something to say.
+  const isJoined = fault !== null && layout.graphs === 0 && layout.notice === 0 && !hasTableFoot && !isTableCut;
+  const faultColumns = fault ? Math.round(columns * (graphs.length > 0 ? 2 / 3 : 1)) : 0;
+  const getEdge = (index: number): number => Math.round((index * (columns - faultColumns)) / graphs.length);
+  const hasCard = layout.card + layout.graphs > 0;
   return (
     <>
-      {hasAnswer ? <ClusterAnswer columns={columns} run={screen.upgrade.run} /> : null}
-      {layout.table === 0 ? null : (
+      {layout.table > 0 && (
         <NodeTable
           columns={columns}
-          rows={layout.table - Number(hasAnswer)}
+          rows={layout.table - Number(isJoined)}
+          answer={answer}
           notice={{ lines: notice, rows: layout.notice }}
           planned={planned}
           sources={screen.sources}
-          hasCard={layout.card > 0}
-          isDriftHidden={heights.cluster > 0 || subject !== undefined}
-          hasPods={heights.card >= minCardRowsForPods || layout.graphs > 0}
-          graphRows={layout.graphs}
+          wanted={{ card: hasCard ? selected : null, hasPods: layout.graphs > 0, ...(graphs.length > 0 && { graphs }) }}
+          isOpen={isJoined}
         />
       )}
-      {explanation && layout.explanation ? (
+      <Box flexShrink={0}>
         <ErrorBoundary pane="the fault">
-          <ExplanationPane
-            explanation={explanation}
-            fixKey={typeof planExplainedFix(screen) === 'string' ? null : findBoundKey(screen, 'fix-problem', 'table')}
-            muteKey={findBoundKey(screen, 'mute-problem', 'table')}
-            columns={columns}
-            rows={layout.explanation}
-          />
+          {fault && (
+            <ExplanationPane
+              explanation={fault}
+              fixKey={
+                typeof planExplainedFix(screen) === 'string' ? null : findBoundKey(screen, 'fix-problem', 'table')
+              }
+              muteKey={findBoundKey(screen, 'mute-problem', 'table')}
+              muted={
+                layout.card > 0
+                  ? null
+                  : toMutedRow(muted, findBoundKey(screen, 'mutes', 'table'), columns - edgeColumns)
+              }
+              joinedTone={isJoined ? getFrameTone(answer, true) : undefined}
+              columns={faultColumns}
+              rows={layout.explanation + Number(isJoined)}
+            />
+          )}
         </ErrorBoundary>
-      ) : null}
-      {layout.muted ? <LineList lines={[mutedLine(muted, findBoundKey(screen, 'mutes', 'table'), columns)]} /> : null}
-      <DetailPanes
-        layout={layout}
-        heights={heights}
-        columns={columns}
-        planned={planned}
-        sources={screen.sources}
-        explanation={fullExplanation}
-        onDecidingLine={setLoggedError}
-        explained={subject?.kind === 'node' ? subject.address : null}
-      />
+        <ErrorBoundary pane="the graphs">
+          {graphs.map((address, index) => (
+            <NodeCard
+              key={address}
+              address={address}
+              planned={planned}
+              beside={graphs}
+              isExplained={fault?.problem.subject.kind === 'node' && fault.problem.subject.address === address}
+              columns={getEdge(index + 1) - getEdge(index)}
+              rows={layout.graphs}
+            />
+          ))}
+        </ErrorBoundary>
+      </Box>
+      {layout.card > 0 && (
+        <CardRow
+          screen={screen}
+          planned={planned}
+          selected={selected}
+          hasPods={layout.graphs > 0}
+          columns={columns}
+          rows={layout.card}
+        />
+      )}
+      <ErrorBoundary pane="the log">
+        {layout.log > 0 && (
+          <LogPane
+            columns={columns}
+            rows={layout.log}
+            focused={pane === 'log'}
+            explanation={explanation}
+            onDecidingLine={setLoggedError}
+          />
+        )}
+      </ErrorBoundary>
     </>
   );
 }

@@ -3,6 +3,7 @@ import type { PendingBoot } from '../../domain/cluster/history/pending-boots.ts'
 import { getCachedNodeInfo, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
 import { buildLoadGraph, type ClusterMeters, getDisplayedCpu, getNodeMeters } from '../../domain/meters/meters.ts';
+import { valuesPerCell } from '../../text/graph.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { healthTones } from '../core/theme.ts';
 import {
@@ -13,8 +14,8 @@ import {
   unknownCellText,
 } from '../format/cells.ts';
 import { columnSeparatorText, type NodeColumn, percentWidth } from '../format/columns.ts';
-import { chooseGraphMaximum, renderMeterBar, renderSparkline } from '../format/graph.ts';
-import { type Line, type Span, span, type Tone } from '../text/lines.ts';
+import { chooseGraphMaximum, graphLines, meterLine } from '../format/graph.ts';
+import { joinSameTones, type Line, type Span, span, type Tone } from '../text/lines.ts';
 import type { PlannedOutage } from './planned-outage.ts';
 
 export const gaugeTones = {
@@ -37,8 +38,8 @@ export interface NodeRowInput {
 
 const maxGraphMinutes = 120;
 
-const buildSparklineValues = (meters: ClusterMeters, address: string, name: 'cpu' | 'memory', cellWidth: number) =>
-  buildLoadGraph(meters, address, name, cellWidth - percentWidth - 1, maxGraphMinutes).values;
+const buildSparklineValues = (meters: ClusterMeters, address: string, cellWidth: number) =>
+  buildLoadGraph(meters, address, 'cpu', (cellWidth - percentWidth - 1) * valuesPerCell, maxGraphMinutes).values;
 
 /** The rows share one scale. 100 % would flatten quiet machines' graphs, and less than 50 % would make them look busy. */
 export function chooseTableCpuTop(
@@ -47,8 +48,7 @@ export function chooseTableCpuTop(
   placed: readonly NodeColumn[],
 ): number {
   const width = placed.find(({ name }) => name === 'cpu')?.width ?? 0;
-  const values =
-    width > percentWidth ? addresses.flatMap((one) => buildSparklineValues(meters, one, 'cpu', width)) : [];
+  const values = width > percentWidth ? addresses.flatMap((one) => buildSparklineValues(meters, one, width)) : [];
   return Math.max(50, chooseGraphMaximum(values));
 }
 
@@ -82,7 +82,7 @@ function healthCell({ node, cells, placed, planned, pendingBoots }: NodeRowInput
   if (pending) return cell(formatPendingBoot(pending, width), 'warning');
   const isCordoned = getLastValue(node.facts.kubernetes)?.cordoned === true;
   if (health === 'healthy' && isCordoned && !placed.some(({ name }) => name === 'kubernetes')) {
-    return cell(`${cells.health} cordoned`, 'warning');
+    return cell(`${healthGlyphs.healthy} cordoned`, 'warning');
   }
   return cell(describeHealth(cells, width), healthTones[health]);
 }
@@ -91,8 +91,8 @@ function healthCell({ node, cells, placed, planned, pendingBoots }: NodeRowInput
 const alignPercentText = (text: string): string =>
   fitToWidth(text.length > percentWidth ? text.replace(' ', '') : text, percentWidth, 'right');
 
-/** A bar is drawn instead of the graph until this many of the graph's columns have a value. */
-const minSparklineColumns = 3;
+/** A meter is drawn instead of the graph until that has this many values. */
+const minSparklineValues = 4;
 
 /** The number comes first, so that it sits below its heading. */
 function loadCell(input: NodeRowInput, name: 'cpu' | 'memory', width: number, tone: Tone): Line {
@@ -102,17 +102,12 @@ function loadCell(input: NodeRowInput, name: 'cpu' | 'memory', width: number, to
   const text = name === 'cpu' ? formatPercentCell(cpu?.percent ?? null) : cells.memory;
   const value = span(alignPercentText(/\d/.test(text) ? text : unknownCellText), cpu?.isRough ? 'dim' : tone);
   if (width <= percentWidth) return [value];
-  const values = buildSparklineValues(meters, node.address, name, width);
-  const memory = getLastValue(node.facts.memory);
-  const share = name === 'cpu' ? cpu?.percent : memory && getMemoryPercent(memory);
-  if (values.filter((one) => one !== null).length < minSparklineColumns && share != null) {
-    const { filled, rest } = renderMeterBar(share, values.length);
-    return [value, span(` ${filled}`, name), span(rest, 'dim')];
-  }
-  const top = name === 'cpu' ? cpuTop : 100;
-  // The top eighth of the row stays empty, so that a peak does not touch the row above.
-  const lower = values.map((one) => one && (one * 7) / 8);
-  return [value, span(` ${renderSparkline(lower, { top })}`, name)];
+  const values = name === 'cpu' ? buildSparklineValues(meters, node.address, width) : [];
+  if (values.filter((percent) => percent !== null).length >= minSparklineValues)
+    return [value, span(' '), ...graphLines(values, 1, cpuTop).flat()];
+  const memory = node.shown.memory ?? getLastValue(node.facts.memory);
+  const percent = name === 'cpu' ? cpu?.percent : memory && getMemoryPercent(memory);
+  return [value, span(' '), ...meterLine(percent ?? 0, width - percentWidth - 1, tone === 'dim' ? tone : undefined)];
 }
 
 function diskCell({ node, meters }: NodeRowInput, width: number): Line {
@@ -121,8 +116,7 @@ function diskCell({ node, meters }: NodeRowInput, width: number): Line {
   const tone = disk.fullness ? gaugeTones[disk.fullness] : 'plain';
   const value = span(alignPercentText(formatPercentCell(disk.usedPercent)), tone);
   if (width <= percentWidth) return [value];
-  const { filled, rest } = renderMeterBar(disk.usedPercent, width - percentWidth - 1);
-  return [value, span(` ${filled}`, disk.fullness ? tone : 'dim'), span(rest, 'dim')];
+  return [value, span(' '), ...meterLine(disk.usedPercent, width - percentWidth - 1)];
 }
 
 /** Their last values would make a silent node look alive. */
@@ -145,15 +139,13 @@ function buildCell(input: NodeRowInput, { name, width, align }: NodeColumn, tone
   return cell(text, isSecondary ? 'dim' : tone);
 }
 
-/** Returns the cells after the name. Adjacent spans of one colour are merged, as many spans slow down scrolling. */
+/** Returns the cells after the name. */
 export function nodeRowLine(input: NodeRowInput): Line {
-  const isStale = isUnresponsive(input.node) || input.cells.isOld;
-  const line: Span[] = [];
-  for (const column of input.placed.slice(1)) {
-    for (const [index, { text, tone }] of buildCell(input, column, isStale ? 'dim' : 'plain').entries()) {
-      const before = line.at(-1)?.tone === tone ? (line.pop()?.text ?? '') : '';
-      line.push(span(`${before}${index === 0 ? columnSeparatorText : ''}${text}`, tone));
-    }
-  }
-  return line;
+  const tone = isUnresponsive(input.node) || input.cells.isOld ? 'dim' : 'plain';
+  return joinSameTones(
+    input.placed.slice(1).flatMap((column) => {
+      const cell = buildCell(input, column, tone);
+      return [span(columnSeparatorText, cell[0]?.tone), ...cell];
+    }),
+  );
 }

@@ -7,6 +7,7 @@ import { selectPendingBoots } from '../../state/pending-boots.ts';
 import { selectIncompleteListReason, selectIsVirtualEndpoint } from '../../state/selectors.ts';
 import { truncate, wrapWords } from '../../text/width.ts';
 import { plannedOutageGlyph } from '../format/cells.ts';
+import { edgeColumns } from '../text/edges.ts';
 import { type Line, type Tone, toLine } from '../text/lines.ts';
 
 /** A notice is a plain string, so that an unchanged one causes no redraw. Its first glyph gives its severity. */
@@ -65,7 +66,7 @@ export function pickTableNote(
 /** Errors are wrapped and shown in full, while other notices get one line. */
 export function noticeLines(notice: string | null, columns: number): readonly string[] {
   if (notice === null) return [];
-  return isErrorNotice(notice) ? wrapWords(notice, columns - 4) : [notice];
+  return isErrorNotice(notice) ? wrapWords(notice, columns - edgeColumns) : [notice];
 }
 
 function getNoteTone(note: string): Tone {

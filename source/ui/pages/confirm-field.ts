@@ -39,7 +39,7 @@ export function defineConfirmField(page: PageName, { ask, confirmed, ...rest }: 
       return prompt ? ` Type ${describeWhatToType(prompt)}:` : ` ${nothingToConfirmText}`;
     },
     // A nonzero ticket means that a prompt opened the field. Esc then closes the field but leaves the prompt pending.
-    hint: ({ ticket }) => (ticket === 0 ? 'Esc cancels' : 'Esc: other keys'),
+    hint: ({ ticket }) => (ticket === 0 ? 'Esc cancels' : 'Esc: not now'),
     submit(screen, field) {
       const prompt = ask(screen, field);
       const { text } = field.state;

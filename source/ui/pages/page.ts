@@ -33,7 +33,7 @@ export function withAnswerInHead<Content extends Omit<PageContent, 'keys'>>(
   if (!content.answer) return content;
   const lines = answerLines(content.answer, columns);
   const gapAfter = lines.length + (content.gapAfter ?? 0);
-  return { ...content, answer: undefined, head: [...lines, ...content.head], gapAfter, isHeadOnTop: true };
+  return { ...content, answer: undefined, head: [...lines, ...content.head], gapAfter };
 }
 
 /** Defines the label and behaviour of a text field. `F` is the type of the field's state. */

@@ -1,12 +1,13 @@
 import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { Fact } from '../../domain/base/frame.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
 import { listOutageNames } from '../../views/plan-costs.ts';
 import type { DiffLine } from '../../views/plan-diff.ts';
 import type { PlanPage } from '../../views/plan-page.ts';
 import type { PlanRow } from '../../views/plan-rows.ts';
 import { getRowsAroundCursor, type ListPageContent } from '../format/layout.ts';
-import { factLines, keyChoiceLines, sectionLine } from '../text/frame-lines.ts';
+import { factLines, keyChoiceLines, withSectionTitle } from '../text/frame-lines.ts';
 import { blankLine, type Line, toLine, wrapHanging } from '../text/lines.ts';
 import type { PlanControls } from './page.ts';
 import { getChecksKey } from './plan-lines.ts';
@@ -26,11 +27,8 @@ const tableMargin = 4;
 const minTableHeight = 5;
 const tonesBySign = { '+': 'passed', '-': 'blocked', '~': 'warning', ' ': 'dim' } as const;
 
-const withTitle = (title: string, lines: readonly Line[], columns: number, hint = ''): readonly Line[] =>
-  lines.length === 0 ? [] : [sectionLine(title, hint, columns), ...lines];
-
 /** Shows the first items that fit, and says which key shows the others. */
-function fitSection(title: string, items: readonly (readonly Line[])[], key: string, columns: number, rows: number) {
+function fitSection(title: string, items: readonly (readonly Line[])[], key: string, rows: number) {
   const height = Math.max(1, rows - 1);
   const { end } = getRowsAroundCursor(
     items.map(({ length }) => length),
@@ -40,7 +38,7 @@ function fitSection(title: string, items: readonly (readonly Line[])[], key: str
   );
   const lines = items.slice(0, end).flat();
   const isCut = end < items.length || lines.length > height;
-  return withTitle(title, lines.slice(0, height), columns, isCut ? `${key} shows all ${items.length}` : '');
+  return withSectionTitle(title, lines.slice(0, height), isCut ? `${key} shows all ${items.length}` : '');
 }
 
 /** The blockers or, if there are none, the changes to the selected node's configuration. */
@@ -55,7 +53,6 @@ function subjectLines(page: PlanPage, cursor: number, columns: number, rows: num
       'fix first',
       items,
       getChecksKey(cursor < 0 && page.kind !== 'talos' && page.kind !== 'kubernetes'),
-      columns,
       rows,
     );
   }
@@ -65,7 +62,7 @@ function subjectLines(page: PlanPage, cursor: number, columns: number, rows: num
   const nested = nestedDiff.map(draw);
   // Parent keys must not take the rows that changes need.
   const items = nested.flat().length < rows ? nested : diff.map(draw);
-  return fitSection(`changes on ${name}`, items, keyLabel('details', 'd'), columns, rows);
+  return fitSection(`changes on ${name}`, items, keyLabel('details', 'd'), rows);
 }
 
 function describeHidden(nodes: readonly PlanRow[]): string {
@@ -121,10 +118,20 @@ function fitTable(page: PlanPage, content: PlanContent, columns: number, rows: n
   return { lines, top, outages: listOutages(hidden) };
 }
 
+/** The warnings that no fact has given yet take the rows that would stay empty. */
+function warningLines(page: PlanPage, facts: readonly Fact[], columns: number, rows: number): readonly Line[] {
+  const shown = facts.flatMap(({ items }) => items);
+  const items = page.warnings.flatMap((text) =>
+    shown.includes(text) ? [] : [wrapHanging(' ▲ ', sanitizeLine(text), columns, 'warning')],
+  );
+  const checksKey = getChecksKey(page.kind !== 'talos' && page.kind !== 'kubernetes');
+  return (items[0]?.length ?? rows) < rows ? fitSection('warnings', items, checksKey, rows) : [];
+}
+
 /** Lays out all that stands below the answer. `top` is the first node in sight. */
 export function layoutPlanPage(page: PlanPage, content: PlanContent, columns: number, rows: number, previousTop = 0) {
   const options = content.rows.map((line, row): PlanLine => ({ line, row }));
-  const choices = withTitle('what now', keyChoiceLines(content.choices, columns), columns);
+  const choices = withSectionTitle('what now', keyChoiceLines(content.choices, columns));
   const room = rows - content.head.length - options.length - choices.length;
   const minTable = Math.min(minTableHeight, 2 * page.nodes.length + 1);
   const all = [...content.facts, ...page.facts].filter(({ items }) => items.length > 0);
@@ -142,15 +149,18 @@ export function layoutPlanPage(page: PlanPage, content: PlanContent, columns: nu
     previousTop,
   );
   const factRoom = room - subject.length - table.lines.length;
-  const before = withTitle('before you start', factLines([table.outages, ...facts], columns, factRoom - 1), columns);
+  const before = withSectionTitle('before you start', factLines([table.outages, ...facts], columns, factRoom - 1));
   const sections = [subject, before, choices].filter(({ length }) => length > 0);
   let spare = factRoom - before.length;
   // An option needs its explanation. A node's details repeat its row and the risks, so they are one key away.
-  const details = withTitle(content.title, content.details, columns);
+  const details = withSectionTitle(content.title, content.details);
   if (details.length <= spare && nodeIndex < 0) {
     sections.push(details);
     spare -= details.length;
   }
+  const warnings = warningLines(page, all, columns, spare);
+  if (warnings.length > 0) sections.splice(sections.indexOf(before) + 1 || -1, 0, warnings);
+  spare -= warnings.length;
   const gap = spare >= sections.length ? [blankLine] : [];
   const below = sections.flatMap((section) => [...gap, ...section]);
   const lines: readonly PlanLine[] = [

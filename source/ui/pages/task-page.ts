@@ -39,7 +39,7 @@ function whatNowLines(screen: Screen, name: PageName, { choices = [] }: TaskPage
   const { field, isWhole } = getPageViewState(screen, name);
   if (field?.kind === 'confirm') return [blankLine];
   if (field || isWhole || choices.length === 0) return [];
-  return [blankLine, sectionLine('what now', '', columns), ...keyChoiceLines(choices, columns)];
+  return [blankLine, sectionLine('what now'), ...keyChoiceLines(choices, columns)];
 }
 
 function describePosition(steps: readonly ProgressPhase[]): string {
@@ -56,7 +56,7 @@ function toPageContent(screen: Screen, page: TaskPage, columns: number): PageCon
     ...answerLines({ aside: describePosition(steps), ...answer }, columns),
     ...facts,
   ];
-  return { ...list, head, isHeadOnTop: true, gapAfter: head.length, title, details };
+  return { ...list, head, gapAfter: head.length, title, details };
 }
 
 /** The blank line above a prompt, and the prompt. */
@@ -64,15 +64,15 @@ const promptRows = 2;
 
 /** The result is negative if some details do not fit. */
 export function countSpareRows(screen: Screen, name: PageName, page: TaskPage, isAsking: boolean): number {
-  const { page: height, needs } = screen.layout();
-  const content = toPageContent(screen, page, needs.columns);
-  const fixedRows = isAsking ? promptRows : whatNowLines(screen, name, page, needs.columns).length;
+  const { page: height, pageColumns } = screen.layout();
+  const content = toPageContent(screen, page, pageColumns);
+  const fixedRows = isAsking ? promptRows : whatNowLines(screen, name, page, pageColumns).length;
   return layoutListPage({ ...content, cursor: 0 }, height - fixedRows).details - page.details.length;
 }
 
 function withStepsIfTheyFit(screen: Screen, name: PageName, page: TaskPage, columns: number): TaskPage {
   if (!page.steps) return page;
-  const section = page.details.length === 0 ? [] : [sectionLine(page.title, '', columns), ...page.details];
+  const section = page.details.length === 0 ? [] : [sectionLine(page.title), ...page.details];
   const details = joinParagraphs([stepLines(page.steps, screen.now(), columns), section]);
   const withSteps = { ...page, title: 'steps', details };
   const isAsking = getPageViewState(screen, name).field?.kind === 'confirm';

@@ -51,7 +51,7 @@ export function handlePowerPageClose(screen: Screen): void {
 
 function getSelectedRow(screen: Screen): PowerRow | undefined {
   const current = getPowerPageData(screen);
-  return current ? getSelectedPowerRow(screen, getPowerRows(current, screen.layout().needs.columns)) : undefined;
+  return current ? getSelectedPowerRow(screen, getPowerRows(current, screen.layout().pageColumns)) : undefined;
 }
 
 export function getSelectedOption(screen: Screen): PowerOption | undefined {
@@ -181,7 +181,7 @@ export function goToNextPowerFinding(screen: Screen): void {
 /** A command is among the details of its node. */
 export function showPowerPart(screen: Screen, part: 'plan' | 'checks' | 'command'): void {
   const data = getPowerPageData(screen);
-  const rows = data ? getPowerRows(data, screen.layout().needs.columns) : [];
+  const rows = data ? getPowerRows(data, screen.layout().pageColumns) : [];
   const isWanted = (row: PowerRow): boolean => (part === 'checks' ? !isOnPlan(row) : row.kind === 'node');
   const blocker = rows.find((row) => row.kind === 'check' && row.check.status === 'blocked');
   const target = [getSelectedRow(screen), blocker, ...rows].find((row) => row && isWanted(row));

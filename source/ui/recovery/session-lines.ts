@@ -55,7 +55,7 @@ function noteLines({ kind, lines }: RecoveryNote, columns: number): readonly Lin
 /** The command comes last, right above the field that confirms it. */
 function commandLines(commands: readonly string[], columns: number): readonly Line[] {
   if (commands.length === 0) return [];
-  return [sectionLine('command', '', columns), ...compactCommandLines(commands.map(sanitizeLine), columns)];
+  return [sectionLine('command'), ...compactCommandLines(commands.map(sanitizeLine), columns)];
 }
 
 function getVerdict({ kind, lines: [first] }: RecoveryResult): string | null {

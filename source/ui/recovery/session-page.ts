@@ -69,7 +69,7 @@ function submitConfirmation(screen: Screen, { ticket, state }: PageField): strin
     updatePageView(screen, 'recovery', { isWhole: false, top: 0 });
     return 'read the question first';
   }
-  if (hasTextBelowPrompt(screen, buildSessionPage(screen, screen.layout().needs.columns))) {
+  if (hasTextBelowPrompt(screen, buildSessionPage(screen, screen.layout().pageColumns))) {
     return 'press ↓ and read to the end first';
   }
   screen.sources.recovery.answer(ticket, state.text);

@@ -43,14 +43,14 @@ export function getPlanPage(screen: Screen, name: PageName): PlanPage | null {
 
 /** Returns how many lines the page has for its rows or, if it has no rows, for its text. */
 function countVisibleLines(screen: Screen, name: PageName, content: ListPageContent & PageContent): number {
-  const { page, needs } = screen.layout();
+  const { page, pageColumns } = screen.layout();
   if (content.controls) return Math.floor(page / 3);
   const { first, last, detailRows } = pageDefinitionsByName[name];
-  if (detailRows) return detailRows(screen, needs.columns, page);
+  if (detailRows) return detailRows(screen, pageColumns, page);
   const fixedRows =
-    (first ? 1 : 0) + (last?.(screen, needs.columns).length ?? 0) + (getFieldFooter(screen) === null ? 0 : 1);
+    (first ? 1 : 0) + (last?.(screen, pageColumns).length ?? 0) + (getFieldFooter(screen) === null ? 0 : 1);
   const plan = getPlanPage(screen, name);
-  const planRows = plan ? answerLines(plan.answer, needs.columns).length : 0;
+  const planRows = plan ? answerLines(plan.answer, pageColumns).length : 0;
   const { rows, details } = layoutListPage(content, page - planRows - fixedRows);
   return content.rows.length === 0 ? details : rows;
 }
@@ -61,7 +61,7 @@ const clampIndex = (value: number, max: number): number => Math.min(max, Math.ma
 export function movePageCursor(screen: Screen, steps: number): void {
   const name = getTopPage(screen);
   if (name === null) return;
-  const { columns } = screen.layout().needs;
+  const columns = screen.layout().pageColumns;
   const content = buildPageContent(screen, name, columns);
   const { cursor, rows, keys, details } = content;
   if (rows.length === 0 && !content.controls) {
@@ -77,10 +77,7 @@ export function movePageCursor(screen: Screen, steps: number): void {
 export function getTopPageScrollStep(screen: Screen): number {
   const name = getTopPage(screen);
   if (name === null) return 1;
-  return Math.max(
-    1,
-    countVisibleLines(screen, name, buildPageContent(screen, name, screen.layout().needs.columns)) - 1,
-  );
+  return Math.max(1, countVisibleLines(screen, name, buildPageContent(screen, name, screen.layout().pageColumns)) - 1);
 }
 
 interface ActivePageField {

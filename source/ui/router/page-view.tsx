@@ -1,5 +1,4 @@
 import { type ReactElement, useMemo, useSyncExternalStore } from 'react';
-import { LineList } from '../components/lines.tsx';
 import { ListPage } from '../components/list-page.tsx';
 import type { PageName } from '../core/page-names.ts';
 import { initialPageViewState } from '../core/page-states.ts';
@@ -43,22 +42,20 @@ export function Page({ name, field, screen, columns, rows }: PageViewProps): Rea
   const plan = getPlanPage(screen, name);
   const answer = plan ? answerLines(plan.answer, columns) : [];
   const { controls, coveredRows = 0, ...content } = buildPageContent(screen, name, columns);
+  const { first, last } = pageDefinitionsByName[name];
+  if (plan && controls)
+    return (
+      <PlanFrame page={plan} answer={answer} content={{ ...content, ...controls }} columns={columns} rows={rows} />
+    );
   return (
-    <>
-      <LineList lines={answer} />
-      {plan && controls ? (
-        <PlanFrame page={plan} content={{ ...content, ...controls }} columns={columns} rows={rows - answer.length} />
-      ) : (
-        <ListPage
-          content={{ ...content, cursor: content.cursor - coveredRows }}
-          first={pageDefinitionsByName[name].first?.(screen, columns) ?? null}
-          last={pageDefinitionsByName[name].last?.(screen, columns) ?? []}
-          field={ownField}
-          scrolled={top}
-          columns={columns}
-          rows={rows - answer.length}
-        />
-      )}
-    </>
+    <ListPage
+      content={{ ...content, cursor: content.cursor - coveredRows }}
+      first={first ? [...answer, first(screen, columns)] : answer}
+      last={last?.(screen, columns) ?? []}
+      field={ownField}
+      scrolled={top}
+      columns={columns}
+      rows={rows}
+    />
   );
 }

@@ -24,6 +24,7 @@ import { layoutRunPage } from './run-layout.ts';
 /** The run checks the ticket and the text again, because only the run decides whether a node goes down. */
 const nodeConfirmField = defineConfirmField('run', {
   ask: getNodeConfirmPrompt,
+  hint: () => '',
   confirmed(screen, { ticket, state }) {
     updateRunPageView(screen, { isNewsRead: true });
     return screen.upgrade.run.confirm(ticket, state.text) ? null : 'something has changed; not confirmed';
@@ -55,9 +56,9 @@ const getRowWord = (screen: Screen): string | undefined => {
 };
 
 function isRowShown(screen: Screen): boolean {
-  const { page, needs } = screen.layout();
+  const { page, pageColumns } = screen.layout();
   const run = getRunProgress(screen.upgrade.run.getState());
-  return run !== null && layoutRunPage(screen, run, needs.columns, page, screen.now()).rowFacts.length > 0;
+  return run !== null && layoutRunPage(screen, run, pageColumns, page, screen.now()).rowFacts.length > 0;
 }
 
 /** "all 26" confirms the remaining workers if the question has shown what they interrupt. Otherwise that comes first. */
@@ -92,11 +93,13 @@ const nodeOrRowField: FieldDefinition = {
 
 export const runPageField = combineFieldsByKind({ confirm: nodeOrRowField }, choiceConfirmField);
 
-/** Only the question about a node has its field on the page. The field itself says how to reach the other keys. */
+/** Only the question about a node has its field on the page. */
 export function getNodeQuestionFooter(screen: Screen, { kind }: PageField): string | null {
   const run = getRunProgress(screen.upgrade.run.getState());
   if (kind !== 'confirm' || !run?.state.pendingConfirmation || run.problem !== null) return null;
-  return getRowWord(screen) === undefined || isRowShown(screen) ? '' : 'Type all to list the workers.';
+  const command = screen.view.getState().upgrade.run.isCommandWhole ? 'short' : 'whole';
+  const hint = getRowWord(screen) === undefined || isRowShown(screen) ? '' : '   Type all to list the workers.';
+  return `Tab the ${command} command   Esc not now${hint}`;
 }
 
 export const saveReportField = defineSaveField('report', 'the report', ({ upgrade }) =>

@@ -1,23 +1,21 @@
-import { Box, Text } from 'ink';
+import { Box } from 'ink';
 import { type ReactElement, useMemo } from 'react';
 import { isHarmlessMessage } from '../../domain/doctor/logs/harmless-messages.ts';
 import type { LogRing } from '../../domain/logs/ring.ts';
 import { createKernelLogSource, getLogSourceKey } from '../../domain/logs/source.ts';
 import type { RunPlanNode } from '../../domain/run/types.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
-import { truncate } from '../../text/width.ts';
-import { TitleRule } from '../components/lines.tsx';
+import { PaneLines } from '../components/lines.tsx';
+import type { PaneSize } from '../components/pane.tsx';
+import { FramedPane } from '../components/pane.tsx';
 import { initialLogView } from '../core/log-view.ts';
 import type { RunLogName } from '../core/page-states.ts';
-import { useCluster, useLogReader, useLogState, useView } from '../core/stores.tsx';
+import { useCluster, useLogReader, useLogState } from '../core/stores.tsx';
 import { createLineRenderer, LogRow } from '../logs/log-row.tsx';
 import { buildLogPaneLayout } from '../logs/window.ts';
 import { minWidthForBothLogs } from '../pages/run-view.ts';
-
-interface PaneSizeProps {
-  readonly columns: number;
-  readonly rows: number;
-}
+import { sectionLine } from '../text/frame-lines.ts';
+import { toLine } from '../text/lines.ts';
 
 const unselectedRowProps = { isCursor: false, isChosen: false, isMarked: false } as const;
 
@@ -29,8 +27,7 @@ function listLastLines(ring: LogRing, count: number) {
     .slice(-count);
 }
 
-function KernelLogPane({ node, columns, rows }: PaneSizeProps & { readonly node: RunPlanNode }): ReactElement | null {
-  const isAskedFor = useView((view) => view.upgrade.run.log !== null);
+function KernelLogPane({ node, columns, rows }: PaneSize & { readonly node: RunPlanNode }): ReactElement {
   const log = useLogState();
   const reader = useLogReader();
   const clock = useCluster((state) => state.clock);
@@ -39,40 +36,33 @@ function KernelLogPane({ node, columns, rows }: PaneSizeProps & { readonly node:
   const source = createKernelLogSource(node.address);
   const own = log.sources.filter((one) => getLogSourceKey(one.source) === getLogSourceKey(source));
   const ring = reader.archive.ring(source);
-  const positions = ring ? listLastLines(ring, rows - 1) : [];
+  const positions = ring ? listLastLines(ring, rows - 2) : [];
   const format = buildLogPaneLayout({ ...log, sources: own }, initialLogView, { columns, rows }, { nodeNames, clock });
   const isSilent = own[0]?.status === 'waiting';
-  if (positions.length === 0 && !isAskedFor) return null;
   return (
-    <Box flexDirection="column" width={columns} height={rows} overflow="hidden">
-      <TitleRule title={`kernel log · ${node.name}${isSilent ? ' · trying again' : ''}`} columns={columns} />
+    <FramedPane
+      title={sectionLine(`kernel log · ${node.name}`, isSilent ? 'trying again' : '')}
+      columns={columns}
+      rows={rows}
+    >
       {draw(positions, format).map((drawn, index) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: by place: a new line changes texts, no row moves.
-        <LogRow key={index} drawn={drawn} row={0} columns={columns} focused={false} {...unselectedRowProps} />
+        <LogRow key={index} drawn={drawn} row={0} columns={format.columns} focused={false} {...unselectedRowProps} />
       ))}
-    </Box>
+    </FramedPane>
   );
 }
 
 /** Shows the last lines of talosctl's output. */
-function TalosctlOutputPane({
-  lines,
-  columns,
-  rows,
-}: PaneSizeProps & { readonly lines: readonly string[] }): ReactElement {
-  const shown = rows > 1 ? lines.slice(1 - rows) : [];
+function TalosctlOutputPane({ lines, columns, rows }: PaneSize & { readonly lines: readonly string[] }): ReactElement {
   return (
-    <Box flexDirection="column" width={columns} height={rows} overflow="hidden">
-      <TitleRule title="talosctl says" columns={columns} />
-      {shown.map((line, index) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: by place, see above.
-        <Text key={index} wrap="truncate">{` ${truncate(line, columns - 2) || ' '}`}</Text>
-      ))}
-    </Box>
+    <FramedPane title={sectionLine('talosctl says')} columns={columns} rows={rows}>
+      <PaneLines lines={lines.slice(2 - rows).map((line) => toLine(line))} />
+    </FramedPane>
   );
 }
 
-interface RunLogPanesProps extends PaneSizeProps {
+interface RunLogPanesProps extends PaneSize {
   readonly node: RunPlanNode;
   readonly output: readonly string[];
   /** This log is shown if there is space for only one. */

@@ -1,13 +1,13 @@
-import { Box } from 'ink';
 import type { ReactElement } from 'react';
 import type { Answer } from '../../domain/base/frame.ts';
-import { AnswerRow, Section } from '../components/frame.tsx';
 import { LineList } from '../components/lines.tsx';
+import { PagePane } from '../components/pane.tsx';
 import { ShortTable } from '../components/short-table.tsx';
 import type { PageProps, Screen } from '../core/screen.ts';
 import { useCluster } from '../core/stores.tsx';
 import { getRunProgress, isOwnRunInProgress } from '../pages/run-view.ts';
-import { answerLines, factLines } from '../text/frame-lines.ts';
+import { answerLines, factLines, sectionLine } from '../text/frame-lines.ts';
+import { blankLine } from '../text/lines.ts';
 import { fitNodeTable } from './node-list.ts';
 import { buildScreenRunPage } from './overview.ts';
 import { getRunningOperationName, listQuitFacts } from './quit.ts';
@@ -33,14 +33,12 @@ export function QuitDialog({ screen, columns, rows }: PageProps): ReactElement {
   const facts = factLines(listQuitFacts(screen, page), columns, Math.floor(rows / 2));
   const tableRows = rows - answerLines(answer, columns).length - facts.length - rowsAroundFacts;
   const table = page && tableRows >= minTableRows ? fitNodeTable(page, columns, tableRows) : null;
+  const [title = blankLine, ...answerRest] = answerLines(answer, columns);
   return (
-    <Box flexDirection="column" height={rows} overflow="hidden">
-      <AnswerRow answer={answer} columns={columns} />
+    <PagePane title={title} columns={columns} rows={rows}>
+      <LineList lines={answerRest} />
       {table && <ShortTable headings={table.headings} rows={table.rows} columns={columns} />}
-      <LineList lines={table?.folded ?? []} />
-      <Section title="quit now?" gap={1} columns={columns}>
-        <LineList lines={facts} />
-      </Section>
-    </Box>
+      <LineList lines={[...(table?.folded ?? []), blankLine, sectionLine('quit now?'), ...facts]} />
+    </PagePane>
   );
 }

@@ -2,9 +2,9 @@ import type { Fact, KeyChoice } from '../../domain/base/frame.ts';
 import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { listCalls } from '../../domain/preflight/split-upgrade.ts';
 import { isRunChoice } from '../../domain/run/choices/choices.ts';
-import { shortenRepeatedCommand } from '../../domain/run/machine/dialogue.ts';
+import { summarizeCommand } from '../../domain/run/machine/dialogue.ts';
 import { isStopped } from '../../domain/run/machine/transitions.ts';
-import { limitFacts } from '../../domain/run/page/page.ts';
+import { limitFacts, listAllFacts } from '../../domain/run/page/page.ts';
 import { listRowFacts } from '../../domain/run/page/question.ts';
 import type { ChecklistRow, PageStep, RunPageData } from '../../domain/run/page/types.ts';
 import type { RunPhase } from '../../domain/run/types.ts';
@@ -14,15 +14,15 @@ import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { formatOpenFieldHint } from '../pages/confirm-field.ts';
 import { getVisibleRunLog } from '../pages/run-view.ts';
-import { compactCommandLines } from '../text/command-lines.ts';
+import { fullCommandLines, wrapCommand } from '../text/command-lines.ts';
 import { answerLines, factIndent, factLines, keyChoiceLines } from '../text/frame-lines.ts';
-import { type Line, toLine } from '../text/lines.ts';
+import { type Line, toLine, wrapHanging } from '../text/lines.ts';
 import { adviceLines } from './advice-lines.ts';
 import { listKeyChoices } from './choice-keys.ts';
 import { getNodeConfirmPrompt } from './commands.ts';
 import { countUrgentNodeRows, fitNodeTable, type RunNodeTable } from './node-list.ts';
 import { buildScreenRunPage } from './overview.ts';
-import { nodeProgressLines } from './step-lines.ts';
+import { nodeProgressLines, runProgressLines } from './step-lines.ts';
 
 /** What stands below the nodes. A part without content has no section. */
 export interface RunSections {
@@ -41,16 +41,24 @@ export interface RunSections {
 export interface RunLayout extends RunSections {
   readonly page: RunPageData;
   readonly table: RunNodeTable | null;
-  /** The empty rows between two sections. */
-  readonly gap: number;
+  /** The whole way and the run's bar, above the nodes. */
+  readonly progress: readonly Line[];
+  /** The height of the first pane. If no row is spare for its bottom edge, the sections continue its frame. */
+  readonly headRows: number;
+  readonly isJoined: boolean;
   readonly factRows: number;
+  /** Those that only the details show. */
+  readonly hiddenFacts: number;
+  readonly hiddenChoices: number;
   /** The sections scroll if their `height` is more than `visibleRows`. */
   readonly height: number;
   readonly visibleRows: number;
   /** The open field takes its place. */
   readonly prompt: Line | null;
   readonly log: RunLogName;
-  readonly logRows: number;
+  /** The last pane shows the log if `hasLog`, and otherwise what has happened so far. */
+  readonly lastRows: number;
+  readonly hasLog: boolean;
 }
 
 function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
@@ -67,26 +75,25 @@ function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
 
 function pendingCommandLines(screen: Screen, { state }: RunProgress, columns: number): readonly Line[] {
   if (!state.pendingConfirmation) return [];
-  const short = shortenRepeatedCommand(state);
-  if (short) return compactCommandLines([short.text], columns);
-  return compactCommandLines(listCalls(state.pendingConfirmation.command).map(screen.upgrade.shown), columns);
+  const { command } = state.pendingConfirmation;
+  if (screen.view.getState().upgrade.run.isCommandWhole)
+    return listCalls(command).flatMap((call) => fullCommandLines(screen.upgrade.shown(call), columns));
+  return wrapCommand(summarizeCommand(command), (text) => wrapHanging('   $ ', text, columns, 'dim'));
 }
 
-/** The least height of each section, with its title. */
-const measureSections = (
+/** Each section has a title, but the command ends the facts. */
+function getHeight(
   { steps, checklist, facts, rowFacts, command, advice, choices }: RunSections,
   columns: number,
-): readonly number[] =>
-  [
+): number {
+  const sections = [
     nodeProgressLines(steps, checklist, 0, columns),
-    factLines(facts, columns, 0),
+    [...factLines(facts, columns, 0), ...command],
     factLines(rowFacts, columns, 0),
-    command,
     [...adviceLines(advice, columns), ...keyChoiceLines(choices, columns)],
-  ].flatMap(({ length }) => (length > 0 ? length + 1 : []));
-
-const getHeight = (sections: RunSections, columns: number): number =>
-  measureSections(sections, columns).reduce((sum, rows) => sum + rows, 0);
+  ];
+  return sections.reduce((sum, { length }) => sum + (length > 0 ? length + 1 : 0), 0);
+}
 
 /** A long error must not push the choices out of sight. The details have all of it. */
 const withShortTexts = (sections: RunSections, maxLength: number): RunSections => ({
@@ -104,7 +111,7 @@ const withOneRowFacts = (sections: RunSections): RunSections => ({
 });
 
 /** The offer for all workers gives way first, then the steps that are not running, then the facts that may be cut. */
-function fitSections(whole: RunSections, columns: number, rows: number, noteRows = 0, logRows = 0): RunSections {
+function fitSections(whole: RunSections, columns: number, rows: number, logRows = 0): RunSections {
   const withoutRow = { ...whole, rowFacts: [] };
   const isOpen = ({ state }: PageStep | ChecklistRow): boolean => state === 'running' || state === 'failed';
   const least = { ...withoutRow, steps: whole.steps.filter(isOpen), checklist: whole.checklist.filter(isOpen) };
@@ -113,18 +120,18 @@ function fitSections(whole: RunSections, columns: number, rows: number, noteRows
   const shorter =
     whole.choices.length > 0 ? [5, 4, 3, 2].map((count) => withShortTexts(fewest, count * (columns - factIndent))) : [];
   const fitsIn = (max: number) => (one: RunSections) => getHeight(one, columns) <= max;
-  const uncovered = whole.choices.length > 0 ? rows - noteRows : rows;
   const smallest = [fewest, ...shorter, ...shorter.slice(-1).map(withOneRowFacts)];
   return (
-    [whole, withoutRow, least, ...fewer, ...shorter].find(fitsIn(uncovered - logRows)) ??
-    smallest.find(fitsIn(uncovered)) ??
+    [whole, withoutRow, least, ...fewer, ...shorter].find(fitsIn(rows - logRows)) ??
     smallest.find(fitsIn(rows)) ??
     fewest
   );
 }
 
-/** A log needs a title and two lines. */
-const minLogRows = 3;
+/** A pane needs its frame and a line. */
+const minLastRows = 3;
+/** The question and a node's steps have this many rows, so that the pane below them seldom moves. */
+const usualSectionRows = { short: 8, tall: 14 };
 const logHeightShare = 1 / 3;
 /** The heading and three nodes. */
 const usualNodeRows = 4;
@@ -154,10 +161,28 @@ const tallPageRows = 32;
 const isKernelLogUseful = ({ steps }: RunPageData, rows: number): boolean =>
   steps.some(({ isLate, name }) => rows >= tallPageRows || (isLate && name !== 'move pods'));
 
+/** A run at rest also shows what its details have, if that fits: first further facts, then further choices. */
+function addDetails(screen: Screen, run: RunProgress, page: RunPageData, whole: RunSections, fits: (sections: RunSections) => boolean): RunSections | null {
+  if (!isStopped(run.state) && run.state.phase !== 'ended') return null;
+  const withFacts = { ...whole, ...splitAdvice({ ...page, facts: listAllFacts(page) }, isStopped(run.state)) };
+  const choices = listKeyChoices(screen, run, { ...page, choices: [...page.choices, ...page.otherChoices] });
+  return [{ ...withFacts, choices }, withFacts].find(fits) ?? null;
+}
+
+function listSections(screen: Screen, run: RunProgress, page: RunPageData, isAsking: boolean, columns: number): RunSections {
+  return {
+    steps: page.steps,
+    checklist: page.checklist ?? [],
+    ...splitAdvice(page, isStopped(run.state)),
+    rowFacts: isAsking ? listRowFacts(run.state) : [],
+    command: isAsking ? pendingCommandLines(screen, run, columns) : [],
+    choices: listKeyChoices(screen, run, page),
+  };
+}
+
 export function layoutRunPage(screen: Screen, run: RunProgress, columns: number, rows: number, now: number): RunLayout {
   const { state } = run;
   const page = buildScreenRunPage(screen, run, now);
-  const { checklist = [] } = page;
   const view = screen.view.getState().upgrade.run;
   const isChoosing = isRunChoice(getPageViewState(screen, 'run').field?.kind ?? '');
   const isAsking = state.phase === 'confirming' && !isChoosing;
@@ -165,24 +190,17 @@ export function layoutRunPage(screen: Screen, run: RunProgress, columns: number,
   const log = getVisibleRunLog(view, screen.upgrade.run.getState(), isKernelLogUseful(page, rows));
   const wantsLog = !isChoosing && shouldShowLog(state.phase, log);
   const askedLogRows = wantsLog && view.log !== null ? Math.floor(rows * logHeightShare) : 0;
-  const whole = {
-    steps: page.steps,
-    checklist,
-    ...splitAdvice(page, isStopped(state)),
-    rowFacts: isAsking ? listRowFacts(state) : [],
-    command: isAsking ? pendingCommandLines(screen, run, columns) : [],
-    choices: listKeyChoices(screen, run, page),
-  };
-  const freeRows = rows - answerLines(page.answer, columns).length - Number(prompt !== null);
+  const whole = listSections(screen, run, page, isAsking, columns);
+  const answerRows = answerLines(page.answer, columns).length;
+  const freeRows = rows - answerRows - Number(prompt !== null);
   const urgentRows = countUrgentNodeRows(page.nodes);
   // The question names its node, so the table gives way to its warnings and its command.
   const hasTable = !isAsking || getHeight(fitSections(whole, columns, 0), columns) + urgentRows <= freeRows;
   const minNodeRows = hasTable ? urgentRows : 0;
   const allNodeRows = hasTable ? page.nodes.length + 1 : 0;
   const room = freeRows - minNodeRows;
-  // A note covers the last row, which may name an outage or a choice.
-  const wantedNoteRows = Number(screen.view.getState().note !== null);
-  const sections = fitSections(whole, columns, room, wantedNoteRows, askedLogRows);
+  const roomBesideNodes = freeRows - Math.min(usualNodeRows, allNodeRows) - askedLogRows;
+  const sections = addDetails(screen, run, page, whole, (more) => getHeight(more, columns) <= roomBesideNodes) ?? fitSections(whole, columns, room, askedLogRows);
   const minHeight = getHeight(sections, columns);
   let spare = Math.max(0, room - minHeight);
   const take = (wanted: number): number => {
@@ -191,27 +209,33 @@ export function layoutRunPage(screen: Screen, run: RunProgress, columns: number,
     return given;
   };
   const reservedLogRows = take(askedLogRows);
-  const noteRows = take(wantedNoteRows);
   const firstNodeRows = minNodeRows + take(Math.min(usualNodeRows, allNodeRows) - minNodeRows);
   const minFactRows = factLines(sections.facts, columns, 0).length;
   const moreFactRows = take(factLines(sections.facts, columns, minFactRows + spare).length - minFactRows);
-  const { length: sectionCount } = measureSections(sections, columns);
-  const gapCount = sectionCount + Number(prompt !== null);
-  const gap = spare >= gapCount ? Math.min(1, take(gapCount)) : 0;
+  const allProgress = runProgressLines(state, page, columns);
+  const progress = allProgress.slice(allProgress.length - take(allProgress.length));
+  const isJoined = take(1) === 0;
   const nodeRows = firstNodeRows + take(Math.min(allNodeRows, Math.floor(rows * nodesHeightShare)) - firstNodeRows);
-  const height = minHeight + moreFactRows + gap * sectionCount;
-  const logRows = wantsLog ? reservedLogRows + noteRows + spare : 0;
+  const table = hasTable ? fitNodeTable(page, columns, nodeRows) : null;
+  const height = minHeight + moreFactRows;
+  if (!wantsLog) take(usualSectionRows[rows < tallPageRows ? 'short' : 'tall'] - height - Number(prompt !== null));
+  const lastRows = reservedLogRows + spare;
   return {
     ...sections,
     page,
-    table: hasTable ? fitNodeTable(page, columns, nodeRows) : null,
-    gap,
+    table,
+    progress,
+    headRows:
+      answerRows + progress.length + (table ? 1 + table.rows.length + table.folded.length : 0) + Number(!isJoined),
+    isJoined,
     factRows: minFactRows + moreFactRows,
+    hiddenFacts: listAllFacts(page).length - sections.facts.length - Number(sections.advice.length > 0),
+    hiddenChoices: page.otherChoices.filter(({ goal }) => !sections.choices.some((shown) => shown.goal === goal)).length,
     height,
-    // One row says how many are out of sight.
-    visibleRows: height > room ? Math.max(0, room - 1) : height,
+    visibleRows: Math.min(height, Math.max(1, room)),
     prompt,
     log,
-    logRows: logRows >= minLogRows ? logRows : 0,
+    lastRows: lastRows >= minLastRows ? lastRows : 0,
+    hasLog: wantsLog,
   };
 }

@@ -1,19 +1,50 @@
-import type { Answer } from '../../domain/base/frame.ts';
+import type { RunHistoryEntry } from '../../domain/run/page/history.ts';
+import { listVersionsAhead } from '../../domain/run/page/history.ts';
 import type { ChecklistRow, PageStep, RunPageData } from '../../domain/run/page/types.ts';
+import type { RunState } from '../../domain/run/types.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { displayWidth, padEnd, truncate } from '../../text/width.ts';
+import { displayWidth, maxWidth, padEnd, truncate } from '../../text/width.ts';
+import { meterLine } from '../format/graph.ts';
 import { type Line, span } from '../text/lines.ts';
 import { formatElapsed, formatPhaseTitle, minWidthForBars, stepLines, tonesByState } from '../text/progress.ts';
 
-const runBarWidth = 20;
+/** The whole way, if it has further runs, and a bar for this run. */
+export function runProgressLines(
+  { plan, nodes, phase }: RunState,
+  { steps, progress }: RunPageData,
+  columns: number,
+): readonly Line[] {
+  if (nodes.length < 2 && !plan.step) return [];
+  const done = nodes.filter(({ state }) => state === 'done' || state === 'skipped').length;
+  const partOfNode = steps.length === 0 ? 0 : steps.filter(({ state }) => state === 'done').length / steps.length;
+  const count = ` ${progress[0] ?? ''}`.trimEnd();
+  const isDone = done === nodes.length;
+  const bar = [
+    span(' '),
+    ...meterLine(
+      (100 * (done + partOfNode)) / nodes.length,
+      columns - 2 - displayWidth(count),
+      isDone ? 'passed' : 'focus',
+    ),
+    span(count, 'dim'),
+  ];
+  const [current, ...later] = listVersionsAhead(plan);
+  if (later.length === 0) return [bar];
+  const way = [
+    span(` ${plan.step?.from} ━━ `, 'dim'),
+    isDone && phase === 'ended' ? span(`✔ ${current}`, 'passed') : span(`◆ ${current}`, 'accent'),
+    span(later.map((version) => ` ── ${version}`).join(''), 'dim'),
+  ];
+  return [way, bar];
+}
 
-/** Where there is room, the answer has a bar for the whole run beside it. */
-export function withRunBar({ answer, nodes }: RunPageData, columns: number): Answer {
-  const at = nodes.findIndex(({ isCurrent }) => isCurrent);
-  if (columns < minWidthForBars || at < 0 || !answer.aside || answer.mood === 'failure') return answer;
-  const full = Math.floor((at / nodes.length) * runBarWidth);
-  const aside = `${'■'.repeat(full).padEnd(runBarWidth, '·')} ${answer.aside}`;
-  return displayWidth(answer.text + aside) + 6 <= columns ? { ...answer, aside } : answer;
+export function historyLines(entries: readonly RunHistoryEntry[]): readonly Line[] {
+  const width = maxWidth(entries.map(({ subject }) => subject));
+  return entries.map(({ at, subject, text }) => [
+    span(` ${new Date(at).toLocaleTimeString('en-GB')} `, 'dim'),
+    span(subject && `${padEnd(subject, width)}  `, 'bold'),
+    span(text),
+  ]);
 }
 
 const checkNameWidth = 21;
@@ -25,14 +56,15 @@ function checklistLine({ name, state, text }: ChecklistRow, now: number, columns
   ];
 }
 
-/** Above a checklist, the steps share one row. */
+/** Above a checklist, or on a terminal too narrow for their bars, the steps share one row. */
 export function nodeProgressLines(
   steps: readonly PageStep[],
   checklist: readonly ChecklistRow[],
   now: number,
   columns: number,
 ): readonly Line[] {
-  if (checklist.length === 0) return stepLines(steps, now, columns);
+  const isListed = columns >= minWidthForBars || steps.length === 0 || steps.some(({ isLate }) => isLate);
+  if (checklist.length === 0 && isListed) return stepLines(steps, now, columns);
   const strip = steps.flatMap((step) => [
     span(`   ${formatPhaseTitle(step, now)}`, step.isLate ? 'warning' : tonesByState[step.state]),
     span(step.state === 'running' ? ` ${formatElapsed(step, now)}` : '', 'dim'),

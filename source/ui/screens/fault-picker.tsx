@@ -37,14 +37,13 @@ export function PracticeFaultsPage({ columns, rows }: PracticeFaultsPageProps): 
   const text = `Which practice faults should ${node ? nodeName(node) : address} have?`;
   const content = {
     head: answerLines({ mood: 'plain', text, aside: active === 0 ? '' : `${active} active` }, columns),
-    isHeadOnTop: true as const,
     gapAfter: 1,
     rows: faults.map(faultLine),
     cursor,
     title: '',
     details: [start, rest],
   };
-  return <ListPage content={content} first={null} scrolled={0} columns={columns} rows={rows} />;
+  return <ListPage content={content} scrolled={0} columns={columns} rows={rows} />;
 }
 
 function describeFaultTarget(screen: Screen, view: FaultPickerState, row: FaultPickerRow): string {

@@ -3,7 +3,7 @@ import type { ReactElement } from 'react';
 import { formatKey } from '../../domain/base/custom-keys.ts';
 import { selectClusterVerdict } from '../../state/problems.ts';
 import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
-import { Spans } from '../components/lines.tsx';
+import { LineText, Spans } from '../components/lines.tsx';
 import { findTextTarget, useMouseArea } from '../components/mouse-areas.tsx';
 import { TextField } from '../components/text-field.tsx';
 import type { KeyBinding, Screen } from '../core/screen.ts';
@@ -15,7 +15,7 @@ import { defaultBindings } from '../keys/keymap.ts';
 import { getFieldFooter } from '../router/content.ts';
 import { usePageSources } from '../router/page-view.tsx';
 import { useRun } from '../run/use-run.ts';
-import { type Line, span } from '../text/lines.ts';
+import { type Line, span, toLine } from '../text/lines.ts';
 
 /** The footer gives space to these keys first, in this order: help, quit or back, next pane, palette, upgrade. */
 const priorityKeyGroups = [['help'], ['quit', 'back', 'q'], ['tab'], ['palette'], ['upgrade']];
@@ -187,13 +187,11 @@ function KeyHintsLine({ filter, keys, columns }: KeyHintsLineProps): ReactElemen
   );
 }
 
-/** A note briefly covers the page's last row, so that the keys stay and nothing moves. */
+/** A note briefly covers the frame's bottom edge, so that the keys stay and nothing moves. */
 function NoteLine({ note, columns }: { readonly note: string; readonly columns: number }): ReactElement {
   return (
     <Box position="absolute" marginTop={-1}>
-      <Text bold wrap="truncate">
-        {fitToWidth(`▸ ${note}`, columns)}
-      </Text>
+      <LineText line={toLine(fitToWidth(`▸ ${note}`, columns), 'bold')} />
     </Box>
   );
 }

@@ -32,7 +32,7 @@ function getPartTone({ kind, isWarning }: FittedHeaderPart): Tone {
   if (kind === 'name' || kind === 'practice') return 'bold';
   if (kind === 'upgrade' || kind === 'action' || kind === 'marked') return 'accent';
   if (isWarning || warningPartKinds.includes(kind)) return 'warning';
-  return kind === 'endpoint' || kind === 'context' || kind === 'ok' ? 'dim' : 'plain';
+  return kind === 'endpoint' || kind === 'context' ? 'dim' : 'plain';
 }
 
 /** These read as one phrase: "PRACTICE homelab via bastion". */

@@ -1,7 +1,8 @@
 import type { Answer, Fact, KeyChoice, Mood } from '../../domain/base/frame.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, padEnd, truncate, truncateMiddle } from '../../text/width.ts';
-import { type Line, span, type Tone, wrapText } from './lines.ts';
+import { edgeColumns, frameColumns } from './edges.ts';
+import { asideSpan, type Line, span, type Tone, wrapText } from './lines.ts';
 
 export const stylesByMood: Readonly<Record<Mood, { readonly mark: string; readonly tone: Tone }>> = {
   plain: { mark: '', tone: 'plain' },
@@ -13,27 +14,37 @@ export const stylesByMood: Readonly<Record<Mood, { readonly mark: string; readon
   unknown: { mark: '○ ', tone: 'dim' },
 };
 
-/** The aside gives way to the sentence. A sentence that is still too long wraps. */
+/** The aside gives way to the sentence. A sentence that is too long for the frame's top edge wraps. */
 export function answerLines({ mood, text, aside = '' }: Answer, columns: number): readonly Line[] {
   const { mark, tone } = stylesByMood[mood];
-  const rows = wrapText(mark + sanitizeLine(text), columns - 2);
+  const rows = wrapText(mark + sanitizeLine(text), columns + frameColumns - edgeColumns);
   return rows.map((row, index) => {
     const gap = columns - 2 - displayWidth(row) - displayWidth(aside);
     const hasAside = aside !== '' && gap >= 2 && index === rows.length - 1;
     return [
       span(` ${row}`, tone === 'plain' ? 'bold' : tone),
-      ...(hasAside ? [span(' '.repeat(gap) + aside, 'dim')] : []),
+      ...(hasAside ? [asideSpan(' '.repeat(gap) + aside)] : []),
     ];
   });
 }
 
-/** A rule with a title, and on its right a hint such as "d 2 more". */
-export function sectionLine(title: string, hint: string, columns: number): Line {
-  const left = ` ${truncate(title, columns - 4)} `;
-  const right = hint !== '' && displayWidth(left + hint) + 5 <= columns ? ` ${hint} ─` : '';
-  const rule = '─'.repeat(Math.max(0, columns - 1 - displayWidth(left + right)));
-  return [span('─', 'dim'), span(left), span(rule + right, 'dim')];
+export function oneAnswerLine(answer: Answer, columns: number): Line {
+  const width = columns + frameColumns - edgeColumns - stylesByMood[answer.mood].mark.length;
+  return answerLines({ ...answer, text: truncate(sanitizeLine(answer.text), width) }, columns)[0] ?? [];
 }
+
+/** Divides a pane, or is its title. The hint, such as "d 2 more", stands on the right. */
+export const sectionLine = (title: string, hint = ''): Line => [
+  { text: title, tone: 'bold', role: 'section' },
+  asideSpan(hint),
+];
+
+export const withSectionTitle = (title: string, lines: readonly Line[], hint = ''): readonly Line[] =>
+  lines.length === 0 ? [] : [sectionLine(title, hint), ...lines];
+
+/** Without colours, only the mark shows which pane of the live view has the focus. */
+export const paneTitleLine = (title: string, hint: string, isFocused: boolean): Line =>
+  isFocused ? [span(`▸ ${title}`, 'accent'), asideSpan(hint)] : sectionLine(title, hint);
 
 /** The column in which the values of facts begin. */
 export const factIndent = 15;

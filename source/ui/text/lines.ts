@@ -11,6 +11,8 @@ export interface Span {
   readonly text: string;
   readonly tone: Tone;
   readonly press?: ClickAction;
+  /** A line that begins with a `section` divides its pane. In the edge of a frame, an `aside` stands on the right. */
+  readonly role?: 'section' | 'aside';
 }
 
 /** A line is one row of the screen. Text that does not fit is cut off. */
@@ -85,6 +87,20 @@ export function labelledLines(
 
 export function lineToText(line: Line): string {
   return line.map(({ text }) => text).join('');
+}
+
+export const lineWidth = (line: Line): number => displayWidth(lineToText(line));
+
+export const asideSpan = (text: string, tone: Tone = 'dim'): Span => ({ text, tone, role: 'aside' });
+
+/** Many spans slow down scrolling. */
+export function joinSameTones(line: Line): Line {
+  const joined: Span[] = [];
+  for (const { text, tone } of line) {
+    const before = joined.at(-1)?.tone === tone ? joined.pop()?.text : '';
+    joined.push(span(before + text, tone));
+  }
+  return joined;
 }
 
 /** Joins the non-empty parts with a blank line between them. */

@@ -1,6 +1,7 @@
 import { formatDuration } from '../../domain/base/duration.ts';
 import type { ProgressState } from '../../domain/run/machine/progress.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
+import { meterLine } from '../format/graph.ts';
 import { factIndent } from './frame-lines.ts';
 import { type Line, type Span, span, type Tone } from './lines.ts';
 
@@ -44,12 +45,14 @@ export function formatElapsed(phase: ProgressPhase, now: number): string {
   return elapsedMs === null ? '' : formatDuration(elapsedMs);
 }
 
+const maxUnfinishedPercent = 94;
+
 /** The bar compares the elapsed time with the typical time. It is full only once the phase is done. */
 function progressBarSpans(phase: ProgressPhase, now: number, width: number): readonly Span[] {
   const { state, usualMs } = phase;
   const share = usualMs === null || state === 'not seen' ? 0 : (getElapsedMs(phase, now) ?? 0) / usualMs;
-  const full = state === 'done' ? width : Math.max(0, Math.min(width - 1, Math.floor(share * width)));
-  return [span('━'.repeat(full), tonesByState[state]), span('─'.repeat(width - full), 'dim')];
+  const percent = state === 'done' ? 100 : Math.min(share * 100, maxUnfinishedPercent);
+  return meterLine(percent, width, tonesByState[state]);
 }
 
 export const minWidthForBars = 100;

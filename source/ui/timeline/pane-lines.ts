@@ -1,5 +1,6 @@
 import { formatDayAndTime } from '../../domain/base/clock-time.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
 import { displayWidth, fitToWidth, truncate, wrapWords } from '../../text/width.ts';
 import {
@@ -10,7 +11,8 @@ import {
   timelineEntryGlyph,
   timelineEntryText,
 } from '../../views/timeline/format.ts';
-import { blankLine, type Line, span, toLine } from '../text/lines.ts';
+import { sectionLine } from '../text/frame-lines.ts';
+import { type Line, span, toLine } from '../text/lines.ts';
 
 const toneBySeverity = { bad: 'blocked', warning: 'warning', calm: 'passed' } as const;
 const rankBySeverity = { bad: 0, warning: 1, calm: 2 } as const;
@@ -82,17 +84,16 @@ export function timelinePaneLines(
   const since = lastLookedAt ?? 0;
   const recent = entries.filter((entry) => isActiveSince(entry, since));
   const earlier = entries.filter((entry) => !isActiveSince(entry, since) && entry.kind !== 'unwatched');
-  if (isReading && entries.length === 0) return [toLine('asking the nodes …', 'dim')];
   const heading = lastLookedAt === null ? 'the last 30 days' : `since you last looked, ${formatDayAndTime(since, now)}`;
   const isQuiet = recent.every(({ kind }) => kind === 'unwatched');
   const emptyText = isReading ? 'asking the nodes …' : 'no events recorded';
   const lines = [
-    ...(rows > 1 ? [toLine(heading, 'dim')] : []),
+    sectionLine(heading, keyLabel('timeline', 't')),
     ...fitEntryLines(recent, now, columns, Math.max(1, rows - 1)),
     ...(isQuiet ? [toLine(emptyText, isReading ? 'dim' : 'plain')] : []),
     // Name the missing sources, or an empty list would suggest that nothing happened.
     ...(isQuiet ? missing.flatMap((text) => wrapWords(text, columns).map((one) => toLine(one, 'dim'))) : []),
   ];
-  const before = fitEntryLines(earlier, now, columns, rows - lines.length - 2);
-  return [...lines, ...(before.length === 0 ? [] : [blankLine, toLine('earlier', 'dim'), ...before])].slice(0, rows);
+  const before = fitEntryLines(earlier, now, columns, rows - lines.length - 1);
+  return [...lines, ...(before.length === 0 ? [] : [toLine('earlier', 'dim'), ...before])].slice(0, rows);
 }

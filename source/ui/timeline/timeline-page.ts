@@ -1,6 +1,7 @@
 import type { TimelineEntry } from '../../domain/timeline/types.ts';
 import { isActiveSince } from '../../views/timeline/format.ts';
 import { bindKeys, defineKeyAction, type Screen } from '../core/screen.ts';
+import { minWideColumns } from '../format/layout.ts';
 import { openAllLogsAt, openLogAt } from '../logs/open-at.ts';
 import { getViewRowAtCursor } from '../pages/view-table.ts';
 import { createViewPage } from '../views/view-page.ts';
@@ -12,7 +13,7 @@ const getSelectedEntry = (screen: Screen) => getViewRowAtCursor(screen, 'timelin
 function shouldShowTimelineKey(screen: Screen): boolean {
   const { entries, lastLookedAt } = screen.sources.timeline.getState();
   const isNewProblem = (entry: TimelineEntry) => entry.severity !== 'calm' && isActiveSince(entry, lastLookedAt ?? 0);
-  return screen.layout().side > 0 || entries.some(isNewProblem);
+  return screen.layout().needs.columns >= minWideColumns || entries.some(isNewProblem);
 }
 
 const timelineBindings = bindKeys('timeline', [

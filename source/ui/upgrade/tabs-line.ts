@@ -1,8 +1,7 @@
-import { displayWidth } from '../../text/width.ts';
 import { type WizardPage, wizardPages } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { getRunProgress } from '../pages/run-view.ts';
-import { type Line, lineToText, span } from '../text/lines.ts';
+import { type Line, span } from '../text/lines.ts';
 
 const labelsByPage: Readonly<Record<WizardPage, string>> = {
   target: 'target',
@@ -12,17 +11,14 @@ const labelsByPage: Readonly<Record<WizardPage, string>> = {
   run: 'run',
 };
 
-/** The first page names the keys of the others, e.g. "─ ▸1 target   2 plan … ────". */
-export function wizardTabsLine(screen: Screen, columns: number): Line {
+/** The first page names the keys of the others, e.g. "▸1 target   2 plan …". */
+export function wizardTabsLine(screen: Screen): Line {
   const hasRun = getRunProgress(screen.upgrade.run.getState()) !== null;
-  const tabs = wizardPages
+  return wizardPages
     .filter((name) => name !== 'run' || hasRun)
     .flatMap((name, index) => {
       const key = String(index + 1);
       const label = `${key} ${labelsByPage[name]}`;
-      return index === 0
-        ? [span('─ ', 'dim'), span(`▸${label}`, 'accent')]
-        : [span('  '), span(` ${label}`, 'dim', key)];
+      return index === 0 ? [span(' '), span(`▸${label}`, 'accent')] : [span('  '), span(` ${label}`, 'dim', key)];
     });
-  return [...tabs, span(` ${'─'.repeat(Math.max(0, columns - displayWidth(lineToText(tabs)) - 1))}`, 'dim')];
 }

@@ -296,7 +296,7 @@ function headerLines(screen: Screen, columns: number): readonly Line[] {
     versions.size === 1 && !versions.has(null) ? (['Kubernetes'] as const) : (['Talos', 'Kubernetes'] as const);
   const lookup = describeRunLookup(screen);
   return [
-    wizardTabsLine(screen, columns),
+    wizardTabsLine(screen),
     ...programs.flatMap((program, index) =>
       labelledLines(index === 0 ? 'running now' : '', runningVersionsText(nodes, program), columns),
     ),

@@ -84,10 +84,10 @@ function rowDetailLines(details: readonly DetailLine[], columns: number, isWhole
 }
 
 /** If nothing stands above the choices, they take the rule below the list. */
-function stackDetails(title: string, above: readonly Line[], choices: readonly Line[], columns: number) {
+function stackDetails(title: string, above: readonly Line[], choices: readonly Line[]) {
   if (choices.length === 0) return { title, details: above };
   if (title === '' && above.length === 0) return { title: 'actions', details: choices };
-  return { title, details: [...above, blankLine, sectionLine('actions', '', columns), ...choices] };
+  return { title, details: [...above, blankLine, sectionLine('actions'), ...choices] };
 }
 
 function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras, columns: number): PageContent {

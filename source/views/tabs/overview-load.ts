@@ -15,7 +15,7 @@ import {
 } from '../../domain/tabs/overview.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
-import { renderGraphColumn } from '../../text/blocks.ts';
+import { drawGraph, valuesPerCell } from '../../text/graph.ts';
 import {
   describeLoadedValue,
   explainMissingValue,
@@ -31,9 +31,9 @@ import type { TabInput } from './tab.ts';
 
 const percentText = (value: number): string => `${Math.round(value)} %`;
 
-/** The graph covers at most 60 minutes in 15 columns. */
+/** The graph covers at most 60 minutes in 10 columns. */
 const getLastHourGraph = ({ cluster, node }: TabInput, name: 'cpu' | 'memory'): LoadGraph =>
-  buildLoadGraph(selectMeters(cluster), node.address, name, 15, 60);
+  buildLoadGraph(selectMeters(cluster), node.address, name, 10 * valuesPerCell, 60);
 
 /** Returns the sparkline and a range such as "4 % to 31 % in 57 min". Both are empty until there are two values. */
 function formatSparkline({ values, minutes }: LoadGraph): { line: string; span: string } {
@@ -44,7 +44,7 @@ function formatSparkline({ values, minutes }: LoadGraph): { line: string; span: 
   const highest = percentText(Math.max(...measured));
   const range = lowest === highest ? 'steady' : `${lowest} to ${highest}`;
   return {
-    line: shown.flatMap((value) => renderGraphColumn(value === null ? null : value / 100, 1)).join(''),
+    line: drawGraph(shown.map((value) => value && value / 100)).join(''),
     span: `${range} in ${(minutes * shown.length) / values.length} min`,
   };
 }

@@ -1,7 +1,7 @@
 import { Box, Text } from 'ink';
 import type { ReactElement } from 'react';
 import { afterEach, expect, it, vi } from 'vitest';
-import { ErrorBoundary } from '../../../source/ui/overview/panes.tsx';
+import { ErrorBoundary } from '../../../source/ui/components/error-boundary.tsx';
 import { renderFrame, unmountAllFrames } from '../../helpers/render.tsx';
 
 afterEach(() => {

@@ -10,7 +10,7 @@ import { listMoveBackEffects } from '../undo/move-back-text.ts';
 import { describeNotes } from '../verify/comparison.ts';
 import { describeTried } from '../verify/tried.ts';
 import { getCurrentStep } from './transitions.ts';
-import { getRowForecast, listRowWarnings, listRowWorkers } from './worker-row.ts';
+import { getRowForecast, listRowWarnings } from './worker-row.ts';
 
 /** The question before a node, without its command and its forecast. */
 export function describeStepQuestion(state: RunState, maxWarnings = Infinity): readonly FactItem[] {
@@ -50,30 +50,17 @@ export function describeChoiceEffects(choice: RunUserChoice, state: RunState): r
   ];
 }
 
-const splitImage = ({ command }: PlannedCommand) => {
-  const at = command.indexOf('--image') + 1;
-  return { image: at > 0 ? command[at] : undefined, rest: JSON.stringify(command.toSpliced(at, 1)) };
-};
+/** Flags that say how talosctl reports or waits, and not what it does. */
+const quietFlags = ['--progress', '--drain-timeout', '--timeout'];
 
-/** Once the user has confirmed a worker, one line is enough for a command that differs at most in its image. */
-export function shortenRepeatedCommand(
-  state: RunState,
-): { readonly text: string; readonly sameAs: string | null } | null {
-  const command = state.pendingConfirmation?.command;
-  if (!command || listRowWorkers(state).length === 0) return null;
-  const { image, rest } = splitImage(command);
-  const alike = state.plan.nodes.filter(
-    (node, at) => state.nodes[at]?.state === 'done' && splitImage(node.command).rest === rest,
-  );
-  if (image === undefined || alike.length === 0) return null;
-  const same = alike.findLast((node) => splitImage(node.command).image === image);
-  const registry = image.slice(0, image.indexOf('/') + 1);
-  const isRegistryKnown = alike.some((node) => splitImage(node.command).image?.startsWith(registry));
-  const shortImage = same
-    ? `…${image.slice(image.lastIndexOf(':'))}`
-    : (isRegistryKnown ? image.replace(/^[^/]*\//, '…/') : image).replace(/([0-9a-f]{8})[0-9a-f]{56}/, '$1…');
-  const reboot = command.parts ? ', then reboot' : '';
-  return { text: `talosctl upgrade --image ${shortImage} … -n ${command.node}${reboot}`, sameAs: same?.name ?? null };
+/** The command in short, for a question. Only the image's name and the flags that change nothing are left out. */
+export function summarizeCommand({ command, node, parts }: PlannedCommand): string {
+  const words = command.flatMap((word, index) => {
+    const previous = command[index - 1] ?? '';
+    if (quietFlags.includes(word) || quietFlags.includes(previous)) return [];
+    return previous === '--image' && word.includes(':') ? `…${word.slice(word.lastIndexOf(':'))}` : word;
+  });
+  return `talosctl ${words.join(' ')} -n ${node}${parts ? ', then reboot' : ''}`;
 }
 
 /** The steps of a plan, each with what stays up meanwhile. A step lacks commands if an image or endpoint is missing. */
