@@ -132,7 +132,7 @@ async function filmUpgrade(terminal: Terminal, show: Show): Promise<void> {
   await sleep(2000);
   await terminal.waitFor(/so far/);
   show('You see how the new version is doing before you confirm the next node', 4);
-  await press(terminal, escapeKey, /^(?![\s\S]*Esc: other keys)/);
+  await press(terminal, escapeKey, /^(?![\s\S]*Esc not now)/);
   await press(terminal, escapeKey, /HEALTH/);
 }
 
@@ -185,7 +185,7 @@ async function upgrade(terminal: Terminal): Promise<void> {
     await terminal.waitFor(pattern, { timeoutMs: 600_000 });
     // The rest of the frame may still be on its way.
     await sleep(500);
-    writeFileSync(file, withScreen(readFileSync(file, 'utf8'), name, terminal.text()));
+    writeFileSync(file, withScreen(readFileSync(file, 'utf8'), name, terminal.picture().join('\n')));
   }
 
   await terminal.waitFor(/● Everything is healthy/);

@@ -27,19 +27,43 @@ type Box = readonly [x: number, y: number, width: number, height: number];
 const whole: Box = [0, 0, cell.width, cell.height];
 const across: Box = [0, 10, cell.width, 1];
 
-/** Drawn as boxes, because a font's glyphs would leave gaps between the rows of a graph. */
+const toLeft: Box = [0, 10, 5, 1];
+const toRight: Box = [4, 10, 5, 1];
+const upwards: Box = [4, 0, 1, 10];
+const downwards: Box = [4, 10, 1, 10];
+
+/** The column and the row of each bit of a Braille character. */
+const brailleDots = [
+  [0, 0],
+  [0, 1],
+  [0, 2],
+  [1, 0],
+  [1, 1],
+  [1, 2],
+  [0, 3],
+  [1, 3],
+] as const;
+
+const toBrailleBoxes = (bits: number): readonly Box[] =>
+  brailleDots.flatMap(([column, row], bit): Box[] =>
+    bits & (1 << bit) ? [[1 + 4.5 * column, 1 + 5 * row, 3, 3]] : [],
+  );
+
+/** Drawn as boxes, because a font's glyphs would leave gaps between the rows of a graph or a frame. */
 const shapes: Readonly<Record<string, readonly Box[]>> = {
   ...Object.fromEntries(
-    [...'▁▂▃▄▅▆▇█'].map((block, index) => {
-      const height = (cell.height * (index + 1)) / 8;
-      return [block, [[0, cell.height - height, cell.width, height]]];
-    }),
+    Array.from({ length: 256 }, (_, bits) => [String.fromCodePoint(0x2800 + bits), toBrailleBoxes(bits)]),
   ),
+  '■': [[0, 6, 8, 8]],
   '─': [across],
   '━': [[0, 8, cell.width, 4]],
   '│': [[4, 0, 1, cell.height]],
-  '┬': [across, [4, 10, 1, 10]],
-  '┴': [across, [4, 0, 1, 10]],
+  '├': [upwards, downwards, toRight],
+  '┤': [toLeft, upwards, downwards],
+  '╭': [downwards, toRight],
+  '╮': [toLeft, downwards],
+  '╰': [upwards, toRight],
+  '╯': [toLeft, upwards],
 };
 
 /**

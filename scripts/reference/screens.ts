@@ -14,6 +14,6 @@ export const readScreen = (page: string, name: ManualScreen): string => splitAtS
 /** The page with a new screen. Several empty rows become one. */
 export function withScreen(page: string, name: ManualScreen, screen: string): string {
   const [head, , tail] = splitAtScreen(page, name);
-  const text = screen.replace(/ +$/gm, '').replace(/\n{3,}/g, '\n\n');
+  const text = screen.replace(/ +$/gm, '').replace(/^(│ +│\n)\1+/gm, '$1');
   return `${head}${text.trimEnd()}\n${tail}`;
 }

@@ -96,6 +96,11 @@ export class Terminal {
     return this.#screen.rows();
   }
 
+  /** The same with the frames of the panes. */
+  picture(): string[] {
+    return this.#screen.picture();
+  }
+
   /**
    * The screen as one text, without the empty rows at its end. What a program prints is there also once it has scrolled away: how soon
    * that is depends on the machine.

@@ -77,7 +77,7 @@ export class Screen {
 
   /** With those that have scrolled away; the alternate screen keeps none. */
   allRows(): string[] {
-    return this.#rowsFrom(0);
+    return withoutFrames(this.#rowsFrom(0));
   }
 
   #rowsFrom(first: number): string[] {
