@@ -25,6 +25,7 @@ async function runCli(argv: readonly string[]): Promise<void> {
   const args = readArguments(argv);
   const { infoRequest, page } = args;
   if (infoRequest === 'version') process.stdout.write(`${packageJson.version}\n`);
+  else if (infoRequest === 'all help') process.stdout.write((await import('./commands/help.ts')).formatAllHelp());
   else if (infoRequest === 'help') process.stdout.write((await import('./commands/help.ts')).formatHelp(page));
   else await (await import('./commands/main.ts')).main(args);
 }

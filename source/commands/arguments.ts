@@ -29,7 +29,7 @@ export interface ParsedArguments {
   readonly request: unknown;
   readonly program: ProgramOptions;
   /** Names the output to print instead of running the command. If it is null, the command runs. */
-  readonly infoRequest: 'help' | 'version' | null;
+  readonly infoRequest: 'help' | 'all help' | 'version' | null;
 }
 
 function parseDemoOption(name: string | undefined): DemoChoice | null {
@@ -162,7 +162,8 @@ function joinSelections(flags: SettingsFlags, request: unknown, command: AnyComm
 
 function parseCommandLine(argv: readonly string[], page: HelpPage | null): ParsedArguments {
   const { values, args } = parseOptions(argv, (page ?? liveViewCommand).options);
-  const infoRequest = values.help ? 'help' : values.version ? 'version' : null;
+  const helpRequest = args[0] === 'all' ? 'all help' : 'help';
+  const infoRequest = values.help ? helpRequest : values.version ? 'version' : null;
   // Help is printed even if the rest of the line is wrong.
   if (infoRequest !== null) {
     const command = allCommands.find((one) => one.name === args[0]) ?? liveViewCommand;

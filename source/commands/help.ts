@@ -56,21 +56,13 @@ const formatCommandRow = ({ name, text = '', summary }: HelpPage): string =>
 const sectionLines = (title: string, lines: readonly string[]): readonly string[] =>
   lines.length === 0 ? [] : [title, ...lines, ''];
 
-/** These stand at the top, beside the live view. */
-const mainCommandNames = ['upgrade', 'logs'];
+const nameListLines = (text: string): readonly string[] => wrapWords(text, helpWidth - 2).map((line) => `  ${line}`);
 
 function commandGroupLines(group: CommandGroup): readonly string[] {
-  const pages = allCommands
-    .filter((command) => command.group === group && !mainCommandNames.includes(command.name))
-    .flatMap(withSubcommands);
-  const names = wrapWords(pages.map(({ name }) => name).join(', '), helpWidth - 2).map((line) => `  ${line}`);
+  const pages = allCommands.filter((command) => command.group === group).flatMap(withSubcommands);
+  const names = nameListLines(pages.map(({ name }) => name).join(', '));
   return sectionLines(titleByCommandGroup[group], group === 'machine' ? names : pages.map(formatCommandRow));
 }
-
-const mainCommandRows = (): readonly string[] =>
-  mainCommandNames
-    .flatMap((name) => allCommands.filter((command) => command.name === name))
-    .map((command) => formatCommandRow({ ...command, name: `talos-tui ${command.name}` }));
 
 const exampleRows = (name: string): readonly string[] =>
   (examplesByHelpPage[name] ?? []).flatMap(([purpose, line]) => ['', `  # ${purpose}`, `  $ ${line}`]).slice(1);
@@ -83,13 +75,51 @@ export const exitCodeDescriptions: readonly (readonly [string, string])[] = [
   ['74', 'the output could not be written'],
 ];
 
+const programTitle = 'talos-tui: a terminal UI for Talos Linux clusters';
+
+/** The commands of daily use. The live view has no name. */
+const commandNamesByJob: Readonly<Record<string, readonly string[]>> = {
+  Watch: ['', 'logs', 'doctor'],
+  Upgrade: ['upgrade', 'upgrade-k8s'],
+  'Set up a cluster': ['deploy', 'apply'],
+};
+
+function formatDailyCommandRow(name: string): string {
+  const { summary } = allCommands.find((command) => command.name === name) ?? liveViewCommand;
+  return formatHelpRow(`talos-tui ${name}`, summary);
+}
+
+function otherCommandLines(): readonly string[] {
+  const daily = Object.values(commandNamesByJob).flat();
+  const others = allCommands.filter(({ name }) => !daily.includes(name));
+  const names = others.filter(({ group }) => group !== 'machine').map(({ name }) => name);
+  return nameListLines(`${names.join(', ')}, and ${others.length - names.length} that inspect nodes, such as disks`);
+}
+
+/** A terminal shows only the end of a longer text, so this must fit 24 rows together with the next prompt. */
 function formatProgramHelp(): string {
   return [
-    'talos-tui: a terminal UI for Talos Linux clusters',
+    programTitle,
+    '',
+    ...Object.entries(commandNamesByJob).flatMap(([job, names]) => [job, ...names.map(formatDailyCommandRow)]),
+    '',
+    'Other commands',
+    ...otherCommandLines(),
+    '',
+    formatHelpRow('talos-tui --demo', 'try it on a simulated cluster'),
+    formatHelpRow('talos-tui --plain', 'watch with a screen reader'),
+    formatHelpRow('talos-tui help COMMAND', 'show the options and examples of a command'),
+    formatHelpRow('talos-tui help all', 'list every command, global option and exit code'),
+    '',
+  ].join('\n');
+}
+
+export function formatAllHelp(): string {
+  return [
+    programTitle,
     '',
     'Usage',
     formatHelpRow('talos-tui [OPTIONS]', liveViewCommand.summary),
-    ...mainCommandRows(),
     ...Object.entries(liveViewCommand.options).map(([name, { help }]) => formatHelpRow(`talos-tui --${name}`, help)),
     formatHelpRow('talos-tui COMMAND …', 'run one of the commands below'),
     formatHelpRow('talos-tui COMMAND --help', 'show the options and examples of a command'),
@@ -116,7 +146,7 @@ function formatCommandHelp(page: HelpPage): string {
     ...sectionLines('Subcommands', subcommands.map(formatCommandRow)),
     ...sectionLines('Options', optionRows(getOwnOptions(page))),
     ...sectionLines('Examples', exampleRows(name)),
-    'For global options such as --nodes, --context and --json: talos-tui --help',
+    'For global options such as --nodes, --context and --json: talos-tui help all',
     '',
   ].join('\n');
 }

@@ -96,3 +96,11 @@ export const selectClusterAnswer = memoizeStable(
       now: state.clock,
     }),
 );
+
+/** Says why a key finds no problem to act on. The screen may show a doubt or a muted problem, which this must not deny. */
+export function explainNothingToDo(state: ClusterState, verb: 'repair' | 'mute'): string {
+  if (state.round?.suspected.size) return 'this problem is not confirmed yet; try again in a few seconds';
+  if (selectClusterAnswer(state).mood !== 'healthy')
+    return `nothing to ${verb} yet; ${keyLabel('health', 'h')} shows what the doctor knows`;
+  return selectShownProblems(state).length > 0 ? 'every known problem is muted' : `nothing to ${verb}`;
+}

@@ -1,3 +1,4 @@
+import { formatKey } from '../domain/base/custom-keys.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { viewNames } from '../views/views.ts';
 import { getTabForPage, type PageName, tabPages } from './core/page-names.ts';
@@ -53,6 +54,7 @@ function tryOpenPage(screen: Screen, { page, node }: RememberedPage): boolean {
   if (page === null || ids.length === 0 || (tab !== null && !byId[node ?? ''])) return false;
   if (tab !== null && node) openNodeScreen(screen, node, tab);
   else openersByPage[page]?.(screen);
+  screen.showNote(`this is the page that you last had open; ${formatKey('escape')} shows the nodes`);
   return true;
 }
 

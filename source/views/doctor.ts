@@ -346,7 +346,7 @@ export const doctorView: ViewDefinition<DoctorRow, DoctorState> = {
   table: (input) => buildTable(input, listPageRows(input), tellOnPage),
   verdict: getPageAnswer,
   remarks: listPageRemarks,
-  none: 'nothing is wrong',
+  none: 'no problem is selected',
   waiting: allClearDetails,
   actions: [],
 };

@@ -39,14 +39,17 @@ function describePowerGoal({ request }: PowerPlan, nodes: readonly PlanRow[]): s
   return `${verbsByTask[request.task.kind]} ${nodes.length === 1 ? first?.name : pluralize(nodes.length, 'node')}`;
 }
 
+const formatPlaceOnWay = (stepCount: number): string => (stepCount > 1 ? `, step 1 of ${stepCount}` : '');
+
 function describeGoal(input: PlanPageInput, nodes: readonly PlanRow[]): string {
   if (input.kind === 'power') return describePowerGoal(input.plan, nodes);
-  if (input.kind === 'kubernetes') return `upgrade Kubernetes to ${input.upgrade.to}`;
+  if (input.kind === 'kubernetes')
+    return `upgrade Kubernetes to ${input.upgrade.to}${formatPlaceOnWay(input.stepCount)}`;
   const { step, path } = input.plan;
   if (step === null) return 'upgrade Talos';
   if (isDowngrade(step)) return `downgrade ${step.from} → ${step.to}`;
   if (step.from === step.to) return `install another image of ${step.to}`;
-  return `upgrade ${step.from} → ${step.to}${path.steps.length > 1 ? `, step 1 of ${path.steps.length}` : ''}`;
+  return `upgrade ${step.from} → ${step.to}${formatPlaceOnWay(path.steps.length)}`;
 }
 
 const findHealthyStorage = ({ checks }: AnyPlan) =>

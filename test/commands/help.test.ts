@@ -3,7 +3,7 @@ import { allCommands } from '../../source/commands/all.ts';
 import { readArguments } from '../../source/commands/arguments.ts';
 import { getOwnOptions, withSubcommands } from '../../source/commands/command.ts';
 import { examplesByHelpPage } from '../../source/commands/examples.ts';
-import { formatHelp } from '../../source/commands/help.ts';
+import { formatAllHelp, formatHelp } from '../../source/commands/help.ts';
 import type { LogsRequest } from '../../source/commands/logs/command.ts';
 import { parseLogsQuery } from '../../source/commands/logs/query.ts';
 import { sharedOptions } from '../../source/commands/options.ts';
@@ -24,7 +24,7 @@ it.each([null, ...pages].map((page) => [page?.name ?? 'view', page] as const))(
     const own = examplesByHelpPage[name] ?? [];
     expect([2, 3]).toContain(own.length);
     for (const [, line] of own) {
-      expect(formatHelp(page)).toContain(`$ ${line}\n`);
+      expect(page ? formatHelp(page) : formatAllHelp()).toContain(`$ ${line}\n`);
       const read = readArguments(argumentsOf(line));
       expect(read.page).toBe(page);
       // These are checked only when the command runs.
@@ -34,18 +34,29 @@ it.each([null, ...pages].map((page) => [page?.name ?? 'view', page] as const))(
   },
 );
 
-it('leads with the live view, upgrades and logs', () => {
-  expect(formatHelp(null)).toMatch(/^.*\n\nUsage\n.*live view.*\n {2}talos-tui upgrade .*\n {2}talos-tui logs /);
+it('leads with the three jobs, and fits 24 rows together with the next prompt', () => {
+  const help = formatHelp(null);
+  expect(help).toMatch(/^[^\n]*\n\nWatch\n.*live view.*logs.*\nUpgrade\n.*upgrade-k8s.*\nSet up a cluster\n.*deploy/s);
+  expect(help.split('\n').length).toBeLessThanOrEqual(24);
+});
+
+it('names every command on the first page, but those that inspect a node', () => {
+  for (const { name } of allCommands.filter(({ group }) => group !== 'machine'))
+    expect(formatHelp(null)).toMatch(new RegExp(` ${name}[ ,]`));
+});
+
+it.each(['help all', '--help all'])('%s asks for the whole help', (line) => {
+  expect(readArguments(line.split(' ')).infoRequest).toBe('all help');
 });
 
 it('lists every command and option, in at most 80 columns', () => {
-  const whole = formatHelp(null);
+  const whole = formatAllHelp();
   for (const name of Object.keys(sharedOptions)) expect(whole).toContain(`--${name}`);
   for (const page of pages) {
     expect(whole).toMatch(new RegExp(`(\\n  (talos-tui )?|, )${page.name}[ ,\\n]`));
     for (const name of Object.keys(getOwnOptions(page))) expect(formatHelp(page)).toContain(`--${name}`);
   }
-  const lines = [null, ...pages].flatMap((page) => formatHelp(page).split('\n'));
+  const lines = [whole, ...[null, ...pages].map(formatHelp)].flatMap((help) => help.split('\n'));
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
 });
 

@@ -259,7 +259,7 @@ describe.skipIf(lacksKubernetes)('the drain of a node with storage', () => {
     const { wording, skipMinutes, ended } = await startDrain(byTalos);
     await wording('shop/cart cannot be evicted');
     skipMinutes(5);
-    expect(await ended).toMatch(/not drained after 5 min: 1 pod left: shop\/cart/);
+    expect(await ended).toMatch(/not drained after 5 min: 1 pod has yet to stop: shop\/cart/);
     expect(await podNames()).toEqual(['cart', 'debug']);
   });
 });

@@ -58,6 +58,12 @@ describe('with a certificate that has expired', () => {
     await failure(client);
     expect((await failure(client))?.kind).toBe('unavailable');
   });
+
+  it('the expiry is still blamed if the call that succeeded began around that moment', async () => {
+    const client = clientWith([{ stdout: 'something' }, hungUp], Date.now());
+    await failure(client);
+    expect((await failure(client))?.kind).toBe('certificate-expired');
+  });
 });
 
 it.each([null, Date.now() + 60_000])(

@@ -55,6 +55,7 @@ it('reopens a node’s page once the node is discovered', async () => {
   news();
   expect(place(app)).toBe('node-etcd');
   expect(app.screen.view.getState().node.address).toBe(ryzen);
+  expect(app.screen.view.getState().note).toMatch(/page that you last had open/);
 });
 
 it('does not reopen a page if the user has already navigated or loading took too long', async () => {

@@ -6,7 +6,7 @@ export const deployCliCommand = defineCommand({
   name: 'deploy',
   group: 'setup',
   text: '[ADDRESS…]',
-  summary: 'create a cluster from machines booted from the Talos ISO',
+  summary: 'create a cluster from machines that run the Talos ISO',
   details:
     'Give single addresses (192.168.1.21) or ranges (192.168.1.21-23). No other address is contacted.\n' +
     'The configuration files are written to ./talos, or to the directory set with --folder.\nSee also: talos-tui docs deploy',

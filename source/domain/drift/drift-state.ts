@@ -151,6 +151,8 @@ export type NodeComparison =
       readonly oldForm?: readonly string[];
       /** If true, only the parts that can be read without the folder's own program were compared. */
       readonly isPart?: boolean;
+      /** The search of the repository has failed, so a line may name another version. */
+      readonly hasSearchFailed?: true;
       readonly missing?: PartialReadReason;
       /** The places where the folder has a placeholder, if there are any. Unlike `missing`, they block no change. */
       readonly skipped?: readonly string[];
@@ -200,6 +202,9 @@ export type DriftStatus =
   | 'other cluster'
   | 'not read';
 
+export const isComparedInPart = (comparison: NodeComparison): boolean =>
+  comparison.kind === 'compared' && Boolean(comparison.isPart || comparison.skipped || comparison.hasSearchFailed);
+
 /** A node that has not been compared yet counts as "not read". */
 export function getDriftStatus(comparison: NodeComparison | undefined): DriftStatus {
   if (comparison?.kind === 'no file') return 'no file';
@@ -209,7 +214,7 @@ export function getDriftStatus(comparison: NodeComparison | undefined): DriftSta
   if (!isThisCluster) return 'other cluster';
   if (pending !== null) return pending === 'trial' ? 'on trial' : 'staged';
   if (differences.length > 0 || comparison.oldForm || comparison.versionLines) return 'differs';
-  return comparison.isPart || comparison.skipped ? 'in part' : 'in step';
+  return isComparedInPart(comparison) ? 'in part' : 'in step';
 }
 
 /** The location is looked up per node, because another node may get the same difference from another file. */

@@ -186,11 +186,13 @@ export function findOlderSide(difference: ConfigDifference): 'folder' | 'node' |
   return order === 0 ? null : order < 0 ? 'folder' : 'node';
 }
 
+const kubeProxyImagePattern = matchSettings('proxyImage');
+
 /** Describes what each part of the configuration is for, both in the main document and in the other kinds. */
 const fieldDescriptions: readonly (readonly [place: RegExp, subject: string])[] = [
   [matchSettings('kubeletImage'), 'the Kubernetes version of this node'],
   [matchSettings('etcd'), 'a setting of etcd'],
-  [matchSettings('proxyImage'), 'the version of kube-proxy'],
+  [kubeProxyImagePattern, 'the version of kube-proxy'],
   [/^(Kube\w+|v1alpha1 cluster\.\w+) ?\.?image$/, 'the Kubernetes version of the control plane'],
   [matchSettings('install'), 'only used when Talos is installed'],
   [matchSettingsOrParents('sysctls'), 'a kernel parameter'],
@@ -214,6 +216,10 @@ const olderSideMessages = {
   folder: 'the folder still has the version from before the upgrade',
   node: 'the node has the older version',
 } as const;
+
+/** Talos deploys a new kube-proxy only with the manifests, which an upgrade of Kubernetes offers as its last step. */
+export const isKubeProxyBehind = (difference: ConfigDifference): boolean =>
+  kubeProxyImagePattern.test(formatFieldKey(difference)) && findOlderSide(difference) === 'node';
 
 export function explainDifference(difference: ConfigDifference, talosVersion: string | null): readonly string[] {
   const { folder, node } = difference;

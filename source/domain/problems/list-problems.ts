@@ -16,6 +16,7 @@ import {
   type ProblemPart,
   type ProblemReason,
   type ProblemSeverity,
+  stopsAllWrites,
 } from './problems.ts';
 import { createReasonReader, getReasonId, type ReasonSources, toProblemPart } from './reasons.ts';
 
@@ -40,6 +41,13 @@ const listFindings = ({ cause, follows }: CauseWithEffects) => [cause, ...follow
 
 const compareWorstFirst = (a: ProblemPart, b: ProblemPart): number =>
   getHealthSeverity(b.severity) - getHealthSeverity(a.severity);
+
+/** An alarm of etcd outranks the fault of any one node, but it cannot be repaired without a quorum. */
+function sortWorstFirst(problems: readonly ClusterProblem[]): readonly ClusterProblem[] {
+  const sorted = problems.toSorted(compareWorstFirst);
+  if (problems.some(({ finding }) => finding?.name === 'etcd-quorum')) return sorted;
+  return sorted.toSorted((a, b) => Number(stopsAllWrites(b)) - Number(stopsAllWrites(a)));
+}
 
 const getWorst = (parts: readonly ProblemPart[]): ProblemSeverity =>
   parts.toSorted(compareWorstFirst)[0]?.severity ?? 'unknown';
@@ -182,7 +190,7 @@ export function listProblems(sources: ProblemSources): readonly ClusterProblem[]
   const { ofCluster, ofApps } = assignApps(problems, sources);
   return [
     ...(sources.linkLoss === null ? [] : [toLinkProblem(sources.linkLoss)]),
-    ...ofCluster.toSorted(compareWorstFirst),
+    ...sortWorstFirst(ofCluster),
     ...(sources.run ? [sources.run] : []),
     ...ofApps,
     ...listFailingChecks(sources),

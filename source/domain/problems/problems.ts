@@ -60,6 +60,10 @@ export interface ClusterProblem extends ProblemPart {
   readonly mutedBy?: readonly string[];
 }
 
+/** With an alarm, etcd takes no writes. Every node may look healthy, but nothing in the cluster can move or heal. */
+export const stopsAllWrites = ({ finding, excuse }: ClusterProblem): boolean =>
+  finding?.name === 'etcd-alarm' && excuse === null;
+
 export const noProblemDetails = {
   since: null,
   evidence: [],

@@ -63,7 +63,7 @@ const formatCopyQuestion = (host: string, canForward: boolean): readonly string[
   `The talosctl on ${host} needs a copy of the context in use, with its key.`,
   'It stays in a private folder until you disconnect, but root can read it.',
   ...(canForward ? ['If you say no, talosctl runs on this machine and connects through SSH.'] : []),
-  'Copy it, now and in future?',
+  `Copy the context to ${host}, now and in future?`,
 ];
 
 /**

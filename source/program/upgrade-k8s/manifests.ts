@@ -183,7 +183,7 @@ export async function offerManifestsUpdate(
     text: [outdatedManifestsText(input), describeUpdateSafety(input)],
     command: formatCommand(command),
     word: null,
-    purpose: 'show what it would change',
+    purpose: 'preview the update of the manifests',
     decline: 'leave them',
   });
   if (!isAccepted) return 'left';

@@ -42,6 +42,7 @@ export interface DriftCompareOptions {
   readonly publicKeyOf: PublicKeyGetter;
   /** The versions that the folder's repository names. */
   readonly mentions?: readonly RepositoryMention[];
+  readonly hasSearchFailed?: boolean;
 }
 
 type LoadedConfigFolder = Extract<FolderReading, { readonly kind: 'read' }>;
@@ -181,7 +182,7 @@ function convertToEntryLayout(
  */
 export async function compareNodesWithFolder(
   reading: LoadedConfigFolder,
-  { cluster, readConfigs, publicKeyOf, mentions = [] }: DriftCompareOptions,
+  { cluster, readConfigs, publicKeyOf, mentions = [], hasSearchFailed }: DriftCompareOptions,
   store: StoreApi<DriftState>,
   signal: AbortSignal,
   readAt?: number,
@@ -206,6 +207,7 @@ export async function compareNodesWithFolder(
       ...(oldForm && drift.isThisCluster && !missing && { oldForm }),
       ...(missing && { isPart: true, missing }),
       ...(skipped.length > 0 && !missing && { skipped }),
+      ...(hasSearchFailed && { hasSearchFailed }),
       ...(places && { places }),
       ...(versionLines.length > 0 && { versionLines }),
     };

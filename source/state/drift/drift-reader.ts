@@ -100,8 +100,9 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
   async function compare(reading: FolderReading, { mentions, notes }: VersionSearch): Promise<void> {
     const { readConfigs, at } = kept;
     if (reading.kind === 'read') {
-      const noted = notes.length === 0 ? reading : { ...reading, notes: [...(reading.notes ?? []), ...notes] };
-      await compareNodesWithFolder(noted, { ...options, readConfigs, mentions }, store, signal, at);
+      const hasSearchFailed = notes.length > 0;
+      const noted = hasSearchFailed ? { ...reading, notes: [...(reading.notes ?? []), ...notes] } : reading;
+      await compareNodesWithFolder(noted, { ...options, readConfigs, mentions, hasSearchFailed }, store, signal, at);
     } else store.setState({ folder: reading, nodes: {} });
     const nodes = selectNodes(cluster.getState().nodes);
     const hasSchematic = mentions.some(({ subject }) => subject === 'schematic');

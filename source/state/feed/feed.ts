@@ -1,6 +1,6 @@
 import { adviseNewTalosconfig } from '../../domain/advice/actions.ts';
 import type { Failure } from '../../domain/base/failure.ts';
-import { explainEndpointFailure } from '../../domain/cluster/inventory/endpoint-failure.ts';
+import { explainEndpointFailure, withJumpHostHint } from '../../domain/cluster/inventory/endpoint-failure.ts';
 import type { DiscoveryMember, KubernetesMachine } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { getBootMarker, isUpAndRunning, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { usualPatienceMs } from '../../domain/cluster/nodes/node-facts.ts';
@@ -251,7 +251,10 @@ function listCutOffNodes({ nodes }: ClusterState): readonly string[] {
 }
 
 function withEndpointFailure(state: ClusterState, failure: Failure, tried: readonly string[]): ClusterState {
-  const explained = explainEndpointFailure(failure, tried, selectNodes(state.nodes), state.route);
+  const plain = explainEndpointFailure(failure, tried, selectNodes(state.nodes), state.route);
+  const isDirect = state.jump === null && state.route?.kind !== 'proxy';
+  const hasNeverResponded = Object.keys(state.answeredAt).length === 0;
+  const explained = isDirect && hasNeverResponded ? withJumpHostHint(plain) : plain;
   const { kind, message } = explained;
   const hint = kind === 'certificate-expired' ? adviseNewTalosconfig(state.formatStep) : explained.hint;
   const isSame = state.accessFailure?.message === message && state.accessFailure.hint === hint;

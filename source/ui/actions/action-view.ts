@@ -78,7 +78,7 @@ interface StatusStyle {
 
 export const stylesByStatus: Readonly<Record<ActionStepStatus, StatusStyle>> = {
   waiting: { label: 'waiting', glyph: '·', tone: 'dim', mood: 'plain', title: 'if you confirm it later' },
-  checking: { label: 'checking', glyph: null, tone: 'plain', mood: 'plain', title: 'before the question' },
+  checking: { label: 'checking', glyph: null, tone: 'plain', mood: 'plain', title: 'checks' },
   confirming: { label: 'waiting for confirmation', glyph: '?', tone: 'bold', mood: 'plain', title: 'if you confirm' },
   working: { label: 'in progress', glyph: null, tone: 'bold', mood: 'planned', title: 'progress' },
   watching: { label: 'watching', glyph: null, tone: 'bold', mood: 'planned', title: 'progress' },

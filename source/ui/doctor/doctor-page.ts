@@ -7,6 +7,7 @@ import { shouldShowNotice } from '../../domain/releases/notices.ts';
 import { selectShownAdvice } from '../../state/advice.ts';
 import { selectFindings } from '../../state/findings.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
+import { doctorView } from '../../views/doctor.ts';
 import type { DoctorRow } from '../../views/doctor-rows.ts';
 import { showCrashLog } from '../apps/apps-page.ts';
 import { bindKeys, defineKeyAction, type Screen } from '../core/screen.ts';
@@ -63,18 +64,18 @@ function openFindingDetails(screen: Screen): void {
 }
 
 const findNoFindingBlocker = (screen: Screen): string | null =>
-  getSelectedFinding(screen) === undefined ? 'nothing is wrong' : null;
+  getSelectedFinding(screen) === undefined ? doctorView.none : null;
 
 const fixFindingAction = defineKeyAction((screen) => {
   const row = getSelectedRow(screen);
-  if (!row) return 'nothing is wrong';
+  if (!row) return doctorView.none;
   return planFix(screen, selectShownAdvice(screen.cluster(), row.finding.steps));
 });
 
 /** A finding on several nodes is muted one node at a time, starting with the selected one. */
 const muteFindingAction = defineKeyAction((screen) => {
   const row = getSelectedRow(screen);
-  if (!row) return 'nothing is wrong';
+  if (!row) return doctorView.none;
   if (!row.isCause) return 'only a cause can be muted';
   const address = getViewNodeAtCursor(screen, 'doctor');
   const finding = row.group.each.find(({ node }) => node === address) ?? row.finding;
@@ -91,7 +92,7 @@ const isQuorumLost = (screen: Screen): boolean =>
 
 const restoreAction = defineKeyAction((screen) => {
   const restore = screen.bindingOf('V', 'table');
-  if (!restore || !isQuorumLost(screen)) return 'etcd has not lost its quorum';
+  if (!restore || !isQuorumLost(screen)) return 'etcd is not known to have lost its quorum';
   return restore.unavailable?.(screen) ?? (() => restore.run(screen));
 });
 

@@ -5,7 +5,12 @@ import { formatAssignments, reassignHint } from '../../domain/drift/assignment.t
 import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { getUniqueNodeName } from '../../domain/drift/match-nodes.ts';
-import { findOlderSide, getFolderVersionUpdate, isSchematicDifference } from '../../domain/drift/meaning.ts';
+import {
+  findOlderSide,
+  getFolderVersionUpdate,
+  isKubeProxyBehind,
+  isSchematicDifference,
+} from '../../domain/drift/meaning.ts';
 import { canWrite, type VersionLine } from '../../domain/drift/version-lines/judge.ts';
 import { explainVersionLine } from '../../domain/drift/version-lines/line-text.ts';
 import { canChangeKubernetesVersion } from '../../domain/upgrade-k8s/images.ts';
@@ -151,6 +156,8 @@ function describeFix(difference: ConfigDifference, removeCommand: string, { vers
     return `change the version in your files by hand; ${keyLabel('open-file', 'o')} opens the file`;
   if (findOlderSide(difference) === 'folder')
     return `press ${keyLabel('write-versions', 'v')} to write the newer version into your files; you see the line first`;
+  if (isKubeProxyBehind(difference))
+    return `update the manifests: go back to the nodes, and press ${keyLabel('upgrade', 'u')}, then ${keyLabel('manifests', 'm')}`;
   if (isSchematicDifference(difference) && canBeWritten)
     return `press ${keyLabel('write-versions', 'v')} to write the running schematic into your files; or ${apply}, then ${keyLabel('upgrade', 'u')}, to install theirs`;
   if (isTalosUpgradeDifference(difference))

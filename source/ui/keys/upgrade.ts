@@ -320,8 +320,11 @@ const navigationBindings = bindKeys(wizardStepPageNames, [
     name: 'back',
     keys: ['escape', 'q'],
     footer: 'back',
-    description: 'go back to the nodes; keeps your choices',
-    run: goBackOneStep,
+    description: 'go back to the plan, and from there to the nodes; keeps your choices',
+    run: (screen) =>
+      ['preflight', 'commands'].includes(getUpgradeView(screen).page)
+        ? goToWizardPage(screen, 'nodes')
+        : goBackOneStep(screen),
   },
 ]);
 

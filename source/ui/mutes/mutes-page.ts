@@ -5,6 +5,7 @@ import { toListedFault } from '../../domain/incidents/problem-parts.ts';
 import { listHeadlineProblems } from '../../domain/problems/explain/answer.ts';
 import type { ClusterProblem } from '../../domain/problems/problems.ts';
 import type { ClusterState } from '../../state/cluster.ts';
+import { explainNothingToDo } from '../../state/cluster-answer.ts';
 import { selectProblems } from '../../state/problems.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth } from '../../text/width.ts';
@@ -86,7 +87,7 @@ function findShownProblem(screen: Screen): ClusterProblem | undefined {
 
 const muteShownAction = defineKeyAction((screen) => {
   const problem = findShownProblem(screen);
-  if (!problem) return 'no problem to mute';
+  if (!problem) return explainNothingToDo(screen.cluster(), 'mute');
   if (problem.excuse === 'muted') return 'this problem is muted already';
   return planMute(screen, [{ ...toListedFault(problem), text: problem.short }]);
 });

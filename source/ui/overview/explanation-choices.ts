@@ -36,9 +36,8 @@ function toAppChoice({ app, isCause }: LeadApp): KeyChoice {
 }
 
 function toRunChoice(nodeToUncordon: string | undefined): KeyChoice {
-  const key = keyLabel('upgrade', 'u');
-  if (!nodeToUncordon) return toKeyChoice(key, 'open the run', 'asks before it goes on', true);
-  return toKeyChoice(key, `uncordon ${nodeToUncordon}`, 'opens the run, which checks it first', true);
+  const cost = nodeToUncordon ? `there you can uncordon ${nodeToUncordon}` : 'asks before it goes on';
+  return toKeyChoice(keyLabel('upgrade', 'u'), 'open the run', cost, true);
 }
 
 function listAccessChoices({ accessFailure }: Explanation): readonly KeyChoice[] {

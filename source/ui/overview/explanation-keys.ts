@@ -1,12 +1,12 @@
 import { quotesSettingValue } from '../../domain/doctor/leads/error-settings.ts';
+import { explainNothingToDo } from '../../state/cluster-answer.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import type { ShownExplanation } from '../core/shown-explanation.ts';
 import { planFix } from '../doctor/fix.ts';
 
 export function planExplainedFix(screen: Screen): string | (() => void) {
   const explanation = screen.explanation();
-  if (!explanation) return 'nothing is wrong';
-  return planFix(screen, explanation.advice);
+  return explanation ? planFix(screen, explanation.advice) : explainNothingToDo(screen.cluster(), 'repair');
 }
 
 /** What the copy key takes from a problem: its command, or else the setting that its error names. */

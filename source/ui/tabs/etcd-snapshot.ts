@@ -87,7 +87,7 @@ const maxSnapshotAgeMs = 7 * dayMs;
 export function latestSnapshotLines(screen: Screen, columns: number): readonly Line[] {
   const newest = screen.sources.files.newestSnapshot();
   if (newest === undefined) return [];
-  if (newest === null) return wrapHanging(' ', 'no backup from this computer', columns, 'dim');
+  if (newest === null) return wrapHanging(' ', 'no backup was taken on this computer', columns, 'dim');
   const { clock } = screen.cluster();
   const folder = newest.path.slice(0, newest.path.lastIndexOf('/'));
   const text = `latest backup: ${formatTimeSince(newest.at, clock)} ago, in ${sanitizeLine(folder)}`;

@@ -14,13 +14,15 @@ export function findOpenGoal(screen: Screen): UpgradeGoal | null {
   return goal && findOpenPart(goal, getNodeVersions(screen)) !== null ? goal : null;
 }
 
-/** A run of Talos saves its goal by itself. That of Kubernetes does not know what follows it. */
-export function saveGoalOfKubernetesRun(screen: Screen): void {
-  const { choices } = getUpgradeView(screen);
-  const { kubernetes } = choices.target;
+export function countStepsToTarget(screen: Screen): number {
+  const { kubernetes } = getUpgradeView(screen).choices.target;
   const stages = kubernetes === undefined ? [] : getUpgradeStages(screen, kubernetes);
-  screen.upgrade.goal.save(toUpgradeGoal(choices, Math.max(screen.plan().path.steps.length, stages.length)));
+  return Math.max(screen.plan().path.steps.length, stages.length);
 }
+
+/** A run of Talos saves its goal by itself. That of Kubernetes does not know what follows it. */
+export const saveGoalOfKubernetesRun = (screen: Screen): void =>
+  screen.upgrade.goal.save(toUpgradeGoal(getUpgradeView(screen).choices, countStepsToTarget(screen)));
 
 /** Shows the plan of the next step towards the goal. Returns false if there is none. */
 export function planNextStep(screen: Screen): boolean {

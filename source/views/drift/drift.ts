@@ -16,6 +16,7 @@ import {
   getDriftStatus,
   getUntrustedCommand,
   groupDifferences,
+  isComparedInPart,
 } from '../../domain/drift/drift-state.ts';
 import { explainDifference, findOlderSide, getEffectTiming } from '../../domain/drift/meaning.ts';
 import { isSure, type VersionLine } from '../../domain/drift/version-lines/judge.ts';
@@ -153,7 +154,7 @@ function headerRemarks({ cluster, viewState }: DriftInput): readonly DetailLine[
   const { folder, nodes } = viewState;
   if (folder.kind !== 'read' || isForOtherCluster(viewState)) return [];
   const { path, comparedAt, given, fileErrors, untrustedCommand } = folder;
-  const isPart = Object.values(nodes).some((one) => one.kind === 'compared' && (one.isPart || one.skipped));
+  const isPart = Object.values(nodes).some(isComparedInPart);
   const statusText =
     comparedAt === null ? 'comparing' : `compared at ${formatClockTime(comparedAt)}${isPart ? ' in part' : ''}`;
   const oldForm = oldFormNoticeText(viewState, selectAdvise(cluster));
@@ -488,7 +489,7 @@ export const driftView: ViewDefinition<DriftRow, DriftState> & CommandReport<Dri
   getKey: ({ key }) => key,
   getNodes: ({ addresses }) => addresses,
   getTitle: ({ finding }) => sanitizeLine(driftFindingCell(finding)),
-  none: 'no differences',
+  none: 'no difference is selected',
   waiting: emptyPageDetails,
   verdict: ({ viewState, nodes }) => ({
     text:

@@ -3,7 +3,7 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { type ConfigDifference, formatKeyPath, type KeyPathSegment } from '../../domain/drift/difference.ts';
-import type { NodeComparison } from '../../domain/drift/drift-state.ts';
+import { isComparedInPart, type NodeComparison } from '../../domain/drift/drift-state.ts';
 import { explainDifference } from '../../domain/drift/meaning.ts';
 import type { FullAndRedactedConfig } from '../../domain/tabs/secrets.ts';
 import { memoize } from '../../state/selectors.ts';
@@ -83,7 +83,7 @@ function comparisonSuffixText(comparison: NodeComparison | undefined): string {
   if (differences.length === 0 && comparison.versionLines)
     return `, your files name other versions: ${keyLabel('compare', 'c')} shows them`;
   if (differences.length === 0)
-    return comparison.isPart || comparison.skipped ? ', partly compared with your files' : ', same as in your files';
+    return isComparedInPart(comparison) ? ', partly compared with your files' : ', same as in your files';
   return `, ${pluralize(differences.length, 'difference')} from your files: ${keyLabel('compare', 'c')} ${differences.length === 1 ? 'shows it' : 'lists them'}`;
 }
 

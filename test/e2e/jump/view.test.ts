@@ -21,7 +21,12 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('the live view through a ju
   ])('asks once before it copies the talosconfig, and keeps to the answer %s', async (answer, isCopied) => {
     const { lab, open, run } = await openJumpLab({ isNew: true });
     const terminal = open();
-    await answerPlainly(terminal, /Copy it, now and in future\?\s+Type y or n\./, 'maybe', /maybe\s+Type y or n\./);
+    await answerPlainly(
+      terminal,
+      /Copy the context to \S+ now and in future\?\s+Type y or n\./,
+      'maybe',
+      /maybe\s+Type y or n\./,
+    );
     expect(lab.talosctl.calls()).toEqual([]);
     terminal.write(`${answer}\r`);
     await terminal.waitFor(/via jump/);

@@ -197,16 +197,20 @@ describe.skipIf(lacksKubernetes)('with a real API server and real disruption bud
     await cordonNode(toAccess(cluster.kubeconfig, unhurried), place, true);
     const { said, ended } = startDrain(place);
 
-    await expect.poll(() => said.at(-1)).toMatch(/^2 pods left: .* The disruption budget web needs 1 healthy/);
+    await expect
+      .poll(() => said.at(-1))
+      .toMatch(/^2 pods have yet to stop: .* The disruption budget web needs 1 healthy/);
     await stopTerminatingPods(cluster, place);
-    await expect.poll(() => said.at(-1)).toMatch(/^1 pod left: .* The disruption budget web needs 1 healthy/);
+    await expect
+      .poll(() => said.at(-1))
+      .toMatch(/^1 pod has yet to stop: .* The disruption budget web needs 1 healthy/);
 
     const replacements = async () =>
       (await podsOn(cluster, 'spare')).filter(({ metadata }) => metadata.namespace === place);
     await expect.poll(replacements).toHaveLength(1);
     for (const { metadata } of await replacements()) await reportPod(cluster, metadata);
     // Evicted is not gone: the drain waits for the kubelet.
-    await expect.poll(() => said.at(-1)).toMatch(/^1 pod left: \S+$/);
+    await expect.poll(() => said.at(-1)).toMatch(/^1 pod has yet to stop: \S+$/);
     await stopTerminatingPods(cluster, place);
     expect(await ended).toEqual({ kind: 'taken' });
     expect(await namesOn(place)).toEqual([]);
@@ -274,7 +278,7 @@ describe.skipIf(lacksKubernetes)('with a real API server and real disruption bud
     const tried = () => cluster.request('POST', `${podsPath(place)}/web/eviction?dryRun=All`, eviction);
     await expect.poll(tried).toMatchObject({ status });
     const { said, ended } = startDrain(place);
-    await expect.poll(() => said.at(1)).toMatch(new RegExp(`^1 pod left: .*${denial}$`));
+    await expect.poll(() => said.at(1)).toMatch(new RegExp(`^1 pod has yet to stop: .*${denial}$`));
     await cluster.must('DELETE', `${podsPath(place)}/web?gracePeriodSeconds=0`);
     expect(await ended).toEqual({ kind: 'taken' });
   });

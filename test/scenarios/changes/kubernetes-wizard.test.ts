@@ -40,7 +40,7 @@ it('the TUI upgrades Kubernetes, resumes after a kill, and finally updates the m
   await sees(/m +update the manifests/);
   const calls = () => lab.talosctl.calls().filter((call) => call.includes('upgrade-k8s'));
   key('m');
-  await sees('Show what it would change?');
+  await sees('Preview the update of the manifests?');
   expect(calls()).toEqual([]);
   key('\r');
   await sees(/Delete 1 object[\s\S]*asks you to type delete/);

@@ -66,7 +66,7 @@ it('Ctrl+C during the drain of a reboot uncordons the node, and rerunning the co
   const terminal = lab.open(['reboot', 'm1mac', '--yes', 'm1mac']);
   await terminal.waitFor('m1mac is being rebooted');
   lab.fault('upgrade-drain-blocked:m1mac');
-  await terminal.waitFor(/1 pod left/);
+  await terminal.waitFor(/1 pod has yet to stop/);
   expect((await lab.run('nodes')).stdout).toContain('cordoned');
   terminal.write('\x03');
   expect((await terminal.waitForExit()).exitCode).toBe(130);

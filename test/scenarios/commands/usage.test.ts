@@ -47,7 +47,7 @@ describe('wrong usage', () => {
 });
 
 describe('help and version', () => {
-  it.each(['--help', '-h'])('%s prints the whole usage', async (flag) => {
+  it.each(['--help', '-h'])('%s prints the first page of the help', async (flag) => {
     const ended = await runProgram(openSandbox(), [flag]);
     expect(ended).toEqual({ exitCode: 0, signal: null, stdout: formatHelp(null), stderr: '' });
   });

@@ -43,7 +43,7 @@ it('cordons first, evicts until no pod is left, and audit-logs each eviction onc
   expect(lab.actions.confirm(asked.ticket, 'intel')).toBe(true);
   await vi.advanceTimersByTimeAsync(1000);
   expect(wordsOf(lab.request())).toEqual([
-    ['working', `1 pod left: default/web; default/web cannot be evicted: ${refusal}`],
+    ['working', `1 pod has yet to stop: default/web; default/web cannot be evicted: ${refusal}`],
   ]);
   expect(wordsOf(await lab.until('over'))).toEqual([['done', 'the node is drained, and stays cordoned']]);
   expect(lab.notes.map(([node, what, outcome]) => [node, what.split(' ', 2).join(' '), outcome])).toEqual([
@@ -61,7 +61,7 @@ it('times out and lists the remaining pods', async () => {
   expect(wordsOf(await lab.until('failed'))).toEqual([
     [
       'failed',
-      `not drained after 5 min: 1 pod left: default/web; default/web cannot be evicted: ${refusal}; intel stays cordoned`,
+      `not drained after 5 min: 1 pod has yet to stop: default/web; default/web cannot be evicted: ${refusal}; intel stays cordoned`,
     ],
   ]);
 });

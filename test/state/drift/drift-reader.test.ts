@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { loadingState } from '../../../source/domain/base/loaded.ts';
 import { getConfigFacts } from '../../../source/domain/drift/configuration-facts.ts';
-import { getDriftStatus } from '../../../source/domain/drift/drift-state.ts';
+import { type FolderNote, getDriftStatus } from '../../../source/domain/drift/drift-state.ts';
 import { createDriftReader } from '../../../source/state/drift/drift-reader.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
@@ -37,7 +37,7 @@ it('the folder is compared again when a node runs another version', async () => 
   reader.stop();
 });
 
-async function watchHomelab(isAnswering = true) {
+async function watchHomelab(isAnswering = true, notes: readonly FolderNote[] = []) {
   vi.useFakeTimers();
   const cluster = createStore(() => clusterOf(homelabNodes, { members: ok([]) }));
   let documents = documentsOf('machine: {type: controlplane}');
@@ -62,7 +62,7 @@ async function watchHomelab(isAnswering = true) {
         const entries = [{ ...getConfigFacts(documents), file: 'controlplane.yaml', documents }];
         return { kind: 'read', path: '/talos', entries, fileErrors: [], given: [] };
       },
-      searchVersions: async () => ({ mentions: [], notes: [] }),
+      searchVersions: async () => ({ mentions: [], notes }),
       watch(_path, changed) {
         notify = changed;
         return () => {};
@@ -96,6 +96,14 @@ async function watchHomelab(isAnswering = true) {
     },
   };
 }
+
+it.each([
+  ['in step', []],
+  ['in part', [{ file: '/', line: null, reason: 'git has failed', next: 'Make git work.' }]],
+])('calls equal nodes "%s" if the search of the repository notes %j', async (status, notes) => {
+  const { reader } = await watchHomelab(true, notes);
+  expect(Object.values(reader.store.getState().nodes).map(getDriftStatus)).toEqual(Array(3).fill(status));
+});
 
 describe('a changed file', () => {
   it.each([true, false])('causes no read if it is unrelated (the last read succeeded: %s)', async (isAnswering) => {

@@ -385,7 +385,7 @@ it('uncordons the node when a killed run is resumed, even if that is killed too'
 });
 
 describe('a drain that fails before a reset', () => {
-  const reason = 'm1mac: not drained after 5 min: 1 pod left: db/pg-1';
+  const reason = 'm1mac: not drained after 5 min: 1 pod has yet to stop: db/pg-1';
   const command = { program: 'talosctl', command: ['reset'], endpoint: '10.0.0.9', node: address };
   const report = {
     nodes: ['m1mac', 'a', 'b', 'c'].map((name) => ({ name, cordoned: false, ready: true })),

@@ -20,6 +20,6 @@ async function pageWith(newest: ReturnType<FilesSource['newestSnapshot']>): Prom
 it('the page says how old the newest snapshot is', async () => {
   const path = '/backup/etcd-homelab-2026-12-21T02-30-00Z-r1199.db';
   expect(await pageWith({ at: readAt - 3 * hour, path })).toContain(`latest backup: 3 h ago, in /backup`);
-  expect(await pageWith(null)).toContain('no backup from this computer');
+  expect(await pageWith(null)).toContain('no backup was taken on this computer');
   expect(await pageWith(undefined)).not.toContain('snapshot saved');
 });

@@ -14,7 +14,7 @@ import { renderApp } from '../../helpers/app.tsx';
 import { appPod, crashLoop, openRecorder } from '../../helpers/apps.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { addresses } from '../../helpers/doctor.ts';
-import { failingContact, homelabNode } from '../../helpers/nodes.ts';
+import { etcdStatusOf, failingContact, homelabNode } from '../../helpers/nodes.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 
 afterEach(unmountAllFrames);
@@ -152,4 +152,27 @@ it('leaves an error to the log pane that shows it, and gives the log that row', 
 it('counts the rest of a cut fact once, and keeps a long label apart from its value', () => {
   const fact = { label: 'kubelet log', mood: 'plain', items: ['the disk has stalled for good', 'more'] } as const;
   expect(factLines([fact], 40, 1).map(lineToText)).toEqual(['   kubelet log  the disk has stal… (+1)']);
+});
+
+it.each(['f', 'm'])('%s does not deny a problem that was seen once', async (key) => {
+  const { finding = expect.unreachable() } = problem;
+  const round = { readings: {}, confirmed: new Set<string>(), endedAt: null, fullCheck: null, failedChecks: [] };
+  const suspected = new Map([['seen once', finding]]);
+  const app = await renderApp({ ...withIntel(), round: { ...round, nodeChecks: new Map(), suspected } }, small);
+  await app.press(key);
+  expect(app.screen.view.getState().note).toMatch(/this problem is not confirmed yet/);
+  app.show(withIntel());
+  await app.press(key);
+  expect(app.screen.view.getState().note).toMatch(/nothing to (repair|mute)/);
+});
+
+it('puts an etcd that takes no writes before the failed kubelet of the selected node', async () => {
+  const status = etcdStatusOf('m1mac');
+  const etcdStatus = { ...status, alarms: [{ memberId: status.memberId, alarm: 'NOSPACE' }] };
+  const services = [{ id: 'kubelet', state: 'Failed', health: '?', message: 'Failed', changedAt: 0 }] as const;
+  const nodes = [homelabNode('ryzen', { services }), homelabNode('intel'), homelabNode('m1mac', { etcdStatus })];
+  const app = await renderApp(clusterOf(nodes), small);
+  expect(app.lastFrame()).toMatch(/etcd is full on m1mac.*; .*ryzen/);
+  expect(app.screen.selectedId()).toBe(addresses.ryzen);
+  expect(app.screen.explanation()?.advice.steps[0]?.action).toBe('defragment');
 });

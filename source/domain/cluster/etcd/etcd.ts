@@ -260,6 +260,20 @@ function getLinkFailure(node: NodeRecord | undefined): Failure | null {
 const getStatusReadTime = (node?: NodeRecord): number =>
   node?.facts.etcdStatus.status === 'ok' ? node.facts.etcdStatus.at : 0;
 
+/**
+ * The nodes are asked one after the other, so when our certificate expires, some still have a status from before. If a
+ * member has been read since, the certificate is the node's own.
+ */
+function findOwnExpiry(nodes: readonly NodeRecord[], latestRead: number): Failure | null {
+  for (const { contact, facts } of nodes) {
+    const error = contact.error ?? getLoadError(facts.etcdStatus);
+    if (error?.kind !== 'certificate-expired') continue;
+    const failedAt = contact.since ?? (facts.etcdStatus.status === 'loading' ? 0 : facts.etcdStatus.at);
+    if (failedAt >= latestRead) return error;
+  }
+  return null;
+}
+
 const noControlPlaneFailure: Failure = { kind: 'other', message: 'no control plane is known', hint: null };
 
 /** A node whose role could not be read may run etcd too. A refusal by role is reported as `notAllowed`. */
@@ -305,11 +319,12 @@ export function summarizeEtcd(
     const unread = findUnreadMember(nodes);
     return { ...unknown, ...(unread && { unread }) };
   }
-  const cutOff = members.map(({ id }) => getLinkFailure(nodesByMember.get(id))).find(Boolean);
+  const latestRead = Math.max(...nodes.map(getStatusReadTime));
+  const linkFailures = members.map(({ id }) => getLinkFailure(nodesByMember.get(id)));
+  const cutOff = [...linkFailures, findOwnExpiry(nodes, latestRead)].find(Boolean);
   if (cutOff) return { ...unknown, error: cutOff };
 
   const highest = getHighestProgress(statuses);
-  const latestRead = Math.max(...nodes.map(getStatusReadTime));
   const conditions = members.map((member): EtcdMemberCondition => {
     const status = statuses.find(({ memberId }) => memberId === member.id) ?? null;
     const node = nodesByMember.get(member.id);

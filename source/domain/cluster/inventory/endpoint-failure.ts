@@ -87,6 +87,12 @@ export function explainEndpointFailure(
   return withRouteNamed({ kind, message: `${summary}: ${message}`, hint: hint ?? endpointHint }, route);
 }
 
+/** For a cluster that has never responded to a direct connection, which may be in another network. */
+export function withJumpHostHint(failure: Failure): Failure {
+  if (!isSilentFailure(failure) || isComputerBusy(failure) || failure.hint === null) return failure;
+  return { ...failure, hint: `${failure.hint}; from another network, add --jump USER@HOST` };
+}
+
 /**
  * Returns the failure to show for a node while no endpoint works. A node keeps its own failure only if the user named
  * it and it is also an endpoint. The state of all other nodes is unknown.

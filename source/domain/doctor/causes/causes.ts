@@ -99,12 +99,14 @@ const compareByKind = (a: DoctorFinding, b: DoctorFinding): number =>
 function getUrgencyRank({ cause, follows }: CauseWithEffects): number {
   const isBad = ({ severity, name }: DoctorFinding): boolean =>
     severity === 'bad' && name !== 'dns' && name !== 'unknown';
-  if (isApplicationFinding(cause)) return 4;
+  if (isApplicationFinding(cause)) return 5;
+  // It stops all writes, in the whole cluster.
+  if (cause.name === 'etcd-alarm') return 0;
   // A full data volume does not endanger its node.
-  if (cause.name === 'disk-full' && cause.isAlone) return 2;
-  if ([cause, ...follows].some(isBad)) return 0;
-  if (follows.length > 0) return 1;
-  return hasTrait(cause.name, 'lasting') ? 3 : 2;
+  if (cause.name === 'disk-full' && cause.isAlone) return 3;
+  if ([cause, ...follows].some(isBad)) return 1;
+  if (follows.length > 0) return 2;
+  return hasTrait(cause.name, 'lasting') ? 4 : 3;
 }
 
 /**

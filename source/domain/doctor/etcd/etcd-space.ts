@@ -49,6 +49,8 @@ const raiseQuotaAdvice = `raise quota-backend-bytes in ${nameSetting('etcdFlags'
 export function findNoSpaceStep(status: EtcdStatus | null, quotaBytes: number | null): 'defragment' | 'disarm' | null {
   const { dbBytes, inUseBytes } = status ?? {};
   if (dbBytes == null || inUseBytes == null) return 'defragment';
+  // Free pages do not matter once the file is well below a known quota.
+  if (quotaBytes !== null && dbBytes < warningShare * quotaBytes) return 'disarm';
   if (dbBytes - inUseBytes > maxFreeShareAfterDefragmenting * dbBytes) return 'defragment';
   return dbBytes < warningShare * (quotaBytes ?? defaultQuotaBytes) ? 'disarm' : null;
 }

@@ -1,7 +1,7 @@
 import { formatDayAndTime } from '../../base/clock-time.ts';
 import type { Answer } from '../../base/frame.ts';
 import { capitalizeUnlessName } from '../../base/sentence.ts';
-import type { ClusterProblem, ProblemPart } from '../problems.ts';
+import { type ClusterProblem, type ProblemPart, stopsAllWrites } from '../problems.ts';
 import { describeFailingApps, describeLoss, describeProblems, type Headline, noHeadline } from './describe-problems.ts';
 import { answerWithoutAlarm, type HealthyAnswerSources } from './healthy-answer.ts';
 
@@ -47,7 +47,8 @@ export function answerForCluster(sources: HealthyAnswerSources): Answer {
   if (!worst) return answerWithoutAlarm(sources);
   const olderCount = sources.problems.filter(({ isOld }) => isOld).length;
   const older = olderCount > 0 ? `${olderCount} older` : null;
-  const aside = [describeStart(worst, problems, sources.now), older].filter(Boolean).join(' · ');
+  const lead = problems[0] && stopsAllWrites(problems[0]) ? problems[0] : worst;
+  const aside = [describeStart(lead, problems, sources.now), older].filter(Boolean).join(' · ');
   return {
     mood: describeLoss(problems) ? 'failure' : moodsBySeverity[worst.severity],
     text: `${capitalizeUnlessName(describeProblems(problems, maxSentenceLength).text)}.`,

@@ -11,7 +11,7 @@ import { findFailingPod } from '../../doctor/pods/app-facts.ts';
 import { isFindingAbout, isNetworkWorkload } from '../../doctor/pods/system-pods.ts';
 import { createAppNamer, getAppName } from '../../kubernetes/workload.ts';
 import { toAppPart } from '../app-problems.ts';
-import { type ClusterProblem, formatWithSubject } from '../problems.ts';
+import { type ClusterProblem, formatWithSubject, stopsAllWrites } from '../problems.ts';
 import { type Headline, listUnnamedDownApps } from './describe-problems.ts';
 import { listEvidenceFacts, listSilenceFacts } from './explanation-facts.ts';
 import { type ExplanationLog, findFindingLog, findPodLog } from './explanation-log.ts';
@@ -150,6 +150,7 @@ function pickProblem(
 ): ClusterProblem | undefined {
   const isSelected = ({ subject }: ClusterProblem): boolean => subject.kind === 'node' && subject.address === selected;
   const recent = problems.filter(({ isOld }) => !isOld);
+  if (!isUserSelection && recent[0] && stopsAllWrites(recent[0])) return recent[0];
   const chosen = isUserSelection ? problems.find(isSelected) : undefined;
   return recent.find(isSelected) ?? chosen ?? recent[0] ?? problems[0];
 }

@@ -109,7 +109,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     name: 'stop waiting',
     help: 'stop waiting; talosctl has exited, so use what is known of the node',
     offered: { working: ({ step }) => step?.end !== null, 'final check has problems': true },
-    unavailable: 'not waiting for a node whose talosctl has exited',
+    unavailable: 'possible only if talosctl is done, and the run still waits for the node',
   },
   'all workers': {
     keys: ['Y'],
@@ -138,7 +138,10 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
       isStoppedAsUntried(state)
         ? 'Upgrades the next node anyway, and does not ask again. The report will say so.'
         : `Goes on despite ${pluralize(listDecisiveDifferences(state.comparison).length, 'new problem')}, which the report will list.`,
-    prompt: () => ({ word: 'accept', purpose: 'go on with these differences' }),
+    prompt: (state) => ({
+      word: 'accept',
+      purpose: isStoppedAsUntried(state) ? 'go on without that test' : 'go on with these differences',
+    }),
   },
   'accept all': {
     keys: ['A'],

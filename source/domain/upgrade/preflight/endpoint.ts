@@ -17,12 +17,12 @@ import { getUpgradeTargets, type UpgradeRule } from './check.ts';
 function listTunnelWarnings(input: PlanInput, targets: readonly NodePlan[]): readonly Finding[] {
   const tunnelled = targets.filter(({ address }) => chooseEndpointForNode(address, input).kind === 'tunnel');
   if (tunnelled.length === 0) return [];
-  const reason = `${formatNodePlanNames(tunnelled)}: the endpoint is a tunnel`;
+  const reason = `${formatNodePlanNames(tunnelled)}: the endpoint is a tunnel, which may lead to the node that reboots`;
   return [
     makeWarning(
       { id: 'tunnel', nodes: tunnelled.map(({ address }) => address) },
       reason,
-      'make sure that it does not end at the node itself',
+      'make sure that the tunnel leads to another control plane',
     ),
   ];
 }

@@ -126,12 +126,19 @@ describe('the etcd summary', () => {
     });
   });
 
-  it('keeps the quorum when some members begin to refuse our expired certificate', () => {
+  it('does not judge the quorum when some members begin to refuse our expired certificate', () => {
     const error = { kind: 'certificate-expired', message: 'expired', hint: null } as const;
     const refusing = (name: Name) =>
       homelabNode(name, { etcdStatus: { status: 'stale', value: etcdStatusOf(name), at: readAt, error } });
-    const { quorum } = summarizeEtcd([homelabNode('ryzen'), refusing('intel'), refusing('m1mac')], ok(homelabMembers));
-    expect(quorum?.held).not.toBe(false);
+    const etcd = summarizeEtcd([homelabNode('ryzen'), refusing('intel'), refusing('m1mac')], ok(homelabMembers));
+    expect(etcd).toMatchObject({ quorum: null, error: { kind: 'certificate-expired' } });
+  });
+
+  it('counts the others if they were read after a certificate expired, because it is that node’s own', () => {
+    const error = { kind: 'certificate-expired', message: 'expired', hint: null } as const;
+    const contact = { state: 'failing', failures: 3, since: readAt - 1, error } as const;
+    const nodes = [homelabNode('ryzen'), homelabNode('intel', {}, { contact }), homelabNode('m1mac')];
+    expect(summarizeEtcd(nodes, ok(homelabMembers))).toMatchObject({ healthyVoters: 2, quorum: { held: true } });
   });
 
   it('reports an unknown quorum when some members are not among the queried nodes', () => {

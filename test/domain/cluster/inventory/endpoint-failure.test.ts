@@ -3,6 +3,7 @@ import type { Failure } from '../../../../source/domain/base/failure.ts';
 import {
   attributeNodeFailure,
   explainEndpointFailure,
+  withJumpHostHint,
 } from '../../../../source/domain/cluster/inventory/endpoint-failure.ts';
 import type { NodeSource } from '../../../../source/domain/cluster/nodes/node.ts';
 
@@ -32,6 +33,11 @@ describe('when no endpoint can be used', () => {
     const { message, hint } = explainEndpointFailure(refused, ['10.0.0.9'], [{ sources: ['endpoint'] }]);
     expect(message).toBe('endpoint 10.0.0.9 not reachable, and no nodes are set: connection refused');
     expect(hint).toContain('set the nodes: --nodes ADDRESS');
+  });
+
+  it('suggests a jump host only if nothing has answered, not even with a refusal', () => {
+    expect(withJumpHostHint({ kind: 'no-route', message: 'no route', hint: 'check it' }).hint).toMatch(/--jump/);
+    expect(withJumpHostHint({ ...refused, hint: 'check it' }).hint).toBe('check it');
   });
 
   it('returns a failure unchanged if it is not specific to an endpoint', () => {

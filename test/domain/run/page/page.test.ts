@@ -236,7 +236,7 @@ describe('a node in progress', () => {
 
 describe('a stop', () => {
   it("says what a failed drain has left beside the doctor's cause, which replaces any other check", () => {
-    const reason = 'm1mac: not drained after 5 min: 1 pod left: db/pg-1';
+    const reason = 'm1mac: not drained after 5 min: 1 pod has yet to stop: db/pg-1';
     const listCauses = (isDrainFailed: boolean) => {
       const run = working();
       const { step, plan } = run.state();

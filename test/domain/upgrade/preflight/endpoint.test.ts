@@ -132,7 +132,7 @@ it('warns if the endpoint is a host name or a tunnel', () => {
   ]);
   expect(check(through('127.0.0.1:50001'))).toMatchObject({
     status: 'warning',
-    findings: [{ reason: 'ryzen, intel, m1mac: the endpoint is a tunnel' }],
+    findings: [{ reason: 'ryzen, intel, m1mac: the endpoint is a tunnel, which may lead to the node that reboots' }],
   });
 });
 
