@@ -241,6 +241,8 @@ describe('leaving the wizard', () => {
     await terminal.waitFor('3 pulling');
     await eventually(() => expect(pulls(lab).length).toBeGreaterThan(0));
     terminal.write('\x1b');
+    await terminal.waitFor('see the checks');
+    terminal.write('\x1b');
     await terminal.waitFor('stopped pulling the images');
     const pulling = (): readonly number[] => {
       const calls = lab.talosctl.calls();

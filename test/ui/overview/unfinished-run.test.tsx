@@ -63,8 +63,8 @@ it('raises no alarm for a run that another talos-tui drives', async () => {
 });
 
 it.each([
-  ['is healthy', 'u uncordon intel', cordoned],
-  ['is down', 'u open the run', { ...cordoned, contact: failingContact(2) }],
+  ['is healthy', 'there you can uncordon intel', cordoned],
+  ['is down', 'asks before it goes on', { ...cordoned, contact: failingContact(2) }],
 ])('if the node that the run keeps cordoned %s, it offers "%s"', async (_, choice, intel) => {
   const app = await renderApp(stateWith({ ...run, heldCordon: address }, intel), small);
   expect(app.lastFrame()).toContain(choice);

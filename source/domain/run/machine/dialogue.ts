@@ -8,7 +8,7 @@ import { getCall } from '../../preflight/split-upgrade.ts';
 import type { RunState, RunUserChoice } from '../types.ts';
 import { listMoveBackEffects } from '../undo/move-back-text.ts';
 import { describeNotes } from '../verify/comparison.ts';
-import { describeTried } from '../verify/tried.ts';
+import { describeTried, isStoppedAsUntried } from '../verify/tried.ts';
 import { getCurrentStep } from './transitions.ts';
 import { getRowForecast, listRowWarnings, listRowWorkers } from './worker-row.ts';
 
@@ -29,7 +29,7 @@ export function describeChoiceEffects(choice: RunUserChoice, state: RunState): r
   if (choice === 'move back') return toFactItems('effect', listMoveBackEffects(state));
   if (choice === 'accept' || choice === 'accept all')
     return toFactItems(
-      'error',
+      isStoppedAsUntried(state) ? 'risk' : 'error',
       listDecisiveDifferences(comparison).map((one) => formatDifference(one)),
     );
   if (choice !== 'all workers' || !pending) return [];
