@@ -526,7 +526,7 @@ describe('the preflight', () => {
   });
 
   it('reports that pulling has stopped when the wizard is closed', async () => {
-    const { app } = await open('3Pyq');
+    const { app } = await open('3Pyqq');
     expect(footer(app)).toContain('stopped pulling the images');
   });
 
@@ -704,12 +704,23 @@ describe('Kubernetes upgrades', () => {
     const sources = { power: fakePower(homelabNodes) };
     const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen));
     const app = await renderApp(clusterOf(homelabNodes), { columns: 80, rows: 24, upgrade, sources });
-    await app.press('uKj\r4qu');
+    await app.press('uKj\r4qqu');
     expect(app.lastFrame()).toMatch(/▸1 target[\s\S]*▸ {3}Kubernetes v1\.35/);
     await app.press('\r1');
     expect(app.lastFrame()).toContain('● Kubernetes v1.35');
     await app.press('g\r');
     expect(app.lastFrame()).toMatch(/Ready to upgrade v1\.13/);
+  });
+
+  it.each([
+    ['uKj\r', /Ready to upgrade Kubernetes to v1\.35\.\d+\./],
+    ['uKjj\r', /Ready to upgrade Kubernetes to v1\.35\.\d+, step 1 of 2\./],
+  ])('name their step only on a longer way: %j', async (keys, answer) => {
+    const sources = { power: fakePower(homelabNodes) };
+    const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen));
+    const app = await renderApp(clusterOf(homelabNodes), { columns: 80, rows: 24, upgrade, sources });
+    await app.press(keys);
+    expect(app.lastFrame()).toMatch(answer);
   });
 
   it('do not open in a read-only context, and reject an invalid version', async () => {
