@@ -258,7 +258,10 @@ function withEndpointFailure(state: ClusterState, failure: Failure, tried: reado
   const { kind, message } = explained;
   const hint = kind === 'certificate-expired' ? adviseNewTalosconfig(state.formatStep) : explained.hint;
   const isSame = state.accessFailure?.message === message && state.accessFailure.hint === hint;
-  return isSame ? state : { ...state, accessFailure: { kind, message, hint } };
+  if (isSame) return state;
+  // By the coarse clock, the certificate would be valid for up to another minute.
+  const clock = kind === 'certificate-expired' ? Date.now() : state.clock;
+  return { ...state, clock, accessFailure: { kind, message, hint } };
 }
 
 function withPatience(state: ClusterState, { pace }: TalosClient): ClusterState {

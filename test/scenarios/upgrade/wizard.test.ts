@@ -250,7 +250,7 @@ describe('leaving the wizard', () => {
     };
     await eventually(() => expect(pulling()).toEqual([]));
     goOn();
-    terminal.write('u');
+    terminal.write('u3');
     await terminal.waitFor(/images: .*failed/);
     terminal.write('P');
     await terminal.waitFor('Pull the image on ');
