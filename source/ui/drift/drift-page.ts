@@ -1,22 +1,12 @@
 import { openPlan } from '../../domain/advice/steps.ts';
-import { isTalosUpgradeDifference } from '../../domain/apply/differences.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { formatAssignments, reassignHint } from '../../domain/drift/assignment.ts';
-import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { getUniqueNodeName } from '../../domain/drift/match-nodes.ts';
-import {
-  findOlderSide,
-  getFolderVersionUpdate,
-  isKubeProxyBehind,
-  isSchematicDifference,
-} from '../../domain/drift/meaning.ts';
-import { canWrite, type VersionLine } from '../../domain/drift/version-lines/judge.ts';
-import { explainVersionLine } from '../../domain/drift/version-lines/line-text.ts';
-import { canChangeKubernetesVersion } from '../../domain/upgrade-k8s/images.ts';
 import { selectAdvise } from '../../state/advice.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { formatUntrustedCommand, trustPromptDetails } from '../../views/drift/drift.ts';
+import { describeDifferenceFix, describeVersionFix } from '../../views/drift/drift-fixes.ts';
 import type { DriftRow } from '../../views/drift/drift-rows.ts';
 import type { DetailLine } from '../../views/sheet.ts';
 import { bindKeys, type Screen } from '../core/screen.ts';
@@ -148,31 +138,6 @@ function getQuestionDetails(screen: Screen): readonly DetailLine[] | null {
   return kind !== undefined && kind === getUntrustedProgram(screen) ? trustPromptDetails(state.folder) : null;
 }
 
-function describeFix(difference: ConfigDifference, removeCommand: string, { versionLines = [] }: DriftState): string {
-  const apply = keyLabel('apply', 'A');
-  const old = getFolderVersionUpdate(difference)?.from;
-  const canBeWritten = versionLines.some((line) => line.from === old && canWrite(line));
-  if (findOlderSide(difference) === 'folder' && !canBeWritten)
-    return `change the version in your files by hand; ${keyLabel('open-file', 'o')} opens the file`;
-  if (findOlderSide(difference) === 'folder')
-    return `press ${keyLabel('write-versions', 'v')} to write the newer version into your files; you see the line first`;
-  if (isKubeProxyBehind(difference))
-    return `update the manifests: go back to the nodes, and press ${keyLabel('upgrade', 'u')}, then ${keyLabel('manifests', 'm')}`;
-  if (isSchematicDifference(difference) && canBeWritten)
-    return `press ${keyLabel('write-versions', 'v')} to write the running schematic into your files; or ${apply}, then ${keyLabel('upgrade', 'u')}, to install theirs`;
-  if (isTalosUpgradeDifference(difference))
-    return `press ${apply}, then ${keyLabel('upgrade', 'u')}, to upgrade to the image that your files name`;
-  if (difference.folder === undefined && canChangeKubernetesVersion(difference))
-    return `add the image to your files; applying never removes it, because that would change the Kubernetes version`;
-  return difference.folder === undefined
-    ? `applying keeps what only the node has; to remove it, run: ${removeCommand}`
-    : `press ${apply} to apply your config files; you see the changes first`;
-}
-
-const describeVersionFix = (line: VersionLine): string =>
-  explainVersionLine(line)?.why ??
-  `press ${keyLabel('write-versions', 'v')} to write what the nodes run into your files; you see the lines first`;
-
 /** Shows the keys that fix a difference, and the reason if there is no patch. */
 function fixAdviceLines(screen: Screen, columns: number): readonly Line[] {
   const { finding, addresses } = getViewRowAtCursor(screen, 'drift') as DriftRow;
@@ -182,7 +147,7 @@ function fixAdviceLines(screen: Screen, columns: number): readonly Line[] {
   const patch = getSelectedRowPatch(screen);
   const fixLines = labelledLines(
     'to fix it',
-    describeFix(finding.difference, removeCommand, screen.sources.drift.getState()),
+    describeDifferenceFix(finding.difference, removeCommand, screen.sources.drift.getState()),
     columns,
   );
   if ('problem' in patch) return [...fixLines, ...labelledLines('no patch', patch.problem, columns)];
