@@ -241,6 +241,8 @@ describe('leaving the wizard', () => {
     await terminal.waitFor('3 pulling');
     await eventually(() => expect(pulls(lab).length).toBeGreaterThan(0));
     terminal.write('\x1b');
+    await terminal.waitFor('see the checks');
+    terminal.write('\x1b');
     await terminal.waitFor('stopped pulling the images');
     const pulling = (): readonly number[] => {
       const calls = lab.talosctl.calls();
@@ -248,7 +250,7 @@ describe('leaving the wizard', () => {
     };
     await eventually(() => expect(pulling()).toEqual([]));
     goOn();
-    terminal.write('u');
+    terminal.write('u3');
     await terminal.waitFor(/images: .*failed/);
     terminal.write('P');
     await terminal.waitFor('Pull the image on ');
