@@ -388,7 +388,11 @@ export const doctorReport: CommandReport<DoctorState> = {
       ...listDoctorRows(input, 'notices').map(noticeLine),
       `checked: ${nodes}: ${input.listsChecks ? names.join(', ') : `${pluralize(names.length, 'check')} (--checks lists them)`}`,
       ...[...pendingCheckDetails(input), ...caveatDetails(input)].map(({ label, text }) => `${label}: ${text}`),
-      ...dueReleaseLines(selectAdvise(input.cluster), selectReleaseNotices(input.cluster), input.listsChecks),
+      ...dueReleaseLines(
+        selectAdvise(input.cluster),
+        input.omitsReleases ? [] : selectReleaseNotices(input.cluster),
+        input.listsChecks,
+      ),
     ];
   },
   json: (input) => ({

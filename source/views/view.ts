@@ -17,6 +17,8 @@ export interface ViewInput<Own = null> {
   readonly now: number;
   /** If this is set (`doctor --checks`), the report names its checks instead of counting them. */
   readonly listsChecks?: boolean;
+  /** The output goes to no terminal, so news of releases would only fill cron's mail. */
+  readonly omitsReleases?: boolean;
 }
 
 export interface ReportSection extends SheetSection {

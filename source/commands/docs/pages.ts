@@ -1,7 +1,7 @@
 /** The user manual's pages, in reading order. docs/ is not installed, so messages refer to `talos-tui docs`. */
 export const manualSections = {
   Start: ['install', 'tour'],
-  Watch: ['screen', 'troubleshooting', 'pools'],
+  Watch: ['screen', 'troubleshooting', 'pools', 'monitoring'],
   Upgrade: ['upgrade', 'kubernetes', 'extensions', 'tuppr'],
   Logs: ['logs'],
   'Other work': ['maintain', 'backup', 'machine-config', 'deploy'],

@@ -1,5 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { rejectExtraArguments } from '../usage.ts';
+import { rejectExtraArguments, usageError } from '../usage.ts';
 
 export const healthCliCommand = defineCommand({
   name: 'health',
@@ -9,11 +9,15 @@ export const healthCliCommand = defineCommand({
     'Shows the health that Talos reports, then the result of each talosctl health check. It skips those while a node is silent.',
   options: {
     talos: { type: 'boolean', help: 'skip talosctl health, which waits for Kubernetes' },
+    metrics: { type: 'boolean', help: 'print the verdict for Prometheus, without talosctl health, and exit with 0' },
   },
-  read({ talos = false }, words) {
+  read({ talos = false, metrics = false, json }, words) {
     rejectExtraArguments('health', words, ', because it checks the whole cluster');
-    return { talosOnly: talos };
+    if (metrics && json) throw usageError('use either --metrics or --json');
+    return { talosOnly: talos, metrics };
   },
-  run: async (program, { talosOnly }, shutdown) =>
-    (await import('./run.ts')).runHealthCommand(program, talosOnly, shutdown),
+  async run(program, { talosOnly, metrics }, shutdown) {
+    if (metrics) return (await import('./metrics.ts')).printHealthMetrics(program, shutdown);
+    return (await import('./run.ts')).runHealthCommand(program, talosOnly, shutdown);
+  },
 });

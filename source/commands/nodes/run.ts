@@ -49,8 +49,15 @@ export function buildNodesJsonOutput(state: ClusterState, now: number): CommandO
 const listOtherProblems = (state: ClusterState) =>
   selectProblems(state).filter(({ subject, finding }) => subject.kind === 'run' || hasTopic(finding, 'pod volume'));
 
-/** Builds the table for `--once`, with full reasons below it. It may be piped, so the terminal width is ignored. */
-export function buildNodesTableOutput(state: ClusterState, now: number): CommandOutput {
+/**
+ * Builds the table for `--once`, with full reasons below it. It may be piped, so the terminal width is ignored.
+ * @param namesReleases - only a terminal hears of new releases, which would fill cron's mail
+ */
+export function buildNodesTableOutput(
+  state: ClusterState,
+  now: number,
+  namesReleases = process.stdout.isTTY === true,
+): CommandOutput {
   const cellContext = {
     etcd: selectEtcd(state),
     members: getLastValue(state.etcdMembers),
@@ -91,7 +98,7 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
     ...listOtherProblems(state).map((one) => `▲ ${formatWithSubject(one)}`),
     ...selectReasons(state, 'unread').map(({ text }) => `○ ${text}`),
   ];
-  const due = duePatchLines(selectReleaseNotices(state), selectAdvise(state));
+  const due = namesReleases ? duePatchLines(selectReleaseNotices(state), selectAdvise(state)) : [];
   const exitCode = getExitCode(state, now);
   const lines = [
     headerTexts(state).join(' · '),

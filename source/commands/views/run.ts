@@ -224,6 +224,7 @@ async function printReport(
     nodes: request.addresses,
     now: Date.now(),
     listsChecks: request.listsChecks === true,
+    omitsReleases: !process.stdout.isTTY && !request.listsChecks,
   };
   const isOfAllNodes = needs.workers === 'all';
   const missing = isOfAllNodes ? await reportMissingNodes(setup, input.cluster, request.nodes ?? []) : null;

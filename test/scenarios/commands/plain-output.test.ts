@@ -13,9 +13,8 @@ function replaying(place: string): Sandbox {
   return sandbox;
 }
 
-/** The last column is counted from when the recording was made, and grows. Notices change with the release lists. */
-const withoutUptime = (table: string) =>
-  table.replace(/ +(UP|–|<?\d+ (min|h|d))$/gm, '').replace(/^(notice: \w+ \S+) .*/gm, '$1');
+/** The last column is counted from when the recording was made, and grows. */
+const withoutUptime = (table: string) => table.replace(/ +(UP|–|<?\d+ (min|h|d))$/gm, '');
 
 const withoutUnrecorded = (table: string) => table.replace(/^○ cannot read .*: replay: no recording .*\n/gm, '');
 
@@ -36,9 +35,6 @@ describe('--once', () => {
       The node list may be incomplete: Talos discovery lists no workers, and the Kubernetes nodes cannot be read.
 
       not checked: calls to pods and webhooks
-
-      notice: Talos v1.9.3
-      notice: Kubernetes v1.32.3
       "
     `);
   });
@@ -64,9 +60,6 @@ describe('--once', () => {
       The node list may be incomplete: Talos discovery lists no workers, and the Kubernetes nodes cannot be read.
 
       not checked: calls to pods and webhooks
-
-      notice: Talos v1.13.1
-      notice: Kubernetes v1.34.1
       "
     `);
   });
