@@ -123,7 +123,7 @@ export async function runHealthCommand(program: ProgramOptions, talosOnly: boole
   await runWithCluster(program, shutdown, async (setup) => {
     const printer = createLinePrinter(openStdoutPrinter(shutdown), shutdown);
     let health: HealthCheckOptions['health'] = null;
-    const { engine, state } = await readSnapshot(setup, shutdown, (started) => {
+    const { engine, state } = await readSnapshot({ ...setup, hasPreview: !program.json }, shutdown, (started) => {
       if (!talosOnly) health = startTalosctlHealth(started);
     });
     if (!talosOnly && program.json && process.stderr.isTTY)

@@ -15,6 +15,10 @@ export const nodesCommand = defineCommand({
     if (program.contexts && named.length > 0) throw usageError('nodes can be named only with one context');
     const nodes = named.length === 0 ? flags.nodes : [...named, ...(flags.nodes ?? [])];
     if (program.contexts) return (await import('./several.ts')).printEachContextOnce(program, shutdown);
-    return (await import('./run.ts')).printNodesOnce({ ...program, flags: { ...flags, nodes } }, shutdown);
+    return (await import('./run.ts')).printNodesOnce(
+      { ...program, flags: { ...flags, nodes } },
+      shutdown,
+      !program.json,
+    );
   },
 });

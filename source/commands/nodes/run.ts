@@ -1,9 +1,7 @@
 import { appGlyphs, formatAppTrouble, listTroubledApps } from '../../domain/apps/summary.ts';
 import { limitLines } from '../../domain/base/count-text.ts';
 import type { Failure } from '../../domain/base/failure.ts';
-import { getLastValue } from '../../domain/base/loaded.ts';
 import { describePendingBoot } from '../../domain/cluster/history/pending-boots.ts';
-import { getCpuPercentSinceBoot } from '../../domain/cluster/nodes/cpu.ts';
 import { hasTopic } from '../../domain/doctor/finding.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { formatWithSubject } from '../../domain/problems/problems.ts';
@@ -14,22 +12,18 @@ import type { ClusterState } from '../../state/cluster.ts';
 import { buildJsonSnapshot, hasNoNodeData } from '../../state/json-snapshot.ts';
 import { selectPendingBoots } from '../../state/pending-boots.ts';
 import { describeTakenDownNode, selectTakenDownNodes } from '../../state/planned-nodes.ts';
-import { selectProblems, selectReasons, selectVerdictLookup } from '../../state/problems.ts';
+import { selectProblems, selectReasons } from '../../state/problems.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
-import { selectEtcd, selectNodes, selectStaleNodeAges, selectUncertainListReason } from '../../state/selectors.ts';
+import { selectUncertainListReason } from '../../state/selectors.ts';
 import { applyContactStatuses } from '../../state/updates.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
-import { fitToWidth } from '../../text/width.ts';
-import { formatPercentCell, getNodeCells, plannedOutageGlyph } from '../../ui/format/cells.ts';
-import { columnSeparatorText, sizeColumnsToContent } from '../../ui/format/columns.ts';
+import { plannedOutageGlyph } from '../../ui/format/cells.ts';
 import { headerTexts } from '../../ui/format/header.ts';
 import { duePatchLines } from '../../views/releases.ts';
+import { formatNodeTable } from '../shared/node-table.ts';
 import { type CommandOutput, getContextPrefix, loadCommandSetup, openStdoutPrinter } from '../shared/print.ts';
 import { describeUnchecked, readSnapshot } from '../shared/read-snapshot.ts';
-
-/** The table shows the average since boot, because current usage needs two readings 30 s apart. */
-const cpuColumnTitle = 'CPU SINCE BOOT';
 
 function getExitCode(state: ClusterState, now: number): number {
   const snapshot = buildJsonSnapshot(state, now);
@@ -58,27 +52,6 @@ export function buildNodesTableOutput(
   now: number,
   namesReleases = process.stdout.isTTY === true,
 ): CommandOutput {
-  const cellContext = {
-    etcd: selectEtcd(state),
-    members: getLastValue(state.etcdMembers),
-    clock: now,
-    late: selectStaleNodeAges(state),
-    configs: null,
-    getVerdict: selectVerdictLookup(state),
-  };
-  const rows = selectNodes(state.nodes).map((node) => {
-    const cpu = getLastValue(node.facts.cpu);
-    const { isOld: _, verdict: _verdict, shortTexts: _short, ...cells } = getNodeCells(node, cellContext);
-    return { ...cells, cpu: formatPercentCell(cpu && getCpuPercentSinceBoot(cpu)) };
-  });
-  const placed = sizeColumnsToContent(rows).map((column) =>
-    column.name === 'cpu' ? { ...column, title: cpuColumnTitle, width: cpuColumnTitle.length } : column,
-  );
-  const line = (cell: (column: (typeof placed)[number]) => string): string =>
-    placed
-      .map((column) => fitToWidth(cell(column), column.width, column.align))
-      .join(columnSeparatorText)
-      .trimEnd();
   const reasons = selectReasons(state, 'etcd', 'api', 'node').map(formatWithSubject);
   const incomplete = selectUncertainListReason(state);
   const data = [
@@ -103,8 +76,7 @@ export function buildNodesTableOutput(
   const lines = [
     headerTexts(state).join(' · '),
     '',
-    line((column) => column.title),
-    ...rows.map((row) => line((column) => row[column.name])),
+    ...formatNodeTable(state, now),
     ...(reasons.length > 0 ? ['', ...reasons] : []),
     ...(data.length > 0 ? ['', ...data] : []),
     ...(incomplete === null ? [] : ['', `The node list may be incomplete: ${incomplete}.`]),
@@ -126,15 +98,19 @@ function markTalosctlMissing(state: ClusterState, { kind, message, hint }: Failu
  * Takes one snapshot, with warnings on standard error. Without talosctl, the snapshot is empty and says why.
  * @throws AppError `configuration` if there is no talosconfig
  */
-export async function readNodesOnce(program: ProgramOptions, shutdown: Shutdown): Promise<ClusterState> {
+export async function readNodesOnce(
+  program: ProgramOptions,
+  shutdown: Shutdown,
+  hasPreview = false,
+): Promise<ClusterState> {
   const { setup, missing } = await loadCommandSetup(program, shutdown);
   if (missing) return markTalosctlMissing(clusterStateFromSettings(setup.settings), missing);
-  return (await readSnapshot({ ...setup, prefix: getContextPrefix(program) }, shutdown)).state;
+  return (await readSnapshot({ ...setup, prefix: getContextPrefix(program), hasPreview }, shutdown)).state;
 }
 
 /** @throws AppError `configuration` if there is no talosconfig */
-export async function printNodesOnce(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
-  const state = await readNodesOnce(program, shutdown);
+export async function printNodesOnce(program: ProgramOptions, shutdown: Shutdown, hasPreview = false): Promise<void> {
+  const state = await readNodesOnce(program, shutdown, hasPreview);
   const { text, exitCode } = (program.json ? buildNodesJsonOutput : buildNodesTableOutput)(state, Date.now());
   await openStdoutPrinter(shutdown)(text);
   shutdown.begin({ kind: 'quit', exitCode, message: null });

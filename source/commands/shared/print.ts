@@ -12,6 +12,7 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { explainError } from '../../text/file-text.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
+import { erasePreview } from './preview.ts';
 import { createSetupTerminal } from './setup-terminal.ts';
 
 export interface CommandOutput {
@@ -31,6 +32,7 @@ export function formatJson(value: object): string {
 
 /** Writes a message to standard error. All commands without a screen use this. */
 export function printWarning(text: string): void {
+  erasePreview();
   process.stderr.write(`talos-tui: ${sanitizeText(text)}\n`);
 }
 

@@ -55,12 +55,15 @@ export type ReadSetup = ClusterSetup & {
   readonly needs?: Needs;
   readonly showsHealth?: boolean;
   readonly readsStorage?: boolean;
+  /** Gets the engine before anything has been read. */
+  readonly onOpen?: (engine: Engine) => void;
 };
 
 function openEngine(setup: ReadSetup, shutdown: Shutdown): Engine {
   const engine = startEngine({ ...setup, keepUpdated: false });
   shutdown.stopOnExit(engine);
   syncReleasesToStore(engine.store, setup);
+  setup.onOpen?.(engine);
   return engine;
 }
 
