@@ -21,7 +21,7 @@ describe('lostWithMoreRoom', () => {
   const small = ' ryzen  kubelet failed\n a long path: /var/lib/\n   kubelet\n─ services ─────\n   apid  running  1 d';
 
   it('accepts text that wraps differently, or is truncated beside another pane', () => {
-    const large = ' ryzen  kubelet failed\n a long path: /var/lib/kubelet\n─ services ──┬─ log ──\n   apid  ru… │';
+    const large = ' ryzen  kubelet failed\n a long path: /var/lib/kubelet\n─ services ──╮╭─ log ──\n   apid  ru… │';
     expect(lostWithMoreRoom(small, large)).toEqual([]);
   });
 

@@ -41,12 +41,12 @@ const scrolled = /(?:rows |lines )?\d+–\d+ of \d+|↓ \d+ more|d details|[‹�
 
 /** The words that are whole on the frame. */
 const wordsOf = (frame: string): readonly string[] =>
-  frame.split(/[\s─│┬┴]+/).filter((word) => word !== '' && !word.includes('…'));
+  frame.split(/[\s─│╭╮╰╯├┤■·\u2800-\u28ff]+/).filter((word) => word !== '' && !word.includes('…'));
 
 /** A pane that is alone on its rows on a small terminal may have another beside it on a large one: it is narrower then. */
 function aboveSplitPanes(small: string, large: string): string {
-  const title = /^(─ .*?) ?(?:…|─).*┬/m.exec(large)?.[1];
-  return title ? (small.split(`\n${title}`)[0] ?? small) : small;
+  const title = /^╭?(─ [^╮]*?) ?(?:…|─).*╮╭/m.exec(large)?.[1];
+  return title ? (small.split(title)[0] ?? small) : small;
 }
 
 /** What is whole on the small frame, but not on the large one, which has more room. */

@@ -2,6 +2,7 @@ import { expect } from 'vitest';
 import { displayWidth } from '../../source/text/width.ts';
 import { columnsOutOfLine, lostWithMoreRoom } from './frame-properties.ts';
 import { sizes } from './states.ts';
+import { withoutFrames } from './without-frames.ts';
 
 export interface Size {
   readonly columns: number;
@@ -13,7 +14,7 @@ export function expectFits(frame: string, { columns, rows }: Size): void {
   const lines = frame.split('\n');
   expect(lines).toHaveLength(rows);
   expect(lines.filter((line) => displayWidth(line) > columns)).toEqual([]);
-  expect(columnsOutOfLine(frame), `columns out of line at ${columns}×${rows}`).toEqual([]);
+  expect(columnsOutOfLine(withoutFrames(lines).join('\n')), `columns out of line at ${columns}×${rows}`).toEqual([]);
 }
 
 /** A frame that fits, as a picture in the snapshots. */

@@ -73,6 +73,11 @@ function tooFaint(colours: Readonly<Record<string, number>>, behind: Readonly<Re
   );
 }
 
+function getTextColours(kind: (typeof kinds)[number], mode: BackgroundBrightness) {
+  const { frame: _, ...colours } = palettesByContrast[kind][mode];
+  return colours;
+}
+
 describe('contrast', () => {
   it('is calculated as WCAG does', () => {
     expect(contrast([0, 0, 0], [255, 255, 255])).toBeCloseTo(21);
@@ -81,18 +86,21 @@ describe('contrast', () => {
 
   it.each(cases)('of the %s colours is at least 4.5:1 on usual %s backgrounds', (kind, mode) => {
     const behind = Object.entries(backgrounds[mode]).map(([name, hex]) => [name, rgbOfHex(hex)]);
-    expect(tooFaint(palettesByContrast[kind][mode], Object.fromEntries(behind), 4.5)).toEqual([]);
+    const { frame, ...texts } = palettesByContrast[kind][mode];
+    expect(tooFaint(texts, Object.fromEntries(behind), 4.5)).toEqual([]);
+    // A frame is not read, and should recede.
+    expect(tooFaint({ frame }, Object.fromEntries(behind), kind === 'normal' ? 2 : 4.5)).toEqual([]);
   });
 
   it.each(modes)('of the high-contrast colours is at least 6.5:1 on plain %s', (mode) => {
     const plain = mode === 'dark' ? [0, 0, 0] : [255, 255, 255];
-    expect(tooFaint(palettesByContrast['high-contrast'][mode], { plain }, 6.5)).toEqual([]);
+    expect(tooFaint(getTextColours('high-contrast', mode), { plain }, 6.5)).toEqual([]);
   });
 
   it.each(modes)('of the colours is at least 4.5:1 on the selected row of a %s terminal', (mode) => {
-    expect(tooFaint(palettesByContrast.normal[mode], { tint: rgbOf(selectionBackgrounds[mode]) }, 4.5)).toEqual([]);
+    expect(tooFaint(getTextColours('normal', mode), { tint: rgbOf(selectionBackgrounds[mode]) }, 4.5)).toEqual([]);
     const { text, background } = highContrastSelections[mode];
-    const colours = { text, ...palettesByContrast['high-contrast'][mode === 'dark' ? 'light' : 'dark'] };
+    const colours = { text, ...getTextColours('high-contrast', mode === 'dark' ? 'light' : 'dark') };
     expect(tooFaint(colours, { bar: rgbOf(background) }, 4.5)).toEqual([]);
   });
 
@@ -112,12 +120,12 @@ describe('a theme', () => {
 
   it('shades the selected row, which keeps its colours', () => {
     const dark = resolveTheme('dark', null, modern);
-    expect(['44', '32;44', '31;45'].map(dark)).toEqual(['48;5;237', '38;5;114;48;5;237', '38;5;210;48;5;237']);
+    expect(['44', '32;44'].map(dark)).toEqual(['48;5;237', '38;5;114;48;5;237']);
   });
 
   it('draws the selected row with the opposite palette in high-contrast mode', () => {
     const dark = resolveTheme('high-contrast', 'dark', modern);
-    expect(['44', '32;44', '31;45'].map(dark)).toEqual(['38;5;16;48;5;255', '38;5;22;48;5;255', '38;5;217']);
+    expect(['44', '32;44'].map(dark)).toEqual(['38;5;16;48;5;255', '38;5;22;48;5;255']);
   });
 
   it.each([
@@ -139,7 +147,7 @@ describe('a theme', () => {
     const theme = resolveTheme(name, background, environment);
     expect(['1;31', '2', '44', '32;44', '7;44'].map(theme)).toEqual(['1;31', '2', '7', '7', '4;7']);
     // The whole bar of a row with a problem has its colour.
-    expect(['33;41', '31;45'].map(theme)).toEqual(['7;31', '31']);
+    expect(theme('33;41')).toBe('7;31');
   });
 
   it.each(['light', 'dark', null] as const)(
@@ -160,6 +168,13 @@ describe('a theme', () => {
   it('has no faint text with high contrast, whatever the terminal', () => {
     const theme = resolveTheme('high-contrast', null, modern);
     expect(['1;31', '2', '90', '44'].map(theme)).toEqual(['1;31', '', '', '7']);
+  });
+
+  it('draws a frame faint with sixteen colours, and plain with high contrast or NO_COLOR', () => {
+    expect(resolveTheme('dark', 'dark', modern)('37')).toBe('38;5;241');
+    expect(resolveTheme('auto', 'light', { TERM: 'xterm' })('37')).toBe('2');
+    expect(resolveTheme('high-contrast', 'light', { TERM: 'xterm' })('37')).toBe('');
+    expect(resolveTheme('dark', 'dark', { ...modern, NO_COLOR: '1' })('37')).toBe('');
   });
 
   it('has no colours with NO_COLOR, but an inverse row', () => {

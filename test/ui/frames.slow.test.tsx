@@ -7,7 +7,7 @@ import { states } from '../helpers/states.ts';
 afterEach(unmountAllFrames);
 
 it.each(Object.entries(states))('the screen: %s', async (_, state) => {
-  await expectAtEverySize(async (size) => (await renderApp(state, size)).lastFrame(), {
+  await expectAtEverySize(async (size) => (await renderApp(state, size)).picture(), {
     inShort: /Talos mixed|low memory/g,
   });
 });

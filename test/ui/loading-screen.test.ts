@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { displayWidth } from '../../source/text/width.ts';
-import { renderLoadingScreen } from '../../source/ui/loading-screen.ts';
+import { type LoadingScreenOptions, renderLoadingScreen } from '../../source/ui/loading-screen.ts';
+import { renderApp } from '../helpers/app.tsx';
+import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
+import { withoutFrames } from '../helpers/without-frames.ts';
 
 const picture = {
   context: 'homelab',
@@ -11,18 +14,20 @@ const picture = {
   rows: 24,
   colours: false,
 } as const;
-const header = ' homelab                                 OK:  nodes ?/2    apps ?      etcd ?';
-const heading = '   NODE           HEALTH              TALOS     SERVICES  ETCD       CPU   MEM';
+const header = ' homelab                                      nodes ?/2    apps ?      etcd ?';
+const heading = '   NODE           HEALTH            TALOS  SERVICES   CPU           MEM';
+const readRows = (options: LoadingScreenOptions) => withoutFrames(renderLoadingScreen(options).split('\n'));
 const running = { stage: 'running', ready: true };
 
 describe('the loading screen', () => {
   it('shows the node names remembered from the last session', () => {
-    expect(renderLoadingScreen(picture).split('\n')).toEqual([
+    expect(readRows(picture)).toEqual([
       header,
       ' ○ connecting',
       heading,
       '   ryzen          –',
       '   192.168.1.102  –',
+      '',
     ]);
   });
 
@@ -31,22 +36,32 @@ describe('the loading screen', () => {
       ['192.168.1.101', running],
       ['192.168.1.102', { stage: 'booting', ready: false }],
     ]);
-    expect(renderLoadingScreen({ ...picture, states }).split('\n')).toEqual([
+    expect(readRows({ ...picture, states })).toEqual([
       header,
       ' ○ loading',
       heading,
       '   ryzen          ● ready',
       '   192.168.1.102  ▲ booting',
+      '',
     ]);
     const notReady = new Map([['192.168.1.101', { ...running, ready: false }]]);
     expect(renderLoadingScreen({ ...picture, states: notReady })).toContain('▲ not ready');
   });
 
+  it.each([60, 80, 120])('has the columns of the table that replaces it, at a width of %i', async (columns) => {
+    const app = await renderApp(clusterOf(homelabNodes), { columns, rows: 24 });
+    app.unmount();
+    const nodes = homelabNodes.map(({ address }) => address);
+    const remembered = Object.fromEntries(nodes.map((address) => [address, picture.remembered['192.168.1.101']]));
+    const loading = renderLoadingScreen({ ...picture, nodes, remembered, columns });
+    expect(loading.split('\n')[2]).toBe(app.picture().split('\n')[2]);
+  });
+
   it('uses colours only if enabled, and dims remembered names', () => {
     const states = new Map([['192.168.1.101', running]]);
     const coloured = renderLoadingScreen({ ...picture, states, colours: true });
-    expect(coloured).toContain('\u001b[32m● ready\u001b[39m');
-    expect(coloured).toContain('\u001b[2m   ryzen');
+    expect(coloured).toContain('\u001b[32m● ready ');
+    expect(coloured).toContain('\u001b[2m│   ryzen');
     expect(renderLoadingScreen({ ...picture, states })).not.toContain('\u001b');
   });
 

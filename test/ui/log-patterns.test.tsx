@@ -34,7 +34,7 @@ describe('log patterns', () => {
     await expectAfter(
       await openApp(),
       '',
-      /warnings only.*\n.* 13× E Nameserver limits exceeded by 12\n.*\d +E disk 7 is full/,
+      /unusual lines.*\n.* 13× E Nameserver limits exceeded by 12\n.*\d +E disk 7 is full/,
     );
   });
 

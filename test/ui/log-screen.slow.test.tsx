@@ -690,7 +690,7 @@ it('shows only warnings on the overview, and all lines once the log has focus', 
   const line = (level: string, text: string) => `${level}1123 04:00:01.000000    2089 kubelet.go:163] "${text}"`;
   app.showLines(kubelet, [line('I', 'chatter')]);
   await app.press('');
-  expect(app.lastFrame()).toContain('The recent lines have no warnings or errors.');
+  expect(app.lastFrame()).toContain('Nothing unusual.');
   app.showLines(kubelet, [line('W', 'slow-disk')]);
   await app.press('');
   const shown = () => ['chatter', 'slow-disk'].filter((text) => app.lastFrame().includes(text));

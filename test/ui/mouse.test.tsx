@@ -31,7 +31,7 @@ async function openMouse(options: AppFrameOptions = {}, state: ClusterState = ho
   };
   /** Where the text is on the screen. */
   const locate = (text: string) => {
-    const rows = app.lastFrame().split('\n');
+    const rows = app.picture().split('\n');
     const row = rows.findIndex((one) => one.includes(text));
     if (row < 0) throw new Error(`not on the screen: ${text}\n${app.lastFrame()}`);
     return { row, column: rows[row]?.indexOf(text) ?? 0 };
@@ -58,7 +58,7 @@ describe.each([
     expect(app.lastFrame()).toMatch(/^ ▸ m1mac/m);
     expect(app.screen.view.getState().pages).toEqual([]);
     await click('m1mac');
-    expect(app.lastFrame()).toMatch(/^ m1mac +▸1 overview/m);
+    expect(app.lastFrame()).toMatch(/^─ m1mac +▸1 overview/m);
   });
 
   it('opens a tab, and selects a row in it', async () => {
@@ -84,7 +84,7 @@ describe('the panes', () => {
 
   it('take focus on a click, and clicking a service shows its log', async () => {
     const { app, click } = await openMouse(size);
-    await click('3 healthy');
+    await click('busiest pods');
     await click('  apid');
     expect(app.lastFrame()).toMatch(/^ ▸ apid/m);
     expect(app.lastFrame()).toContain('ryzen · apid log');
@@ -97,9 +97,9 @@ describe('the panes', () => {
     const { app, send } = await openMouse(size, many);
     const line = () =>
       app
-        .lastFrame()
+        .picture()
         .split('\n')
-        .findIndex((row) => row.startsWith('─'));
+        .findIndex((row) => row.startsWith('╰')) + 1;
     const before = line();
     const dragTo = (row: number) =>
       send(

@@ -15,7 +15,7 @@ import { contactProblemText } from '../../views/format.ts';
 import { getServicesNotice } from '../core/services.ts';
 import type { NodeCells } from '../format/cells.ts';
 import { formatPercentCell, plannedOutageGlyph, unknownCellText } from '../format/cells.ts';
-import { chooseGraphMaximum, formatBitRate, graphLines, meterLine } from '../format/graph.ts';
+import { chooseGraphMaximum, formatBitRate, graphLines, meterLine } from '../text/graph.ts';
 import { stylesByMood } from '../text/frame-lines.ts';
 import type { Line } from '../text/lines.ts';
 import { blankLine, span, wrapHanging } from '../text/lines.ts';
@@ -51,7 +51,7 @@ export function describeNodeFacts({ node, cells }: CardInput, columns: number): 
   return joinToFit(parts, columns);
 }
 
-const meterWidths = { label: 5, value: 15 };
+const meterWidths = { label: 5, value: 16 };
 
 /** One row each for CPU, memory and disk, also while their values are unknown. */
 function usageLines({ node, meters, columns }: CardInput): readonly Line[] {

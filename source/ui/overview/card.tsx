@@ -20,12 +20,14 @@ import { buildNodeCard, busiestPodLines, describeNodeFacts } from './card-lines.
 
 /** The frame and a blank on each side. */
 const marginColumns = 4;
+/** A click expands the selected node's services. */
+const servicesArea = { pane: 'services', targetAt: () => null, wheelSteps: () => 0 } as const;
 
 interface NodeCardProps extends PaneSize, Pick<CardInput, 'planned' | 'isExplained' | 'beside'> {
   readonly address: string | null;
 }
 
-/** Shows a node's load. A click expands the selected node's services. */
+/** Shows a node's load. */
 export const NodeCard = memo(function NodeCard({ address, columns, rows, ...given }: NodeCardProps): ReactElement {
   const node = useCluster((state) => state.nodes.byId[address ?? '']);
   const meters = useCluster(selectMeters);
@@ -35,7 +37,7 @@ export const NodeCard = memo(function NodeCard({ address, columns, rows, ...give
   const pauseReason = useCluster((state) => state.allowance.reason);
   const clock = useCluster((state) => state.clock);
   const members = useCluster((state) => getLastValue(state.etcdMembers));
-  const area = useMouseArea({ pane: 'services', targetAt: () => null, wheelSteps: () => 0 });
+  const area = useMouseArea(servicesArea);
   const cells = node && getNodeCells(node, { etcd, members, clock, late, configs: null, getVerdict });
   const size = { columns: columns - marginColumns, rows: rows - 2 };
   const input = node && cells && { ...given, ...size, node, cells, meters, pauseReason };
@@ -58,12 +60,14 @@ export function PodsPane({ columns, rows }: PaneSize): ReactElement {
   const node = useSelectedNode();
   const pods = useCluster((state) => getNodeMeters(selectMeters(state), node?.address ?? '').pods);
   const isPaused = useCluster((state) => Boolean(state.allowance.reason));
+  const area = useMouseArea(servicesArea);
   const unread = isPaused ? 'paused' : 'not read yet';
   const lines = pods?.length
     ? busiestPodLines(pods.slice(0, rows - 2), columns - marginColumns)
     : [toLine(pods ? 'none running' : unread, 'dim')];
   return (
     <FramedPane
+      area={area}
       title={sectionLine(`busiest pods${node ? ` on ${nodeName(node)}` : ''}`, 'CPU · memory')}
       columns={columns}
       rows={rows}

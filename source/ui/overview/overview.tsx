@@ -70,9 +70,10 @@ interface CardRowProps extends PaneSize {
   readonly selected: string | null;
   /** The graphs above show the node, so its pods take the card's place. */
   readonly hasPods: boolean;
+  readonly isExplained: boolean;
 }
 
-function CardRow({ screen, planned, selected, hasPods, columns, rows }: CardRowProps): ReactElement {
+function CardRow({ screen, planned, selected, hasPods, isExplained, columns, rows }: CardRowProps): ReactElement {
   const hasServices = useView((view) => view.pane === 'services');
   const muted = useCluster(selectMutedProblems);
   const isAlone = columns < (hasServices ? minWideColumns : 2 * minCardColumns);
@@ -83,7 +84,7 @@ function CardRow({ screen, planned, selected, hasPods, columns, rows }: CardRowP
   const card = hasPods ? (
     <PodsPane columns={left} rows={rows} />
   ) : (
-    <NodeCard address={selected} planned={planned} columns={left} rows={rows} />
+    <NodeCard address={selected} planned={planned} isExplained={isExplained} columns={left} rows={rows} />
   );
   return (
     <Box height={rows} flexShrink={0}>
@@ -114,6 +115,9 @@ export function Overview({ screen, columns, layout, notice }: OverviewProps): Re
   const isJoined = fault !== null && layout.graphs === 0 && layout.notice === 0 && !hasTableFoot && !isTableCut;
   const faultColumns = fault ? Math.round(columns * (graphs.length > 0 ? 2 / 3 : 1)) : 0;
   const getEdge = (index: number): number => Math.round((index * (columns - faultColumns)) / graphs.length);
+  const hasPods = graphs.length > 0;
+  const isExplained = (address: string | null): boolean =>
+    fault?.problem.subject.kind === 'node' && fault.problem.subject.address === address;
   const hasCard = layout.card + layout.graphs > 0;
   return (
     <>
@@ -125,7 +129,7 @@ export function Overview({ screen, columns, layout, notice }: OverviewProps): Re
           notice={{ lines: notice, rows: layout.notice }}
           planned={planned}
           sources={screen.sources}
-          wanted={{ card: hasCard ? selected : null, hasPods: layout.graphs > 0, ...(graphs.length > 0 && { graphs }) }}
+          wanted={{ card: hasCard ? selected : null, hasPods, ...(hasPods && { graphs }) }}
           isOpen={isJoined}
         />
       )}
@@ -156,7 +160,7 @@ export function Overview({ screen, columns, layout, notice }: OverviewProps): Re
               address={address}
               planned={planned}
               beside={graphs}
-              isExplained={fault?.problem.subject.kind === 'node' && fault.problem.subject.address === address}
+              isExplained={isExplained(address)}
               columns={getEdge(index + 1) - getEdge(index)}
               rows={layout.graphs}
             />
@@ -168,7 +172,8 @@ export function Overview({ screen, columns, layout, notice }: OverviewProps): Re
           screen={screen}
           planned={planned}
           selected={selected}
-          hasPods={layout.graphs > 0}
+          hasPods={hasPods}
+          isExplained={isExplained(selected)}
           columns={columns}
           rows={layout.card}
         />

@@ -14,7 +14,7 @@ import {
   unknownCellText,
 } from '../format/cells.ts';
 import { columnSeparatorText, type NodeColumn, percentWidth } from '../format/columns.ts';
-import { chooseGraphMaximum, graphLines, meterLine } from '../format/graph.ts';
+import { chooseGraphMaximum, graphLines, meterLine } from '../text/graph.ts';
 import { joinSameTones, type Line, type Span, span, type Tone } from '../text/lines.ts';
 import type { PlannedOutage } from './planned-outage.ts';
 

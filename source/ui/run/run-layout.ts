@@ -56,9 +56,9 @@ export interface RunLayout extends RunSections {
   /** The open field takes its place. */
   readonly prompt: Line | null;
   readonly log: RunLogName;
-  /** The last pane shows the log if `hasLog`, and otherwise what has happened so far. */
+  /** The history and the log share these. */
   readonly lastRows: number;
-  readonly hasLog: boolean;
+  readonly logRows: number;
 }
 
 function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
@@ -132,6 +132,8 @@ function fitSections(whole: RunSections, columns: number, rows: number, logRows 
 const minLastRows = 3;
 /** The question and a node's steps have this many rows, so that the pane below them seldom moves. */
 const usualSectionRows = { short: 8, tall: 14 };
+/** A log that the user has not asked for leaves these to the history, if it has as many itself. */
+const historyRowsAboveLog = 8;
 const logHeightShare = 1 / 3;
 /** The heading and three nodes. */
 const usualNodeRows = 4;
@@ -219,7 +221,8 @@ export function layoutRunPage(screen: Screen, run: RunProgress, columns: number,
   const table = hasTable ? fitNodeTable(page, columns, nodeRows) : null;
   const height = minHeight + moreFactRows;
   if (!wantsLog) take(usualSectionRows[rows < tallPageRows ? 'short' : 'tall'] - height - Number(prompt !== null));
-  const lastRows = reservedLogRows + spare;
+  const lastRows = reservedLogRows + spare < minLastRows ? 0 : reservedLogRows + spare;
+  const historyRows = askedLogRows === 0 && lastRows >= 2 * historyRowsAboveLog ? historyRowsAboveLog : 0;
   return {
     ...sections,
     page,
@@ -235,7 +238,7 @@ export function layoutRunPage(screen: Screen, run: RunProgress, columns: number,
     visibleRows: Math.min(height, Math.max(1, room)),
     prompt,
     log,
-    lastRows: lastRows >= minLastRows ? lastRows : 0,
-    hasLog: wantsLog,
+    lastRows,
+    logRows: wantsLog ? lastRows - historyRows : 0,
   };
 }

@@ -98,11 +98,8 @@ function RunPanes({
   const width = columns + frameColumns;
   const sectionRows = rows + 1 - headRows - lastRows;
   const isAsking = prompt !== null;
-  const history = (
-    <FramedPane title={sectionLine('history')} columns={width} rows={lastRows}>
-      <LineList lines={historyLines(listRunHistory(run, page)).slice(2 - lastRows)} />
-    </FramedPane>
-  );
+  const logRows = node ? layout.logRows : 0;
+  const historyRows = lastRows - logRows;
   return (
     <>
       <FramedPane title={answer} isFocused={isJoined || !isAsking} isOpen={isJoined} columns={width} rows={headRows}>
@@ -122,18 +119,20 @@ function RunPanes({
         {isAsking && sectionRows > visibleRows + 2 && <LineText line={blankLine} />}
         {prompt && (field ?? <LineText line={prompt} />)}
       </FramedPane>
-      {lastRows > 0 &&
-        (layout.hasLog && node ? (
-          <RunLogPanes
-            node={node}
-            output={getOwnStep(run)?.output ?? []}
-            shown={layout.log}
-            columns={width}
-            rows={lastRows}
-          />
-        ) : (
-          history
-        ))}
+      {historyRows > 0 && (
+        <FramedPane title={sectionLine('history')} columns={width} rows={historyRows}>
+          <LineList lines={historyLines(listRunHistory(run, page)).slice(2 - historyRows)} />
+        </FramedPane>
+      )}
+      {node && logRows > 0 && (
+        <RunLogPanes
+          node={node}
+          output={getOwnStep(run)?.output ?? []}
+          shown={layout.log}
+          columns={width}
+          rows={logRows}
+        />
+      )}
     </>
   );
 }

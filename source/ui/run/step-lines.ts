@@ -4,7 +4,7 @@ import type { ChecklistRow, PageStep, RunPageData } from '../../domain/run/page/
 import type { RunState } from '../../domain/run/types.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, maxWidth, padEnd, truncate } from '../../text/width.ts';
-import { meterLine } from '../format/graph.ts';
+import { meterLine } from '../text/graph.ts';
 import { type Line, span } from '../text/lines.ts';
 import { formatElapsed, formatPhaseTitle, minWidthForBars, stepLines, tonesByState } from '../text/progress.ts';
 

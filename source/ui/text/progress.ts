@@ -1,7 +1,7 @@
 import { formatDuration } from '../../domain/base/duration.ts';
 import type { ProgressState } from '../../domain/run/machine/progress.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
-import { meterLine } from '../format/graph.ts';
+import { meterLine } from './graph.ts';
 import { factIndent } from './frame-lines.ts';
 import { type Line, type Span, span, type Tone } from './lines.ts';
 

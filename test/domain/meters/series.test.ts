@@ -4,7 +4,6 @@ import {
   buildLoadGraph,
   type ClusterMeters,
   emptyMeters,
-  hasGraphHistory,
 } from '../../../source/domain/meters/meters.ts';
 import { withLoadSample } from '../../../source/domain/meters/recent.ts';
 import { withGauges, withMovedMeters, withPastMeters } from '../../../source/domain/meters/record.ts';
@@ -61,17 +60,20 @@ it('moves the graphs to the new address of a machine', () => {
 });
 
 it.each([
-  [10, false, 0],
-  [25, true, 60],
-])('after %i seconds, has a graph: %s, with %i of 60 columns filled', (seconds, hasGraph, filled) => {
+  [10, 0],
+  [25, 60],
+])('after %i seconds, fills %i of 60 columns', (seconds, filled) => {
   const recent = withLoadSample(withLoadSample(null, { at: 0, cpu: 5, memory: 5 }), {
     at: seconds * 1000,
     cpu: 9,
     memory: 5,
   });
   const meters = withGauges(emptyMeters, 'a', { recent });
-  expect([hasGraphHistory(meters), buildLargeLoadGraph(meters, 'a', 'cpu', 60).values.filter(Boolean).length]).toEqual([
-    hasGraph,
-    filled,
-  ]);
+  expect(buildLargeLoadGraph(meters, 'a', 'cpu', 60).values.filter(Boolean)).toHaveLength(filled);
+});
+
+it('stretches a short history over a large graph, with its gaps, and says how long it is', () => {
+  const graph = buildLargeLoadGraph(ending(29_000_000, [10, unmeasuredMark, 30]), 'a', 'cpu', 60);
+  expect(graph.values).toEqual([...times(20, 10), ...Array(20).fill(null), ...times(20, 30)]);
+  expect(graph.seconds).toBe(180);
 });

@@ -1,8 +1,11 @@
 import { stripVTControlCharacters } from 'node:util';
 import { render } from 'ink-testing-library';
 import { describe, expect, it } from 'vitest';
-import { AnswerRow, ChoiceList, FactList, Section } from '../../../source/ui/components/frame.tsx';
+import { LineList } from '../../../source/ui/components/lines.tsx';
+import { FramedPane } from '../../../source/ui/components/pane.tsx';
 import { ShortTable } from '../../../source/ui/components/short-table.tsx';
+import { answerLines, factLines, keyChoiceLines, sectionLine } from '../../../source/ui/text/frame-lines.ts';
+import { lineToText } from '../../../source/ui/text/lines.ts';
 
 function draw(element: Parameters<typeof render>[0]) {
   const { lastFrame, unmount } = render(element);
@@ -14,8 +17,8 @@ function draw(element: Parameters<typeof render>[0]) {
 describe('the frame', () => {
   it('drops the aside before it wraps the answer', () => {
     const answer = { mood: 'failure', text: 'intel is not responding.', aside: '05:13' } as const;
-    expect(draw(<AnswerRow answer={answer} columns={35} />)).toEqual([' ✖ intel is not responding.  05:13']);
-    expect(draw(<AnswerRow answer={answer} columns={34} />)).toEqual([' ✖ intel is not responding.']);
+    expect(answerLines(answer, 35).map(lineToText)).toEqual([' ✖ intel is not responding.  05:13']);
+    expect(answerLines(answer, 34).map(lineToText)).toEqual([' ✖ intel is not responding.']);
   });
 
   const down = {
@@ -27,7 +30,7 @@ describe('the frame', () => {
   const risk = { label: 'risk', mood: 'warning', items: ['etcd stops if one more node fails'], keep: 1 } as const;
 
   it('counts the names that do not fit, and never cuts a fact that must be kept', () => {
-    expect(draw(<FactList facts={[down, risk]} columns={40} rows={3} />)).toEqual([
+    expect(factLines([down, risk], 40, 3).map(lineToText)).toEqual([
       '   down        postgres, jellyfin, +2',
       '   risk        etcd stops if one more',
       '               node fails',
@@ -35,18 +38,20 @@ describe('the frame', () => {
   });
 
   it('shows more names in more rows', () => {
-    expect(draw(<FactList facts={[down, risk]} columns={40} rows={4} />)[1]).toBe('               valkey, web');
+    expect(factLines([down, risk], 40, 4).map(lineToText)[1]).toBe('               valkey, web');
   });
 
   it('shows a choice as key, goal and cost', () => {
     const choices = [{ key: 'Z', goal: 'go back', cost: 'intel reboots', isRecommended: true }];
-    expect(
-      draw(
-        <Section title="what now" hint="d 2 more" columns={54}>
-          <ChoiceList choices={choices} columns={54} />
-        </Section>,
-      ),
-    ).toEqual([`─ what now ${'─'.repeat(32)} d 2 more ─`, ' Z go back                intel reboots   recommended']);
+    const pane = (
+      <FramedPane title={sectionLine('intel')} columns={56} rows={4}>
+        <LineList lines={[sectionLine('what now', 'd 2 more'), ...keyChoiceLines(choices, 54)]} />
+      </FramedPane>
+    );
+    expect(draw(pane).slice(1, 3)).toEqual([
+      `├─ what now ${'─'.repeat(32)} d 2 more ─┤`,
+      '│ Z go back                intel reboots   recommended │',
+    ]);
   });
 
   it('keeps the indentation of the cells of a table', () => {

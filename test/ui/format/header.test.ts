@@ -38,7 +38,7 @@ describe('the header', () => {
         services: ok([{ id: 'kubelet', state: 'Failed', health: '?', message: '', changedAt: null }]),
       }),
     ]);
-    expect(textOf(state, 56)).toBe('homelab | OK: | nodes 1/3 | apps ? | etcd 2/3');
+    expect(textOf(state, 56)).toBe('homelab | nodes 1/3 | apps ? | etcd 2/3');
   });
 
   it('does not count an etcd member with an alarm as OK', () => {
@@ -50,7 +50,7 @@ describe('the header', () => {
 
   it('marks production before the name', () => {
     const state = clusterOf(homelabNodes, { production: true });
-    expect(textOf(state, 40)).toBe('PRODUCTION | homelab | OK: | nodes 3/3');
+    expect(textOf(state, 40)).toBe('PRODUCTION | homelab | nodes 3/3');
   });
 
   it('shows “connecting” only until a node responds, and not while the jump host is lost', () => {
@@ -71,7 +71,7 @@ describe('the header', () => {
   it('truncates a long cluster name to the remaining width', () => {
     const name = 'a-cluster-with-quite-a-long-name-of-its-own';
     const state = clusterOf(homelabNodes, { clusterName: ok(name), context: name });
-    expect(textOf(state, 60)).toBe('a-cluster-with-qu… | OK: | nodes 3/3 | apps ? | etcd 3/3');
+    expect(textOf(state, 60)).toBe('a-cluster-with-qu… | nodes 3/3 | apps ? | etcd 3/3');
     expect(textOf(state, 200)).toContain(`${name} | Talos`);
   });
 
@@ -83,7 +83,7 @@ describe('the header', () => {
   it('gives warnings priority on a narrow terminal', () => {
     const { late } = states;
     expect(textOf(late as ClusterState, 80)).toBe(
-      'homelab | read-only | data 5 min old | OK: | nodes ?/3 | apps ? | etcd 3/3',
+      'homelab | read-only | data 5 min old | nodes ?/3 | apps ? | etcd 3/3',
     );
     expect(textOf(late as ClusterState, 60)).toBe('homelab | data 5 min old | nodes ?/3 | apps ? | etcd 3/3');
   });

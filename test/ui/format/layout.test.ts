@@ -5,6 +5,7 @@ import { serviceStateLine } from '../../../source/ui/core/services.ts';
 import {
   defaultTableSharePercent,
   layoutScreen,
+  minRowsForExplanation,
   panesInTabOrder,
   type ScreenLayoutInput,
   stepTableShare,
@@ -22,45 +23,59 @@ const needs: ScreenLayoutInput = {
   isLogInBackground: true,
 };
 
+const anyNeeds = fc.record({
+  columns: fc.integer({ min: 1, max: 300 }),
+  rows: fc.integer({ min: 3, max: 100 }),
+  noticeLines: fc.integer({ min: 0, max: 5 }),
+  hasFault: fc.boolean(),
+  nodes: fc.oneof(fc.integer({ min: 0, max: 20 }), fc.integer({ min: 0, max: 600 })),
+  tableShare: fc.oneof(fc.constant(defaultTableSharePercent), fc.integer({ min: 10, max: 90 })),
+  pane: fc.constantFrom(...panesInTabOrder),
+  isLogFull: fc.boolean(),
+  isLogInBackground: fc.boolean(),
+});
+
+function expectAlways(check: (some: ScreenLayoutInput) => void): void {
+  fc.assert(fc.property(anyNeeds, check), { numRuns: 2000 });
+}
+
 describe('the layout', () => {
-  it('always fills the terminal and keeps the focused pane visible', async () => {
-    await fc.assert(
-      fc.property(
-        fc.record({
-          columns: fc.integer({ min: 1, max: 300 }),
-          rows: fc.integer({ min: 3, max: 100 }),
-          noticeLines: fc.integer({ min: 0, max: 5 }),
-          explanationRows: fc.oneof(fc.constant(0), fc.integer({ min: 4, max: 25 })),
-          nodes: fc.integer({ min: 0, max: 600 }),
-          tableShare: fc.integer({ min: 10, max: 90 }),
-          pane: fc.constantFrom(...panesInTabOrder),
-          isLogFull: fc.boolean(),
-          isLogInBackground: fc.boolean(),
-        }),
-        (some) => {
-          const { notice, page, table, graphs, card, log, explanation = 0 } = layoutScreen(some);
-          expect(2 + notice + page).toBe(some.rows);
-          // Without a table, the notice is above the pane.
-          expect(table + explanation + graphs + card + log).toBe(table === 0 ? page : page + notice);
-          expect(Math.min(table, card, log)).toBeGreaterThanOrEqual(0);
-          // The pane with the focus is always to be seen.
-          expect({ table, services: card, log }[some.pane]).toBeGreaterThan(0);
-        },
-      ),
-    );
+  it('always fills the terminal and keeps the focused pane visible', () => {
+    expectAlways((some) => {
+      const { notice, page, table, graphs, card, log, explanation } = layoutScreen(some);
+      // The header, the footer and the bottom edge of the page's frame.
+      expect(3 + notice + page).toBe(some.rows);
+      // Without a table, the notice is above the pane.
+      expect(table + Math.max(explanation, graphs) + card + log + (table === 0 ? notice : 0)).toBe(some.rows - 2);
+      expect(Math.min(table, card, log)).toBeGreaterThanOrEqual(0);
+      expect({ table, services: card, log }[some.pane]).toBeGreaterThan(0);
+    });
+  });
+
+  it('does not move a log in the background for a fault', () => {
+    expectAlways((some) => {
+      const calm = { ...some, isLogInBackground: true, hasFault: false };
+      expect(layoutScreen({ ...calm, hasFault: true }).log).toBe(layoutScreen(calm).log);
+    });
+  });
+
+  it('has room for a fault, unless the terminal is low or the user has enlarged the table', () => {
+    expectAlways((some) => {
+      const rows = Math.max(some.rows, minRowsForExplanation);
+      const faulty = { ...some, rows, hasFault: true, pane: 'table', tableShare: defaultTableSharePercent } as const;
+      expect(layoutScreen({ ...faulty, noticeLines: Math.min(1, some.noticeLines) }).explanation).toBeGreaterThan(4);
+    });
   });
 
   it.each([
-    [120, 40, 3, { table: 6, card: 24, side: 50, log: 8 }],
-    [140, 38, 3, { table: 6, card: 22, log: 8 }],
-    [200, 50, 3, { table: 6, graphs: 18, card: 16, log: 8 }],
-    [120, 40, 12, { table: 15, card: 12, side: 50, log: 11 }],
-    [120, 40, 50, { table: 28, card: 5, side: 50, log: 5 }],
-    [80, 24, 11, { table: 14, card: 3, side: 0, log: 5 }],
-    [80, 24, 3, { table: 6, card: 10, timeline: 5, side: 0, log: 6 }],
-    [80, 24, 500, { table: 12, card: 5, side: 0, log: 5 }],
-    [60, 15, 3, { table: 6, card: 7, side: 0, log: 0 }],
-    [60, 15, 50, { table: 13, card: 0, side: 0, log: 0 }],
+    [80, 24, 3, { table: 6, graphs: 0, card: 11, log: 5 }],
+    [80, 24, 500, { table: 13, graphs: 0, card: 5, log: 4 }],
+    [120, 40, 3, { table: 6, graphs: 14, card: 12, log: 6 }],
+    [120, 40, 12, { table: 15, graphs: 0, card: 17, log: 6 }],
+    [120, 40, 50, { table: 25, graphs: 0, card: 9, log: 4 }],
+    [200, 50, 3, { table: 6, graphs: 19, card: 15, log: 8 }],
+    [60, 15, 3, { table: 6, card: 7, log: 0 }],
+    [60, 15, 50, { table: 13, card: 0, log: 0 }],
   ])('at %i×%i with %i nodes is the same with and without a notice', (columns, rows, nodes, expected) => {
     for (const noticeLines of [0, 1]) {
       expect(layoutScreen({ ...needs, columns, rows, nodes, noticeLines })).toMatchObject(expected);
@@ -69,18 +84,21 @@ describe('the layout', () => {
 
   it('gives the table what it needs, up to its share', () => {
     expect(layoutScreen({ ...needs, nodes: 500, tableShare: 90 })).toMatchObject({ table: 34, log: 4 });
-    expect(layoutScreen({ ...needs, nodes: 500, tableShare: 10 })).toMatchObject({ table: 5, log: 9 });
+    expect(layoutScreen({ ...needs, nodes: 500, tableShare: 10 })).toMatchObject({ table: 5, log: 6 });
   });
 
-  it('gives the spare rows back to the log once the user turns to it', () => {
-    expect(layoutScreen({ ...needs, isLogInBackground: false })).toMatchObject({ card: 16, log: 16 });
+  it('grows a long table from the height that it has', () => {
+    const long = { ...needs, nodes: 50 };
+    const tableShare = stepTableShare({ ...layoutScreen(long), needs: long }, 1);
+    expect(layoutScreen({ ...long, tableShare }).table).toBe(29);
+  });
+
+  it('gives most rows to the log once the user turns to it', () => {
+    expect(layoutScreen({ ...needs, isLogInBackground: false })).toMatchObject({ card: 10, log: 22 });
   });
 
   it('expands a small card into the log area when the services have focus', () => {
-    expect(layoutScreen({ ...needs, columns: 80, rows: 24, pane: 'services' })).toMatchObject({
-      card: 12,
-      log: 4,
-    });
+    expect(layoutScreen({ ...needs, columns: 80, rows: 24, pane: 'services' })).toMatchObject({ card: 12, log: 4 });
   });
 });
 
@@ -120,23 +138,4 @@ describe('service labels', () => {
     expect(lineToText(serviceStateLine({ ...up, health: '?' }, 44)).trimEnd()).toBe('● running');
     expect(lineToText(serviceStateLine({ ...up, state: 'Finished' }, 44)).trimEnd()).toBe('○ finished · fine');
   });
-});
-
-it('gives the rows of an unused log to nodes that are left out, and + still grows the table', () => {
-  const needs = {
-    columns: 120,
-    rows: 40,
-    noticeLines: 0,
-    nodes: 50,
-    tableShare: defaultTableSharePercent,
-    pane: 'table',
-    isLogFull: false,
-    isLogInBackground: true,
-  } as const;
-  const layout = layoutScreen(needs);
-  expect([layout.table, layout.log]).toEqual([28, 5]);
-  const large = { ...needs, columns: 200, rows: 50 };
-  expect(layoutScreen({ ...large, hasOnlyGauges: true }).table).toBe(layoutScreen(large).table + 6);
-  expect(layoutScreen({ ...needs, isLogInBackground: false }).log).toBe(12);
-  expect(layoutScreen({ ...needs, tableShare: stepTableShare({ ...layout, needs }, 1) }).table).toBeGreaterThan(28);
 });

@@ -21,11 +21,11 @@ it('lists the busiest pods on a large card, without moving what is below them', 
     app
       .lastFrame()
       .split('\n')
-      .findIndex((line) => line.startsWith(text));
-  const before = [place(' busiest pods'), place(' services')];
+      .findIndex((line) => line.includes(text));
+  const before = [place(' busiest pods'), place('kubelet log')];
   app.show({ ...cluster, meters: withGauges(metersEnding(address, [5]), address, { pods }) });
   await app.waitFor('media/jellyfin-0');
-  expect(app.lastFrame()).toMatch(/media\/jellyfin-0 +6\.2 % +1\.8 GiB/);
-  expect(app.lastFrame().match(/jellyfin/g)).toHaveLength(15);
-  expect([place(' busiest pods'), place(' services')]).toEqual(before);
+  expect(app.lastFrame()).toMatch(/media\/jellyfin-0 +■·+ +6\.2 % +1\.8 GiB/);
+  expect(app.lastFrame().match(/jellyfin/g)).toHaveLength(10);
+  expect([place(' busiest pods'), place('kubelet log')]).toEqual(before);
 });

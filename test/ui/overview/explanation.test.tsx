@@ -5,8 +5,6 @@ import { noHeadline } from '../../../source/domain/problems/explain/describe-pro
 import { buildExplanation } from '../../../source/domain/problems/explain/explanation.ts';
 import type { ClusterProblem } from '../../../source/domain/problems/problems.ts';
 import { selectProblems } from '../../../source/state/problems.ts';
-import type { ScreenLayout } from '../../../source/ui/format/layout.ts';
-import { countExplanationRows } from '../../../source/ui/overview/explanation-lines.ts';
 import { leaveErrorToLog } from '../../../source/ui/overview/leave-error-to-log.ts';
 import { factLines } from '../../../source/ui/text/frame-lines.ts';
 import { lineToText } from '../../../source/ui/text/lines.ts';
@@ -31,14 +29,14 @@ it('shows the error, the risk and the choices between the table and the log, unt
     /SERVICES.*what happened.*etcd stops if one more node fails.*what now.*Check the power.*m mute.* log/s,
   );
   app.show(withIntel());
-  await app.waitFor('─ cluster');
+  await app.waitFor('worth a look');
   expect(app.lastFrame()).not.toContain('what now');
 });
 
 it.each([
   ['h', /^ ✖ The doctor found 1 problem\./],
   ['p', /^ ○ The state of the applications is unknown\./],
-  ['t', /^ Asking the nodes for their events/],
+  ['t', /^─ Asking the nodes for their events/],
   ['e', /^ ▲ etcd: 2 of 3 members healthy/],
   ['\r', /^ ✖ intel is not responding\./],
 ])('has one answer in row 2 of the page that %j opens', async (key, answer) => {
@@ -117,10 +115,8 @@ it.each(['planned', 'starting', 'muted'] as const)('does not give the screen to 
 
 it('claims in the cluster’s rows only what was read', async () => {
   const { lastFrame } = await renderApp(withIntel(), small);
-  expect(lastFrame()).toMatch(/p apps +○ not checked/);
-  expect(lastFrame()).toMatch(/h storage +○ not checked/);
-  expect(lastFrame()).toMatch(/e etcd +● can lose 1 member/);
-  expect(lastFrame()).toMatch(/c config +not compared/);
+  expect(lastFrame()).toContain('p ○ apps not checked');
+  expect(lastFrame()).toContain('h ○ disks not checked');
 });
 
 it('gives the advice for a silent node once', async () => {
@@ -138,15 +134,13 @@ it('explains two silent nodes together', () => {
   ]);
 });
 
-it('leaves an error to the log pane that shows it, and gives the log that row', () => {
+it('leaves an error to the log pane that shows it', () => {
   const facts = [
     { label: 'kubelet log', mood: 'plain', items: ['exit code 1', 'cannot load the kubeconfig'], keepsEnd: true },
   ] as const;
   const whole = { problem, facts, lead: null, log: null, advice: { steps: [], commands: [], blocker: null } };
-  const layout = { explanation: countExplanationRows(whole, 80), log: 3 } as ScreenLayout;
-  const shown = leaveErrorToLog({ explanation: whole, layout }, 'cannot load the kubeconfig', 80);
-  expect(shown.explanation?.facts[0]?.items).toEqual(['exit code 1']);
-  expect(shown.layout.log).toBe(4);
+  expect(leaveErrorToLog(whole, 'cannot load the kubeconfig').facts[0]?.items).toEqual(['exit code 1']);
+  expect(leaveErrorToLog(whole, null)).toBe(whole);
 });
 
 it('counts the rest of a cut fact once, and keeps a long label apart from its value', () => {

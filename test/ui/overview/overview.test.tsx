@@ -35,12 +35,13 @@ it.each([
   [80, 24],
   [120, 40],
   [200, 50],
-])('at %i×%i, no heading or row of the table moves when nodes break', async (columns, rows) => {
+])('at %i×%i, neither the table’s heading and rows nor the log move when nodes break', async (columns, rows) => {
   const app = await renderApp(homelab(), { columns, rows });
   const frame = () => {
     const lines = app.lastFrame().split('\n');
-    const end = lines.findIndex((line) => line.startsWith('─'));
-    return { heading: lines[2], names: lines.slice(3, 6).map((line) => line.slice(3, 8)), end };
+    const log = lines.findIndex((line) => /^─ \w+ · \w+ log/.test(line));
+    expect(log).toBeGreaterThan(6);
+    return { heading: lines[2], names: lines.slice(3, 6).map((line) => line.slice(3, 8)), log };
   };
   const before = frame();
   app.show(homelab(failed('intel', 'kubelet'), away('m1mac')));

@@ -35,7 +35,7 @@ it('shows an unfinished run with its cordon, next boot and key, until it ends', 
   expect(app.lastFrame()).toContain('intel is cordoned, and its next boot starts v1.13.9');
   expect(app.lastFrame()).toContain('u open the run');
   app.show(stateWith());
-  await app.waitFor('─ cluster');
+  await app.waitFor('worth a look');
   expect(app.lastFrame()).not.toContain('unfinished');
 });
 

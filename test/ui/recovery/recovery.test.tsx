@@ -205,7 +205,7 @@ describe('leaving', () => {
     expect(note()).toMatch(/^b: the restore is in progress/);
     await type('q');
     expect([focus(), asked]).toEqual(['quit', []]);
-    expect(lastFrame()).toContain('its result is not checked');
+    expect(lastFrame()).toMatch(/its result is not\s+checked/);
     expect(formatExitMessage(screen.upgrade.run, recovery, formatUnboundStep)).toMatch(
       /not finished.* etcd restore backup\.db$/,
     );

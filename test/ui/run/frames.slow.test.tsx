@@ -30,7 +30,7 @@ const names = Object.keys(runViews) as (keyof typeof runViews)[];
 it.each(names)('the run: %s', async (name) => {
   // The names of workloads, where there is room for them.
   const inShort = /, \+\d+/g;
-  await expectAtEverySize(async (size) => (await page(runViews[name], size)).lastFrame(), { inShort });
+  await expectAtEverySize(async (size) => (await page(runViews[name], size)).picture(), { inShort });
 });
 
 it.each(Object.entries(applyViews))('a run that applies configurations: %s', async (_, view) => {
@@ -72,7 +72,7 @@ it.each([
     const app = await page(runViews[name], { columns, rows });
     for (const keys of ['', '\u001b', 'G', 'd', 'qc', '\u001b', 'x', '\u001b']) {
       await app.press(keys);
-      expectFits(app.lastFrame(), { columns, rows });
+      expectFits(app.picture(), { columns, rows });
     }
     app.unmount();
   }

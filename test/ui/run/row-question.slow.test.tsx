@@ -97,3 +97,19 @@ it("takes the worker's own name for y, and no other name", async () => {
   expect(getState()).toMatchObject({ phase: 'working', at: 1 });
   expect(getState()?.row).toBeUndefined();
 });
+
+it('shows the whole command on Tab, and keeps what was typed', async () => {
+  const command = ['upgrade', '--image', 'mirror.example/installer:v1.13.3', '--progress', 'plain'];
+  const { app, type, getState } = await openQuestion({
+    command: { program: 'talosctl', command, endpoint: '10.0.0.9', node: '10.0.1.1' },
+  });
+  const short = '$ talosctl upgrade --image …:v1.13.3 -n 10.0.1.1';
+  expect(app.lastFrame()).toContain(short);
+  await app.press('w');
+  await app.press('\t');
+  for (const word of [...command, '10.0.0.9', 'Tab the short command']) expect(app.lastFrame()).toContain(word);
+  await app.press('\t');
+  expect(app.lastFrame()).toContain(short);
+  await type('1');
+  expect(getState()).toMatchObject({ phase: 'working', at: 1 });
+});

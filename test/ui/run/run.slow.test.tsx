@@ -399,7 +399,7 @@ describe('the run', () => {
     expect(app.lastFrame()).toMatch(/⠋ reboot .* 29 s *$/m);
     await app.elapse(1000);
     expect(app.lastFrame()).toMatch(/⠋ reboot .* 30 s/);
-    expect(app.lastFrame()).toMatch(/✔ install +━+ +\d+ s/);
+    expect(app.lastFrame()).toMatch(/✔ install +■+ +\d+ s/);
   });
 
   it('opens the practice faults of the current node with F', async () => {

@@ -74,11 +74,11 @@ it('the overview and its end fit at every size', async () => {
 });
 
 it('shows the full history graph in the details when it does not fit in the row', async () => {
-  const app = await renderTab('overview', readings, { columns: 60, rows: 30, state, sources: tabs() });
+  const app = await renderTab('overview', readings, { columns: 50, rows: 30, state, sources: tabs() });
   await app.press('/');
   await app.press('CPU');
   await app.press('\r');
-  expect(app.lastFrame()).toMatch(/before +[▁-█]{15} {3}\d % to 7\d % in 30 min/);
+  expect(app.lastFrame()).toMatch(/before +[⡀-⣿]{10} {3}\d % to 68 % in 20 min/);
 });
 
 it('shows a loading state before any data arrives', async () => {

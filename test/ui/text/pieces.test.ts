@@ -49,8 +49,8 @@ it('a bar is never full before its phase is done, and a slow phase says so', () 
     stepLines([{ ...drain, isLate }], now, 120)
       .map(lineToText)
       .join();
-  expect(at(30_000)).toMatch(/ ━{20}─{20} +30 s$/);
-  expect(at(600_000, true)).toMatch(/━─ +10 min, usually 1 min/);
+  expect(at(30_000)).toMatch(/ ■{20}·{20} +30 s$/);
+  expect(at(600_000, true)).toMatch(/■·+ +10 min, usually 1 min/);
 });
 
 it('a plan collapses many commands that differ only by node into one with a node list', () => {

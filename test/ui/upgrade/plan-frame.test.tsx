@@ -12,6 +12,7 @@ function draw(
   listDown: (place: number) => readonly string[] | null,
   checks = checksWith(),
   cursor = 0,
+  warnings: readonly string[] = [],
 ): string {
   const page = buildPlanPage({ kind: 'talos', plan: planFor(homelabNodes, makeChoices(), checks), duration: null });
   const nodes = Array.from({ length: count }, (_, at) => ({
@@ -22,7 +23,7 @@ function draw(
   const choices = ['R', '3', '4'].map((key) => ({ key, goal: `choice ${key}`, cost: '', isRecommended: false }));
   const content = { head: [], rows: [], cursor, title: '', details: [], facts: [], choices };
   const { lastFrame, unmount } = render(
-    <PlanFrame page={{ ...page, nodes }} content={content} columns={80} rows={21} />,
+    <PlanFrame page={{ ...page, nodes, warnings }} answer={[]} content={content} columns={78} rows={21} />,
   );
   const frame = lastFrame() ?? '';
   unmount();
@@ -71,4 +72,15 @@ it('counts the outages that no screen could hold, and keeps the risk to quorum',
   const frame = draw(200, (place) => [`db-${place}`], checks);
   expect((frame.match(/db-\d+/g) ?? []).length + Number(/db-\d+,\s+\+(\d+)/.exec(frame)?.[1])).toBe(200);
   expect(frame).toMatch(/risk .*etcd stops/);
+});
+
+it('shows the warnings in the rows that would stay empty, and says which key has the rest', () => {
+  const drawWarnings = (nodes: number, count: number) => {
+    const warnings = Array.from({ length: count }, (_, index) => `warning ${index + 1}`);
+    return draw(nodes, () => [], checksWith(), 0, warnings);
+  };
+  expect(drawWarnings(3, 2)).toMatch(/─ warnings ─+┤\n.*▲ warning 1.*\n.*▲ warning 2/);
+  expect(drawWarnings(3, 30)).toMatch(/─ warnings ─+ \S+ shows all 30/);
+  expect(drawWarnings(3, 0)).not.toContain('warnings ─');
+  expect(drawWarnings(50, 2)).not.toContain('warning 1');
 });

@@ -143,7 +143,7 @@ describe('the load in the overview', () => {
     const state = clusterOf([homelabNode('ryzen', {}, { cpuPercent: 12 })]);
     const meters = metersEnding(ryzen, [50], { memory: [2, 40, outageMark, 12] });
     const text = textOf({}, { state: { ...state, meters } });
-    expect(text).toContain('memory | 25 %, 8 GiB of 32 GiB | ▁▄ ▁ | 2 % to 40 % in 4 min');
+    expect(text).toContain('memory | 25 %, 8 GiB of 32 GiB | ⣠⢀ | 2 % to 40 % in 4 min');
     expect(text).toContain('CPU | 12 % |  | ');
   });
 

@@ -51,14 +51,18 @@ export function describeChoiceEffects(choice: RunUserChoice, state: RunState): r
 }
 
 /** Flags that say how talosctl reports or waits, and not what it does. */
-const quietFlags = ['--progress', '--drain-timeout', '--timeout'];
+const quietFlags = ['--progress', '--drain-timeout'];
+/** All before the version, in an image such as "factory.talos.dev/installer/376567:v1.13.3". */
+const imageNamePattern = /^[^@]+(?=:[^/:@]+$)/;
 
 /** The command in short, for a question. Only the image's name and the flags that change nothing are left out. */
 export function summarizeCommand({ command, node, parts }: PlannedCommand): string {
+  // Without --wait, --timeout says when the node takes a configuration back.
+  const omitted = command.includes('--wait') ? [...quietFlags, '--timeout'] : quietFlags;
   const words = command.flatMap((word, index) => {
     const previous = command[index - 1] ?? '';
-    if (quietFlags.includes(word) || quietFlags.includes(previous)) return [];
-    return previous === '--image' && word.includes(':') ? `…${word.slice(word.lastIndexOf(':'))}` : word;
+    if (omitted.includes(word) || omitted.includes(previous)) return [];
+    return previous === '--image' ? word.replace(imageNamePattern, '…') : word;
   });
   return `talosctl ${words.join(' ')} -n ${node}${parts ? ', then reboot' : ''}`;
 }

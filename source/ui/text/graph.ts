@@ -1,7 +1,7 @@
 import { drawGraph, valuesPerCell } from '../../text/graph.ts';
 import type { LoadTone, Tone } from '../../views/tone.ts';
-import type { Line } from '../text/lines.ts';
-import { joinSameTones, span, toLine } from '../text/lines.ts';
+import type { Line } from './lines.ts';
+import { joinSameTones, span, toLine } from './lines.ts';
 
 /** The newest value comes last, and null is a gap. */
 type LoadValues = readonly (number | null)[];
