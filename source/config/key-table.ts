@@ -84,6 +84,7 @@ write | w | report
 copy | y | report
 new-plan | n | report
 go-back | D | report
+- | tab | run
 run-log | l | run
 details | d | run report
 run-crash-log | P | run
@@ -114,7 +115,7 @@ write | w | commands
 - | escape n q enter | pull
 back | escape q d enter | sheet
 details | d | target plan preflight
-- | tab right | target plan preflight commands run report
+- | tab right | target plan preflight commands
 - | backtab left | target plan preflight commands run report
 - | 1 | target plan preflight commands run report sheet
 - | 2 | target plan preflight commands run report sheet

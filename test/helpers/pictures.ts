@@ -34,7 +34,9 @@ function landmarks(frame: string): readonly string[] {
   const lines = frame.split('\n');
   const [name = ''] = lines[0]?.match(/\S+/) ?? [];
   const [key = ''] = lines.at(-1)?.match(/\S+ \S+/) ?? [];
-  return [name, key, ...[...frame.matchAll(/▸ ?[^\s…]+/g)].map(([selected]) => selected)];
+  // A narrow row may cut the middle of a long name, if the details have all of it.
+  const selections = [...frame.matchAll(/▸ ?([^\s…]+)/g)].flatMap(([marked, word = '']) => [marked.slice(0, 14), word]);
+  return [name, key, ...selections];
 }
 
 export interface EverySizeOptions {

@@ -211,10 +211,10 @@ describe('a long list', () => {
 
   it('shows the rows around the cursor, and the visible range', async () => {
     const { lastFrame, press } = await renderApp(many, { columns: 100, rows: 24 });
-    expect(lastFrame()).toContain('1–9 of 500');
+    expect(lastFrame()).toContain('1–10 of 500');
     await press('G');
     expect(lastFrame()).toContain('worker-500');
-    expect(lastFrame()).toContain('492–500 of 500');
+    expect(lastFrame()).toContain('491–500 of 500');
     await press('\u0015');
     expect(lastFrame()).toMatch(/▸ worker-4\d\d/);
   });

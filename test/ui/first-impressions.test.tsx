@@ -96,9 +96,9 @@ describe('the help', () => {
     const { press, lastFrame } = await renderApp(homelab, { rows: 400 });
     await press('e');
     await press('?a');
-    const headings = lastFrame().match(/^ (?! ).+(?<! )(?= *$)/gm) ?? [];
+    const headings = lastFrame().match(/^ (?! ).+(?<! )(?= *$)|^─ on other pages/gm) ?? [];
     // The first line is the header.
-    expect(headings.slice(1, 5)).toEqual([' etcd', ' pages', ' everywhere', ' ── on other pages ──']);
+    expect(headings.slice(1, 5)).toEqual([' etcd', ' pages', ' everywhere', '─ on other pages']);
   });
 
   it('is searched by words, or by the key itself', async () => {

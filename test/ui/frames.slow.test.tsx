@@ -8,6 +8,6 @@ afterEach(unmountAllFrames);
 
 it.each(Object.entries(states))('the screen: %s', async (_, state) => {
   await expectAtEverySize(async (size) => (await renderApp(state, size)).picture(), {
-    inShort: /Talos mixed|low memory/g,
+    inShort: /Talos mixed|low memory|○ unknown/g,
   });
 });

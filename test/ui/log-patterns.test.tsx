@@ -22,35 +22,44 @@ async function expectAfter(app: AppFrame, keys: string, pattern: RegExp): Promis
   await vi.waitFor(() => expect(app.lastFrame()).toMatch(pattern));
 }
 
-async function openApp(more: readonly string[] = []): Promise<AppFrame> {
-  const app = await renderApp(clusterOf([...homelabNodes]), { columns: 100, rows: 30 });
+async function openApp(more: readonly string[] = [], rows = 30): Promise<AppFrame> {
+  const app = await renderApp(clusterOf([...homelabNodes]), { columns: 100, rows });
   app.showLines(createServiceLogSource('192.168.1.101', 'kubelet'), [...lines, ...more]);
-  await expectAfter(app, '', /disk 7/);
+  await expectAfter(app, '', /disk \d is full/);
   return app;
 }
 
 describe('log patterns', () => {
-  it('fold the warnings on the first screen', async () => {
-    await expectAfter(
-      await openApp(),
-      '',
-      /unusual lines.*\n.* 13× E Nameserver limits exceeded by 12\n.*\d +E disk 7 is full/,
-    );
+  const probes = [51, 52].map((minute) => `${timeOf(minute)} ERROR probe ${minute} failed`);
+
+  it('fold the warnings on the first screen, and only count the routine lines', async () => {
+    const app = await openApp(probes);
+    await expectAfter(app, '', /unusual lines.*\n.*\d +E disk 7 is full\n.* 2× E probe 52 failed/);
+    expect(app.lastFrame()).not.toContain('Nameserver');
+    expect(app.lastFrame()).toContain('10+ routine lines hidden');
+    await expectAfter(app, 'l', /Nameserver/);
   });
 
   it('move to the end on the first screen when they repeat', async () => {
-    const app = await openApp([`${timeOf(55)} ERROR Nameserver limits exceeded by 13`]);
-    await expectAfter(app, '', /disk 7.*\n.*14× E Nameserver/);
+    const app = await openApp([...probes, `${timeOf(55)} ERROR disk 8 is full`]);
+    await expectAfter(app, '', /probe 52.*\n.*2× E disk 8/);
   });
 
   it.each([
     ['wrap into spare rows', 20, 0, /E sync[ a-z]+\n {17}[ a-z]+refused/],
     ['keep the end of a message that exceeds three rows', 45, 0, /E sync.*\n.*\n {17}.*….*refused/],
-    ['take one row each in a full pane', 20, 7, /Nameserver[^…]*E sync.*….*refused/],
+    ['take one row each in a full pane', 20, 4, /disk 7[^…]*E sync.*….*refused/],
   ])('%s', async (_title, words, others, expected) => {
-    const names = ['mount', 'probe', 'pull', 'watch', 'lease', 'evict', 'attach'].slice(0, others);
+    const names = ['mount', 'probe', 'pull', 'watch'].slice(0, others);
     const messages = [...names, `sync ${'again '.repeat(words)}refused`];
-    await expectAfter(await openApp(messages.map((text) => `${timeOf(55)} ERROR ${text}`)), '', expected);
+    await expectAfter(
+      await openApp(
+        messages.map((text) => `${timeOf(55)} ERROR ${text}`),
+        50,
+      ),
+      '',
+      expected,
+    );
   });
 
   it('follow a regular expression that was entered before its engine had loaded', async () => {

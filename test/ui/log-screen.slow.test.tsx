@@ -192,7 +192,7 @@ describe('pause', () => {
     expect(shownLines(app)).toEqual(before);
     await app.press('G');
     expect(answerOf(app)).toContain('● Following.');
-    expect(shownLines(app)).toEqual(range(20).map((index) => 43 + index));
+    expect(shownLines(app)).toEqual(range(19).map((index) => 44 + index));
   });
 
   it('ends on scrolling past the last line; g jumps to the first', async () => {
@@ -294,7 +294,7 @@ describe('filter and level', () => {
     expect(footerOf(app)).toMatch(/✖ invalid regular expression/);
     expect(shownLines(app)).toEqual(range(10).map((index) => 40 + index));
     await app.press(escapeKey);
-    expect(shownLines(app)).toHaveLength(20);
+    expect(shownLines(app)).toHaveLength(19);
     await app.press('&-line\r');
     expect(app.lastFrame()).toContain('No lines match the filter. Esc clears it.');
   });
@@ -310,7 +310,7 @@ describe('filter and level', () => {
     const app = await openLog(200);
     await app.press('kkkk');
     await app.press('&/0\\.$/\r');
-    expect(shownLines(app)).toEqual(range(20).map((index) => 10 * (index + 1)));
+    expect(shownLines(app)).toEqual(range(19).map((index) => 10 * (index + 2)));
     expect(cursorOf(app)).toBe(200);
     await app.press(escapeKey);
     expect(cursorOf(app)).toBe(197);

@@ -94,9 +94,9 @@ describe('the focus', () => {
     const app = await renderApp(healthy);
     expect(titles(app)).not.toContain('▸');
     await app.press('\t');
-    expect(titles(app)).toMatch(/^─ ▸ ryzen · services ─+┬.*\n─ ryzen · kubelet log · opening ─/);
+    expect(titles(app)).toMatch(/^─ ▸ ryzen · services ─+╮╭.*\n─ ryzen · kubelet log · opening ─/);
     await app.press('\t');
-    expect(titles(app)).toMatch(/^─ ryzen \S+ ─+┬.*\n─ ▸ ryzen · kubelet log/);
+    expect(titles(app)).toMatch(/^─ ryzen ─+╮╭.*\n─ ▸ ryzen · kubelet log/);
     await app.press('\t');
     expect(titles(app)).not.toContain('▸');
     await app.press('\u001b[Z');
@@ -171,27 +171,27 @@ describe('the services', () => {
       rows: 21,
     });
     await press('\t');
-    expect(lastFrame()).toContain('ryzen · services · 1–10 of 30');
+    expect(lastFrame()).toContain('1–9 of 30');
     await press('G');
-    expect(lastFrame()).toContain('services · 21–30 of 30');
+    expect(lastFrame()).toContain('22–30 of 30');
     expect(lastFrame()).toContain('▸ service-29');
     await press('\u0015');
-    expect(lastFrame()).toContain('▸ service-20');
+    expect(lastFrame()).toContain('▸ service-21');
   });
 
   it.each([
     [
       'not responding since 05:00; last known state',
       homelabNode('ryzen', {}, { contact: failingContact(2) }),
-      'last known: 4 healthy',
+      'ryzen is not responding.',
     ],
     [
       'not responding since 05:00',
       homelabNode('ryzen', { services: loadingState }, { contact: failingContact(2) }),
-      'unknown',
+      'ryzen is not responding.',
     ],
     ['not allowed: this talosconfig’s role cannot read services', makeNode('fd00::1', { services: denied })],
-    ['loading', makeNode('fd00::1', { services: loadingState })],
+    ['loading', makeNode('fd00::1', { services: loadingState }), 'still loading'],
     [
       'not refreshed since 05:00: broken',
       homelabNode('ryzen', {
@@ -209,11 +209,11 @@ describe('the services', () => {
         services: { status: 'failed', at: readAt, error: { kind: 'other', message: 'broken', hint: null } },
       }),
     ],
-  ])('say “%s”', async (notice, node, onCard = notice) => {
-    const { lastFrame, press } = await renderApp(clusterOf([node]), { columns: 100, rows: 30 });
-    expect(lastFrame()).toContain(`services  ${onCard}`);
+  ])('say “%s”', async (notice, node, inLiveView = `services: ${notice}`) => {
+    const { lastFrame, press } = await renderApp(clusterOf([node]), { columns: 160, rows: 30 });
+    expect(lastFrame()).toContain(inLiveView);
     await press('\t');
-    expect(lastFrame()).toMatch(new RegExp(`^ {3}${notice} *$`, 'm'));
+    expect(lastFrame()).toMatch(new RegExp(`^ {3}${notice} *│`, 'm'));
   });
 });
 
@@ -345,7 +345,7 @@ describe('the log', () => {
     app.showLines(kubelet, logLines(51, 2000));
     await app.waitFor(/· [\d,]+ oldest dropped/);
     expect(shownLines(app)[0]).not.toContain('podUID="1"');
-    expect(shownLines(app)).toHaveLength(7);
+    expect(shownLines(app)).toHaveLength(8);
   });
 
   it('follows again when the focus leaves it', async () => {

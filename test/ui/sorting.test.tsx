@@ -33,7 +33,7 @@ describe('sorting', () => {
     expect(app.lastFrame()).toMatch(/ by health, reversed *$/m);
     await app.press('s');
     expect(shownNodeNames(app)).toEqual(['intel', 'm1mac', 'ryzen']);
-    expect(app.lastFrame()).toMatch(/NODE ▲/);
+    expect(app.lastFrame()).toMatch(/NODE▲/);
   });
 
   it('keeps the selected node selected, also when data changes the order', async () => {
@@ -68,12 +68,12 @@ describe('sorting', () => {
     expect(app.lastFrame()).toContain('by health · 1–');
     expect(app.lastFrame()).toContain('of 74 shown, 500 total');
     await app.press('sss');
-    expect(app.lastFrame()).toContain('CPU▼');
+    expect(app.lastFrame()).toContain('CPU ▼');
     await app.press('G');
     expect(selectedOf(app)).toBe('worker-398');
     await app.press('sss\u001b');
     expect(selectedOf(app)).toBe('worker-398');
-    expect(app.lastFrame()).not.toContain('CPU▼');
+    expect(app.lastFrame()).not.toContain('CPU ▼');
   });
 
   it('puts a failing node first in a long table; the filter matches the displayed text', async () => {

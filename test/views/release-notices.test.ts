@@ -28,9 +28,9 @@ const talosIn = (...given: Parameters<typeof placed>) => placed(...given).find((
 describe('the header', () => {
   it('shows as much release information as fits', () => {
     expect(talosIn(behind, 80)).toBe('Talos v1.13.1 ↑ v1.13.9');
-    expect(talosIn(withdrawn, 80)).toBe('Talos v1.13.1 withdrawn');
+    expect(talosIn(withdrawn, 75)).toBe('Talos v1.13.1 withdrawn');
     expect(talosIn(withdrawn, 120)).toBe('Talos v1.13.1 withdrawn ↑ v1.13.9');
-    expect(talosIn(withdrawn, 80, true)).toBe('Talos v1.13.1');
+    expect(talosIn(withdrawn, 75, true)).toBe('Talos v1.13.1');
   });
 
   it('points an unsupported release to a newer one, without a warning', () => {

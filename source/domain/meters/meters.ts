@@ -101,7 +101,12 @@ const minGraphSeconds = 20;
 
 /** A shorter history than the graph has room for fills it all the same. */
 function stretchOverStart(values: LoadGraph['values'], seconds: number) {
-  const known = values.slice(Math.max(0, values.findIndex((value) => value !== null)));
+  const known = values.slice(
+    Math.max(
+      0,
+      values.findIndex((value) => value !== null),
+    ),
+  );
   return {
     values: values.map((_, column) => known[Math.floor((column * known.length) / values.length)] ?? null),
     seconds: (seconds * known.length) / values.length,

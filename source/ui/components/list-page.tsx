@@ -66,7 +66,8 @@ export function ListPage({
   const divider = layout.hasTitle ? [sectionLine(content.title)] : [];
   // A page that is only text has its title in the top edge.
   const [title = blankLine, ...lines] = isText ? [...above, ...divider] : above;
-  const hasDetails = end - top < heights.length || content.title !== '' || content.details.some((line) => line.length > 0);
+  const hasDetails =
+    end - top < heights.length || content.title !== '' || content.details.some((line) => line.length > 0);
   const visible = { heights, top, end, cursor: content.cursor };
   const area = useMouseArea({
     pane: null,

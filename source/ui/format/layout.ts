@@ -111,15 +111,19 @@ function dividePanes(lines: number, notice: number, needs: ScreenLayoutInput): P
   const log = getLogHeight(lines - usualTable, needs);
   // One line of a notice stands in the table's bottom edge.
   const noticeRows = notice > 1 ? notice : 0;
-  const table = Math.min(usualTable + noticeRows, lines - log);
+  const spareRows = Math.max(0, lines - usualTable - log - minPaneHeight);
+  // A longer one leaves the card its rows, as long as the table can still show a node.
+  const table = Math.max(usualTable + Math.min(noticeRows, spareRows), getFullTableHeight(1) + noticeRows);
   const middle = lines - table - log;
   const hasGraphs = middle >= minSizeForGraphs.rows && columns >= minSizeForGraphs.columns;
   const graphs = hasGraphs ? Math.round(middle * graphsShare) : 0;
   const calm = { table, graphs, card: middle - graphs < minPaneHeight ? 0 : middle - graphs, log };
+  if (calm.card === 0 && pane === 'services') return { table, card: middle + log };
   if (calm.card === 0) calm.log += middle;
   if (!hasFault || pane !== 'table') return calm;
   if (hasGraphs) return { ...calm, explanation: graphs };
-  const spareTableRows = tableShare === defaultTableSharePercent ? usualTable - minTableHeightAboveExplanation : 0;
+  const spareTableRows =
+    tableShare === defaultTableSharePercent ? table - noticeRows - minTableHeightAboveExplanation : 0;
   const taken = clamp(usefulExplanationHeight - middle, 0, spareTableRows);
   return middle + taken < minExplanationHeight ? calm : { table: table - taken, explanation: middle + taken, log };
 }

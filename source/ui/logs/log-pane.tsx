@@ -182,7 +182,11 @@ function useDecidingEntries(log: ExplanationLog | null | undefined, { sources }:
 }
 
 /** "What happened" leaves out the error that this pane shows in full. */
-function useErrorInSight(deciding: DecidingEntries | null, { columns, rows }: PaneSize, report: LogPaneProps['onDecidingLine']): void {
+function useErrorInSight(
+  deciding: DecidingEntries | null,
+  { columns, rows }: PaneSize,
+  report: LogPaneProps['onDecidingLine'],
+): void {
   const quote = deciding?.entries[deciding.index]?.quote;
   const message = quote && countDecidingRows(quote, columns - frameColumns) <= rows - 2 ? quote : null;
   useLayoutEffect(() => {
@@ -245,7 +249,10 @@ export const LogPane = memo(function LogPane({
   const titleOptions = { nodeNames, columns: columns - edgeColumns - 2, silence, filterLabel };
   const title = deciding?.title ?? formatLogTitle(log, view, reader, page, titleOptions);
   const hiddenCount = warnings && table ? reader.everything.count - countUnusualLines(table, newSince) : 0;
-  const foot = [span(problem ? `✖ ${problem}` : '', 'warning'), asideSpan(filterLabel ? describeHiddenLines(hiddenCount) : '')];
+  const foot = [
+    span(problem ? `✖ ${problem}` : '', 'warning'),
+    asideSpan(filterLabel ? describeHiddenLines(hiddenCount) : ''),
+  ];
   return (
     <>
       {view.isFull && <LogAnswer page={page} view={view} columns={columns} />}

@@ -154,6 +154,9 @@ export function Overview({ screen, columns, layout, notice }: OverviewProps): Re
           )}
         </ErrorBoundary>
         <ErrorBoundary pane="the graphs">
+          {layout.graphs > 0 && !fault && !hasPods && (
+            <NodeCard address={null} planned={planned} columns={columns} rows={layout.graphs} />
+          )}
           {graphs.map((address, index) => (
             <NodeCard
               key={address}

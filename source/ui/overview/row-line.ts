@@ -76,7 +76,8 @@ function healthCell({ node, cells, placed, planned, pendingBoots }: NodeRowInput
   if (outage) return cell(`${plannedOutageGlyph} ${outage.activity}`, 'accent');
   const { health } = cells.verdict;
   if (health === 'healthy' && cells.isOld && !getCachedNodeInfo(node)) {
-    return cell(`${healthGlyphs.unknown} ${cells.age === '' ? 'was healthy' : `as of ${cells.age} ago`}`, 'warning');
+    const text = `${healthGlyphs.unknown} ${cells.age === '' ? 'was healthy' : `as of ${cells.age} ago`}`;
+    return cell(text.length <= width ? text : `${healthGlyphs.unknown} ${cells.age} old`, 'warning');
   }
   const pending = health === 'healthy' && pendingBoots?.find(({ address }) => address === node.address);
   if (pending) return cell(formatPendingBoot(pending, width), 'warning');
@@ -122,6 +123,13 @@ function diskCell({ node, meters }: NodeRowInput, width: number): Line {
 /** Their last values would make a silent node look alive. */
 const liveColumns: readonly NodeColumn['name'][] = ['services', 'kubernetes'];
 
+function chooseCellText(cells: NodeCells, name: NodeColumn['name'], width: number): string {
+  if (cells[name].length <= width) return cells[name];
+  const short = cells.shortTexts[name] ?? cells[name];
+  // The card says why a node's services are not known.
+  return name === 'services' && short.length > width ? unknownCellText : short;
+}
+
 function buildCell(input: NodeRowInput, { name, width, align }: NodeColumn, tone: Tone): Line {
   const { node, cells, meters } = input;
   const cell = (text: string, own: Tone): Line => [span(fitToWidth(text, width, align), own)];
@@ -135,8 +143,7 @@ function buildCell(input: NodeRowInput, { name, width, align }: NodeColumn, tone
     return cell(`${Math.round(temperature.celsius)}°C`, temperature.heat ? gaugeTones[temperature.heat] : tone);
   }
   const isSecondary = name === 'address' || name === 'role' || name === 'pool';
-  const text = cells[name].length <= width ? cells[name] : (cells.shortTexts[name] ?? cells[name]);
-  return cell(text, isSecondary ? 'dim' : tone);
+  return cell(chooseCellText(cells, name, width), isSecondary ? 'dim' : tone);
 }
 
 /** Returns the cells after the name. */

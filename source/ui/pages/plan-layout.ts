@@ -120,6 +120,8 @@ function fitTable(page: PlanPage, content: PlanContent, columns: number, rows: n
 
 /** The warnings that no fact has given yet take the rows that would stay empty. */
 function warningLines(page: PlanPage, facts: readonly Fact[], columns: number, rows: number): readonly Line[] {
+  // Only a plan with nothing to do has no facts, and its head gives the reasons.
+  if (page.facts.length === 0) return [];
   const shown = facts.flatMap(({ items }) => items);
   const items = page.warnings.flatMap((text) =>
     shown.includes(text) ? [] : [wrapHanging(' ▲ ', sanitizeLine(text), columns, 'warning')],

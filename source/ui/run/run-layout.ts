@@ -164,14 +164,26 @@ const isKernelLogUseful = ({ steps }: RunPageData, rows: number): boolean =>
   steps.some(({ isLate, name }) => rows >= tallPageRows || (isLate && name !== 'move pods'));
 
 /** A run at rest also shows what its details have, if that fits: first further facts, then further choices. */
-function addDetails(screen: Screen, run: RunProgress, page: RunPageData, whole: RunSections, fits: (sections: RunSections) => boolean): RunSections | null {
+function addDetails(
+  screen: Screen,
+  run: RunProgress,
+  page: RunPageData,
+  whole: RunSections,
+  fits: (sections: RunSections) => boolean,
+): RunSections | null {
   if (!isStopped(run.state) && run.state.phase !== 'ended') return null;
   const withFacts = { ...whole, ...splitAdvice({ ...page, facts: listAllFacts(page) }, isStopped(run.state)) };
   const choices = listKeyChoices(screen, run, { ...page, choices: [...page.choices, ...page.otherChoices] });
   return [{ ...withFacts, choices }, withFacts].find(fits) ?? null;
 }
 
-function listSections(screen: Screen, run: RunProgress, page: RunPageData, isAsking: boolean, columns: number): RunSections {
+function listSections(
+  screen: Screen,
+  run: RunProgress,
+  page: RunPageData,
+  isAsking: boolean,
+  columns: number,
+): RunSections {
   return {
     steps: page.steps,
     checklist: page.checklist ?? [],
@@ -180,6 +192,12 @@ function listSections(screen: Screen, run: RunProgress, page: RunPageData, isAsk
     command: isAsking ? pendingCommandLines(screen, run, columns) : [],
     choices: listKeyChoices(screen, run, page),
   };
+}
+
+function divideLastRows(rows: number, wantsLog: boolean, isAsked: boolean): Pick<RunLayout, 'lastRows' | 'logRows'> {
+  const lastRows = rows < minLastRows ? 0 : rows;
+  const historyRows = !isAsked && lastRows >= 2 * historyRowsAboveLog ? historyRowsAboveLog : 0;
+  return { lastRows, logRows: wantsLog ? lastRows - historyRows : 0 };
 }
 
 export function layoutRunPage(screen: Screen, run: RunProgress, columns: number, rows: number, now: number): RunLayout {
@@ -202,7 +220,9 @@ export function layoutRunPage(screen: Screen, run: RunProgress, columns: number,
   const allNodeRows = hasTable ? page.nodes.length + 1 : 0;
   const room = freeRows - minNodeRows;
   const roomBesideNodes = freeRows - Math.min(usualNodeRows, allNodeRows) - askedLogRows;
-  const sections = addDetails(screen, run, page, whole, (more) => getHeight(more, columns) <= roomBesideNodes) ?? fitSections(whole, columns, room, askedLogRows);
+  const sections =
+    addDetails(screen, run, page, whole, (more) => getHeight(more, columns) <= roomBesideNodes) ??
+    fitSections(whole, columns, room, askedLogRows);
   const minHeight = getHeight(sections, columns);
   let spare = Math.max(0, room - minHeight);
   const take = (wanted: number): number => {
@@ -221,8 +241,6 @@ export function layoutRunPage(screen: Screen, run: RunProgress, columns: number,
   const table = hasTable ? fitNodeTable(page, columns, nodeRows) : null;
   const height = minHeight + moreFactRows;
   if (!wantsLog) take(usualSectionRows[rows < tallPageRows ? 'short' : 'tall'] - height - Number(prompt !== null));
-  const lastRows = reservedLogRows + spare < minLastRows ? 0 : reservedLogRows + spare;
-  const historyRows = askedLogRows === 0 && lastRows >= 2 * historyRowsAboveLog ? historyRowsAboveLog : 0;
   return {
     ...sections,
     page,
@@ -233,12 +251,12 @@ export function layoutRunPage(screen: Screen, run: RunProgress, columns: number,
     isJoined,
     factRows: minFactRows + moreFactRows,
     hiddenFacts: listAllFacts(page).length - sections.facts.length - Number(sections.advice.length > 0),
-    hiddenChoices: page.otherChoices.filter(({ goal }) => !sections.choices.some((shown) => shown.goal === goal)).length,
+    hiddenChoices: page.otherChoices.filter(({ goal }) => !sections.choices.some((shown) => shown.goal === goal))
+      .length,
     height,
     visibleRows: Math.min(height, Math.max(1, room)),
     prompt,
     log,
-    lastRows,
-    logRows: wantsLog ? lastRows - historyRows : 0,
+    ...divideLastRows(reservedLogRows + spare, wantsLog, askedLogRows > 0),
   };
 }

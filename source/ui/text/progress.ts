@@ -1,8 +1,8 @@
 import { formatDuration } from '../../domain/base/duration.ts';
 import type { ProgressState } from '../../domain/run/machine/progress.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
-import { meterLine } from './graph.ts';
 import { factIndent } from './frame-lines.ts';
+import { meterLine } from './graph.ts';
 import { type Line, type Span, span, type Tone } from './lines.ts';
 
 /** Describes one phase of an operation. Times are in ms since the epoch, or null if unknown. */

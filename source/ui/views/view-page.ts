@@ -136,7 +136,6 @@ function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras,
       [filterText, (rowDetails.length > 0 || isTruncated) && title].filter(Boolean).join(' · '),
       above,
       choices,
-      columns,
     ),
   };
 }

@@ -13,11 +13,18 @@ describe('the node table', () => {
     for (const [columns] of sizes) {
       const size = { columns, rows: 10 };
       const table = (
-        <NodeTable {...size} notice={{ lines: [], rows: 0 }} planned={[]} sources={fakeSources()} hasCard={false} />
+        <NodeTable
+          {...size}
+          notice={{ lines: [], rows: 0 }}
+          planned={[]}
+          sources={fakeSources()}
+          answer={[]}
+          wanted={{ card: null }}
+        />
       );
-      const { lastFrame } = await renderPart(table, state, size);
-      expectFits(lastFrame(), size);
-      expect(lastFrame()).toMatch(/^ {3}\S.* {2}HEALTH/);
+      const { lastFrame, picture } = await renderPart(table, state, size);
+      expectFits(picture(), size);
+      expect(lastFrame().split('\n')[1]).toMatch(/^ {3}\S.* {2}HEALTH/);
     }
   });
 });

@@ -48,10 +48,11 @@ it('new log lines re-render only the log, not the table or the services', async 
             notice={{ lines: [], rows: 0 }}
             planned={[]}
             sources={fakeSources()}
-            hasCard={false}
+            answer={[]}
+            wanted={{ card: null }}
           />,
         )}
-        {watched('services', <ServicesPane columns={80} rows={8} focused={false} />)}
+        {watched('services', <ServicesPane columns={80} rows={8} />)}
         {watched('log', <LogPane columns={80} rows={5} focused={false} />)}
       </Box>
     </StoresProvider>,

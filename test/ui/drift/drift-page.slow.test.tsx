@@ -383,16 +383,14 @@ describe('the node table', () => {
     return app.lastFrame();
   };
 
-  it('shows a DRIFT column if there is room, otherwise a summary', async () => {
+  it('shows a DRIFT column if there is room, and a summary without it', async () => {
     const wide = await table(200);
     expect(wide).toMatch(/DRIFT/);
     expect(wide).toMatch(/ryzen .* 1 difference\b/);
     expect(wide).toMatch(/m1mac .* in try mode\b/);
-    const notice = 'have config drift';
-    expect(wide).not.toContain(notice);
     const narrow = await table(80);
     expect(narrow).not.toContain('DRIFT');
-    expect(narrow).toContain(` c config      2 nodes ${notice}, 1 in try mode`);
+    expect(narrow).toMatch(/c 2 nodes have config drift, 1 in try\n.* mode/);
   });
 
   it.each<[string, Partial<DriftState>]>([

@@ -21,13 +21,13 @@ describe('columns', () => {
     expect(titles({ columns })).toBe(expected);
   });
 
-  it('have graphs in a small cluster, and more facts instead in a large one', () => {
-    expect([3, 12, 50].map((nodes) => cpuWidth({ nodes }))).toEqual([13, 17, 4]);
+  it('have graphs in a cluster of any size, and more facts in a large one', () => {
+    expect([3, 12, 50].map((nodes) => cpuWidth({ nodes }))).toEqual([22, 14, 14]);
     expect(titles({ nodes: 50 })).toContain('ADDRESS');
   });
 
   it('drop the sort column last', () => {
-    expect(titles({ columns: 48, urgent: ['uptime'] })).toBe('NODE HEALTH UP');
+    expect(titles({ columns: 40, urgent: ['uptime'] })).toBe('NODE HEALTH UP');
   });
 
   it('never exceed the terminal width, and never become fewer as it widens', async () => {

@@ -71,7 +71,7 @@ describe('the header', () => {
   it('truncates a long cluster name to the remaining width', () => {
     const name = 'a-cluster-with-quite-a-long-name-of-its-own';
     const state = clusterOf(homelabNodes, { clusterName: ok(name), context: name });
-    expect(textOf(state, 60)).toBe('a-cluster-with-qu… | nodes 3/3 | apps ? | etcd 3/3');
+    expect(textOf(state, 60)).toBe('a-cluster-with-quite-a… | nodes 3/3 | apps ? | etcd 3/3');
     expect(textOf(state, 200)).toContain(`${name} | Talos`);
   });
 

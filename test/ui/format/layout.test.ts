@@ -35,13 +35,13 @@ const anyNeeds = fc.record({
   isLogInBackground: fc.boolean(),
 });
 
-function expectAlways(check: (some: ScreenLayoutInput) => void): void {
-  fc.assert(fc.property(anyNeeds, check), { numRuns: 2000 });
+async function expectAlways(check: (some: ScreenLayoutInput) => void): Promise<void> {
+  await fc.assert(fc.property(anyNeeds, check), { numRuns: 2000 });
 }
 
 describe('the layout', () => {
-  it('always fills the terminal and keeps the focused pane visible', () => {
-    expectAlways((some) => {
+  it('always fills the terminal and keeps the focused pane visible', async () => {
+    await expectAlways((some) => {
       const { notice, page, table, graphs, card, log, explanation } = layoutScreen(some);
       // The header, the footer and the bottom edge of the page's frame.
       expect(3 + notice + page).toBe(some.rows);
@@ -52,15 +52,15 @@ describe('the layout', () => {
     });
   });
 
-  it('does not move a log in the background for a fault', () => {
-    expectAlways((some) => {
+  it('does not move a log in the background for a fault', async () => {
+    await expectAlways((some) => {
       const calm = { ...some, isLogInBackground: true, hasFault: false };
       expect(layoutScreen({ ...calm, hasFault: true }).log).toBe(layoutScreen(calm).log);
     });
   });
 
-  it('has room for a fault, unless the terminal is low or the user has enlarged the table', () => {
-    expectAlways((some) => {
+  it('has room for a fault, unless the terminal is low or the user has enlarged the table', async () => {
+    await expectAlways((some) => {
       const rows = Math.max(some.rows, minRowsForExplanation);
       const faulty = { ...some, rows, hasFault: true, pane: 'table', tableShare: defaultTableSharePercent } as const;
       expect(layoutScreen({ ...faulty, noticeLines: Math.min(1, some.noticeLines) }).explanation).toBeGreaterThan(4);

@@ -41,11 +41,17 @@ describe('the table content', () => {
     expect(after.cells[0]).toBe(before.cells[0]);
   });
 
-  it('has the same columns while loading and when nodes fail', () => {
+  it('has the same columns while known nodes load and when nodes fail', () => {
     const away = homelabNode('intel', {}, { contact: failingContact(2) });
     const cordoned = homelabNode('m1mac', { kubernetes: { name: 'm1mac', ready: false, cordoned: true } });
     const broken = clusterOf([homelabNode('ryzen'), away, cordoned]);
-    const unread = clusterOf(nodes.map(({ address }) => createNodeRecord(address, ['talosconfig'])));
+    const remembered = { role: 'controlplane', at: 0 } as const;
+    const unread = clusterOf(
+      nodes.map(({ address }, index) => ({
+        ...createNodeRecord(address, ['talosconfig']),
+        remembered: { ...remembered, hostname: `node${index}` },
+      })),
+    );
     for (const columns of [60, 80, 120, 150, 200]) {
       const { placed } = buildTableContent(state, choice, columns, noDrift);
       for (const other of [unread, broken, { ...state, clock: readAt + 3_600_000 }]) {

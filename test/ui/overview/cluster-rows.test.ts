@@ -10,7 +10,9 @@ const healthy = clusterOf(homelabNodes);
 const toSilent = (name: 'intel' | 'm1mac') => homelabNode(name, {}, { contact: failingContact(2) });
 
 const listRows = (state: ClusterState, backupAt?: number | null): readonly string[] =>
-  listClusterRows(state, { folder: folderRead, nodes: {} }, backupAt).map(({ key, mood, text }) => `${key} ${mood}: ${text}`);
+  listClusterRows(state, { folder: folderRead, nodes: {} }, backupAt).map(
+    ({ key, mood, text }) => `${key} ${mood}: ${text}`,
+  );
 
 const unread = ['p unknown: apps not checked yet', 'h unknown: disks not checked yet'];
 

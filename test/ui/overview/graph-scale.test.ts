@@ -3,7 +3,7 @@ import { type ClusterMeters, emptyGauges } from '../../../source/domain/meters/m
 import { emptySeries } from '../../../source/domain/meters/series.ts';
 import { chooseTableCpuTop } from '../../../source/ui/overview/row-line.ts';
 
-const createGauges = (cpu: number) => ({ ...emptyGauges, cpu: emptySeries.map(() => cpu) });
+const createGauges = (cpu: number) => ({ ...emptyGauges, cpu: emptySeries.map(() => cpu), memory: emptySeries });
 
 const meters: ClusterMeters = {
   minute: 29_000_000,

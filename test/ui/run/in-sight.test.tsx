@@ -27,13 +27,14 @@ it('takes the tick from a finished node whose etcd member is lost', async () => 
   expect(await show(homelabNode('m1mac', { etcdStatus, services }))).toMatch(/m1mac +✖/);
 });
 
-it('gives a note a row that lesser facts would have filled', async () => {
+it('shows a note in the bottom edge, where it covers nothing', async () => {
   const run = { ...paused, meanwhile: Array.from({ length: 30 }, (_, at) => `event ${at}`) };
-  const { screen } = (await openRunPage(run.state, {}, run)).app;
-  const getHeight = () => layoutRunPage(screen, run, 80, 22, screen.now()).height;
-  const full = getHeight();
-  screen.showNote('nothing to skip');
-  expect(getHeight()).toBe(full - 1);
+  const { app } = await openRunPage(run.state, {}, run);
+  const before = app.picture().split('\n');
+  app.screen.showNote('nothing to skip');
+  await app.waitFor('nothing to skip');
+  expect(before.at(-2)).toMatch(/^╰─+╯$/);
+  expect(app.picture().split('\n').slice(0, -2)).toEqual(before.slice(0, -2));
 });
 
 it.each([

@@ -135,7 +135,7 @@ describe('the confirmation prompt', () => {
 
   it('explains Esc once', async () => {
     const { app } = await open(runViews.confirming, '', { columns: 80 });
-    expect(app.lastFrame()).toMatch(/ Esc: other keys$/m);
+    expect(app.lastFrame()).toMatch(/ Esc not now$/m);
     expect(app.lastFrame().match(/\besc\b/gi)).toHaveLength(1);
   });
 

@@ -78,7 +78,7 @@ it('shows the full history graph in the details when it does not fit in the row'
   await app.press('/');
   await app.press('CPU');
   await app.press('\r');
-  expect(app.lastFrame()).toMatch(/before +[⡀-⣿]{10} {3}\d % to 68 % in 20 min/);
+  expect(app.lastFrame()).toMatch(/before +[⡀-⣿]{10} {3}\d % to 68 % in 20\s+min/);
 });
 
 it('shows a loading state before any data arrives', async () => {

@@ -27,9 +27,9 @@ it('has square corners on the Linux console', () => {
   expect(draw('bottom', 11)).toBe('└─ ryzen ─┘');
 });
 
-it('is exactly as wide as its pane', () => {
+it('is exactly as wide as its pane', async () => {
   const text = fc.string({ unit: fc.constantFrom('a', ' ', '界'), maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(text), text, fc.integer({ min: edgeColumns, max: 100 }), (parts, aside, columns) => {
       const line = edgeLine('top', [...parts.map((part) => span(part)), asideSpan(aside)], columns, 'frame');
       expect(lineWidth(line)).toBe(columns);

@@ -26,14 +26,13 @@ const shown = (timeline: Partial<Timeline>, rows = 10): readonly string[] =>
     now,
     50,
     rows,
-  ).map(lineToText);
+  ).map((line) => lineToText(line.filter(({ role }) => role !== 'aside')));
 
 it('separates new events from earlier ones, and marks approximate times', () => {
   const entries = [entry(30, 'upgraded'), entry(5, 'stopped', { severity: 'bad', notBefore: now - 9 * hour })];
   expect(shown({ entries })).toEqual([
     'since you last looked, Mon 22:00',
     'before 03:00 ✖ intel  stopped',
-    '',
     'earlier',
     'Mon ● intel  upgraded',
   ]);
@@ -67,7 +66,7 @@ it('keeps the most severe events when short of room, and counts the rest', () =>
 });
 
 it('does not report “no events” while loading, or without naming missing data', () => {
-  expect(shown({ isReading: true })).toEqual(['asking the nodes …']);
+  expect(shown({ isReading: true }).slice(1)).toEqual(['asking the nodes …']);
   expect(shown({ missing: ['needs os:admin'] }).slice(1)).toEqual(['no events recorded', 'needs os:admin']);
 });
 

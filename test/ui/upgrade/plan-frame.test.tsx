@@ -1,6 +1,7 @@
 import { render } from 'ink-testing-library';
 import { expect, it } from 'vitest';
 import { PlanFrame } from '../../../source/ui/pages/plan-frame.tsx';
+import { toLine } from '../../../source/ui/text/lines.ts';
 import { buildPlanPage } from '../../../source/views/plan-page.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { makeChoices } from '../../helpers/plans.ts';
@@ -23,7 +24,13 @@ function draw(
   const choices = ['R', '3', '4'].map((key) => ({ key, goal: `choice ${key}`, cost: '', isRecommended: false }));
   const content = { head: [], rows: [], cursor, title: '', details: [], facts: [], choices };
   const { lastFrame, unmount } = render(
-    <PlanFrame page={{ ...page, nodes, warnings }} answer={[]} content={content} columns={78} rows={21} />,
+    <PlanFrame
+      page={{ ...page, nodes, warnings }}
+      answer={[toLine('Ready.')]}
+      content={content}
+      columns={78}
+      rows={21}
+    />,
   );
   const frame = lastFrame() ?? '';
   unmount();

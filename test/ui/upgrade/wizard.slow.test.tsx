@@ -171,7 +171,7 @@ describe('the wizard', () => {
     await app.press('\t');
     expect(app.screen.view.getState().upgrade.page).toBe('run');
     await app.press('\t');
-    expect(footer(app)).toContain('Tab: this is the last page');
+    expect(footer(app)).toContain('Tab: no question is open');
     await app.press(backtab);
     await app.press(backtab);
     expect(app.lastFrame()).toContain('─ the checks');
