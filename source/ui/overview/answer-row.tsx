@@ -1,3 +1,5 @@
+import { Text } from 'ink';
+import Spinner from 'ink-spinner';
 import type { ReactElement } from 'react';
 import { useMemo, useSyncExternalStore } from 'react';
 import type { Answer } from '../../domain/base/frame.ts';
@@ -29,5 +31,13 @@ const connectingAnswer: Answer = { mood: 'unknown', text: 'connecting' };
 
 /** The cluster's answer above a page that has none of its own. */
 export function ClusterAnswer({ columns, run }: { readonly columns: number; readonly run: RunSource }): ReactElement {
-  return <LineText line={useClusterAnswerLine(run, columns)} />;
+  const line = useClusterAnswerLine(run, columns);
+  const isConnecting = useCluster((state) => selectHeader(state).isConnecting);
+  if (!isConnecting) return <LineText line={line} />;
+  return (
+    <Text wrap="truncate">
+      {' '}
+      <Spinner type="dots" /> connecting
+    </Text>
+  );
 }
