@@ -2,6 +2,7 @@ import { expect } from 'vitest';
 import { displayWidth } from '../../source/text/width.ts';
 import { columnsOutOfLine, lostWithMoreRoom } from './frame-properties.ts';
 import { sizes } from './states.ts';
+import { withoutFrames } from './without-frames.ts';
 
 export interface Size {
   readonly columns: number;
@@ -13,7 +14,7 @@ export function expectFits(frame: string, { columns, rows }: Size): void {
   const lines = frame.split('\n');
   expect(lines).toHaveLength(rows);
   expect(lines.filter((line) => displayWidth(line) > columns)).toEqual([]);
-  expect(columnsOutOfLine(frame), `columns out of line at ${columns}×${rows}`).toEqual([]);
+  expect(columnsOutOfLine(withoutFrames(lines).join('\n')), `columns out of line at ${columns}×${rows}`).toEqual([]);
 }
 
 /** A frame that fits, as a picture in the snapshots. */
@@ -33,7 +34,9 @@ function landmarks(frame: string): readonly string[] {
   const lines = frame.split('\n');
   const [name = ''] = lines[0]?.match(/\S+/) ?? [];
   const [key = ''] = lines.at(-1)?.match(/\S+ \S+/) ?? [];
-  return [name, key, ...[...frame.matchAll(/▸ ?[^\s…]+/g)].map(([selected]) => selected)];
+  // A narrow row may cut the middle of a long name, if the details have all of it.
+  const selections = [...frame.matchAll(/▸ ?([^\s…]+)/g)].flatMap(([marked, word = '']) => [marked.slice(0, 14), word]);
+  return [name, key, ...selections];
 }
 
 export interface EverySizeOptions {

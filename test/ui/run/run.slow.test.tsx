@@ -135,7 +135,7 @@ describe('the confirmation prompt', () => {
 
   it('explains Esc once', async () => {
     const { app } = await open(runViews.confirming, '', { columns: 80 });
-    expect(app.lastFrame()).toMatch(/ Esc: other keys$/m);
+    expect(app.lastFrame()).toMatch(/ Esc not now$/m);
     expect(app.lastFrame().match(/\besc\b/gi)).toHaveLength(1);
   });
 
@@ -399,7 +399,7 @@ describe('the run', () => {
     expect(app.lastFrame()).toMatch(/⠋ reboot .* 29 s *$/m);
     await app.elapse(1000);
     expect(app.lastFrame()).toMatch(/⠋ reboot .* 30 s/);
-    expect(app.lastFrame()).toMatch(/✔ install +━+ +\d+ s/);
+    expect(app.lastFrame()).toMatch(/✔ install +■+ +\d+ s/);
   });
 
   it('opens the practice faults of the current node with F', async () => {
