@@ -28,6 +28,6 @@ export async function whenLoaded({ terminal, whenQuiet }: Lab): Promise<void> {
   }
   await terminal.waitFor('following');
   // CPU is a difference of two readings, half a minute apart.
-  await terminal.waitFor(/ CPU \d+ % {2}/, { timeoutMs: 60_000 });
+  await terminal.waitFor(/^ CPU [■· ]+\d+ % │/m, { timeoutMs: 60_000 });
   await whenQuiet();
 }

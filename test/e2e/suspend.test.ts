@@ -29,7 +29,7 @@ it('Ctrl+Z returns to the shell, fg redraws with the current size and data, and 
   fault('cordoned:m1mac');
   terminal.resize(100, 16);
   terminal.write('\r');
-  await terminal.waitFor(/m1mac .*● healthy .*cordoned/);
+  await terminal.waitFor(/m1mac .*● cordoned/);
   await terminal.waitFor(() => {
     const screen = terminal.screen();
     return (

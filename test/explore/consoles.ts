@@ -1,4 +1,5 @@
 import { pass } from '../helpers/computer.ts';
+import { isQuestionOpen } from '../helpers/footer.ts';
 import type { Terminal } from '../helpers/pty.ts';
 import type { RunPractice } from '../helpers/run-practice.ts';
 import type { Task } from './fault-kind.ts';
@@ -117,7 +118,7 @@ export function openScreen(terminal: Terminal, story: Story, command: Command): 
       if (terminal.screen().some((line) => line.startsWith(' Type ')))
         await press(word, '\r', ...Array(word.length).fill('\x7f'));
     },
-    choose: (key) => press(...(last.some((line) => line.includes('Esc: other keys')) ? ['\x1b'] : []), key),
+    choose: (key) => press(...(isQuestionOpen(last) ? ['\x1b'] : []), key),
     async goToRun({ lines }) {
       const text = lines.join('\n');
       if (story.databaseNodes && /✖ Blocked: [\s\S]*─ the checks|✖ Blocked: .* you reboot /.test(text))

@@ -49,7 +49,7 @@ export async function typeName(terminal: Terminal, name: string): Promise<void> 
 }
 
 export interface PaneOnScreen {
-  /** Without its rule and the note that it shows only warnings, as in "▸ ryzen · kubelet log · following". */
+  /** Without its rule and the note that it shows only some lines, as in "▸ ryzen · kubelet log · following". */
   readonly title: string;
   /** Down to the last one that is not empty. */
   readonly lines: readonly string[];
@@ -61,10 +61,10 @@ export function logPane(terminal: Terminal): PaneOnScreen | null {
   const row = screen.findIndex((line) => /^─ .* log · /.test(line));
   if (row < 0) return null;
   const rule = screen[row] ?? '';
-  const lines = screen.slice(row + 1, -1).map((line) => line.trim());
+  const lines = screen.slice(row + 1, -2).map((line) => line.trim());
   const length = lines.findLastIndex((line) => line !== '') + 1;
   return {
-    title: rule.replace(/^─+ | [─┴]+$| · (?:warnings only|new warnings) \(.*\)/g, ''),
+    title: rule.replace(/^─+ | ─+$| · (?:unusual lines|new warnings)/g, ''),
     lines: lines.slice(0, length),
   };
 }

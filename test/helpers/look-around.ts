@@ -9,7 +9,7 @@ export async function lookAround(terminal: Terminal): Promise<void> {
   await terminal.waitFor('─ keys of this page');
   terminal.write('a');
   for (const page of ['1–', '2–', '3–', '4–']) {
-    await terminal.waitFor(`─ ${page}`);
+    await terminal.waitFor(new RegExp(` ${page}\\d+ of \\d+$`, 'm'));
     terminal.write('j');
   }
   terminal.write('?');

@@ -1,5 +1,6 @@
 import { expect } from 'vitest';
 import { eventually } from './computer.ts';
+import { isQuestionOpen } from './footer.ts';
 import type { Exit, Expectation, Terminal, TerminalOptions } from './pty.ts';
 import { openRunPractice, type RunPractice, type RunPracticeOptions } from './run-practice.ts';
 
@@ -34,7 +35,7 @@ export interface RunDriver extends WizardDriver {
 
 export const drive = (lab: RunPractice, terminal: Terminal): RunDriver => ({ lab, ...driveWizard(terminal) });
 
-const isAsking = (shown: Terminal): boolean => shown.text().includes('Esc: other keys');
+const isAsking = (shown: Terminal): boolean => isQuestionOpen(shown.screen());
 
 export function driveWizard(terminal: Terminal): WizardDriver {
   const sees = (expectation: Expectation): Promise<void> => terminal.waitFor(expectation);
@@ -54,16 +55,14 @@ export function driveWizard(terminal: Terminal): WizardDriver {
   }
 
   const asked = (name: string): Promise<void> =>
-    sees(
-      (shown) => isAsking(shown) && new RegExp(`^ Type ${name} to .*:[ ▏]*Esc: other keys *$`).test(inputRow(shown)),
-    );
+    sees((shown) => isAsking(shown) && new RegExp(`^ Type ${name} to .*:[ ▏]*(Esc: not now)?$`).test(inputRow(shown)));
 
   async function start(label: string): Promise<void> {
     const isRefused = (shown: Terminal): boolean => shown.screen().some((row) => row.startsWith('▸ R: '));
     await sees((shown) => shown.text().includes(label) && !isRefused(shown));
     terminal.write('R');
     await sees(
-      (shown) => isRefused(shown) || /NODE +STATE( +TALOS)?( +ADDRESS +TOOK)? *$|^─ command ─/m.test(shown.text()),
+      (shown) => isRefused(shown) || /NODE +STATE( +TALOS)?( +ADDRESS +TOOK)? *$|^ +\$ talosctl /m.test(shown.text()),
     );
     if (isRefused(terminal)) await start(label);
   }
@@ -88,7 +87,7 @@ export function driveWizard(terminal: Terminal): WizardDriver {
     },
     otherKeys,
     async choose(key, word) {
-      if (inputRow(terminal).includes('Esc: other keys')) await otherKeys();
+      if (isAsking(terminal)) await otherKeys();
       terminal.write(key);
       await sees(/^ (Type .+|Press Enter) to .* Esc cancels/m);
       await sees((shown) => inputRow(shown).includes('Esc cancels'));

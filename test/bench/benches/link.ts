@@ -42,7 +42,7 @@ async function changed({ terminal, practice }: Lab): Promise<Figure> {
       if (isCordoned) practice.applyFault(fault);
       else practice.clearFaults(fault);
       // Kubernetes is polled: there is no event for it.
-      await terminal.waitFor(isCordoned ? /intel .*healthy cordoned/ : /intel .*healthy {2}/, {
+      await terminal.waitFor(isCordoned ? /intel .*● cordoned/ : /intel .*healthy {2}/, {
         timeoutMs: minuteMs,
       });
     }

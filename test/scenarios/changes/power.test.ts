@@ -184,7 +184,7 @@ it('reports the dead member left by a non-graceful reset, and removes it on the 
   // One try that failed is not enough to call it dead.
   await sees('x remove this dead member');
   key('x');
-  await sees(/Type intel to [\s\S]*Esc: other keys/);
+  await sees(/Type intel to [\s\S]*Esc: not now/);
   key('intel');
   await sees(/Type intel to .*: intel/);
   key('\r');

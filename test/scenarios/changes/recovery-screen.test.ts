@@ -13,7 +13,7 @@ async function step(terminal: Terminal, keys: string, shown: string | RegExp): P
 }
 
 async function confirm(terminal: Terminal, word: string, question: string): Promise<void> {
-  await terminal.waitFor(new RegExp(`Type ${question}.*Esc: other keys`));
+  await terminal.waitFor(new RegExp(`Type ${question}.*Esc: not now`));
   await step(terminal, word, new RegExp(`Type ${question}.*: ${word}`));
   terminal.write('\r');
 }
@@ -41,7 +41,7 @@ it('backs up and restores etcd in the UI, only once even if talos-tui is killed 
   }
   await restore(first);
   await confirm(first, 'mine', 'mine or newest');
-  await first.waitFor(/Type ryzen to wipe.*Esc: other keys/);
+  await first.waitFor(/Type ryzen to wipe.*Esc: not now/);
   expect(first.text()).toMatch(/talosctl reset /);
   expect(lab.talosctl.calls().filter((call) => / (reset|bootstrap) /.test(call))).toEqual([]);
   await typeName(first, 'ryzen');

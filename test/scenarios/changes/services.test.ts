@@ -35,7 +35,7 @@ describe('restarting a service', () => {
     await terminal.waitFor(/Restart kubelet on intel\? +step 1 of 2/);
     await confirm(terminal, 'intel');
     await terminal.waitFor(/✔ kubelet on intel +done/);
-    await terminal.waitFor(/Restart kubelet on m1mac\?[\s\S]*Esc: other keys/);
+    await terminal.waitFor(/Restart kubelet on m1mac\?[\s\S]*Esc: not now/);
     terminal.write('\x1b');
     await terminal.waitFor('Press Enter, then type');
     terminal.write('s');
@@ -50,7 +50,7 @@ describe('restarting a service', () => {
     await terminal.waitFor(/▸ m1mac · services · on 2 nodes/);
     await terminal.waitFor((now) => now.screen()[0]?.includes('restart kubelet') === false);
     terminal.write('\x1b');
-    await terminal.waitFor(/^─ m1mac \S+ ─/m);
+    await terminal.waitFor(/^─ m1mac ─/m);
     terminal.write('\x1b');
     await terminal.waitFor((now) => !now.text().includes('marked'));
     await quit(terminal);

@@ -75,7 +75,7 @@ async function openRestorePage(version: string, ...faults: readonly string[]) {
 
 it('on Talos 1.16, the screen asks for the override before a restore wipes', async () => {
   const { lab, screen } = await openRestorePage('v1.16.0', 'quorum-lost');
-  await screen.waitFor(/Type untested-talos to continue anyway.*Esc: other keys/);
+  await screen.waitFor(/Type untested-talos to continue anyway.*Esc: not now/);
   expect(screen.text()).toContain('runs Talos v1.16.0');
   await typeName(screen, 'untested-talos');
   await screen.waitFor(/Type ryzen to wipe/);
@@ -98,7 +98,7 @@ it('on Talos 1.16, the screen offers the override for a replacement', async () =
   await screen.waitFor(/m1mac .*not responding[\s\S]*\? help/);
   await press(screen, 'e', /replace its machine|back up etcd/);
   await press(screen, 'G', 'replace its machine');
-  await press(screen, 'P', /Type untested-talos to continue anyway.*Esc: other keys/);
+  await press(screen, 'P', /Type untested-talos to continue anyway.*Esc: not now/);
   await typeName(screen, 'untested-talos');
   await screen.waitFor(/Type m1mac to /);
 });

@@ -24,7 +24,7 @@ async function open(options: LabOptions = {}): Promise<{ readonly lab: Lab; read
 
 /** Waits until the question takes keys, and types the name. */
 async function confirm(terminal: Terminal, name: string): Promise<void> {
-  await terminal.waitFor(new RegExp(`Type ${name} to [\\s\\S]*Esc: other keys`));
+  await terminal.waitFor(new RegExp(`Type ${name} to [\\s\\S]*Esc: not now`));
   await typeName(terminal, name);
 }
 

@@ -29,19 +29,19 @@ const eventsOnly = { poll: { services: 3600, machineStatus: 3600 } } as const;
 const via = (terminal: Terminal) => /via (\S+)/.exec(terminal.screen()[0] ?? '')?.[1] ?? null;
 
 describe('a service that crashes', () => {
-  it('shows in the node row, service list and header, as does its recovery', async () => {
+  it('shows in the node row, the explanation and the header, as does its recovery', async () => {
     const lab = openLab(eventsOnly);
     const terminal = lab.view(size);
     await whenHealthy(terminal);
     terminal.write('j');
-    await terminal.waitFor(/^─ intel \S+ ─/m);
+    await terminal.waitFor(/^─ intel ─/m);
     lab.fault('service-failed:intel');
     await terminal.waitFor(kubeletFailed('intel'));
     await terminal.waitFor(/^ +last event +exit code 1/m);
     await terminal.waitFor(/nodes 2\/3.*\n ▲ intel/);
     lab.practice.clearFaults();
     await terminal.waitFor(healthyRow('192.168.1.102'));
-    await terminal.waitFor(/^ services +● 11 healthy/m);
+    await terminal.waitFor(/▲ intel +kubelet failed for \d+ s/);
     await terminal.waitFor(/^ ○ The nodes are healthy/m);
     await quit(terminal);
   });

@@ -18,7 +18,7 @@ import { openSandbox } from '../../helpers/sandbox.ts';
 import { waitForScreen } from '../../helpers/terminal-state.ts';
 
 const noRoute = 'no route to host';
-const noRouteLinePattern = new RegExp(`^ +error +not responding since \\d\\d:\\d\\d: ${noRoute}`, 'm');
+const noRouteLinePattern = new RegExp(`^ ✖ not responding since \\d\\d:\\d\\d: ${noRoute}`, 'm');
 
 const size = { columns: 150, rows: 30 };
 
@@ -40,7 +40,7 @@ describe('a node that reboots', () => {
     await terminal.waitFor(noRouteLinePattern);
     // It has announced its reboot, so the doctor finds no problem yet either.
     await terminal.waitFor(/^ ✖ intel is starting/m);
-    await terminal.waitFor(/ ✖ no response from 192\.168\.1\.102; trying again$/m);
+    await terminal.waitFor(/ ✖ no response from 192\.168\.1\.102; trying again /m);
     reboot.isBack();
     // Talos keeps logs in memory: nothing joins what was before the reboot and what is now. The mark soon scrolls away.
     await terminal.waitFor(/── intel rebooted/);
@@ -83,9 +83,9 @@ describe('a node that goes down while it is watched', () => {
   const faults = [
     ['service-failed', /m1mac .*▲ kubelet failed.* 10\/11 /],
     ['not-ready', /m1mac .*▲ NotReady/],
-    ['cordoned', /m1mac .*● healthy cordoned/],
+    ['cordoned', /m1mac .*● cordoned/],
     ['etcd-alarm', /m1mac .*NOSPACE[\s\S]*what now/],
-    ['etcd-learner', /m1mac .*learner[\s\S]*is a learner/],
+    ['etcd-learner', /is a learner[\s\S]*▸ m1mac .*learner/],
   ] as const;
 
   it('shows each fault until it is cleared', async () => {
@@ -170,8 +170,8 @@ describe('--demo', () => {
     terminal.write('jjjjjj\r');
     await terminal.waitFor(/^ ▸ \[x\] cordoned /m);
     terminal.write('\x1b');
-    await terminal.waitFor(/intel .*● healthy cordoned/);
-    expect(terminal.text().match(/healthy cordoned/g)).toHaveLength(1);
+    await terminal.waitFor(/intel .*● cordoned/);
+    expect(terminal.text().match(/● cordoned/g)).toHaveLength(1);
     terminal.write('F');
     await terminal.waitFor(/^ ▸ \[x\] cordoned /m);
     terminal.write(' ');

@@ -57,7 +57,7 @@ async function openLines(columns: number, rows: number): Promise<Terminal> {
   return terminal;
 }
 
-/** Where the text of a line begins: behind sign, time and level. */
+/** Where the text of a line begins: behind sign, time and level, without the frame. */
 const textColumn = 1 + 12 + 1 + 2;
 
 describe('hostile log lines', () => {
@@ -70,10 +70,11 @@ describe('hostile log lines', () => {
       expect(row).toContain(word);
       // None has a time: what stands before the text is blank.
       expect(row.slice(0, textColumn).trim()).toBe('');
-      expect(terminal.cell(textColumn, first + index)?.text.trim()).not.toBe('');
+      expect(terminal.cell(1 + textColumn, first + index)?.text.trim()).not.toBe('');
+      expect(terminal.cell(159, first + index)?.text, `the frame beside ${word}`).toBe('│');
     });
     expect(rows[first + Object.keys(hostile).length]).toBe('');
-    expect(terminal.cell(159, first + Object.keys(hostile).length - 1)?.text.trim()).toBe('');
+    expect(terminal.cell(158, first + Object.keys(hostile).length - 1)?.text.trim()).toBe('');
     terminal.write('\x03');
     await terminal.waitForExit();
   });

@@ -28,7 +28,7 @@ describe('the log pane', () => {
     await whenEachLine(terminal, /^(?:\d\d-\d\d )?\S+ [IW] (?:connecting|StopPod|container event|cleanup|ImageUpdate)/);
     // Back in the nodes, the service is still the one that was chosen.
     terminal.write('\x1b');
-    await terminal.waitFor(/^─ intel \S+ ─/m);
+    await terminal.waitFor(/^─ intel ─/m);
     terminal.write('k');
     await whenLogShown(terminal, 'ryzen · containerd log · following');
     await quit(terminal);

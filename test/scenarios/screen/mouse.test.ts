@@ -17,8 +17,8 @@ function configure({ sandbox, practice, talosctl }: Lab, settings: object): void
 
 /** Clicks on the first place with this text. */
 function click(terminal: Terminal, text: string): void {
-  const row = terminal.screen().findIndex((line) => line.includes(text));
-  const place = `${(terminal.screen()[row]?.indexOf(text) ?? 0) + 1};${row + 1}`;
+  const row = terminal.picture().findIndex((line) => line.includes(text));
+  const place = `${(terminal.picture()[row]?.indexOf(text) ?? 0) + 1};${row + 1}`;
   terminal.write(`\x1b[<0;${place}M\x1b[<0;${place}m`);
 }
 

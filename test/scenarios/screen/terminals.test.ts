@@ -61,14 +61,14 @@ describe('the environment', () => {
 
 /** The screen without what differs from program to program: the log's lines, what is measured, and the endpoint. */
 function lasting(terminal: Terminal): readonly string[] {
-  const screen = terminal.screen();
+  const screen = terminal.picture();
   const loads = screen[2]?.indexOf(' CPU');
-  const card = screen.findIndex((line) => line.includes('┬'));
+  const card = screen.findIndex((line) => line.includes('─ worth a look '));
   const log = screen.findIndex((line) => line.includes(' log · following '));
   return screen.map((line, row) => {
     if (row > 2 && row < card) return line.slice(0, loads);
-    if (row > card && row < log) return `${line.indexOf('│')}`;
-    if (row > log && row < screen.length - 1) return '';
+    if (row >= card && row < log) return `${line.search(/[│╮╯][│├╭╰]/)}`;
+    if (row > log && row < screen.length - 1) return `${line.length}`;
     // How much of a flood came before the screen did.
     return line.replace(/via \S+ */, '').replace(/ log · following .*/, ' log · following');
   });
@@ -117,7 +117,7 @@ describe('hostile host names', () => {
     const healthy = new RegExp(names.map((name) => `${name} .*● healthy.*\n`).join('.{3}'));
     await waitForScreen(terminal, healthy);
     terminal.write('j\r');
-    await terminal.waitFor(/^ intel intel +▸1 overview/m);
+    await terminal.waitFor(/^─ intel intel +▸1 overview/m);
     terminal.write('\x1b');
     await terminal.waitFor(/^ ▸ intel intel/m);
     await terminal.waitFor(healthy);

@@ -10,8 +10,8 @@ const size = { columns: 150, rows: 30 };
 
 /** The colour of the health of a node that is not selected. */
 function healthColour(terminal: Terminal): number | null {
-  const row = terminal.screen().findIndex((line) => line.includes('m1mac'));
-  const column = terminal.screen()[row]?.indexOf('●') ?? 0;
+  const row = terminal.picture().findIndex((line) => line.includes('m1mac'));
+  const column = terminal.picture()[row]?.indexOf('●') ?? 0;
   return terminal.cell(column, row)?.foreground ?? null;
 }
 

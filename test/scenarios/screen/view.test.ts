@@ -73,7 +73,7 @@ describe('keys', () => {
     const terminal = await openView({ columns: 120, rows: 40 });
     await terminal.waitFor('etcd 3/3');
     terminal.write('j\r');
-    await terminal.waitFor(/^ intel +▸1 overview/m);
+    await terminal.waitFor(/^─ intel +▸1 overview/m);
     await terminal.waitFor(/^ +schematic +613e1592b2da41ae5e265e8789429f22e121aab91cb4deb6bc3c0b6262961245/m);
     await terminal.waitFor(/^ +extensions +i915 20251125, intel-ucode 20251111$/m);
     await terminal.waitFor(/^ +services +11 of 11 up$/m);

@@ -7,10 +7,12 @@ import { answerPlainly } from '../../helpers/answer-plainly.ts';
 import { computer, pass } from '../../helpers/computer.ts';
 import { drive, driveRun, type RunDriver } from '../../helpers/run-driver.ts';
 import { openRunPractice } from '../../helpers/run-practice.ts';
+import { withoutFrames } from '../../helpers/without-frames.ts';
 
 /** Waits for the panes and keys that the manual shows. If they have changed, run: node scripts/picture.ts upgrade */
 async function seesScreenOfManual(run: RunDriver, name: ManualScreen): Promise<void> {
-  const screen = readScreen(readFileSync('docs/upgrade.md', 'utf8'), name).trim();
+  const picture = readScreen(readFileSync('docs/upgrade.md', 'utf8'), name).trim();
+  const screen = withoutFrames(picture.split('\n')).join('\n');
   const titles = screen.match(/^─ [a-z ]+ ─/gm) ?? [];
   const keys = screen.slice(screen.lastIndexOf('\n')).trim().split(/ {2,}/);
   expect(titles).not.toEqual([]);

@@ -118,6 +118,8 @@ describe('the upgrade wizard', () => {
     expect(readFileSync(join(lab.sandbox.environment.HOME ?? '', 'plan.txt'), 'utf8')).toBe(copied);
     expect(pulls(lab)).toEqual([]);
     terminal.write('q');
+    await terminal.waitFor('↵ see the checks');
+    terminal.write('q');
     await terminal.waitFor(/^ ▸ ryzen /m);
     await quit(terminal);
     await expectNothingLeft(lab, terminal);
