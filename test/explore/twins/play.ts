@@ -30,7 +30,9 @@ const size = { columns: 160, rows: 40 };
 const questionPattern = /Type (?:(\S+) to (?!override)|"(start|send|continue)").*/g;
 
 function findWord(terminal: Terminal): string | undefined {
-  const question = [...terminal.text().split('\n').slice(-5).join('\n').matchAll(questionPattern)].at(-1);
+  // A shell still shows the questions that have been answered.
+  const lines = terminal.isAlternateScreen() ? terminal.screen() : terminal.text().split('\n').slice(-5);
+  const question = [...lines.join('\n').matchAll(questionPattern)].at(-1);
   return question?.[1] ?? question?.[2];
 }
 
