@@ -48,9 +48,9 @@ async function agreeToEverything(terminal: Terminal): Promise<readonly string[]>
   let lastScreen = '';
   for (let quietTurns = 0; quietTurns < 12 && !terminal.hasEnded(); quietTurns += 1) {
     await pass(10_000);
-    const question = [
-      ...terminal.screen().join('\n').trimEnd().split('\n').slice(-4).join('\n').matchAll(questionPattern),
-    ].at(-1);
+    // A shell still shows the questions that have been answered.
+    const lines = terminal.isAlternateScreen() ? terminal.screen() : terminal.text().split('\n').slice(-4);
+    const question = [...lines.join('\n').matchAll(questionPattern)].at(-1);
     if (terminal.text() !== lastScreen && question) quietTurns = 0;
     lastScreen = terminal.text();
     if (!question) continue;
