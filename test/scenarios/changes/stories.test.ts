@@ -148,7 +148,7 @@ it('does not tick the verification of a reset while its node is still shutting d
     whims: [{ does: 'quits', time: [1, 'verification', 0] }],
     isSmall: true,
   });
-  expect(transcript).toMatch(/shut down +\d+ s\n.*· verify/);
+  expect(transcript).toMatch(/shut down \d+ s +· verify/);
 });
 
 it("recommends no retry of an apply while somebody else's trial is in the way", async () => {

@@ -28,7 +28,7 @@ it('does not call a node verified, or mark it as failed, if the run was ended ju
       { does: 'abort', time: [1, 'stop', 40] },
     ],
   });
-  expect(transcript).toMatch(/Ended early: .*\n.*\n.* intel +upgraded /);
+  expect(transcript).toMatch(/Ended early: .*\n.*\n.* NODE .*\n.* intel +upgraded /);
 });
 
 it('pauses between its checks while something blocks keeping a new image', async () => {
