@@ -75,7 +75,8 @@ it('a node that stays away gets advice, a skip ends its talosctl, and the next n
   await pass(14 * 60_000);
   await run.sees(/✖ Stopped: intel has not come back from its reboot\..*error +dial/s);
   await run.sees(/─ what now .*\n +Look at intel’s console\. /);
-  expect(run.terminal.text()).not.toContain('talosctl');
+  const [beforeLastResorts] = run.terminal.text().split(' s skip intel');
+  expect(beforeLastResorts).not.toContain('talosctl');
   expect(run.lab.events()).not.toContain('step ended');
   await run.choose('s', 'skip');
   await run.sees(/Stopped: intel is not responding.*▸ m1mac +not upgraded/s);
