@@ -100,7 +100,7 @@ export function buildLoadGraph(
 const minGraphSeconds = 20;
 
 /** A shorter history than the graph has room for fills it all the same. */
-function stretchOverStart(values: LoadGraph['values'], seconds: number) {
+export function stretchOverStart(values: LoadGraph['values'], seconds = 0) {
   const known = values.slice(
     Math.max(
       0,

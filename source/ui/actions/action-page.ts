@@ -217,7 +217,7 @@ export const actionPage: PageDefinition = {
   content: buildPageContent,
   last: (screen, columns) => [...commandSectionLines(screen, columns), ...promptLines(screen, columns)],
   field: confirmationField,
-  fieldFooter: () => '',
+  fieldFooter: () => blankLine,
   isTicking: needsLiveClock,
   onClose: onActionPageClose,
 };

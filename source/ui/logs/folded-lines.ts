@@ -12,8 +12,8 @@ const maxRowsPerMessage = 3;
 const listUnusualPatterns = ({ patterns }: PatternTable, newSince = -Infinity): readonly LogPattern[] =>
   [...patterns.values()].filter((pattern) => pattern.firstAt >= newSince && !isHarmlessPattern(pattern));
 
-export const countUnusualLines = (table: PatternTable, newSince?: number): number =>
-  listUnusualPatterns(table, newSince).reduce((sum, { count }) => sum + count, 0);
+export const countUnusualLines = (table: PatternTable): number =>
+  listUnusualPatterns(table).reduce((sum, { count }) => sum + count, 0);
 
 /**
  * Shows each unusual message once, with its last time and count, and each log's last interruption. The latest comes

@@ -113,15 +113,23 @@ function NoLogPlaceholder({ columns, rows }: PaneSize): ReactElement {
 }
 
 /** `warnings` is set if the pane shows only warnings. */
-function explainEmptyPane(log: LogState, view: LogView, reader: LogReader, warnings: PatternTable | null): string {
+function explainEmptyPane(
+  log: LogState,
+  view: LogView,
+  reader: LogReader,
+  warnings: PatternTable | null,
+  newSince?: number,
+): string {
+  // Beside a problem, older warnings are left out too, and those may be unusual.
+  const calmText = newSince === undefined ? 'Nothing unusual.' : 'No new warnings or errors.';
   const passed = warnings ? null : reader.passed(view);
   const lineCount = warnings?.lineCount ?? passed?.count ?? reader.everything.count;
   if (lineCount > 0 && view.hiddenPatterns.length > 0) return explainHiddenLines();
-  if (warnings && lineCount > 0) return 'Nothing unusual.';
+  if (warnings && lineCount > 0) return calmText;
   if (warnings && warnings.progress < 1) return 'No warnings so far …';
   const end = log.earlier === 'loading' ? null : findEndBefore(reader.archive.rings, findFilterStart(view.filter));
   if (end !== null) return `No lines after ${formatLocalDateTime(end)}. Esc clears the filter.`;
-  if (warnings && reader.everything.count > 0) return 'Nothing unusual.';
+  if (warnings && reader.everything.count > 0) return calmText;
   return explainEmptyLog(log, passed, reader.hidesRequests(view));
 }
 
@@ -245,10 +253,11 @@ export const LogPane = memo(function LogPane({
   const folded = deciding ? decidingLogLines(deciding, format) : warnings;
   const page = folded ? emptyPage : reader.page(view, getLogWindowSize(format));
   const filterLabel = formatBackgroundLabel(deciding !== null, isWarningsOnly, newSince !== undefined);
-  const getPlainLines = () => (folded?.length ? folded : [toLine(explainEmptyPane(log, view, reader, table), 'dim')]);
+  const getPlainLines = () =>
+    folded?.length ? folded : [toLine(explainEmptyPane(log, view, reader, table, newSince), 'dim')];
   const titleOptions = { nodeNames, columns: columns - edgeColumns - 2, silence, filterLabel };
   const title = deciding?.title ?? formatLogTitle(log, view, reader, page, titleOptions);
-  const hiddenCount = warnings && table ? reader.everything.count - countUnusualLines(table, newSince) : 0;
+  const hiddenCount = warnings && table ? reader.everything.count - countUnusualLines(table) : 0;
   const foot = [
     span(problem ? `✖ ${problem}` : '', 'warning'),
     asideSpan(filterLabel ? describeHiddenLines(hiddenCount) : ''),

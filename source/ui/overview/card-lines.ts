@@ -18,7 +18,7 @@ import { formatPercentCell, plannedOutageGlyph, unknownCellText } from '../forma
 import { stylesByMood } from '../text/frame-lines.ts';
 import { chooseGraphMaximum, formatBitRate, graphLines, meterLine } from '../text/graph.ts';
 import type { Line } from '../text/lines.ts';
-import { blankLine, span, wrapHanging } from '../text/lines.ts';
+import { blankLine, lineToText, span, toLine, wrapHanging } from '../text/lines.ts';
 import type { PlannedOutage } from './planned-outage.ts';
 import { gaugeTones } from './row-line.ts';
 
@@ -134,14 +134,20 @@ function buildGraphs({ node, meters, columns, beside = [node.address] }: CardInp
   return {
     cpu: graphLines(values, height - memoryHeight, top),
     memory: graphLines(build(node.address, 'memory').values, memoryHeight, 100),
-    scale: `0–${top} % · last ${formatTimeSpan(seconds)}`,
+    scale: `CPU 0–${top} % · last ${formatTimeSpan(seconds)}`,
   };
 }
 
 /** Returns at most `rows` lines. The graphs shrink to make room for problems, so nothing else moves. */
 export function buildNodeCard(input: CardInput): { readonly lines: readonly Line[]; readonly scale: string } {
   const texts = [...problemLines(input), ...noteLines(input)];
-  if (isUnresponsive(input.node)) return { lines: texts.slice(0, input.rows), scale: '' };
+  if (isUnresponsive(input.node)) {
+    // Its load before the outage may show the cause.
+    const above = texts.length > 0 ? texts : [toLine('not responding; its load before that:', 'dim')];
+    const { cpu, memory, scale } = buildGraphs(input, input.rows - above.length);
+    const past = [...cpu, ...memory].map((line) => toLine(lineToText(line), 'dim'));
+    return { lines: [...above, ...past].slice(0, input.rows), scale };
+  }
   const [cpu = blankLine, ...others] = [...usageLines(input), gaugesLine(input)];
   const graphs = buildGraphs(input, input.rows - texts.length - 1 - others.length);
   return {

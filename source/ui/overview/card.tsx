@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import { memo } from 'react';
 import { getLastValue } from '../../domain/base/loaded.ts';
-import { nodeName } from '../../domain/cluster/nodes/node.ts';
+import { isUnresponsive, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { getNodeMeters } from '../../domain/meters/meters.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import { selectVerdictLookup } from '../../state/problems.ts';
@@ -61,7 +61,8 @@ export function PodsPane({ columns, rows }: PaneSize): ReactElement {
   const pods = useCluster((state) => getNodeMeters(selectMeters(state), node?.address ?? '').pods);
   const isPaused = useCluster((state) => Boolean(state.allowance.reason));
   const area = useMouseArea(servicesArea);
-  const unread = isPaused ? 'paused' : 'not read yet';
+  const pending = isPaused ? 'paused' : 'not read yet';
+  const unread = node && isUnresponsive(node) ? 'unknown while the node does not respond' : pending;
   const lines = pods?.length
     ? busiestPodLines(pods.slice(0, rows - 2), columns - marginColumns)
     : [toLine(pods ? 'none running' : unread, 'dim')];

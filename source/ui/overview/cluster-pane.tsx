@@ -17,10 +17,15 @@ const stabilizeRows = memoizeStable((rows: readonly ClusterRow[]) => rows);
 /** Each row gets one line, and the first ones wrap into those that are left. */
 function clusterLines(rows: readonly ClusterRow[], columns: number, height: number): readonly Line[] {
   const indent = maxWidth(rows.map(({ key }) => key)) + 1;
+  const hasMarks = rows.some(({ mood }) => mood !== 'plain');
   let spare = Math.max(0, height - rows.length);
   return rows.slice(0, height).flatMap(({ key, mood, text }) => {
     const { mark, tone } = stylesByMood[mood];
-    const wrapped = wrapToRows(mark + sanitizeLine(text), Math.max(1, columns - indent), 1 + spare);
+    const wrapped = wrapToRows(
+      (mark || (hasMarks ? '· ' : '')) + sanitizeLine(text),
+      Math.max(1, columns - indent),
+      1 + spare,
+    );
     spare -= wrapped.length - 1;
     return wrapped.map((row, index) => [span(padEnd(index === 0 ? key : '', indent), 'accent'), span(row, tone)]);
   });

@@ -5,6 +5,7 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { dayMs } from '../../domain/base/duration.ts';
 import type { Answer, Mood } from '../../domain/base/frame.ts';
 import { getLastList, getLoadError, loadingState } from '../../domain/base/loaded.ts';
+import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import { findFailingPod } from '../../domain/doctor/pods/app-facts.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { describeUnknownStorage } from '../../domain/health/storage-checks.ts';
@@ -15,7 +16,7 @@ import type { ClusterState } from '../../state/cluster.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import { countReadyApps, countReadyVoters, listUnreadyApps } from '../../state/ready-counts.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
-import { selectEtcd, selectNodeNameLookup } from '../../state/selectors.ts';
+import { selectEtcd, selectNodeNameLookup, selectNodes } from '../../state/selectors.ts';
 import { formatPercentCell, selectDriftTexts, summarizeDrift } from '../format/cells.ts';
 
 export interface ClusterRow extends Answer {
@@ -51,8 +52,9 @@ function describeFullestDisk(state: ClusterState): Answer | null {
     const name = selectNodeNameLookup(state)(fullest.address);
     return { mood: 'warning', text: `/var is ${formatPercentCell(fullest.usedPercent)} full on ${name}` };
   }
-  const missing = state.nodes.ids.length - disks.length;
-  return missing === 0 ? null : toUnchecked(fullest ? `the disks of ${pluralize(missing, 'node')}` : 'disks');
+  // A silent node is a problem of its own.
+  const missing = selectNodes(state.nodes).filter((node) => !isUnresponsive(node)).length - disks.length;
+  return missing <= 0 ? null : toUnchecked(fullest ? `the disks of ${pluralize(missing, 'node')}` : 'disks');
 }
 
 function describeStorage({ storage = loadingState }: ClusterState): Answer | null {

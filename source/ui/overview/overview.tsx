@@ -64,6 +64,9 @@ function countGraphs({ graphs, explanation }: ScreenLayout, columns: number): nu
   return Math.min(maxGraphs, Math.floor(columns / minCardColumns));
 }
 
+const getLeftColumns = (columns: number): number => Math.floor(columns * (columns < minWideColumns ? 0.48 : 0.55));
+const getFaultColumns = (columns: number, hasGraph: boolean): number => (hasGraph ? getLeftColumns(columns) : columns);
+
 interface CardRowProps extends PaneSize {
   readonly screen: Screen;
   readonly planned: readonly PlannedOutage[];
@@ -77,9 +80,7 @@ function CardRow({ screen, planned, selected, hasPods, isExplained, columns, row
   const hasServices = useView((view) => view.pane === 'services');
   const muted = useCluster(selectMutedProblems);
   const isAlone = columns < (hasServices ? minWideColumns : 2 * minCardColumns);
-  const left = isAlone
-    ? columns
-    : Math.max(minCardColumns, Math.floor(columns * (columns < minWideColumns ? 0.48 : 0.55)));
+  const left = isAlone ? columns : Math.max(minCardColumns, getLeftColumns(columns));
   const mutedRow = toMutedRow(muted, findBoundKey(screen, 'mutes', 'table'), 2 * (columns - left - edgeColumns));
   const card = hasPods ? (
     <PodsPane columns={left} rows={rows} />
@@ -113,7 +114,7 @@ export function Overview({ screen, columns, layout, notice }: OverviewProps): Re
   const isTableCut = useCluster(() => screen.shownIds().length + 3 > layout.table);
   // The fault gains the row of the table's bottom edge, unless that has something to say.
   const isJoined = fault !== null && layout.graphs === 0 && layout.notice === 0 && !hasTableFoot && !isTableCut;
-  const faultColumns = fault ? Math.round(columns * (graphs.length > 0 ? 2 / 3 : 1)) : 0;
+  const faultColumns = fault ? getFaultColumns(columns, graphs.length > 0) : 0;
   const getEdge = (index: number): number => Math.round((index * (columns - faultColumns)) / graphs.length);
   const hasPods = graphs.length > 0;
   const isExplained = (address: string | null): boolean =>

@@ -2,7 +2,13 @@ import { getLastValue } from '../../domain/base/loaded.ts';
 import type { PendingBoot } from '../../domain/cluster/history/pending-boots.ts';
 import { getCachedNodeInfo, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
-import { buildLoadGraph, type ClusterMeters, getDisplayedCpu, getNodeMeters } from '../../domain/meters/meters.ts';
+import {
+  buildLoadGraph,
+  type ClusterMeters,
+  getDisplayedCpu,
+  getNodeMeters,
+  stretchOverStart,
+} from '../../domain/meters/meters.ts';
 import { valuesPerCell } from '../../text/graph.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { healthTones } from '../core/theme.ts';
@@ -105,7 +111,7 @@ function loadCell(input: NodeRowInput, name: 'cpu' | 'memory', width: number, to
   if (width <= percentWidth) return [value];
   const values = name === 'cpu' ? buildSparklineValues(meters, node.address, width) : [];
   if (values.filter((percent) => percent !== null).length >= minSparklineValues)
-    return [value, span(' '), ...graphLines(values, 1, cpuTop).flat()];
+    return [value, span(' '), ...graphLines(stretchOverStart(values).values, 1, cpuTop).flat()];
   const memory = node.shown.memory ?? getLastValue(node.facts.memory);
   const percent = name === 'cpu' ? cpu?.percent : memory && getMemoryPercent(memory);
   return [value, span(' '), ...meterLine(percent ?? 0, width - percentWidth - 1, tone === 'dim' ? tone : undefined)];

@@ -71,8 +71,8 @@ export interface PageDefinition extends PageControls {
   isTicking?(screen: Screen): boolean;
   /** Returns true if the footer should offer the key that opens this view, even if the view is not urgent. */
   isOffered?(screen: Screen): boolean;
-  /** If this returns a text, the open field stands on the page, and the footer shows that text. */
-  fieldFooter?(screen: Screen, field: PageField): string | null;
+  /** If this returns a line, the open field stands on the page, and the footer shows that line. */
+  fieldFooter?(screen: Screen, field: PageField): Line | null;
   /** These lines follow the details and never scroll. A field on the page stands right under them. */
   last?(screen: Screen, columns: number): readonly Line[];
   readonly field?: FieldDefinition;

@@ -8,6 +8,7 @@ import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { PageDefinition } from '../pages/page.ts';
 import { countSpareRows, defineTaskPage, type TaskPage } from '../pages/task-page.ts';
 import { toKeyChoice } from '../text/frame-lines.ts';
+import { blankLine } from '../text/lines.ts';
 import type { ProgressPhase } from '../text/progress.ts';
 import { getActiveRecovery, getRecoverySession, handleRecoveryPageClose } from './commands.ts';
 import { getSessionAnswer, recoveryHistoryLines, recoverySessionLines, stepNameByPhase } from './session-lines.ts';
@@ -79,7 +80,7 @@ function submitConfirmation(screen: Screen, { ticket, state }: PageField): strin
 /** This page shows the progress, prompts and result of a backup, a restore or a replacement. */
 export const recoveryPage: PageDefinition = {
   ...defineTaskPage('recovery', buildSessionPage),
-  fieldFooter: () => '',
+  fieldFooter: () => blankLine,
   isTicking: (screen) => getActiveRecovery(screen) !== null,
   onClose: handleRecoveryPageClose,
   field: defineConfirmField('recovery', {

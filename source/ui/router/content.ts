@@ -12,6 +12,7 @@ import { type ListPageContent, layoutListPage } from '../format/layout.ts';
 import { getPageViewState, getTopPage, updatePageView } from '../pages/commands.ts';
 import { type FieldDefinition, type PageContent, withAnswerInHead } from '../pages/page.ts';
 import { answerLines } from '../text/frame-lines.ts';
+import type { Line } from '../text/lines.ts';
 import { pageDefinitionsByName } from './registry.ts';
 
 /** If the selected row no longer exists, the cursor falls back to the initial or first row. */
@@ -96,7 +97,7 @@ export function getActivePageField(screen: Screen): ActivePageField | null {
 }
 
 /** Returns null unless the open field stands on the page. */
-export function getFieldFooter(screen: Screen): string | null {
+export function getFieldFooter(screen: Screen): Line | null {
   const open = getActivePageField(screen);
   return open && (pageDefinitionsByName[open.name].fieldFooter?.(screen, open.field) ?? null);
 }

@@ -11,6 +11,8 @@ import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { getActiveRunNode, getRunProgress } from '../pages/run-view.ts';
 import { defineSaveField } from '../pages/save-field.ts';
+import type { Line } from '../text/lines.ts';
+import { span } from '../text/lines.ts';
 import {
   findRunChoiceBlocker,
   getNodeConfirmPrompt,
@@ -94,12 +96,17 @@ const nodeOrRowField: FieldDefinition = {
 export const runPageField = combineFieldsByKind({ confirm: nodeOrRowField }, choiceConfirmField);
 
 /** Only the question about a node has its field on the page. */
-export function getNodeQuestionFooter(screen: Screen, { kind }: PageField): string | null {
+export function getNodeQuestionFooter(screen: Screen, { kind }: PageField): Line | null {
   const run = getRunProgress(screen.upgrade.run.getState());
   if (kind !== 'confirm' || !run?.state.pendingConfirmation || run.problem !== null) return null;
   const command = screen.view.getState().upgrade.run.isCommandWhole ? 'short' : 'whole';
   const hint = getRowWord(screen) === undefined || isRowShown(screen) ? '' : '   Type all to list the workers.';
-  return `Tab the ${command} command   Esc not now${hint}`;
+  return [
+    span(' Tab', 'accent'),
+    span(` the ${command} command   `, 'dim'),
+    span('Esc', 'accent'),
+    span(` not now${hint}`, 'dim'),
+  ];
 }
 
 export const saveReportField = defineSaveField('report', 'the report', ({ upgrade }) =>

@@ -73,11 +73,15 @@ function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
   return toLine(` ▸ ${formatOpenFieldHint(prompt)}`, 'bold');
 }
 
-function pendingCommandLines(screen: Screen, { state }: RunProgress, columns: number): readonly Line[] {
-  if (!state.pendingConfirmation) return [];
-  const { command } = state.pendingConfirmation;
-  if (screen.view.getState().upgrade.run.isCommandWhole)
-    return listCalls(command).flatMap((call) => fullCommandLines(screen.upgrade.shown(call), columns));
+export function wholeCommandLines(screen: Screen, { state }: RunProgress, columns: number): readonly Line[] {
+  const calls = state.pendingConfirmation ? listCalls(state.pendingConfirmation.command) : [];
+  return calls.flatMap((call) => fullCommandLines(screen.upgrade.shown(call), columns));
+}
+
+function pendingCommandLines(screen: Screen, run: RunProgress, columns: number): readonly Line[] {
+  const command = run.state.pendingConfirmation?.command;
+  if (!command) return [];
+  if (screen.view.getState().upgrade.run.isCommandWhole) return wholeCommandLines(screen, run, columns);
   return wrapCommand(summarizeCommand(command), (text) => wrapHanging('   $ ', text, columns, 'dim'));
 }
 

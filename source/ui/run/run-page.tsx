@@ -26,7 +26,7 @@ import { getActionKey } from './choice-keys.ts';
 import { findPodWithCrashLog } from './crash-log.ts';
 import { RunLogPanes } from './log-panes.tsx';
 import { getRunPageText } from './page-text.ts';
-import { layoutRunPage, type RunLayout } from './run-layout.ts';
+import { layoutRunPage, type RunLayout, wholeCommandLines } from './run-layout.ts';
 import { historyLines, nodeProgressLines } from './step-lines.ts';
 import { useNow, useRun } from './use-run.ts';
 
@@ -79,6 +79,51 @@ function rangeFoot(top: number, shown: number, total: number): Line {
   return [asideSpan(range && `lines ${range}`)];
 }
 
+/** A question also shows its whole command if the history keeps this many rows. */
+const minHistoryRows = 6;
+
+interface LowerPanesProps extends Omit<PageProps, 'rows'> {
+  readonly run: RunProgress;
+  readonly layout: RunLayout;
+}
+
+function LowerPanes({ screen, run, layout, columns }: LowerPanesProps): ReactElement {
+  const { page, lastRows } = layout;
+  const node = getCurrentStep(run.state)?.node;
+  const width = columns + frameColumns;
+  const logRows = node ? layout.logRows : 0;
+  const calls =
+    layout.command.length > 0 && !screen.view.getState().upgrade.run.isCommandWhole
+      ? wholeCommandLines(screen, run, columns)
+      : [];
+  const commandRows =
+    calls.length > 0 && lastRows - logRows >= calls.length + 2 + minHistoryRows ? calls.length + 2 : 0;
+  const historyRows = lastRows - logRows - commandRows;
+  return (
+    <>
+      {commandRows > 0 && (
+        <FramedPane title={sectionLine('the whole command')} columns={width} rows={commandRows}>
+          <LineList lines={calls} />
+        </FramedPane>
+      )}
+      {historyRows > 0 && (
+        <FramedPane title={sectionLine('history')} columns={width} rows={historyRows}>
+          <LineList lines={historyLines(listRunHistory(run, page)).slice(2 - historyRows)} />
+        </FramedPane>
+      )}
+      {node && logRows > 0 && (
+        <RunLogPanes
+          node={node}
+          output={getOwnStep(run)?.output ?? []}
+          shown={layout.log}
+          columns={width}
+          rows={logRows}
+        />
+      )}
+    </>
+  );
+}
+
 /** The nodes, then the step or the question, and then what has happened so far. */
 function RunPanes({
   screen,
@@ -92,14 +137,11 @@ function RunPanes({
   const layout = layoutRunPage(screen, run, columns, rows, now);
   const { page, table, headRows, isJoined, height, visibleRows, prompt, lastRows } = layout;
   const top = Math.min(scrolled, height - visibleRows);
-  const node = getCurrentStep(run.state)?.node;
   const [answer = blankLine, ...answerRest] = answerLines(page.answer, columns);
   const [title = blankLine, ...sections] = runSectionLines(screen, run, layout, now, columns);
   const width = columns + frameColumns;
   const sectionRows = rows + 1 - headRows - lastRows;
   const isAsking = prompt !== null;
-  const logRows = node ? layout.logRows : 0;
-  const historyRows = lastRows - logRows;
   return (
     <>
       <FramedPane title={answer} isFocused={isJoined || !isAsking} isOpen={isJoined} columns={width} rows={headRows}>
@@ -119,20 +161,7 @@ function RunPanes({
         {isAsking && sectionRows > visibleRows + 2 && <LineText line={blankLine} />}
         {prompt && (field ?? <LineText line={prompt} />)}
       </FramedPane>
-      {historyRows > 0 && (
-        <FramedPane title={sectionLine('history')} columns={width} rows={historyRows}>
-          <LineList lines={historyLines(listRunHistory(run, page)).slice(2 - historyRows)} />
-        </FramedPane>
-      )}
-      {node && logRows > 0 && (
-        <RunLogPanes
-          node={node}
-          output={getOwnStep(run)?.output ?? []}
-          shown={layout.log}
-          columns={width}
-          rows={logRows}
-        />
-      )}
+      <LowerPanes screen={screen} run={run} layout={layout} columns={columns} />
     </>
   );
 }

@@ -210,7 +210,7 @@ export function Footer({ screen, columns, colours }: FooterProps): ReactElement 
   const filter = useView((view) => view.filter);
   const openField = getActiveField(screen);
   const fieldFooter = getFieldFooter(screen);
-  if (fieldFooter !== null) return <Text dimColor wrap="truncate">{` ${fieldFooter}`}</Text>;
+  if (fieldFooter !== null) return <LineText line={fieldFooter} />;
   if (openField) return <FieldLine field={openField} columns={columns} colours={colours} />;
   const shownFilter = focus === 'table' && filter !== '' ? ` filter: ${filter} (esc clears it)  ` : '';
   const getStatus = ({ unavailable, urgent, footerNow }: KeyBinding): FooterKeyStatus => ({

@@ -8,9 +8,11 @@ type LoadValues = readonly (number | null)[];
 
 export function getLoadTone(percent: number): LoadTone {
   if (percent >= 90) return 'full';
-  if (percent >= 75) return 'high';
-  return percent >= 20 ? 'medium' : 'low';
+  return percent >= 75 ? 'high' : 'medium';
 }
+
+/** A tall graph's base has a colour of its own, from which the peaks stand out. */
+const maxBasePercent = 20;
 
 /**
  * Each row has the colour of the load at its height. A graph of one row has that of each cell's load.
@@ -21,7 +23,8 @@ export function graphLines(values: LoadValues, height: number, top: number): rea
     values.map((value) => value && value / top),
     height,
   );
-  if (height > 1) return rows.map((text, row) => toLine(text, getLoadTone((top * (height - row - 0.5)) / height)));
+  const getRowTone = (percent: number): LoadTone => (percent < maxBasePercent ? 'low' : getLoadTone(percent));
+  if (height > 1) return rows.map((text, row) => toLine(text, getRowTone((top * (height - row - 0.5)) / height)));
   const getCellLoad = (cell: number): number =>
     Math.max(values[cell * valuesPerCell] ?? 0, values[cell * valuesPerCell + 1] ?? 0);
   return rows.map((text) => joinSameTones([...text].map((glyph, cell) => span(glyph, getLoadTone(getCellLoad(cell))))));

@@ -2,7 +2,7 @@ import { formatDayAndTime } from '../../domain/base/clock-time.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
-import { displayWidth, fitToWidth, truncate, wrapWords } from '../../text/width.ts';
+import { displayWidth, fitToWidth, wrapWords } from '../../text/width.ts';
 import {
   entrySubjectText,
   formatDayOrTime,
@@ -12,7 +12,7 @@ import {
   timelineEntryText,
 } from '../../views/timeline/format.ts';
 import { sectionLine } from '../text/frame-lines.ts';
-import { type Line, span, toLine } from '../text/lines.ts';
+import { type Line, span, toLine, wrapToRows } from '../text/lines.ts';
 
 const toneBySeverity = { bad: 'blocked', warning: 'warning', calm: 'passed' } as const;
 const rankBySeverity = { bad: 0, warning: 1, calm: 2 } as const;
@@ -32,7 +32,7 @@ function formatEntryLines(
   entries: readonly TimelineEntry[],
   now: number,
   columns: number,
-  isWrapped: boolean,
+  spareRows: number,
 ): readonly Line[] {
   const format = columns < minWidthForMinutes ? formatDayOrTime : formatDayAndTime;
   const formatTime = (entry: TimelineEntry): string =>
@@ -40,6 +40,7 @@ function formatEntryLines(
   const getMaxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const timeWidth = getMaxWidth(entries.map(formatTime));
   const subjectWidth = Math.min(maxSubjectWidth, getMaxWidth(entries.map(shortSubjectText)));
+  let spare = spareRows;
   return entries.flatMap((entry) => {
     const subject = entry.nodes.length === 0 ? '' : `${fitToWidth(shortSubjectText(entry), subjectWidth)}  `;
     const textWidth = columns - timeWidth - 3 - displayWidth(subject);
@@ -51,7 +52,8 @@ function formatEntryLines(
     ];
     const indent = [span(' '.repeat(columns - textWidth))];
     const text = timelineEntryText(entry);
-    const texts = isWrapped ? wrapWords(text, textWidth) : [truncate(text, textWidth)];
+    const texts = wrapToRows(text, textWidth, 1 + spare);
+    spare -= texts.length - 1;
     return texts.map((one, at) => [...(at === 0 ? head : indent), span(one, isGap ? 'dim' : 'plain')]);
   });
 }
@@ -70,8 +72,7 @@ function fitEntryLines(entries: readonly TimelineEntry[], now: number, columns: 
     count < Math.min(rows, ranked.length)
       ? [toLine(`and ${pluralize(ranked.length - count, 'more event')}`, 'dim')]
       : [];
-  const wrapped = [...formatEntryLines(shown, now, columns, true), ...more];
-  return wrapped.length <= rows ? wrapped : [...formatEntryLines(shown, now, columns, false), ...more];
+  return [...formatEntryLines(shown, now, columns, rows - count - more.length), ...more];
 }
 
 /** For the main screen, lists the events since the user's last visit, then earlier ones if they fit. */
@@ -88,7 +89,7 @@ export function timelinePaneLines(
   const isQuiet = recent.every(({ kind }) => kind === 'unwatched');
   const emptyText = isReading ? 'asking the nodes …' : 'no events recorded';
   const lines = [
-    sectionLine(heading, keyLabel('timeline', 't')),
+    sectionLine(heading, `${keyLabel('timeline', 't')} timeline`),
     ...fitEntryLines(recent, now, columns, Math.max(1, rows - 1)),
     ...(isQuiet ? [toLine(emptyText, isReading ? 'dim' : 'plain')] : []),
     // Name the missing sources, or an empty list would suggest that nothing happened.

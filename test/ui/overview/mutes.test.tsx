@@ -92,7 +92,7 @@ describe('muting', () => {
     const app = await open(oldFault);
     expect(app.lastFrame()).toMatch(/m mute +until it ends or gets worse/);
     await app.type('m');
-    await expect.poll(app.lastFrame).toMatch(/M muted: intel: kubelet.* \(21 d\)/);
+    await expect.poll(app.lastFrame).toMatch(/M · muted: intel: kubelet failed \(21[│\s]+d\)/);
     await app.type('M', 'a');
     expect(app.mutes()).toMatchObject([{ isAlways: true }]);
   });

@@ -7,8 +7,8 @@ const listTones = (line: Line) => line.map(({ tone }) => tone);
 describe('a graph', () => {
   it('of one row has the colour of the higher load in each cell', () => {
     const [line = []] = graphLines([0, 19, 5, 5, 5, 20, 75, null, 90, 0], 1, 100);
-    expect(listTones(line)).toEqual(['low', 'medium', 'high', 'full']);
-    expect(line.map(({ text }) => text.length)).toEqual([2, 1, 1, 1]);
+    expect(listTones(line)).toEqual(['medium', 'high', 'full']);
+    expect(line.map(({ text }) => text.length)).toEqual([3, 1, 1]);
   });
 
   it('of several rows has the colour of the load at each height', () => {

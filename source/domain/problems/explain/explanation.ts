@@ -1,5 +1,5 @@
 import type { Application, AppPod } from '../../apps/types.ts';
-import { andMore, formatNameList } from '../../base/count-text.ts';
+import { formatNameList } from '../../base/count-text.ts';
 import type { Failure } from '../../base/failure.ts';
 import type { Fact } from '../../base/frame.ts';
 import { toSentence } from '../../base/sentence.ts';
@@ -127,11 +127,9 @@ const describeBriefly = ({ subject, short }: ClusterProblem): string => formatWi
 const describeOther = (other: ClusterProblem): string =>
   hasDetails(other) ? formatWithSubject(other) : describeBriefly(other);
 
-function listOthers(others: readonly ClusterProblem[]): readonly string[] {
-  const [first] = others;
-  if (!first || others.length <= maxOthersInFull) return others.map(describeOther);
-  return [describeBriefly(first) + andMore(others.length - 1, ', ')];
-}
+/** The screen counts those that do not fit. */
+const listOthers = (others: readonly ClusterProblem[]): readonly string[] =>
+  others.map(others.length <= maxOthersInFull ? describeOther : describeBriefly);
 
 function listDegradedApps(apps: readonly Application[]): readonly string[] {
   const getName = createAppNamer(apps.map(({ key }) => getAppName(key)));

@@ -85,7 +85,7 @@ function answerQuestion(screen: Screen, isAgreed: boolean): void {
 /** This last page of a Kubernetes upgrade previews the manifests and deletions, then applies them. */
 export const manifestsPage: PageDefinition = {
   ...defineTaskPage('manifests', buildPage),
-  fieldFooter: () => '',
+  fieldFooter: () => blankLine,
   isTicking: (screen) => getProgress(screen).work !== null,
   field: defineConfirmField('manifests', {
     ask(screen) {
