@@ -63,7 +63,7 @@ async function isQuiet(terminal: Terminal, heldChildren: () => number): Promise<
 /** What the screen showed right before it was painted again; null where it was not. */
 async function beforeRepaint(terminal: Terminal): Promise<readonly string[] | null> {
   const { promise, resolve } = Promise.withResolvers<readonly string[] | null>();
-  const stop = terminal.onErase(() => resolve(terminal.screen()));
+  const stop = terminal.onErase(() => resolve(terminal.picture()));
   terminal.write(repaint);
   const before = await Promise.race([promise, delay(patienceMs, null, { ref: false })]);
   stop();
@@ -81,12 +81,12 @@ async function tornRows(terminal: Terminal): Promise<readonly string[] | null> {
   const rowsOf = (screen: readonly string[]): readonly string[] =>
     screen.slice(0, -1).map((row) => row.replace(/[⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏]/g, '⠋'));
   const drawn = rowsOf(before);
-  const isSame = (): boolean => rowsOf(terminal.screen()).every((row, index) => row === drawn[index]);
+  const isSame = (): boolean => rowsOf(terminal.picture()).every((row, index) => row === drawn[index]);
   try {
     await terminal.waitFor(isSame, { timeoutMs: patienceMs });
     return [];
   } catch {
-    const after = rowsOf(terminal.screen());
+    const after = rowsOf(terminal.picture());
     return drawn.flatMap((row, index) =>
       row === after[index] ? [] : [`row ${index + 1}: ${row}`, `  painted anew: ${after[index]}`],
     );

@@ -105,7 +105,7 @@ export async function runSession(session: Session): Promise<Outcome> {
   let screen: readonly string[] = [];
   let looks = 0;
   const note = (found: readonly string[]): void => {
-    if (found.length > 0 && problems.length === 0) screen = terminal.screen();
+    if (found.length > 0 && problems.length === 0) screen = terminal.picture();
     problems.push(...found);
   };
   for (const [pauseMs, action] of actions) {

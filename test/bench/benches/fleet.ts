@@ -13,7 +13,7 @@ export async function fleet(): Promise<readonly Figure[]> {
   return withLab({ scenario: createFleetScenario(count, Date.now()) }, async (lab) => {
     const { terminal } = lab;
     const elapsed = (): number => performance.now() - startedAt;
-    await terminal.waitFor(/10\.64\.0\.1 .*healthy/);
+    await terminal.waitFor(/(10\.64\.0\.1|control-1) .*healthy/);
     const firstRow = elapsed();
     await terminal.waitFor(/nodes 500\/500.*\n [●○] .*healthy/, { timeoutMs: 60_000 });
     const allHealthy = elapsed();
