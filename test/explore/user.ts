@@ -124,8 +124,11 @@ export class User {
     return listOpenChoices(run).includes(does) ? this.#press('chooses', does) : undefined;
   }
 
-  #pressAnyKey({ page: { offers }, run }: Moment): Act | undefined {
+  #pressAnyKey({ page, run }: Moment): Act | undefined {
     const { below, pick } = this.#dice;
+    // A screen with room to spare lists further choices, which must not change the story of a seed.
+    const furtherKeys = page.built?.data.otherChoices.map(({ choice }) => runChoices[choice].keys[0]) ?? [];
+    const offers = page.offers.filter((key) => !furtherKeys.includes(key));
     const isRestless = this.#story.user === 'presses any key' && this.#keys < maxChoices;
     if (!isRestless || below(isStopped(run) ? 2 : 15) > 0) return undefined;
     const open =
