@@ -18,6 +18,9 @@ const hesitationsS = { fault: 65, mistake: 6 };
 /** Also those that the screen does not list. */
 const screenKeys = [...'mrwEWYaAoRUZsxnDp'];
 
+const getChoiceKey = (choice: OfferedChoice | 'pause'): string =>
+  choice === 'pause' || choice === 'continue' ? 'p' : String(runChoices[choice].keys[0]);
+
 function isNamed(fault: StoryFault, text: string): boolean {
   const { subject, isOfVersion } = getFaultKind(fault);
   return !isOfVersion && subject.test(text) && text.includes(fault.node ?? '');
@@ -127,7 +130,7 @@ export class User {
   #pressAnyKey({ page, run }: Moment): Act | undefined {
     const { below, pick } = this.#dice;
     // A screen with room to spare lists further choices, which must not change the story of a seed.
-    const furtherKeys = page.built?.data.otherChoices.map(({ choice }) => runChoices[choice].keys[0]) ?? [];
+    const furtherKeys = page.built?.data.otherChoices.map(({ choice }) => getChoiceKey(choice)) ?? [];
     const offers = page.offers.filter((key) => !furtherKeys.includes(key));
     const isRestless = this.#story.user === 'presses any key' && this.#keys < maxChoices;
     if (!isRestless || below(isStopped(run) ? 2 : 15) > 0) return undefined;
@@ -141,10 +144,9 @@ export class User {
   }
 
   #press(kind: 'chooses' | 'pauses' | 'goes on' | 'ends the run', choice: OfferedChoice | 'pause'): Act {
-    const key = choice === 'pause' || choice === 'continue' ? 'p' : String(runChoices[choice].keys[0]);
     this.#noteChoice();
     const name = choice === 'pause' ? choice : getChoiceName(choice);
-    return { kind, choice, word: this.#story.output === 'screen' ? key : name };
+    return { kind, choice, word: this.#story.output === 'screen' ? getChoiceKey(choice) : name };
   }
 
   #noteChoice(): void {

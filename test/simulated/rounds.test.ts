@@ -122,7 +122,8 @@ it('does not call a full disk repaired just because its node has rebooted', asyn
 
 it('names a possible problem in the cluster pane until it is confirmed', async () => {
   const lab = await openWatchedCluster(3);
-  const findRow = () => listClusterRows(lab.store.getState(), noDrift, null).find(({ label }) => label === 'doctor');
+  const findRow = () =>
+    listClusterRows(lab.store.getState(), noDrift, null).find(({ text }) => text.startsWith('seen once'));
   expect(findRow()).toBeUndefined();
   lab.practice.applyFault({ name: 'name-servers-down', node: 'intel' });
   await passUntilCall(lab, /dnsupstreams/);

@@ -123,7 +123,7 @@ function diskCell({ node, meters }: NodeRowInput, width: number): Line {
 /** Their last values would make a silent node look alive. */
 const liveColumns: readonly NodeColumn['name'][] = ['services', 'kubernetes'];
 
-function chooseCellText(cells: NodeCells, name: NodeColumn['name'], width: number): string {
+function chooseCellText(cells: NodeCells, name: NodeColumn['name'] & keyof NodeCells, width: number): string {
   if (cells[name].length <= width) return cells[name];
   const short = cells.shortTexts[name] ?? cells[name];
   // The card says why a node's services are not known.
