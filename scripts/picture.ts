@@ -100,7 +100,7 @@ async function filmLiveView(show: Show): Promise<void> {
 }
 
 async function filmRepair(terminal: Terminal, show: Show): Promise<void> {
-  await press(terminal, '', /f defragment ryzen/, /m1mac .* 11\/11 /, /ryzen · etcd log/, /took too long/);
+  await press(terminal, '', /f defragment ryzen/, /m1mac .* 11\/11 /, /ryzen · etcd log/, /routine lines hidden/);
   // The log is still loading.
   await sleep(3000);
   show('etcd is nearly full: the screen says what happened, and offers the repair', 5);
