@@ -120,10 +120,10 @@ it('only one file calls the Kubernetes API', () => {
   expect(callers).toEqual(['program/kubernetes-calls.ts']);
 });
 
-it('the feed has one entry point, except for the two files that read before or without a feed', () => {
+it('the feed has one entry point', () => {
   const isInner = (file: string): boolean => dirname(file) === 'state/feed' && file !== 'state/feed/feed.ts';
   const users = files.filter((file) => dirname(file) !== 'state/feed' && staticImports(file).some(isInner));
-  expect(users.sort()).toEqual(['commands/logs/cluster.ts', 'program/first-calls.ts']);
+  expect(users).toEqual([]);
 });
 
 /** Each sender here asks for a `ChangePermit`, only reads, or is an exception that docs/dev/safety.md lists. */

@@ -1,11 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Settings } from '../config/settings.ts';
 import { defaultCallTimeoutMs } from '../state/call-limits.ts';
-import { createEndpointSelector, planFirstReads } from '../state/feed/endpoints.ts';
+import { createEndpointSelector, planFirstReads } from '../state/reader/endpoints.ts';
 import type { CallResult, RunnerCall, TalosctlRunner } from '../talosctl/runner.ts';
 import { getInitialNodes, type Transport } from './transport.ts';
 
-/** Lists the first calls that an engine with these settings makes (state/feed/arrivals.ts). */
+/** Lists the first calls that an engine with these settings makes (state/reader/arrivals.ts). */
 export function listStartupCalls(settings: Settings): readonly [RunnerCall, ...RunnerCall[]] {
   const { nodes } = getInitialNodes(settings);
   const { machineStatus, services, members } = planFirstReads(nodes);

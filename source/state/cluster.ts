@@ -46,7 +46,7 @@ export interface JumpHostConnection {
     | { readonly kind: 'lost'; readonly failure: Failure; readonly retryInSeconds: number | null };
 }
 
-/** What feed/link-watch.ts has observed. Screens read it through `selectLinkLoss`. */
+/** What reader/link-watch.ts has observed. Screens read it through `selectLinkLoss`. */
 export interface LinkOutage {
   /** The jump host's last failure, or null if the endpoints are silent. */
   readonly jumpFailure: Failure | null;

@@ -15,7 +15,7 @@ import type { ClusterStore } from './store.ts';
 // will go, at the check and again after the confirmation (`state/find-machine.ts`); if another machine answers,
 // nothing is run. The command itself is aimed at an address that only this machine has (`domain/cluster/inventory/other-addresses.ts`),
 // and not sent through a virtual IP. A machine that does not respond, or is listed by a virtual IP, is looked for at
-// its other addresses (`state/feed/address-finder.ts`). A run keeps the addresses of its plan; its handlers use those
+// its other addresses (`state/reader/address-finder.ts`). A run keeps the addresses of its plan; its handlers use those
 // that the machines have now (`domain/run/plan-run.ts`).
 
 export interface VerifyMachineOptions {

@@ -1,7 +1,6 @@
 import { createLogArchive, type LogArchive } from '../../source/domain/logs/archive.ts';
 import type { LogMark } from '../../source/domain/logs/ring.ts';
 import type { LogSource } from '../../source/domain/logs/source.ts';
-import type { StreamRequest } from '../../source/state/feed/channel.ts';
 import type { FailoverChannel } from '../../source/state/feed/feed.ts';
 import {
   createLogStore,
@@ -9,6 +8,7 @@ import {
   type LogState,
   type LogTailerOptions,
 } from '../../source/state/logs/log-tail.ts';
+import type { StreamRequest } from '../../source/state/reader/channel.ts';
 import type { StreamResult, TalosctlRunner } from '../../source/talosctl/runner.ts';
 
 export const ended = (stderr = '', exitCode: number | null = 1): StreamResult => ({

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { maxNodesPerCall, planBatches } from '../../source/state/batches.ts';
-import { createArrivalBatcher } from '../../source/state/feed/arrivals.ts';
-import { createLatencyTracker } from '../../source/state/feed/batch-pace.ts';
-import { createEndpointSelector } from '../../source/state/feed/endpoints.ts';
 import { createPollScheduler } from '../../source/state/feed/poll-scheduler.ts';
-import { getRetryDelayMs, toFailingContact, toWaitingContact } from '../../source/state/feed/probes.ts';
+import { createArrivalBatcher } from '../../source/state/reader/arrivals.ts';
+import { createLatencyTracker } from '../../source/state/reader/batch-pace.ts';
+import { createEndpointSelector } from '../../source/state/reader/endpoints.ts';
+import { getRetryDelayMs, toFailingContact, toWaitingContact } from '../../source/state/reader/probes.ts';
 import { answeringContact } from '../helpers/nodes.ts';
 
 beforeEach(() => vi.useFakeTimers());

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { loadingState } from '../../source/domain/base/loaded.ts';
 import { isNonNodeEndpoint } from '../../source/domain/cluster/inventory/own-endpoint.ts';
-import { createEndpointSelector } from '../../source/state/feed/endpoints.ts';
 import { startCoarseClock } from '../../source/state/feed/polls.ts';
-import { pollTransitioningNodes } from '../../source/state/feed/probes.ts';
+import { createEndpointSelector } from '../../source/state/reader/endpoints.ts';
+import { pollTransitioningNodes } from '../../source/state/reader/probes.ts';
 import { createClusterStore, updateStore } from '../../source/state/store.ts';
 import { applyReloadedTalosconfig, onStreamRestartNeeded } from '../../source/state/talosconfig-reload.ts';
 import { applyContactStatuses, applyReading } from '../../source/state/updates.ts';

@@ -9,8 +9,8 @@ import { openTalosClient } from '../../program/client.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { readKubernetesContainers, readKubernetesMachines, readKubernetesPods } from '../../program/machine-names.ts';
 import { readRememberedLabels } from '../../program/remembered-labels.ts';
-import { createFailoverChannel, type FailoverChannel } from '../../state/feed/channel.ts';
-import { createEndpointSelector } from '../../state/feed/endpoints.ts';
+import { createFailoverChannel, type FailoverChannel } from '../../state/reader/channel.ts';
+import { createEndpointSelector } from '../../state/reader/endpoints.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 

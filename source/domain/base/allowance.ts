@@ -1,4 +1,4 @@
-/** What the budget (state/feed/budget.ts) lets readers spend. They name the kind of their read, and never judge the load. */
+/** What the budget (state/reader/budget.ts) lets readers spend. They name the kind of their read, and never judge the load. */
 export interface ReadAllowance {
   /** Reads that nobody waits for: graphs, drift, the timeline's log scans, a new diagnosis. */
   readonly background: boolean;

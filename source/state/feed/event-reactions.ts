@@ -5,11 +5,11 @@ import { type FactName, factNames, type NodeRecord } from '../../domain/cluster/
 import { type NodeEvent, parseEventNews } from '../../talosctl/parse/events.ts';
 import { getReadingTerms } from '../../talosctl/readings/table.ts';
 import type { ClusterState } from '../cluster.ts';
+import type { FactReader } from '../reader/arrivals.ts';
+import type { CallBudget } from '../reader/budget.ts';
 import { isRebootingInRun } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { applyReading } from '../updates.ts';
-import type { FactReader } from './arrivals.ts';
-import type { CallBudget } from './budget.ts';
 
 /** The fact that the event is about comes first. */
 export function listFactsAffectedBy({ kind, subject }: NodeEvent): readonly FactName[] {

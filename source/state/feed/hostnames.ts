@@ -1,10 +1,10 @@
 import { getLastValue } from '../../domain/base/loaded.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { ClusterState } from '../cluster.ts';
+import type { FactReader } from '../reader/arrivals.ts';
+import type { CallBudget } from '../reader/budget.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
-import type { FactReader } from './arrivals.ts';
-import type { CallBudget } from './budget.ts';
 
 /** The node's names in discovery and in Kubernetes, and the date of its configuration. Each is null while unknown. */
 function listSignsOfName({ round }: ClusterState, node: NodeRecord): readonly unknown[] {

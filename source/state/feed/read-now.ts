@@ -10,15 +10,15 @@ import {
   type NodeRecord,
 } from '../../domain/cluster/nodes/node.ts';
 import { abortableDelay, raceWithAbort } from '../pause.ts';
+import type { FactReader } from '../reader/arrivals.ts';
+import type { ContactTracker } from '../reader/contacts.ts';
+import { maxNodesInFirstRead } from '../reader/endpoints.ts';
+import type { ClusterListReader } from '../reader/lists.ts';
+import type { RollCall } from '../reader/roll-call.ts';
+import type { StoppedEtcdReader } from '../reader/stopped-etcd.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { applyClusterList } from '../updates.ts';
-import type { FactReader } from './arrivals.ts';
-import type { ContactTracker } from './contacts.ts';
-import { maxNodesInFirstRead } from './endpoints.ts';
-import type { ClusterListReader } from './lists.ts';
-import type { RollCall } from './roll-call.ts';
-import type { StoppedEtcdReader } from './stopped-etcd.ts';
 
 export interface ReadNowOptions {
   readonly store: ClusterStore;

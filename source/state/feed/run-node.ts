@@ -1,7 +1,7 @@
 import type { FactName } from '../../domain/cluster/nodes/node.ts';
+import type { FactReader } from '../reader/arrivals.ts';
 import { isRebootingInRun } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
-import type { FactReader } from './arrivals.ts';
 
 // A reboot sends dozens of events, and ends most facts. A run reads its node anyway, so the feed lets it go first.
 

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { ListingConnection } from '../../../source/commands/logs/cluster.ts';
 import { resolveLogNodes } from '../../../source/commands/logs/nodes.ts';
 import type { Settings } from '../../../source/config/settings.ts';
-import { createFailoverChannel } from '../../../source/state/feed/channel.ts';
-import { createEndpointSelector } from '../../../source/state/feed/endpoints.ts';
+import { createFailoverChannel } from '../../../source/state/reader/channel.ts';
+import { createEndpointSelector } from '../../../source/state/reader/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import type { CallResult, RunnerCall, TalosctlRunner } from '../../../source/talosctl/runner.ts';
 

@@ -8,8 +8,8 @@ import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { getLogSourceKey } from '../../../source/domain/logs/source.ts';
 import { parseContainerHistories } from '../../../source/kubernetes/apps/container-history.ts';
 import { formatGoTable } from '../../../source/simulator/output/go-format.ts';
-import { createFailoverChannel } from '../../../source/state/feed/channel.ts';
-import { createEndpointSelector } from '../../../source/state/feed/endpoints.ts';
+import { createFailoverChannel } from '../../../source/state/reader/channel.ts';
+import { createEndpointSelector } from '../../../source/state/reader/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import type { TalosctlRunner } from '../../../source/talosctl/runner.ts';
 

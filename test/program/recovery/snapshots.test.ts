@@ -14,8 +14,8 @@ import {
 } from '../../../source/program/recovery/snapshots.ts';
 import { buildSnapshotFile } from '../../../source/simulator/etcd/etcd-data.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { createFailoverChannel } from '../../../source/state/feed/channel.ts';
-import { createEndpointSelector } from '../../../source/state/feed/endpoints.ts';
+import { createFailoverChannel } from '../../../source/state/reader/channel.ts';
+import { createEndpointSelector } from '../../../source/state/reader/endpoints.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import type { TalosctlRunner } from '../../../source/talosctl/runner.ts';

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { createFleetScenario } from '../../../source/simulator/cluster/clusters.ts';
 import { createHomelabScenario } from '../../../source/simulator/practice/practice.ts';
-import { failSilentNodesEarly } from '../../../source/state/feed/contacts.ts';
 import { waitUntilFullyRead } from '../../../source/state/fully-read.ts';
+import { failSilentNodesEarly } from '../../../source/state/reader/contacts.ts';
 import { selectNodes } from '../../../source/state/selectors.ts';
 import { type FeedLab, startLab } from '../../helpers/feed-lab.ts';
 import { simulatedRunner } from '../../helpers/simulated-runner.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import type { StreamRequest } from '../../../source/state/feed/channel.ts';
 import { createHealthRunner } from '../../../source/state/health/health-runner.ts';
+import type { StreamRequest } from '../../../source/state/reader/channel.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import type { StreamResult } from '../../../source/talosctl/runner.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

@@ -13,8 +13,8 @@ import {
   createKernelLogSource,
   createServiceLogSource,
 } from '../../../source/domain/logs/source.ts';
-import type { StreamRequest } from '../../../source/state/feed/channel.ts';
 import { createEarlierLines } from '../../../source/state/logs/earlier-lines.ts';
+import type { StreamRequest } from '../../../source/state/reader/channel.ts';
 import { ended, shownOf } from '../../helpers/log-lab.ts';
 import { appendLines } from '../../helpers/log-lines.ts';
 

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createZipArchive } from '../../../source/simulator/output/zip.ts';
-import { createFailoverChannel } from '../../../source/state/feed/channel.ts';
-import { createEndpointSelector } from '../../../source/state/feed/endpoints.ts';
+import { createFailoverChannel } from '../../../source/state/reader/channel.ts';
+import { createEndpointSelector } from '../../../source/state/reader/endpoints.ts';
 import {
   canEncryptBundles,
   collectBundle,

@@ -9,7 +9,7 @@ import { type ClusterStore, updateStore } from '../store.ts';
 import type { FailoverChannel } from './channel.ts';
 import type { EndpointSelector } from './endpoints.ts';
 
-// Endpoints share the reads (`state/feed/balancer.ts`): a node that is an endpoint is asked directly, others through
+// Endpoints share the reads (`state/reader/balancer.ts`): a node that is an endpoint is asked directly, others through
 // the one with the fewest calls. Only an endpoint that has responded, and whose node is running, gets a share.
 // Streams, probes and long calls use the current endpoint, and the next when it fails. A run watches its node through
 // another one. At the start, nodes that are endpoints are asked through themselves, so that a dead first endpoint

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { getLastValue } from '../../../source/domain/base/loaded.ts';
-import { type ContactTrackerOptions, createContactTracker } from '../../../source/state/feed/contacts.ts';
+import { type ContactTrackerOptions, createContactTracker } from '../../../source/state/reader/contacts.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 

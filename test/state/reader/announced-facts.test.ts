@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { DiscoveryMember } from '../../../source/domain/cluster/inventory/kubernetes-nodes.ts';
 import { createInitialClusterState } from '../../../source/state/cluster.ts';
-import { saveAnnouncedFacts } from '../../../source/state/feed/announced-facts.ts';
+import { saveAnnouncedFacts } from '../../../source/state/reader/announced-facts.ts';
 
 const address = '10.0.0.5';
 const attic: DiscoveryMember = { nodeId: 'id-1', hostname: 'attic', role: 'worker', addresses: [address] };

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import { isOnlyPlannedDown } from '../../../source/domain/cluster/status/planned-outage.ts';
-import { watchEtcd } from '../../../source/state/feed/lists.ts';
+import { watchEtcd } from '../../../source/state/reader/lists.ts';
 import { selectEtcd, selectNodes } from '../../../source/state/selectors.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { clusterOf } from '../../helpers/cluster.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { StreamRequest } from '../../../source/state/feed/channel.ts';
-import { detectRespondingNodes } from '../../../source/state/feed/roll-call.ts';
+import type { StreamRequest } from '../../../source/state/reader/channel.ts';
+import { detectRespondingNodes } from '../../../source/state/reader/roll-call.ts';
 
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());

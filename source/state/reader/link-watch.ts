@@ -12,7 +12,7 @@ import { type ClusterStore, updateStore } from '../store.ts';
 import { findEndpointNode } from './balancer.ts';
 import type { FailoverChannel } from './channel.ts';
 
-// A lost link is observed once (`state/feed/link-watch.ts`), and every screen reads `selectLinkLoss`. A jump host is
+// A lost link is observed once (`state/reader/link-watch.ts`), and every screen reads `selectLinkLoss`. A jump host is
 // lost from its first failure until it is up. Otherwise, if a call is overdue and nothing has arrived for three
 // timeouts, every endpoint is asked for its version. After five (25 s on a quick cluster), the link is lost until the
 // next response. Silence does not count while the only control plane restarts or is in a run.

@@ -7,7 +7,7 @@ import type { LatencyTracker } from './batch-pace.ts';
 import type { FailoverChannel } from './channel.ts';
 import type { ContactTracker } from './contacts.ts';
 import { type EndpointSelector, maxNodesInFirstRead } from './endpoints.ts';
-import { followEvents } from './event-stream.ts';
+import { followEvents } from './follow-events.ts';
 
 interface DetectNodesOptions {
   /** Called with the time that the first node took to respond. */
