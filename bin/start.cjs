@@ -1,5 +1,4 @@
 'use strict';
-require('./compile-cache.cjs');
 require('./mark-running.cjs');
 // Apart from talos-tui.cjs because import() itself is a syntax error for the Nodes that check-node refuses.
 import('../dist/talos-tui.js').catch((error) => {

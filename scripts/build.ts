@@ -115,20 +115,25 @@ const { metafile } = await build({
 await joinStages(
   metafile,
   [
-    ['source/cli.ts', 'source/commands/main.ts', 'source/commands/view/open.ts'],
+    ['source/cli.ts'],
+    ['source/commands/main.ts', 'source/commands/view/open.ts'],
     ['source/commands/view/run.ts'],
     ['source/program/engine.ts', 'source/program/save-start.ts'],
     ['source/commands/view/sources.ts'],
     ['source/commands/view/screen.ts'],
   ],
   [
-    ...[['tabs'], ['logs'], ['views', 'actions', 'nodes', 'health', 'kubeconfig', 'timeline']].map((names) => [
-      'source/cli.ts',
-      'source/commands/main.ts',
-      ...names.map((name) => `source/commands/${name}/run.ts`),
-    ]),
+    ...[
+      ['tabs/tables', 'tabs/command'],
+      ['views/services', 'views/command'],
+      ['views/etcd', 'views/command'],
+      ['extensions/list', 'extensions/command'],
+      ['kubeconfig/run', 'kubeconfig/command'],
+      ['logs/run', 'logs/command'],
+      ['all', 'views/run', 'actions/run', 'nodes/run', 'health/run', 'timeline/run'],
+    ].map((names) => ['source/commands/main.ts', ...names.map((name) => `source/commands/${name}.ts`)]),
     ['json', 'schema', 'problems', 'choice-case', 'resolve-config-file'].map((name) => `source/config/${name}.ts`),
-    ['source/kubernetes/cluster/read-kubernetes.ts'],
+    ['source/kubernetes/cluster/machines.ts'],
   ],
 );
 // Programs of their own share no files with it.
@@ -143,19 +148,10 @@ const { metafile: others } = await build({
 // Installations have no docs/: `talos-tui docs` prints the pages.
 const manual = Object.fromEntries(manualPages.map((name) => [name, readFileSync(`docs/${name}.md`, 'utf8')]));
 writeFileSync('dist/manual.js', `export default ${JSON.stringify(manual)};`);
-/** esbuild copies all exports of a CommonJS module for each file that imports it, hundreds of times in a start. */
-const shareModuleCopies = (text: string): string =>
-  text.replace(
-    /__toESM=(\(mod,isNodeMode,target\)=>.*?:target,mod\)\))/,
-    '__toESM=((copy,copies)=>(mod,isNodeMode)=>isNodeMode?copies.get(mod)??copies.set(mod,copy(mod,1)).get(mod):copy(mod))($1,new Map)',
-  );
 /** esbuild leaves only regular expressions with other characters. One of them, and V8 keeps the whole file with two bytes each. */
 for (const file of globSync('dist/*.js')) {
   const text = readFileSync(file, 'utf8');
-  const escaped = shareModuleCopies(text).replace(
-    /[^\0-\x7f]/g,
-    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  const escaped = text.replace(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
   if (escaped !== text) writeFileSync(file, escaped);
 }
 const inputs = [metafile, others].flatMap((one) => Object.keys(one.inputs));

@@ -1,6 +1,6 @@
-import '../bin/compile-cache.cjs';
 import packageJson from '../package.json' with { type: 'json' };
-import { readArguments } from './commands/arguments.ts';
+import { keepCompiledCode } from './commands/compile-cache.ts';
+import { loadArguments } from './commands/load-arguments.ts';
 import { canShowUtf8 } from './terminal/charset.ts';
 import { AppError, exitCodes, formatAppError } from './text/errors.ts';
 import { sanitizeText } from './text/sanitize.ts';
@@ -22,7 +22,8 @@ async function switchToAscii(argv: readonly string[]): Promise<void> {
 
 async function runCli(argv: readonly string[]): Promise<void> {
   if (!canShowUtf8(process.env)) await switchToAscii(argv);
-  const args = readArguments(argv);
+  const args = await loadArguments(argv);
+  keepCompiledCode(args);
   const { infoRequest, page } = args;
   if (infoRequest === 'version') process.stdout.write(`${packageJson.version}\n`);
   else if (infoRequest === 'help') process.stdout.write((await import('./commands/help.ts')).formatHelp(page));

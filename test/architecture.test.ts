@@ -126,6 +126,46 @@ it('the feed has one entry point', () => {
   expect(users).toEqual([]);
 });
 
+/** All that these files load at once. */
+function listLoadedWith(entries: readonly string[]): readonly string[] {
+  const loaded = new Set(entries);
+  for (const file of loaded) {
+    const text = readFileSync(join('source', file), 'utf8');
+    for (const [, name = ''] of text.matchAll(/^(?:import|export) (?!type )[^;'"`]*?\bfrom '(\.[^']+\.tsx?)'/gm))
+      loaded.add(normalize(join(dirname(file), name)));
+  }
+  return [...loaded];
+}
+
+const engineFilePattern =
+  /^(?:.*\.tsx|program\/engine|commands\/all|state\/(?:feed|doctor|run|findings|problems|incidents|health)|domain\/(?:run|problems|doctor\/checks))/;
+
+describe('a command that prints a table', () => {
+  const start = ['cli.ts', 'commands/main.ts'];
+  // The live view is the command without a name, so the parser always has its definition.
+  const listDefinitions = (loaded: readonly string[]): readonly string[] =>
+    loaded.flatMap((file) => /^commands\/(?!view\/)(.+)\/command\.ts$/.exec(file)?.[1] ?? []);
+
+  it.each([
+    ['tabs', 'tables.ts'],
+    ['views', 'services.ts'],
+    ['views', 'etcd.ts'],
+    ['extensions', 'list.ts'],
+    ['kubeconfig', 'run.ts'],
+    ['logs', 'run.ts'],
+  ])('%s/%s loads no engine, feed, doctor or run, and no definition of another topic', (topic, file) => {
+    const late = ['kubernetes/cluster/machines.ts', 'program/tabs/pod-reports.ts', 'program/resolve-selection.ts'];
+    const loaded = listLoadedWith([...start, ...late, `commands/${topic}/command.ts`, `commands/${topic}/${file}`]);
+    expect(loaded.filter((name) => engineFilePattern.test(name))).toEqual([]);
+    expect(listDefinitions(loaded)).toEqual([topic]);
+  });
+
+  it('differs in that from one with a verdict', () => {
+    const loaded = listLoadedWith([...start, 'commands/tabs/verdicts.ts']);
+    expect(loaded.filter((name) => engineFilePattern.test(name))).toContain('state/feed/feed.ts');
+  });
+});
+
 /** Each sender here asks for a `ChangePermit`, only reads, or is an exception that docs/dev/safety.md lists. */
 it.each([
   ['issue a permit', /as (?:ChangePermit|Clearance|ClearedStep|GateTurn)\b|permit: .* as /, ['state/change-gate.ts']],
@@ -160,7 +200,7 @@ it.each([
 });
 
 /** These list or parse all commands. */
-const wiring = /^commands\/(?:(?:all|arguments|help|main|options)\.ts|completion\/)/;
+const wiring = /^commands\/(?:(?:all|arguments|compile-cache|help|load-arguments|main|options)\.ts|completion\/)/;
 
 /** "domain/doctor"; the files at the root of a layer are one topic. */
 const topicOf = (file: string): string => (wiring.test(file) ? 'commands/all' : dirname(file).split(sep, 2).join('/'));

@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { isKeyTableStale } from '../scripts/generate-key-table.ts';
 import { staleFiles } from '../scripts/generate-tables.ts';
-import { readArguments } from '../source/commands/arguments.ts';
+import { readArguments } from '../source/commands/all.ts';
 import { manualPages } from '../source/commands/docs/pages.ts';
 import { listCustomKeyErrors } from '../source/config/custom-keys.ts';
 import { listLeafKeys } from '../source/config/problems.ts';

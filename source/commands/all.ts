@@ -1,5 +1,6 @@
 import { nodeChangeCommands } from './actions/command.ts';
 import { applyCliCommand, upgradeKubernetesCommand } from './apply/command.ts';
+import { type ParsedArguments, parseArguments } from './arguments.ts';
 import type { AnyCommand } from './command.ts';
 import { completionCommand } from './completion/command.ts';
 import { convertCommand } from './convert/command.ts';
@@ -46,3 +47,6 @@ export const allCommands: readonly AnyCommand[] = [
   completionCommand,
   docsCommand,
 ];
+
+/** @throws AppError `configuration` for invalid usage (exit code 64) */
+export const readArguments = (typed: readonly string[]): ParsedArguments => parseArguments(typed, allCommands);

@@ -5,11 +5,11 @@ import { type DemoChoice, demoNames, type ProgramOptions } from '../program/prog
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { expandAlias, findHelpPageForSynonym, unknownCommandHint } from './aliases.ts';
-import { allCommands } from './all.ts';
 import { type AnyCommand, type HelpPage, type OptionValues, withSubcommands } from './command.ts';
 import {
   findFirstPositionalIndex,
   hasOption,
+  mergeOptions,
   missingValue,
   normalizeArgv,
   type ParsedOptions,
@@ -52,20 +52,22 @@ function parseFramesPerSecond(text: string | undefined): number {
   throw usageError(`--fps takes a number from 0.1 to 30, not ${JSON.stringify(sanitizeLine(text))}`);
 }
 
-const commandNames = allCommands.map(({ name }) => name);
+type Commands = readonly AnyCommand[];
 
-function findCommand([name]: readonly string[]): AnyCommand {
+const listNames = (commands: Commands): readonly string[] => commands.map(({ name }) => name);
+
+function findCommand([name]: readonly string[], allCommands: Commands): AnyCommand {
   if (name === undefined) return liveViewCommand;
   const known = allCommands.find((one) => one.name === name);
   if (known) return known;
   throw usageError(
     `unknown command ${JSON.stringify(sanitizeLine(name))}`,
-    unknownCommandHint(name, commandNames) ?? undefined,
+    unknownCommandHint(name, listNames(allCommands)) ?? undefined,
   );
 }
 
 /** Throws a usage error for an option that belongs only to other commands. */
-function rejectOtherCommandsOptions(command: AnyCommand, values: object): void {
+function rejectOtherCommandsOptions(command: AnyCommand, values: object, allCommands: Commands): void {
   for (const option of Object.keys(values)) {
     const owners = allCommands.filter((one) => Object.hasOwn(one.options, option));
     if (owners.length > 0 && !Object.hasOwn(command.options, option)) {
@@ -117,23 +119,23 @@ function toProgramOptions(values: SharedOptionValues, command: AnyCommand): Prog
 }
 
 /** Expands aliases recursively, because there can be several, as in `help dmesg`. */
-function expandAliases(argv: readonly string[]): readonly string[] {
-  const at = findFirstPositionalIndex(argv);
+function expandAliases(argv: readonly string[], allCommands: Commands): readonly string[] {
+  const allOptions = mergeOptions(allCommands);
+  const at = findFirstPositionalIndex(argv, allOptions);
   if (at === null) return argv;
   const typed = argv[at] ?? '';
   // With nodes, `version` asks for their versions, as in talosctl.
-  if (typed === 'version' && hasOption(argv, 'nodes')) return argv.with(at, 'nodes');
-  const expansion = commandNames.includes(typed) ? null : expandAlias(typed);
+  if (typed === 'version' && hasOption(argv, 'nodes', allOptions)) return argv.with(at, 'nodes');
+  const expansion = listNames(allCommands).includes(typed) ? null : expandAlias(typed);
   if (expansion === null) return argv;
   // The alias's options go first, so that they precede any `--` and the user's own `--demo=NAME` overrides them.
   const options = expansion.filter((word) => word.startsWith('-'));
   const words = expansion.filter((word) => !word.startsWith('-'));
-  return expandAliases([...options, ...argv.toSpliced(at, 1, ...words)]);
+  return expandAliases([...options, ...argv.toSpliced(at, 1, ...words)], allCommands);
 }
 
-const helpPages = allCommands.flatMap(withSubcommands);
-
-function findHelpPage([first = '', second]: readonly string[]): HelpPage | null {
+function findHelpPage([first = '', second]: readonly string[], allCommands: Commands): HelpPage | null {
+  const helpPages = allCommands.flatMap(withSubcommands);
   const named = (name: string | null) => helpPages.find((page) => page.name === name);
   return named(`${first} ${second}`) ?? named(first) ?? named(findHelpPageForSynonym(first)) ?? null;
 }
@@ -160,8 +162,8 @@ function joinSelections(flags: SettingsFlags, request: unknown, command: AnyComm
   ];
 }
 
-function parseCommandLine(argv: readonly string[], page: HelpPage | null): ParsedArguments {
-  const { values, args } = parseOptions(argv, (page ?? liveViewCommand).options);
+function parseCommandLine(argv: readonly string[], page: HelpPage | null, allCommands: Commands): ParsedArguments {
+  const { values, args } = parseOptions(argv, (page ?? liveViewCommand).options, mergeOptions(allCommands));
   const infoRequest = values.help ? 'help' : values.version ? 'version' : null;
   // Help is printed even if the rest of the line is wrong.
   if (infoRequest !== null) {
@@ -169,22 +171,25 @@ function parseCommandLine(argv: readonly string[], page: HelpPage | null): Parse
     return { command, page, request: null, program: toProgramOptions({}, liveViewCommand), infoRequest };
   }
   const program = toProgramOptions(values, liveViewCommand);
-  const command = findCommand(args);
+  const command = findCommand(args, allCommands);
   rejectMissingInput(command, values, args);
   const chosen = withSelectorAsNodes(values, command);
-  rejectOtherCommandsOptions(command, chosen);
+  rejectOtherCommandsOptions(command, chosen, allCommands);
   if (values.once) rejectOnceOption(command);
   const read = command.read(chosen, args.slice(1));
   const [flags, request] = joinSelections(toConfigFlags(chosen, command), read, command);
   return { command, page, request, program: { ...program, flags }, infoRequest };
 }
 
-/** @throws AppError `configuration` for invalid usage (exit code 64) */
-export function readArguments(typed: readonly string[]): ParsedArguments {
-  const argv = expandAliases(normalizeArgv(typed));
-  const page = findHelpPage(parsePartialCommandLine(argv).args);
+/**
+ * Parses the line as if there were no other commands than these.
+ * @throws AppError `configuration` for invalid usage (exit code 64)
+ */
+export function parseArguments(typed: readonly string[], allCommands: Commands): ParsedArguments {
+  const argv = expandAliases(normalizeArgv(typed), allCommands);
+  const page = findHelpPage(parsePartialCommandLine(argv, mergeOptions(allCommands)).args, allCommands);
   try {
-    return parseCommandLine(argv, page);
+    return parseCommandLine(argv, page, allCommands);
   } catch (error) {
     throw error instanceof AppError ? withCommandHelpHint(error, page?.name ?? null) : error;
   }

@@ -3,8 +3,7 @@ import { findSimilarName, jumpModes } from '../config/names.ts';
 import { hasEmptyEntry } from '../domain/cluster/inventory/selection.ts';
 import { demoNames } from '../program/program-options.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { allCommands } from './all.ts';
-import type { OptionSpec, OptionSpecs, OptionValues } from './command.ts';
+import type { AnyCommand, OptionSpec, OptionSpecs, OptionValues } from './command.ts';
 import { emptyWordHint, usageError } from './usage.ts';
 
 export const sharedOptions = {
@@ -93,7 +92,8 @@ export const sharedOptions = {
 } as const satisfies OptionSpecs;
 
 /** An option may come before its command, so the parser must know the options of all commands. */
-const allOptions: OptionSpecs = Object.assign({}, ...allCommands.map((one) => one.options), sharedOptions);
+export const mergeOptions = (commands: readonly AnyCommand[]): OptionSpecs =>
+  Object.assign({}, ...commands.map((one) => one.options), sharedOptions);
 
 /** The values of these options may start with a minus, which people use to mean "ago", as in -10m. */
 const timeOptionNames: readonly string[] = ['--since', '--until'];
@@ -151,7 +151,7 @@ interface OptionToken {
 const otherListOptions: readonly string[] = ['context', 'selector'];
 
 /** An unset shell variable leaves an empty value, which must not mean "all" or "the default". */
-function findEmptyValueError(name: string, value: string): string | null {
+function findEmptyValueError(name: string, value: string, allOptions: OptionSpecs): string | null {
   // As with grep, an empty pattern matches every line.
   if (name === 'grep') return null;
   if (value.trim() === '') return `--${name} is empty; ${emptyWordHint}`;
@@ -160,7 +160,11 @@ function findEmptyValueError(name: string, value: string): string | null {
 }
 
 /** Returns a message for an invalid option that is clearer than the one from parseArgs, or null if it is valid. */
-function findOptionError({ name, rawName, value, inlineValue }: OptionToken, own: OptionSpecs): string | null {
+function findOptionError(
+  { name, rawName, value, inlineValue }: OptionToken,
+  own: OptionSpecs,
+  allOptions: OptionSpecs,
+): string | null {
   const type = Object.hasOwn(allOptions, name) ? allOptions[name]?.type : undefined;
   if (type === undefined) return `unknown option ${sanitizeLine(rawName)}${similarOptionHint(name, own)}`;
   if (type === 'boolean') return value === undefined ? null : `--${name} does not take a value`;
@@ -170,7 +174,7 @@ function findOptionError({ name, rawName, value, inlineValue }: OptionToken, own
       : 'this command has no option --yes';
   if (value === undefined) return `--${name} needs a value`;
   const isLikeOption = !inlineValue && value.length > 1 && value.startsWith('-');
-  if (!isLikeOption) return findEmptyValueError(name, value);
+  if (!isLikeOption) return findEmptyValueError(name, value, allOptions);
   return `--${name} needs a value; if it starts with -, write --${name}=${sanitizeLine(value)}`;
 }
 
@@ -190,7 +194,7 @@ interface PartialCommandLine {
   readonly args: readonly string[];
 }
 
-export function parsePartialCommandLine(argv: readonly string[]): PartialCommandLine {
+export function parsePartialCommandLine(argv: readonly string[], allOptions: OptionSpecs): PartialCommandLine {
   const config = {
     args: [...normalizeArgv(argv)],
     options: allOptions,
@@ -205,11 +209,11 @@ export function parsePartialCommandLine(argv: readonly string[]): PartialCommand
   return { option, values: others, args: positionals };
 }
 
-export const hasOption = (argv: readonly string[], name: string): boolean =>
+export const hasOption = (argv: readonly string[], name: string, allOptions: OptionSpecs): boolean =>
   Object.hasOwn(parseArgs({ args: [...argv], options: allOptions, strict: false }).values, name);
 
 /** Returns null if there is no positional argument. `argv` must have passed through `normalizeArgv`. */
-export function findFirstPositionalIndex(argv: readonly string[]): number | null {
+export function findFirstPositionalIndex(argv: readonly string[], allOptions: OptionSpecs): number | null {
   const { tokens } = parseArgs({ args: [...argv], options: allOptions, strict: false, tokens: true });
   return tokens.find(({ kind }) => kind === 'positional')?.index ?? null;
 }
@@ -219,11 +223,11 @@ export function findFirstPositionalIndex(argv: readonly string[]): number | null
  * @param own - the command's own options, which are suggested for a misspelt option
  * @throws AppError `configuration` for an unknown option or an invalid value
  */
-export function parseOptions(argv: readonly string[], own: OptionSpecs): ParsedOptions {
+export function parseOptions(argv: readonly string[], own: OptionSpecs, allOptions: OptionSpecs): ParsedOptions {
   const config = { args: [...argv], options: allOptions, allowPositionals: true } as const;
   const { tokens } = parseArgs({ ...config, strict: false, tokens: true });
   for (const token of tokens) {
-    const problem = token.kind === 'option' ? findOptionError(token, own) : null;
+    const problem = token.kind === 'option' ? findOptionError(token, own, allOptions) : null;
     if (problem !== null) throw usageError(problem);
   }
   const { values, positionals } = parseArgs({ ...config, strict: true });

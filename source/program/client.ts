@@ -5,6 +5,7 @@ import { withExpiredCertDetection } from '../talosctl/certificate-runner.ts';
 import { createTalosClient, type TalosClient } from '../talosctl/client.ts';
 import { readTalosctlVersion } from '../talosctl/program-version.ts';
 import type { TalosctlRunner } from '../talosctl/runner.ts';
+import type { ClusterSetup } from './cluster-setup.ts';
 import type { Transport } from './transport.ts';
 
 export interface TalosClientHandle {
@@ -48,3 +49,17 @@ export function openTalosClient(
     },
   };
 }
+
+function rejectChange(): never {
+  throw new Error('this command only reads');
+}
+
+/** For a command that has no audit log, because it changes nothing. */
+export const openReadOnlyClient = (setup: Pick<ClusterSetup, 'transport' | 'settings' | 'commandLines'>) =>
+  openTalosClient(
+    setup.transport,
+    setup.settings,
+    () => setup.settings.certificateNotAfter,
+    rejectChange,
+    setup.commandLines.formatStep,
+  );

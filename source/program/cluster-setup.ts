@@ -145,7 +145,7 @@ async function resolveRealCluster(
   // In remote mode, `talosctlPath` may be a path on the jump host.
   const own = typed.jumpHost?.mode === 'remote' ? 'talosctl' : typed.talosctlPath;
   const program: TalosctlExecutable = { file: own, leadingArguments: [], environment: {} };
-  const transport = withOmniSignIn(typed, byJump ?? (await openLocalTransport(typed, program)));
+  const transport = withOmniSignIn(typed, byJump ?? (await openLocalTransport(typed, program, getStateFolder(places))));
   const identity = await identifyCluster(typed, transport, getStateFolder(places));
   const commandLines = createCommandLines({
     settings: typed,

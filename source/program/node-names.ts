@@ -1,8 +1,8 @@
 import { findSimilarName } from '../config/names.ts';
 import { toCanonicalHost } from '../domain/base/address.ts';
 import { joinFirst } from '../domain/base/count-text.ts';
-import { type NodeRecord, nameWithAddress } from '../domain/cluster/nodes/node.ts';
-import { listNamesAndAddresses } from '../domain/cluster/nodes/node-facts.ts';
+import { type NodeRecord, nameWithAddress, nodeName } from '../domain/cluster/nodes/node.ts';
+import { hasNameOrAddress, listNamesAndAddresses } from '../domain/cluster/nodes/node-facts.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
@@ -32,4 +32,20 @@ const sortLetters = (text: string): string => [...text.toLowerCase()].toSorted()
 /** Also matches a name whose letters are in the wrong order (`etdc`). Returns null if no name is close. */
 export function findClosestName(typed: string, names: readonly string[]): string | null {
   return findSimilarName(typed, names) ?? names.find((name) => sortLetters(name) === sortLetters(typed)) ?? null;
+}
+
+function createUnknownNodeError(name: string, nodes: readonly NodeRecord[]): AppError {
+  const suggestion = findClosestName(name, nodes.map(nodeName));
+  const message = `no node ${JSON.stringify(sanitizeLine(name))}; nodes: ${formatNodeList(nodes)}`;
+  if (suggestion !== null) return new AppError('configuration', message, `did you mean ${suggestion}?`);
+  const isFixed = nodes.length > 0 && nodes.every(({ sources }) => sources.includes('configuration'));
+  return new AppError('configuration', message, isFixed ? 'only the "nodes" of config.json are read' : null);
+}
+
+/** Accepts a host name or an address. @throws AppError `configuration` if no node or several nodes match */
+export function resolveNodeAddress(name: string, nodes: readonly NodeRecord[]): string {
+  const matches = nodes.filter((node) => hasNameOrAddress(node, name));
+  const node = pickNodeByName(name, matches);
+  if (!node) throw createUnknownNodeError(name, nodes);
+  return node.address;
 }

@@ -11,7 +11,7 @@ const maxFileBytes = 200_000;
 export function getCacheFilePath(
   stateFolder: string,
   { context, endpoints }: Pick<Settings, 'context' | 'endpoints'>,
-  folder: 'names' | 'labels' = 'names',
+  folder: 'names' | 'labels' | 'responding' = 'names',
 ): string {
   const cluster = createHash('sha256').update(JSON.stringify([context, ...endpoints]));
   return path.join(stateFolder, folder, `${cluster.digest('hex').slice(0, 16)}.json`);

@@ -1,9 +1,11 @@
+import type { Failure } from '../domain/base/failure.ts';
 import type { ReadResult } from '../domain/base/freshness.ts';
 import { getLastValue } from '../domain/base/loaded.ts';
 import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
-import { getMinorVersion } from '../domain/talos/minor-versions.ts';
+import { getMinorVersion, isAtLeastMinor } from '../domain/talos/minor-versions.ts';
 import { isSingleNodeCommand } from '../talosctl/commands.ts';
 import type { NodeFailure, Reading } from '../talosctl/reading.ts';
+import type { TalosVersionRange } from '../talosctl/readings/definition.ts';
 import { getPartCommand, getReadingTerms, type PartRequest } from '../talosctl/readings/table.ts';
 
 /** When the endpoint forwards a call to the nodes, their number is limited only by the command line's length. */
@@ -36,6 +38,21 @@ export function planBatches(
   const slow = candidates.filter((candidate) => candidate.slow).map(({ address }) => address);
   const nodesPerSlowBatch = Math.ceil(slow.length / maxSlowBatches);
   return [...splitIntoChunks(together, nodesPerBatch), ...splitIntoChunks(slow, nodesPerSlowBatch)];
+}
+
+/** Returns an error if the node's Talos version lacks the part. If the version is unknown, the read is just tried. */
+export function findUnsupportedError(
+  node: NodeRecord | undefined,
+  { since, before }: TalosVersionRange,
+): Failure | null {
+  const version = (node && getLastValue(node.facts.version)?.talosVersion) ?? null;
+  const unknown = (message: string): Failure => ({ kind: 'unimplemented', message, hint: null });
+  if (since !== undefined && isAtLeastMinor(since, version) === false) {
+    return unknown(`Talos ${version} does not have this: it was added in ${since}`);
+  }
+  return before !== undefined && isAtLeastMinor(before, version) === true
+    ? unknown(`Talos ${version} does not have this: it was removed in ${before}`)
+    : null;
 }
 
 /** A `get` reads nothing if its first node lacks the resource type, so newer types need a call for each Talos minor. */

@@ -1,9 +1,9 @@
 import { type FactName, factNames, getNodeRole, type NodeRecord } from '../domain/cluster/nodes/node.ts';
 import { hasNameOrAddress } from '../domain/cluster/nodes/node-facts.ts';
 
-/** What the feed reads of a node that has just responded, and what a command then waits for. */
+/** What the reader reads of a node that has just responded, and what a command then waits for. */
 export interface Needs {
-  /** A node's status, role, name and ID are always read, and so are the members of discovery. */
+  /** A node's role, name and ID are always read, and so are the members of discovery. */
   readonly facts: readonly FactName[];
   readonly lists: readonly ('clusterName' | 'etcdMembers' | 'kubernetesNodes')[];
   /** Whether the workers are read. A silent one is awaited only with `all`. */
@@ -32,13 +32,13 @@ export const needFacts = (...facts: readonly FactName[]): Needs => ({
 export const needControlPlanes: Needs = { facts: [], lists: [], workers: 'none', trustsDiscovery: true };
 
 export const needEtcd: Needs = {
-  facts: ['services', 'version', 'etcdStatus', 'etcdMemberId'],
+  facts: ['machineStatus', 'services', 'version', 'etcdStatus', 'etcdMemberId'],
   lists: ['clusterName', 'etcdMembers'],
   workers: 'none',
   trustsDiscovery: true,
 };
 
-const alwaysNeeded: readonly FactName[] = ['machineStatus', 'machineType', 'hostname', 'identity'];
+const alwaysNeeded: readonly FactName[] = ['machineType', 'hostname', 'identity'];
 
 export const isFactNeeded = ({ facts }: Needs, fact: FactName): boolean =>
   alwaysNeeded.includes(fact) || facts.includes(fact);

@@ -6,9 +6,8 @@ import {
   isClusterWithoutEtcd,
   isClusterWithoutKubernetes,
   isWithoutKubernetes,
-  noEtcdFailure,
 } from '../domain/cluster/etcd/without-kubernetes.ts';
-import { explainUnreadList, isUnexpectedFailure } from '../domain/cluster/inventory/incomplete-list.ts';
+import { isUnexpectedFailure } from '../domain/cluster/inventory/incomplete-list.ts';
 import { type FactName, factNames, getNodeRole, type NodeRecord, nodeName } from '../domain/cluster/nodes/node.ts';
 import { isControlPlane } from '../domain/cluster/nodes/node-facts.ts';
 import type { DoctorCheck } from '../domain/doctor/finding.ts';
@@ -16,7 +15,8 @@ import { getStorageReadProblem } from '../domain/storage/blockers.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectFullDiagnosis } from './findings.ts';
-import { selectIncompleteListReason, selectNodes } from './selectors.ts';
+import { findReadFailure, lateReadFailure } from './missing-nodes.ts';
+import { selectNodes } from './selectors.ts';
 
 // A live view reads again what has failed. A report has only one try, so whatever it misses may hide a problem.
 
@@ -27,12 +27,7 @@ interface UnreadPart {
   readonly error: Failure | null;
 }
 
-const lateFailure: Failure = { kind: 'timeout', message: 'timed out', hint: null };
-
 const toFailure = (message: string): Failure => ({ kind: 'other', message, hint: null });
-
-const findFailure = (loaded: Loaded<unknown>): Failure | null =>
-  loaded.status === 'loading' ? lateFailure : getLoadError(loaded);
 
 const factLabels: Readonly<Record<FactName, string>> = {
   machineStatus: 'machine status',
@@ -54,7 +49,7 @@ const listFacts = (node: NodeRecord, hasEtcd: boolean): readonly UnreadPart[] =>
   factNames
     .filter((fact) => fact !== 'etcdStatus' || (hasEtcd && isControlPlane(node)))
     .filter((fact) => fact !== 'kubernetesVersion' || !isWithoutKubernetes(node))
-    .map((fact) => ({ name: factLabels[fact], node: nodeName(node), error: findFailure(node.facts[fact]) }));
+    .map((fact) => ({ name: factLabels[fact], node: nodeName(node), error: findReadFailure(node.facts[fact]) }));
 
 /** Only a control plane hands out a kubeconfig, and the user may have named none. */
 export const hasOnlyNamedWorkers = ({ nodes }: ClusterState): boolean =>
@@ -76,13 +71,13 @@ function toStoragePart(system: StorageReading): UnreadPart {
 function listKubernetesParts(state: ClusterState): readonly UnreadPart[] {
   if (!isKubernetesExpected(state)) return [];
   const { kubernetesNodes, storage = loadingState, apps = loadingState } = state;
-  if (kubernetesNodes.status !== 'ok') return [{ name: 'the Kubernetes API', error: findFailure(kubernetesNodes) }];
+  if (kubernetesNodes.status !== 'ok') return [{ name: 'the Kubernetes API', error: findReadFailure(kubernetesNodes) }];
   const { warnings = loadingState, jobTests } = state.round?.readings ?? {};
   return [
-    { name: 'storage', error: findFailure(storage) },
+    { name: 'storage', error: findReadFailure(storage) },
     ...getLastList(storage).map(toStoragePart),
-    { name: 'applications', error: findFailure(apps) },
-    { name: 'events', error: findFailure(warnings) },
+    { name: 'applications', error: findReadFailure(apps) },
+    { name: 'events', error: findReadFailure(warnings) },
     { name: 'webhooks', error: jobTests?.kind === 'untested' ? jobTests.error : null },
   ];
 }
@@ -91,19 +86,19 @@ function listParts(state: ClusterState, responding: readonly NodeRecord[]): read
   const names = new Map(responding.map((node) => [node.address, nodeName(node)]));
   const hasEtcd = !isClusterWithoutEtcd(selectNodes(state.nodes));
   const parts: UnreadPart[] = [
-    { name: 'the cluster’s name', error: findFailure(state.clusterName) },
-    { name: 'the discovered members', error: findFailure(state.members) },
+    { name: 'the cluster’s name', error: findReadFailure(state.clusterName) },
+    { name: 'the discovered members', error: findReadFailure(state.members) },
     ...responding.flatMap((node) => listFacts(node, hasEtcd)),
     ...listKubernetesParts(state),
     { name: 'all nodes of the selection', error: state.selectionGap ? toFailure(state.selectionGap) : null },
   ];
   if (hasEtcd && responding.some(isControlPlane))
-    parts.push({ name: 'etcd members', error: findFailure(state.etcdMembers) });
+    parts.push({ name: 'etcd members', error: findReadFailure(state.etcdMembers) });
   for (const { name, node: address = '', error } of [...listChecks(state), ...(state.round?.failedReadings ?? [])]) {
     const node = names.get(address);
     if (node !== undefined) parts.push({ name, node, error });
   }
-  if (state.round?.endedAt === null) parts.push({ name: 'the doctor’s checks', error: lateFailure });
+  if (state.round?.endedAt === null) parts.push({ name: 'the doctor’s checks', error: lateReadFailure });
   return parts;
 }
 
@@ -137,17 +132,3 @@ export function hasKubernetesFailed(state: ClusterState, warnings: Loaded<unknow
 /** Names what the talosconfig's role may not read. */
 export const listForbiddenParts = (state: ClusterState): readonly string[] =>
   listDistinct(selectParts(state).flatMap(({ name, error }) => (error?.kind === 'permission' ? name : [])));
-
-/** Explains why a table of all nodes, or of a selector's, may lack one. If no node responds, that says it all. */
-export function explainMissingNodes(state: ClusterState): string | null {
-  const nodes = selectNodes(state.nodes);
-  const isChosen = nodes.every(({ sources }) => sources.includes('configuration'));
-  if (isChosen || !nodes.some(({ contact }) => contact.state === 'answering')) return state.selectionGap ?? null;
-  const unread = explainUnreadList({
-    nodes,
-    membersFailure: findFailure(state.members),
-    kubernetesFailure: isClusterWithoutKubernetes(nodes) ? noEtcdFailure : findFailure(state.kubernetesNodes),
-    lastSeen: state.rememberedLabels ?? [],
-  });
-  return unread ?? selectIncompleteListReason(state);
-}

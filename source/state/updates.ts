@@ -119,6 +119,14 @@ function withFact<K extends FactName>(node: NodeRecord, fact: K, next: Loaded<Fa
   return { ...node, facts: { ...node.facts, [fact]: next } };
 }
 
+const toTimes = (addresses: Iterable<string>, at: number): Readonly<Record<string, number>> =>
+  Object.fromEntries([...addresses].map((address) => [address, at]));
+
+export const withAnswerTimes = (state: ClusterState, addresses: Iterable<string>, at: number): ClusterState => ({
+  ...state,
+  answeredAt: { ...state.answeredAt, ...toTimes(addresses, at) },
+});
+
 /** Applies the values and errors of one fact, for several nodes, in a single update. */
 export function applyReading<K extends FactName>(
   state: ClusterState,
@@ -145,9 +153,8 @@ export function applyReading<K extends FactName>(
     const previous = node.facts[fact] as Loaded<FactValues[K]>;
     changed.push(withFact(node, fact, withResult(previous, { problem }, at, isDeepStrictEqual)));
   }
-  const times = Object.fromEntries([...values.keys()].map((address) => [address, at]));
-  const next = { ...withUpdatedNodes(state, changed), answeredAt: { ...state.answeredAt, ...times } };
-  if (fact === 'etcdStatus') return { ...next, etcdReadAt: { ...state.etcdReadAt, ...times } };
+  const next = withAnswerTimes(withUpdatedNodes(state, changed), values.keys(), at);
+  if (fact === 'etcdStatus') return { ...next, etcdReadAt: { ...state.etcdReadAt, ...toTimes(values.keys(), at) } };
   if (fact === 'cpu') return { ...next, nodes: withClockSkew(next.nodes) };
   return fact === 'hostname' || fact === 'identity' ? { ...next, nodes: withSharedNames(next.nodes) } : next;
 }

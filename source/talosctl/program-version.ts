@@ -6,10 +6,12 @@ import { stripErrorPrefixes } from './failures.ts';
 import type { RunnerCall, TalosctlRunner } from './runner.ts';
 
 /** Parses `talosctl version --client`, e.g. to "v1.13.3". Returns null for a custom build without a version. */
-function parseClientVersion(stdout: string): string | null {
+export function parseClientVersion(stdout: string): string | null {
   const tag = /^\s*Tag:\s+(\S+)/m.exec(stdout)?.[1] ?? '';
   return /^v\d+\.\d+\.\d+/.test(tag) ? sanitizeLine(tag) : null;
 }
+
+export const clientVersionCommand = ['version', '--client'] as const;
 
 /** The command makes no network request. */
 const versionTimeoutMs = 10_000;
@@ -20,7 +22,7 @@ export async function readTalosctlVersion(
   signal: AbortSignal,
 ): Promise<{ readonly version: string } | { readonly problem: Failure }> {
   const response = await runner.run({
-    command: ['version', '--client'],
+    command: clientVersionCommand,
     endpoint: null,
     nodes: [],
     timeoutMs: versionTimeoutMs,

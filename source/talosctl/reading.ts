@@ -28,6 +28,8 @@ export interface Reading<T> {
   readonly durationMs: number;
   /** When it was requested, if it is a kept response. */
   readonly keptAt?: number;
+  /** The times of the results that arrived before they were asked for here, in ms since the epoch. */
+  readonly receivedAt?: ReadonlyMap<string, number>;
 }
 
 export interface RequestOptions extends QueueOptions {

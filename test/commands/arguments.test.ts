@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { allCommands } from '../../source/commands/all.ts';
-import { readArguments } from '../../source/commands/arguments.ts';
+import { allCommands, readArguments } from '../../source/commands/all.ts';
 import { sharedOptions } from '../../source/commands/options.ts';
 import { liveViewCommand } from '../../source/commands/view/command.ts';
 import { AppError } from '../../source/text/errors.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readArguments } from '../../source/commands/arguments.ts';
+import { readArguments } from '../../source/commands/all.ts';
 import { AppError } from '../../source/text/errors.ts';
 import { findBinding } from '../../source/ui/keys/keymap.ts';
 

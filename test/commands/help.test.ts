@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import { allCommands } from '../../source/commands/all.ts';
-import { readArguments } from '../../source/commands/arguments.ts';
+import { allCommands, readArguments } from '../../source/commands/all.ts';
 import { getOwnOptions, withSubcommands } from '../../source/commands/command.ts';
 import { examplesByHelpPage } from '../../source/commands/examples.ts';
 import { formatHelp } from '../../source/commands/help.ts';

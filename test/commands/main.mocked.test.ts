@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { readArguments } from '../../source/commands/arguments.ts';
+import { readArguments } from '../../source/commands/all.ts';
 import { main } from '../../source/commands/main.ts';
 import type { Shutdown } from '../../source/terminal/shutdown.ts';
 import { AppError } from '../../source/text/errors.ts';

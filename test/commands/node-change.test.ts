@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readArguments } from '../../source/commands/arguments.ts';
+import { readArguments } from '../../source/commands/all.ts';
 import { AppError } from '../../source/text/errors.ts';
 
 const requestOf = (...argv: readonly string[]) => readArguments(argv).request;

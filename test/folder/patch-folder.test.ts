@@ -2,7 +2,7 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { buildReportJson, buildReportText } from '../../source/commands/views/run.ts';
+import { buildReportJson, buildReportText } from '../../source/commands/views/output.ts';
 import { findSecrets } from '../../source/folder/find-secrets.ts';
 import { getFolderDecryptCommand } from '../../source/folder/loose-files/read-loose-files.ts';
 import type { LocalProgram } from '../../source/talosctl/child-process.ts';

@@ -60,7 +60,11 @@ async function openTransport(proxyUrl: string, httpsProxy = '') {
   writeFileSync(`${folder}/config`, JSON.stringify({ context: 'lab', contexts }));
   const flags = { talosconfig: `${folder}/config` };
   const settings = await resolveSettings({ environment: {}, workingDirectory: folder, homeDirectory: folder, flags });
-  const transport = await openLocalTransport(settings, { file: 'talosctl', leadingArguments: [], environment: {} });
+  const transport = await openLocalTransport(
+    settings,
+    { file: 'talosctl', leadingArguments: [], environment: {} },
+    '/nonexistent',
+  );
   const step = transport.step('talosctl', ['reboot'], { endpoint: '192.0.2.1', nodes: ['192.0.2.2'] });
   return { transport, step };
 }

@@ -30,7 +30,7 @@ function readSettings(context: object = {}): Promise<Settings> {
 async function openWith(variables: Readonly<Record<string, string>>, context: object = {}) {
   onTestFinished(() => void vi.unstubAllEnvs());
   for (const name of ['HTTPS_PROXY', 'https_proxy', 'NO_PROXY', 'no_proxy']) vi.stubEnv(name, variables[name] ?? '');
-  return openLocalTransport(await readSettings(context), program);
+  return openLocalTransport(await readSettings(context), program, '/nonexistent');
 }
 
 it('starts the given program for the configured talosctl, and any other talosctl as it is', async () => {
@@ -62,7 +62,7 @@ it('names the talosconfig and its context', async () => {
 
 it.each([{ talosconfig: null }, { context: null }])('opens with %j, but has no identity', async (missing) => {
   const settings = { ...(await readSettings()), ...missing };
-  const transport = withOmniSignIn(settings, await openLocalTransport(settings, program));
+  const transport = withOmniSignIn(settings, await openLocalTransport(settings, program, '/nonexistent'));
   expect(() => transport.identity).toThrow('no talosconfig');
 });
 

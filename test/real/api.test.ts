@@ -2,11 +2,9 @@ import { request } from 'node:https';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { readWarningEvents } from '../../source/kubernetes/apps/list-warnings.ts';
 import { withKubernetesClient } from '../../source/kubernetes/client/api.ts';
-import {
-  listKubernetesMachines,
-  podsListRequest,
-  readResourceList,
-} from '../../source/kubernetes/cluster/read-kubernetes.ts';
+import { readResourceList } from '../../source/kubernetes/client/list.ts';
+import { listKubernetesMachines } from '../../source/kubernetes/cluster/machines.ts';
+import { podsListRequest } from '../../source/kubernetes/cluster/read-kubernetes.ts';
 import { readRemovedApiUsage } from '../../source/kubernetes/cluster/removed-apis.ts';
 import { cordonNode, deleteNode, listNodes } from '../../source/kubernetes/drain/change-nodes.ts';
 import { toAccess } from '../helpers/api-access.ts';

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import type { ReadingName, ReadResult } from '../../source/domain/base/freshness.ts';
 import { isDueInRound } from '../../source/state/doctor/due-readings.ts';
-import { emptyTabsState, getPartKey, type TabsState, withPartResult } from '../../source/state/tabs/tab-store.ts';
+import { emptyTabsState, type TabsState, withPartResult } from '../../source/state/tabs/tab-store.ts';
+import { getPartKey } from '../../source/talosctl/readings/table.ts';
 import { homelabNode } from '../helpers/nodes.ts';
 
 const minute = 60_000;

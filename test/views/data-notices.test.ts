@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { buildNodesJsonOutput, buildNodesTableOutput } from '../../source/commands/nodes/run.ts';
-import { buildReportText } from '../../source/commands/views/run.ts';
+import { buildReportText } from '../../source/commands/views/output.ts';
 import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import type { StorageReading } from '../../source/domain/storage/types.ts';
 import { selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { buildReportText } from '../../source/commands/views/run.ts';
+import { buildReportText } from '../../source/commands/views/output.ts';
 import type { ReadingValues } from '../../source/domain/base/freshness.ts';
 import { groupByRootCause } from '../../source/domain/doctor/causes/causes.ts';
 import { groupMatchingFindings, mergeFindings } from '../../source/domain/doctor/causes/finding-groups.ts';

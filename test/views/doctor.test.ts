@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { buildReportText } from '../../source/commands/views/run.ts';
+import { buildReportText } from '../../source/commands/views/output.ts';
 import { doctorReport, doctorView } from '../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../helpers/doctor.ts';

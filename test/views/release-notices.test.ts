@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { buildNodesJsonOutput, buildNodesTableOutput } from '../../source/commands/nodes/run.ts';
-import { buildReportText } from '../../source/commands/views/run.ts';
+import { buildReportText } from '../../source/commands/views/output.ts';
 import { formatUnboundStep } from '../../source/domain/advice/actions.ts';
 import { listReleaseBadgeVariants } from '../../source/domain/releases/notices.ts';
 import { builtInReleases } from '../../source/domain/talos/releases.ts';

@@ -4,7 +4,7 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { allCommands } from '../all.ts';
 import type { AnyCommand, OptionSpec } from '../command.ts';
-import { parsePartialCommandLine, sharedOptions } from '../options.ts';
+import { mergeOptions, parsePartialCommandLine, sharedOptions } from '../options.ts';
 import { openStdoutPrinter } from '../shared/print.ts';
 import { liveViewCommand } from '../view/command.ts';
 import type { CompletionRequest } from './command.ts';
@@ -65,7 +65,7 @@ export async function listCompletions(
   known: CompletionNameSource,
 ): Promise<readonly CompletionCandidate[]> {
   const current = line.at(-1) ?? '';
-  const { option, values, args } = parsePartialCommandLine(line);
+  const { option, values, args } = parsePartialCommandLine(line, mergeOptions(allCommands));
   const command = allCommands.find(({ name }) => name === args[0]);
   const listAllCandidates = async (): Promise<readonly CompletionCandidate[]> => {
     if (current.startsWith('-') && !current.includes('=')) return listOptionCandidates(command);

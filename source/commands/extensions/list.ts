@@ -12,10 +12,9 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { formatPlainTable } from '../../text/width.ts';
 import { extensionsView } from '../../views/extensions.ts';
-import { reportMissingNodes } from '../shared/missing-nodes.ts';
 import { type CommandOutput, formatJson, printWarning, runWithCluster } from '../shared/print.ts';
-import { readNamedNodes } from '../shared/read-cluster.ts';
-import { finishReport } from '../views/run.ts';
+import { readTableNodes } from '../shared/read-nodes.ts';
+import { readTableReport } from '../views/table.ts';
 import type { ExtensionsRequest } from './command.ts';
 
 async function searchFactoryExtensions(
@@ -47,16 +46,11 @@ export function printExtensions(
     for (const warning of setup.settings.warnings.slice(whole.settings.warnings.length)) printWarning(warning);
     const named = hasSelector ? [] : request.nodes;
     const needs = needFacts('version', 'extensions');
-    const { engine, nodes } = await readNamedNodes({ ...setup, needs }, named, shutdown);
-    if (request.search) return searchFactoryExtensions(setup, nodes, request.search, program.json);
-    const addresses = nodes.map(({ address }) => address);
-    const input = {
-      cluster: engine.store.getState(),
-      viewState: emptyExtensionsDraft,
-      nodes: addresses,
-      now: Date.now(),
-    };
-    const missing = await reportMissingNodes(setup, input.cluster, named);
-    return finishReport(extensionsView, input, { isJson: program.json, missing });
+    if (request.search) {
+      const { nodes } = await readTableNodes({ ...setup, needs }, named, shutdown);
+      return searchFactoryExtensions(setup, nodes, request.search, program.json);
+    }
+    const table = { report: extensionsView, viewState: emptyExtensionsDraft, names: named, isJson: program.json };
+    return readTableReport({ ...setup, needs }, table, shutdown);
   });
 }

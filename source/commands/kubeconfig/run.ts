@@ -11,9 +11,9 @@ import { isKubeconfigUpToDate, validateContextName } from '../../domain/kubeconf
 import type { AdminKubeconfigInfo, KubeconfigPlan } from '../../domain/kubeconfig/types.ts';
 import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
-import { type Engine, startEngine } from '../../program/engine.ts';
 import { findUserKubeconfig, openKubeconfigExporter } from '../../program/kubeconfig/kubeconfig.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
+import type { ClusterState } from '../../state/cluster.ts';
 import type { KubeconfigExporter, KubeconfigRequest } from '../../state/kubeconfig/kubeconfig.ts';
 import { type Needs, needControlPlanes } from '../../state/needs.ts';
 import { selectMemberLists, selectNodes } from '../../state/selectors.ts';
@@ -21,6 +21,7 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type CommandOutput, formatJson, printWarning, runWithCluster } from '../shared/print.ts';
+import { openReading } from '../shared/read-nodes.ts';
 import { usageError } from '../usage.ts';
 import type { KubeconfigFlags } from './command.ts';
 
@@ -101,12 +102,8 @@ async function writeKubeconfigFile(
   return { text: formatWriteResult(result, offered, isJson), exitCode: exitCodes.healthy };
 }
 
-function warnAboutServer(engine: Engine, { server }: AdminKubeconfigInfo): void {
-  const warning = getServerWarning(
-    server,
-    selectNodes(engine.store.getState().nodes),
-    selectMemberLists(engine.store.getState()),
-  );
+function warnAboutServer(cluster: ClusterState, { server }: AdminKubeconfigInfo): void {
+  const warning = getServerWarning(server, selectNodes(cluster.nodes), selectMemberLists(cluster));
   if (warning !== null) printWarning(warning);
 }
 
@@ -125,9 +122,9 @@ async function exportKubeconfig(
     printWarning(reason);
     return emptyOutput(exitCodes.nothingRead);
   }
-  const engine = startEngine({ ...setup, needs, keepUpdated: false });
-  shutdown.stopOnExit(engine);
-  const files = openKubeconfigExporter(engine, setup.stateFolder);
+  const { store, kubernetes } = await openReading({ ...setup, needs }, shutdown);
+  const files = openKubeconfigExporter(kubernetes, setup.stateFolder);
+  shutdown.onCleanUp('work', files.close);
   await files.open();
   const { offered, failure } = files.getState();
   if (offered === null) {
@@ -135,7 +132,7 @@ async function exportKubeconfig(
     if (failure?.hint) printWarning(`→ ${failure.hint}`);
     return emptyOutput(exitCodes.nothingRead);
   }
-  warnAboutServer(engine, offered);
+  warnAboutServer(store.getState(), offered);
   if (request !== null)
     return writeKubeconfigFile(files, request, offered, program.json, setup.commandLines.formatStep);
   return { text: files.print(flags.contextName) ?? '', exitCode: exitCodes.healthy };

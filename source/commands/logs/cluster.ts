@@ -5,7 +5,7 @@ import type { NodeLabels } from '../../domain/cluster/inventory/pools.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { ContainerHistory } from '../../domain/logs/exited.ts';
 import type { PodReading } from '../../domain/logs/known-pods.ts';
-import { openTalosClient } from '../../program/client.ts';
+import { openReadOnlyClient } from '../../program/client.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { readKubernetesContainers, readKubernetesMachines, readKubernetesPods } from '../../program/machine-names.ts';
 import { readRememberedLabels } from '../../program/remembered-labels.ts';
@@ -63,22 +63,12 @@ export interface SelectingConnection extends LogsConnection {
   readPods(namespaces: readonly string[] | null, timeoutMs: number): Promise<PodReading>;
 }
 
-function rejectWriteCommand(): never {
-  throw new Error('logs only reads');
-}
-
 /** `named` lists the nodes that were given on the command line. */
 export function openLogsConnection(
   { commandLines, settings, transport, beforeKubernetes, stateFolder }: ClusterSetup,
   named: readonly string[],
 ): SelectingConnection & ListingConnection {
-  const { client, stop } = openTalosClient(
-    transport,
-    settings,
-    () => settings.certificateNotAfter,
-    rejectWriteCommand,
-    commandLines.formatStep,
-  );
+  const { client, stop } = openReadOnlyClient({ transport, settings, commandLines });
   // No listener is needed, because each reading reports its errors to the caller.
   const silentListener = { onAnswer: () => {}, onFailure: () => {} };
   const isNamed = named.length > 0 || settings.nodesFrom !== 'none';

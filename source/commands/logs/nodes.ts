@@ -11,7 +11,7 @@ import { withSharedNames } from '../../domain/cluster/inventory/shared-hostnames
 import { getNodeRole, type NodeRecord, type NodeRole, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { hasNameOrAddress } from '../../domain/cluster/nodes/node-facts.ts';
 import { logsWithoutService } from '../../domain/logs/source.ts';
-import { clusterStateFromSettings } from '../../program/engine.ts';
+import { clusterStateFromSettings } from '../../program/cluster-store.ts';
 import { findClosestName, formatNodeList, pickNodeByName } from '../../program/node-names.ts';
 import type { NodeFailure, Reading } from '../../talosctl/reading.ts';
 import { AppError } from '../../text/errors.ts';

@@ -5,7 +5,6 @@ import type { PodReading } from '../../domain/logs/known-pods.ts';
 import { loadRegexEngine } from '../../domain/logs/regex.ts';
 import { hasContainerHash, type LogSource } from '../../domain/logs/source.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
-import { startEngine } from '../../program/engine.ts';
 import { offerLogins } from '../../program/jump/log-in.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { openTerminalOutput } from '../../terminal/output.ts';
@@ -90,6 +89,7 @@ async function printLogsContinuously(
       tailLines: isFiltered ? -1 : lines + spareLines,
     },
   };
+  const { startEngine } = await import('../../program/engine.ts');
   const engine = startEngine({ ...setup, settings, keepUpdated: true });
   shutdown.stopOnExit(engine);
   if (podReading) engine.logTail.savePods(podReading);

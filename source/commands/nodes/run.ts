@@ -7,7 +7,7 @@ import { getCpuPercentSinceBoot } from '../../domain/cluster/nodes/cpu.ts';
 import { hasTopic } from '../../domain/doctor/finding.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { formatWithSubject } from '../../domain/problems/problems.ts';
-import { clusterStateFromSettings } from '../../program/engine.ts';
+import { clusterStateFromSettings } from '../../program/cluster-store.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { selectAdvise } from '../../state/advice.ts';
 import type { ClusterState } from '../../state/cluster.ts';

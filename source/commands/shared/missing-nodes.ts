@@ -1,7 +1,7 @@
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { readRememberedLabels, rememberLabels } from '../../program/remembered-labels.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { explainMissingNodes } from '../../state/unread-parts.ts';
+import { explainMissingNodes } from '../../state/missing-nodes.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { printWarning } from './print.ts';
 

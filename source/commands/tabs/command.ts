@@ -3,15 +3,7 @@ import type { TabName } from '../../views/sheet.ts';
 import { initialTabChoices, type TabChoices } from '../../views/tabs/tab.ts';
 import { type AnyCommand, defineCommand, type OptionSpecs, type OptionValues } from '../command.ts';
 import { parseNodeArguments, parseOptionChoice, usageError } from '../usage.ts';
-
-export interface TabRequest {
-  readonly tab: TabName;
-  /** The key of the only section to print, or null for all sections. */
-  readonly section: string | null;
-  readonly choices: TabChoices;
-  /** Node names or addresses. An empty list means all nodes. */
-  readonly nodes: readonly string[];
-}
+import { isTableTab, type TabRequest } from './request.ts';
 
 interface TabCommandSpec<T extends OptionSpecs> {
   readonly name: string;
@@ -48,7 +40,11 @@ function tabCommand<const T extends OptionSpecs>(tab: TabCommandSpec<T>): AnyCom
       },
       nodes: parseNodeArguments(takesNodes ? typed : (tab.nodesIn?.(typed) ?? [])),
     }),
-    run: async (program, request, shutdown) => (await import('./run.ts')).runTabCommand(program, request, shutdown),
+    async run(program, request, shutdown) {
+      const { tab: shown } = request;
+      if (!isTableTab(shown)) return (await import('./verdicts.ts')).printVerdictTab(program, request, shutdown);
+      return (await import('./tables.ts')).printTableTab(program, { ...request, tab: shown }, shutdown);
+    },
   });
 }
 

@@ -9,10 +9,13 @@ import { getFailureAdvice } from '../../views/format.ts';
 import type { Sheet, SheetRow, SheetSection } from '../../views/sheet.ts';
 import { partCommandText } from '../../views/tabs/part-requests.ts';
 import type { TabChoices, TabDefinition, TabInput } from '../../views/tabs/tab.ts';
-import { tabsByName } from '../../views/tabs/tabs.ts';
 import { toIncompleteField } from '../shared/missing-nodes.ts';
 import { type CommandOutput, exitCodeForReadNodes, formatJson } from '../shared/print.ts';
-import type { TabRequest } from './command.ts';
+import type { TabRequest } from './request.ts';
+
+export interface LoadedTabRequest extends TabRequest {
+  readonly definition: TabDefinition;
+}
 
 export interface NodeTabReadings {
   readonly node: NodeRecord;
@@ -41,14 +44,13 @@ function selectPrintedSections({ sections }: Sheet, { section }: TabRequest): re
 
 /** Returns the keys of the parts that the requested section needs, or null if the whole tab is requested. */
 export function getSectionPartKeys(
-  tab: TabDefinition,
-  command: TabRequest,
+  command: LoadedTabRequest,
   node: NodeRecord,
   cluster: ClusterState,
 ): ReadonlySet<string> | null {
   if (command.section === null) return null;
   const unread: NodeTabReadings = { node, state: { address: node.address, readings: {} } };
-  const sheet = tab.sheet(toTabInput(unread, cluster, command.choices, cluster.clock));
+  const sheet = command.definition.sheet(toTabInput(unread, cluster, command.choices, cluster.clock));
   return new Set(selectPrintedSections(sheet, command).flatMap(({ from = [] }) => from));
 }
 
@@ -164,12 +166,12 @@ function withFailurePlaceholder(section: SheetSection, { state }: NodeTabReading
 /** Prints one table per section, with a node column, followed by what could not be read. */
 export function buildTabTextOutput(
   nodes: readonly NodeTabReadings[],
-  command: TabRequest,
+  command: LoadedTabRequest,
   cluster: ClusterState,
   now: number,
 ): CommandOutput {
   const nodeSections = nodes.flatMap((node): readonly NodeSection[] => {
-    const sheet = tabsByName[command.tab].sheet(toTabInput(node, cluster, command.choices, now));
+    const sheet = command.definition.sheet(toTabInput(node, cluster, command.choices, now));
     return selectPrintedSections(sheet, command)
       .filter((section) => isNodeRead(node) || isFromClusterState(section))
       .map((section) => ({ name: nodeName(node.node), section: withFailurePlaceholder(section, node) }));
@@ -201,12 +203,12 @@ function getValuesByPart({ state }: NodeTabReadings): Readonly<Record<string, un
 /** The fields are listed in docs/dev/json.md. */
 export function buildTabJsonOutput(
   nodes: readonly NodeTabReadings[],
-  command: TabRequest,
+  command: LoadedTabRequest,
   cluster: ClusterState,
   now: number,
   missing: string | null = null,
 ): CommandOutput {
-  const { json } = tabsByName[command.tab];
+  const { json } = command.definition;
   const all = nodes.map((node) => ({
     address: node.node.address,
     hostname: getLastValue(node.node.facts.hostname) ?? node.node.announced.hostname,

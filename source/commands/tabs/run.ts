@@ -1,30 +1,34 @@
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
-import type { Engine } from '../../program/engine.ts';
+import type { ClusterSetup } from '../../program/cluster-setup.ts';
+import { clusterStateFromSettings } from '../../program/cluster-store.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { openPodReports } from '../../program/tabs/pod-reports.ts';
+import type { ClusterReading, ReadingOptions } from '../../program/reading.ts';
+import type { ClusterState } from '../../state/cluster.ts';
 import { everything, type Needs, needFacts } from '../../state/needs.ts';
 import { abortableDelay } from '../../state/pause.ts';
+import { getRateSampleGapMs } from '../../state/tabs/rate-samples.ts';
 import { readTabs } from '../../state/tabs/read-tabs.ts';
-import { getRateSampleGapMs } from '../../state/tabs/tab-reader.ts';
-import { getPartKey, type PartReading, type TabsState } from '../../state/tabs/tab-store.ts';
-import { getReadingTerms, hasCounters, type PartRequest } from '../../talosctl/readings/table.ts';
+import type { PartReading, TabsState } from '../../state/tabs/tab-store.ts';
+import { getPartKey, getReadingTerms, hasCounters } from '../../talosctl/readings/table.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
-import { tabsByName } from '../../views/tabs/tabs.ts';
 import { reportMissingNodes, withMissingNodes } from '../shared/missing-nodes.ts';
-import { printWarning, runWithCluster } from '../shared/print.ts';
-import { readNamedNodes } from '../shared/read-cluster.ts';
-import type { TabRequest } from './command.ts';
-import { buildTabJsonOutput, buildTabTextOutput, getSectionPartKeys, type NodeTabReadings } from './output.ts';
+import { type CommandOutput, printWarning, runWithCluster } from '../shared/print.ts';
+import { openReading, readNodesByName } from '../shared/read-nodes.ts';
+import {
+  buildTabJsonOutput,
+  buildTabTextOutput,
+  getSectionPartKeys,
+  type LoadedTabRequest,
+  type NodeTabReadings,
+} from './output.ts';
 
-function listRequiredParts(nodes: readonly NodeRecord[], command: TabRequest, engine: Engine): readonly PartRequest[] {
-  const tab = tabsByName[command.tab];
-  const [first = null] = nodes;
-  // The parts needed depend on a node's version and role, so all are merged. Each node skips those it lacks.
-  const required = nodes.flatMap((node) => tab.parts(command.choices, node));
-  const parts = [...new Map(required.map((part) => [getPartKey(part), part])).values()];
-  const keys = first && getSectionPartKeys(tab, command, first, engine.store.getState());
-  return keys === null ? parts : parts.filter((part) => keys.has(getPartKey(part)));
+/** What a tab is read through. */
+export interface TabSource extends Omit<ClusterReading, 'kubernetes' | 'kubernetesCalls'> {
+  /** Reads what the tab shows beyond its parts and the nodes' facts into the store. */
+  readOthers?(nodes: readonly NodeRecord[]): Promise<unknown>;
 }
+
+export type TabSourceOpener = (setup: ReadingOptions, shutdown: Shutdown) => Promise<TabSource>;
 
 export const maxFewNodes = 12;
 
@@ -36,89 +40,126 @@ const leftOutReading: PartReading<never> = {
 
 const leftOutNotice = `traffic and load take a call for each node; to see them, name at most ${maxFewNodes} nodes`;
 
-/** JSON has every part, but counters instead of rates. */
+interface TabCommand extends LoadedTabRequest {
+  readonly isJson: boolean;
+}
+
+/** JSON has every part, but counters instead of rates. @param nodeCount - how many nodes the table has in all */
+function planTabParts(nodes: readonly NodeRecord[], nodeCount: number, command: TabCommand, cluster: ClusterState) {
+  const { definition, choices, isJson } = command;
+  const [first = null] = nodes;
+  // The parts needed depend on a node's version and role, so all are merged. Each node skips those it lacks.
+  const required = nodes.flatMap((node) => definition.parts(choices, node));
+  const keys = first && getSectionPartKeys(command, first, cluster);
+  const all = [...new Map(required.map((part) => [getPartKey(part), part])).values()].filter(
+    (part) => keys === null || keys.has(getPartKey(part)),
+  );
+  const isFleetTable = !isJson && nodeCount > maxFewNodes;
+  const leftOut = all.filter(({ part }) => isFleetTable && getReadingTerms(part).isForFewNodes);
+  const wanted = all.filter((part) => !leftOut.includes(part));
+  const samples = wanted.filter((part) => !isJson && hasCounters(part));
+  return { all, leftOut, samples, parts: wanted.filter((part) => !samples.includes(part)) };
+}
+
+/** Reads the counters twice. The first round may have taken the first sample, some time after `roundStartedAt`. */
+async function readRates(
+  read: (before?: ReadonlyMap<string, TabsState>) => Promise<ReadonlyMap<string, TabsState>>,
+  roundStartedAt: number,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, TabsState>> {
+  const askedAt = Date.now();
+  const first = await read();
+  const times = [...first.values()].flatMap(({ readings }) => Object.values(readings).flatMap(({ at }) => at ?? []));
+  if (times.length === 0) return first;
+  const sampledAt = Math.max(...times);
+  const readMs = sampledAt - (sampledAt < askedAt ? roundStartedAt : askedAt);
+  await abortableDelay(Math.max(0, sampledAt + getRateSampleGapMs(readMs) - Date.now()), signal);
+  return read(first);
+}
+
 async function readTabOnNodes(
   nodes: readonly NodeRecord[],
-  command: TabRequest & { readonly isJson: boolean; readonly isFleetTable: boolean },
-  engine: Engine,
-  signal: AbortSignal,
+  plan: ReturnType<typeof planTabParts>,
+  source: TabSource & { readonly signal: AbortSignal; readonly startedAt: number },
 ): Promise<readonly NodeTabReadings[]> {
-  const options = { client: engine.client, readFromNodes: engine.feed.readFromNodes, signal, now: () => Date.now() };
-  const parts = listRequiredParts(nodes, command, engine);
-  const leftOut = parts.filter(({ part }) => command.isFleetTable && getReadingTerms(part).isForFewNodes);
-  const unread = Object.fromEntries(leftOut.map((part) => [getPartKey(part), leftOutReading]));
-  const wanted = parts.filter((part) => !leftOut.includes(part));
-  const counters = wanted.filter((part) => !command.isJson && hasCounters(part));
-  const others = wanted.filter((part) => !counters.includes(part));
-
-  async function readCountersTwice(): Promise<ReadonlyMap<string, TabsState>> {
-    const startedAt = performance.now();
-    const first = await readTabs(nodes, counters, options);
-    if (counters.length === 0) return first;
-    await abortableDelay(getRateSampleGapMs(performance.now() - startedAt), signal);
-    return readTabs(nodes, counters, options, first);
-  }
-
-  const [counted, read] = await Promise.all([readCountersTwice(), readTabs(nodes, others, options)]);
+  const options = { ...source, now: () => Date.now() };
+  const unread = Object.fromEntries(plan.leftOut.map((part) => [getPartKey(part), leftOutReading]));
+  const [counted, read] = await Promise.all([
+    readRates((before) => readTabs(nodes, plan.samples, options, before), source.startedAt, source.signal),
+    readTabs(nodes, plan.parts, options),
+  ]);
   return nodes.map((node) => {
     const { address } = node;
     const all = { ...unread, ...read.get(address)?.readings, ...counted.get(address)?.readings };
     // The order of the responses must not show in the output.
-    const ordered = parts.map(getPartKey).flatMap((key) => (all[key] ? [[key, all[key]] as const] : []));
+    const ordered = plan.all.map(getPartKey).flatMap((key) => (all[key] ? [[key, all[key]] as const] : []));
     return { node, state: { address, readings: Object.fromEntries(ordered) } };
   });
 }
 
 /** A single section shows only its own parts. */
-function getNeeds({ tab, section }: TabRequest): Needs {
-  const facts = section === null ? tabsByName[tab].facts : [];
+function getNeeds({ definition, section }: LoadedTabRequest): Needs {
+  const facts = section === null ? definition.facts : [];
   return facts ? needFacts(...facts) : everything;
+}
+
+async function readTab(
+  setup: ClusterSetup,
+  command: TabCommand,
+  open: TabSourceOpener,
+  shutdown: Shutdown,
+): Promise<CommandOutput> {
+  // Diagnostics need all nodes, because a node's etcd member is assessed against the other members.
+  const isWhole = command.tab === 'diagnostics';
+  const stopped = new AbortController();
+  shutdown.onCleanUp('screen', () => stopped.abort());
+  const reads: Promise<readonly NodeTabReadings[]>[] = [];
+  const asked = new Set<string>();
+  let startedAt = 0;
+
+  function planParts(nodes: readonly NodeRecord[]) {
+    startedAt = Date.now();
+    return planTabParts(nodes, nodes.length, command, clusterStateFromSettings(setup.settings));
+  }
+
+  function readUnasked({ opened, nodes }: { readonly opened: TabSource; readonly nodes: readonly NodeRecord[] }): void {
+    const others = nodes.filter(({ address }) => !asked.has(address));
+    for (const { address } of others) asked.add(address);
+    const plan = planTabParts(others, nodes.length, command, opened.store.getState());
+    reads.push(readTabOnNodes(others, plan, { ...opened, signal: stopped.signal, startedAt }));
+  }
+
+  const { opened, nodes } = await readNodesByName(
+    { ...setup, needs: getNeeds(command), planParts },
+    command.nodes,
+    (some) => open(some, shutdown),
+    { isWhole, onResponding: readUnasked },
+  );
+  readUnasked({ opened, nodes });
+  const [groups] = await Promise.all([Promise.all(reads), opened.readOthers?.(nodes)]);
+  const cluster = opened.store.getState();
+  const states = new Map(groups.flat().map(({ state }) => [state.address, state]));
+  const isLeftOut = ({ readings }: TabsState): boolean => Object.values(readings).includes(leftOutReading);
+  if ([...states.values()].some(isLeftOut)) printWarning(leftOutNotice);
+  const readings = nodes.flatMap((node) => {
+    const state = states.get(node.address);
+    return state ? { node: (isWhole && cluster.nodes.byId[node.address]) || node, state } : [];
+  });
+  const missing = await reportMissingNodes(setup, cluster, command.nodes);
+  const { text, exitCode } = command.isJson
+    ? buildTabJsonOutput(readings, command, cluster, Date.now(), missing)
+    : buildTabTextOutput(readings, command, cluster, Date.now());
+  return { text, exitCode: withMissingNodes(exitCode, missing) };
 }
 
 /**
  * Prints a tab of the node screen for the requested nodes, or for all of them.
  * @throws AppError `configuration` if there is no talosconfig
  */
-export async function runTabCommand(program: ProgramOptions, command: TabRequest, shutdown: Shutdown): Promise<void> {
-  await runWithCluster(program, shutdown, async (setup) => {
-    // Diagnostics need all nodes, because a node's etcd member is assessed against the other members.
-    const isWhole = command.tab === 'diagnostics';
-    const abortController = new AbortController();
-    shutdown.onCleanUp('screen', () => abortController.abort());
-    const reads: Promise<readonly NodeTabReadings[]>[] = [];
-    const asked = new Set<string>();
-
-    function readOthers({ engine, nodes }: { readonly engine: Engine; readonly nodes: readonly NodeRecord[] }): void {
-      const others = nodes.filter(({ address }) => !asked.has(address));
-      for (const { address } of others) asked.add(address);
-      const request = { ...command, isJson: program.json, isFleetTable: !program.json && nodes.length > maxFewNodes };
-      reads.push(readTabOnNodes(others, request, engine, abortController.signal));
-    }
-
-    const { engine, nodes } = await readNamedNodes({ ...setup, needs: getNeeds(command) }, command.nodes, shutdown, {
-      isWhole,
-      onResponding: readOthers,
-    });
-    readOthers({ engine, nodes });
-    const only = nodes.length === 1 ? (nodes[0]?.address ?? null) : null;
-    const hasPods = command.tab === 'containers' && !program.json;
-    const [groups] = await Promise.all([
-      Promise.all(reads),
-      hasPods && openPodReports(engine).read(only),
-      isWhole && engine.apiServers.read(),
-    ]);
-    const cluster = engine.store.getState();
-    const states = new Map(groups.flat().map(({ state }) => [state.address, state]));
-    const isLeftOut = ({ readings }: TabsState): boolean => Object.values(readings).includes(leftOutReading);
-    if ([...states.values()].some(isLeftOut)) printWarning(leftOutNotice);
-    const readings = nodes.flatMap((node) => {
-      const state = states.get(node.address);
-      return state ? { node: (isWhole && cluster.nodes.byId[node.address]) || node, state } : [];
-    });
-    const missing = await reportMissingNodes(setup, cluster, command.nodes);
-    const { text, exitCode } = program.json
-      ? buildTabJsonOutput(readings, command, cluster, Date.now(), missing)
-      : buildTabTextOutput(readings, command, cluster, Date.now());
-    return { text, exitCode: withMissingNodes(exitCode, missing) };
-  });
-}
+export const runTabCommand = (
+  program: ProgramOptions,
+  request: LoadedTabRequest,
+  shutdown: Shutdown,
+  open: TabSourceOpener = openReading,
+): Promise<void> =>
+  runWithCluster(program, shutdown, (setup) => readTab(setup, { ...request, isJson: program.json }, open, shutdown));

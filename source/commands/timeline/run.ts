@@ -8,7 +8,7 @@ import { parseTimeOption } from '../logs/query.ts';
 import { reportMissingNodes } from '../shared/missing-nodes.ts';
 import { printWarning, runWithCluster } from '../shared/print.ts';
 import { readNamedNodes } from '../shared/read-cluster.ts';
-import { finishReport } from '../views/run.ts';
+import { finishReport } from '../views/output.ts';
 import type { TimelineRequest } from './command.ts';
 
 const logReadTimeoutMs = 60_000;

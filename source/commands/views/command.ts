@@ -3,7 +3,7 @@ import { hasSecretKey } from '../../domain/recovery/secret-key.ts';
 import type { AppListState } from '../../state/apps/app-list.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { AnyCommand, OptionValues } from '../command.ts';
-import { overrideOption } from '../command.ts';
+import { defineCommand, overrideOption } from '../command.ts';
 import type { EtcdSnapshotRequest } from '../recovery/snapshot.ts';
 import { parseNodeArguments, splitCommaLists, usageError } from '../usage.ts';
 
@@ -29,7 +29,7 @@ export interface ReportRequest {
   readonly apps?: Pick<AppListState, 'sort' | 'names'>;
 }
 
-export type ReportName = 'doctor' | 'apps' | 'etcd' | 'services' | 'drift';
+export type ReportName = 'doctor' | 'apps' | 'etcd' | 'drift';
 
 /** Defines a command that prints a `CommandReport`. By default, it takes nodes as arguments. */
 function defineReportCommand(
@@ -40,9 +40,9 @@ function defineReportCommand(
     text: '[NODE…]',
     options: {},
     read: (_values, words): ReportRequest => ({ nodes: parseNodeArguments(words) }),
-    ...report,
     run: async (program, request, shutdown) =>
       (await import('./run.ts')).runReportCommand(report.name, program, request as ReportRequest, shutdown),
+    ...report,
   };
 }
 
@@ -95,9 +95,14 @@ export const appsCommand = defineReportCommand({
     'NAME is any part of NAMESPACE/NAME. Needs os:admin, and changes nothing.\nExit codes: 0 none is in trouble; 1 some are, or a NAME matches none; 2 Kubernetes could not be read.',
 });
 
-export const servicesCommand = defineReportCommand({
+export const servicesCommand = defineCommand({
   name: 'services',
+  group: 'cluster',
+  text: '[NODE…]',
   summary: 'list services and their health',
+  options: {},
+  read: (_values, words) => ({ nodes: parseNodeArguments(words) }),
+  run: async (program, { nodes }, shutdown) => (await import('./services.ts')).printServices(program, nodes, shutdown),
 });
 
 export const driftCommand = defineReportCommand({
@@ -226,4 +231,10 @@ export const etcdCliCommand = defineReportCommand({
   ],
   options: etcdOptions,
   read: (values, words) => parseEtcdRequest(words, values as OptionValues<typeof etcdOptions>),
+  async run(program, typed, shutdown) {
+    const request = typed as ReportRequest;
+    if (request.snapshot || request.restore !== undefined)
+      return (await import('./run.ts')).runReportCommand('etcd', program, request, shutdown);
+    return (await import('./etcd.ts')).printEtcd(program, request.part, shutdown);
+  },
 });

@@ -1,4 +1,3 @@
-import { pluralize } from '../../domain/base/count-text.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { findExtraParts, formatMarkdownReport } from '../../domain/share/markdown.ts';
 import { readAppUsages } from '../../program/apps/apps-source.ts';
@@ -18,106 +17,19 @@ import { doctorTimeoutsMs, getDoctorDeadline } from '../../state/doctor/single-r
 import { outwaitHealthTimeouts } from '../../state/health/outwait-timeouts.ts';
 import { everything, type Needs, needEtcd, needFacts } from '../../state/needs.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
-import { exitCodes } from '../../text/errors.ts';
-import { sanitizeLine } from '../../text/sanitize.ts';
-import { formatPlainTable, wrapWords } from '../../text/width.ts';
 import { appsView } from '../../views/apps.ts';
 import { doctorReport } from '../../views/doctor.ts';
 import { driftView } from '../../views/drift/drift.ts';
 import { etcdView } from '../../views/etcd.ts';
-import { type DetailLine, splitDetailLines } from '../../views/sheet.ts';
-import { servicesReport } from '../../views/tabs/services-tab.ts';
-import type { CommandReport, ReportSection, ViewInput } from '../../views/view.ts';
+import type { CommandReport } from '../../views/view.ts';
 import { runRestoreDryRun } from '../recovery/restore.ts';
 import { runEtcdSnapshot } from '../recovery/snapshot.ts';
-import { reportMissingNodes, toIncompleteField, withMissingNodes } from '../shared/missing-nodes.ts';
-import { type CommandOutput, formatJson, printWarning, runWithCluster } from '../shared/print.ts';
+import { reportMissingNodes } from '../shared/missing-nodes.ts';
+import { type CommandOutput, printWarning, runWithCluster } from '../shared/print.ts';
 import { readClusterOnce, readNamedNodes } from '../shared/read-cluster.ts';
 import { hasTerminal, usageError } from '../usage.ts';
 import type { ReportName, ReportRequest } from './command.ts';
-
-/** Text is wrapped to this width. Values are not wrapped, so that they can be copied. */
-const wrapWidth = 80;
-/** A value is cut off after this many lines. `--json` prints it in full. */
-const maxLinesPerValue = 12;
-
-/** Formats details such as "folder   262144". Further lines of a value are aligned below the first. */
-function formatRowDetails(details: readonly DetailLine[]): readonly string[] {
-  const width = Math.max(...details.map(({ label }) => (label ?? '').length)) + 2;
-  return details.flatMap((detail) => {
-    const shown = splitDetailLines(
-      detail,
-      maxLinesPerValue,
-      (lines) => `… ${pluralize(lines - maxLinesPerValue, 'more line')}`,
-    );
-    const lines = detail.kind === 'value' ? shown : shown.flatMap((line) => wrapWords(line, wrapWidth - width - 4));
-    return lines.map((line, at) => `  ${(at === 0 ? (detail.label ?? '') : '').padEnd(width)}${line}`);
-  });
-}
-
-/** Lists each row with its details. Rows that are consequences of another row are indented below it. */
-const formatListSection = ({ rows }: ReportSection): readonly string[] =>
-  rows.flatMap(({ cells, details, depth = 0 }, at) => [
-    ...(at === 0 || depth > 0 ? [] : ['']),
-    ...[cells.join('  ').trimEnd(), ...formatRowDetails(details?.() ?? [])].map((line) => '  '.repeat(depth) + line),
-  ]);
-
-function formatSection(section: ReportSection): readonly string[] {
-  const { rows, none = '', footnotes = [] } = section;
-  if (rows.length === 0 && none !== '') return [none];
-  if (section.isList) return formatListSection(section);
-  const titles = section.columns.map(({ title }) => title);
-  const table = formatPlainTable(
-    [titles, ...rows.map(({ cells }) => cells)],
-    section.columns.map(({ align }) => align),
-  );
-  return [...table, ...footnotes];
-}
-
-/** `part` is the key of the only section to print. If it is missing, all sections are printed. */
-export function buildReportText<Own>(report: CommandReport<Own>, input: ViewInput<Own>, part?: string): CommandOutput {
-  const sections = report.sections(input).filter(({ key }) => part === undefined || key === part);
-  const exitCode = report.exitCode(input);
-  // Without a row, only the summary can give the reason for a failure.
-  const speaksForItself = ({ isAlone, rows }: ReportSection) =>
-    isAlone && (exitCode === exitCodes.healthy || rows.length > 0);
-  const isAlone = part !== undefined && sections.every(speaksForItself);
-  const blocks = [
-    isAlone ? [] : report.head(input).map(sanitizeLine),
-    ...sections.map(formatSection),
-    report.foot?.(input).map(sanitizeLine) ?? [],
-  ];
-  const text = blocks.flatMap((lines) => (lines.length === 0 ? [] : [`${lines.join('\n')}\n`])).join('\n');
-  return { text, exitCode };
-}
-
-/** The fields are listed in docs/dev/json.md. */
-export const buildReportJson = <Own>(
-  report: CommandReport<Own>,
-  input: ViewInput<Own>,
-  missing: string | null = null,
-): CommandOutput => ({
-  text: formatJson({ ...report.json(input), ...toIncompleteField(missing) }),
-  exitCode: report.exitCode(input),
-});
-
-interface ReportStyle {
-  readonly isJson: boolean;
-  readonly part?: string | undefined;
-  /** Why nodes may be missing, or null. */
-  readonly missing: string | null;
-}
-
-/** Prints the report's warnings, and returns the rest. */
-export function finishReport<Own>(
-  report: CommandReport<Own>,
-  input: ViewInput<Own>,
-  { isJson, part, missing }: ReportStyle,
-): CommandOutput {
-  for (const warning of report.warnings?.(input) ?? []) printWarning(warning);
-  const { text, exitCode } = isJson ? buildReportJson(report, input, missing) : buildReportText(report, input, part);
-  return { text, exitCode: withMissingNodes(exitCode, missing, report.partialExitCode) };
-}
+import { finishReport } from './output.ts';
 
 /** Reads the folder and compares the nodes with it. */
 async function readDriftState(engine: Engine, setup: ClusterSetup, { nodes = [] }: ReportRequest): Promise<DriftState> {
@@ -203,7 +115,6 @@ const reportsByName = {
     }),
   },
   etcd: { report: etcdView, isWhole: true, needs: needEtcd, read: async () => null },
-  services: { report: servicesReport, isWhole: false, needs: needFacts('services'), read: async () => null },
   drift: { report: driftView, isWhole: true, needs: driftNeeds, read: readDriftState },
 } as const;
 

@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import type { VolumeClaim } from '../../domain/apps/types.ts';
 import { withKubernetesClient } from '../client/api.ts';
+import { readResourceList } from '../client/list.ts';
 import { getNamespacedPath } from '../client/paths.ts';
 import type { ApiAccess } from '../client/requests.ts';
 import { oneLineSchema, optionalLineSchema } from '../client/schemas.ts';
-import { readResourceList } from '../cluster/read-kubernetes.ts';
 
 const claimSchema = z.object({
   metadata: z.object({ namespace: oneLineSchema, name: oneLineSchema }),

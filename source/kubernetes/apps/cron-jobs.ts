@@ -4,8 +4,9 @@ import type { CronJobState, WorkloadReading } from '../../domain/comparison/type
 import { toWorkloadKey } from '../../domain/kubernetes/workload.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import type { KubernetesClient } from '../client/api.ts';
+import { readResourceList } from '../client/list.ts';
 import { conditionsSchema, listSchema, oneLineSchema } from '../client/schemas.ts';
-import { podsListRequest, readResourceList } from '../cluster/read-kubernetes.ts';
+import { podsListRequest } from '../cluster/read-kubernetes.ts';
 import { cronJobSchema, jobMetadataSchema } from './job-objects.ts';
 
 const jobSchema = z.object({

@@ -3,10 +3,10 @@ import { matchesLabelSelector } from '../../domain/kubernetes/label-selector.ts'
 import { parseWorkloadKey, type WorkloadRef } from '../../domain/kubernetes/workload.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import { type KubernetesClient, withKubernetesClient } from '../client/api.ts';
+import { readResourceList } from '../client/list.ts';
 import { getNamespacedPath } from '../client/paths.ts';
 import { getClockLead } from '../client/reflector.ts';
 import type { ApiAccess } from '../client/requests.ts';
-import { readResourceList } from '../cluster/read-kubernetes.ts';
 import {
   arePoliciesIgnored,
   configMapSchema,

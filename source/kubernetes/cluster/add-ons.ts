@@ -5,8 +5,8 @@ import type { CsiDriver } from '../../domain/storage/drivers.ts';
 import type { UpgradeControllerObject } from '../../domain/upgraders/controller.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { KubernetesClient } from '../client/api.ts';
+import { readResourceList } from '../client/list.ts';
 import { conditionsSchema, optionalLineSchema } from '../client/schemas.ts';
-import { readResourceList } from './read-kubernetes.ts';
 import { getMessageOrRethrow, skipIfUnserved, type VersionsByApiGroup } from './storage-systems.ts';
 import { createTupprSchema, planApi, tupprApi, upgradePlanSchema } from './upgrader-objects.ts';
 

@@ -1,9 +1,10 @@
 import * as z from 'zod';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type KubernetesClient, withKubernetesClient } from '../client/api.ts';
+import { readResourceList } from '../client/list.ts';
 import type { ApiAccess } from '../client/requests.ts';
 import { listSchema } from '../client/schemas.ts';
-import { podsListRequest, readResourceList } from './read-kubernetes.ts';
+import { podsListRequest } from './read-kubernetes.ts';
 
 const metadataSchema = z.object({ name: z.string() });
 const namespacedNameSchema = z.object({ namespace: z.string(), name: z.string() });

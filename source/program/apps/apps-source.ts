@@ -9,7 +9,7 @@ import type { ClusterState } from '../../state/cluster.ts';
 import { stretchInterval, waitUntilFullyRead } from '../../state/fully-read.ts';
 import { abortableDelay, runWithTimeout, waitForState } from '../../state/pause.ts';
 import { selectNodes } from '../../state/selectors.ts';
-import { getRateSampleGapMs, minRateSampleGapMs } from '../../state/tabs/tab-reader.ts';
+import { getRateSampleGapMs, minRateSampleGapMs } from '../../state/tabs/rate-samples.ts';
 import type { AppsSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import { clusterReadTimeoutMs } from '../whole-cluster.ts';

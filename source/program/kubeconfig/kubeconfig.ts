@@ -4,15 +4,16 @@ import { listKubeconfigPaths } from '../../config/kubectl-context.ts';
 import { expandPath, getHostEnv, type HostEnv } from '../../config/paths.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { createKubeconfigExporter, type KubeconfigExporter } from '../../state/kubeconfig/kubeconfig.ts';
+import type { KubernetesAccess } from '../../state/preflight/call-kubernetes.ts';
 import { describeFileError, formatDisplayPath, toFileNamePart } from '../../text/file-text.ts';
 import type { KubeconfigFormValues, KubeconfigSource } from '../../ui/core/data-sources.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
 import { createFileWriters } from '../file-writers.ts';
 
-export function openKubeconfigExporter({ store, survey, beforeStop }: Engine, stateFolder: string): KubeconfigExporter {
-  const files = createKubeconfigExporter({
-    cluster: store,
+export function openKubeconfigExporter({ cluster, survey }: KubernetesAccess, stateFolder: string): KubeconfigExporter {
+  return createKubeconfigExporter({
+    cluster,
     survey,
     // This is imported lazily, because TLS is not needed earlier.
     openOffer: async (text) =>
@@ -21,8 +22,6 @@ export function openKubeconfigExporter({ store, survey, beforeStop }: Engine, st
     listed: listKubeconfigPaths(getHostEnv()),
     describeFileError,
   });
-  beforeStop(async () => files.close());
-  return files;
 }
 
 /** Like kubectl, picks the first listed kubeconfig that exists, or the last if none does (`GetDefaultFilename`). */
@@ -32,7 +31,8 @@ export function findUserKubeconfig(places: HostEnv): string {
 }
 
 export function openKubeconfigSource(engine: Engine, { faults, stateFolder }: ClusterSetup): KubeconfigSource {
-  const files = openKubeconfigExporter(engine, stateFolder);
+  const files = openKubeconfigExporter(engine.kubernetes, stateFolder);
+  engine.beforeStop(async () => files.close());
   const places = getHostEnv();
   const { workingDirectory, homeDirectory } = places;
   const toRequest = ({ typed, ...options }: KubeconfigFormValues) => ({

@@ -4,7 +4,9 @@ import { loadingState } from '../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { createPoller } from '../../state/poller.ts';
 import { updateStore } from '../../state/store.ts';
+import { openAppWatch } from '../apps/app-watch.ts';
 import type { Engine } from '../engine.ts';
+import type { ClusterReading } from '../reading.ts';
 
 const refreshMs = 5000;
 
@@ -39,4 +41,12 @@ export function openPodReports({ store, apps }: Pick<Engine, 'store' | 'apps'>) 
       void createPoller({ signal, read: () => read(address), getIntervalMs: () => refreshMs }).refresh();
     },
   };
+}
+
+/** For a command without an engine. */
+export async function readPodsOnce(reading: ClusterReading, address: string | null): Promise<void> {
+  const { store, client, kubernetes, kubernetesCalls } = reading;
+  const apps = openAppWatch({ ...kubernetes, client, kubernetesCalls });
+  await openPodReports({ store, apps }).read(address);
+  apps.stop();
 }

@@ -1,30 +1,12 @@
 import type { Settings } from '../../config/settings.ts';
 import { type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
-import { hasNameOrAddress } from '../../domain/cluster/nodes/node-facts.ts';
 import type { UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { UpgradeTarget } from '../../domain/talos/image-reference.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';
-import { sanitizeLine } from '../../text/sanitize.ts';
 import { type Engine, waitForAllNodesRead } from '../engine.ts';
-import { findClosestName, formatNodeList, pickNodeByName } from '../node-names.ts';
+import { resolveNodeAddress } from '../node-names.ts';
 import type { NodeArgs } from '../program-options.ts';
-
-function createUnknownNodeError(name: string, nodes: readonly NodeRecord[]): AppError {
-  const suggestion = findClosestName(name, nodes.map(nodeName));
-  const message = `no node ${JSON.stringify(sanitizeLine(name))}; nodes: ${formatNodeList(nodes)}`;
-  if (suggestion !== null) return new AppError('configuration', message, `did you mean ${suggestion}?`);
-  const isFixed = nodes.length > 0 && nodes.every(({ sources }) => sources.includes('configuration'));
-  return new AppError('configuration', message, isFixed ? 'only the "nodes" of config.json are read' : null);
-}
-
-/** Accepts a host name or an address. @throws AppError `configuration` if no node or several nodes match */
-export function resolveNodeAddress(name: string, nodes: readonly NodeRecord[]): string {
-  const matches = nodes.filter((node) => hasNameOrAddress(node, name));
-  const node = pickNodeByName(name, matches);
-  if (!node) throw createUnknownNodeError(name, nodes);
-  return node.address;
-}
 
 type ConfiguredChoices = Pick<Settings['upgrade'], 'order' | 'drainTimeout' | 'rebootMode' | 'powercycleNodes'>;
 

@@ -2,7 +2,7 @@ import pLimit from 'p-limit';
 import { getLoadError } from '../../domain/base/loaded.ts';
 import { getBootMarker, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { findCurrentCheck, getBootPhase } from '../../domain/doctor/node-checks.ts';
-import { getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
+import { getPartKey, getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
@@ -10,7 +10,6 @@ import {
   emptyTabsState,
   filterDueParts,
   forCurrentBoot,
-  getPartKey,
   getPartReading,
   type TabsState,
   withoutParts,

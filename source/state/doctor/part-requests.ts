@@ -13,8 +13,9 @@ import { isAwaitingConnectivity } from '../../domain/doctor/machine/network.ts';
 import { listServicesToInspect } from '../../domain/doctor/machine/service-loop.ts';
 import { lacksRoomForTalos } from '../../domain/doctor/machine/storage.ts';
 import type { PartRequest } from '../../talosctl/readings/table.ts';
+import { getPartKey } from '../../talosctl/readings/table.ts';
 import { memoize } from '../selectors.ts';
-import { getPartKey, getPartReading, type TabsState, withoutParts } from '../tabs/tab-store.ts';
+import { getPartReading, type TabsState, withoutParts } from '../tabs/tab-store.ts';
 
 const isNotReadyInKubernetes = ({ facts }: NodeRecord): boolean => getLastValue(facts.kubernetes)?.ready === false;
 

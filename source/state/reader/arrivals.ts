@@ -31,7 +31,8 @@ export interface StartupReadResult {
  * them first (along with the machine status). Failed reads are repeated later with the other facts.
  */
 export interface StartupReader {
-  begin(nodes: readonly string[]): void;
+  /** @param roundOverdue - given if a first round asks for the facts, which leaves only the members */
+  begin(nodes: readonly string[], roundOverdue?: Promise<void>): void;
   /** Resolves when the reads finish or take too long. Later calls get an empty result. */
   take(): Promise<StartupReadResult>;
 }
@@ -64,6 +65,7 @@ export function createStartupReader(options: StartupReaderOptions): StartupReade
   const { store, client, channel, note, noteMembers } = options;
   let result = emptyStartupResult;
   let reading: Promise<unknown> = Promise.resolve();
+  let overdue: Promise<void> | undefined;
 
   async function readFirstFact(addresses: readonly string[]): Promise<void> {
     const { needs = everything } = store.getState();
@@ -82,13 +84,14 @@ export function createStartupReader(options: StartupReaderOptions): StartupReade
   }
 
   return {
-    begin(nodes) {
+    begin(nodes, roundOverdue) {
+      overdue = roundOverdue;
       if (nodes.length === 0) return;
       const { services, members } = planFirstReads(nodes);
-      reading = Promise.all([readFirstFact(services), readMembers(members)]);
+      reading = Promise.all([roundOverdue ? null : readFirstFact(services), readMembers(members)]);
     },
     async take() {
-      await Promise.race([reading, delayExcludingStalls(startupReadTimeoutMs)]);
+      await Promise.race([reading, overdue ?? delayExcludingStalls(startupReadTimeoutMs)]);
       const taken = result;
       result = emptyStartupResult;
       reading = Promise.resolve();
@@ -219,6 +222,9 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
       return node !== undefined && of(node) === null;
     });
 
+  const listUnread = (fact: FactName, addresses: readonly string[]): readonly string[] =>
+    addresses.filter((address) => store.getState().nodes.byId[address]?.facts[fact].status === 'loading');
+
   const seen = new Set<string>();
   const startedAt = performance.now();
   const firstReads = new Map<ClusterListName, Promise<boolean>>();
@@ -239,6 +245,8 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
     const isStart = performance.now() - startedAt < startWindowMs && !addresses.some((one) => seen.has(one));
     for (const address of addresses) seen.add(address);
     const opened = await opening.take();
+    // Only a node that has arrived in a command's first round lacks its status.
+    const status = read('machineStatus', listUnread('machineStatus', addresses));
     const roles = read('machineType', filterMissing(addresses, getNodeRole));
     const priorityReads = priorityFacts.map((fact) =>
       read(fact, fact === opened.fact ? addresses.filter((address) => !opened.nodes.has(address)) : addresses),
@@ -253,7 +261,7 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
     if (!isListKept) void readList('etcdMembers', isStart).then(afterLists);
     // The etcd status is read early, as the cluster's health needs it. The wait is limited in case a member hangs.
     const etcd = Promise.race([read('etcdStatus', addresses), abortableDelay(etcdStatusWaitMs)]);
-    await Promise.all([...priorityReads, names, etcd]);
+    await Promise.all([status, ...priorityReads, names, etcd]);
   }
 
   return async (addresses: readonly string[]): Promise<void> => {
@@ -269,9 +277,7 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
     const isBrief = needs.trustsDiscovery || (options.isSnapshot && all.length > largeClusterThreshold);
     const isTrusted = (node: NodeRecord): boolean => needs.trustsDiscovery || getNodeRole(node) === 'worker';
     if (isBrief) saveAnnouncedFacts(store.getState(), facts.note, all, isTrusted);
-    const unread = (fact: FactName): readonly string[] =>
-      filterMissing(all, ({ facts: known }) => (known[fact].status === 'loading' ? null : known[fact]));
     const priority = all.length > maxNodesInFirstRead ? 'background' : 'health';
-    await Promise.all(deferredFacts.map((fact) => read(fact, isBrief ? unread(fact) : all, priority)));
+    await Promise.all(deferredFacts.map((fact) => read(fact, isBrief ? listUnread(fact, all) : all, priority)));
   };
 }

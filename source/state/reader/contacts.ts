@@ -13,7 +13,7 @@ import { isNoResponseError, type NodeFailure } from '../../talosctl/reading.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
-import { applyContactStatuses, applyReading, respondingContact } from '../updates.ts';
+import { applyContactStatuses, applyReading, respondingContact, withAnswerTimes } from '../updates.ts';
 import type { ArrivalBatcher } from './arrivals.ts';
 import type { LatencyTracker } from './batch-pace.ts';
 import { type AttributedFailure, attributeFailure, type BlameOptions, createSilenceChecker } from './blame.ts';
@@ -32,6 +32,8 @@ export interface ContactTracker {
   probeUntilSlow(address: string): Promise<void>;
   /** Records the result of a batch read. Nodes that did not respond will be tried individually. */
   recordResponses(addresses: readonly string[], reading: ProbeResult): void;
+  /** Records that these nodes have sent a value other than their status. */
+  recordAnswers(addresses: readonly string[]): void;
   isSlow(address: string): boolean;
   /** Records how long a read of this node alone took, which decides whether the node counts as slow. */
   recordSoloResponse(address: string, durationMs: number): void;
@@ -190,6 +192,10 @@ export function createContactTracker(options: ContactTrackerOptions): ContactTra
       for (const address of values.keys()) arrivals.settle(address);
       // The duration of an incomplete batch measures the timeout, not the response time, so it is ignored.
       if (values.size === addresses.length) pace.recordBatch('get machineStatus', durationMs, values.size);
+    },
+    recordAnswers(addresses) {
+      updateStore(store, (state) => withAnswerTimes(state, addresses, Date.now()));
+      markResponding(addresses.flatMap((address) => nodeAt(address) ?? []));
     },
     isSlow: (address) => slowNodes.has(address),
     recordSoloResponse: recordDuration,

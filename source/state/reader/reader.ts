@@ -21,6 +21,7 @@ import { createFailoverChannel, type FailoverChannel } from './channel.ts';
 import { type ContactTracker, createContactTracker, failSilentNodesEarly } from './contacts.ts';
 import { createEndpointSelector, type EndpointSelector } from './endpoints.ts';
 import { createFactReader, type FactReaderOptions } from './facts.ts';
+import { FirstRound, type FirstRoundPlan } from './first-round.ts';
 import { createLinkWatch, type LinkWatch } from './link-watch.ts';
 import { type ClusterListReader, createClusterListReader, watchEtcd } from './lists.ts';
 import { createNodeProber } from './probes.ts';
@@ -38,6 +39,7 @@ export interface ReaderOptions {
   readonly isSnapshot?: boolean;
   /** Returns a number from 0 up to but excluding 1, which is used for jitter. */
   readonly random?: () => number;
+  readonly firstRound?: FirstRoundPlan;
 }
 
 /** What the feed adds. A command, which reads only once, needs none of it. */
@@ -58,6 +60,9 @@ export interface ClusterReader {
   failSilentNodesEarly(starvedMs: () => number): { stop(): void };
   /** Stores the nodes that Kubernetes lists, or the error, and probes any new ones. */
   saveKubernetesNodes(result: ReadResult<readonly KubernetesMachine[]>): void;
+  /** Its reads take what the first round has asked for. */
+  readonly client: TalosClient;
+  readonly firstRound: Pick<FirstRound, 'takeSamples' | 'add'> | undefined;
   readonly finder: AddressFinder;
   readonly endpoints: EndpointSelector;
   readonly channel: FailoverChannel;
@@ -101,7 +106,8 @@ export function createClusterReader(options: ReaderOptions, hooks: ScheduleHooks
   const { client, store, poll, fixedNodes, random = Math.random } = options;
   const { getBudgetScale = () => 1, replayEvents = (state) => state } = hooks;
   const boots = { stop: reportBoots(options) };
-  const connection = connect(options, getBudgetScale, askAfterOutage);
+  const reading: TalosClient = { ...client, read: (...args) => (firstRound ?? client).read(...args) };
+  const connection = connect({ ...options, client: reading }, getBudgetScale, askAfterOutage);
   const pace = createLatencyTracker(() => store.getState().nodes.ids.length);
   const overdueMs = (nodes: readonly string[]): number => client.pace.overdueMs({ command: [], nodes });
   const arrivals = createArrivalBatcher((addresses) => void readArrived(addresses));
@@ -119,6 +125,7 @@ export function createClusterReader(options: ReaderOptions, hooks: ScheduleHooks
   });
   const contacts = createContactTracker({ ...common, prober, onLost: finder.lost });
   const rollCall = createRollCall({ ...common, contacts });
+  const firstRound = options.firstRound && new FirstRound(options.firstRound, { ...common, contacts, rollCall });
   const facts = createFactReader({ ...common, contacts, rollCall, replayEvents, onBoot: readAgain });
   const lists = createClusterListReader(common);
   const stoppedEtcd = createStoppedEtcdReader({ ...common, facts });
@@ -128,7 +135,7 @@ export function createClusterReader(options: ReaderOptions, hooks: ScheduleHooks
   const etcdWatch = watchEtcd(store, facts, (isUrgent) => void readEtcdList(lists, isUrgent).then(afterLists));
   const arrivalFacts = { ...facts, read: hooks.readOnArrival ?? facts.read };
   const readArrived = createArrivalReader({ ...common, facts: arrivalFacts, lists, opening, afterLists });
-  const askNew = (): void => void rollCall.call(listUnprobedNodes(store.getState()));
+  const askNew = (): void => void (firstRound ?? rollCall).call(listUnprobedNodes(store.getState()));
 
   /** The nodes that an outage cut off, or whose retries were paused, are probed again. */
   function askAfterOutage(wasDown: boolean): void {
@@ -151,6 +158,8 @@ export function createClusterReader(options: ReaderOptions, hooks: ScheduleHooks
 
   return {
     ...connection,
+    client: reading,
+    firstRound,
     finder,
     contacts,
     facts,
@@ -162,8 +171,9 @@ export function createClusterReader(options: ReaderOptions, hooks: ScheduleHooks
     start() {
       updateStore(store, (state) => withPatience(state, client));
       const nodes = listUnprobedNodes(store.getState());
+      firstRound?.start((overdue) => opening.begin(nodes, overdue));
       afterLists();
-      opening.begin(nodes);
+      if (!firstRound) opening.begin(nodes);
     },
     failSilentNodesEarly: (starvedMs) => failSilentNodesEarly(store, client.pace, starvedMs),
     saveKubernetesNodes(result) {

@@ -2,18 +2,11 @@ import type { Failure } from '../../domain/base/failure.ts';
 import type { ReadResult } from '../../domain/base/freshness.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import { getPart, getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
+import { getPart, getPartKey, getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
 import type { QueueOptions } from '../../talosctl/runner.ts';
-import { planReadBatches, readInBatches, toReadResults } from '../batches.ts';
+import { findUnsupportedError, planReadBatches, readInBatches, toReadResults } from '../batches.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
-import {
-  emptyTabsState,
-  findUnsupportedError,
-  forCurrentBoot,
-  getPartKey,
-  type TabsState,
-  withPartResult,
-} from './tab-store.ts';
+import { emptyTabsState, forCurrentBoot, type TabsState, withPartResult } from './tab-store.ts';
 
 export interface ReadTabsOptions {
   readonly queue?: QueueOptions;
@@ -36,9 +29,9 @@ export async function readTabs(
   before: ReadonlyMap<string, TabsState> = new Map(),
 ): Promise<ReadonlyMap<string, TabsState>> {
   const states = new Map(nodes.map((node) => [node.address, forCurrentBoot(node, before.get(node.address))]));
-  const saveResult = (address: string, part: PartRequest, result: ReadResult<unknown>): void => {
+  const saveResult = (address: string, part: PartRequest, result: ReadResult<unknown>, at = now()): void => {
     const state = states.get(address) ?? emptyTabsState;
-    states.set(address, withPartResult(state, address, getPartKey(part), result, now()));
+    states.set(address, withPartResult(state, address, getPartKey(part), result, at));
   };
 
   async function readPart(part: PartRequest): Promise<void> {
@@ -51,6 +44,7 @@ export async function readTabs(
     });
     const { timeoutMs } = getReadingTerms(part.part);
     const byAddress = new Map(targets.map((node) => [node.address, node]));
+    const receivedAt = new Map<string, number>();
     await readInBatches([...byAddress.keys()], {
       signal,
       plan: (addresses) =>
@@ -58,10 +52,15 @@ export async function readTabs(
           part,
           addresses.flatMap((address) => byAddress.get(address) ?? []),
         ),
-      read: (batch) =>
-        readFromNodes(batch, (some, via) => client.read(part, some, via), { signal, timeoutMs, ...queue }),
+      async read(batch) {
+        const options = { signal, timeoutMs, ...queue };
+        const reading = await readFromNodes(batch, (some, via) => client.read(part, some, via), options);
+        for (const [address, at] of reading.receivedAt ?? []) receivedAt.set(address, at);
+        return reading;
+      },
       save(reading) {
-        for (const [address, result] of toReadResults(reading)) saveResult(address, part, result);
+        for (const [address, result] of toReadResults(reading))
+          saveResult(address, part, result, receivedAt.get(address));
       },
     });
   }

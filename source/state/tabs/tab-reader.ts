@@ -5,20 +5,20 @@ import { getLastValue } from '../../domain/base/loaded.ts';
 import { classifyFailure } from '../../talosctl/failures.ts';
 import type { NodeFailure } from '../../talosctl/reading.ts';
 import type { PerItemPart, StreamPart } from '../../talosctl/readings/definition.ts';
-import { getPart, getReadingTerms, hasCounters, type PartRequest } from '../../talosctl/readings/table.ts';
+import { getPart, getPartKey, getReadingTerms, hasCounters, type PartRequest } from '../../talosctl/readings/table.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
+import { findUnsupportedError } from '../batches.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { stretchInterval } from '../fully-read.ts';
 import { abortableDelay } from '../pause.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
+import { minRateSampleGapMs } from './rate-samples.ts';
 import type { ReadTabsOptions } from './read-tabs.ts';
 import {
   createTabStore,
   emptyTabsState,
   filterDueParts,
-  findUnsupportedError,
   forCurrentBoot,
-  getPartKey,
   getPartReading,
   type TabsState,
   withoutParts,
@@ -103,12 +103,6 @@ async function followStreamPart(
 }
 
 const silentNodeIntervalMs = 30_000;
-
-/** A rate needs two readings that are at least this far apart. */
-export const minRateSampleGapMs = 2000;
-
-/** A rate is as inexact as the times of its readings, so a command waits less only after a quick one. */
-export const getRateSampleGapMs = (readMs: number): number => Math.min(minRateSampleGapMs, Math.max(1000, 10 * readMs));
 
 export interface TabReadRequest {
   readonly address: string;

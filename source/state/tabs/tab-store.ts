@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import type { Failure } from '../../domain/base/failure.ts';
 import {
   isReadWithin,
   type ReadingName,
@@ -10,9 +9,7 @@ import {
 } from '../../domain/base/freshness.ts';
 import { getLastValue, type Loaded, loadingState } from '../../domain/base/loaded.ts';
 import { getBootMarker, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
-import { isAtLeastMinor } from '../../domain/talos/minor-versions.ts';
-import type { TalosVersionRange } from '../../talosctl/readings/definition.ts';
-import { getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
+import { getPartKey, getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
 
 export interface PartReading<T> {
   readonly loaded: Loaded<T>;
@@ -36,10 +33,6 @@ export type TabStore = StoreApi<TabsState>;
 export const emptyTabsState: TabsState = { address: null, readings: {} };
 
 export const createTabStore = (): TabStore => createStore<TabsState>()(() => emptyTabsState);
-
-export function getPartKey({ part, args }: PartRequest): string {
-  return JSON.stringify([part, ...args]);
-}
 
 const emptyReading: PartReading<never> = { loaded: loadingState, at: null, previous: null };
 
@@ -93,21 +86,6 @@ export function withoutParts(state: TabsState, keys: readonly string[]): TabsSta
   const left = Object.entries(state.readings).filter(([key]) => !keys.includes(key));
   if (left.length === Object.keys(state.readings).length) return state;
   return { ...state, readings: Object.fromEntries(left) };
-}
-
-/** Returns an error if the node's Talos version lacks the part. If the version is unknown, the read is just tried. */
-export function findUnsupportedError(
-  node: NodeRecord | undefined,
-  { since, before }: TalosVersionRange,
-): Failure | null {
-  const version = (node && getLastValue(node.facts.version)?.talosVersion) ?? null;
-  const unknown = (message: string): Failure => ({ kind: 'unimplemented', message, hint: null });
-  if (since !== undefined && isAtLeastMinor(since, version) === false) {
-    return unknown(`Talos ${version} does not have this: it was added in ${since}`);
-  }
-  return before !== undefined && isAtLeastMinor(before, version) === true
-    ? unknown(`Talos ${version} does not have this: it was removed in ${before}`)
-    : null;
 }
 
 /** Returns the parts whose last value is outdated. `now` is in ms since the epoch. */

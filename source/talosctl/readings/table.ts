@@ -31,6 +31,10 @@ export interface PartRequest<K extends ReadingName = ReadingName> {
   readonly args: readonly string[];
 }
 
+export function getPartKey({ part, args }: PartRequest): string {
+  return JSON.stringify([part, ...args]);
+}
+
 export function getPart(name: ReadingName): ReadingDefinition<unknown> {
   return readingsByName[name];
 }

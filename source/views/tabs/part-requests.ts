@@ -1,6 +1,5 @@
 import type { ReadingName } from '../../domain/base/freshness.ts';
-import { getPartKey } from '../../state/tabs/tab-store.ts';
-import { getPartCommand, type PartRequest } from '../../talosctl/readings/table.ts';
+import { getPartCommand, getPartKey, type PartRequest } from '../../talosctl/readings/table.ts';
 
 export { getPart, getPartCommand, type PartRequest } from '../../talosctl/readings/table.ts';
 

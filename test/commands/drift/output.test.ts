@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { buildReportJson, buildReportText } from '../../../source/commands/views/run.ts';
+import { buildReportJson, buildReportText } from '../../../source/commands/views/output.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import type { DriftState, FolderView, NodeComparison } from '../../../source/domain/drift/drift-state.ts';
 import type { PendingConfigKind } from '../../../source/domain/drift/node-drift.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readArguments } from '../../../source/commands/arguments.ts';
+import { readArguments } from '../../../source/commands/all.ts';
 import type { LogsRequest } from '../../../source/commands/logs/command.ts';
 import { countLinesWithoutLevel } from '../../../source/commands/logs/merger.ts';
 import { createPatternPrinter } from '../../../source/commands/logs/patterns.ts';

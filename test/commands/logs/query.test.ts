@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readArguments } from '../../../source/commands/arguments.ts';
+import { readArguments } from '../../../source/commands/all.ts';
 import type { LogsRequest } from '../../../source/commands/logs/command.ts';
 import { type LogsQuery, parseLogsQuery, shouldHideApiRequests } from '../../../source/commands/logs/query.ts';
 import { matchesSearch } from '../../../source/domain/logs/filter.ts';

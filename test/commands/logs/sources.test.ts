@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { readArguments } from '../../../source/commands/arguments.ts';
+import { readArguments } from '../../../source/commands/all.ts';
 import type { LogsConnection, SelectingConnection } from '../../../source/commands/logs/cluster.ts';
 import type { LogsRequest } from '../../../source/commands/logs/command.ts';
 import { parseLogsQuery } from '../../../source/commands/logs/query.ts';

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { readArguments } from '../../../source/commands/arguments.ts';
+import { readArguments } from '../../../source/commands/all.ts';
 import { createChangingFormatter } from '../../../source/commands/logs/changing-format.ts';
 import type { LogsRequest } from '../../../source/commands/logs/command.ts';
 import { printLogsOnce } from '../../../source/commands/logs/once.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseEtcdRequest, type ReportRequest } from '../../../source/commands/views/command.ts';
-import { buildReportJson, buildReportText } from '../../../source/commands/views/run.ts';
+import { buildReportJson, buildReportText } from '../../../source/commands/views/output.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { etcdView } from '../../../source/views/etcd.ts';
 import { memberId, readAt } from '../../helpers/nodes.ts';

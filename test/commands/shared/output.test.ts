@@ -7,7 +7,7 @@ import {
   healthSummary,
 } from '../../../source/commands/health/output.ts';
 import { findNodesByName } from '../../../source/commands/shared/read-cluster.ts';
-import { buildReportJson, buildReportText } from '../../../source/commands/views/run.ts';
+import { buildReportJson, buildReportText } from '../../../source/commands/views/output.ts';
 import { formatUnboundStep } from '../../../source/domain/advice/actions.ts';
 import { loadingState } from '../../../source/domain/base/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { readArguments } from '../../../source/commands/arguments.ts';
-import { type TabRequest, tabCommandList } from '../../../source/commands/tabs/command.ts';
+import { readArguments } from '../../../source/commands/all.ts';
+import { tabCommandList } from '../../../source/commands/tabs/command.ts';
+import type { TabRequest } from '../../../source/commands/tabs/request.ts';
 
 const tabOf = (...argv: readonly string[]) => readArguments(argv).request as TabRequest;
 

@@ -1,15 +1,22 @@
 import { describe, expect, it } from 'vitest';
-import type { TabRequest } from '../../../source/commands/tabs/command.ts';
-import { buildTabJsonOutput, buildTabTextOutput, type NodeTabReadings } from '../../../source/commands/tabs/output.ts';
+import {
+  buildTabJsonOutput,
+  buildTabTextOutput,
+  type LoadedTabRequest,
+  type NodeTabReadings,
+} from '../../../source/commands/tabs/output.ts';
 import type { Mount } from '../../../source/domain/talos/file-systems.ts';
+import type { TabName } from '../../../source/views/sheet.ts';
 import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
+import { tabsByName } from '../../../source/views/tabs/tabs.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { inSource } from '../../helpers/in-source.ts';
 import { failingContact, homelabNode, makeNode, readAt } from '../../helpers/nodes.ts';
 import { notTold, type Readings, reported } from '../../helpers/tabs.tsx';
 
-const command: TabRequest = { tab: 'disks', section: null, choices: initialTabChoices, nodes: [] };
+const forTab = (tab: TabName) => ({ tab, definition: tabsByName[tab] });
+const command: LoadedTabRequest = { ...forTab('disks'), section: null, choices: initialTabChoices, nodes: [] };
 const cluster = clusterOf(homelabNodes);
 
 const ephemeral: Mount = {
@@ -96,7 +103,7 @@ describe('the output of a tab command', () => {
       ['only programs known', { [withPrograms]: reported([named]), [without]: late }, [named]],
       ['nothing known', { [without]: late, [withPrograms]: late }, null],
     ])('uses the most detailed response, regardless of order: %s', (_, readings, connections) => {
-      const asked: TabRequest = { ...command, tab: 'network' };
+      const asked: LoadedTabRequest = { ...command, ...forTab('network') };
       const { text } = buildTabJsonOutput([of(homelabNode('ryzen'), readings)], asked, cluster, readAt);
       expect(JSON.parse(text).nodes[0].told).toEqual({ connections });
     });
@@ -112,9 +119,9 @@ describe('the output of a tab command', () => {
   });
 
   it("explains that the node's Talos does not know the requested resource", () => {
-    const get: TabRequest = {
+    const get: LoadedTabRequest = {
       ...command,
-      tab: 'resources',
+      ...forTab('resources'),
       choices: { ...initialTabChoices, resources: { ...initialTabChoices.resources, type: 'nosuch' } },
     };
     const reason = 'resource "nosuch" is not registered';
@@ -134,7 +141,12 @@ describe('the output of a tab command', () => {
     const dead = of(homelabNode('m1mac', {}, { contact: failingContact(3) }), {
       [getPartRequestKey('mounts')]: away,
     });
-    const { text, exitCode } = buildTabTextOutput([intel, dead], { ...command, tab: 'diagnostics' }, cluster, readAt);
+    const { text, exitCode } = buildTabTextOutput(
+      [intel, dead],
+      { ...command, ...forTab('diagnostics') },
+      cluster,
+      readAt,
+    );
     expect(text).toMatch(/^m1mac {2}✖ not responding: /m);
     expect(text).not.toContain(inSource('no problems found'));
     expect(exitCode).toBe(1);
@@ -150,13 +162,13 @@ describe('the output of a tab command', () => {
         [getPartRequestKey('links')]: notTold('timeout', 'late'),
       }),
     ];
-    const { text } = buildTabTextOutput(nodes, { ...command, tab: 'diagnostics' }, cluster, readAt);
+    const { text } = buildTabTextOutput(nodes, { ...command, ...forTab('diagnostics') }, cluster, readAt);
     expect(text).toMatch(/^intel {2}no problems found in the available data; /m);
     expect(text).toMatch(/^ryzen {2}no problems found in the available data; /m);
   });
 
   it('says that a configuration is hidden if its secrets cannot be masked', () => {
-    const config: TabRequest = { ...command, tab: 'configuration' };
+    const config: LoadedTabRequest = { ...command, ...forTab('configuration') };
     const unreadable = { [getPartRequestKey('machineConfiguration')]: reported({ whole: ['a: [b'], hidden: null }) };
     const nodes = [of(homelabNode('ryzen'), unreadable)];
     expect(buildTabTextOutput(nodes, config, cluster, readAt).text).toMatch(/^hidden, because its secrets /);
@@ -164,7 +176,7 @@ describe('the output of a tab command', () => {
   });
 
   it('has one YAML document per node for configurations', () => {
-    const config: TabRequest = { ...command, tab: 'configuration' };
+    const config: LoadedTabRequest = { ...command, ...forTab('configuration') };
     const shown = { [getPartRequestKey('machineConfiguration')]: reported({ whole: ['a: 1'], hidden: ['a: 1'] }) };
     const nodes = (['ryzen', 'intel'] as const).map((name) => of(homelabNode(name), shown));
     expect(buildTabTextOutput(nodes, config, cluster, readAt).text).toBe('# ryzen\na: 1\n---\n# intel\na: 1\n');
@@ -190,7 +202,7 @@ describe('the output of a tab command', () => {
     };
     const { text, exitCode } = buildTabTextOutput(
       [of(homelabNode('ryzen'), readings)],
-      { ...command, tab: 'images' },
+      { ...command, ...forTab('images') },
       cluster,
       readAt,
     );

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readArguments } from '../../../source/commands/arguments.ts';
+import { readArguments } from '../../../source/commands/all.ts';
 import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import type { UpgradeArgs } from '../../../source/program/program-options.ts';
 import { buildUpgradeChoices } from '../../../source/program/upgrade/choices.ts';

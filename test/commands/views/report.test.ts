@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { buildReportText } from '../../../source/commands/views/run.ts';
+import { buildReportText } from '../../../source/commands/views/output.ts';
 import type { DetailLine } from '../../../source/views/sheet.ts';
 import type { CommandReport } from '../../../source/views/view.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { fixesByName, fixNames } from '../../../source/commands/actions/fixes.ts';
-import { readArguments } from '../../../source/commands/arguments.ts';
+import { readArguments } from '../../../source/commands/all.ts';
 import { formatUnboundStep, getAction, toCommand } from '../../../source/domain/advice/actions.ts';
 import type { AdviceStep } from '../../../source/domain/advice/steps.ts';
 import { toActionRequest, toPowerTask } from '../../../source/domain/guards/requests.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { buildReportText } from '../../../source/commands/views/run.ts';
+import { buildReportText } from '../../../source/commands/views/output.ts';
 import { AppRecorder } from '../../../source/domain/apps/recorder.ts';
 import { listTroubledApps } from '../../../source/domain/apps/summary.ts';
 import { withError } from '../../../source/domain/base/loaded.ts';

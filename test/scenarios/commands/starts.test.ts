@@ -18,8 +18,14 @@ async function measure(lab: RunPractice, command: string) {
       .replace('FOLDER', getPracticePaths(lab.practice.directory).configuration)
       .split(' '),
   );
-  return { ...ended, starts: lab.talosctl.calls().length - before, durationMs: Date.now() - startedAt };
+  const calls = lab.talosctl.calls().slice(before);
+  return { ...ended, calls, starts: calls.length, durationMs: Date.now() - startedAt };
 }
+
+const listAskedNodes = (call = ''): readonly string[] => / -n (\S+)/.exec(call)?.[1]?.split(',') ?? [];
+
+const listAddresses = (size: number): readonly string[] =>
+  createFleetScenario(size, 0).nodes.map(({ address }) => address);
 
 const openFleet = (size: number, ...faults: string[]) =>
   openRunPractice({ scenario: createFleetScenario(size, Date.now()), faults });
@@ -79,14 +85,83 @@ describe('a name that the live view remembers', () => {
 
   it('is looked up while the node is read, and is not believed', async () => {
     const { stdout, calls } = await listCalls('192.168.1.101');
-    expect(calls).toContainEqual(expect.stringMatching(/^get machinestatus .*-n 192.168.1.101/));
+    expect(calls).toContainEqual(expect.stringMatching(/^get addresses .*-n 192.168.1.101/));
     expect([stdout.includes('192.168.1.103/24'), stdout.includes('192.168.1.101/24')]).toEqual([true, false]);
   });
 
   it('costs no second read if it is right', async () => {
     const { calls } = await listCalls('192.168.1.103');
-    expect(calls.filter((call) => call.startsWith('get machinestatus'))).toHaveLength(1);
+    expect(calls.filter((call) => call.startsWith('get addresses'))).toHaveLength(1);
   });
+});
+
+describe('the nodes that responded to the last command', () => {
+  async function openRememberedFleet(size: number) {
+    const lab = await openFleet(size);
+    const first = await measure(lab, 'addresses');
+    const { context, contexts } = parse(readFileSync(lab.practice.talosconfigPath, 'utf8'));
+    const file = getCacheFilePath(lab.stateFolder, { context, endpoints: contexts[context].endpoints }, 'responding');
+    return { lab, first, file, nodes: JSON.parse(readFileSync(file, 'utf8')).nodes };
+  }
+
+  const listAddressCalls = ({ calls }: { readonly calls: readonly string[] }) =>
+    calls.filter((call) => call.startsWith('get addresses')).map(listAskedNodes);
+
+  it('are asked at once, without a roll call, and both lists are still checked', async () => {
+    const { lab, first } = await openRememberedFleet(20);
+    const second = await measure(lab, 'addresses');
+    const commands = second.calls.map((call) => call.split(' ', 2).join(' ')).toSorted();
+    expect(commands).toEqual(['get addresses', 'get members', 'kubeconfig --merge=false', 'version --client']);
+    expect(second.stdout).toBe(first.stdout);
+  });
+
+  it.each([
+    ['a node is new', (nodes: readonly object[]) => nodes.slice(0, -1)],
+    ['a node has left', (nodes: readonly object[]) => [{ address: '10.64.9.9', role: 'controlplane' }, ...nodes]],
+    [
+      'names and roles were others',
+      (nodes: readonly object[]) => nodes.map((node) => ({ ...node, hostname: 'old', role: 'worker' })),
+    ],
+    ['the file is damaged', () => [null, { address: 7 }]],
+  ])('change nothing in the table if %s', async (_, change) => {
+    const { lab, first, file, nodes } = await openRememberedFleet(6);
+    await saveForNextStart(file, { nodes: change(nodes) });
+    const second = await measure(lab, 'addresses');
+    expect(second.stdout).toBe(first.stdout);
+    expect(second.exitCode).toBe(0);
+    expect(second.durationMs).toBeLessThan(4000);
+    expect(JSON.parse(readFileSync(file, 'utf8')).nodes).toEqual(nodes);
+  });
+
+  it('are read for what their version has now', async () => {
+    const { lab, file, nodes } = await openRememberedFleet(6);
+    const first = await measure(lab, 'disks');
+    const version = { talosVersion: 'v1.6.4', architecture: 'amd64', platform: 'container' };
+    await saveForNextStart(file, { nodes: nodes.map((node: object) => ({ ...node, version })) });
+    expect((await measure(lab, 'disks')).stdout).toBe(first.stdout);
+  });
+
+  it.each([
+    ['node-blackholed', 'worker-003'],
+    ['node-down', 'worker-003'],
+    ['node-blackholed', 'control-1'],
+    ['node-down', 'control-1'],
+  ])('may have fallen silent (%s:%s): it is named, and not asked with the others again', async (fault, name) => {
+    const { lab } = await openRememberedFleet(6);
+    lab.fault(`${fault}:${name}`);
+    const second = await measure(lab, 'addresses');
+    expect(second.stdout.match(/^\S+(?=: could not be read)/gm)).toEqual([name]);
+    expect(second.exitCode).toBe(1);
+    expect(second.durationMs).toBeLessThan(15_000);
+    const third = await measure(lab, 'addresses');
+    expect(listAddressCalls(third).map((nodes) => nodes.length)).toEqual([5]);
+    expect(third.exitCode).toBe(1);
+  });
+});
+
+it('processes takes its first sample before it asks for anything else', async () => {
+  const { calls } = await measure(await openRunPractice(), 'processes');
+  expect(calls[0]).toMatch(/^processes /);
 });
 
 describe('while a worker drops every packet', () => {
@@ -110,7 +185,8 @@ describe('while a worker drops every packet', () => {
     const ended = measure(lab, 'addresses');
     await pass(4000);
     const early = lab.talosctl.calls().filter((call) => call.startsWith('get addresses'));
-    expect([early.length, (await ended).durationMs > 4000]).toEqual([1, true]);
+    expect(listAskedNodes(early.at(-1))).toEqual(listAddresses(5));
+    expect((await ended).durationMs).toBeGreaterThan(4000);
   });
 
   it('health fails without starting talosctl health, which would wait for it', async () => {

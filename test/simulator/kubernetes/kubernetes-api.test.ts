@@ -3,7 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { withKubernetesClient } from '../../../source/kubernetes/client/api.ts';
-import { listKubernetesMachines } from '../../../source/kubernetes/cluster/read-kubernetes.ts';
+import { listKubernetesMachines } from '../../../source/kubernetes/cluster/machines.ts';
 import { readRemovedApiUsage } from '../../../source/kubernetes/cluster/removed-apis.ts';
 import { cordonNode, evictPods } from '../../../source/kubernetes/drain/change-nodes.ts';
 import { deletePod } from '../../../source/kubernetes/drain/move-pods.ts';

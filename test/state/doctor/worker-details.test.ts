@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { withoutWorkerDetails } from '../../../source/state/doctor/part-requests.ts';
-import { getPartKey, type TabsState } from '../../../source/state/tabs/tab-store.ts';
+import type { TabsState } from '../../../source/state/tabs/tab-store.ts';
+import { getPartKey } from '../../../source/talosctl/readings/table.ts';
 
 const key = getPartKey({ part: 'kernelLog', args: [] });
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import { buildReportText } from '../../../source/commands/views/run.ts';
+import { buildReportText } from '../../../source/commands/views/output.ts';
 import { loadingState } from '../../../source/domain/base/loaded.ts';
 import { getConfigFacts } from '../../../source/domain/drift/configuration-facts.ts';
 import { type DriftState, getDriftStatus } from '../../../source/domain/drift/drift-state.ts';

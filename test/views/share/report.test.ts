@@ -9,7 +9,7 @@ import { initialDoctorState } from '../../../source/state/doctor/doctor.ts';
 import type { DoctorState } from '../../../source/state/doctor/select-diagnosis.ts';
 import { collectReport } from '../../../source/state/doctor/share-reads.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
-import { getPartKey } from '../../../source/state/tabs/tab-store.ts';
+import { getPartKey } from '../../../source/talosctl/readings/table.ts';
 import { buildSettingsPart, getPublicSchematic } from '../../../source/views/share/node-parts.ts';
 import { buildSharedReport } from '../../../source/views/share/report.ts';
 import { appPod } from '../../helpers/apps.ts';

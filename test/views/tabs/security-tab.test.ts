@@ -257,7 +257,7 @@ describe('non-interactive output', () => {
     const cluster = clusterOf(nodes);
     const { text } = buildTabTextOutput(
       nodes.map((node) => ({ node, state: { address: node.address, readings: stateOf({}) } })),
-      { tab: 'security', section: null, choices: initialTabChoices, nodes: [] },
+      { tab: 'security', definition: securityTab, section: null, choices: initialTabChoices, nodes: [] },
       cluster,
       readAt,
     );

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { buildReportText } from '../../../../source/commands/views/run.ts';
+import { buildReportText } from '../../../../source/commands/views/output.ts';
 import { formatUnboundStep } from '../../../../source/domain/advice/actions.ts';
 import type { Advise } from '../../../../source/domain/advice/steps.ts';
 import { doctorReport } from '../../../../source/views/doctor.ts';
