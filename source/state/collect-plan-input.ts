@@ -2,8 +2,6 @@ import type { Advise } from '../domain/advice/steps.ts';
 import { listAllTroubledApps } from '../domain/apps/summary.ts';
 import { getLastList, getLastValue } from '../domain/base/loaded.ts';
 import { keepLastByKey } from '../domain/base/order.ts';
-import { failureThreshold } from '../domain/cluster/nodes/node.ts';
-import { hasContactTimedOut } from '../domain/cluster/nodes/node-facts.ts';
 import { getFindingId } from '../domain/doctor/finding.ts';
 import { listLastingFindings } from '../domain/preflight/dated-findings.ts';
 import { type PlanInput, type UpgradeChoices, withNewNodesLeftOut } from '../domain/preflight/plan.ts';
@@ -12,26 +10,8 @@ import { withoutOwnCordons } from '../domain/run/preflight/cordons.ts';
 import type { ReleaseTable } from '../domain/talos/releases.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectFindings } from './findings.ts';
+import { markHangingAsFailed } from './hanging-nodes.ts';
 import { selectEtcd, selectNodes } from './selectors.ts';
-import { applyContactStatuses } from './updates.ts';
-
-/** A hanging machine counts as unresponsive long before its requests time out. */
-function markHangingAsFailed(cluster: ClusterState, now: number): ClusterState {
-  const hanging = selectNodes(cluster.nodes).filter((node) => hasContactTimedOut(node, now, cluster.patienceMs));
-  const contacts = hanging.map(({ address, contact }) => {
-    const failures = Math.max(failureThreshold, contact.failures);
-    return [
-      address,
-      {
-        ...contact,
-        state: 'failing',
-        failures,
-        ...(contact.state === 'waiting' && { isPending: true as const }),
-      },
-    ] as const;
-  });
-  return contacts.length === 0 ? cluster : applyContactStatuses(cluster, new Map(contacts));
-}
 
 /** Collects everything that a plan is derived from. `now` is in ms since the epoch. */
 export function collectPlanInput(

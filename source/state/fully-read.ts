@@ -3,7 +3,7 @@ import { needsEtcdMembership } from '../domain/cluster/etcd/activity.ts';
 import { factNames, failureThreshold, getNodeRole, type NodeRecord } from '../domain/cluster/nodes/node.ts';
 import { usualPatienceMs } from '../domain/cluster/nodes/node-facts.ts';
 import type { ClusterState } from './cluster.ts';
-import { everything, isFactNeeded, isNodeAwaited, type Needs } from './needs.ts';
+import { everything, isFactNeeded, isNodeAwaited, isRespondingControlPlane, type Needs } from './needs.ts';
 import { runWithTimeout, waitForState } from './pause.ts';
 import type { ClusterStore } from './store.ts';
 
@@ -23,7 +23,8 @@ function isNodeFullyRead(node: NodeRecord, needs: Needs): boolean {
 export function isClusterFullyRead(state: ClusterState): boolean {
   const nodes = state.nodes.ids.flatMap((id) => state.nodes.byId[id] ?? []);
   const { needs = everything } = state;
-  const awaited = nodes.filter((node) => isNodeAwaited(needs, node));
+  const canSpare = nodes.some(isRespondingControlPlane);
+  const awaited = nodes.filter((node) => isNodeAwaited(needs, node, canSpare));
   if (!awaited.every((node) => isNodeFullyRead(node, needs))) return false;
   const hasRespondingNode = nodes.some((node) => node.contact.state === 'answering');
   if (!hasRespondingNode) return true;

@@ -8,7 +8,9 @@ export interface Needs {
   readonly lists: readonly ('clusterName' | 'etcdMembers' | 'kubernetesNodes')[];
   /** Whether the workers are read. A silent one is awaited only with `all`. */
   readonly workers: 'all' | 'responding' | 'none';
-  /** These nodes count as if they were control planes. */
+  /** With `responding`, a silent control plane is awaited only while no other responds. The default is `all`. */
+  readonly controlPlanes?: 'all' | 'responding';
+  /** These nodes are always read and awaited. */
   readonly named?: readonly string[];
   /** Takes roles, names and IDs from discovery. That is too old to base a change on. */
   readonly trustsDiscovery: boolean;
@@ -43,13 +45,20 @@ const alwaysNeeded: readonly FactName[] = ['machineType', 'hostname', 'identity'
 export const isFactNeeded = ({ facts }: Needs, fact: FactName): boolean =>
   alwaysNeeded.includes(fact) || facts.includes(fact);
 
-const isOtherWorker = ({ named = [] }: Needs, node: NodeRecord): boolean =>
-  getNodeRole(node) === 'worker' && !named.some((name) => hasNameOrAddress(node, name));
+const isNamed = ({ named = [] }: Needs, node: NodeRecord): boolean =>
+  named.some((name) => hasNameOrAddress(node, name));
 
 export const isNodeNeeded = (needs: Needs, node: NodeRecord): boolean =>
-  needs.workers !== 'none' || !isOtherWorker(needs, node);
+  needs.workers !== 'none' || getNodeRole(node) !== 'worker' || isNamed(needs, node);
 
-export function isNodeAwaited(needs: Needs, node: NodeRecord): boolean {
-  if (needs.workers === 'all' || !isOtherWorker(needs, node)) return true;
-  return needs.workers === 'responding' && ['unasked', 'answering'].includes(node.contact.state);
+export const isRespondingControlPlane = (node: NodeRecord): boolean =>
+  node.contact.state === 'answering' && getNodeRole(node) === 'controlplane';
+
+/** @param hasControlPlane - whether any control plane responds */
+export function isNodeAwaited(needs: Needs, node: NodeRecord, hasControlPlane = false): boolean {
+  const role = getNodeRole(node);
+  if (role === null || isNamed(needs, node)) return true;
+  const isSilent = node.contact.state === 'waiting' || node.contact.state === 'failing';
+  if (role === 'controlplane') return !(isSilent && hasControlPlane && needs.controlPlanes === 'responding');
+  return needs.workers === 'all' || (needs.workers === 'responding' && !isSilent);
 }

@@ -50,6 +50,25 @@ describe('a command that spares silent workers', () => {
   });
 });
 
+describe('a command that spares silent control planes', () => {
+  const needs = { ...everything, controlPlanes: 'responding' } as const;
+  const silent = makeNode('controlplane', 'waiting');
+
+  it('does not wait for one while another responds', () => {
+    expect(isNodeAwaited(needs, silent, true)).toBe(false);
+    expect(isNodeAwaited(everything, silent, true)).toBe(true);
+  });
+
+  it('waits while none responds', () => {
+    expect(isNodeAwaited(needs, silent, false)).toBe(true);
+  });
+
+  it('waits for the one that is named, and for a node of unknown role', () => {
+    expect(isNodeAwaited({ ...needs, named: ['attic'] }, silent, true)).toBe(true);
+    expect(isNodeAwaited(needs, makeNode(null, 'waiting'), true)).toBe(true);
+  });
+});
+
 it('reads and awaits every worker for a table of all nodes, and lists the nodes of Kubernetes', () => {
   const needs = needFacts();
   expect(isNodeNeeded(needs, makeNode('worker', 'unasked'))).toBe(true);

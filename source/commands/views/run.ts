@@ -106,7 +106,7 @@ const reportsByName = {
   doctor: { report: doctorReport, isWhole: true, needs: everything, read: readDoctorState },
   apps: {
     report: appsView,
-    needs: { ...needFacts('kubernetes', 'version'), workers: 'responding' },
+    needs: { ...needFacts('kubernetes', 'version'), workers: 'responding', controlPlanes: 'responding' },
     isWhole: true,
     read: async (engine: Engine, setup: ClusterSetup, { apps }: ReportRequest) => ({
       ...initialAppList,

@@ -203,3 +203,47 @@ describe('while a worker drops every packet', () => {
     expect(exitCode).toBe(1);
   });
 });
+
+describe.each(['control-1', 'control-3'])('while the control plane %s drops every packet', (silent) => {
+  const open = () => openFleet(6, `node-blackholed:${silent}`);
+
+  it.each([
+    'cordon worker-001 --dry-run',
+    'drain worker-001 --dry-run',
+    'restart worker-001 kubelet --dry-run',
+    'restart control-2 kubelet --dry-run',
+  ])('%s does not wait for it', async (command) => {
+    const { exitCode, durationMs, stdout } = await measure(await open(), command);
+    expect(exitCode, stdout).toBe(0);
+    expect(durationMs).toBeLessThan(4000);
+  });
+
+  it('etcd members does not wait for it, but names it and fails', async () => {
+    const { exitCode, durationMs, stdout, stderr } = await measure(await open(), 'etcd members');
+    expect(stdout).toContain('2 of 3');
+    expect(stderr).toBe(`talos-tui: ${silent}: is not responding\n`);
+    expect(exitCode).toBe(1);
+    expect(durationMs).toBeLessThan(4000);
+  });
+
+  it.each([`restart ${silent} kubelet --dry-run`, 'reboot control-2 --dry-run', 'fix defrag control-2 --dry-run'])(
+    '%s waits for it, and is blocked',
+    async (command) => {
+      const { exitCode, durationMs, stdout } = await measure(await open(), command);
+      expect(stdout).toContain('blocked');
+      expect(stdout).toContain(`${silent} is not responding`);
+      expect(exitCode).toBe(1);
+      expect(durationMs).toBeGreaterThan(4000);
+    },
+  );
+});
+
+it.each([
+  'etcd members',
+  'restart control-3 kubelet --dry-run',
+  'reboot control-2 --dry-run',
+  'fix defrag control-2 --dry-run',
+])('%s succeeds while every control plane responds', async (command) => {
+  const { exitCode, stdout } = await measure(await openFleet(6), command);
+  expect(exitCode, stdout).toBe(0);
+});
