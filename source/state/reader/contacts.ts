@@ -63,10 +63,11 @@ function getContactAfterFailure({ contact }: NodeRecord, { error, isCutOff }: At
 /** Returns true for a node that is new, back online or rebooted. `before` is its earlier state. */
 function shouldReadAllFacts(before: NodeRecord, now: NodeRecord | undefined): boolean {
   const { state } = before.contact;
-  const isBack = state === 'failing' || before.facts.machineType.status === 'loading';
+  // A node that has just responded to another request is being read already.
+  const isNew = state !== 'answering' && before.facts.machineType.status === 'loading';
   // The node was left out of the reads that ran while it was slow.
   const isUnread = state === 'waiting' && factNames.some((fact) => before.facts[fact].status === 'loading');
-  return isBack || isUnread || hasNewBootMarker(before, now);
+  return isNew || state === 'failing' || isUnread || hasNewBootMarker(before, now);
 }
 
 const withResponding = (state: ClusterState, nodes: readonly NodeRecord[]): ClusterState =>

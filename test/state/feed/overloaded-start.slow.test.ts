@@ -63,3 +63,13 @@ it.each<[string, () => FeedLabOptions]>([
   expect(responding.length).toBe(nodeCount);
   expect(single.length).toBeLessThan(nodeCount / 3);
 });
+
+it('reads a node once, although it responds both with its group and alone', async () => {
+  lab = startLab({ poll: standardPoll, ...startSlowly(800) });
+  await vi.advanceTimersByTimeAsync(8000);
+
+  const count = (command: string) => lab?.runner.calls.filter(({ text }) => text.startsWith(command)).length;
+  expect(count('get machinestatus')).toBe(4);
+  expect(count('get nodestatus')).toBe(1);
+  expect(count('version --json')).toBe(1);
+});
