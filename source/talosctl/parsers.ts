@@ -324,6 +324,24 @@ export const parseVersionTextByNode: OutputParser<string> = (stdout, requested) 
   return takeFirstByNode(entries, requested);
 };
 
+const versionTagPattern = /^\tTag: +(\S+)$/m;
+const versionArchitecturePattern = /^\tOS\/Arch: +\w+\/(\w+)$/m;
+
+/**
+ * Finds in `version --json` the object of the nodes for which plain `version` has printed `text`. Only the JSON has
+ * their platform, so the result is null unless it has exactly one such object for each of them, and these agree.
+ */
+export function findVersionOfGroup(stdout: string, text: string, size: number): VersionInfo | null {
+  const tag = versionTagPattern.exec(text)?.[1];
+  const architecture = versionArchitecturePattern.exec(text)?.[1];
+  const matching = parseJsonStream(stdout)
+    .objects.flatMap((object) => parseVersionObject(object)?.value ?? [])
+    .filter((version) => version.talosVersion === tag && version.architecture === architecture);
+  const [first] = matching;
+  if (!first || matching.length !== size) return null;
+  return matching.every(({ platform }) => platform === first.platform) ? first : null;
+}
+
 /** Gives each node the value that its documents combine to. If that is null, its configuration counts as unreadable. */
 export function combineByNode<R extends { readonly node: string | null }, T>(
   printed: readonly R[],

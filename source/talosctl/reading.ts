@@ -60,6 +60,8 @@ export interface Reader<T> {
   readonly parse: OutputParser<T>;
   /** If the main output names no node, this reader is used to group the nodes that probably have the same output. */
   readonly groupingReader?: Reader<string>;
+  /** Finds the value of such a group in the main output. If it returns null, the group is read again. */
+  readonly findGroupValue?: (stdout: string, groupText: string, size: number) => T | null;
 }
 
 export function resourceReader<T>(

@@ -138,24 +138,52 @@ describe('on unexpected responses, the client', () => {
     }
   });
 
-  it('groups nodes by version and architecture, as `version --json` of talosctl 1.14 names no node', async () => {
+  describe('as `version --json` of talosctl 1.14 names no node', () => {
     const nodes = [ryzen, intel, m1mac, '192.168.1.104'];
-    const line = (arch: string): string => `{"version":{"tag":"v1.14.0","arch":"${arch}"}}\n`;
+    const line = (arch: string, platform = 'metal'): string =>
+      `{"version":{"tag":"v1.14.0","arch":"${arch}"},"platform":{"name":"${platform}"}}\n`;
     const named = (node: string, arch: string): string =>
       `\tNODE:        ${node}\n\tTag:         v1.14.0\n\tOS/Arch:     linux/${arch}\n`;
     const text = `Client:\n\tTag:         v1.14.0\nServer:\n${nodes
       .map((node, at) => named(node, at < 2 ? 'amd64' : 'arm64'))
       .join('')}`;
-    const json = `${line('arm64')}${line('amd64')}`;
-    const runner = expectCalls([
-      [`version --json -n ${nodes.join()} -e 127.0.0.1`, answer({ stdout: json.repeat(2) })],
-      [`version -n ${nodes.join()} -e 127.0.0.1`, answer({ stdout: text })],
-      [`version --json -n ${ryzen},${intel} -e 127.0.0.1`, answer({ stdout: line('amd64').repeat(2) })],
-      [`version --json -n ${nodes.slice(2).join()} -e 127.0.0.1`, answer({ stdout: line('arm64').repeat(2) })],
-    ]);
-    const reading = await createTalosClient(runner).read('version', nodes, via);
-    expect(nodes.map((node) => reading.values.get(node)?.architecture)).toEqual(['amd64', 'amd64', 'arm64', 'arm64']);
-    runner.verify();
+
+    async function readVersions(stdout: string, ...more: (readonly [args: string, stdout: string])[]) {
+      const runner = expectCalls([
+        [`version --json -n ${nodes.join()} -e 127.0.0.1`, answer({ stdout })],
+        [`version -n ${nodes.join()} -e 127.0.0.1`, answer({ stdout: text })],
+        ...more.map(([args, printed]) => [`version ${args} -e 127.0.0.1`, answer({ stdout: printed })] as const),
+      ]);
+      const { values } = await createTalosClient(runner).read('version', nodes, via);
+      runner.verify();
+      return nodes.map((node) => `${values.get(node)?.architecture} ${values.get(node)?.platform}`);
+    }
+
+    it('tells the nodes apart by their version and architecture', async () => {
+      const versions = await readVersions(`${line('arm64', 'nocloud')}${line('amd64')}`.repeat(2));
+      expect(versions).toEqual(['amd64 metal', 'amd64 metal', 'arm64 nocloud', 'arm64 nocloud']);
+    });
+
+    it('reads those again that differ only in their platform', async () => {
+      const mixed = `${line('amd64', 'aws')}${line('amd64')}`;
+      const amd64Text = `Server:\n${named(ryzen, 'amd64')}${named(intel, 'amd64')}`;
+      const versions = await readVersions(
+        `${line('arm64').repeat(2)}${mixed}`,
+        [`--json -n ${ryzen},${intel}`, mixed],
+        [`-n ${ryzen},${intel}`, amd64Text],
+        [`--json -n ${ryzen}`, line('amd64')],
+        [`--json -n ${intel}`, line('amd64', 'aws')],
+      );
+      expect(versions).toEqual(['amd64 metal', 'amd64 aws', 'arm64 metal', 'arm64 metal']);
+    });
+
+    it('reads a group again if the two calls count it differently', async () => {
+      const versions = await readVersions(`${line('arm64').repeat(2)}${line('amd64')}`, [
+        `--json -n ${ryzen},${intel}`,
+        line('amd64', 'aws').repeat(2),
+      ]);
+      expect(versions).toEqual(['amd64 aws', 'amd64 aws', 'arm64 metal', 'arm64 metal']);
+    });
   });
 
   it('retries without a dead node if talosctl 1.14 fails the entire call', async () => {

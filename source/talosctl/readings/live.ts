@@ -37,6 +37,7 @@ export const liveReadings = {
   version: defineReading({
     ...proxiedReader(['version', '--json'], parsers.parseVersion),
     groupingReader: versionByNodeReader,
+    findGroupValue: parsers.findVersionOfGroup,
   }),
   extensions: defineResources('extensions', resources.readExtensions, forBoot),
   // Null if the kubelet image has no version, e.g. with a digest or a mirror's own tag.
