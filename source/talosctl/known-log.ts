@@ -14,8 +14,8 @@ import {
   withoutRepeatedLines,
 } from '../domain/doctor/logs/kept-log.ts';
 import {
-  classifyKernelLine,
   classifyServiceLine,
+  createKernelLineClassifier,
   isKernelBootLine,
   isPodLinkLine,
 } from '../domain/doctor/logs/useful-lines.ts';
@@ -40,17 +40,17 @@ const serviceTerms: LogTerms = {
   fleetLimits: { recent: 10, older: 60 },
 };
 
-const termsByLog: Readonly<Record<string, LogTerms>> = {
-  kernel: {
-    classify: classifyKernelLine,
+/** Returns the terms for one read. */
+export function getLogTerms(name: string): LogTerms {
+  if (name === 'etcd') return { ...serviceTerms, spanMs: 10 * minuteMs, limits: { recent: 300, older: 1500 } };
+  if (name !== 'kernel') return serviceTerms;
+  return {
+    classify: createKernelLineClassifier(),
     spanMs: 0,
     limits: { recent: 3000, older: 2000 },
     fleetLimits: { recent: 10, older: 150 },
-  },
-  etcd: { ...serviceTerms, spanMs: 10 * minuteMs, limits: { recent: 300, older: 1500 } },
-};
-
-export const getLogTerms = (name: string): LogTerms => termsByLog[name] ?? serviceTerms;
+  };
+}
 
 export const maxDetailedNodes = 30;
 

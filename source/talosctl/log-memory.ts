@@ -27,11 +27,14 @@ const maxBusyMs = 10;
 
 type PacedLogRead = RememberedLogRead & { readonly waitForTurn: () => Promise<void> };
 
-function getBatchSize({ ringBytes }: RememberedLogRead, requests: readonly NodeLogRead[], extent: LogExtent): number {
-  const expectedBytes =
-    extent === 'dmesg'
-      ? Math.max(...requests.map(({ node }) => 1.5 * (ringBytes.get(node) ?? maxLogBytes) + ringGrowthBytes))
-      : extent * lineBytes;
+/** A ring that was never read is expected to be like the largest known. The client splits a call that overflows. */
+function estimateRingBytes({ ringBytes }: RememberedLogRead, requests: readonly NodeLogRead[]): number {
+  const largest = ringBytes.size === 0 ? maxLogBytes : Math.max(...ringBytes.values());
+  return 1.5 * Math.max(...requests.map(({ node }) => ringBytes.get(node) ?? largest)) + ringGrowthBytes;
+}
+
+function getBatchSize(read: RememberedLogRead, requests: readonly NodeLogRead[], extent: LogExtent): number {
+  const expectedBytes = extent === 'dmesg' ? estimateRingBytes(read, requests) : extent * lineBytes;
   return Math.floor(maxOutputChars.stdout / Math.min(maxLogBytes, expectedBytes));
 }
 

@@ -37,10 +37,7 @@ const invisibleExceptLfTabPattern = /(?![\n\t])[\p{Cc}\p{Cf}\p{Default_Ignorable
 /** This matches JavaScript's white space (including U+2028 and U+2029) and NEL. */
 const whiteSpaceRunPattern = /[\s\x85]+/g;
 
-/** Printable ASCII with only single inner spaces needs no cleaning. */
-function isCleanLine(text: string): boolean {
-  return !(/[^\x20-\x7e]/.test(text) || text.includes('  ') || text.startsWith(' ') || text.endsWith(' '));
-}
+const beyondPrintableAsciiPattern = /[^\x20-\x7e]/;
 
 /**
  * Returns one line without escape sequences, controls, bidi or invisible characters. Each run of white space, including
@@ -48,7 +45,8 @@ function isCleanLine(text: string): boolean {
  * The function is idempotent.
  */
 export function sanitizeLine(text: string): string {
-  if (isCleanLine(text)) return text;
+  // Nearly all lines are printable ASCII, in which only the spaces can be wrong.
+  if (!beyondPrintableAsciiPattern.test(text)) return (text.includes('  ') ? text.replace(/ +/g, ' ') : text).trim();
   return (
     text
       .toWellFormed()

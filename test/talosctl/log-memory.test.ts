@@ -103,6 +103,17 @@ describe('the kernel’s log', () => {
     expect(lab.calls).toEqual(['logs kernel --tail 50 from 6', 'dmesg from 6']);
   });
 
+  it.each([
+    ['small', 20, ['dmesg from 9']],
+    ['full', 5000, ['dmesg from 4', 'dmesg from 4', 'dmesg from 1']],
+  ])('is expected to be as %s as those of the nodes that were read before', async (_, lineCount, calls) => {
+    const lab = createLab('kernel', { nodeCount: 10 });
+    lab.write(repeat(lineCount, kernel('info', 'x '.repeat(130))));
+    await lab.read(round, lab.nodes.slice(0, 1));
+    await lab.read(round, lab.nodes.slice(1));
+    expect(lab.calls).toEqual(calls);
+  });
+
   it('takes a longer tail from the next nodes, once the first have shown how much a round adds', async () => {
     const lab = createLab('kernel', { nodeCount: 4 });
     lab.write(repeat(20, podLink));

@@ -5,7 +5,7 @@ import { getPatternPrefix } from '../../logs/pattern-key.ts';
 import { findDiskEvent } from '../kernel/disk-events.ts';
 import { kernelErrorRules } from '../kernel/kernel-error-rules.ts';
 import { parseEvidenceLine } from './evidence-line.ts';
-import type { LineClassifier } from './kept-log.ts';
+import type { LineClassifier, LineUse } from './kept-log.ts';
 
 // A rule that reads a line below the level of a warning must be known here, or it sees only the newest lines of a log.
 
@@ -20,7 +20,7 @@ export const isKernelBootLine = (line: string): boolean => line.includes(']: Lin
 const attachmentPattern = /^(?:scsi host\d+: iSCSI|nvme (nvme\d+): |sd [\d:]+ \[\w+\])/;
 const kernelContextPattern = /^oom-kill:|Link (?:is )?up/i;
 
-export const classifyKernelLine: LineClassifier = (line) => {
+const classifyKernelLine: LineClassifier = (line) => {
   if (isKernelBootLine(line)) return { kind: 'boot', isLasting: true };
   const { level, message } = parseLogLine(line, 0);
   if (!line.startsWith('kern:')) return line.includes('(slew)') ? null : { kind: getPatternPrefix(message) };
@@ -32,6 +32,14 @@ export const classifyKernelLine: LineClassifier = (line) => {
   if (!hasRule && level < warningLevel && !kernelContextPattern.test(message)) return null;
   return { kind: getPatternPrefix(message), isLasting: hasRule || level >= errorLevel };
 };
+
+const kernelTimePattern = /^(\w+: +\w+: )\[\d[^\]]+\]/;
+
+/** Machines of one kind log the same lines, at other times. The result remembers each, so use it for one read only. */
+export function createKernelLineClassifier(): LineClassifier {
+  const uses = new Map<string, LineUse | null>();
+  return (line) => uses.getOrInsertComputed(line.replace(kernelTimePattern, '$1[]'), () => classifyKernelLine(line));
+}
 
 const etcdEventPattern = /elected leader|peer became active|sent Msg(?:Pre)?Vote request to/;
 
