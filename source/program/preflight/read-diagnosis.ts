@@ -27,7 +27,7 @@ const diagnosisTimeoutMs = 60_000;
 const kubernetesTimeoutMs = 10_000;
 
 /**
- * Reads what the doctor reads, for a plan. Silent machines and unexpected boots have their own checks there.
+ * Reads what the doctor reads, for a plan. Silent machines, unexpected boots and boot entries have their own checks there.
  * The function keeps its readings, so that a failed read ends no finding.
  */
 export function createDiagnosisReader(
@@ -42,6 +42,7 @@ export function createDiagnosisReader(
     readWarnings: (signal) => listPodWarnings(options, { signal, timeoutMs: kubernetesTimeoutMs }),
     readChanges: () => readChangeHistory(options, cluster.getState()),
     readRollback: async () => null,
+    skipsDefaultEntries: true,
     mutedKinds: [],
     now: Date.now,
   });

@@ -59,11 +59,13 @@ function buildLinkStatus(state: NodeState, link: SimulatedLink): SimulatedResour
 
 /** Only links that the configuration sets up have a spec. Talos does not manage the links of pods. */
 function buildLinkSpecs(world: World, state: NodeState): readonly SimulatedResource[] {
-  const links = listSimulatedLinks(world, state)
+  const links: { name: string; kind: string; mtu: number; layer: string }[] = listSimulatedLinks(world, state)
     .filter(({ kind }) => kind === '' || kind === 'bond')
     .map(({ name, kind, mtu }) => ({ name, kind, mtu, layer: name === 'lo' ? 'default' : 'configuration' }));
   const renamedLink = { name: 'eth0', kind: '', mtu: 0, layer: 'configuration' };
-  return (state.has('link-renamed') ? [...links, renamedLink] : links).map(({ name, ...rest }) =>
+  if (state.has('link-renamed')) links.push(renamedLink);
+  if (state.has('kubespan-down')) links.push({ name: 'kubespan', kind: 'wireguard', mtu: 1420, layer: 'operator' });
+  return links.map(({ name, ...rest }) =>
     buildUnchangedResource(state, name, { logical: rest.kind !== '', name, type: 'netrom', up: true, ...rest }),
   );
 }

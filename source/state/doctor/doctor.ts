@@ -99,6 +99,8 @@ export interface DoctorOptions extends PartSources, SilentMachineReaders {
   readonly readHistory?: WorkloadHistoryReader;
   /** Also reads the configurations that give leads. A plan needs none. */
   readonly comparesPeers?: boolean;
+  /** Each default boot entry takes a call, and a plan reads them for a check of its own. */
+  readonly skipsDefaultEntries?: boolean;
   readonly mutedKinds: readonly string[];
 }
 
@@ -254,12 +256,13 @@ async function readSecondPass(examination: Examination): Promise<void> {
   const unhealthy = listUnhealthyNodes(examination);
   const diagnosedNodes = selectDiagnosedNodes(options.cluster.getState(), store.getState());
   const lacksDevice = selectLacksDevice(options.cluster.getState(), store.getState());
+  const defaultEntries = isRoutine(scope)
+    ? planDefaultEntriesInTurn(diagnosedNodes, turn)
+    : planDefaultEntries(diagnosedNodes, unhealthy);
   await parts.read([
     ...planSecondPass(diagnosedNodes, unhealthy, lacksDevice),
     ...planFullRequests(diagnosedNodes),
-    ...(isRoutine(scope)
-      ? planDefaultEntriesInTurn(diagnosedNodes, turn)
-      : planDefaultEntries(diagnosedNodes, unhealthy)),
+    ...(options.skipsDefaultEntries ? [] : defaultEntries),
   ]);
   if (signal.aborted || !collectFindings(checks).some(isComponentFinding)) return;
   store.setState({ kubernetesRollback: await options.readRollback(signal) });

@@ -1,4 +1,5 @@
 import pLimit from 'p-limit';
+import type { ReadingName } from '../../domain/base/freshness.ts';
 import { getLoadError } from '../../domain/base/loaded.ts';
 import { getBootMarker, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { findCurrentCheck, getBootPhase } from '../../domain/doctor/node-checks.ts';
@@ -13,8 +14,10 @@ import {
   getPartReading,
   type TabsState,
   withoutParts,
+  withPartResult,
 } from '../tabs/tab-store.ts';
 import { isDueInRound } from './due-readings.ts';
+import { findImpliedResult, listImplyingParts } from './implied-parts.ts';
 import { type DoctorPartRequest, toPartRequest } from './part-requests.ts';
 import type { DoctorStore } from './select-diagnosis.ts';
 
@@ -92,7 +95,16 @@ export class PartReader {
         await pace?.awaitCalm(this.#signal);
         await this.#readPart(request);
       });
-    await Promise.all(requests.map((request) => (pace ? readInTurn(request) : this.#readPart(request))));
+    const reads = new Map<ReadingName, Promise<void>>();
+    const readAtOnce = (request: DoctorPartRequest): Promise<void> => {
+      const [part] = request;
+      const earlier = listImplyingParts(part).flatMap((other) => reads.get(other) ?? []);
+      const reading =
+        earlier.length === 0 ? this.#readPart(request) : Promise.all(earlier).then(() => this.#readPart(request));
+      reads.set(part, reading);
+      return reading;
+    };
+    await Promise.all(requests.map(pace ? readInTurn : readAtOnce));
   };
 
   /** Drops what no rule has asked for again, such as the log of a container that is gone, and nodes that have left. */
@@ -165,12 +177,25 @@ export class PartReader {
     return nodes;
   }
 
+  /** Stores the part where this examination's other readings imply it, and returns the nodes that must be asked. */
+  #saveImplied(request: PartRequest, nodes: readonly NodeRecord[]): readonly NodeRecord[] {
+    const key = getPartKey(request);
+    const results = new Map<string, TabsState>();
+    for (const node of nodes) {
+      const read = forCurrentBoot(node, this.#store.getState().nodes.get(node.address));
+      const result = findImpliedResult(request.part, read, this.#startedAt);
+      if (result) results.set(node.address, withPartResult(read, node.address, key, result, this.#sources.now()));
+    }
+    if (results.size > 0) this.#save(results, key);
+    return nodes.filter(({ address }) => !results.has(address));
+  }
+
   async #readPart(request: DoctorPartRequest): Promise<void> {
     const { cluster, client, now } = this.#sources;
     const signal = this.#signal;
-    const nodes = signal.aborted ? [] : this.#takeNodes(request);
-    if (nodes.length === 0) return;
     const { part, args } = toPartRequest(request);
+    const nodes = signal.aborted ? [] : this.#saveImplied({ part, args }, this.#takeNodes(request));
+    if (nodes.length === 0) return;
     const isShared = getReadingTerms(part).maxAgeMs === 0 && !this.#scope.isReread;
     const queue = isShared ? { maxAgeMs: cluster.getState().allowance.sharedAgeMs } : {};
     const options = { client, readFromNodes: this.#readFromNodes, signal, now, queue };

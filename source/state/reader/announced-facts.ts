@@ -1,5 +1,6 @@
 import { toCanonicalHost } from '../../domain/base/address.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
+import { type ImpliedFacts, listImpliedFacts } from '../../domain/cluster/inventory/implied-facts.ts';
 import type { DiscoveryMember } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import type { FactName, FactValues, NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -36,4 +37,28 @@ export function saveAnnouncedFacts(
   note('etcdMemberId', new Map(workers.map(([address]) => [address, null])));
   note('identity', new Map(members.map(([address, { nodeId }]) => [address, nodeId])));
   note('hostname', new Map(named.map(([address, { hostname }]) => [address, hostname])));
+}
+
+/** Stores those unread facts that the nodes' other readings prove, and returns them by fact and address. */
+export function saveImpliedFacts(
+  state: ClusterState,
+  note: NoteFact,
+  addresses: readonly string[],
+): ReadonlyMap<FactName, ReadonlyMap<string, unknown>> {
+  const nodes = addresses.flatMap((address) => state.nodes.byId[address] ?? []);
+  const members = findOnlyMembers(state, nodes);
+
+  function save<K extends keyof ImpliedFacts>(fact: K): ReadonlyMap<string, FactValues[K]> {
+    const values = new Map<string, FactValues[K]>();
+    for (const node of nodes) {
+      const member = members.get(node.address);
+      if (!member || node.facts[fact].status !== 'loading') continue;
+      const value = listImpliedFacts(node, member)[fact];
+      if (value !== undefined) values.set(node.address, value as FactValues[K]);
+    }
+    if (values.size > 0) note(fact, values);
+    return values;
+  }
+
+  return new Map((['machineType', 'hostname', 'etcdMemberId'] as const).map((fact) => [fact, save(fact)]));
 }

@@ -13,7 +13,7 @@ import { abortableDelay, delayExcludingStalls } from '../pause.ts';
 import { isExpectedBack } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import type { ClusterListName } from '../updates.ts';
-import { saveAnnouncedFacts } from './announced-facts.ts';
+import { saveAnnouncedFacts, saveImpliedFacts } from './announced-facts.ts';
 import type { FailoverChannel } from './channel.ts';
 import { maxNodesInFirstRead, planFirstReads } from './endpoints.ts';
 import type { ClusterListReader } from './lists.ts';
@@ -277,7 +277,10 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
     const isBrief = needs.trustsDiscovery || (options.isSnapshot && all.length > largeClusterThreshold);
     const isTrusted = (node: NodeRecord): boolean => needs.trustsDiscovery || getNodeRole(node) === 'worker';
     if (isBrief) saveAnnouncedFacts(store.getState(), facts.note, all, isTrusted);
+    const implied = saveImpliedFacts(store.getState(), facts.note, all);
+    const listDue = (fact: FactName): readonly string[] =>
+      isBrief ? listUnread(fact, all) : all.filter((address) => !implied.get(fact)?.has(address));
     const priority = all.length > maxNodesInFirstRead ? 'background' : 'health';
-    await Promise.all(deferredFacts.map((fact) => read(fact, isBrief ? listUnread(fact, all) : all, priority)));
+    await Promise.all(deferredFacts.map((fact) => read(fact, listDue(fact), priority)));
   };
 }
