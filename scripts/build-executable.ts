@@ -48,7 +48,7 @@ function strip(program: string): void {
 
 /** `maker` runs here, and must have the version of `runtime`, which may be for another platform. */
 function addBundle(maker: string, runtime: string, output: string): void {
-  const files = readdirSync('dist').filter((name) => /\.(js|txt)$/.test(name));
+  const files = readdirSync('dist').filter((name) => /\.(js|txt)$/.test(name) && name !== 'commands.js');
   const config = {
     // Relative, because the executable keeps this path.
     main: 'executable-main.cjs',

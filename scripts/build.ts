@@ -1,6 +1,7 @@
 import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type BuildOptions, build, type Plugin, transform } from 'esbuild';
 import { manualPages } from '../source/commands/docs/pages.ts';
+import { writeCommandsScript } from './commands-script.ts';
 import { forNode, joinStages } from './join-stages.ts';
 import { keptCleanTexts, keptTexts } from './kept-frames.ts';
 import { manPage } from './man-page.ts';
@@ -112,30 +113,15 @@ const { metafile } = await build({
 });
 // A few files: they start in under half the time of unbundled modules. The first picture is drawn and the first
 // talosctl runs before the configuration is read; the engine is loaded next, and then what draws.
-await joinStages(
-  metafile,
-  [
-    ['source/cli.ts'],
-    ['source/commands/main.ts', 'source/commands/view/open.ts'],
-    ['source/commands/view/run.ts'],
-    ['source/program/engine.ts', 'source/program/save-start.ts'],
-    ['source/commands/view/sources.ts'],
-    ['source/commands/view/screen.ts'],
-  ],
-  [
-    ...[
-      ['tabs/tables', 'tabs/command'],
-      ['views/services', 'views/command'],
-      ['views/etcd', 'views/command'],
-      ['extensions/list', 'extensions/command'],
-      ['kubeconfig/run', 'kubeconfig/command'],
-      ['logs/run', 'logs/command'],
-      ['all', 'views/run', 'actions/run', 'nodes/run', 'health/run', 'timeline/run'],
-    ].map((names) => ['source/commands/main.ts', ...names.map((name) => `source/commands/${name}.ts`)]),
-    ['json', 'schema', 'problems', 'choice-case', 'resolve-config-file'].map((name) => `source/config/${name}.ts`),
-    ['source/kubernetes/cluster/machines.ts'],
-  ],
-);
+await joinStages(metafile, [
+  ['source/cli.ts'],
+  ['source/commands/main.ts', 'source/commands/view/open.ts'],
+  ['source/commands/view/run.ts'],
+  ['source/program/engine.ts', 'source/program/save-start.ts'],
+  ['source/commands/view/sources.ts'],
+  ['source/commands/view/screen.ts'],
+]);
+await writeCommandsScript({ ...options, plugins: [lateStringWidth, lateMarked] });
 // Programs of their own share no files with it.
 const { metafile: others } = await build({
   ...options,

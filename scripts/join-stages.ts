@@ -68,35 +68,14 @@ async function join(outputs: Outputs, files: readonly string[], plugin: Plugin):
   return outputFiles[0]?.text ?? '';
 }
 
-type FileSet = ReadonlySet<string>;
-
-/** Groups the files by the first stage and the commands that need them. A group imports only from those before it. */
-function groupFiles(stages: readonly FileSet[], commands: readonly FileSet[]): readonly (readonly string[])[] {
-  const all = [...stages, ...commands].reduce((union, files) => union.union(files));
-  const described = [...all].map((file) => ({
-    file,
-    stage: [...stages, all].findIndex((files) => files.has(file)),
-    users: commands.flatMap((files, index) => (files.has(file) ? [index] : [])),
-  }));
-  const ordered = described.toSorted((a, b) => a.stage - b.stage || b.users.length - a.users.length);
-  const groups = Map.groupBy(ordered, ({ stage, users }) => `${stage} ${users}`);
-  return [...groups.values()].map((group) => group.map(({ file }) => file));
-}
-
 /**
  * esbuild makes a file of what the same parts of the program share: with all that is loaded late these are 130 at the
  * start, which takes longer than what is in them. So those that are loaded together are joined. What is loaded later
  * finds them where they were, as files that only pass on the joined ones' exports.
  *
  * @param stages - the sources that begin each stage of the start, in order
- * @param commands - for each kind of command without a screen, and each part that most load later, its sources. Files are joined only if the same
- * kinds need them, so no command loads what only others or the screen need.
  */
-export async function joinStages(
-  { outputs }: Metafile,
-  stages: readonly (readonly string[])[],
-  commands: readonly (readonly string[])[],
-): Promise<void> {
+export async function joinStages({ outputs }: Metafile, stages: readonly (readonly string[])[]): Promise<void> {
   const entries = Object.entries(outputs).flatMap(([file, { entryPoint }]) =>
     entryPoint === undefined ? [] : [{ file, source: entryPoint }],
   );
@@ -105,10 +84,10 @@ export async function joinStages(
       outputs,
       entries.filter(({ source }) => sources.includes(source)).map(({ file }) => file),
     );
-  const parts = groupFiles(stages.map(filesOf), commands.map(filesOf));
   const joined = new Map<string, string>();
   const texts = new Map<string, string>();
-  for (const files of parts) {
+  for (const sources of stages) {
+    const files = [...filesOf(sources)].filter((file) => !joined.has(file));
     const name = `./start-${texts.size + 1}.js`;
     texts.set(path.join('dist', name), await join(outputs, files, withinStage(outputs, new Map(joined))));
     for (const file of files) joined.set(file, name);

@@ -34,7 +34,7 @@ describe('an error thrown by a running command', () => {
     [new AppError('permission', 'not authorized'), 2, /^talos-tui: not authorized\n$/],
   ])('%s triggers cleanup and exits the program', async (error, exitCode, words) => {
     work.fails = () => error;
-    await main(readArguments(['etcd']));
+    await main(readArguments(['doctor']));
     expect(await exited.promise).toBe(exitCode);
     expect(ended).toHaveBeenCalledOnce();
     expect(printed.join('')).toMatch(words);

@@ -63,7 +63,7 @@ export function openProgram(
     command,
     args: [...leading, ...args],
     cwd: sandbox.workingDirectory,
-    // The live view sets a flag of V8, which then rejects and overwrites what plain commands have compiled.
+    // NODE_COMPILE_CACHE overrides the program's own choice of one folder for screens and one for commands.
     environment: {
       ...sandbox.environment,
       NODE_COMPILE_CACHE: `${compileCache}-terminal`,

@@ -1,7 +1,11 @@
-/** Natural order puts worker-9 before worker-10. */
-const naturalCollator = new Intl.Collator('en', { numeric: true });
+/** The first collator takes 10 ms to make, which most commands can spare. */
+let naturalCollator: Intl.Collator | undefined;
 
-export const compareNames = naturalCollator.compare;
+/** Natural order puts worker-9 before worker-10. */
+export function compareNames(a: string, b: string): number {
+  naturalCollator ??= new Intl.Collator('en', { numeric: true });
+  return naturalCollator.compare(a, b);
+}
 
 /**
  * Sorts items by key, keeping the order of equal ones. Items without a key (null) come last in either direction,

@@ -4,7 +4,8 @@ import type { TalosClient } from '../../talosctl/client.ts';
 import { mergeReadings, type NodeFailure, type Reading, type RequestOptions } from '../../talosctl/reading.ts';
 import { getPart, getPartKey, getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
 import { findUnsupportedError, planReadBatches } from '../batches.ts';
-import { abortableDelay, delayExcludingStalls, raceWithAbort } from '../pause.ts';
+import { everything, isNodeNeeded } from '../needs.ts';
+import { abortableDelay, delayExcludingStalls, raceWithAbort, waitForState } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';
 import type { ArrivalBatcher } from './arrivals.ts';
 import type { FailoverChannel } from './channel.ts';
@@ -142,7 +143,7 @@ export class FirstRound {
   /** Like the roll call, which it leaves only those nodes that have sent no value in time. */
   async call(addresses: readonly string[]): Promise<void> {
     const { contacts, rollCall, arrivals, store } = this.#options;
-    void rollCall.call(addresses.filter((address) => !this.#asked.has(address)));
+    void this.#callOthers(addresses.filter((address) => !this.#asked.has(address)));
     const own = addresses.filter((address) => this.#uncalled.delete(address));
     if (own.length === 0) return;
     this.#openRollCalls++;
@@ -173,6 +174,17 @@ export class FirstRound {
     if (others.length === 0) return taken;
     return { ...mergeReadings(taken, await client.read(request, others, via)), receivedAt: taken.receivedAt };
   };
+
+  /** The talosconfig may list workers that the command does not need, which only the members can tell. */
+  async #callOthers(addresses: readonly string[]): Promise<void> {
+    const { store, rollCall } = this.#options;
+    const { needs = everything } = store.getState();
+    if (needs.workers === 'none' && this.#plan.nodes.length > 0)
+      await Promise.race([waitForState(store, ({ members }) => members.status !== 'loading'), this.#overdue]);
+    const { byId } = store.getState().nodes;
+    const isDue = (node?: NodeRecord): boolean => node?.contact.state === 'unasked' && isNodeNeeded(needs, node);
+    await rollCall.call(addresses.filter((address) => isDue(byId[address])));
+  }
 
   /** The time that talosctl has waited for a local CPU does not count, as a roll call would only add to the load. */
   async #waitUntilOverdue(): Promise<void> {
