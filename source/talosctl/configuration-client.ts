@@ -89,7 +89,8 @@ function toPlainText(value: unknown): unknown {
 
 /** Reads the active configurations in a form that may be kept and shown. */
 export const settingsReader: Reader<ConfigDocuments> = {
-  ...configurationsReader,
+  command: configurationsReader.command,
+  fanOut: configurationsReader.fanOut,
   parse(...args) {
     const { values, ...rest } = parseConfigurationsByNode(...args);
     const shown = [...values].flatMap(([node, { active }]) => {

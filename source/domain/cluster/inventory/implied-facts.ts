@@ -4,7 +4,7 @@ import type { DiscoveryMember } from './kubernetes-nodes.ts';
 
 // Each reading starts talosctl. These three need none if what the node has just reported agrees with discovery.
 
-export type ImpliedFacts = Partial<Pick<FactValues, 'machineType' | 'hostname' | 'etcdMemberId'>>;
+export type ImpliedFacts = { [K in 'machineType' | 'hostname' | 'etcdMemberId']?: FactValues[K] };
 
 const getFreshValue = <T>(loaded: Loaded<T>): T | null => (loaded.status === 'ok' ? loaded.value : null);
 
