@@ -1,6 +1,7 @@
 import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type BuildOptions, build, type Plugin, transform } from 'esbuild';
 import { manualPages } from '../source/commands/docs/pages.ts';
+import { writeCommandsScript } from './commands-script.ts';
 import { forNode, joinStages } from './join-stages.ts';
 import { keptCleanTexts, keptTexts } from './kept-frames.ts';
 import { manPage } from './man-page.ts';
@@ -22,9 +23,13 @@ const withoutDevtools: Plugin = {
 const requiredBuiltins: Plugin = {
   name: 'required-builtins',
   setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^node:/ }, ({ path, kind }) =>
-      kind === 'require-call' ? { path, external: true } : { path, namespace: 'required' },
+    onResolve({ filter: /^node:/ }, ({ path, kind, namespace }) =>
+      kind === 'require-call' ? { path, external: true } : { path, namespace: namespace === 'shared' ? 'required' : 'shared' },
     );
+    // esbuild copies all exports of a CommonJS module for each file that imports it, so only this one does.
+    onLoad({ filter: /.*/, namespace: 'shared' }, ({ path }) => ({
+      contents: `export * from '${path}'; export { default } from '${path}';`,
+    }));
     onLoad({ filter: /.*/, namespace: 'required' }, ({ path }) => ({
       contents: `module.exports = require(${JSON.stringify(path)});`,
     }));
@@ -112,25 +117,15 @@ const { metafile } = await build({
 });
 // A few files: they start in under half the time of unbundled modules. The first picture is drawn and the first
 // talosctl runs before the configuration is read; the engine is loaded next, and then what draws.
-await joinStages(
-  metafile,
-  [
-    ['source/cli.ts', 'source/commands/main.ts', 'source/commands/view/open.ts'],
-    ['source/commands/view/run.ts'],
-    ['source/program/engine.ts', 'source/program/save-start.ts'],
-    ['source/commands/view/sources.ts'],
-    ['source/commands/view/screen.ts'],
-  ],
-  [
-    ...[['tabs'], ['logs'], ['views', 'actions', 'nodes', 'health', 'kubeconfig', 'timeline']].map((names) => [
-      'source/cli.ts',
-      'source/commands/main.ts',
-      ...names.map((name) => `source/commands/${name}/run.ts`),
-    ]),
-    ['json', 'schema', 'problems', 'choice-case', 'resolve-config-file'].map((name) => `source/config/${name}.ts`),
-    ['source/kubernetes/cluster/read-kubernetes.ts'],
-  ],
-);
+await joinStages(metafile, [
+  ['source/cli.ts'],
+  ['source/commands/main.ts', 'source/commands/view/open.ts'],
+  ['source/commands/view/run.ts'],
+  ['source/program/engine.ts', 'source/program/save-start.ts'],
+  ['source/commands/view/sources.ts'],
+  ['source/commands/view/screen.ts'],
+]);
+await writeCommandsScript({ ...options, plugins: [lateStringWidth, lateMarked] });
 // Programs of their own share no files with it.
 const { metafile: others } = await build({
   ...options,
@@ -143,19 +138,10 @@ const { metafile: others } = await build({
 // Installations have no docs/: `talos-tui docs` prints the pages.
 const manual = Object.fromEntries(manualPages.map((name) => [name, readFileSync(`docs/${name}.md`, 'utf8')]));
 writeFileSync('dist/manual.js', `export default ${JSON.stringify(manual)};`);
-/** esbuild copies all exports of a CommonJS module for each file that imports it, hundreds of times in a start. */
-const shareModuleCopies = (text: string): string =>
-  text.replace(
-    /__toESM=(\(mod,isNodeMode,target\)=>.*?:target,mod\)\))/,
-    '__toESM=((copy,copies)=>(mod,isNodeMode)=>isNodeMode?copies.get(mod)??copies.set(mod,copy(mod,1)).get(mod):copy(mod))($1,new Map)',
-  );
 /** esbuild leaves only regular expressions with other characters. One of them, and V8 keeps the whole file with two bytes each. */
 for (const file of globSync('dist/*.js')) {
   const text = readFileSync(file, 'utf8');
-  const escaped = shareModuleCopies(text).replace(
-    /[^\0-\x7f]/g,
-    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  const escaped = text.replace(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
   if (escaped !== text) writeFileSync(file, escaped);
 }
 const inputs = [metafile, others].flatMap((one) => Object.keys(one.inputs));

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { readArguments } from '../../source/commands/arguments.ts';
+import { readArguments } from '../../source/commands/all.ts';
 import { main } from '../../source/commands/main.ts';
 import type { Shutdown } from '../../source/terminal/shutdown.ts';
 import { AppError } from '../../source/text/errors.ts';
@@ -34,7 +34,7 @@ describe('an error thrown by a running command', () => {
     [new AppError('permission', 'not authorized'), 2, /^talos-tui: not authorized\n$/],
   ])('%s triggers cleanup and exits the program', async (error, exitCode, words) => {
     work.fails = () => error;
-    await main(readArguments(['etcd']));
+    await main(readArguments(['doctor']));
     expect(await exited.promise).toBe(exitCode);
     expect(ended).toHaveBeenCalledOnce();
     expect(printed.join('')).toMatch(words);

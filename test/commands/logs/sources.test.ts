@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { readArguments } from '../../../source/commands/arguments.ts';
+import { readArguments } from '../../../source/commands/all.ts';
 import type { LogsConnection, SelectingConnection } from '../../../source/commands/logs/cluster.ts';
 import type { LogsRequest } from '../../../source/commands/logs/command.ts';
 import { parseLogsQuery } from '../../../source/commands/logs/query.ts';
@@ -8,8 +8,8 @@ import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { getLogSourceKey } from '../../../source/domain/logs/source.ts';
 import { parseContainerHistories } from '../../../source/kubernetes/apps/container-history.ts';
 import { formatGoTable } from '../../../source/simulator/output/go-format.ts';
-import { createFailoverChannel } from '../../../source/state/feed/channel.ts';
-import { createEndpointSelector } from '../../../source/state/feed/endpoints.ts';
+import { createFailoverChannel } from '../../../source/state/reader/channel.ts';
+import { createEndpointSelector } from '../../../source/state/reader/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import type { TalosctlRunner } from '../../../source/talosctl/runner.ts';
 

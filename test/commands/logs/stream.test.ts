@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { readArguments } from '../../../source/commands/arguments.ts';
+import { readArguments } from '../../../source/commands/all.ts';
 import { createChangingFormatter } from '../../../source/commands/logs/changing-format.ts';
 import type { LogsRequest } from '../../../source/commands/logs/command.ts';
 import { printLogsOnce } from '../../../source/commands/logs/once.ts';
@@ -7,9 +7,9 @@ import { parseLogsQuery } from '../../../source/commands/logs/query.ts';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { loadRegexEngine } from '../../../source/domain/logs/regex.ts';
 import { createContainerLogSource } from '../../../source/domain/logs/source.ts';
-import { createFailoverChannel } from '../../../source/state/feed/channel.ts';
-import { createEndpointSelector } from '../../../source/state/feed/endpoints.ts';
 import { abortableDelay } from '../../../source/state/pause.ts';
+import { createFailoverChannel } from '../../../source/state/reader/channel.ts';
+import { createEndpointSelector } from '../../../source/state/reader/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import type { TalosctlRunner } from '../../../source/talosctl/runner.ts';
 import { ended } from '../../helpers/log-lab.ts';
