@@ -23,9 +23,15 @@ const withoutDevtools: Plugin = {
 const requiredBuiltins: Plugin = {
   name: 'required-builtins',
   setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^node:/ }, ({ path, kind }) =>
-      kind === 'require-call' ? { path, external: true } : { path, namespace: 'required' },
+    onResolve({ filter: /^node:/ }, ({ path, kind, namespace }) =>
+      kind === 'require-call'
+        ? { path, external: true }
+        : { path, namespace: namespace === 'shared' ? 'required' : 'shared' },
     );
+    // esbuild copies all exports of a CommonJS module for each file that imports it, so only this one does.
+    onLoad({ filter: /.*/, namespace: 'shared' }, ({ path }) => ({
+      contents: `export * from '${path}'; export { default } from '${path}';`,
+    }));
     onLoad({ filter: /.*/, namespace: 'required' }, ({ path }) => ({
       contents: `module.exports = require(${JSON.stringify(path)});`,
     }));
