@@ -24,7 +24,9 @@ const requiredBuiltins: Plugin = {
   name: 'required-builtins',
   setup({ onResolve, onLoad }) {
     onResolve({ filter: /^node:/ }, ({ path, kind, namespace }) =>
-      kind === 'require-call' ? { path, external: true } : { path, namespace: namespace === 'shared' ? 'required' : 'shared' },
+      kind === 'require-call'
+        ? { path, external: true }
+        : { path, namespace: namespace === 'shared' ? 'required' : 'shared' },
     );
     // esbuild copies all exports of a CommonJS module for each file that imports it, so only this one does.
     onLoad({ filter: /.*/, namespace: 'shared' }, ({ path }) => ({
