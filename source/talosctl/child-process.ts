@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import type { Readable } from 'node:stream';
+import { execa } from 'execa';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { killGroupOnExit } from './cleanup-guard.ts';
-import { type ChildOptions, spawnChild, takeEarlyChild } from './early-child.ts';
+import { rawOutputEnvironment, takeEarlyChild, withPrivateUmask } from './early-child.ts';
 import {
   type CallResult,
   cancelledFailure,
@@ -13,9 +14,41 @@ import {
   toUnstartedResult,
 } from './runner.ts';
 
-/** Like `spawnChild`, unless that command was started early. */
-export const startChild = (file: string, args: readonly string[], options: ChildOptions): RunningChild =>
-  takeEarlyChild(file, args) ?? spawnChild(file, args, options);
+export interface ChildOptions {
+  /** These variables are added to our own environment. */
+  readonly environment: Readonly<Record<string, string>>;
+  /** The working directory, and defaults to our own. */
+  readonly folder?: string;
+  /** The child inherits these descriptors in addition to its standard streams. */
+  readonly descriptors?: readonly number[];
+  /** The standard input. The default is /dev/null. */
+  readonly input?: number | 'ignore';
+}
+
+/**
+ * Starts a program without a shell, in its own process group, so that stopping a wrapper script also stops everything
+ * that it started.
+ */
+export function startChild(file: string, args: readonly string[], options: ChildOptions): RunningChild {
+  const early = takeEarlyChild(file, args);
+  if (early) return early;
+  const { environment, folder, descriptors = [], input = 'ignore' } = options;
+  const child = withPrivateUmask(() =>
+    execa(file, args, {
+      detached: true,
+      cleanup: false,
+      reject: false,
+      // The caller reads the output itself.
+      buffer: false,
+      // The casts are needed because execa accepts any descriptor, but its types list only the first few.
+      stdio: [input as 'ignore', 'pipe', 'pipe', ...(descriptors as readonly 3[])],
+      env: { ...rawOutputEnvironment, ...environment },
+      ...(folder === undefined ? {} : { cwd: folder }),
+    }),
+  );
+  const ended = child.then(({ exitCode = null, signal = null, code = null }) => ({ exitCode, signal, code }));
+  return { pid: child.pid, stdout: child.stdout, stderr: child.stderr, ended };
+}
 
 /** Collects up to `limit` characters and drops the rest. Returns a function that gets the text so far. */
 export function collectText(stream: Readable | null, limit: number, onOverflow: () => void): () => string {

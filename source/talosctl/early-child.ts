@@ -1,4 +1,4 @@
-import { type StdioOptions, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { PassThrough } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { getGuardedInput, killGroupOnExit } from './cleanup-guard.ts';
@@ -42,50 +42,8 @@ export const shortCallEnvironment = { ...oneThread, GOGC: process.env.GOGC ?? '4
  */
 export const rawOutputEnvironment = { TALOSCTL_RAW_OUTPUT: 'true' } as const;
 
-export interface ChildOptions {
-  /** These variables are added to our own environment. */
-  readonly environment: Readonly<Record<string, string>>;
-  /** The working directory, and defaults to our own. */
-  readonly folder?: string;
-  /** The child inherits these descriptors in addition to its standard streams. */
-  readonly descriptors?: readonly number[];
-  /** The standard input. The default is /dev/null. */
-  readonly input?: number | 'ignore';
-}
-
-const toUnstartedExit = (error: unknown): ChildExit => ({
-  exitCode: null,
-  signal: null,
-  code: (error as NodeJS.ErrnoException).code ?? null,
-});
-
 /**
- * Starts a program without a shell, in its own process group, so that stopping a wrapper script also stops everything
- * that it started.
- */
-export function spawnChild(file: string, args: readonly string[], options: ChildOptions): RunningChild {
-  const { environment, folder, descriptors = [], input = 'ignore' } = options;
-  const env = { ...process.env, ...rawOutputEnvironment, ...environment };
-  const stdio: StdioOptions = [input, 'pipe', 'pipe', ...descriptors];
-  try {
-    const child = withPrivateUmask(() => spawn(file, args, { detached: true, stdio, env, cwd: folder }));
-    const ended = new Promise<ChildExit>((resolve) => {
-      child.on('error', (error) => resolve(toUnstartedExit(error)));
-      child.once('close', (exitCode, signal) => resolve({ exitCode, signal, code: null }));
-    });
-    // Without free descriptors, the child has no streams.
-    const { pid, stdout = null, stderr = null } = child;
-    // A broken pipe only ends the output. The exit says what happened.
-    for (const stream of [stdout, stderr]) stream?.on('error', () => {});
-    return { pid, stdout, stderr, ended };
-  } catch (error) {
-    // Node reports some errors as events, and throws others, such as ENOTDIR and E2BIG.
-    return { pid: undefined, stdout: null, stderr: null, ended: Promise.resolve(toUnstartedExit(error)) };
-  }
-}
-
-/**
- * Starts a read-only talosctl command before the rest of the program is loaded. The first caller that later
+ * Starts a read-only talosctl command before execa and the rest of the program are loaded. The first caller that later
  * runs the same command gets this child instead of a new one (log-process.ts).
  * @returns its standard output, once that `isComplete` or the child has ended
  */
@@ -94,15 +52,24 @@ export function startEarlyChild(
   args: readonly string[],
   isComplete?: (stdout: string) => boolean,
 ): Promise<string> {
-  const child = spawnChild(file, args, { environment: shortCallEnvironment, input: getGuardedInput() });
-  const { pid, ended } = child;
+  const env = { ...process.env, ...rawOutputEnvironment, ...shortCallEnvironment };
+  // Node's types know the pipes only if the input is no descriptor.
+  const input = getGuardedInput() as 'ignore';
+  const child = withPrivateUmask(() => spawn(file, args, { detached: true, stdio: [input, 'pipe', 'pipe'], env }));
+  const ended = new Promise<ChildExit>((resolve) => {
+    child.once('error', ({ code }: NodeJS.ErrnoException) =>
+      resolve({ exitCode: null, signal: null, code: code ?? null }),
+    );
+    child.once('close', (exitCode, signal) => resolve({ exitCode, signal, code: null }));
+  });
+  const { pid } = child;
   // The output is buffered, because Node would discard it if the child ended before `takeEarlyChild` is called.
-  const stdout = child.stdout?.pipe(new PassThrough()) ?? null;
-  const stderr = child.stderr?.pipe(new PassThrough()) ?? null;
+  const stdout = child.stdout.pipe(new PassThrough());
+  const stderr = child.stderr.pipe(new PassThrough());
   const parts: Buffer[] = [];
   const getOutput = (): string => Buffer.concat(parts).toString();
   const completed = new Promise<void>((resolve) =>
-    child.stdout?.on('data', (part: Buffer) => {
+    child.stdout.on('data', (part: Buffer) => {
       parts.push(part);
       if (isComplete?.(getOutput())) resolve();
     }),

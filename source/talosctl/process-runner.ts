@@ -1,10 +1,10 @@
 import type { Failure } from '../domain/base/failure.ts';
 import { createTurnLimit } from '../event-loop/turns.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { type ChildWatchdog, collectText, startChild, startWatchdog } from './child-process.ts';
+import { type ChildOptions, type ChildWatchdog, collectText, startChild, startWatchdog } from './child-process.ts';
 import { getGuardedInput, killGroupOnExit } from './cleanup-guard.ts';
 import { buildTalosctlArguments, type TalosctlExecutable, type TalosctlIdentity } from './commands.ts';
-import { type ChildOptions, shortCallEnvironment, streamEnvironment } from './early-child.ts';
+import { shortCallEnvironment, streamEnvironment } from './early-child.ts';
 import { fileLimitFailure, openPrivateInput, openPrivateOutputFile } from './private-file.ts';
 import {
   type CallResult,
