@@ -1,5 +1,5 @@
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { type Needs, needEtcd } from '../../state/needs.ts';
+import { needEtcd } from '../../state/needs.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { createEtcdReport, judgeUnreadQuota } from '../../views/etcd-report.ts';
 import { runWithCluster } from '../shared/print.ts';
@@ -14,8 +14,7 @@ export function printEtcd(program: ProgramOptions, part: string | undefined, shu
     isJson: program.json,
     part,
   };
-  // Any member has the list. One that is overdue is named, and is not counted as healthy.
-  const isListOnly = part === 'members' && !program.json;
-  const needs: Needs = isListOnly ? { ...needEtcd, controlPlanes: 'responding' } : needEtcd;
-  return runWithCluster(program, shutdown, (setup) => readTableReport({ ...setup, needs }, request, shutdown));
+  return runWithCluster(program, shutdown, (setup) =>
+    readTableReport({ ...setup, needs: needEtcd }, request, shutdown),
+  );
 }

@@ -1,5 +1,4 @@
 import type { ReadingOptions } from '../../program/reading.ts';
-import { markHangingAsFailed } from '../../state/hanging-nodes.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import type { CommandReport } from '../../views/view.ts';
 import { reportMissingNodes } from '../shared/missing-nodes.ts';
@@ -24,9 +23,7 @@ export async function readTableReport<Own>(
   shutdown: Shutdown,
 ): Promise<CommandOutput> {
   const { opened, nodes } = await readTableNodes(setup, names, shutdown);
-  const read = { ...opened.store.getState(), isReport: true };
-  // A control plane that was not awaited counts as silent, so that the others get their verdict.
-  const cluster = setup.needs.controlPlanes === 'responding' ? markHangingAsFailed(read, Date.now(), 0) : read;
+  const cluster = { ...opened.store.getState(), isReport: true };
   const input = { cluster, viewState, nodes: nodes.map(({ address }) => address), now: Date.now() };
   const missing = setup.needs.workers === 'all' ? await reportMissingNodes(setup, cluster, names) : null;
   return finishReport(report, input, { isJson, part, missing });
