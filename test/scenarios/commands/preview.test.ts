@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { openLabWithKubernetes } from '../../helpers/lab.ts';
 
 it.each([
-  ['nodes', /^homelab · 3 nodes [^]*▲ 1 degraded/],
+  ['nodes', /^homelab · 3 nodes .*▲ 1 degraded/s],
   ['health', /^Talos checks of homelab/],
 ])('%s shows the nodes on a terminal before its verdict, and calls none healthy until then', async (command, start) => {
   const lab = await openLabWithKubernetes();
