@@ -90,5 +90,6 @@ it('a snapshot of a large cluster gets the same facts with fewer requests to wor
     calls.filter(({ text }) => text.includes(type)).flatMap(({ text }) => text.split(',')).length;
   expect(known(brief)).toEqual(known(whole));
   expect([asked(brief, 'identity'), asked(whole, 'identity')]).toEqual([3, 110]);
-  expect(asked(brief, 'hostname')).toBeLessThan(asked(whole, 'hostname') - 100);
+  // Discovery and Kubernetes agree on every name.
+  expect([asked(brief, 'hostname'), asked(whole, 'hostname')]).toEqual([0, 0]);
 });

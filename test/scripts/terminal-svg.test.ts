@@ -27,8 +27,8 @@ describe('terminalSvg', () => {
   });
 
   it('draws graphs and rules as boxes that fill their cells', () => {
-    expect(drawn(cells('▄██a─b'))).toEqual([
-      '<path shape-rendering="crispEdges" d="M0 10h9v10h-9zM9 0h18v20h-18z"/>',
+    expect(drawn(cells('⡀ ⢀a─b'))).toEqual([
+      '<path shape-rendering="crispEdges" d="M1 16h3v3h-3zM23.5 16h3v3h-3z"/>',
       '<path d="M36 10h9v1h-9z"/>',
       '<text x="27" y="15">a</text>',
       '<text x="45" y="15">b</text>',

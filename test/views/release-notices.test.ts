@@ -78,7 +78,7 @@ describe('a withdrawn release', () => {
   it('changes neither health nor an exit code', () => {
     for (const output of [
       buildReportText(doctorReport, inputOf(withdrawn)),
-      buildNodesTableOutput(withdrawn, readAt),
+      buildNodesTableOutput(withdrawn, readAt, true),
     ]) {
       expect(output.text).toContain('notice: Talos v1.13.1 was withdrawn; run: talos-tui upgrade\n');
       expect(output.exitCode).toBe(0);
