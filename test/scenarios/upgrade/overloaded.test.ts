@@ -71,7 +71,9 @@ it('the wizard upgrades three overloaded nodes within the budget, with no key bu
   expect(calls.length).toBeLessThanOrEqual(655);
   expect(countBusiestMinute(duringPulls)).toBeLessThanOrEqual(12);
   for (const node of [0, 1, 2]) {
-    expect(byStage.get(`checking ${node}`)?.length).toBeLessThanOrEqual(25);
+    // The page opens the next node's kernel log meanwhile, which is no call of the check.
+    const checkCalls = byStage.get(`checking ${node}`)?.filter(({ line }) => !line.startsWith('dmesg -f'));
+    expect(checkCalls?.length).toBeLessThanOrEqual(25);
     expect(countBusiestMinute(byStage.get(`confirming ${node}`) ?? [])).toBeLessThanOrEqual(12);
   }
   for (const address of ['192.168.1.101', '192.168.1.102', '192.168.1.103'])

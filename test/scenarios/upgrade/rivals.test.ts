@@ -35,7 +35,7 @@ it('starts nothing if tuppr has begun its Job while the question was open', asyn
 it("does not blame the version for a rival's reboot, or upgrade a node that it has upgraded during the drain", async () => {
   const transcript = await play({
     ...{ first: upgrade('m1mac', 'intel'), rival: { by: 'talosctl' } },
-    ...{ time: [1, 'reboot', 1], hesitatesS: 20 },
+    ...{ time: [1, 'reboot', 22], hesitatesS: 0 },
   });
   expect(transcript).toContain('m1mac has rebooted since its check');
 });
