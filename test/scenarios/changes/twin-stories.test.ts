@@ -62,7 +62,8 @@ async function open() {
 
 it('a printed command names the talosconfig if the CA proves nothing', async () => {
   const { sandbox } = await open();
-  const readAdvice = async (context: string) => (await runProgram(sandbox, ['--once', '--context', context])).stdout;
+  const readAdvice = async (context: string) =>
+    (await runProgram(sandbox, ['doctor', '--checks', '--context', context])).stdout;
   expect(await readAdvice('prod')).toMatch(/talos-tui upgrade (?!.*--talosconfig).*--ca /);
   expect(await readAdvice('staging')).toMatch(/talos-tui upgrade .*--talosconfig .* --context staging/);
 });
