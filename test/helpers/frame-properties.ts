@@ -37,7 +37,7 @@ export function columnsOutOfLine(frame: string): readonly string[] {
 }
 
 /** How far a list or the tabs are scrolled depends on what has room. */
-const scrolled = /(?:rows |lines )?\d+–\d+ of \d+|↓ \d+ more|d details|[‹›]/g;
+const scrolled = /(?:rows |lines )?\d+–\d+ of \d+|↓ \d+ more|\(\+\d+\)|d details|[‹›]/g;
 
 /** The words that are whole on the frame. */
 const wordsOf = (frame: string): readonly string[] =>

@@ -390,7 +390,7 @@ describe('the node table', () => {
     expect(wide).toMatch(/m1mac .* in try mode\b/);
     const narrow = await table(80);
     expect(narrow).not.toContain('DRIFT');
-    expect(narrow).toMatch(/c 2 nodes have config drift, 1 in try\n.* mode/);
+    expect(narrow).toMatch(/c · 2 nodes have config drift, 1 in\n.* try mode/);
   });
 
   it.each<[string, Partial<DriftState>]>([
