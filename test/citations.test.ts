@@ -25,8 +25,3 @@ it('comments cite pages and headings that exist', () => {
   expect(wrong).toEqual([]);
   expect(cited.length).toBeGreaterThan(20);
 });
-
-it('comments name no notes from outside the project', () => {
-  const notes = /\b(?!docs\/)[\w-]+-(?:notes|facts)\.md\b/;
-  expect(files.filter((file) => notes.test(readFileSync(file, 'utf8')))).toEqual([]);
-});

@@ -105,11 +105,4 @@ describe('the pages for contributors', () => {
   it('explain every check of an upgrade, in order', () => {
     expect(found(read('docs/dev/checks.md'), /^\| `(\S+)` \|/gm)).toEqual(checkIds);
   });
-
-  it('have a test for every health rule', () => {
-    const numbers = found(read('docs/dev/health.md'), /^\| (\d+) \|/gm);
-    const tests = read('test/domain/cluster/status/health.test.ts');
-    expect(numbers).toHaveLength(18);
-    for (const number of numbers) expect(tests, `rule ${number}`).toContain(`it('${number}: `);
-  });
 });

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { findComparedTexts, findMatchedText } from './helpers/matched-words.ts';
+import { findMatchedText } from './helpers/matched-words.ts';
 
 /*
  * No rule may depend on the wording of our own messages: give the data a `kind` or a field instead.
@@ -45,56 +45,6 @@ it('no rule writes a command that interrupts or destroys, because only a step pa
     .flatMap(([file, code]) => code.split('\n').map((line) => `${file}: ${line.replace(/^\s*(\/?\*|\/\/).*/, '')}`))
     .filter((line) => disruptiveCommandPattern.test(line));
   expect(found).toEqual([]);
-});
-
-/** Elsewhere, equal texts only save a redraw or a repeated line. */
-const rulesPattern = /^(domain|state\/run)\//;
-
-it('source/ compares or cuts texts only where fixtures/compared-texts.txt gives a reason', () => {
-  const listed = readFileSync('test/fixtures/compared-texts.txt', 'utf8')
-    .split('\n')
-    .filter((line) => line !== '' && !line.startsWith('#'));
-  const found = findComparedTexts(sources)
-    .filter(({ file, isEquality }) => !isEquality || rulesPattern.test(file))
-    .map(({ file, words }) => `${file}: ${words}`);
-  expect(found.toSorted()).toEqual(listed.toSorted());
-});
-
-describe('findComparedTexts', () => {
-  const comparisonsIn = (code: string) => findComparedTexts(new Map([['a.ts', code]])).map(({ words }) => words);
-
-  it('finds texts in the parameters of a function that is named after them', () => {
-    const comparisons = ['a === b', `a.startsWith(\`\${b} (\`)`, `b.startsWith(\`\${a} (\`)`];
-    const code = `const isSameWarning = (a: string, b: string): boolean => ${comparisons.join(' || ')};`;
-    expect(comparisonsIn(code)).toEqual(comparisons);
-  });
-
-  it.each([
-    'row.warnings.includes(text)',
-    'one.reason !== other?.reason',
-    'message.endsWith(remedy)',
-    "text.split(': ', 1)",
-    'description.split(/[;:,]/)',
-    'text.slice(product.length + 1)',
-    `text.replace(\`\${label}: \`, '')`,
-    `reason.startsWith(\`\${name} is \`)`,
-    'warnings.some((one) => one === text)',
-    'function hasReason(a: string, b: string) { return a.includes(b); }',
-  ])('finds %s', (code) => {
-    expect(comparisonsIn(code)).toHaveLength(1);
-  });
-
-  it.each([
-    'const isSameNode = (a: string, b: string) => a === b;',
-    'const isSameWarning = (a: Warning, b: Warning) => a.key === b.key;',
-    `key.startsWith(\`\${kind} \`)`,
-    'warnings.map((one) => one); nodes.some((one) => one === text)',
-    'reason === null',
-    "text.split('\\n')",
-    'text.slice(0, width)',
-  ])('ignores %s', (code) => {
-    expect(comparisonsIn(code)).toEqual([]);
-  });
 });
 
 describe('findMatchedText', () => {

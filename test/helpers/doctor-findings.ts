@@ -1,3 +1,4 @@
+import type { FindingIdentity, FindingSubject } from '../../source/domain/cluster/status/finding-subject.ts';
 import { selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
 import { type Case, doctorInput } from './doctor.ts';
 import { readAt } from './nodes.ts';
@@ -18,4 +19,16 @@ export function causesOf(wanted: Case) {
 export function noticesOf(wanted: Case) {
   const { cluster, viewState } = doctorInput(wanted);
   return selectDiagnosis(cluster, viewState).notices.map(({ cause }) => cause);
+}
+
+const subjectKindsByPrefix: Readonly<Record<string, FindingSubject['kind']>> = {
+  ...{ service: 'service', image: 'image', 'static-pod': 'static pod', pod: 'pod', condition: 'condition' },
+  ...{ controller: 'controller', 'log-errors': 'log', full: 'mount', job: 'job' },
+};
+
+/** A key such as "service:kubelet", with the subject that the rules give such a finding. */
+export function about(key: string): FindingIdentity {
+  const [prefix = '', name = ''] = key.split(':');
+  const kind = subjectKindsByPrefix[prefix];
+  return kind ? { key, subject: { kind, name } as FindingSubject } : { key };
 }

@@ -20,6 +20,9 @@ const argsByReading: Partial<Record<ReadingName, readonly string[]>> = {
 /** The simulated machines lack these files. talosctl prints any file as it is. */
 const unrecordedFiles: readonly ReadingName[] = ['defaultEntry', 'sensorFile'];
 
+/** These have no recording with an older talosctl. */
+const recordedWithTalosctl115: readonly ReadingName[] = ['etcdMembership', 'raidArrays', 'logicalVolumes', 'bgpPeers'];
+
 /** The length of a log, the depth of a folder and the ID of a container do not change the format. */
 const getKey = (argv: readonly string[]): string =>
   questionOf(argv)
@@ -30,7 +33,7 @@ const getKey = (argv: readonly string[]): string =>
 function listReaders(version: string, isOfSeveralNodes = false) {
   return (Object.keys(readingsByName) as ReadingName[]).flatMap((name) => {
     const part = getPart(name);
-    const since = name === 'etcdMembership' ? '1.15' : part.since;
+    const since = recordedWithTalosctl115.includes(name) ? '1.15' : part.since;
     const isTooNew = since !== undefined && !isAtLeastMinor(since, version);
     const isGone = part.before !== undefined && isAtLeastMinor(part.before, version);
     if (part.kind !== 'read' || isTooNew || isGone) return [];

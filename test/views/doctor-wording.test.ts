@@ -9,6 +9,7 @@ import { doctorReport } from '../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { compareProblem } from '../helpers/differences.ts';
 import { type Case, doctorInput } from '../helpers/doctor.ts';
+import { about } from '../helpers/doctor-findings.ts';
 import { homelabNode, readAt } from '../helpers/nodes.ts';
 
 const ago = (minutes: number): number => readAt - minutes * 60_000;
@@ -92,9 +93,9 @@ describe('grouping by root cause', () => {
   it.each([
     ['a pod that is killed', 'out-of-memory', finding('network-pod', { since: ago(120), evidenceLogs: killed }), 1],
     ['an older crash', 'out-of-memory', finding('network-pod', { since: ago(120) }), 2],
-    ['a service that stops', 'stuck', finding('service', { key: 'service:kubelet' }), 1],
-    ['a service that crashes', 'stuck', finding('service', { key: 'service:kubelet', hasFailed: true }), 2],
-    ['an extension that waits', 'volume', finding('extension', { key: 'service:ext-a' }), 1],
+    ['a service that stops', 'stuck', finding('service', { ...about('service:kubelet') }), 1],
+    ['a service that crashes', 'stuck', finding('service', { ...about('service:kubelet'), hasFailed: true }), 2],
+    ['an extension that waits', 'volume', finding('extension', { ...about('service:ext-a') }), 1],
   ] as const)('%s, and %s', (_, name, effect, problems) => {
     expect(groupByRootCause([finding(name, { since: ago(1) }), effect])).toHaveLength(problems);
   });

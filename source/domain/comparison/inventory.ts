@@ -1,3 +1,4 @@
+import type { ReadingName } from '../base/freshness.ts';
 import { hashText } from '../base/hash.ts';
 import { getLastList, getLastValue, getLoadError, type Loaded } from '../base/loaded.ts';
 import type { Mute } from '../base/mutes.ts';
@@ -84,12 +85,21 @@ function toDaemonItem([id, { name, problem, stage, isPulling }]: readonly [strin
   };
 }
 
-const findingSources = ['dmesg', 'get volumestatus', 'get links', 'get smartstatuses'];
+/** Journals have these names for the readings whose findings are compared. */
+const storedSourceNames: Partial<Record<ReadingName, string>> = {
+  kernelLog: 'dmesg',
+  volumes: 'get volumestatus',
+  links: 'get links',
+  diskHealth: 'get smartstatuses',
+};
 
 const runChecks = (diagnosed: DiagnosedNode) =>
-  runAllNodeChecks(diagnosed, [diagnosed.node], []).filter(({ command }) => findingSources.includes(command));
+  runAllNodeChecks(diagnosed, [diagnosed.node], []).flatMap((check) => {
+    const storedName = check.source && storedSourceNames[check.source.reading];
+    return storedName ? { ...check, storedName } : [];
+  });
 
-const getFindingId = ({ key, subject = '' }: DoctorFinding): string => `${key} ${subject}`.trim();
+const getFindingId = ({ key, variant = '' }: DoctorFinding): string => `${key} ${variant}`.trim();
 
 const stopsRun = ({ name }: DoctorFinding): boolean => findingRulesByName[name].afterStep === 'stop';
 
@@ -113,15 +123,19 @@ function readKernelAndFindings({ diagnosed, muted, mutes }: InventorySources) {
     : parseKernelMessages(getLastList(diagnosed.getDetail('kernelLog')));
   const bootEnd = toLocalClock(diagnosed.node, messages.findLast(({ isDuringBoot }) => isDuringBoot)?.at);
   const checks = runChecks(diagnosed);
-  const findings = checks.flatMap(({ command, findings: all }) =>
+  const findings = checks.flatMap(({ storedName, findings: all }) =>
     all
       .filter((one) => stopsRun(one) && (isProblemFinding(one) || hasTopic(one, 'unconfirmed log')))
-      .map((one) => ({ ...toFindingItem(one, bootEnd), source: command, isMuted: isFindingMuted(one, muted, mutes) })),
+      .map((one) => ({
+        ...toFindingItem(one, bootEnd),
+        source: storedName,
+        isMuted: isFindingMuted(one, muted, mutes),
+      })),
   );
   const warnings = messages.filter(({ level }) => level >= levelNames.indexOf('warning'));
   return {
     findings,
-    sources: [...new Set(checks.filter(({ state }) => state === 'read').map(({ command }) => command))],
+    sources: [...new Set(checks.filter(({ state }) => state === 'read').map(({ storedName }) => storedName))],
     kernelMessages: new Map(
       [...new Map(warnings.map(({ text }) => [getKernelDigest(text), text]))].slice(0, maxKernelPatterns),
     ),

@@ -1,6 +1,7 @@
 import { listPressures } from '../apps/pressure.ts';
 import type { Application, AppRecord } from '../apps/types.ts';
 import { withoutAppWarnings } from '../apps/warnings.ts';
+import type { ReadingName } from '../base/freshness.ts';
 import { getLastList, getLastValue, type Loaded, mapLoaded } from '../base/loaded.ts';
 import type { EtcdMember, EtcdSummary } from '../cluster/etcd/etcd.ts';
 import type { PastChange } from '../cluster/history/history.ts';
@@ -9,76 +10,104 @@ import { isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
 import type { StorageReading } from '../storage/types.ts';
 import type { PodWarning } from '../tabs/pods.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
-import { checkBootDefault, checkRemovedNode, checkUpgradeApplied, explainChosenStop } from './causes/history.ts';
+import { bootCheck, checkRemovedNode, explainChosenStop } from './causes/history.ts';
 import type { LastRun } from './causes/last-run.ts';
 import type { UpgradeSources } from './causes/upgrades.ts';
 import { checkOutsideUpgrade } from './causes/upgrades.ts';
+import type { CheckDeclaration, NodeCheckDeclaration, RoundRead } from './declaration.ts';
 import { type DiagnosedNode, getReadTime } from './diagnosed-node.ts';
 import { runEtcdClusterChecks } from './etcd/etcd-cluster.ts';
-import { checkEtcdSpeed } from './etcd/etcd-log.ts';
+import { etcdSpeedCheck } from './etcd/etcd-log.ts';
 import { checkBootstrap, checkEtcdMember } from './etcd/etcd-member.ts';
 import { collectFindings, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import { listJobLogs } from './jobs/job-table.ts';
 import { checkJobTests, type JobTests, withoutTestedWarnings } from './jobs/job-tests.ts';
 import { checkPodNetwork, type PodNetworkTest } from './jobs/pod-network.ts';
 import { keepChecks } from './kept-checks.ts';
-import { checkKernelLog } from './kernel/kernel.ts';
+import { kernelLogCheck } from './kernel/kernel.ts';
 import type { LeftPod } from './kubernetes/drain-leftovers.ts';
 import { checkDrainLeftovers } from './kubernetes/drain-leftovers.ts';
 import {
-  checkKubernetesNode,
   checkNodeObjects,
   checkPodStartFailures,
-  checkTalosDiagnostics,
   type KubernetesRollback,
+  kubernetesNodeCheck,
+  talosDiagnosticsCheck,
 } from './kubernetes/kubernetes.ts';
 import { checkMissingComponents } from './kubernetes/missing-components.ts';
 import { findLostNodes, findNodeConditionProblems, findSilentKubelets } from './kubernetes/node-objects.ts';
 import { adviseOutOfService, findReturnedNode } from './kubernetes/out-of-service.ts';
-import { checkStaticPods } from './kubernetes/static-pods.ts';
+import { staticPodsCheck } from './kubernetes/static-pods.ts';
 import type { SettingSources } from './leads/error-settings.ts';
-import { findLogStorms } from './logs/log-storm.ts';
-import { checkTalosLog } from './logs/talos-log-check.ts';
+import { findLogStorms, logStormReads } from './logs/log-storm.ts';
+import { talosLogCheck } from './logs/talos-log-check.ts';
 import {
   type ClusterAccessState,
   checkClientCertificate,
   checkClusterAccess,
   findIssuerAddress,
 } from './machine/access.ts';
-import { checkBusyProcesses } from './machine/busy-processes.ts';
-import { checkConflicts } from './machine/conflicts.ts';
+import { busyProcessesCheck } from './machine/busy-processes.ts';
+import { conflictsCheck } from './machine/conflicts.ts';
+import { diskHealthChecks } from './machine/disk-health.ts';
+import { hostedChecks } from './machine/hosted.ts';
+import { linksCheck } from './machine/links.ts';
 import {
   adviseReplacement,
-  checkClock,
   checkMachineStage,
   checkMemoryUsage,
-  checkOutOfMemory,
   checkTalosApiContact,
+  clockCheck,
+  outOfMemoryCheck,
 } from './machine/machine.ts';
-import { checkKubeSpan, checkLinks, checkNameServers, checkRoutes, checkVirtualIp } from './machine/network.ts';
+import { networkChecks, virtualIpCheck } from './machine/network.ts';
 import type { EventSources } from './machine/open-restart.ts';
 import { checkServices } from './machine/services.ts';
 import type { SilentMachineSources } from './machine/silent-machines.ts';
-import { checkDiskHealth, checkFileSystems, checkStorageData, checkVolumes } from './machine/storage.ts';
+import { checkStorageData, fileSystemsCheck, volumesCheck } from './machine/storage.ts';
 import { checkUnexpectedStops, findRebootsInEvents } from './machine/unexpected-stops.ts';
 import type { AppFacts } from './pods/app-facts.ts';
 import { findFailedJobs, findRepeatedWarnings, findStuckPodProblems } from './pods/stuck-pods.ts';
 import { checkSystemPods } from './pods/system-pods.ts';
 
-/** Runs the checks of the diagnostics tab, in the order in which it shows them. */
-export const runBasicNodeChecks = (diagnosed: DiagnosedNode): readonly DoctorCheck[] => [
-  checkTalosApiContact(diagnosed),
-  checkMachineStage(diagnosed),
-  checkServices(diagnosed),
-  checkKubernetesNode(diagnosed),
-  ...checkEtcdMember(diagnosed),
-  checkMemoryUsage(diagnosed),
-  checkTalosDiagnostics(diagnosed),
-  checkFileSystems(diagnosed),
-  checkVolumes(diagnosed),
-  checkLinks(diagnosed),
-  ...checkClock(diagnosed),
+const withoutReads = <Inputs extends readonly unknown[]>(
+  run: CheckDeclaration<Inputs>['run'],
+): CheckDeclaration<Inputs> => ({ reads: [], run });
+
+/** The diagnostics tab shows these, in this order. */
+const basicNodeChecks: readonly NodeCheckDeclaration[] = [
+  withoutReads((diagnosed) => checkTalosApiContact(diagnosed)),
+  withoutReads(checkMachineStage),
+  withoutReads(checkServices),
+  kubernetesNodeCheck,
+  withoutReads(checkEtcdMember),
+  withoutReads(checkMemoryUsage),
+  talosDiagnosticsCheck,
+  fileSystemsCheck,
+  volumesCheck,
+  linksCheck,
+  clockCheck,
 ];
+
+const furtherNodeChecks: readonly NodeCheckDeclaration[] = [
+  staticPodsCheck,
+  ...networkChecks,
+  kernelLogCheck,
+  talosLogCheck,
+  ...diskHealthChecks,
+  outOfMemoryCheck,
+  bootCheck,
+  etcdSpeedCheck,
+  ...hostedChecks,
+];
+
+const runChecks = <Inputs extends readonly unknown[]>(
+  checks: readonly CheckDeclaration<Inputs>[],
+  ...inputs: Inputs
+): readonly DoctorCheck[] => checks.flatMap(({ run }) => run(...inputs) ?? []);
+
+export const runBasicNodeChecks = (diagnosed: DiagnosedNode): readonly DoctorCheck[] =>
+  runChecks(basicNodeChecks, diagnosed, { nodes: [], ownChanges: [] });
 
 export interface DiagnosedCluster
   extends ClusterAccessState,
@@ -119,22 +148,10 @@ export const runAllNodeChecks = (
   diagnosed: DiagnosedNode,
   nodes: readonly NodeRecord[],
   ownChanges: readonly PastChange[],
-): readonly DoctorCheck[] =>
-  [
-    ...runBasicNodeChecks({ ...diagnosed, changes: ownChanges }),
-    ...checkStaticPods(diagnosed),
-    ...checkRoutes(diagnosed),
-    checkNameServers(diagnosed),
-    checkKubeSpan(diagnosed, nodes),
-    checkKernelLog(diagnosed),
-    checkTalosLog(diagnosed),
-    checkDiskHealth(diagnosed),
-    checkOutOfMemory(diagnosed),
-    // A boot loader problem replaces the version check, whose advice to upgrade again would delete the working
-    // installation.
-    checkBootDefault(diagnosed, ownChanges) ?? checkUpgradeApplied(diagnosed, ownChanges),
-    diagnosed.member && checkEtcdSpeed(diagnosed),
-  ].filter((check) => check != null);
+): readonly DoctorCheck[] => [
+  ...runBasicNodeChecks({ ...diagnosed, changes: ownChanges }),
+  ...runChecks(furtherNodeChecks, diagnosed, { nodes, ownChanges }),
+];
 
 /** Returns what Kubernetes and etcd know about an unresponsive machine. A Ready status may be stale. */
 function getIndirectEvidence({ object, member, etcd }: DiagnosedNode): NonNullable<DoctorFinding['evidence']> {
@@ -217,40 +234,55 @@ export function listNodeTasks({ diagnosedNodes, changes }: DiagnosedCluster): re
     });
 }
 
-export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] {
-  const { diagnosedNodes, etcd, warnings, changes } = cluster;
+function checkNodes(cluster: DiagnosedCluster): readonly DoctorCheck[] {
+  const { diagnosedNodes, changes } = cluster;
   const nodes = diagnosedNodes.map(({ node }) => node);
   const changesByNode = Map.groupBy(changes, ({ node }) => node);
-  return [
-    checkClusterAccess(cluster, diagnosedNodes),
-    checkClientCertificate(cluster, findIssuerAddress(nodes)),
-    ...diagnosedNodes.flatMap((diagnosed) =>
-      // An unresponsive node gets only a contact check, because the data that was read from it earlier may be outdated.
-      isUnresponsive(diagnosed.node)
-        ? [
-            checkRemovedNode(diagnosed, changes) ??
-              checkTalosApiContact(diagnosed, {
-                ...(explainChosenStop(diagnosed, changes) ?? adviseReplacement(diagnosed)),
-                ...adviseOutOfService(diagnosed, cluster),
-                evidence: getIndirectEvidence(diagnosed),
-              }),
-          ]
-        : checkRespondingNode(diagnosed, nodes, changesByNode.get(diagnosed.node.address) ?? []),
-    ),
-    checkBootstrap(diagnosedNodes),
-    ...runEtcdClusterChecks(diagnosedNodes, etcd, cluster.etcdMembers),
-    ...checkConflicts(diagnosedNodes, cluster),
-    checkVirtualIp(diagnosedNodes),
-    ...checkMissingComponents(diagnosedNodes),
-    ...runKubernetesChecks(cluster),
-    ...checkOutsideUpgrade(cluster),
-    ...checkPodNetwork(cluster),
-    ...checkBusyProcesses(diagnosedNodes),
-    ...checkSystemPods(
-      getLastValue(warnings) ?? cluster.corePodWarnings ?? [],
-      diagnosedNodes,
-      getReadTime(warnings, cluster.now),
-    ),
-    ...checkStorageData(cluster.storage, diagnosedNodes, changes),
-  ];
+  return diagnosedNodes.flatMap((diagnosed) => {
+    const { node } = diagnosed;
+    if (!isUnresponsive(node)) return checkRespondingNode(diagnosed, nodes, changesByNode.get(node.address) ?? []);
+    // What was read from an unresponsive node may be outdated, so it gets only a contact check.
+    return (
+      checkRemovedNode(diagnosed, changes) ??
+      checkTalosApiContact(diagnosed, {
+        ...(explainChosenStop(diagnosed, changes) ?? adviseReplacement(diagnosed)),
+        ...adviseOutOfService(diagnosed, cluster),
+        evidence: getIndirectEvidence(diagnosed),
+      })
+    );
+  });
 }
+
+const clusterChecks: readonly CheckDeclaration<[DiagnosedCluster]>[] = [
+  withoutReads((cluster) => checkClusterAccess(cluster, cluster.diagnosedNodes)),
+  withoutReads((cluster) =>
+    checkClientCertificate(cluster, findIssuerAddress(cluster.diagnosedNodes.map(({ node }) => node))),
+  ),
+  { reads: [...basicNodeChecks, ...furtherNodeChecks].flatMap(({ reads }) => reads), run: checkNodes },
+  withoutReads(({ diagnosedNodes }) => checkBootstrap(diagnosedNodes)),
+  withoutReads(({ diagnosedNodes, etcd, etcdMembers }) => runEtcdClusterChecks(diagnosedNodes, etcd, etcdMembers)),
+  conflictsCheck,
+  virtualIpCheck,
+  withoutReads(({ diagnosedNodes }) => checkMissingComponents(diagnosedNodes)),
+  withoutReads(runKubernetesChecks),
+  withoutReads(checkOutsideUpgrade),
+  withoutReads(checkPodNetwork),
+  busyProcessesCheck,
+  withoutReads(({ warnings, corePodWarnings = [], diagnosedNodes, now }) =>
+    checkSystemPods(getLastValue(warnings) ?? corePodWarnings, diagnosedNodes, getReadTime(warnings, now)),
+  ),
+  withoutReads(({ storage, diagnosedNodes, changes }) => checkStorageData(storage, diagnosedNodes, changes)),
+];
+
+export const runClusterChecks = (cluster: DiagnosedCluster): readonly DoctorCheck[] =>
+  runChecks(clusterChecks, cluster);
+
+/** All that the checks declare. */
+export const declaredReads: readonly RoundRead[] = [...clusterChecks.flatMap(({ reads }) => reads), ...logStormReads];
+
+export const planFurtherReads = (diagnosedNodes: readonly DiagnosedNode[]): readonly RoundRead[] =>
+  clusterChecks.flatMap(({ planReads }) => planReads?.(diagnosedNodes) ?? []);
+
+/** Returns the declaration of a reading that takes no argument. */
+export const findDeclaredRead = (name: ReadingName): RoundRead | undefined =>
+  declaredReads.find(({ reading, argument }) => reading === name && argument === undefined);

@@ -2,6 +2,7 @@ import { getLastList } from '../base/loaded.ts';
 import type { Mute } from '../base/mutes.ts';
 import type { NodeRecord } from '../cluster/nodes/node.ts';
 import { isProblemFinding } from '../cluster/status/finding-kinds.ts';
+import { isAbout } from '../cluster/status/finding-subject.ts';
 import { markBystanders } from './causes/bystanders.ts';
 import { markUnseenStarts } from './causes/causes.ts';
 import { withAnnouncedOutages } from './causes/last-run.ts';
@@ -74,7 +75,7 @@ const withoutJoiningService: Pass = (findings) => {
   const joins = findings.filter(({ name, key }) => name === 'etcd-join' || key === foreignEtcdDataKey);
   const joining = new Set(joins.map(({ node }) => node));
   return findings.filter(
-    (finding) => finding.key !== 'service:etcd' || !joining.has(finding.node) || isPermanentFailure(finding),
+    (finding) => !isAbout(finding, 'service', 'etcd') || !joining.has(finding.node) || isPermanentFailure(finding),
   );
 };
 

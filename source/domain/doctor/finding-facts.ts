@@ -1,17 +1,8 @@
-import type { FindingName } from '../cluster/status/finding-kinds.ts';
+import { findingRulesByName } from '../cluster/status/finding-kinds.ts';
 import { type DoctorFinding, type FindingEvidenceItem, getShortText } from './finding.ts';
 
 // A finding states two facts, its cause and its details, and its evidence may state them again. The rule that writes
 // such evidence gives it the key of that fact, so that no page has to compare texts.
-
-const detailLabelsByKind: Partial<Record<FindingName, string>> = {
-  access: 'error',
-  talosconfig: 'error',
-  'not-responding': 'error',
-  'disk-full': 'size',
-  'etcd-space': 'size',
-  memory: 'size',
-};
 
 export const asLongerDetails = (item: FindingEvidenceItem): FindingEvidenceItem => ({
   ...item,
@@ -30,7 +21,10 @@ export function listFactsAfterShort(finding: DoctorFinding): readonly FindingEvi
   const { name, text, details, evidence = [] } = finding;
   const unsaid = evidence.filter((item) => item.key !== 'cause' && item.text !== '');
   if (text === getShortText(finding) || unsaid.some(({ key }) => key === 'details')) return unsaid;
-  return [{ key: 'details', label: detailLabelsByKind[name] ?? 'details', text: details ?? text }, ...unsaid];
+  return [
+    { key: 'details', label: findingRulesByName[name].detailsLabel ?? 'details', text: details ?? text },
+    ...unsaid,
+  ];
 }
 
 export interface ToldFinding {

@@ -24,7 +24,7 @@ export const isAwaitingResponse = (node: NodeRecord): boolean =>
   !isUnresponsive(node) && [node.facts.machineStatus, node.facts.services].some(({ status }) => status === 'loading');
 
 function toStatusReason(
-  { findingKey: _findingKey, ...words }: HealthReason,
+  { becomes: _becomes, ...words }: HealthReason,
   origin: StatusReason['origin'],
   address: string | null,
   severity: StatusReason['severity'],
@@ -49,10 +49,11 @@ function listNodeStatus(node: NodeRecord): readonly DoctorFinding[] {
   const { health, reasons } = assessNodeInDetail(node);
   if (health === 'healthy') return [];
   const isUnknown = health === 'unknown';
-  const byKey = Map.groupBy(reasons, ({ findingKey = 'unknown' }) => findingKey);
+  const byKey = Map.groupBy(reasons, ({ becomes }) => becomes?.key ?? 'unknown');
   return [...byKey].map(([key, same]) => ({
     name: isUnknown ? 'unknown' : 'unexplained',
     key,
+    ...same[0]?.becomes,
     node: node.address,
     severity: isUnknown && isAwaitingResponse(node) ? 'notice' : 'warning',
     command: 'get machinestatus',
@@ -102,6 +103,7 @@ function toMemberStatus(problem: NamedMemberProblem, reasons: readonly StatusRea
   return {
     name: 'unexplained',
     key: findingKey,
+    subject: { kind: 'etcd' },
     node: member.address,
     // Every alarm has a check.
     severity: name === 'etcd-alarm' ? 'notice' : 'warning',
@@ -123,7 +125,7 @@ function listEtcdStatus(etcd: EtcdSummary, ailing: ReadonlySet<string | null>): 
     const problem = memberProblems.get(key);
     const address = problem?.member.address ?? null;
     const reason = toStatusReason(createHealthReason(key, sentence), 'etcd', address, health);
-    if (!problem) return toClusterStatus(lostQuorumFields.key, reason);
+    if (!problem) return { ...toClusterStatus(lostQuorumFields.key, reason), subject: { kind: 'etcd' } };
     return toMemberStatus(problem, [reason, ...(ailing.has(address) ? [] : listMemberRow(problem, etcd, health))]);
   });
 }

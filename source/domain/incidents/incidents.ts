@@ -3,6 +3,7 @@ import type { ReadingName } from '../base/freshness.ts';
 import { type Fault, isWorseFault, type Mute } from '../base/mutes.ts';
 import { type FindingName, hasTrait } from '../cluster/status/finding-kinds.ts';
 import { listDecidingParts } from '../doctor/deciding-parts.ts';
+import type { DoctorFinding } from '../doctor/finding.ts';
 import { getFindingId } from '../doctor/finding.ts';
 import type { ClusterProblem, ProblemPart, ProblemSubject } from '../problems/problems.ts';
 import {
@@ -149,6 +150,10 @@ function isSameOccurrence(before: RecordedFault, fault: ListedFault, { at, outag
   return at < getEndTime(before) && !hasFailedAgain;
 }
 
+/** A container's log ends with its container, so a later start cannot wait for it. */
+const listLastingReadings = (finding: DoctorFinding): readonly ReadingName[] =>
+  listDecidingParts(finding).flatMap(({ reading, argument }) => (argument === undefined ? reading : []));
+
 function markListed(
   before: RecordedFault | undefined,
   fault: ListedFault,
@@ -179,7 +184,7 @@ function markListed(
     level,
     subject,
     short,
-    finding: finding ? { name: finding.name, id: getFindingId(finding), readings: listDecidingParts(finding) } : null,
+    finding: finding ? { name: finding.name, id: getFindingId(finding), readings: listLastingReadings(finding) } : null,
     since,
     seenAt: at,
     worseAt: at,

@@ -2,6 +2,7 @@ import { minuteMs } from '../base/duration.ts';
 import { isReadWithin } from '../base/freshness.ts';
 import { getLastList } from '../base/loaded.ts';
 import { getBootMarker, type NodeRecord } from '../cluster/nodes/node.ts';
+import { isAbout } from '../cluster/status/finding-subject.ts';
 import { isServiceDown } from '../cluster/status/health.ts';
 import type { DoctorFinding } from '../doctor/finding.ts';
 
@@ -15,9 +16,9 @@ export interface DatedFinding {
 }
 
 /** A service in a restart loop also runs now and then, which proves nothing. */
-function isServiceFailing({ key, hasFailed }: DoctorFinding, node: NodeRecord | undefined): boolean {
-  const service = node && getLastList(node.facts.services).find(({ id }) => key === `service:${id}`);
-  return hasFailed === true || !service || isServiceDown(service);
+function isServiceFailing(finding: DoctorFinding, node: NodeRecord | undefined): boolean {
+  const service = node && getLastList(node.facts.services).find(({ id }) => isAbout(finding, 'service', id));
+  return finding.hasFailed === true || !service || isServiceDown(service);
 }
 
 export function dateFinding(finding: DoctorFinding, nodes: NodesByAddress, now: number): DatedFinding {

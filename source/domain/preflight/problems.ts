@@ -2,8 +2,9 @@ import { getLastValue } from '../base/loaded.ts';
 import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { findingRulesByName, isProblemFinding } from '../cluster/status/finding-kinds.ts';
+import { isAbout } from '../cluster/status/finding-subject.ts';
 import { isConditionFlapping, listConditionSubjects } from '../cluster/status/flaps.ts';
-import { apiServerFindingKey } from '../cluster/status/health.ts';
+import { apiServerIdentity } from '../cluster/status/health.ts';
 import { runBasicNodeChecks } from '../doctor/checks.ts';
 import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { collectFindings, type DoctorFinding } from '../doctor/finding.ts';
@@ -41,12 +42,12 @@ const extentBySeverity = { notice: 1, warning: 2, bad: 3 } as const;
 export function listProblemTopics({
   name,
   key,
-  subject = '',
+  variant = '',
   severity,
   pods,
   concerns,
 }: DoctorFinding): readonly Topic[] {
-  const id = `${name}/${key}/${subject}`;
+  const id = `${name}/${key}/${variant}`;
   return [
     { id, extent: extentBySeverity[severity] },
     ...(pods ? [{ id: `${id}/pods`, extent: pods.length }] : []),
@@ -56,10 +57,15 @@ export function listProblemTopics({
 
 const flapRemedy = 'wait: on a busy machine this clears by itself; if it lasts, check the logs';
 
-/** Returns null unless `key` is that of a condition that may clear by itself. */
-function toFlapFinding(node: NodeRecord, key: string, reason: string, canBlock: boolean): Finding | null {
-  const condition = getLastValue(node.facts.machineStatus)?.unmetConditions.find(
-    ({ name }) => key === `condition:${name}`,
+/** Returns null unless the problem is a condition that may clear by itself. */
+function toFlapFinding(
+  node: NodeRecord,
+  { key, subject }: DoctorFinding,
+  reason: string,
+  canBlock: boolean,
+): Finding | null {
+  const condition = getLastValue(node.facts.machineStatus)?.unmetConditions.find(({ name }) =>
+    isAbout({ subject }, 'condition', name),
   );
   if (!condition || !isConditionFlapping(condition, node)) return null;
   const about = { name: nodeName(node), address: node.address };
@@ -88,13 +94,13 @@ export function checkKnownProblems(
   function toFindings(problem: DoctorFinding, node: NodeRecord | null): readonly Finding[] {
     const { name, key, text, next } = problem;
     const { beforeDown } = findingRulesByName[name];
-    if (beforeDown === 'guard' || beforeDown === 'ignore' || (key === apiServerFindingKey && checksApiServers))
+    if (beforeDown === 'guard' || beforeDown === 'ignore' || (key === apiServerIdentity.key && checksApiServers))
       return [];
     const topics = listProblemTopics(problem);
     if (node === null) return [makeWarning(topics, text, next)];
     const about = { name: nodeName(node), address: node.address };
     const reason = `${about.name}: ${text}`;
-    const flap = toFlapFinding(node, key, reason, canBlock);
+    const flap = toFlapFinding(node, problem, reason, canBlock);
     if (flap) return [flap];
     return [
       beforeDown === 'block' && canBlock

@@ -3,7 +3,7 @@ import type { Application } from '../apps/types.ts';
 import { getLastList } from '../base/loaded.ts';
 import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
 import { nodeName } from '../cluster/nodes/node.ts';
-import { type FindingName, isProblemFinding } from '../cluster/status/finding-kinds.ts';
+import { hasTrait, isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import { createHealthReason, getHealthSeverity } from '../cluster/status/health.ts';
 import type { CauseWithEffects } from '../doctor/causes/causes.ts';
 import type { FindingGroup } from '../doctor/causes/finding-groups.ts';
@@ -36,9 +36,6 @@ export interface AppProblemSources extends Pick<ReasonSources, 'nodes'> {
   readonly planned: ReadonlySet<string | null>;
 }
 
-/** With one of these, a node runs no pods, or none that can be reached. */
-const kindsThatStopPods: readonly FindingName[] = ['not-responding', 'maintenance', 'kubernetes', 'cni', 'network-pod'];
-
 function isHostOf(app: Application, address: string | null, { nodes }: AppProblemSources): boolean {
   const node = nodes.get(address ?? '');
   return node !== undefined && getKubernetesName(node) === app.node;
@@ -47,8 +44,7 @@ function isHostOf(app: Application, address: string | null, { nodes }: AppProble
 const explainsApp = (finding: DoctorFinding, app: Application, sources: AppProblemSources): boolean =>
   isFindingAbout(finding, app) ||
   finding.blockedApps?.includes(app.key) === true ||
-  ((kindsThatStopPods.includes(finding.name) || isKilledForMemory(app, finding)) &&
-    isHostOf(app, finding.node, sources));
+  ((hasTrait(finding.name, 'stops pods') || isKilledForMemory(app, finding)) && isHostOf(app, finding.node, sources));
 
 export const toAppPart = ({ key, state, trouble, reason, blame }: Application): ProblemPart => ({
   ...createHealthReason(`app ${key}`, appTroubleLabels[trouble ?? state], reason || null),

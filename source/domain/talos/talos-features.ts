@@ -76,6 +76,8 @@ export const firstMinorWith = {
   /** Without `machine.install`, the installer gives GRUB the image's kernel arguments. */
   imageArgumentsWithoutInstall: '1.14',
   hostedContainers: '1.14',
+  /** Documents turn on RAID, LVM, BGP and containers, whose resources the doctor reads only where they are used. */
+  optionalFeatures: '1.14',
 
   /** An upgrade may skip a minor, so the other installation may be two minors older. */
   skippingUpgrade: '1.15',

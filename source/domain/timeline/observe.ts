@@ -8,6 +8,9 @@ import { getBootMarker, isUnresponsive, type NodeRecord, shutdownStages } from '
 import { findLeaderAddress, getKubernetesVersion, getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import { hasServiceFailed } from '../cluster/nodes/service-state.ts';
 import type { FindingName } from '../cluster/status/finding-kinds.ts';
+import { hasTrait } from '../cluster/status/finding-kinds.ts';
+import type { FindingSubject } from '../cluster/status/finding-subject.ts';
+import { isAbout } from '../cluster/status/finding-subject.ts';
 import { formatLastEvent } from '../cluster/status/health.ts';
 import { estimateSilenceStart } from '../cluster/status/silent-kubelet.ts';
 import { getBootTime, maxBootDurationMs } from '../cluster/status/transitions.ts';
@@ -33,6 +36,7 @@ export interface TimelineObservation {
 interface RootCause {
   readonly name: FindingName;
   readonly key: string;
+  readonly subject?: FindingSubject | undefined;
   readonly node: string | null;
   readonly text: string;
 }
@@ -111,24 +115,16 @@ function findNodeConditions(
     }));
 }
 
-/** These findings get no `problem` period, because another period kind covers them or they concern this computer. */
-const excludedFindingNames: readonly FindingName[] = [
-  'talosconfig',
-  'access',
-  'unknown',
-  'unexplained',
-  'not-responding',
-  'etcd-quorum',
-];
-
 const findProblemConditions = (
   causes: readonly RootCause[],
   nodes: readonly NodeRecord[],
   noted: readonly ObservedCondition[],
 ): readonly ObservedCondition[] =>
   causes
-    .filter(({ name }) => !excludedFindingNames.includes(name))
-    .filter(({ key, node }) => !noted.some((one) => one.machine?.address === node && key === `service:${one.subject}`))
+    .filter(({ name }) => !hasTrait(name, 'not in timeline'))
+    .filter(
+      (cause) => !noted.some((one) => one.machine?.address === cause.node && isAbout(cause, 'service', one.subject)),
+    )
     .filter(
       ({ name, node }) =>
         name !== 'etcd-member' ||

@@ -3,7 +3,9 @@ import type { AppPod, VolumeClaim } from '../../domain/apps/types.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { collectFindings, getPodVolume } from '../../domain/doctor/finding.ts';
+import { failedLookupPattern, listDnsHosts, listDnsLogs } from '../../domain/doctor/logs/host-dns.ts';
 import { findKeyErrorLines } from '../../domain/doctor/logs/log-errors.ts';
+import { onlyFrom } from '../../domain/doctor/node-filters.ts';
 import { findFailingPod, splitPodId } from '../../domain/doctor/pods/app-facts.ts';
 import { findVolumeUser } from '../../domain/doctor/pods/full-volumes.ts';
 import { hasContainerHash, isSafeLogName } from '../../domain/logs/source.ts';
@@ -14,8 +16,8 @@ import type { ClusterStore } from '../store.ts';
 import { loadHistories, type WorkloadHistoryReader } from './app-histories.ts';
 import { canReadInBackground } from './background-pace.ts';
 import type { PartReader } from './part-reader.ts';
-import { onlyFrom } from './part-requests.ts';
-import { createDetailsLookup, type DoctorStore, selectDiagnosis } from './select-diagnosis.ts';
+import { toLogRequest } from './part-requests.ts';
+import { createDetailsLookup, type DoctorStore, selectDiagnosedNodes, selectDiagnosis } from './select-diagnosis.ts';
 
 /** Resolves to null if the claims cannot be read. */
 export type ClaimReader = (
@@ -83,10 +85,30 @@ function dropOldCrashErrors({ cluster, store }: AppEvidenceSources): void {
   if (kept.length < known.length) store.setState({ crashErrors: new Map(kept) });
 }
 
+/** A pod that cannot look up a name has asked CoreDNS, whose log says why. The rounds skip that log soon after a boot. */
+async function loadDnsLogs({ cluster, store, parts }: AppEvidenceSources): Promise<void> {
+  const errors = [...(store.getState().crashErrors?.values() ?? [])].flatMap(({ lines }) => lines);
+  if (!errors.some((error) => failedLookupPattern.test(error))) return;
+  const hosts = listDnsHosts(getCurrentApps(cluster.getState()));
+  const addresses = selectNodes(cluster.getState().nodes)
+    .filter((node) => hosts.includes(getKubernetesName(node) ?? ''))
+    .map(({ address }) => address);
+  await parts.read([
+    ['pods', onlyFrom(addresses)],
+    ['kernelLog', onlyFrom(addresses)],
+  ]);
+  const diagnosedNodes = selectDiagnosedNodes(cluster.getState(), store.getState());
+  await parts.read(
+    listDnsLogs(diagnosedNodes.filter(({ node }) => addresses.includes(node.address))).map(toLogRequest),
+  );
+}
+
 async function loadCrashErrors(sources: AppEvidenceSources): Promise<void> {
   const state = sources.cluster.getState();
   for (const pod of [...listCrashedJobPods(state), ...listPodsToExplain(state)]) await loadPodErrors(pod, sources);
-  if (!sources.signal.aborted) dropOldCrashErrors(sources);
+  if (sources.signal.aborted) return;
+  dropOldCrashErrors(sources);
+  await loadDnsLogs(sources);
 }
 
 /** Reads the claims, crash logs and changes of failing applications. It reads nothing while they all work. */

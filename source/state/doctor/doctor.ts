@@ -10,6 +10,7 @@ import type { PodNetworkTest } from '../../domain/doctor/jobs/pod-network.ts';
 import { isComponentFinding, type KubernetesRollback } from '../../domain/doctor/kubernetes/kubernetes.ts';
 import { maxEvidenceLogs } from '../../domain/doctor/logs/evidence-logs.ts';
 import { maxStopAgeMs } from '../../domain/doctor/machine/unexpected-stops.ts';
+import { maxSmallClusterSize } from '../../domain/doctor/node-filters.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import { splitIntoChunks } from '../batches.ts';
@@ -24,7 +25,6 @@ import { PartReader, type PartSources, type ReadScope } from './part-reader.ts';
 import {
   type DoctorPartRequest,
   listUnscannedWorkers,
-  maxSmallClusterSize,
   planDefaultEntries,
   planDefaultEntriesInTurn,
   planFirstPass,

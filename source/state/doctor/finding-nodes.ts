@@ -3,17 +3,19 @@ import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import { isApplicationFinding } from '../../domain/cluster/status/finding-kinds.ts';
 import type { TrackedFinding } from '../../domain/doctor/confirmation.ts';
-import { type FindingPart, isMachineFault, listDecidingParts } from '../../domain/doctor/deciding-parts.ts';
+import { isMachineFault, listDecidingParts } from '../../domain/doctor/deciding-parts.ts';
 import { hasJustBooted } from '../../domain/doctor/diagnosed-node.ts';
-import type { DoctorFinding } from '../../domain/doctor/finding.ts';
+import type { DoctorFinding, FindingSource } from '../../domain/doctor/finding.ts';
+import { onlyFrom } from '../../domain/doctor/node-filters.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectTakenDownNodes } from '../planned-nodes.ts';
 import { selectPlannedWork } from '../planned-work.ts';
 import { selectNodes } from '../selectors.ts';
-import { forCurrentBoot, getPartReading } from '../tabs/tab-store.ts';
+import { forCurrentBoot } from '../tabs/tab-store.ts';
 import { isStruggling } from './background-pace.ts';
-import { type DoctorPartRequest, onlyFrom } from './part-requests.ts';
+import type { DoctorPartRequest } from './part-requests.ts';
 import type { DoctorState } from './select-diagnosis.ts';
+import { createDetailsLookup } from './select-diagnosis.ts';
 
 /** Returns the addresses to examine. The control planes stand for the cluster, but not for an application. */
 export function selectNodesToExamine(state: ClusterState, finding: DoctorFinding): readonly string[] {
@@ -28,27 +30,26 @@ export function selectNodesToExamine(state: ClusterState, finding: DoctorFinding
 export function planRereads(
   state: ClusterState,
   findings: readonly DoctorFinding[],
-  listParts: (finding: DoctorFinding) => readonly FindingPart[],
+  listParts: (finding: DoctorFinding) => readonly FindingSource[],
 ): readonly DoctorPartRequest[] {
-  const reads = new Map<string, { readonly part: FindingPart; readonly addresses: string[] }>();
+  const reads = new Map<string, { readonly source: FindingSource; readonly addresses: string[] }>();
   for (const finding of findings) {
-    for (const part of listParts(finding)) {
-      const read = reads.get(part.join(' ')) ?? { part, addresses: [] };
-      read.addresses.push(...selectNodesToExamine(state, finding));
-      reads.set(part.join(' '), read);
+    for (const source of listParts(finding)) {
+      const read = reads.getOrInsert(`${source.reading} ${source.argument}`, { source, addresses: [] });
+      read.addresses.push(...(source.node === undefined ? selectNodesToExamine(state, finding) : [source.node]));
     }
   }
-  return [...reads.values()].map(({ part: [name, argument], addresses }) => [name, onlyFrom(addresses), argument]);
+  return [...reads.values()].map(({ source, addresses }) => [source.reading, onlyFrom(addresses), source.argument]);
 }
 
 /** Whether its absence means that the finding is over. */
 export function isFindingRead(state: ClusterState, read: DoctorState, finding: DoctorFinding): boolean {
   const node = state.nodes.byId[finding.node ?? ''];
   if (!node) return true;
-  const readings = forCurrentBoot(node, read.nodes.get(node.address));
+  const getDetail = createDetailsLookup(forCurrentBoot(node, read.nodes.get(node.address)));
   return (
     !isUnresponsive(node) &&
-    listDecidingParts(finding).every((part) => getPartReading(readings, part).loaded.status !== 'loading')
+    listDecidingParts(finding).every(({ reading, argument }) => getDetail(reading, argument).status !== 'loading')
   );
 }
 

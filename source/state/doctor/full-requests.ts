@@ -3,8 +3,9 @@ import { getLastList, getLastValue, type Loaded } from '../../domain/base/loaded
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { findEtcdQuota, isNearDefaultQuota } from '../../domain/doctor/etcd/etcd-space.ts';
 import { listFoldersToMeasure } from '../../domain/doctor/machine/largest-users.ts';
+import { onlyFrom } from '../../domain/doctor/node-filters.ts';
 import { isMemoryFull } from '../../domain/tabs/diagnostics.ts';
-import { type DoctorPartRequest, onlyFrom } from './part-requests.ts';
+import type { DoctorPartRequest } from './part-requests.ts';
 
 /** A node looks at every file to measure a folder. Further nodes get their turn in the next pass. */
 const maxWalksPerPass = 4;

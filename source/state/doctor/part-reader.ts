@@ -20,6 +20,7 @@ import { isDueInRound } from './due-readings.ts';
 import { findImpliedResult, listImplyingParts } from './implied-parts.ts';
 import { type DoctorPartRequest, toPartRequest } from './part-requests.ts';
 import type { DoctorStore } from './select-diagnosis.ts';
+import { createDetailsLookup } from './select-diagnosis.ts';
 
 export interface PartSources extends Pick<ReadTabsOptions, 'client' | 'readFromNodes' | 'now'> {
   readonly cluster: ClusterStore;
@@ -170,7 +171,7 @@ export class PartReader {
     for (const node of all.filter(({ address }) => addresses?.includes(address) ?? true)) {
       const read = forCurrentBoot(node, this.#store.getState().nodes.get(node.address) ?? emptyTabsState);
       const id = `${node.address} ${getPartKey(request)}`;
-      if (this.#requested.has(id) || !shouldRead(node, { all, read })) continue;
+      if (this.#requested.has(id) || !shouldRead(node, { all, getDetail: createDetailsLookup(read) })) continue;
       this.#requested.add(id);
       if (this.#admit(node, request, read)) nodes.push(node);
     }

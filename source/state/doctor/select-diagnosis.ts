@@ -6,7 +6,7 @@ import type { BareMachine } from '../../domain/deploy/machine.ts';
 import { listNodeTasks } from '../../domain/doctor/checks.ts';
 import { type Diagnosis, diagnoseCluster } from '../../domain/doctor/diagnose.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
-import { collectFindings } from '../../domain/doctor/finding.ts';
+import { collectFindings, getLoggingContainer } from '../../domain/doctor/finding.ts';
 import type { JobTests } from '../../domain/doctor/jobs/job-tests.ts';
 import { listReplicaLogsToRead } from '../../domain/doctor/jobs/jobs.ts';
 import type { PodNetworkTest } from '../../domain/doctor/jobs/pod-network.ts';
@@ -137,9 +137,10 @@ export function selectLogsToRead(cluster: ClusterState, read: DoctorState, round
   const running = seemsHealthy && round === 0 ? listStormLogsToRead(diagnosedNodes, shown) : [];
   const replicas = seemsHealthy && round === 1 ? listReplicaLogsToRead(diagnosedNodes) : [];
   // Without its log, a finding would end although it still holds.
-  const sources = shown.flatMap(({ container, node }): readonly LogToRead[] =>
-    container && node ? [{ part: 'containerLog', name: container, addresses: [node] }] : [],
-  );
+  const sources = shown.flatMap((finding): readonly LogToRead[] => {
+    const name = getLoggingContainer(finding);
+    return name && finding.node ? [{ part: 'containerLog', name, addresses: [finding.node] }] : [];
+  });
   return [...planLogReads(shown, diagnosedNodes, round), ...running, ...replicas, ...sources];
 }
 

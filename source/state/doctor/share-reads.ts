@@ -8,6 +8,7 @@ import { isApplicationFinding } from '../../domain/cluster/status/finding-kinds.
 import { isServiceDown } from '../../domain/cluster/status/health.ts';
 import type { FindingGroup } from '../../domain/doctor/causes/finding-groups.ts';
 import type { DoctorFinding, EvidenceLog } from '../../domain/doctor/finding.ts';
+import { getLoggingContainer } from '../../domain/doctor/finding.ts';
 import { isFindingAbout } from '../../domain/doctor/pods/system-pods.ts';
 import { isSafeLogName } from '../../domain/logs/source.ts';
 import { findNamedAgent, type PodSpecFacts } from '../../domain/share/pods.ts';
@@ -86,7 +87,8 @@ function listAgentLogs(pod: AppPod, cluster: ClusterState, { warnings }: DoctorS
 }
 
 function listFindingLogs(finding: DoctorFinding, cluster: ClusterState): readonly SharedLog[] {
-  const { node: address, evidenceLogs = [], opens, container } = finding;
+  const { node: address, evidenceLogs = [], opens } = finding;
+  const container = getLoggingContainer(finding);
   const opened =
     opens && 'log' in opens && opens.log !== 'kernel' ? [{ kind: 'service', name: opens.log } as const] : [];
   const read = container ? [{ kind: 'container', name: container } as const] : [];

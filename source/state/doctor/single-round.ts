@@ -34,7 +34,7 @@ async function rereadSuspected(state: ClusterState, doctor: DoctorController, si
   const suspected = [...listFound(state, doctor.store.getState()).values()]
     .filter(({ finding, isExplanation }) => !isExplanation && isClusterProblem(finding))
     .map(({ finding }) => finding);
-  const requests = planRereads(state, suspected, (finding) => listDecidingParts(finding).map((part) => [part]));
+  const requests = planRereads(state, suspected, listDecidingParts);
   if (requests.length === 0) return;
   await abortableDelay(secondReadDelayMs, signal);
   await doctor.readParts(requests, signal, { isReread: true });

@@ -121,9 +121,9 @@ function toMute(id: string): Mute | null {
     };
   const { data } = olderFindingSchema.safeParse(parseJsonOrUndefined(id));
   if (!data) return null;
-  const [name, key, subject, severity, node] = data;
+  const [name, key, variant, severity, node] = data;
   const text = sanitizeLine(`${node ?? 'cluster'}: ${key.startsWith(name) ? key : name}`);
-  return { ...muteFaultAlways(toFindingFault({ key, subject, severity, node }), text), at: 0 };
+  return { ...muteFaultAlways(toFindingFault({ key, variant, severity, node }), text), at: 0 };
 }
 
 export interface IncidentFile {

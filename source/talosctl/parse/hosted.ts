@@ -33,11 +33,17 @@ export const readHostedContainers: ResourceReader<readonly HostedContainer[]> = 
   });
 
 // The fields are from pkg/machinery/resources/hypervisor/virtual_machine_status.go.
-const machineSchema = z.object({ powerState: textSchema, stage: textSchema, error: messageOrNullSchema });
+const machineSchema = z.object({
+  powerState: textSchema,
+  stage: textSchema,
+  error: messageOrNullSchema,
+  stateSince: z.string().nullish(),
+});
 
 /** Reads `get virtualmachinestatuses` (Talos 1.15 and newer). */
 export const readHostedMachines: ResourceReader<readonly HostedMachine[]> = (resources) =>
   resources.map(({ metadata, spec }) => {
-    const { powerState, stage, error } = machineSchema.parse(spec);
-    return { name: sanitizeLine(String(metadata.id)), power: powerState, stage, error };
+    const { powerState, stage, error, stateSince } = machineSchema.parse(spec);
+    const changedAt = parseTimestamp(stateSince ?? metadata.updated);
+    return { name: sanitizeLine(String(metadata.id)), power: powerState, stage, error, changedAt };
   });

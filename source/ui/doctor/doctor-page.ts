@@ -26,10 +26,9 @@ const getSelectedFinding = (screen: Screen) => getSelectedRow(screen)?.finding;
 const getFindingNode = (screen: Screen): string | null => getViewNodeAtCursor(screen, 'doctor') ?? screen.selectedId();
 
 /** Returns the pod that a finding is about, as NAMESPACE/NAME. A static pod is named after its node. */
-function getFindingPod({ key, pods, evidenceLogs }: DoctorFinding, node: string): string | undefined {
-  const [kind, component] = key.split(':');
+function getFindingPod({ subject, pods, evidenceLogs }: DoctorFinding, node: string): string | undefined {
   const logged = evidenceLogs?.find((log) => log.kind === 'container')?.name.split(':')[0];
-  return pods?.[0] ?? logged ?? (kind === 'static-pod' ? `kube-system/${component}-${node}` : undefined);
+  return pods?.[0] ?? logged ?? (subject?.kind === 'static pod' ? `kube-system/${subject.name}-${node}` : undefined);
 }
 
 function selectFindingPod(screen: Screen, finding: DoctorFinding, address: string): void {

@@ -14,6 +14,7 @@ import { applyContactStatuses, applyTakenDown } from '../../../source/state/upda
 import { getReadingTerms, readingsByName } from '../../../source/talosctl/readings/table.ts';
 import { cancelledFailure } from '../../../source/talosctl/runner.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { about } from '../../helpers/doctor-findings.ts';
 import { answeringContact, failingContact, homelabNode, readAt } from '../../helpers/nodes.ts';
 
 const timeout: Failure = { kind: 'timeout', message: 'no response', hint: null };
@@ -100,7 +101,11 @@ describe("a finding of a plan's diagnosis", () => {
   } as const;
   const failing = homelabNode('ryzen', { services: [service] });
   const show = (key: string, node: NodeRecord, minutes: number) => {
-    const dated = dateFinding({ key, node: address, text: 'broken' } as DoctorFinding, { [address]: failing }, readAt);
+    const dated = dateFinding(
+      { ...about(key), node: address, text: 'broken' } as DoctorFinding,
+      { [address]: failing },
+      readAt,
+    );
     return listLastingFindings([dated], { [address]: node }, readAt + minutes * 60_000).map(({ text }) => text);
   };
 

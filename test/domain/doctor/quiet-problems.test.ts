@@ -245,7 +245,7 @@ describe('a running system pod', () => {
 
   it('is a notice after a minute if its errors come fast', () => {
     expect(noticesOf(logged(every(0.03, 30, 0)))).toMatchObject([
-      { key: 'log-errors:coredns', container: expect.stringContaining('coredns') },
+      { key: 'log-errors:coredns', source: { reading: 'containerLog', argument: expect.stringContaining('coredns') } },
     ]);
     expect(noticesOf(logged(every(0.01, 30, 0)))).toEqual([]);
   });

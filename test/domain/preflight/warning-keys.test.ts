@@ -42,7 +42,7 @@ it.each<[string, Partial<DoctorFinding>, boolean]>([
   ['is more severe', { severity: 'bad' }, false],
   ['has more pods', { pods: ['apps/web-1', 'apps/web-2'] }, false],
   ['concerns more nodes', { concerns: ['a', 'b'] }, false],
-  ['has another subject', { subject: 'db' }, false],
+  ['has another variant', { variant: 'db' }, false],
 ])('decides whether the user has seen a problem of the doctor that %s', (_, change, isSeen) => {
   const problem: DoctorFinding = {
     name: 'route',

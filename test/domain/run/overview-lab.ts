@@ -21,7 +21,13 @@ import type {
 import { type Drive, drive, exit, foundAt, runNode, runPlan, upgraded, working } from './run-lab.ts';
 
 export const causeOn = (name: string, more: Partial<StopCause> = {}): StopCause => ({
-  ...{ key: 'service:kubelet', nodes: [name], text: 'kubelet failed', error: 'last event: exit code 1' },
+  ...{
+    key: 'service:kubelet',
+    service: 'kubelet',
+    nodes: [name],
+    text: 'kubelet failed',
+    error: 'last event: exit code 1',
+  },
   ...{ cure: 'Read its log.', commands: [], isUnrelated: false, ...more },
 });
 

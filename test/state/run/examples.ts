@@ -161,6 +161,7 @@ export const examples: { readonly [Type in RunEvent['type']]: Extract<RunEvent, 
     diagnosis: {
       cause: {
         key: 'service:kubelet',
+        service: 'kubelet',
         nodes: ['intel'],
         text: 'kubelet failed',
         error: 'exit code 1',

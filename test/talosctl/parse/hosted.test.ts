@@ -37,7 +37,13 @@ it('takes escapes and secrets out of what a container wrote', () => {
 
 it('reads the power and the stage of virtual machines', () => {
   expect(readHostedMachines(readHostedRecording('virtualmachinestatus'))).toEqual([
-    { name: 'firewall', power: 'running', stage: 'ready', error: null },
-    { name: 'nas', power: 'stopped', stage: 'error', error: 'disk "system" is not ready' },
+    { name: 'firewall', power: 'running', stage: 'ready', error: null, changedAt: Date.parse('2027-01-09T18:04:51Z') },
+    {
+      name: 'nas',
+      power: 'stopped',
+      stage: 'error',
+      error: 'disk "system" is not ready',
+      changedAt: Date.parse('2027-01-09T18:04:52Z'),
+    },
   ]);
 });

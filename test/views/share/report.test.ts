@@ -106,7 +106,7 @@ async function buildReport(
       const all = Object.values(cluster.getState().nodes.byId);
       const nodes = all.map((node) => {
         const own = requests.filter(
-          ([part, isRead]) => values[part] && isRead?.(node, { all, read: { address: null, readings: {} } }),
+          ([part, isRead]) => values[part] && isRead?.(node, { all, getDetail: () => ({ status: 'loading' }) }),
         );
         const system = { systemInformation: { serial: '7XK2M93' } };
         const source: typeof values = node.address === homelabNode('ryzen').address ? { ...values, ...system } : values;

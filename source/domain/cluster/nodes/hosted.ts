@@ -30,6 +30,8 @@ export interface HostedMachine {
   /** One of pending, ready, error and unknown. */
   readonly stage: string;
   readonly error: string | null;
+  /** When its power or stage last changed, in ms since the epoch, by the node's clock. */
+  readonly changedAt?: number | null;
 }
 
 /** Something that Talos runs itself. No drain moves it. */

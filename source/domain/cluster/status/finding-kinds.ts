@@ -1,64 +1,12 @@
+import type { FindingKindRules, FindingTrait } from './finding-kind-rules.ts';
 import type { Health } from './health.ts';
-
-/** Defines how a kind of finding affects health, plans and runs. `npm run docs` copies it to docs/dev/findings.md. */
-export interface FindingKindRules<Name extends string = string> {
-  /**
-   * The worst health that this problem can give the cluster. With `apart`, only the doctor's exit code changes. With
-   * `notice`, the finding never counts as a problem.
-   */
-  readonly health: Exclude<Health, 'healthy'> | 'apart' | 'notice';
-  /**
-   * The effect on a plan that takes a node down. `guard` leaves the decision to a dedicated check. `block` blocks an
-   * upgrade, but only warns in other plans, because a reboot or a reset may be the fix.
-   */
-  readonly beforeDown: 'guard' | 'block' | 'warn' | 'ignore';
-  /** `wait` delays verifying the node while it has the finding. `stop` stops the run if the finding is new. */
-  readonly afterStep: 'wait' | 'stop' | 'ignore';
-  /** `pause` pauses the run if the finding appears on another node. */
-  readonly duringRun: 'pause' | 'ignore';
-  /** The possible causes, with the most basic first. `canCause` decides each individual case. */
-  readonly causes?: readonly Name[];
-  /** The mildest transition in which the finding is normal. Booting includes joining etcd and restarting the kubelet. */
-  readonly normalWhile?: 'reconfigured' | 'joining' | 'booting';
-  readonly traits?: readonly FindingTrait[];
-  /** Names it in a node's row, and fits the narrowest HEALTH cell. A kind without one keeps the words of its node. */
-  readonly label?: string;
-  /** Names it in a clause that quotes no error, for the headline of a stopped run. */
-  readonly brief?: string;
-  /** The node's tab that shows more about it. The default is the overview. */
-  readonly tab?: FindingTab;
-}
-
-export type FindingTab = 'overview' | 'services' | 'containers' | 'etcd' | 'network' | 'disks' | 'processes' | 'events';
-
-type FindingTrait =
-  /** It is never the cause of another finding. */
-  | 'alone'
-  /** Clusters often run with this problem for a long time, so it is listed last unless it causes others. */
-  | 'lasting'
-  /** A machine usually survives it, so it only explains problems that started at about the same time. */
-  | 'one-off'
-  /** Its start time is reliable. Others may be dated from a log that has lost its oldest lines. */
-  | 'dated'
-  /** It is reported for another node or the cluster, but is about the machines in its `concerns`. */
-  | 'indirect'
-  /** It is reported once for the cluster, but is a problem of each node in its `concerns`, so it marks their rows. */
-  | 'marks rows'
-  /** As an effect, it only repeats that something else is down. */
-  | 'echo'
-  /** A machine's or etcd's own status shows it too, and rows prefer those words. */
-  | 'self-reported'
-  /** A node shows it when its pod network fails. */
-  | 'pod network'
-  /** The kernel may log it once at every boot. Disk and link errors repeat, so they show even in a wrapped log. */
-  | 'logged once';
 
 const defineKind = <const Name extends string = never>(
   health: FindingKindRules['health'],
   beforeDown: FindingKindRules['beforeDown'],
   afterStep: FindingKindRules['afterStep'],
   duringRun: FindingKindRules['duringRun'],
-  more: Pick<FindingKindRules<Name>, 'causes' | 'normalWhile' | 'traits' | 'label' | 'brief' | 'tab'> = {},
+  more: Omit<FindingKindRules<Name>, 'health' | 'beforeDown' | 'afterStep' | 'duringRun'> = {},
 ): FindingKindRules<Name> => ({ health, beforeDown, afterStep, duringRun, ...more });
 
 const noticeKind = defineKind('notice', 'ignore', 'ignore', 'ignore');
@@ -91,73 +39,96 @@ const below = (rung: keyof typeof ladder) => Object.values(ladder).slice(0, Obje
 const rulesByName = {
   talosconfig: defineKind('unknown', 'guard', 'ignore', 'ignore', {
     brief: 'the talosconfig does not work',
-    traits: ['self-reported', 'lasting'],
+    traits: [
+      'self-reported',
+      'lasting',
+      'names no setting',
+      'not from changes',
+      'outlasts rollback',
+      'not in timeline',
+    ],
+    detailsLabel: 'error',
   }),
   access: defineKind('unknown', 'guard', 'wait', 'ignore', {
     brief: 'the Talos API cannot be reached',
-    traits: ['self-reported'],
+    traits: ['self-reported', 'outlasts rollback', 'not in timeline'],
+    detailsLabel: 'error',
   }),
   'other-secrets': defineKind('unhealthy', 'guard', 'wait', 'pause', {
     label: 'foreign secrets',
     brief: 'the talosconfig is refused',
     causes: accessCauses,
-    traits: ['self-reported'],
+    traits: ['self-reported', 'refusal', 'outlasts rollback'],
   }),
   maintenance: defineKind('degraded', 'guard', 'wait', 'pause', {
     brief: 'Talos is in maintenance mode',
     causes: accessCauses,
-    traits: ['self-reported'],
+    traits: ['self-reported', 'stops pods', 'refusal', 'outlasts rollback'],
   }),
   stuck: defineKind('degraded', 'guard', 'wait', 'pause', {
     brief: 'Talos hangs',
     traits: ['self-reported', 'dated'],
     tab: 'events',
+    log: 'kernel',
   }),
   'etcd-leftover': defineKind('degraded', 'guard', 'ignore', 'ignore', {
     brief: 'etcd has a leftover member',
-    traits: ['self-reported'],
+    traits: ['self-reported', 'etcd', 'outlasts rollback'],
     tab: 'etcd',
+    log: 'etcd',
   }),
   'not-responding': defineKind('unhealthy', 'guard', 'wait', 'pause', {
     brief: 'Talos is not responding',
-    traits: ['self-reported', 'dated'],
+    traits: ['self-reported', 'dated', 'stops pods', 'outlasts rollback', 'not in timeline'],
     causes: [...accessCauses, 'stuck', 'etcd-leftover'],
+    detailsLabel: 'error',
   }),
   reboots: defineKind('degraded', 'warn', 'ignore', 'pause', {
     label: 'keeps rebooting',
     brief: 'Talos keeps rebooting',
-    traits: ['lasting'],
+    traits: ['lasting', 'names no setting', 'from drivers'],
+    log: 'kernel',
   }),
   hardware: defineKind('degraded', 'warn', 'stop', 'ignore', {
     label: 'hardware errors',
     brief: 'the hardware reports errors',
-    traits: ['one-off', 'logged once'],
+    traits: ['one-off', 'logged once', 'machine fault', 'names no setting', 'needs no comparison', 'not from settings'],
   }),
   disk: defineKind('unhealthy', 'warn', 'stop', 'ignore', {
     label: 'disk errors',
     brief: 'a disk is failing',
     tab: 'disks',
+    traits: ['machine fault', 'crashes programs', 'names no setting', 'needs no comparison', 'not from changes'],
+    readings: ['diskHealth'],
+    errors: 'disk',
+    nodeCondition: 'DiskPressure',
   }),
   'file-system': defineKind('unhealthy', 'warn', 'stop', 'ignore', {
     label: 'filesystem error',
     brief: 'a file system is damaged',
     causes: ['disk'],
+    traits: ['machine fault', 'crashes programs', 'names no setting', 'needs no comparison', 'not from settings'],
+    errors: 'disk',
+    nodeCondition: 'DiskPressure',
   }),
   'image-damaged': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     label: 'damaged image',
     brief: 'an image is damaged',
     causes: diskCauses,
     tab: 'containers',
+    traits: ['not from changes'],
   }),
   'network-card': defineKind('degraded', 'warn', 'stop', 'ignore', {
     label: 'NIC errors',
     brief: 'a network card fails',
-    traits: ['one-off'],
+    traits: ['one-off', 'machine fault', 'not from settings', 'from drivers'],
     tab: 'network',
+    errors: 'network',
   }),
   'address-overlap': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     label: 'address overlap',
     brief: 'network addresses overlap',
+    traits: ['network setting'],
   }),
   route: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     label: 'routing problem',
@@ -165,80 +136,134 @@ const rulesByName = {
     causes: ladder.link,
     normalWhile: 'booting',
     tab: 'network',
+    log: 'controller-runtime',
+    readings: ['routes'],
+    errors: 'network',
+    nodeCondition: 'NetworkUnavailable',
   }),
   clock: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     label: 'clock problem',
     brief: 'the clock is not in sync',
     causes: below('time'),
-    traits: ['self-reported'],
+    traits: ['self-reported', 'outlasts rollback'],
     tab: 'network',
+    log: 'controller-runtime',
+    readings: ['timeStatus', 'timeCheck'],
+    errors: 'clock',
   }),
   'disk-full': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     label: 'low disk space',
     brief: 'the disk is full',
-    traits: ['lasting'],
+    traits: [
+      'lasting',
+      'machine fault',
+      'crashes programs',
+      'names no setting',
+      'needs no comparison',
+      'not from changes',
+      'outlasts rollback',
+    ],
     tab: 'disks',
+    readings: ['mounts'],
+    detailsLabel: 'size',
+    errors: 'no space',
+    nodeCondition: 'DiskPressure',
   }),
   volume: defineKind('degraded', 'warn', 'stop', 'ignore', {
     label: 'volume problem',
     brief: 'a volume is not ready',
     causes: ['stuck', ...diskCauses, 'disk-full'],
     tab: 'disks',
+    traits: ['machine fault'],
+    log: 'controller-runtime',
+    readings: ['volumes'],
   }),
   link: defineKind('degraded', 'warn', 'stop', 'ignore', {
     label: 'link problem',
     brief: 'a network link fails',
     causes: ['network-card'],
-    traits: ['lasting'],
+    traits: ['lasting', 'machine fault', 'from drivers'],
     tab: 'network',
+    log: 'controller-runtime',
+    readings: ['links', 'wantedLinks'],
+    errors: 'network',
+    nodeCondition: 'NetworkUnavailable',
   }),
   bond: defineKind('degraded', 'warn', 'stop', 'ignore', {
     label: 'bond problem',
     causes: ['network-card'],
-    traits: ['lasting'],
+    traits: ['lasting', 'machine fault'],
     tab: 'network',
+    log: 'controller-runtime',
+    readings: ['links'],
   }),
   dns: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     label: 'DNS problem',
     brief: 'DNS fails',
     causes: below('names'),
     normalWhile: 'booting',
-    traits: ['lasting'],
+    traits: ['lasting', 'machine fault'],
     tab: 'network',
+    log: 'controller-runtime',
+    readings: ['nameServers'],
+    errors: 'lookup',
   }),
   'out-of-memory': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     label: 'out of memory',
     brief: 'memory has run out',
-    traits: ['one-off'],
+    traits: ['one-off', 'machine fault', 'crashes programs', 'names no setting', 'not from settings'],
     tab: 'processes',
+    log: 'kernel',
+    readings: ['memoryActions'],
+    errors: 'memory',
+    nodeCondition: 'MemoryPressure',
   }),
   memory: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     label: 'low memory',
     brief: 'memory is low',
     causes: ['out-of-memory'],
     tab: 'processes',
+    traits: ['crashes programs', 'names no setting', 'needs no comparison', 'not from settings'],
+    log: 'kernel',
+    detailsLabel: 'size',
+    errors: 'memory',
+    nodeCondition: 'MemoryPressure',
   }),
   kernel: defineKind('degraded', 'warn', 'stop', 'ignore', {
     label: 'kernel errors',
     brief: 'the kernel reports errors',
-    traits: ['one-off', 'logged once'],
+    traits: ['one-off', 'logged once', 'machine fault', 'from drivers'],
     causes: [...hardwareCauses, 'out-of-memory'],
   }),
   task: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     brief: 'a boot task has failed',
     causes: [...diskCauses, 'disk-full'],
+    log: 'kernel',
   }),
-  setting: defineKind('degraded', 'warn', 'ignore', 'ignore', { brief: 'a setting does not work' }),
-  'etcd-split': defineKind('unhealthy', 'warn', 'ignore', 'ignore', { brief: 'etcd has split', tab: 'etcd' }),
+  setting: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    brief: 'a setting does not work',
+    traits: ['network setting', 'needs no comparison'],
+    log: 'controller-runtime',
+  }),
+  'etcd-split': defineKind('unhealthy', 'warn', 'ignore', 'ignore', {
+    brief: 'etcd has split',
+    tab: 'etcd',
+    traits: ['etcd', 'outlasts rollback'],
+    log: 'etcd',
+  }),
   'etcd-data': defineKind('unhealthy', 'guard', 'ignore', 'ignore', {
     brief: 'etcd cannot use its data',
     causes: [...diskCauses, 'disk-full'],
     tab: 'etcd',
+    traits: ['etcd', 'needs no comparison', 'outlasts rollback'],
+    log: 'etcd',
   }),
   'etcd-peers': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     brief: 'etcd cannot reach its peers',
     causes: ['etcd-split', 'etcd-data', ...below('disks'), 'kubespan'],
     tab: 'etcd',
+    traits: ['etcd'],
+    log: 'etcd',
   }),
   'image-pull': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     label: 'image pull fails',
@@ -249,15 +274,23 @@ const rulesByName = {
     brief: 'a Talos controller fails',
     causes: [...below('disks'), ...diskCauses, 'disk-full', 'volume', 'task', 'image-pull'],
     traits: ['lasting'],
+    log: 'controller-runtime',
   }),
   extension: defineKind('degraded', 'warn', 'wait', 'ignore', {
     brief: 'an extension is not healthy',
     causes: ['stuck', ...below('etcd')],
     normalWhile: 'booting',
     traits: ['self-reported'],
+    log: 'kernel',
   }),
-  'boot-default': defineKind('degraded', 'guard', 'ignore', 'ignore'),
-  'old-version': defineKind('degraded', 'ignore', 'wait', 'ignore', { tab: 'events' }),
+  'boot-default': defineKind('degraded', 'guard', 'ignore', 'ignore', {
+    traits: ['needs no comparison', 'vague'],
+    readings: ['defaultEntry'],
+  }),
+  'old-version': defineKind('degraded', 'ignore', 'wait', 'ignore', {
+    tab: 'events',
+    traits: ['needs no comparison', 'vague'],
+  }),
   service: defineKind('degraded', 'warn', 'wait', 'ignore', {
     brief: 'a Talos service is not healthy',
     causes: ['stuck', ...below('etcd'), 'bootstrap', ...etcdFaultCauses, 'etcd-quorum', 'etcd-slow'],
@@ -274,40 +307,53 @@ const rulesByName = {
     label: 'etcd is slow',
     brief: 'etcd is slow',
     causes: [...hardwareCauses, 'disk-full', 'memory'],
+    traits: ['etcd', 'needs no comparison'],
+    log: 'etcd',
+    readings: ['etcdLog'],
   }),
   'etcd-space': defineKind('degraded', 'ignore', 'ignore', 'ignore', {
     label: 'etcd nearly full',
-    traits: ['alone', 'lasting', 'marks rows'],
+    traits: ['alone', 'lasting', 'marks rows', 'etcd', 'machine fault'],
     tab: 'etcd',
+    log: 'etcd',
+    readings: ['processes'],
+    detailsLabel: 'size',
   }),
   'etcd-alarm': defineKind('degraded', 'guard', 'ignore', 'ignore', {
     label: 'etcd alarm',
     brief: 'etcd has an alarm',
     tab: 'etcd',
+    traits: ['etcd', 'needs no comparison', 'outlasts rollback'],
+    log: 'etcd',
   }),
   'etcd-join': defineKind('degraded', 'guard', 'wait', 'ignore', {
     brief: 'etcd has not joined',
     causes: [...below('kubelet'), ...etcdFaultCauses, 'bootstrap', 'etcd-quorum', 'etcd-join'],
     normalWhile: 'joining',
-    traits: ['self-reported'],
+    traits: ['self-reported', 'etcd'],
+    log: 'etcd',
   }),
   'etcd-member': defineKind('degraded', 'guard', 'wait', 'pause', {
     brief: 'etcd is not healthy',
     causes: [...below('kubelet'), ...etcdFaultCauses, 'service', 'etcd-quorum', ...nodeDownCauses, 'etcd-slow'],
     normalWhile: 'joining',
-    traits: ['self-reported'],
+    traits: ['self-reported', 'etcd'],
+    log: 'etcd',
   }),
   'etcd-quorum': defineKind('unhealthy', 'guard', 'wait', 'pause', {
     brief: 'etcd has no quorum',
     causes: [...nodeDownCauses, ...below('control plane')],
-    traits: ['self-reported'],
+    traits: ['self-reported', 'etcd', 'not in timeline'],
     tab: 'etcd',
+    log: 'etcd',
   }),
   'virtual-ip': defineKind('unhealthy', 'warn', 'ignore', 'ignore', {
     brief: 'the virtual IP does not work',
-    traits: ['indirect'],
+    traits: ['indirect', 'network setting'],
     causes: ['bootstrap', 'etcd-quorum', 'link'],
     tab: 'network',
+    log: 'controller-runtime',
+    readings: ['addresses'],
   }),
   kubespan: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     label: 'KubeSpan problem',
@@ -316,6 +362,7 @@ const rulesByName = {
     causes: [...nodeDownCauses, ...below('disks')],
     normalWhile: 'booting',
     tab: 'network',
+    log: 'controller-runtime',
   }),
   mtu: defineKind('notice', 'ignore', 'ignore', 'ignore', {
     brief: 'the MTU does not fit',
@@ -332,6 +379,7 @@ const rulesByName = {
     normalWhile: 'reconfigured',
     traits: ['self-reported'],
     tab: 'containers',
+    readings: ['staticPods', 'pods'],
   }),
   'api-down': defineKind('unhealthy', 'guard', 'ignore', 'ignore', {
     brief: 'the Kubernetes API is down',
@@ -339,7 +387,11 @@ const rulesByName = {
     causes: [...ladder.etcd, 'static-pods', 'virtual-ip', 'service', ...nodeDownCauses, 'unknown'],
     tab: 'containers',
   }),
-  'no-component': defineKind('unhealthy', 'warn', 'ignore', 'ignore', { traits: ['indirect'], tab: 'containers' }),
+  'no-component': defineKind('unhealthy', 'warn', 'ignore', 'ignore', {
+    traits: ['indirect'],
+    tab: 'containers',
+    readings: ['staticPods'],
+  }),
   'api-access': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     label: 'no API access',
     brief: 'the Kubernetes API cannot be reached',
@@ -353,20 +405,24 @@ const rulesByName = {
     causes: ['clock', 'etcd-quorum'],
     normalWhile: 'booting',
     traits: ['lasting'],
+    readings: ['diagnostics'],
   }),
   'network-pod': defineKind('degraded', 'warn', 'wait', 'ignore', {
     label: 'network pod down',
     brief: 'the pod network is down',
-    traits: ['pod network'],
+    traits: ['pod network', 'stops pods'],
     causes: [...below('conditions'), 'network-pod', 'mtu'],
     normalWhile: 'booting',
+    readings: ['pods'],
+    nodeCondition: 'NetworkUnavailable',
   }),
   cni: defineKind('degraded', 'guard', 'wait', 'ignore', {
     label: 'no pod network',
     brief: 'the pod network is down',
-    traits: ['self-reported', 'pod network'],
+    traits: ['self-reported', 'pod network', 'stops pods'],
     causes: [...below('conditions'), 'network-pod'],
     normalWhile: 'joining',
+    nodeCondition: 'NetworkUnavailable',
   }),
   kubernetes: defineKind('degraded', 'guard', 'wait', 'ignore', {
     label: 'NotReady',
@@ -381,7 +437,7 @@ const rulesByName = {
       'kubespan',
     ],
     normalWhile: 'reconfigured',
-    traits: ['self-reported'],
+    traits: ['self-reported', 'stops pods'],
   }),
   'pods-unreachable': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     label: 'pods unreachable',
@@ -392,6 +448,7 @@ const rulesByName = {
     traits: ['pod network'],
     causes: [...below('pods'), 'pod-security', 'mtu'],
     normalWhile: 'booting',
+    readings: ['pods'],
   }),
   'node-condition': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     brief: 'Kubernetes reports a bad node condition',
@@ -410,18 +467,56 @@ const rulesByName = {
     normalWhile: 'reconfigured',
     traits: ['self-reported'],
     tab: 'events',
+    log: 'kernel',
   }),
   diagnostic: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     label: 'Talos warning',
     brief: 'Talos warns about its setup',
     causes: ['clock', 'dns'],
   }),
-  driver: defineKind('degraded', 'warn', 'stop', 'ignore', { label: 'driver failed', traits: ['logged once'] }),
+  raid: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    label: 'RAID degraded',
+    causes: ['disk'],
+    normalWhile: 'booting',
+    traits: ['alone', 'lasting', 'machine fault', 'names no setting', 'needs no comparison', 'not from changes'],
+    tab: 'disks',
+    log: 'kernel',
+  }),
+  bgp: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    label: 'BGP session down',
+    causes: [...below('names'), 'setting'],
+    normalWhile: 'booting',
+    traits: ['alone'],
+    tab: 'network',
+    log: 'controller-runtime',
+  }),
+  'talos-container': defineKind('degraded', 'ignore', 'ignore', 'ignore', {
+    label: 'container fails',
+    causes: below('runtime'),
+    normalWhile: 'booting',
+    traits: ['alone'],
+    tab: 'containers',
+  }),
+  'virtual-machine': defineKind('degraded', 'ignore', 'ignore', 'ignore', {
+    label: 'VM is down',
+    causes: [...below('runtime'), 'extension'],
+    normalWhile: 'booting',
+    traits: ['alone'],
+    tab: 'containers',
+    log: 'controller-runtime',
+  }),
+  driver: defineKind('degraded', 'warn', 'stop', 'ignore', {
+    label: 'driver failed',
+    traits: ['logged once', 'machine fault', 'from drivers'],
+  }),
   'log-errors': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['alone', 'lasting'] }),
-  cpu: defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['alone', 'lasting'] }),
+  cpu: defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['alone', 'lasting'], readings: ['processes'] }),
   storage: defineKind('degraded', 'guard', 'ignore', 'ignore', { brief: 'the storage is not healthy' }),
-  'load-balancer': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['alone'], tab: 'network' }),
-  events: defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['alone'] }),
+  'load-balancer': defineKind('degraded', 'ignore', 'ignore', 'ignore', {
+    traits: ['alone', 'not from changes'],
+    tab: 'network',
+  }),
+  events: defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['alone', 'not from changes'] }),
   pods: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     causes: [...nodeDownCauses, ...below('pods')],
     tab: 'containers',
@@ -431,30 +526,35 @@ const rulesByName = {
   device: defineKind('degraded', 'ignore', 'ignore', 'ignore', { causes: ['driver'] }),
   'lost-node': defineKind('degraded', 'guard', 'ignore', 'ignore', {
     brief: 'a node is missing',
-    traits: ['self-reported'],
+    traits: ['self-reported', 'not from changes'],
   }),
-  'pod-security': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['lasting'] }),
+  'pod-security': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['lasting', 'not from changes'] }),
   // This kind has no causes, so that neither a muted cause nor a restart hides it.
   'data-unavailable': defineKind('unhealthy', 'guard', 'ignore', 'ignore', { brief: 'data is unavailable' }),
   'data-degraded': defineKind('degraded', 'guard', 'ignore', 'ignore', {
     brief: 'data is degraded',
-    traits: ['indirect'],
+    traits: ['indirect', 'needs no comparison'],
     causes: nodeDownCauses,
   }),
   unknown: defineKind('unknown', 'guard', 'wait', 'ignore', {
-    traits: ['indirect'],
+    traits: ['indirect', 'needs no comparison', 'vague', 'not in timeline'],
     causes: [...nodeDownCauses, ...below('control plane')],
     normalWhile: 'booting',
   }),
-  unexplained: defineKind('degraded', 'guard', 'wait', 'ignore', { traits: ['self-reported'] }),
+  unexplained: defineKind('degraded', 'guard', 'wait', 'ignore', {
+    traits: ['self-reported', 'vague', 'not in timeline'],
+  }),
   application: defineKind('apart', 'ignore', 'ignore', 'ignore', {
     causes: [...nodeDownCauses, ...below('pods'), 'pods-unreachable'],
-    traits: ['alone'],
+    traits: ['alone', 'not from settings'],
     tab: 'containers',
   }),
-  'upgrade-stuck': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['alone'] }),
+  'upgrade-stuck': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['alone', 'not from changes'] }),
   'released-pod': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['alone'] }),
-  cordon: defineKind('notice', 'ignore', 'ignore', 'pause', { brief: 'scheduling is disabled' }),
+  cordon: defineKind('notice', 'ignore', 'ignore', 'pause', {
+    brief: 'scheduling is disabled',
+    traits: ['needs no comparison'],
+  }),
   'drain-leftover': defineKind('notice', 'ignore', 'ignore', 'ignore', { traits: ['alone'] }),
   withdrawn: noticeKind,
   unsupported: noticeKind,

@@ -9,6 +9,8 @@ import { isUnresponsive, type NodeRecord, type TalosService } from '../nodes/nod
 import { getTalosVersion } from '../nodes/node-facts.ts';
 import { hasServiceFailed, restartMessagePattern } from '../nodes/service-state.ts';
 import { describeClockSkew } from './clocks.ts';
+import type { FindingIdentity } from './finding-subject.ts';
+import { identify } from './finding-subject.ts';
 
 /** docs/dev/health.md explains the health rules to users, and every row there has a test. */
 export type Health = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
@@ -23,8 +25,8 @@ export interface HealthVerdict {
 export interface HealthReason extends Sentence {
   /** The key, e.g. "service kubelet Failed", stays the same while only the details change. */
   readonly key: string;
-  /** The key of the finding that it becomes. What could not be read has none. */
-  readonly findingKey?: string;
+  /** The finding that it becomes. What could not be read has none. */
+  readonly becomes?: FindingIdentity;
   /** The text's first clause, if Talos continues `short` without a break, e.g. "etcd waiting for time sync". */
   readonly clause?: string;
   /** Says all that the text says, in less room. */
@@ -166,20 +168,20 @@ function compactStaticPods(reason: string): Pick<HealthReason, 'compact'> {
   return pods.includes(undefined) ? {} : { compact: `not ready: ${pods.join(', ')}` };
 }
 
-export const apiServerFindingKey = 'static-pod:kube-apiserver';
+export const apiServerIdentity = identify('static pod', 'kube-apiserver');
 
-function getFindingKey(symptom: NodeSymptom): string {
+function identifySymptom(symptom: NodeSymptom): FindingIdentity {
   switch (symptom.kind) {
     case 'service':
-      return `service:${symptom.service.id}`;
+      return identify('service', symptom.service.id);
     case 'condition':
-      return `condition:${symptom.name}`;
+      return identify('condition', symptom.name);
     case 'clock':
-      return 'clock:off';
+      return { key: 'clock:off' };
     case 'not ready':
-      return 'stage';
+      return { key: 'stage' };
     default:
-      return symptom.kind;
+      return { key: symptom.kind };
   }
 }
 
@@ -239,7 +241,7 @@ function assessUnresponsiveNode(node: NodeRecord): HealthAssessment {
     : (error?.message ?? 'is not responding');
   return {
     health: error !== null && isClientSideFailure(error) ? 'unknown' : 'unhealthy',
-    reasons: [{ key: 'contact', findingKey: 'contact', short: describeLostContact(node), text }],
+    reasons: [{ key: 'contact', becomes: { key: 'contact' }, short: describeLostContact(node), text }],
   };
 }
 
@@ -262,9 +264,9 @@ export function assessNodeInDetail(node: NodeRecord): HealthAssessment {
   const isUnread = problem?.kind === 'unread';
   const own = listSymptoms(node).map((symptom) => ({
     ...toSymptomReason(symptom),
-    findingKey: getFindingKey(symptom),
+    becomes: identifySymptom(symptom),
   }));
-  const ofServer = isUnread ? [] : apiReasons.map((reason) => ({ ...reason, findingKey: apiServerFindingKey }));
+  const ofServer = isUnread ? [] : apiReasons.map((reason) => ({ ...reason, becomes: apiServerIdentity }));
   const degraded = [...own, ...ofServer];
   const unread = [...listReadErrorReasons(node), ...(isUnread ? apiReasons : [])];
   const health = degraded.length > 0 ? 'degraded' : unread.length > 0 ? 'unknown' : 'healthy';

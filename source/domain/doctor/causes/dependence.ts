@@ -1,6 +1,8 @@
 import { hourMs, minuteMs } from '../../base/duration.ts';
 import { isInSubnet } from '../../base/subnet.ts';
-import { type FindingName, hasTrait } from '../../cluster/status/finding-kinds.ts';
+import type { ErrorClass } from '../../cluster/status/finding-kind-rules.ts';
+import { findingRulesByName, hasTrait } from '../../cluster/status/finding-kinds.ts';
+import { findSubjectName, isAbout, isAboutJob } from '../../cluster/status/finding-subject.ts';
 import { type DoctorFinding, getTopic, hasTopic, isPermanentFailure, joinQuotes } from '../finding.ts';
 
 // Whether one finding depends on another that lies lower on the ladder. What only waits may wait for anything that it
@@ -14,26 +16,14 @@ export const beganBefore = (effect: DoctorFinding, { since }: DoctorFinding): bo
   effect.name !== 'volume' && effect.since != null && since != null && since - effect.since > maxReportDelayMs;
 
 /** The errors that a program gets from each kind of fault: Go's texts for the system's errors, and those of net and x509. */
-const lookupErrorPattern = /\blookup [\w.-]+(?: on \S+)?: /;
-const networkErrorPattern =
-  /\blookup [\w.-]+(?: on \S+)?: |\bdial (?:tcp|udp)|no route to host|network is (?:unreachable|down)|cannot assign requested address|timeout|timed out|deadline exceeded|connection (?:refused|reset)/i;
-const clockErrorPattern = /has expired or is not yet valid|time sync/i;
-const diskErrorPattern =
-  /input\/output error|I\/O error|read-only file system|structure needs cleaning|no such device|bad message|fsync|fdatasync/i;
-const noSpaceErrorPattern = /no space left|disk-?pressure|ephemeral-storage|quota exceeded/i;
-const memoryErrorPattern = /\bkilled\b|\b137\b|OOM|cannot allocate memory/i;
-
-const errorPatternsByCause: Partial<Readonly<Record<FindingName, RegExp>>> = {
-  'network-card': networkErrorPattern,
-  link: networkErrorPattern,
-  route: networkErrorPattern,
-  dns: lookupErrorPattern,
-  clock: clockErrorPattern,
-  disk: diskErrorPattern,
-  'file-system': diskErrorPattern,
-  'disk-full': noSpaceErrorPattern,
-  'out-of-memory': memoryErrorPattern,
-  memory: memoryErrorPattern,
+const errorPatterns: Readonly<Record<ErrorClass, RegExp>> = {
+  lookup: /\blookup [\w.-]+(?: on \S+)?: /,
+  network:
+    /\blookup [\w.-]+(?: on \S+)?: |\bdial (?:tcp|udp)|no route to host|network is (?:unreachable|down)|cannot assign requested address|timeout|timed out|deadline exceeded|connection (?:refused|reset)/i,
+  clock: /has expired or is not yet valid|time sync/i,
+  disk: /input\/output error|I\/O error|read-only file system|structure needs cleaning|no such device|bad message|fsync|fdatasync/i,
+  'no space': /no space left|disk-?pressure|ephemeral-storage|quota exceeded/i,
+  memory: /\bkilled\b|\b137\b|OOM|cannot allocate memory/i,
 };
 
 /** These errors prove that the registry has responded. */
@@ -42,7 +32,7 @@ const registryResponsePattern = /\b40[134]\b|NotFound|unauthorized|denied|x509/i
 /** A service waits for a device or its own configuration, which no other fault takes away. */
 const missingPartPattern = /\bfile "\/(?:dev|sys|proc)\/|extension service config/;
 
-const getServiceId = ({ key }: DoctorFinding): string | null => /^(?:service|image):(.*)/.exec(key)?.[1] ?? null;
+const getServiceId = (finding: DoctorFinding): string | null => findSubjectName(finding, 'service', 'image');
 
 const isAboutPods = ({ name }: DoctorFinding): boolean => name === 'pods' || name === 'application';
 
@@ -53,46 +43,43 @@ function hasOwnError(effect: DoctorFinding): boolean {
   if (effect.name === 'controller' || missingPartPattern.test(joinQuotes(effect))) return true;
   if (effect.name !== 'image-pull') return effect.quotesError === true;
   return (
-    hasRegistryResponded(effect) ||
-    Object.values(errorPatternsByCause).some((pattern) => pattern.test(joinQuotes(effect)))
+    hasRegistryResponded(effect) || Object.values(errorPatterns).some((pattern) => pattern.test(joinQuotes(effect)))
   );
 }
-
-/** These crash programs in ways that their errors do not show. A lost network or a wrong clock only makes them wait. */
-const crashingKinds: readonly FindingName[] = ['disk', 'file-system', 'disk-full', 'out-of-memory', 'memory'];
-
-/** A failing job's error says what is wrong, so only these can lie deeper without showing in it. */
-const networkSettingKinds: readonly FindingName[] = ['address-overlap', 'virtual-ip', 'setting'];
 
 const beganTogether = ({ since }: DoctorFinding, cause: DoctorFinding): boolean =>
   since != null && cause.since != null && since - cause.since > -maxReportDelayMs && since - cause.since < hourMs;
 
 /** Whether the effect's own evidence fits the cause. */
 function fitsEvidence(effect: DoctorFinding, cause: DoctorFinding): boolean {
-  const pattern = errorPatternsByCause[cause.name];
+  const { errors } = findingRulesByName[cause.name];
+  const pattern = errors && errorPatterns[errors];
   if (pattern?.test(joinQuotes(effect))) return true;
-  if (effect.key.startsWith('job:')) return networkSettingKinds.includes(cause.name);
+  if (isAboutJob(effect)) return hasTrait(cause.name, 'network setting');
   // What is wrong with Talos or Kubernetes themselves shows in too many ways to tell by the error.
   if (!pattern) return !hasTrait(cause.name, 'one-off') || !hasOwnError(effect);
   if (hasOwnError(effect)) return false;
   if (cause.name === 'dns') return effect.name === 'image-pull' || effect.key === 'clock:sync';
-  const mayHaveOwnCause = isAboutPods(effect) || (isPermanentFailure(effect) && !crashingKinds.includes(cause.name));
+  const mayHaveOwnCause =
+    isAboutPods(effect) || (isPermanentFailure(effect) && !hasTrait(cause.name, 'crashes programs'));
   return !mayHaveOwnCause || beganTogether(effect, cause);
 }
 
-const isEtcdFinding = ({ name, key }: DoctorFinding): boolean =>
-  name.startsWith('etcd-') || key === 'service:etcd' || key === 'etcd:unknown';
+const isEtcdFinding = (finding: DoctorFinding): boolean =>
+  hasTrait(finding.name, 'etcd') || isAbout(finding, 'service', 'etcd') || finding.key === 'etcd:unknown';
 
 /** etcd needs these before it even waits for a bootstrap. */
-export const isEtcdStartBlocker = ({ key }: DoctorFinding): boolean => key === 'image:etcd' || key === 'clock:sync';
+export const isEtcdStartBlocker = (finding: DoctorFinding): boolean =>
+  isAbout(finding, 'image', 'etcd') || finding.key === 'clock:sync';
 
 const servicesUnrelatedToEtcd = ['kubelet', 'dashboard', 'syslogd', 'auditd'];
 
 /** A failing controller makes others wait, but crashes nothing. */
-function needsController(effect: DoctorFinding, { key }: DoctorFinding): boolean {
+function needsController(effect: DoctorFinding, cause: DoctorFinding): boolean {
+  const controller = findSubjectName(cause, 'controller') ?? '';
   if (isPermanentFailure(effect)) return false;
-  if (key.includes('Manifest')) return ['cni', 'kubernetes', 'condition', 'stage'].includes(effect.name);
-  return !isEtcdFinding(effect) || !key.startsWith('controller:k8s.');
+  if (controller.includes('Manifest')) return ['cni', 'kubernetes', 'condition', 'stage'].includes(effect.name);
+  return !isEtcdFinding(effect) || !controller.startsWith('k8s.');
 }
 
 function needsEtcd(effect: DoctorFinding, { name }: DoctorFinding): boolean {
@@ -113,7 +100,7 @@ function isNeededOnNode(effect: DoctorFinding, cause: DoctorFinding): boolean {
   // A service says which other one it waits for.
   if (service !== null && (cause.name === 'service' || cause.name === 'extension'))
     return (effect.evidence ?? []).some(({ text }) => text.includes(`"${getServiceId(cause)}"`));
-  if (cause.name.startsWith('etcd-') || cause.name === 'bootstrap') return needsEtcd(effect, cause);
+  if (hasTrait(cause.name, 'etcd') || cause.name === 'bootstrap') return needsEtcd(effect, cause);
   return !isEtcdFinding(effect) || !servicesUnrelatedToEtcd.includes(getServiceId(cause) ?? '');
 }
 
@@ -126,7 +113,7 @@ const isNeededByPods = (cause: DoctorFinding): boolean =>
     !isEtcdFinding(cause) &&
     cause.name !== 'static-pods');
 
-const isKubeProxyFinding = ({ key }: DoctorFinding): boolean => key.endsWith(':kube-proxy');
+const isKubeProxyFinding = ({ subject }: DoctorFinding): boolean => subject?.name === 'kube-proxy';
 
 const ipAddressPattern = /\b\d{1,3}(?:\.\d{1,3}){3}\b|(?:[\da-f]{0,4}:){2,7}[\da-f]{1,4}\b/gi;
 
@@ -142,8 +129,8 @@ function needsLink(effect: DoctorFinding, cause: DoctorFinding): boolean {
 }
 
 /** Nothing else is stored on etcd's own partition. */
-const needsPartition = (effect: DoctorFinding, { key }: DoctorFinding): boolean =>
-  key !== 'full:/var/lib/etcd' || isEtcdFinding(effect);
+const needsPartition = (effect: DoctorFinding, cause: DoctorFinding): boolean =>
+  !isAbout(cause, 'mount', '/var/lib/etcd') || isEtcdFinding(effect);
 
 /** Which part of the cluster needs which, where the ladder of kinds is too coarse. */
 function isNeeded(effect: DoctorFinding, cause: DoctorFinding): boolean {

@@ -10,6 +10,7 @@ import { getTalosVersion } from '../../cluster/nodes/node-facts.ts';
 import { getBootTime } from '../../cluster/status/transitions.ts';
 import { describeRunningEntry, identifyDefaultEntry, isLikelyFlashed } from '../../talos/boot-entries.ts';
 import { compareVersions } from '../../talos/versions.ts';
+import type { NodeCheckDeclaration } from '../declaration.ts';
 import { type DiagnosedNode, getUnresponsiveSince } from '../diagnosed-node.ts';
 import { createCheck, type DoctorCheck, type DoctorFinding, type FindingDraft } from '../finding.ts';
 import { isGoingDown } from '../machine/machine.ts';
@@ -129,7 +130,7 @@ const hasRebootedSince = (upgrade: PastChange | undefined, bootAt: number | null
  * Reports a machine that restarted after an upgrade, but runs an older version than the target.
  * @param own - the past changes to this machine
  */
-export function checkUpgradeApplied({ node }: DiagnosedNode, own: readonly PastChange[]): DoctorCheck {
+function checkUpgradeApplied({ node }: DiagnosedNode, own: readonly PastChange[]): DoctorCheck {
   const version = getLastValue(node.facts.version)?.talosVersion ?? null;
   const startedAt = getBootTime(node);
   const last = mergeUpgradeReboots(own).findLast(isVersionChange);
@@ -188,10 +189,7 @@ function describeBootDefault(
  * Reports a boot loader whose default is not the running image. Returns null if the default is unknown, which is
  * normal with GRUB, an old Talos, or a role that cannot read files.
  */
-export function checkBootDefault(
-  { node, getDetail }: DiagnosedNode,
-  nodeChanges: readonly PastChange[],
-): DoctorCheck | null {
+function checkBootDefault({ node, getDetail }: DiagnosedNode, nodeChanges: readonly PastChange[]): DoctorCheck | null {
   const loaded = getDetail('defaultEntry');
   const running = getTalosVersion(node);
   const at = getBootTime(node);
@@ -219,3 +217,10 @@ export function checkBootDefault(
   };
   return createCheck('boot loader', 'get bootedentry', finding);
 }
+
+export const bootCheck: NodeCheckDeclaration = {
+  reads: [{ reading: 'bootedEntry' }],
+  // A boot loader problem replaces the version check, whose advice to upgrade again would delete the working installation.
+  run: (diagnosed, { ownChanges }) =>
+    checkBootDefault(diagnosed, ownChanges) ?? checkUpgradeApplied(diagnosed, ownChanges),
+};

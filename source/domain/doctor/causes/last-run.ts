@@ -3,6 +3,7 @@ import { getLastValue } from '../../base/loaded.ts';
 import { getBootMarker, isUnresponsive, type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
 import { type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
 import { type DoctorFinding, withRemedy } from '../finding.ts';
+import { getAppFindingKey } from '../pods/app-findings.ts';
 
 /** What the latest run knows, and the cluster does not show. */
 export interface LastRun {
@@ -43,9 +44,9 @@ export function withAnnouncedOutages(
     const app =
       finding.name === 'application' &&
       troubledApps.find(
-        ({ key, pods }) =>
-          finding.key === `application:${key}` ||
-          (finding.pods?.length && finding.pods.every((id) => pods.some((pod) => pod.id === id))),
+        (troubled) =>
+          finding.key === getAppFindingKey(troubled) ||
+          (finding.pods?.length && finding.pods.every((id) => troubled.pods.some((pod) => pod.id === id))),
       );
     const announced = app && lastRun?.announced.find(({ workload }) => workload === app.key);
     const host = announced && diagnosedNodes.find(({ node }) => node.address === announced.address);

@@ -1,6 +1,7 @@
 import { formatNameList } from '../../base/count-text.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
-import type { DoctorCheck, DoctorFinding } from '../finding.ts';
+import type { CheckArea, DoctorCheck, DoctorFinding } from '../finding.ts';
+import { checkAreas } from '../finding.ts';
 import { type PodReach, podNetworkCheckName } from '../jobs/pod-network.ts';
 
 /** What the doctor can say about a problem whose cause it has not found. */
@@ -9,15 +10,6 @@ export interface RuledOut {
   readonly fine: readonly string[];
   readonly notChecked: readonly string[];
 }
-
-/** The parts of a node, with the commands of their checks. */
-const commandsByPart: Readonly<Record<string, readonly string[]>> = {
-  network: ['get links', 'get dnsupstreams'],
-  disks: ['mounts', 'get volumestatus'],
-  memory: ['memory', 'get oomactions'],
-  services: ['service', 'get machinestatus'],
-  'kernel log': ['dmesg'],
-};
 
 /** The doctor never sees these. */
 const blindSpots = {
@@ -33,20 +25,15 @@ export const listUnchecked = (checks: readonly DoctorCheck[]): readonly string[]
     .map(({ summary }) => `the pod network (${summary})`),
 ];
 
-function assessPart(commands: readonly string[], checks: readonly DoctorCheck[]): 'fine' | 'unread' | 'faulty' {
-  const own = checks.filter(({ command }) => commands.includes(command));
+function assessArea(area: CheckArea, checks: readonly DoctorCheck[]): 'fine' | 'unread' | 'faulty' {
+  const own = checks.filter((check) => check.area === area);
   if (own.some(({ findings }) => findings.some(isProblemFinding))) return 'faulty';
-  const isRead =
-    commands.every((command) => own.some((one) => one.command === command)) &&
-    own.every(({ state }) => state === 'read');
-  return isRead ? 'fine' : 'unread';
+  return own.length > 0 && own.every(({ state }) => state === 'read') ? 'fine' : 'unread';
 }
 
 /** @param checks - those of one node */
-const formatParts = (state: 'fine' | 'unread', checks: readonly DoctorCheck[]): string =>
-  new Intl.ListFormat('en-GB').format(
-    Object.entries(commandsByPart).flatMap(([name, commands]) => (assessPart(commands, checks) === state ? name : [])),
-  );
+const formatAreas = (state: 'fine' | 'unread', checks: readonly DoctorCheck[]): string =>
+  new Intl.ListFormat('en-GB').format(checkAreas.filter((area) => assessArea(area, checks) === state));
 
 export interface CheckResults {
   readonly checks: readonly DoctorCheck[];
@@ -62,9 +49,9 @@ export function listRuledOut(
 ): RuledOut {
   const checksByNode = Map.groupBy(checks, ({ node }) => node);
   const describe = (state: 'fine' | 'unread'): readonly string[] => {
-    const hostsByParts = Map.groupBy(hosts, ([address]) => formatParts(state, checksByNode.get(address) ?? []));
-    return [...hostsByParts].flatMap(([parts, own]) =>
-      parts === '' ? [] : `the ${parts} of ${formatNameList(own.map(([, name]) => name))}`,
+    const hostsByAreas = Map.groupBy(hosts, ([address]) => formatAreas(state, checksByNode.get(address) ?? []));
+    return [...hostsByAreas].flatMap(([areas, own]) =>
+      areas === '' ? [] : `the ${areas} of ${formatNameList(own.map(([, name]) => name))}`,
     );
   };
   if (!finding.pods) return { fine: describe('fine'), notChecked: describe('unread') };

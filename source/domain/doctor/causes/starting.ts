@@ -1,5 +1,4 @@
 import { minuteMs } from '../../base/duration.ts';
-import type { ReadingName } from '../../base/freshness.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { maxStepDurationMs, type PastChange } from '../../cluster/history/history.ts';
 import { getApiServerProblem } from '../../cluster/nodes/api-server.ts';
@@ -10,6 +9,7 @@ import {
   hasTrait,
   isProblemFinding,
 } from '../../cluster/status/finding-kinds.ts';
+import { findSubjectName, isAbout } from '../../cluster/status/finding-subject.ts';
 import { hasHealthCheckTimedOut, isConditionFlapping, listConditionSubjects } from '../../cluster/status/flaps.ts';
 import {
   findAbsentSoleControlPlane,
@@ -57,12 +57,7 @@ function haveServicesRunFor({ facts }: NodeRecord, ms: number, now: number): boo
 /** A few restarts are normal while the parts of a control plane wait for each other. */
 const maxNormalRestarts = 4;
 
-function hasPodFailed(
-  { key }: DoctorFinding,
-  { node, now, getDetail }: DiagnosedNode,
-  transition: NodeTransition,
-): boolean {
-  const name = key.replace('static-pod:', '');
+function hasPodFailed(name: string, { node, now, getDetail }: DiagnosedNode, transition: NodeTransition): boolean {
   const pod = getLastValue(getDetail('staticPods'))?.find(({ id }) => id.includes(`/${name}`));
   const { code = 0, ranMs = 0 } = pod?.lastExit ?? {};
   if (code !== 0 && ranMs < maxComponentRestartMs && (pod?.restarts ?? 0) > maxNormalRestarts) return true;
@@ -75,9 +70,10 @@ function hasPodFailed(
 }
 
 function isExpectedFinding(finding: DoctorFinding, diagnosed: DiagnosedNode, transition: NodeTransition): boolean {
-  const { name, key } = finding;
+  const { name } = finding;
   if (!isNormalDuring(name, transition) || isPermanentFailure(finding)) return false;
-  return name !== 'static-pods' || !key.includes(':') || !hasPodFailed(finding, diagnosed, transition);
+  const pod = name === 'static-pods' ? findSubjectName(finding, 'static pod') : null;
+  return pod === null || !hasPodFailed(pod, diagnosed, transition);
 }
 
 /** An upgrade of Kubernetes restarts the kubelet and the static pods, and nothing else. */
@@ -90,7 +86,7 @@ function isJustReconfigured(diagnosed: DiagnosedNode, own: readonly DoctorFindin
   const restarted = own.filter(({ name }) => isNormalDuring(name, 'reconfigured'));
   const isCausedByChange = (one: DoctorFinding): boolean =>
     isExpectedFinding(one, diagnosed, 'reconfigured') &&
-    (one.name !== 'service' || one.key === 'service:kubelet') &&
+    (one.name !== 'service' || isAbout(one, 'service', 'kubelet')) &&
     (one.since ?? at) > at - minuteMs;
   return isRecent(at, maxComponentRestartMs, now) && restarted.length > 0 && restarted.every(isCausedByChange);
 }
@@ -142,17 +138,6 @@ function detectTransition(
   return isJustReconfigured(diagnosed, own, changes) ? 'reconfigured' : null;
 }
 
-/** The details that show a state without saying how long it has lasted, by the command of their check. */
-const snapshotsByCommand: Readonly<Record<string, ReadingName>> = {
-  'get staticpodstatus': 'staticPods',
-  'get dnsupstreams': 'nameServers',
-  'get kubespanpeerstatuses': 'kubeSpanPeers',
-  'get diagnostics': 'diagnostics',
-  'get routes': 'routes',
-  'get timestatus': 'timeStatus',
-  'get volumestatus': 'volumes',
-};
-
 /** A healthy machine has its time and its volumes this soon after the boot. */
 const earlyBootMs = 2 * minuteMs;
 
@@ -165,10 +150,10 @@ function wasNormalWhenRead(
   nodes: ReadonlyMap<string | null, DiagnosedNode>,
   changes: readonly PastChange[],
 ): boolean {
-  const part = snapshotsByCommand[finding.command ?? ''];
+  const { source } = finding;
   const diagnosed = nodes.get(finding.node);
-  if (!part || !diagnosed || diagnosed.isGivenUp) return false;
-  const then = asOfReading(diagnosed, diagnosed.getDetail(part));
+  if (!source?.isUndated || !diagnosed || diagnosed.isGivenUp) return false;
+  const then = asOfReading(diagnosed, diagnosed.getDetail(source.reading));
   if (isEarlyWait(finding)) return isRecent(getBootTime(then.node), earlyBootMs, then.now);
   if (then.now === diagnosed.now) return false;
   const peers = (finding.concerns ?? []).flatMap((address) => nodes.get(address) ?? []);
@@ -293,12 +278,12 @@ function isFreshFlap(id: string, diagnosed: DiagnosedNode, mayBeOver: boolean): 
   return hasHealthCheckTimedOut(service) || (mayBeOver && service.health === 'OK');
 }
 
-function isFreshTimeout({ key, severity }: DoctorFinding, diagnosed: DiagnosedNode): boolean {
+function isFreshTimeout({ subject, severity }: DoctorFinding, diagnosed: DiagnosedNode): boolean {
   const { node } = diagnosed;
   if (severity !== 'warning') return false;
-  if (key.startsWith('service:')) return isFreshFlap(key.slice('service:'.length), diagnosed, false);
+  if (subject?.kind === 'service') return isFreshFlap(subject.name, diagnosed, false);
   const unmet = getLastValue(node.facts.machineStatus)?.unmetConditions.find(({ name }) => name === 'services');
-  if (key !== 'condition:services' || !unmet || !isConditionFlapping(unmet, node)) return false;
+  if (!isAbout({ subject }, 'condition', 'services') || !unmet || !isConditionFlapping(unmet, node)) return false;
   return listConditionSubjects(unmet).every((id) => isFreshFlap(id, diagnosed, true));
 }
 

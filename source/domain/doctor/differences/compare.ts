@@ -1,6 +1,6 @@
 import { formatClockTime } from '../../base/clock-time.ts';
 import { getNodeRole } from '../../cluster/nodes/node.ts';
-import { type FindingName, isApplicationFinding, isProblemFinding } from '../../cluster/status/finding-kinds.ts';
+import { hasTrait, isApplicationFinding, isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import type { UpgradeSources } from '../causes/upgrades.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { type DoctorFinding, type FindingEvidenceItem, type Remedy, toClause, withRemedy } from '../finding.ts';
@@ -40,14 +40,8 @@ export function choosePeers(
   return (alike.length > 0 ? alike : others).slice(0, maxPeers);
 }
 
-/** No setting or version explains these, or they already name theirs. */
-const selfEvidentKinds: readonly FindingName[] = [
-  ...(['disk', 'file-system', 'hardware', 'disk-full', 'memory', 'setting', 'boot-default', 'old-version'] as const),
-  ...(['cordon', 'etcd-alarm', 'etcd-data', 'etcd-slow', 'data-degraded', 'unknown'] as const),
-];
-
 export const canPeersExplain = (cause: DoctorFinding, hosts: readonly DiagnosedNode[]): boolean =>
-  !selfEvidentKinds.includes(cause.name) &&
+  !hasTrait(cause.name, 'needs no comparison') &&
   hosts.length > 0 &&
   hosts.every(({ node }) => node.contact.state === 'answering');
 
@@ -113,7 +107,7 @@ export function findDifferences(problem: ComparedProblem, sources: ComparisonSou
       !(cause.isSinceUpgrade && kind === 'upgraded elsewhere') && !ownApps.some((app) => app.key === key),
   );
   const events = (cause.isCauseUnknown || cause.name === 'not-responding' ? nodes : []).flatMap((one) =>
-    listEvents(one, sources.machineEvents?.get(one.node.address) ?? [], cause.key),
+    listEvents(one, sources.machineEvents?.get(one.node.address) ?? [], cause),
   );
   const onPeers = new Set(listChanges(peers, sources).map(({ key }) => key));
   const onHosts = Map.groupBy(changes, ({ key }) => key);

@@ -9,12 +9,14 @@ import {
   type PastChange,
 } from '../../cluster/history/history.ts';
 import { getLastUpgrade } from '../../cluster/nodes/node-facts.ts';
+import { isAbout } from '../../cluster/status/finding-subject.ts';
 import { isServiceDown } from '../../cluster/status/health.ts';
 import { getBootTime, maxBootDurationMs } from '../../cluster/status/transitions.ts';
 import type { NotedEvent } from '../../timeline/machine-events.ts';
 import { tupprImageUpdateMs } from '../../upgraders/controller.ts';
 import { adviseGoingBack, type UpgradeSources } from '../causes/upgrades.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
+import type { DoctorFinding } from '../finding.ts';
 import { type Remedy, toLocalClock } from '../finding.ts';
 import { parseKernelMessages } from '../kernel/kernel-log.ts';
 import { shortenQuote } from '../logs/evidence-line.ts';
@@ -187,14 +189,14 @@ function listLoggedEvents(diagnosed: DiagnosedNode): readonly NotedEvent[] {
   return [...links, ...services.values()].flatMap((one) => (one.at > settledAt ? { ...one, kind: 'other' } : []));
 }
 
-/** @param ownKey - the key of the problem. A service's own failure is no lead to itself. */
+/** A service's own failure is no lead to itself. */
 export const listEvents = (
   diagnosed: DiagnosedNode,
   noted: readonly NotedEvent[],
-  ownKey: string,
+  problem: Pick<DoctorFinding, 'subject'>,
 ): readonly FoundDifference[] =>
   [...noted, ...listLoggedEvents(diagnosed)]
-    .filter(({ service }) => ownKey !== `service:${service}`)
+    .filter(({ service }) => !isAbout(problem, 'service', service ?? null))
     .map(({ kind, at, text }) => {
       const isBoot = kind === 'boot';
       return {

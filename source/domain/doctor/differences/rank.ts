@@ -1,42 +1,18 @@
 import { hourMs, minuteMs } from '../../base/duration.ts';
-import type { FindingName } from '../../cluster/status/finding-kinds.ts';
+import { hasTrait } from '../../cluster/status/finding-kinds.ts';
 import { hasRegistryResponded } from '../causes/dependence.ts';
 import { type DoctorFinding, hasTopic } from '../finding.ts';
 import type { DifferenceKind, FoundDifference, RankedDifference } from './difference.ts';
 import { findMention, needsMention } from './mentions.ts';
 
-/** No setting and no version of Talos wears a part out, fills a disk, or changes what is stored in Kubernetes. */
-const kindsBeyondChanges: readonly FindingName[] = [
-  'disk',
-  'disk-full',
-  'image-damaged',
-  'talosconfig',
-  'pod-security',
-  'events',
-  'lost-node',
-  'load-balancer',
-  'upgrade-stuck',
-];
-
-/** A new kernel can cause these, but the machine config cannot. */
-const kindsBeyondSettings: readonly FindingName[] = [
-  'hardware',
-  'network-card',
-  'file-system',
-  'memory',
-  'out-of-memory',
-  'application',
-];
-
 /** These follow the hardware, which differs in most clusters. */
 const hardwareExtensionPattern = /ucode|firmware|guest-agent|^(?:i915|amdgpu|mei|thunderbolt|xe)$/;
-const hardwareKinds: readonly FindingName[] = ['kernel', 'driver', 'network-card', 'link', 'reboots'];
 
 const settingKinds: readonly DifferenceKind[] = ['configure', 'configured elsewhere', 'setting', 'kubelet', 'endpoint'];
 
 function isBeyondNodes(problem: DoctorFinding): boolean {
   const { name, node, concerns = [] } = problem;
-  if (hasTopic(problem, 'load') || kindsBeyondChanges.includes(name)) return true;
+  if (hasTopic(problem, 'load') || hasTrait(name, 'not from changes')) return true;
   // An application that fails on several nodes has a problem of its own.
   if (name === 'application') return node === null && concerns.length === 0;
   return node === null && name === 'image-pull' && hasRegistryResponded(problem);
@@ -50,8 +26,8 @@ function canExplain({ kind, at, names = [], past, wayBack }: FoundDifference, pr
   // An application is compared with how it was before such an upgrade (causes/upgrades.ts).
   if (kind === 'upgraded elsewhere' && (name === 'application' || problem.pods)) return false;
   if (kind === 'extension' && at === null && names.every((one) => hardwareExtensionPattern.test(one)))
-    return hardwareKinds.includes(name);
-  return !settingKinds.includes(kind) || !kindsBeyondSettings.includes(name);
+    return hasTrait(name, 'from drivers');
+  return !settingKinds.includes(kind) || !hasTrait(name, 'not from settings');
 }
 
 /** A change is not suspected if the cluster then worked for this long. */

@@ -180,9 +180,11 @@ export function runEtcdClusterChecks(
       findSplitClusters(controlPlanes, members),
       findOrphanedMembers(controlPlanes, members),
     ]),
-    ...buildCheckIfFound('etcd logs', 'logs etcd', [
-      findEtcdDataProblems(controlPlanes),
-      findEtcdPeerProblems(controlPlanes),
-    ]),
+    ...buildCheckIfFound(
+      'etcd logs',
+      'logs etcd',
+      [findEtcdDataProblems(controlPlanes), findEtcdPeerProblems(controlPlanes)],
+      { reading: 'etcdLog' },
+    ),
   ];
 }

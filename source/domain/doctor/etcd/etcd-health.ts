@@ -71,6 +71,7 @@ function findMissingEtcdStatus(nodes: readonly NodeRecord[], etcd: EtcdSummary):
     ...common,
     name: 'unknown',
     key: 'etcd:unknown',
+    subject: { kind: 'etcd' },
     text: etcd.error ? 'no etcd member reports its status' : describeUnknownEtcd(etcd),
     evidence: etcd.error ? [{ label: 'error', text: etcd.error.message }] : [],
     next: 'etcd may have lost its quorum. Check the etcd service on each control plane.',

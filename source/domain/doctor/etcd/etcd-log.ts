@@ -1,8 +1,10 @@
 import { toCanonicalHost } from '../../base/address.ts';
 import { minuteMs, parseGoDuration } from '../../base/duration.ts';
 import { getLastValue } from '../../base/loaded.ts';
+import { isControlPlane } from '../../cluster/nodes/node-facts.ts';
+import { declareNodeCheck } from '../declaration.ts';
 import { asOfReading, type DiagnosedNode, getReadTime, seesLeader } from '../diagnosed-node.ts';
-import { buildNodeCheck, type DoctorCheck, type Findings, toLocalClock } from '../finding.ts';
+import { type Findings, toLocalClock } from '../finding.ts';
 import { memoizeByLog } from '../kernel/kernel-log.ts';
 import { hasBrokenOff } from '../logs/recurring.ts';
 
@@ -172,11 +174,12 @@ function findSlownessProblems(diagnosed: DiagnosedNode): Findings {
   };
 }
 
-export const checkEtcdSpeed = (diagnosed: DiagnosedNode): DoctorCheck =>
-  buildNodeCheck(diagnosed.node, {
-    name: 'speed of etcd',
-    command: 'logs etcd',
-    loaded: diagnosed.getDetail('etcdLog'),
-    findings: () => findSlownessProblems(asOfReading(diagnosed, diagnosed.getDetail('etcdLog'))),
-    summary: () => 'fast enough',
-  });
+export const etcdSpeedCheck = declareNodeCheck({
+  name: 'speed of etcd',
+  command: 'logs etcd',
+  reading: 'etcdLog',
+  from: isControlPlane,
+  appliesTo: ({ member }) => member !== undefined,
+  findings: (_, diagnosed) => findSlownessProblems(asOfReading(diagnosed, diagnosed.getDetail('etcdLog'))),
+  summary: () => 'fast enough',
+});

@@ -9,8 +9,9 @@ import { type DiagnosedNode, getReadTime, hasJustBooted } from '../diagnosed-nod
 import type { DoctorFinding } from '../finding.ts';
 import { memoizeByLog, memoizeByLogAnd } from '../kernel/kernel-log.ts';
 import { cleanMessage, formatWholeLogLine, parseEvidenceLine } from '../logs/evidence-line.ts';
+import { failedLookupPattern } from '../logs/host-dns.ts';
 import { joinMultilineValues } from '../logs/log-errors.ts';
-import { coreServices, isPastStartup, listRunningComponents } from '../logs/log-storm.ts';
+import { coreServices, describeComponentLog, isPastStartup, listRunningComponents } from '../logs/log-storm.ts';
 import { formatTalosMessage, getTalosLogTime, listTalosMessages, type TalosMessage } from '../logs/talos-log.ts';
 import {
   apiClientCauses,
@@ -29,7 +30,7 @@ export interface JobLine {
 }
 
 /** What one replica of a component has logged, or what Kubernetes reports about one object. */
-export interface JobLog extends Pick<DoctorFinding, 'node' | 'opens' | 'command' | 'container'> {
+export interface JobLog extends Pick<DoctorFinding, 'node' | 'opens' | 'command' | 'source'> {
   /** This is "Talos", "event", or the name of a service or workload. */
   readonly component: string;
   readonly lines: readonly JobLine[];
@@ -60,15 +61,14 @@ function listNodeLogs(diagnosed: DiagnosedNode): readonly JobLog[] {
     lines: formatTalosLines(listTalosMessages(diagnosed)),
     readAt: getTalosLogTime(diagnosed),
   };
-  const others = [...coreServices, ...listRunningComponents(diagnosed)].flatMap(({ id, part, name }): JobLog[] => {
+  const others = [...coreServices, ...listRunningComponents(diagnosed)].flatMap((component): JobLog[] => {
+    const { id, part, name } = component;
     const loaded = getDetail(part, name);
     const log = getLastValue(loaded);
     if (!log) return [];
     const lines = parseLines(log, node.clockDifferenceMs);
-    const common = { component: id, node: node.address, lines, readAt: getReadTime(loaded, diagnosed.now) };
-    return part === 'serviceLog'
-      ? [{ ...common, opens: { log: id }, command: `logs ${id}` }]
-      : [{ ...common, opens: { tab: 'containers' }, command: `logs -k ${name}`, container: name }];
+    const readAt = getReadTime(loaded, diagnosed.now);
+    return [{ component: id, node: node.address, lines, readAt, ...describeComponentLog(component) }];
   });
   return [talos, ...others].filter(({ readAt }) => !hasJustBooted({ node, now: readAt }));
 }
@@ -179,7 +179,6 @@ const hasRegistryFailed = (failing: readonly FailingLog[]): boolean =>
 
 const podNetworkKinds = ['address-overlap', 'network-pod', 'cni', 'kubespan', 'kubernetes'] as const;
 const apiServerPattern = /^kube-apiserver$/;
-const failedLookupPattern = /\blookup \S+(?: on \S+)?: .*(?:i\/o timeout|server misbehaving|connection refused)/;
 
 /** A job comes before those that depend on it. jobs.ts and controller-errors.ts cover Talos' own controllers. */
 export const jobs: readonly Job[] = [

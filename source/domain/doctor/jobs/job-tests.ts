@@ -4,6 +4,7 @@ import { minuteMs } from '../../base/duration.ts';
 import type { Failure } from '../../base/failure.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
+import { findSubjectName, isAbout } from '../../cluster/status/finding-subject.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
@@ -86,6 +87,7 @@ function findKubeletProblem(tested: TestedTarget, { diagnosedNodes }: TestedClus
   return {
     name: 'api-access',
     key: 'job:kubelets:',
+    subject: { kind: 'job', name: 'kubelets' },
     node: own.node.address,
     text: withDetails(
       'kubectl logs and exec fail',
@@ -128,6 +130,7 @@ function findBackendProblem(tested: TestedTarget, { now }: TestedCluster): Findi
   return {
     name: 'api-access',
     key: `job:${isWebhook ? 'webhooks' : 'apis'}:${target.name}`,
+    subject: { kind: 'called API', name: target.name },
     text: withDetails(
       isWebhook ? `the webhook ${target.name} blocks changes` : `the aggregated API ${target.name} is down`,
       text,
@@ -189,7 +192,7 @@ function isAboutBackend(finding: DoctorFinding, { service, pods }: Backend): boo
   if (finding.pods?.length) return pods.some((pod) => finding.pods?.includes(pod));
   if (finding.apps) return finding.apps.some((key) => service.startsWith(getAppName(key)));
   return (
-    service.startsWith(`${finding.namespace}/`) && pods.some((pod) => finding.key === `pod:${getWorkloadName(pod)}`)
+    service.startsWith(`${finding.namespace}/`) && pods.some((pod) => isAbout(finding, 'pod', getWorkloadName(pod)))
   );
 }
 
@@ -200,7 +203,7 @@ export function linkJobTests(findings: readonly DoctorFinding[], cluster: Tested
       target.kind !== 'kubelet' && target.backend ? [[target.name, target.backend] as const] : [],
     ),
   );
-  const getBackend = ({ key }: DoctorFinding) => backends.get(/^job:(?:webhooks|apis):(.*)/.exec(key)?.[1] ?? '');
+  const getBackend = (finding: DoctorFinding) => backends.get(findSubjectName(finding, 'called API') ?? '');
   const failed = findings.filter(getBackend);
   // During an outage, the pods behind them are missing with their nodes.
   const isOutage = findings.some(({ severity }) => severity === 'bad');

@@ -5,11 +5,13 @@ import type { Loaded } from '../../base/loaded.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { getNodeRole, nodeName } from '../../cluster/nodes/node.ts';
-import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
+import { hasTrait, isProblemFinding } from '../../cluster/status/finding-kinds.ts';
+import { isAboutJob } from '../../cluster/status/finding-subject.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { getReadTime, listKnownHosts } from '../diagnosed-node.ts';
+import type { FindingSource } from '../finding.ts';
 import {
   completeFinding,
   type DoctorFinding,
@@ -84,6 +86,8 @@ export const withEndpointCause: FindingPass = (findings, { diagnosedNodes: nodes
     return configured?.endsWith(':443') ? { ...one, next: explainEndpoint(one, configured, []).next } : one;
   });
 };
+
+const maxReplicasToRead = 4;
 
 /** A restarting API server, DNS server or registry is back within this time. */
 const minFailureMs = 4 * minuteMs;
@@ -164,6 +168,10 @@ function nameFailedLookup(reason: string, target: string, error: string): string
   return name === undefined || target.split(':')[0] === name ? reason : `the name ${name} does not resolve`;
 }
 
+/** Each log takes a call, so only a few of them are read again. */
+const listLogSources = (failing: readonly FailingLog[]): readonly FindingSource[] =>
+  failing.flatMap(({ source, node }) => (source && node ? { ...source, node } : [])).slice(0, maxReplicasToRead);
+
 function buildJobFinding(job: Job, target: string, failing: readonly FailingLog[], extent: string): FindingDraft {
   const getCause = (log: FailingLog) => findJobCause(job.causes ?? [], getLastError(log));
   const ranked = failing.toSorted((a, b) => Number(!getCause(a)) - Number(!getCause(b)));
@@ -178,6 +186,7 @@ function buildJobFinding(job: Job, target: string, failing: readonly FailingLog[
   return {
     name: job.name,
     key: `job:${job.id}:${target}`,
+    subject: { kind: 'job', name: job.id },
     node,
     concerns,
     text: withDetails(job.text(target), [job.details, reason].filter(Boolean).join(': ')),
@@ -187,7 +196,8 @@ function buildJobFinding(job: Job, target: string, failing: readonly FailingLog[
     isAlone: true,
     opens: (node !== null && first?.opens) || { tab: 'containers' },
     ...(node !== null && first?.command && { command: first.command }),
-    ...(node !== null && first?.container && { container: first.container }),
+    ...(node !== null && first?.source && { source: first.source }),
+    ...(node === null && hasTrait(job.name, 'machine fault') && { restsOn: listLogSources(failing) }),
     since: getEarliestTime(failing.map(({ errors }) => errors[0]?.at)),
     mayBeOlder: failing.some((log) => isStartUnseen(log, job)),
     evidence: [...quotes.slice(0, 2), ...(extent === '' ? [] : [{ label: 'logged by', text: extent }])],
@@ -248,7 +258,7 @@ export function withFailingJobs(
       if (isExplained || job.hasFailed?.(failing, logs) === false) continue;
       const cause = completeFinding(buildJobFinding(job, target, failing, describeExtent(failing, logs, nodes)));
       const related = findings.filter((one) => isEffect(one, job, target, failing));
-      const effects = related.filter(({ key }) => !key.startsWith('job:'));
+      const effects = related.filter((finding) => !isAboutJob(finding));
       // An earlier job that quotes the same error is the deeper cause.
       const deeper =
         related.find((one) => !effects.includes(one))?.key ??
@@ -259,7 +269,6 @@ export function withFailingJobs(
   return findings;
 }
 
-const maxReplicasToRead = 4;
 const maxSuspects = 3;
 
 /** If a replica logs the errors of a job, the others show whether they are its own or an outage. */

@@ -58,7 +58,7 @@ function findPending(all: readonly BalancedService[], warnings: readonly PodWarn
   return {
     name: 'load-balancer',
     key: 'load-balancer:pending',
-    subject: formatServices(pending),
+    variant: formatServices(pending),
     // Many charts ask for a load balancer by default, and their users reach the node port instead.
     severity: isUnserved ? 'notice' : 'warning',
     text: `no address for the LoadBalancer ${pending.length === 1 ? 'Service' : 'Services'} ${formatServices(pending)}`,

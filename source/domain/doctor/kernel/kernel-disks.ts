@@ -6,6 +6,7 @@ import { toStepNode } from '../../cluster/nodes/node.ts';
 import { hasFeature } from '../../talos/talos-features.ts';
 import { type DiagnosedNode, getReadTime } from '../diagnosed-node.ts';
 import type { FindingDraft, Remedy } from '../finding.ts';
+import { toSources } from '../finding.ts';
 import {
   type DiskMessage,
   errorEventKinds,
@@ -46,6 +47,7 @@ function findPodVolumeProblem(
   return {
     name: broken.length > 0 ? 'file-system' : 'disk',
     key: `disk:${volume.id}`,
+    subject: { kind: 'disk', name: volume.id },
     isAlone: true,
     text: volume.id === 'connection' ? 'iSCSI connections keep failing' : `${formatDiskLabel(volume)} ${what}`,
     next: 'Check the storage system that serves the volume, and the network to it. Then restart the pod that uses it, so that it is mounted again.',
@@ -111,7 +113,7 @@ function describeMissingDisk(disk: IdentifiedDisk): Omit<DiskVerdict, 'proof'> {
       volumes.length > 0 ? `it held ${formatNameList(volumes)}` : null,
     ),
     next: `Check the disk’s cable and power supply, or attach it again in the hypervisor. Only once it is back, ${restart} to mount it again.`,
-    restsOn: ['kernelLog', 'disks'],
+    restsOn: toSources('kernelLog', 'disks'),
   };
 }
 
@@ -212,6 +214,7 @@ function findLocalDiskProblem(
   return {
     ...words,
     key: `disk:${disk.id}`,
+    subject: { kind: 'disk', name: disk.id },
     severity: isOver ? 'notice' : 'bad',
     ...((isOver || disk.use !== 'system') && { isAlone: true }),
     ...quoted,

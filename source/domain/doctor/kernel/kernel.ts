@@ -1,17 +1,20 @@
 import { formatNameList } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
+import { getLastList } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { isContainerNode } from '../../cluster/nodes/node.ts';
 import { listSymptoms } from '../../cluster/status/health.ts';
 import { shortenText } from '../../logs/shorten-text.ts';
 import { hasStopped, minQuietMs } from '../causes/bystanders.ts';
+import { declareNodeCheck } from '../declaration.ts';
 import { asOfReading, type DiagnosedNode } from '../diagnosed-node.ts';
-import { buildNodeCheck, type DoctorCheck, type DoctorFinding, type FindingDraft, type Findings } from '../finding.ts';
+import type { DoctorFinding, FindingDraft, Findings } from '../finding.ts';
 import { asLongerDetails } from '../finding-facts.ts';
 import { isHarmlessMessage } from '../logs/harmless-messages.ts';
 import { isGoingDown } from '../machine/machine.ts';
+import { shouldReadKernelLog } from '../node-filters.ts';
 import { isDiskMessage } from './disk-events.ts';
-import { findFailedDrivers } from './failed-drivers.ts';
+import { findFailedDrivers, hasFailedDriver } from './failed-drivers.ts';
 import { findKernelDiskProblems } from './kernel-disks.ts';
 import { type KernelErrorRule, kernelErrorRules } from './kernel-error-rules.ts';
 import {
@@ -267,7 +270,7 @@ function findMessageStorms(patterns: Iterable<readonly KernelMessage[]>, diagnos
   return {
     name: 'kernel',
     key: 'kernel:storm',
-    subject: storms
+    variant: storms
       .flatMap((same) => same.slice(0, 1).map(getKernelMessageSignature))
       .toSorted()
       .join(),
@@ -304,14 +307,21 @@ export function quoteKernelErrorsBefore(at: number, diagnosed: DiagnosedNode): N
   return kernelEvidence(errors.slice(-2), diagnosed).evidence;
 }
 
-/** Containers are skipped, because their kernel log belongs to the host. */
-export const checkKernelLog = (diagnosed: DiagnosedNode): DoctorCheck | null =>
-  isContainerNode(diagnosed.node)
-    ? null
-    : buildNodeCheck(diagnosed.node, {
-        name: 'kernel log',
-        command: 'dmesg',
-        loaded: diagnosed.getDetail('kernelLog'),
-        findings: (lines) => findKernelProblems(lines, asOfReading(diagnosed, diagnosed.getDetail('kernelLog'))),
-        summary: () => 'no errors',
-      });
+export const kernelLogCheck = declareNodeCheck({
+  name: 'kernel log',
+  command: 'dmesg',
+  area: 'kernel log',
+  reading: 'kernelLog',
+  from: shouldReadKernelLog,
+  alsoReads: [
+    {
+      reading: 'cards',
+      when: 'second pass',
+      from: (_, { getDetail }) => hasFailedDriver(getLastList(getDetail('kernelLog'))),
+    },
+  ],
+  // A container's kernel log belongs to its host.
+  appliesTo: ({ node }) => !isContainerNode(node),
+  findings: (lines, diagnosed) => findKernelProblems(lines, asOfReading(diagnosed, diagnosed.getDetail('kernelLog'))),
+  summary: () => 'no errors',
+});

@@ -10,7 +10,7 @@ import {
   noApiServer,
 } from '../../cluster/nodes/api-server.ts';
 import { getNodeRole, isUnresponsive } from '../../cluster/nodes/node.ts';
-import { apiServerFindingKey } from '../../cluster/status/health.ts';
+import { apiServerIdentity } from '../../cluster/status/health.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { completeFindings, createCheck, type DoctorCheck, type DoctorFinding, type Findings } from '../finding.ts';
 import { admitNoCause } from '../remedies/error-cures.ts';
@@ -25,7 +25,7 @@ export function checkApiServer({ node }: Pick<DiagnosedNode, 'node'>): readonly 
   }
   const finding = {
     name: 'static-pods',
-    key: apiServerFindingKey,
+    ...apiServerIdentity,
     node: node.address,
     severity: 'bad',
     text: withDetails(...describeApiServerProblem(problem)),

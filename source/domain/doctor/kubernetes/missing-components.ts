@@ -5,6 +5,7 @@ import { getApiServerProblem } from '../../cluster/nodes/api-server.ts';
 import { componentNames } from '../../cluster/nodes/control-plane-components.ts';
 import { type IdleComponent, isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
 import { isControlPlane } from '../../cluster/nodes/node-facts.ts';
+import { identify } from '../../cluster/status/finding-subject.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
 import { settingByComponent } from '../../talos/setting-places.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
@@ -32,7 +33,7 @@ function getRemedy(name: ComponentName): Remedy {
 
 const buildMissingFinding = ({ address }: NodeRecord, name: ComponentName): FindingDraft => ({
   name: 'static-pods',
-  key: `static-pod:${name}`,
+  ...identify('static pod', name),
   node: address,
   text: `${name} is missing`,
   ...getRemedy(name),

@@ -9,7 +9,7 @@ import {
   type KubernetesMachine,
 } from '../../cluster/inventory/kubernetes-nodes.ts';
 import { isUnresponsive } from '../../cluster/nodes/node.ts';
-import type { FindingName } from '../../cluster/status/finding-kinds.ts';
+import { findingNames, findingRulesByName } from '../../cluster/status/finding-kinds.ts';
 import { findUnnoticedSilence } from '../../cluster/status/silent-kubelet.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { DoctorFinding, Findings } from '../finding.ts';
@@ -21,12 +21,6 @@ const remediesByCondition: Readonly<Record<string, string>> = {
   MemoryPressure: 'The kubelet evicts pods until memory is free. Set memory limits for the largest pods.',
   PIDPressure: 'Find the pod that starts too many processes in the processes tab.',
   NetworkUnavailable: 'Check the CNI pod on this node, and the routes of the cloud controller if there is one.',
-};
-
-const causesByCondition: Readonly<Record<string, readonly FindingName[]>> = {
-  DiskPressure: ['disk', 'file-system', 'disk-full'],
-  MemoryPressure: ['memory', 'out-of-memory'],
-  NetworkUnavailable: ['link', 'route', 'network-pod', 'cni'],
 };
 
 function describePressure(object: KubernetesMachine | undefined, type: string): Pick<DoctorFinding, 'topic'> {
@@ -46,7 +40,7 @@ export const findNodeConditionProblems = ({ node, object, getDetail }: Diagnosed
     evidenceLogs: [{ kind: 'service', name: 'kubelet' }],
     since,
     ...describePressure(object, type),
-    causedBy: causesByCondition[type] ?? [],
+    causedBy: findingNames.filter((name) => findingRulesByName[name].nodeCondition === type),
     evidence: message === '' ? [] : [{ label: type, text: message }],
     ...(type === 'MemoryPressure' && explainFullMemory(getLastList(getDetail('processes')))),
   }));

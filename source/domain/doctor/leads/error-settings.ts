@@ -1,6 +1,6 @@
 import { getLastValue } from '../../base/loaded.ts';
 import { isControlPlane } from '../../cluster/nodes/node-facts.ts';
-import type { FindingName } from '../../cluster/status/finding-kinds.ts';
+import { hasTrait } from '../../cluster/status/finding-kinds.ts';
 import { formatConfigLocation } from '../../drift/difference.ts';
 import { findSubstitute, nameUsedPlace } from '../../talos/setting-advice.ts';
 import type { SettingDocuments } from '../../talos/setting-places.ts';
@@ -20,21 +20,9 @@ export interface SettingSources {
   readonly folderSettings?: ReadonlyMap<string, readonly NamedSetting[]> | undefined;
 }
 
-/** No setting wears a part out or fills it. */
-const kindsWithoutSettings: readonly FindingName[] = [
-  'disk',
-  'file-system',
-  'hardware',
-  'disk-full',
-  'memory',
-  'out-of-memory',
-  'reboots',
-  'talosconfig',
-];
-
 /** Returns the node in whose configuration to look. For a problem of the whole cluster, that is a control plane. */
 export function findConfiguredNode(finding: DoctorFinding, nodes: readonly DiagnosedNode[]): DiagnosedNode | undefined {
-  if (kindsWithoutSettings.includes(finding.name)) return undefined;
+  if (hasTrait(finding.name, 'names no setting')) return undefined;
   const address = getMainNode(finding);
   return nodes.find(
     ({ node }) =>

@@ -4,6 +4,7 @@ import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { isContainerNode, type NodeRecord } from '../../cluster/nodes/node.ts';
 import { hasServiceFailed } from '../../cluster/nodes/service-state.ts';
+import { identify } from '../../cluster/status/finding-subject.ts';
 import { listSymptoms } from '../../cluster/status/health.ts';
 import { getMessageSignature } from '../../logs/pattern-key.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
@@ -174,8 +175,8 @@ function buildControllerFinding(
   const explains = isEssentialController(last) || (isAwaited && !isToleratedError(last));
   return {
     name: isLinkController && explains ? 'link' : 'controller',
-    key: `controller:${last.controller}`,
-    subject: getMessageSignature(quote),
+    ...identify('controller', last.controller ?? ''),
+    variant: getMessageSignature(quote),
     // If a controller that prepares Kubernetes crashes, the node is left with old settings and certificates.
     severity: explains && last.text === 'controller failed' ? 'warning' : 'notice',
     text: isShort

@@ -1,5 +1,6 @@
 import { formatWholeUnit, minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { isAbout } from '../../cluster/status/finding-subject.ts';
 import { getReadTime, type NodeContext } from '../diagnosed-node.ts';
 import { type DoctorFinding, type EvidenceLog, forEachNodeFinding } from '../finding.ts';
 import { findKeyErrorLines } from './log-errors.ts';
@@ -7,12 +8,15 @@ import { findKeyErrorLines } from './log-errors.ts';
 const logPartByKind = { service: 'serviceLog', container: 'containerLog' } as const;
 
 /** Returns the logs that may explain a finding, the most promising first. */
-function listEvidenceLogs({ evidenceLogs, opens, key }: DoctorFinding, { node }: NodeContext): readonly EvidenceLog[] {
+function listEvidenceLogs(
+  { evidenceLogs, opens, subject }: DoctorFinding,
+  { node }: NodeContext,
+): readonly EvidenceLog[] {
   if (evidenceLogs) return evidenceLogs;
   const services = getLastList(node.facts.services);
   // machined logs why a service never started. A failed service is skipped, because its last event has the reason.
   const starter = services
-    .filter(({ id, state }) => key === `service:${id}` && state !== 'Failed')
+    .filter(({ id, state }) => isAbout({ subject }, 'service', id) && state !== 'Failed')
     .map(({ id }): EvidenceLog => ({ kind: 'service', name: 'machined', about: id }));
   if (!opens || !('log' in opens)) return starter;
   const hasExited = services.some(({ id, state }) => id === opens.log && state !== 'Running');

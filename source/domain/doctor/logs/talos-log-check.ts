@@ -3,12 +3,14 @@ import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { withDetails } from '../../base/sentence.ts';
 import { getEtcdActivity } from '../../cluster/etcd/activity.ts';
 import { isContainerNode } from '../../cluster/nodes/node.ts';
+import { identify } from '../../cluster/status/finding-subject.ts';
 import { decodeEscapes } from '../../logs/format-fields.ts';
 import { getMessageSignature } from '../../logs/pattern-key.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
+import type { NodeCheckDeclaration, ReadFilter } from '../declaration.ts';
+import { buildNodeCheck } from '../declaration.ts';
 import { type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
 import {
-  buildNodeCheck,
   completeFindings,
   type DoctorCheck,
   type DoctorFinding,
@@ -19,8 +21,11 @@ import { findJobCause, registryCauses } from '../jobs/job-causes.ts';
 import { quoteKernelErrorsBefore } from '../kernel/kernel.ts';
 import { memoizeByLog } from '../kernel/kernel-log.ts';
 import { imagePullRemedy } from '../machine/services.ts';
+import { shouldReadKernelLog } from '../node-filters.ts';
 import { admitNoCure } from '../remedies/error-cures.ts';
 import { errorKeywordPattern, findControllerProblems } from './controller-errors.ts';
+import { findEndlessChanges } from './endless-changes.ts';
+import { findDeafHostDns } from './host-dns.ts';
 import {
   cleanTalosError,
   findCurrentStreak,
@@ -138,7 +143,7 @@ function findServicePullFailures(messages: TalosMessages, diagnosed: DiagnosedNo
     if (!last || !(isStuck || findCurrentStreak(failures, now, 3))) return [];
     return {
       name: 'image-pull',
-      key: `image:${id}`,
+      ...identify('image', id),
       severity: 'bad',
       text: withDetails(
         `${id} cannot start`,
@@ -170,7 +175,7 @@ function findInstallerPullFailure(messages: TalosMessages, diagnosed: DiagnosedN
   if (!last || !(isBlocked || (stage === 'running' && diagnosed.now - last.at <= 20 * minuteMs))) return [];
   return {
     name: 'image-pull',
-    key: 'image:installer',
+    ...identify('image', 'installer'),
     ...(isBlocked
       ? { severity: 'bad', text: withDetails('cannot install Talos', 'the installer image cannot be pulled') }
       : { text: 'the installer image of an upgrade could not be pulled', isAlone: true }),
@@ -228,7 +233,9 @@ export function checkTalosLog(current: DiagnosedNode): DoctorCheck {
   const machinedMessages = listMachinedMessages(all);
   const check = buildNodeCheck(node, {
     name: 'Talos log',
-    command: isContainerNode(node) ? 'logs controller-runtime' : 'dmesg',
+    ...(isContainerNode(node)
+      ? { command: 'logs controller-runtime', source: { reading: 'serviceLog', argument: 'controller-runtime' } }
+      : { command: 'dmesg', source: { reading: 'kernelLog' }, area: 'kernel log' }),
     loaded: isContainerNode(node) ? getDetail('serviceLog', 'controller-runtime') : getDetail('kernelLog'),
     findings: () => [],
     summary: () => 'no persistent errors',
@@ -241,9 +248,33 @@ export function checkTalosLog(current: DiagnosedNode): DoctorCheck {
     ),
     findControllerProblems(all, diagnosed),
     findRepeatedErrors(machinedMessages, diagnosed),
+    findEndlessChanges(all, diagnosed),
+    findDeafHostDns(all, current),
   ];
   return { ...check, findings: completeFindings(findings, node.address) };
 }
+
+/** A container has no kernel log of its own, so only machined's log shows why its boot hangs. */
+const shouldReadBootLog: ReadFilter = (node, { getDetail }) =>
+  isContainerNode(node) &&
+  (getLastValue(node.facts.machineStatus)?.stage === 'booting' ||
+    getDetail('serviceLog', 'machined').status !== 'loading');
+
+const controllerLog = { reading: 'serviceLog', argument: 'controller-runtime' } as const;
+
+export const talosLogCheck: NodeCheckDeclaration = {
+  reads: [
+    { ...controllerLog, from: (node, context) => isContainerNode(node) && shouldReadKernelLog(node, context) },
+    { reading: 'serviceLog', argument: 'machined', from: shouldReadBootLog },
+    // Unlike the kernel log, this log has severity levels and each controller's first errors.
+    {
+      ...controllerLog,
+      when: 'on a problem',
+      from: (node, context) => !isContainerNode(node) && shouldReadKernelLog(node, context),
+    },
+  ],
+  run: checkTalosLog,
+};
 
 /** Returns a predicate for the Talos messages that explain another check's finding, or null. */
 function getEvidenceMatcher({ name, key, since }: DoctorFinding, now: number) {

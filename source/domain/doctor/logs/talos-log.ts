@@ -17,6 +17,8 @@ export interface TalosMessage {
   readonly text: string;
   /** The `error` field, or empty if there is none. */
   readonly error: string;
+  /** The address, route or link that a controller names, e.g. "10.0.0.5/24 on eth0". */
+  readonly object?: string;
 }
 
 /** In a container, the time is repeated after the tag. */
@@ -25,12 +27,16 @@ const controllerLinePattern = /^\d{4}-\S+\s+(DEBUG|INFO|WARN|ERROR)\s+(.*)/;
 /** This matches an entry's continuation lines and the installer's output. */
 const untaggedLinePattern = /^(?:user: +\w+: \[\S+\]:|\s)(.*)/;
 
+const objectFieldPatterns = [/"(?:address|destination)": ?"([^"]*)/, /"link": ?"([^"]*)/];
+
 /** The fields are not parsed as JSON, because the kernel truncates long lines. */
-function parseMessageFields(body: string): Pick<TalosMessage, 'controller' | 'text' | 'error'> {
+function parseMessageFields(body: string): Pick<TalosMessage, 'controller' | 'text' | 'error' | 'object'> {
   const controller = /"controller": ?"([\w.]+)/.exec(body)?.[1] ?? null;
   if (controller === null && !body.includes('{"component":')) return { controller, text: body, error: '' };
   const error = /"error": ?"((?:[^"\\]|\\.)*)/.exec(body)?.[1] ?? '';
-  return { controller, text: body.split(/\s\{"/, 1)[0] ?? '', error: decodeEscapes(error) };
+  const object = objectFieldPatterns.flatMap((pattern) => pattern.exec(body)?.[1] || []).join(' on ');
+  const text = body.split(/\s\{"/, 1)[0] ?? '';
+  return { controller, text, error: decodeEscapes(error), ...(object !== '' && { object }) };
 }
 
 /** In the machined log, a task's error is on its own line without a prefix. */

@@ -1,4 +1,5 @@
 import { capitalize } from '../../base/count-text.ts';
+import { findSubjectName } from '../../cluster/status/finding-subject.ts';
 import { matchSettings, matchSettingsOrParents } from '../../talos/setting-places.ts';
 import { choosePeers } from '../differences/compare.ts';
 import { isLoggedByPeer, listOwnSettings } from '../differences/of-peers.ts';
@@ -29,7 +30,7 @@ export const withTellingNotices: FindingPass = (findings, { diagnosedNodes: node
     ({ key }) => key,
   );
   return findings.map((finding) => {
-    const read = notices.get(finding.key)?.length === 1 && settingsByComponent[finding.key.replace('log-errors:', '')];
+    const read = notices.get(finding.key)?.length === 1 && settingsByComponent[findSubjectName(finding, 'log') ?? ''];
     const own = read && nodes.find(({ node }) => node.address === finding.node);
     if (!read || !own) return finding;
     const peers = choosePeers([own], nodes);

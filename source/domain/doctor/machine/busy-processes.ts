@@ -4,9 +4,11 @@ import { withDetails } from '../../base/sentence.ts';
 import { getNodeRole } from '../../cluster/nodes/node.ts';
 import { getBootTime } from '../../cluster/status/transitions.ts';
 import type { Process } from '../../tabs/processes.ts';
+import type { CheckDeclaration } from '../declaration.ts';
 import { type DiagnosedNode, getReadTime } from '../diagnosed-node.ts';
 import { createCheck, type DoctorCheck, type Findings } from '../finding.ts';
 import { getTalosLogTime, listTalosMessages } from '../logs/talos-log.ts';
+import { isKeyNode, onlyFrom } from '../node-filters.ts';
 import { admitNoCure } from '../remedies/error-cures.ts';
 
 // A process of Talos may run in circles without any error. Its use is the average since the boot, because the
@@ -108,3 +110,12 @@ export function checkBusyProcesses(nodes: readonly DiagnosedNode[]): readonly Do
     ? []
     : [createCheck('Talos’ processes', 'processes', findings, { summary: 'none is busy' })];
 }
+
+export const busyProcessesCheck: CheckDeclaration<[{ readonly diagnosedNodes: readonly DiagnosedNode[] }]> = {
+  reads: [{ reading: 'processes', from: isKeyNode }],
+  planReads(nodes) {
+    const busy = nodes.filter(isMachinedBusy).map(({ node }) => node.address);
+    return [{ reading: 'serviceLog', argument: 'controller-runtime', from: onlyFrom(busy) }];
+  },
+  run: ({ diagnosedNodes }) => checkBusyProcesses(diagnosedNodes),
+};

@@ -6,10 +6,12 @@ import { withDetails } from '../../base/sentence.ts';
 import { isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
 import { parseLogLine } from '../../logs/line.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
+import type { CheckDeclaration } from '../declaration.ts';
 import { type DiagnosedNode, findMainLink, listKnownHosts } from '../diagnosed-node.ts';
 import { buildCheckIfFound, type DoctorCheck, type Findings, toLocalClock } from '../finding.ts';
 import { cleanLogLine } from '../logs/evidence-line.ts';
 import { getTalosLogTime } from '../logs/talos-log.ts';
+import { onlyFrom, shouldCompareNode } from '../node-filters.ts';
 import type { ClusterAccessState } from './access.ts';
 
 /** Lists the machines whose cluster endpoint differs from the majority. If only two exist and differ, both are listed. */
@@ -143,3 +145,12 @@ export const checkConflicts = (nodes: readonly DiagnosedNode[], named: NamedHost
     findDuplicateAddresses(nodes),
     findLeftAddresses(nodes, named),
   ]);
+
+export const conflictsCheck: CheckDeclaration<[NamedHosts & { readonly diagnosedNodes: readonly DiagnosedNode[] }]> = {
+  reads: [{ reading: 'clusterEndpoint', from: shouldCompareNode, changesWith: () => 'configuration' }],
+  // The log of a node whose cluster endpoint differs from the others' shows whether that endpoint works.
+  planReads: (nodes) => [
+    { reading: 'serviceLog', argument: 'controller-runtime', from: onlyFrom(findEndpointOutliers(nodes)) },
+  ],
+  run: (cluster) => checkConflicts(cluster.diagnosedNodes, cluster),
+};

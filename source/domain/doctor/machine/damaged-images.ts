@@ -1,7 +1,8 @@
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { getKubernetesName } from '../../cluster/inventory/kubernetes-nodes.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
-import { apiServerFindingKey } from '../../cluster/status/health.ts';
+import { findSubjectName, isAbout } from '../../cluster/status/finding-subject.ts';
+import { apiServerIdentity } from '../../cluster/status/health.ts';
 import { parseContainerId } from '../../logs/source.ts';
 import { type Container, isContainerRunning } from '../../tabs/containers.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
@@ -28,16 +29,17 @@ const officialImagePattern =
   /^(?:registry\.k8s\.io\/(?:kube-(?:apiserver|scheduler|controller-manager|proxy)|coredns\/coredns)|ghcr\.io\/siderolabs\/flannel):v?[\d.]+$/;
 
 /** The other services run from the Talos image, which is not on EPHEMERAL. */
-const pulledServiceKeys = ['service:kubelet', 'service:etcd'];
+const pulledServices = ['kubelet', 'etcd'];
 
 const getArchitecture = ({ node }: DiagnosedNode): string | null =>
   getLastValue(node.facts.version)?.architecture ?? null;
 
-const listContainers = ({ key }: DoctorFinding, { getDetail }: DiagnosedNode): readonly Container[] =>
+const listContainers = (finding: DoctorFinding, { getDetail }: DiagnosedNode): readonly Container[] =>
   getLastList(getDetail('pods')).filter(
     ({ id, isInPod }) =>
       isInPod &&
-      [`static-pod:${getControlPlaneComponent(id)}`, `pod:${getWorkloadName(parseContainerId(id).pod)}`].includes(key),
+      (isAbout(finding, 'static pod', getControlPlaneComponent(id) ?? null) ||
+        isAbout(finding, 'pod', getWorkloadName(parseContainerId(id).pod))),
   );
 
 interface ImageContext {
@@ -55,11 +57,11 @@ function shouldImageRun(finding: DoctorFinding, own: DiagnosedNode, { nodes, fin
   const images = listContainers(finding, own).map(({ image }) => image);
   const isBadFormat = findQuote(finding, badFormatPattern) !== undefined;
   // A program is also missing if the command is wrong, but Talos writes the commands of the control plane.
-  if (!isBadFormat && finding.key.startsWith('pod:')) return false;
+  if (!isBadFormat && isAbout(finding, 'pod')) return false;
   if (images.length > 0 && images.every((image) => running.some((one) => one.image === image))) return true;
   // The same failure on a second machine points to a mirror or a setting.
   if (working.length < peers.length) return false;
-  if (pulledServiceKeys.includes(finding.key)) return true;
+  if (pulledServices.some((id) => isAbout(finding, 'service', id))) return true;
   return isBadFormat && images.length > 0 && images.every((image) => officialImagePattern.test(image));
 }
 
@@ -120,10 +122,10 @@ export const withDamagedImages: FindingPass = (findings, { diagnosedNodes: nodes
     const { address } = own.node;
     const local = [address, getKubernetesName(own.node) ?? ''].flatMap((name) => byNode.get(name) ?? []);
     const proof = local.filter((one) => showsDamage(one, own, { nodes, findings }));
-    const isServerDamaged = proof.some(({ key }) => key === apiServerFindingKey);
+    const isServerDamaged = proof.some(({ key }) => key === apiServerIdentity.key);
     for (const one of local) {
       const isBadFormat = findQuote(one, badFormatPattern) !== undefined;
-      const needsServer = isServerDamaged && one.key.startsWith('static-pod:kube-');
+      const needsServer = isServerDamaged && findSubjectName(one, 'static pod')?.startsWith('kube-');
       if (proof.includes(one) || needsServer || (isBadFormat && proof.length > 0)) {
         const effect = withRemedy(one, { next: 'Fix the damaged images on the node first.' });
         changed.set(one, { ...effect, damaged: 'image', ...(one.node === null && { concerns: [address] }) });

@@ -35,6 +35,7 @@ function getDependencyRemedy(id: string, services: readonly TalosService[], node
 /** Talos services also wait for these conditions. The most basic one comes first. */
 const conditionRemedies: readonly (readonly [words: RegExp, next: string])[] = [
   [/\bvolumes .* to be mounted/, 'The service starts once its volumes are mounted. Check them in the disks tab.'],
+  [/\bTPM to be locked/, 'The service starts once every volume with a TPM key is ready. Check them in the disks tab.'],
   [/\bnetwork\b/, 'The node needs an address, a route and a host name. Check them in the network tab.'],
   [/\btime sync/, 'The service starts once the clock is synchronised. Check that the machine can reach a time server.'],
   [

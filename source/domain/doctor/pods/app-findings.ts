@@ -77,7 +77,7 @@ function toSharedFinding(
       ? { text: fault.text, namespace: names[0]?.namespace ?? '' }
       : {
           text: `${subject}${place} cannot ${host === '' ? 'be scheduled' : 'start'}`,
-          subject: names
+          variant: names
             .map(({ name }) => name)
             .toSorted()
             .join(),
@@ -124,8 +124,8 @@ export function findAppProblems(
   });
   // Two errors in one namespace are two problems.
   return findings.map((finding, index) =>
-    findings.findIndex(({ key }) => key === finding.key) < index && finding.subject === undefined
-      ? { ...finding, subject: finding.apps?.join() ?? '' }
+    findings.findIndex(({ key }) => key === finding.key) < index && finding.variant === undefined
+      ? { ...finding, variant: finding.apps?.join() ?? '' }
       : finding,
   );
 }

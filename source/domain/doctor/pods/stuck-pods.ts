@@ -162,7 +162,7 @@ function buildPodGroupFindings(group: readonly StuckPod[], key: string): Finding
   return {
     name,
     key: `${name}:${key}`,
-    subject: [...new Set(pods.map((one) => getWorkloadName(one.id)))].toSorted().join(),
+    variant: [...new Set(pods.map((one) => getWorkloadName(one.id)))].toSorted().join(),
     text: withDetails(`${subject} ${state}`, reason),
     ...(nodeText !== '' && { podHost: node }),
     pods: pods.map((one) => one.id),
@@ -218,7 +218,7 @@ export function findRepeatedWarnings(warnings: readonly PodWarning[], now: numbe
   return [...Map.groupBy(lasting, ({ reason }) => reason)].map(([reason, group]) => ({
     name: 'events',
     key: `events:${reason}`,
-    subject: group
+    variant: group
       .map(({ object }) => object)
       .toSorted()
       .join(),
@@ -245,7 +245,7 @@ export function findFailedJobs(warnings: readonly PodWarning[]): Findings {
   return [...byJob].map(([job, runs]) => ({
     name: 'application',
     key: 'application:jobs',
-    subject: job,
+    variant: job,
     severity: runs.length >= minFailedRuns ? 'warning' : 'notice',
     text: `job ${job} has failed${runs.length === 1 ? '' : ` ${runs.length} times`}`,
     next: 'Check the log of the job’s last pod.',

@@ -2,6 +2,7 @@ import type { Application } from '../../apps/types.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { getKubernetesName } from '../../cluster/inventory/kubernetes-nodes.ts';
+import { identify, isAbout } from '../../cluster/status/finding-subject.ts';
 import type { PodFailure, PodWarning } from '../../tabs/pods.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { DoctorFinding } from '../finding.ts';
@@ -43,11 +44,11 @@ export const isAboutSystemPod = ({ pod }: PodWarning): boolean => pod !== undefi
 export const getWorkloadName = (id: string): string =>
   id.replace(/^.*\//, '').replace(/(?:-[^aeiouy-]{5,10})?-[a-z\d]{5}$/, '');
 
-export function isFindingAbout({ apps, pods, key, namespace }: DoctorFinding, app: Application): boolean {
+export function isFindingAbout({ apps, pods, subject, namespace }: DoctorFinding, app: Application): boolean {
   if (apps) return apps.includes(app.key);
   if (pods) return app.pods.some(({ id }) => pods.includes(id));
   // A system pod's finding names its workload.
-  return app.pods.some(({ id }) => id.startsWith(`${namespace}/`) && key === `pod:${getWorkloadName(id)}`);
+  return app.pods.some(({ id }) => id.startsWith(`${namespace}/`) && isAbout({ subject }, 'pod', getWorkloadName(id)));
 }
 
 export const podStartTimeoutMs = 5 * minuteMs;
@@ -114,7 +115,7 @@ function findSystemPodProblems(
       ...buildPodFindingFields(pod, containers, hasCrashed),
       ...(event && { evidence: [{ label: 'event', text: cleanMessage(event) }] }),
       name: isNetworkWorkload(workload) ? 'network-pod' : 'system-pod',
-      key: `pod:${workload}`,
+      ...identify('pod', workload),
       node: node.address,
       namespace: pod.id.replace(/\/.*/, ''),
       text: `${workload} ${hasCrashed ? describeRestartLoop(pod) : 'is not ready'}`,

@@ -1,4 +1,5 @@
 import type { NodePressure } from '../../apps/pressure.ts';
+import { isAbout } from '../../cluster/status/finding-subject.ts';
 import { nameOldFormOnly, nameSetting } from '../../talos/setting-advice.ts';
 import { type DoctorFinding, joinQuotes, type Remedy } from '../finding.ts';
 import { findPodCure } from './pod-cures.ts';
@@ -26,8 +27,8 @@ const placesByComponent: readonly (readonly [component: RegExp, flags: string, f
   [/controller-?manager/i, nameSetting('controllerManagerFlags')],
   [/apiserver/i, nameSetting('apiServerFlags')],
   [/kube-proxy/, nameSetting('proxyFlags')],
-  [/:kubelet |Kubelet/, nameSetting('kubeletFlags'), nameSetting('kubeletConfig')],
-  [/:etcd\b/, nameSetting('etcdFlags')],
+  [/^kubelet |Kubelet/, nameSetting('kubeletFlags'), nameSetting('kubeletConfig')],
+  [/^etcd\b/, nameSetting('etcdFlags')],
 ];
 
 /** The errors are those of Talos' argsbuilder, pflag, Go's flag package, and Kubernetes' feature gates and decoder. */
@@ -59,10 +60,10 @@ const refusals: readonly (readonly [
   ],
 ];
 
-function findRefusedSetting(key: string, error: string): string | undefined {
+function findRefusedSetting(component: string, error: string): string | undefined {
   // Talos renders all static pods in one controller, whose error names the resource.
-  const owner = `${key} ${/for "(\w+)\.kubernetes\.talos\.dev/.exec(error)?.[1] ?? ''}`;
-  const [, flags, file] = placesByComponent.find(([component]) => component.test(owner)) ?? [];
+  const owner = `${component} ${/for "(\w+)\.kubernetes\.talos\.dev/.exec(error)?.[1] ?? ''}`;
+  const [, flags, file] = placesByComponent.find(([pattern]) => pattern.test(owner)) ?? [];
   const [pattern, cure] = refusals.find(([one]) => one.test(error)) ?? [];
   const name = pattern?.exec(error)?.[1];
   return flags && name && cure?.(name, flags, file);
@@ -106,10 +107,10 @@ export const getPressureCure = ({ node, resource }: NodePressure): Remedy => ({
 
 /** Returns the remedy for the class of error that a node's finding quotes, if it is known. */
 export function findErrorCure(finding: DoctorFinding): Remedy | null {
-  const { key, isCauseUnknown, hasFailed } = finding;
-  if (!isCauseUnknown && !hasFailed && !key.startsWith('static-pod:')) return null;
+  const { subject, isCauseUnknown, hasFailed } = finding;
+  if (!isCauseUnknown && !hasFailed && !isAbout(finding, 'static pod')) return null;
   const error = joinQuotes(finding);
-  const next = findRefusedSetting(key, error) ?? (isCauseUnknown && findInTable(machineCures, error));
+  const next = findRefusedSetting(subject?.name ?? '', error) ?? (isCauseUnknown && findInTable(machineCures, error));
   if (next) return { next };
-  return isCauseUnknown && key.startsWith('pod:') ? (findPodCure(error)?.remedy ?? null) : null;
+  return isCauseUnknown && isAbout(finding, 'pod') ? (findPodCure(error)?.remedy ?? null) : null;
 }

@@ -114,7 +114,8 @@ export const withFittingRemedies: FindingPass = (findings, { diagnosedNodes: nod
     const [setting, controllers] = advisedSettings[finding.advises];
     if (!setting.test(JSON.stringify(getLastValue(own.getDetail('settings'))))) return finding;
     const failing = findings.find(
-      ({ name, key, node }) => name === 'controller' && node === own.node.address && controllers.test(key),
+      ({ name, subject, node }) =>
+        name === 'controller' && node === own.node.address && controllers.test(subject?.name ?? ''),
     );
     const advice = failing
       ? 'The setting’s controller fails.'

@@ -6,10 +6,13 @@ import type { DoctorFinding, Remedy } from '../finding.ts';
 import { createDiskResolver } from '../kernel/kernel-devices.ts';
 
 /** A SMART warning and yesterday's errors explain no other finding, but they speak against a wipe. */
-const isSystemDiskFault = ({ name, key, node, isAlone, damaged }: DoctorFinding, diagnosed: DiagnosedNode): boolean =>
+const isSystemDiskFault = (
+  { name, subject, node, isAlone, damaged }: DoctorFinding,
+  diagnosed: DiagnosedNode,
+): boolean =>
   (name === 'disk' || (name === 'file-system' && damaged === undefined)) &&
   node === diagnosed.node.address &&
-  (!isAlone || createDiskResolver(diagnosed, [])(key.replace(/^\w+:/, '')).use === 'system');
+  (!isAlone || (subject?.kind === 'disk' && createDiskResolver(diagnosed, [])(subject.name).use === 'system'));
 
 /** Returns null if the other members are known to keep etcd's data and its quorum. */
 function findEtcdReasonToWait({ etcd, member, getDetail }: DiagnosedNode): Remedy | null {

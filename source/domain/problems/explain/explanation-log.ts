@@ -1,5 +1,5 @@
 import type { AppPod } from '../../apps/types.ts';
-import type { FindingName } from '../../cluster/status/finding-kinds.ts';
+import { findingRulesByName } from '../../cluster/status/finding-kinds.ts';
 import { type DoctorFinding, getMainNode } from '../../doctor/finding.ts';
 import { splitPodId } from '../../doctor/pods/app-facts.ts';
 import {
@@ -34,35 +34,9 @@ export function isQuoteOf(quote: string, message: string): boolean {
   return quote.length >= minLengths.quote && new Set(toWords(quote)).isSubsetOf(new Set(toWords(message)));
 }
 
-/** Talos' controllers log these faults, and the kubelet knows nothing of them. */
-const controllerKinds: readonly FindingName[] = [
-  'clock',
-  'dns',
-  'route',
-  'link',
-  'bond',
-  'volume',
-  'kubespan',
-  'virtual-ip',
-  'setting',
-  'controller',
-];
-/** Talos writes the steps of a boot and a shutdown to the kernel's log. */
-const kernelKinds: readonly FindingName[] = [
-  'stage',
-  'stuck',
-  'task',
-  'extension',
-  'reboots',
-  'out-of-memory',
-  'memory',
-];
-
-function findLogName({ name, opens, command }: DoctorFinding): string | null {
+function findLogName({ name, opens, source }: DoctorFinding): string | null {
   if (opens && 'log' in opens) return opens.log;
-  if (command === 'dmesg' || kernelKinds.includes(name)) return 'kernel';
-  if (name.startsWith('etcd-')) return 'etcd';
-  return controllerKinds.includes(name) ? 'controller-runtime' : null;
+  return source?.reading === 'kernelLog' ? 'kernel' : (findingRulesByName[name].log ?? null);
 }
 
 export function findFindingLog(finding: DoctorFinding): ExplanationLog | null {

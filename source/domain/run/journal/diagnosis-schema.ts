@@ -7,6 +7,8 @@ const causeSchema = z.object({
   key: z.string(),
   /** The name of its finding. Older journals lack it. */
   kind: z.string().optional(),
+  /** The Talos service that it is about. */
+  service: z.string().optional(),
   /** The names of its nodes. A problem of the whole cluster has none. */
   nodes: textsSchema,
   /** It does not name the node. */
@@ -21,8 +23,14 @@ const causeSchema = z.object({
   isUnrelated: z.boolean(),
 });
 
+/** Older journals name the service only in the key, as in "service:kubelet". */
+function withService(cause: z.output<typeof causeSchema>): typeof cause {
+  const service = cause.service ?? /^service:(.+)/.exec(cause.key)?.[1];
+  return service === undefined ? cause : { ...cause, service };
+}
+
 export const diagnosisSchema = z.object({
-  cause: causeSchema.nullable(),
+  cause: causeSchema.transform(withService).nullable(),
   /** The last words of a pod that has stopped the run. They outlive the pod. */
   crash: z.object({ pod: z.string(), error: z.string() }).optional(),
   /** The names of the nodes that are not healthy, but may only be starting, so that the doctor names no cause yet. */

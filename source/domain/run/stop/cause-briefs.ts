@@ -17,7 +17,7 @@ interface CauseSummary {
 
 const silenceLabel = getConditionLabel('does not answer');
 
-export function summarizeCause({ kind, key, nodes, text, error, kindDetails }: StopCause): CauseSummary {
+export function summarizeCause({ kind, key, service, nodes, text, error, kindDetails }: StopCause): CauseSummary {
   const names = joinFirst(nodes, 2);
   const where = nodes.length > 0 ? ` on ${names}` : '';
   if (kind === 'not-responding' && nodes.length > 0) {
@@ -26,8 +26,7 @@ export function summarizeCause({ kind, key, nodes, text, error, kindDetails }: S
   }
   if (key === removedMemberKey && nodes.length === 1)
     return { brief: `${names} is no longer an etcd member`, detail: null };
-  const [keyType, service] = key.split(':');
-  if (keyType === 'service' && (kind === 'service' || kind === 'extension'))
+  if (service !== undefined && (kind === 'service' || kind === 'extension'))
     return { brief: `${service} is not healthy${where}`, detail: error ? null : text };
   // Older journals do not record the kind.
   const brief = Object.entries(findingRulesByName).find(([name]) => name === kind)?.[1].brief ?? 'a health check fails';

@@ -3,7 +3,7 @@ import type { AdviceStep } from '../../advice/steps.ts';
 import type { AppPod, AppRecord } from '../../apps/types.ts';
 import { capitalize } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
-import { type FindingName, findingRulesByName, hasTrait } from '../../cluster/status/finding-kinds.ts';
+import { findingRulesByName, hasTrait } from '../../cluster/status/finding-kinds.ts';
 import type { Difference } from '../../comparison/findings.ts';
 import { toSubject } from '../../comparison/signals.ts';
 import type { FindingGroup } from '../../doctor/causes/finding-groups.ts';
@@ -21,19 +21,10 @@ import { isUnread, listNodeSteps, listStoppingDifferences } from '../undo/move-b
 // Not every problem that the doctor finds has stopped the run. One that has would also block a plan or pause a run,
 // by itself or through its effects, and is no older than the run.
 
-/** These say less than the run knows. */
-const vagueKinds: readonly FindingName[] = ['unknown', 'unexplained', 'boot-default', 'old-version'];
-
-/** The old version would have these too, or a rollback cannot reach the node. */
-const unrelatedKinds: readonly FindingName[] = [
-  ...(['talosconfig', 'access', 'other-secrets', 'maintenance', 'not-responding'] as const),
-  ...(['etcd-split', 'etcd-data', 'etcd-leftover', 'etcd-alarm', 'disk-full', 'clock'] as const),
-];
-
 function canStopRun({ name }: DoctorFinding): boolean {
   const { beforeDown, duringRun } = findingRulesByName[name];
   const holdsRun = beforeDown === 'guard' || beforeDown === 'block' || duringRun === 'pause';
-  return holdsRun && !vagueKinds.includes(name) && !hasTrait(name, 'lasting');
+  return holdsRun && !hasTrait(name, 'vague') && !hasTrait(name, 'lasting');
 }
 
 /** What a node's verification waits for has spoilt its trial, if it still fails after the revert. */
@@ -92,13 +83,14 @@ function toStopCause(
   return {
     key: cause.key,
     kind: name,
+    ...(cause.subject?.kind === 'service' && { service: cause.subject.name }),
     nodes,
     text: hideSecrets(text),
     ...(quote && { error: hideSecrets(`${quote.label}: ${quote.text}`) }),
     ...(cause.kindDetails && { kindDetails: hideSecrets(cause.kindDetails) }),
     cure: cure.join(' '),
     commands: [...shown.commands],
-    isUnrelated: isElsewhere || unrelatedKinds.includes(name) || outlastsRollback || hasTopic(cause, 'shutdown'),
+    isUnrelated: isElsewhere || hasTrait(name, 'outlasts rollback') || outlastsRollback || hasTopic(cause, 'shutdown'),
   };
 }
 
@@ -118,13 +110,10 @@ interface DiagnosedRun {
   readonly begunAt: number;
 }
 
-/** With these, the machine is on, and refuses the talosconfig. */
-const refusalKinds: readonly FindingName[] = ['other-secrets', 'maintenance'];
-
 /** The doctor lists a refusal by the only endpoint as an effect of the lost connection, although it is the cause. */
 const listRefusals = (group: FindingGroup): readonly FindingGroup[] =>
   group.follows
-    .filter(({ finding }) => refusalKinds.includes(finding.name))
+    .filter(({ finding }) => hasTrait(finding.name, 'refusal'))
     .map(({ finding, nodes, addresses }) => ({ ...group, cause: finding, each: [finding], nodes, addresses }));
 
 export function findRootCause(
@@ -140,7 +129,7 @@ export function findRootCause(
   const found = candidates.find((group) => {
     const { cause, follows, addresses } = group;
     return (
-      !vagueKinds.includes(cause.name) &&
+      !hasTrait(cause.name, 'vague') &&
       (!isOnlyWayIn || addresses.includes(node.address)) &&
       ([cause, ...follows.map(({ finding }) => finding)].some(canStopRun) || hasOutlastedTrial(state, group)) &&
       isNew(state, group, begunAt) &&

@@ -10,7 +10,7 @@ import { withoutUntimelyBootstrap } from '../../../../source/domain/doctor/etcd/
 import type { DoctorFinding } from '../../../../source/domain/doctor/finding.ts';
 import { completeFinding } from '../../../../source/domain/doctor/finding.ts';
 import { commandsOf } from '../../../helpers/advice.ts';
-import { ago, talos } from '../../../helpers/doctor-findings.ts';
+import { about, ago, talos } from '../../../helpers/doctor-findings.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 
 const node = homelabNode('intel');
@@ -60,7 +60,7 @@ it.each([
     concerns: [node.address],
     steps: [{ action: 'bootstrap', node: toStepNode(node) }],
   });
-  const findings = withoutUntimelyBootstrap([waiting, found('dns', 10), found('image-pull', 10, { key })]);
+  const findings = withoutUntimelyBootstrap([waiting, found('dns', 10), found('image-pull', 10, about(key))]);
   expect([commandsOf(findings[0]), group(findings)]).toEqual([run, groups]);
 });
 

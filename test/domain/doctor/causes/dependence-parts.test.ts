@@ -4,6 +4,7 @@ import type { FindingName } from '../../../../source/domain/cluster/status/findi
 import { markBystanders } from '../../../../source/domain/doctor/causes/bystanders.ts';
 import { beganBefore, dependsOn, fitsInTime } from '../../../../source/domain/doctor/causes/dependence.ts';
 import { completeFinding, type DoctorFinding } from '../../../../source/domain/doctor/finding.ts';
+import { about } from '../../../helpers/doctor-findings.ts';
 
 const finding = (name: FindingName, more: Partial<DoctorFinding> = {}): DoctorFinding =>
   completeFinding({ name, text: '', next: '', ...more }, 'a');
@@ -11,10 +12,10 @@ const finding = (name: FindingName, more: Partial<DoctorFinding> = {}): DoctorFi
 const bad = { severity: 'bad' } as const;
 const waiting = (id: string, event?: string) =>
   finding('service', {
-    key: `service:${id}`,
+    ...about(`service:${id}`),
     ...(event && { evidence: ['', event].map((text) => ({ label: '', text })) }),
   });
-const crashed = (id: string) => finding('service', { key: `service:${id}`, ...bad });
+const crashed = (id: string) => finding('service', { ...about(`service:${id}`), ...bad });
 
 const parts = {
   'a waiting kubelet': waiting('kubelet'),
@@ -25,27 +26,27 @@ const parts = {
   'a crashed etcd': crashed('etcd'),
   'a crashed trustd': crashed('trustd'),
   'a crashed cri': crashed('cri'),
-  'a crashed extension': finding('extension', { key: 'service:ext-iscsid', ...bad }),
+  'a crashed extension': finding('extension', { ...about('service:ext-iscsid'), ...bad }),
   'an etcd that has not joined': finding('etcd-join'),
   'an etcd without a status': finding('unknown', { key: 'etcd:unknown' }),
   'a lost quorum': finding('etcd-quorum', { node: null, ...bad }),
   'a slow etcd': finding('etcd-slow', bad),
   'a missing bootstrap': finding('bootstrap'),
-  'a missing etcd image': finding('image-pull', { key: 'image:etcd' }),
+  'a missing etcd image': finding('image-pull', { ...about('image:etcd') }),
   'a clock that is not synchronised': finding('clock', { key: 'clock:sync' }),
   'a node that is not Ready': finding('kubernetes'),
   'a node under pressure': finding('node-condition', bad),
   'a node that goes down': finding('stuck'),
   'an unfinished boot': finding('stage'),
-  'a failing Kubernetes controller': finding('controller', { key: 'controller:k8s.KubeletSpecController' }),
-  'a failing network controller': finding('controller', { key: 'controller:network.AddressSpecController' }),
-  'manifests that fail': finding('controller', { key: 'controller:k8s.ManifestApplyController' }),
+  'a failing Kubernetes controller': finding('controller', { ...about('controller:k8s.KubeletSpecController') }),
+  'a failing network controller': finding('controller', { ...about('controller:network.AddressSpecController') }),
+  'manifests that fail': finding('controller', { ...about('controller:k8s.ManifestApplyController') }),
   'missing static pods': finding('static-pods', bad),
   'a crashing API server': finding('static-pods', { hasFailed: true }),
   'failing pulls of pods': finding('image-pull', { node: null }),
   'damaged images': finding('image-damaged'),
-  'a failing kube-proxy': finding('network-pod', { key: 'pod:kube-proxy' }),
-  'a failing CNI pod': finding('network-pod', { key: 'pod:cilium' }),
+  'a failing kube-proxy': finding('network-pod', { ...about('pod:kube-proxy') }),
+  'a failing CNI pod': finding('network-pod', { ...about('pod:cilium') }),
   'a notice about the CNI': finding('cni', { severity: 'notice' }),
   'a mild problem of a node': finding('setting'),
   'a grave problem of a node': finding('setting', bad),

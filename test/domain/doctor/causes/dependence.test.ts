@@ -9,6 +9,7 @@ import { findRestartLoop } from '../../../../source/domain/doctor/machine/servic
 import type { NetworkLink } from '../../../../source/domain/tabs/network.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../../../source/state/doctor/select-diagnosis.ts';
 import { addresses, type Case, doctorInput } from '../../../helpers/doctor.ts';
+import { about } from '../../../helpers/doctor-findings.ts';
 import { readAt } from '../../../helpers/nodes.ts';
 
 const ago = (minutes: number): number => readAt - minutes * minuteMs;
@@ -17,7 +18,7 @@ const finding = (name: FindingName, more: Partial<DoctorFinding> = {}): DoctorFi
   completeFinding({ name, severity: 'bad', text: '', next: '', ...more }, 'a');
 
 const quoting = (text: string) => ({ quotesError: true, evidence: [{ label: 'log', text }] }) as const;
-const crash = (more: Partial<DoctorFinding> = {}) => finding('service', { key: 'service:kubelet', ...more });
+const crash = (more: Partial<DoctorFinding> = {}) => finding('service', { ...about('service:kubelet'), ...more });
 const pod = (more: Partial<DoctorFinding> = {}) => finding('application', { node: null, pods: ['shop/web'], ...more });
 const pull = (text: string) => finding('image-pull', { node: null, evidence: [{ label: 'event', text }] });
 
@@ -62,7 +63,7 @@ describe('what quotes its own error', () => {
   });
 
   it('includes a failing job of the cluster, which a setting may still explain', () => {
-    const job = finding('api-access', { key: 'job:tokens' });
+    const job = finding('api-access', { ...about('job:tokens') });
     expect([dependsOn(job, finding('setting')), dependsOn(job, finding('service'))]).toEqual([true, false]);
   });
 });
@@ -244,8 +245,8 @@ describe('a spare card', () => {
 });
 
 it('a full partition of etcd explains etcd, but not the kubelet', () => {
-  const full = finding('disk-full', { key: 'full:/var/lib/etcd' });
-  expect([dependsOn(crash({ key: 'service:etcd' }), full), dependsOn(crash(), full)]).toEqual([true, false]);
+  const full = finding('disk-full', { ...about('full:/var/lib/etcd') });
+  expect([dependsOn(crash({ ...about('service:etcd') }), full), dependsOn(crash(), full)]).toEqual([true, false]);
 });
 
 it('gives no start time to silent name servers', () => {

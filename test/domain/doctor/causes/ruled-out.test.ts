@@ -3,13 +3,10 @@ import { listRuledOut, listUnchecked } from '../../../../source/domain/doctor/ca
 import type { DoctorCheck, DoctorFinding } from '../../../../source/domain/doctor/finding.ts';
 import { type PodReach, podNetworkCheckName } from '../../../../source/domain/doctor/jobs/pod-network.ts';
 
-const check = (command: string, more: object = {}) =>
-  ({ name: command, command, node: 'a', state: 'read', findings: [], ...more }) as unknown as DoctorCheck;
-const commands = [
-  ...['get links', 'get dnsupstreams', 'mounts', 'get volumestatus', 'memory', 'get oomactions'],
-  ...['service', 'get machinestatus', 'dmesg'],
-];
-const allRead = commands.map((one) => check(one));
+const check = (area: string, more: object = {}) =>
+  ({ name: area, area, node: 'a', state: 'read', findings: [], ...more }) as unknown as DoctorCheck;
+const areas = ['network', 'network', 'disks', 'disks', 'memory', 'memory', 'services', 'services', 'kernel log'];
+const allRead = areas.map((area) => check(area));
 const problem = { name: 'disk-full', severity: 'bad' } as DoctorFinding;
 const ruleOut = (checks: readonly DoctorCheck[], finding = problem, reach: PodReach = 'reachable') =>
   listRuledOut(finding, new Map([['a', 'intel']]), { checks, podReach: new Map([['a', reach]]) });
@@ -17,7 +14,7 @@ const ruleOut = (checks: readonly DoctorCheck[], finding = problem, reach: PodRe
 describe('a problem without a cause', () => {
   it('rules nothing out on a node that was not read, whatever the others show', () => {
     const hosts = new Map(Object.entries({ a: 'ryzen', b: 'intel', c: 'm1mac' }));
-    const checks = [...allRead, ...commands.map((one) => check(one, { node: 'c' }))];
+    const checks = [...allRead, ...areas.map((area) => check(area, { node: 'c' }))];
     expect(listRuledOut(problem, hosts, { checks, podReach: new Map() })).toEqual({
       fine: ['the network, disks, memory, services and kernel log of ryzen, m1mac'],
       notChecked: ['the network, disks, memory, services and kernel log of intel'],
@@ -32,9 +29,9 @@ describe('a problem without a cause', () => {
   });
 
   it.each([
-    ['one of its commands is missing', allRead.slice(1)],
-    ['one of its commands has failed', allRead.with(0, check('get links', { state: 'not read' }))],
-    ['only another node was read', allRead.with(0, check('get links', { node: 'b' }))],
+    ['it has no check', allRead.slice(2)],
+    ['one of its checks has failed', allRead.with(0, check('network', { state: 'not read' }))],
+    ['only another node was read', [check('network', { node: 'b' }), ...allRead.slice(2)]],
   ])('does not call a part fine if %s', (_, checks) => {
     expect(ruleOut(checks)).toEqual({
       fine: ['the disks, memory, services and kernel log of intel'],
@@ -48,7 +45,7 @@ describe('a problem without a cause', () => {
 
   it('leaves out a part that has a problem, but not one with only a notice', () => {
     const notice = { ...problem, severity: 'notice' };
-    const withFindings = (...findings: object[]) => ruleOut(allRead.with(2, check('mounts', { findings })));
+    const withFindings = (...findings: object[]) => ruleOut(allRead.with(2, check('disks', { findings })));
     expect(withFindings(notice, problem)).toEqual({
       fine: ['the network, memory, services and kernel log of intel'],
       notChecked: [],
@@ -70,7 +67,7 @@ describe('a problem without a cause', () => {
 
 it('"nothing is wrong" names the pod network only if that was not tested', () => {
   const network = (state: string) => check('', { name: podNetworkCheckName, state, summary: 'one node' });
-  const always = listUnchecked([network('read'), check('mounts', { state: 'not read' })]);
+  const always = listUnchecked([network('read'), check('disks', { state: 'not read' })]);
   expect(always).toHaveLength(2);
   expect(listUnchecked([network('not read')])).toEqual([...always, 'the pod network (one node)']);
 });

@@ -11,7 +11,7 @@ import { selectDiagnosedNodes } from '../../../../source/state/doctor/select-dia
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
 import { compareProblem, listAll } from '../../../helpers/differences.ts';
 import { addresses, type Case, doctorInput } from '../../../helpers/doctor.ts';
-import { ago, iso, talos } from '../../../helpers/doctor-findings.ts';
+import { about, ago, iso, talos } from '../../../helpers/doctor-findings.ts';
 import { pastChange, succeeded } from '../../../helpers/history.ts';
 import { type FactOverrides, homelabNode } from '../../../helpers/nodes.ts';
 
@@ -68,7 +68,7 @@ describe('a problem without a cause', () => {
 
   it('has no lead from the timeline about its own service', () => {
     const events = [{ ...event(21), service: 'cri' }];
-    expect(['service:cri', 'service:kubelet'].map((key) => leadsOf({ events }, { key }).length)).toEqual([0, 1]);
+    expect(['service:cri', 'service:kubelet'].map((key) => leadsOf({ events }, about(key)).length)).toEqual([0, 1]);
   });
 
   it('has a link that went down as a lead', () => {
@@ -80,7 +80,7 @@ describe('a problem without a cause', () => {
     const services = [{ id: 'cri', state: 'Running', health: 'OK', message: 'Started', changedAt: ago(21) }] as const;
     const machineStatus = { stage: 'running', ready: true, unmetConditions: [], bootMarker: iso(22) };
     expect(leadsOf({ cluster: withIntel({ services }) })).toEqual(['had a change in its service cri: Started']);
-    expect(leadsOf({ cluster: withIntel({ services }) }, { key: 'service:cri' })).toEqual([]);
+    expect(leadsOf({ cluster: withIntel({ services }) }, { ...about('service:cri') })).toEqual([]);
     expect(leadsOf({ cluster: withIntel({ services, machineStatus }) })).toEqual(['booted']);
   });
 });

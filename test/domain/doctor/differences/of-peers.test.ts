@@ -6,7 +6,7 @@ import { withFittingRemedies } from '../../../../source/domain/doctor/remedies/r
 import { settingsReader } from '../../../../source/talosctl/configuration-client.ts';
 import { compareProblem, listAll, withDetails } from '../../../helpers/differences.ts';
 import { addresses } from '../../../helpers/doctor.ts';
-import { ago } from '../../../helpers/doctor-findings.ts';
+import { about, ago } from '../../../helpers/doctor-findings.ts';
 import { pastChange, succeeded } from '../../../helpers/history.ts';
 import { homelabNode } from '../../../helpers/nodes.ts';
 
@@ -40,7 +40,7 @@ function diagnose(
 
 const finding = {
   name: 'service',
-  key: 'service:kubelet',
+  ...about('service:kubelet'),
   node: addresses.intel,
   text: 'cannot register its taint',
   since: ago(5),
@@ -118,7 +118,7 @@ it.each([
   [{ kubelet: { extraArgs: { v: '9' } } }, 'warning'],
   [{ sysctls: { 'vm.swappiness': '1' } }, 'notice'],
 ])('an error of one kubelet beside its own %j is a %s', (machine, severity) => {
-  const notice = { ...finding, name: 'log-errors', key: 'log-errors:kubelet', severity: 'notice' } as const;
+  const notice = { ...finding, name: 'log-errors', ...about('log-errors:kubelet'), severity: 'notice' } as const;
   expect(
     withTellingNotices([notice], { diagnosedNodes: [diagnose('ryzen'), diagnose('intel', { machine })] }),
   ).toMatchObject([{ severity }]);
@@ -126,7 +126,11 @@ it.each([
 
 it('does not advise a CA that is there, but blames the controller that fails to apply it', () => {
   const pull = { ...finding, advises: 'registry CA', next: 'Add its CA.' } as const;
-  const controller = { ...finding, name: 'controller', key: 'controller:files.CRIRegistryConfigController' } as const;
+  const controller = {
+    ...finding,
+    name: 'controller',
+    ...about('controller:files.CRIRegistryConfigController'),
+  } as const;
   const advise = (machine: object) =>
     withFittingRemedies([pull, controller], { diagnosedNodes: [diagnose('intel', { machine })] })[0];
   expect(advise({})).toBe(pull);
@@ -138,7 +142,11 @@ it('does not advise a CA that is there, but blames the controller that fails to 
 
 it('admits that the cause is unknown if the advised setting is there, and its controller works', () => {
   const pull = { ...finding, advises: 'registry CA', next: 'Add its CA.' } as const;
-  const controller = { ...finding, name: 'controller', key: 'controller:files.CRIRegistryConfigController' } as const;
+  const controller = {
+    ...finding,
+    name: 'controller',
+    ...about('controller:files.CRIRegistryConfigController'),
+  } as const;
   const nodes = [diagnose('intel', { machine: { registries: { config: { hub: { tls: { ca: 'YQ==' } } } } } })];
   expect(withFittingRemedies([pull], { diagnosedNodes: nodes })[0]?.isCauseUnknown).toBe(true);
   expect(withFittingRemedies([pull, controller], { diagnosedNodes: nodes })[0]?.isCauseUnknown).toBeUndefined();

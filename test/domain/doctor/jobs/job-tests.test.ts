@@ -13,7 +13,7 @@ import type { PodWarning } from '../../../../source/domain/tabs/pods.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../../../source/state/doctor/select-diagnosis.ts';
 import { commandsOf } from '../../../helpers/advice.ts';
 import { addresses, doctorInput } from '../../../helpers/doctor.ts';
-import { ago } from '../../../helpers/doctor-findings.ts';
+import { about, ago } from '../../../helpers/doctor-findings.ts';
 import { ok, readAt } from '../../../helpers/nodes.ts';
 
 const passed: JobCallResult = { kind: 'ok' };
@@ -177,8 +177,8 @@ describe('a failed test among other findings', () => {
     [undefined, other({ pods: ['policy/web-1'], namespace: 'policy', name: 'image-pull' })],
     ['other', other({ pods: [], apps: ['Deployment policy/guard'] })],
     [undefined, other({ pods: [], apps: ['Deployment policy/web'] })],
-    ['pod:guard', other({ name: 'system-pod', key: 'pod:guard', namespace: 'policy' })],
-    [undefined, other({ name: 'system-pod', key: 'pod:web', namespace: 'policy' })],
+    ['pod:guard', other({ name: 'system-pod', ...about('pod:guard'), namespace: 'policy' })],
+    [undefined, other({ name: 'system-pod', ...about('pod:web'), namespace: 'policy' })],
   ])('has the cause %s beside %j', (causeKey, finding) => expect(link(finding)).toEqual([causeKey, undefined]));
 
   it('is the cause of what the webhook has refused', () => {

@@ -40,7 +40,7 @@ describe('a Service without an address', () => {
   it('needs none if it has external IPs, which do not show that there is a load balancer', () => {
     const external = pending({ name: 'apps/ingress', hasExternalIps: true });
     expect(find([external])).toEqual([]);
-    expect(find([external, pending()])).toMatchObject([{ subject: 'apps/web', severity: 'notice' }]);
+    expect(find([external, pending()])).toMatchObject([{ variant: 'apps/web', severity: 'notice' }]);
   });
 
   it('quotes its own events and conditions', () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { PciCard } from '../../../../source/domain/deploy/machine.ts';
 import { planSecondPass } from '../../../../source/state/doctor/part-requests.ts';
-import { selectDiagnosis } from '../../../../source/state/doctor/select-diagnosis.ts';
+import { createDetailsLookup, selectDiagnosis } from '../../../../source/state/doctor/select-diagnosis.ts';
 import { selectNodes } from '../../../../source/state/selectors.ts';
 import { doctorInput } from '../../../helpers/doctor.ts';
 import { causesOf, iso, noticesOf } from '../../../helpers/doctor-findings.ts';
@@ -66,6 +66,8 @@ it('reads the devices only of a node whose driver gave up', () => {
   const { cluster, viewState } = doctorInput({ read: { ryzen: { kernelLog: logFailure('amdgpu') } } });
   const [, shouldRead] = planSecondPass([], new Set(), false).find(([part]) => part === 'cards') ?? [];
   const all = selectNodes(cluster.nodes);
-  const asked = all.filter((node) => shouldRead?.(node, { all, read: viewState.nodes.get(node.address) as never }));
+  const asked = all.filter((node) =>
+    shouldRead?.(node, { all, getDetail: createDetailsLookup(viewState.nodes.get(node.address)) }),
+  );
   expect(asked.map((node) => node.address)).toEqual(['192.168.1.101']);
 });

@@ -127,7 +127,7 @@ describe('tasks', () => {
     const [retry] = findingsIn(repeated(10, 0, 'failed to reach 10.0.0.1 for "web"'));
     expect(retry?.cause.key).toBe('retry:failed to reach 0.0.0.0 for "web"');
     const [controller] = findingsIn(repeated(10, 0, says('runtime.OtherController', 'cannot open /var/x1')));
-    expect(controller?.cause.subject).toContain('cannot open /var/x0');
+    expect(controller?.cause.variant).toContain('cannot open /var/x0');
   });
 
   it('admits that it knows no cause for a repeating error, unless it has a remedy', () => {

@@ -3,12 +3,19 @@ import type { Disk, VolumeStatus } from '../../../../source/domain/cluster/nodes
 import { completeFinding, type FindingDraft } from '../../../../source/domain/doctor/finding.ts';
 import { findErrorCure } from '../../../../source/domain/doctor/remedies/error-cures.ts';
 import { findPodCure } from '../../../../source/domain/doctor/remedies/pod-cures.ts';
-import { ago, causesOf } from '../../../helpers/doctor-findings.ts';
+import { about, ago, causesOf } from '../../../helpers/doctor-findings.ts';
 import { ok } from '../../../helpers/nodes.ts';
 
 const cureOf = (key: string, text: string) =>
   findErrorCure(
-    completeFinding({ name: 'service', key, text: '', next: '', hasFailed: true, evidence: [{ label: 'log', text }] }),
+    completeFinding({
+      name: 'service',
+      ...about(key),
+      text: '',
+      next: '',
+      hasFailed: true,
+      evidence: [{ label: 'log', text }],
+    }),
   )?.next;
 
 it.each([
@@ -35,13 +42,13 @@ it.each([
 const noIpSans = "x509: cannot validate certificate for 10.0.0.1 because it doesn't contain any IP SANs";
 
 const cureFor = (text: string, draft: Partial<FindingDraft>) =>
-  findErrorCure(completeFinding({ name: 'service', key: 'service:etcd', text, next: '', ...draft }))?.next;
+  findErrorCure(completeFinding({ name: 'service', ...about('service:etcd'), text, next: '', ...draft }))?.next;
 
 it('blames a flag only if the program has failed, is a static pod, or has no known cause', () => {
   const error = 'unknown flag: --bogus';
   expect(cureFor(error, {})).toBeUndefined();
   expect(cureFor(error, { isCauseUnknown: true })).toContain('bogus');
-  expect(cureFor(error, { key: 'static-pod:kube-apiserver' })).toContain('bogus');
+  expect(cureFor(error, { ...about('static-pod:kube-apiserver') })).toContain('bogus');
 });
 
 it.each([

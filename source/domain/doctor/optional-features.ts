@@ -1,0 +1,41 @@
+import type { ReadingName } from '../base/freshness.ts';
+import { getLastList, getLastValue, getLoadError, type Loaded } from '../base/loaded.ts';
+import { declareNodeCheck, type NodeCheckDeclaration, type NodeCheckSpec, type ReadingLookup } from './declaration.ts';
+
+interface FeatureCheckSpec<K extends ReadingName> extends NodeCheckSpec<K> {
+  /** The kinds of the machine config's documents that turn the feature on. */
+  readonly documents: readonly string[];
+  /** Whether other readings show that the node uses the feature without such a document. */
+  readonly isInUse?: (getDetail: ReadingLookup) => boolean;
+}
+
+const isEmpty = (loaded: Loaded<unknown>): boolean => {
+  const value = getLastValue(loaded);
+  return Array.isArray(value) && value.length === 0;
+};
+
+/** The role may forbid the machine config, and then only the feature's own resource can tell. */
+function isConfigUnknown(getDetail: ReadingLookup): boolean {
+  const loaded = getDetail('documentKinds');
+  return loaded.status === 'failed' && loaded.error.kind !== 'unimplemented';
+}
+
+/** Declares a check of something that most nodes do not use. On those, it makes no call and is not listed. */
+export function declareFeatureCheck<K extends ReadingName>(spec: FeatureCheckSpec<K>): NodeCheckDeclaration {
+  const { reading, documents, isInUse = () => false, alsoReads = [] } = spec;
+  const isConfigured = (getDetail: ReadingLookup): boolean =>
+    getLastList(getDetail('documentKinds')).some((kind) => documents.includes(kind)) || isInUse(getDetail);
+  return declareNodeCheck({
+    ...spec,
+    isUndated: true,
+    when: 'second pass',
+    from: (_, { getDetail }) => isConfigured(getDetail) || isConfigUnknown(getDetail),
+    changesWith: (getDetail) => (isConfigUnknown(getDetail) && isEmpty(getDetail(reading)) ? 'nothing' : 'anything'),
+    alsoReads: [{ reading: 'documentKinds', changesWith: () => 'configuration' }, ...alsoReads],
+    appliesTo({ getDetail }) {
+      const loaded = getDetail(reading);
+      if (getLoadError(loaded)?.kind === 'unimplemented' || isEmpty(loaded)) return false;
+      return loaded.status !== 'loading' || isConfigured(getDetail);
+    },
+  });
+}
