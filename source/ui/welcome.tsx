@@ -4,11 +4,14 @@ import type { InkTerminal } from '../terminal/ink-terminal.ts';
 import { unmountInk } from '../terminal/restore.ts';
 import type { Shutdown } from '../terminal/shutdown.ts';
 import { wrapWords } from '../text/width.ts';
-import { LineList, LineText } from './components/lines.tsx';
+import { LineList, PaneLines } from './components/lines.tsx';
+import { FramedPane } from './components/pane.tsx';
 import { canTableFit, ShortTable } from './components/short-table.tsx';
 import { splitInputIntoKeys } from './input/keys.ts';
 import { buildInkOptions } from './start.tsx';
-import { blankLine, type Line, span } from './text/lines.ts';
+import { frameColumns } from './text/edges.ts';
+import { keyChoiceLines, sectionLine, toKeyChoice, withSectionTitle } from './text/frame-lines.ts';
+import { type Line, toLine } from './text/lines.ts';
 
 export type WelcomeChoice = 'practice' | 'deploy' | 'quit';
 
@@ -27,14 +30,7 @@ export interface WelcomeScreenProps {
 }
 
 function Paragraph({ text, columns }: { readonly text: string; readonly columns: number }): ReactElement {
-  return (
-    <>
-      {wrapWords(text, columns - 2).map((line, index) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: lines of one text have no other identity.
-        <Text key={index} wrap="truncate">{` ${line}`}</Text>
-      ))}
-    </>
-  );
+  return <PaneLines lines={wrapWords(text, columns - 2).map((line) => toLine(line))} />;
 }
 
 /** Falls back to wrapped lines if the table is too wide, because a cut path is useless. */
@@ -50,20 +46,20 @@ function SearchedLocations({ missing, columns }: Pick<WelcomeScreenProps, 'missi
   ));
 }
 
+const minWidthForNotes = 58;
+
 /** The keys appear right below the text. If the terminal is too short, the text is cut and the keys stay. */
-function welcomeKeyLines({ isWithoutCluster }: MissingSetupInfo): readonly Line[] {
-  const choice = (key: string, text: string, note = ''): Line => [
-    span(` ${key}`, 'accent'),
-    span(` ${text}`),
-    span(note, 'dim'),
+function welcomeKeyLines({ isWithoutCluster }: MissingSetupInfo, columns: number): readonly Line[] {
+  const choices = [
+    toKeyChoice('p', 'practice cluster', 'try everything on simulated nodes'),
+    ...(isWithoutCluster ? [toKeyChoice('d', 'deploy a cluster', 'on machines that have booted the Talos ISO')] : []),
+    toKeyChoice('q', 'quit'),
   ];
-  return [
-    blankLine,
-    choice('p', 'practice cluster', ': try everything on simulated nodes'),
-    ...(isWithoutCluster ? [choice('d', 'deploy a cluster', ' on machines that have booted the Talos ISO')] : []),
-    choice('q', 'quit'),
-  ];
+  const fitting = columns < minWidthForNotes ? choices.map((choice) => ({ ...choice, cost: '' })) : choices;
+  return withSectionTitle('what now', keyChoiceLines(fitting, columns));
 }
+
+const title = sectionLine('talos-tui', 'watch and maintain Talos clusters');
 
 /** If there is no cluster to read, this screen shows what is missing and how to try the program anyway. */
 export function WelcomeScreen({ missing, onChoice }: WelcomeScreenProps): ReactElement {
@@ -76,26 +72,23 @@ export function WelcomeScreen({ missing, onChoice }: WelcomeScreenProps): ReactE
     }
   });
   usePaste(() => {});
+  const width = columns - frameColumns;
   return (
     <Box flexDirection="column" width="100%" height={rows} overflow="hidden">
-      <Box flexDirection="column" overflow="hidden">
-        <Box flexDirection="column" flexShrink={0}>
-          <LineText line={[span(' talos-tui', 'accent'), span(' · watch and maintain Talos clusters', 'dim')]} />
-          <Text> </Text>
-          <Paragraph text={missing.message} columns={columns} />
-          <Text> </Text>
-          <SearchedLocations missing={missing} columns={columns} />
-          {missing.hint === null ? null : (
-            <>
-              <Text> </Text>
-              <Paragraph text={missing.hint} columns={columns} />
-            </>
-          )}
+      <FramedPane title={title} isFocused columns={columns} rows={rows}>
+        <Box flexDirection="column" overflow="hidden">
+          <Box flexDirection="column" flexShrink={0}>
+            <Paragraph text={missing.message} columns={width} />
+            <Text> </Text>
+            <SearchedLocations missing={missing} columns={width} />
+            {missing.hint !== null && <Text> </Text>}
+            {missing.hint !== null && <Paragraph text={missing.hint} columns={width} />}
+          </Box>
         </Box>
-      </Box>
-      <Box flexDirection="column" flexShrink={0}>
-        <LineList lines={welcomeKeyLines(missing)} />
-      </Box>
+        <Box flexDirection="column" flexShrink={0}>
+          <LineList lines={welcomeKeyLines(missing, width)} />
+        </Box>
+      </FramedPane>
     </Box>
   );
 }

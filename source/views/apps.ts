@@ -81,8 +81,8 @@ const columns: readonly SheetColumn[] = [
   { title: 'READY', align: 'right' },
   { title: 'STATUS', grows: true, min: 14, hasTone: true },
   { title: 'NODES', max: 20, dropOrder: 4 },
-  { title: 'CPU', align: 'right', dropOrder: 2 },
-  { title: 'MEMORY', align: 'right', dropOrder: 1 },
+  { title: 'CPU', align: 'right', dropOrder: 2, meter: 'relative' },
+  { title: 'MEMORY', align: 'right', dropOrder: 1, meter: 'relative' },
   { title: 'RESTARTS', align: 'right', dropOrder: 3 },
 ];
 
@@ -130,6 +130,7 @@ function toSheetRow(row: AppRow, input: Input): SheetRow {
       String(pod?.restarts ?? countAppRestarts(app)),
     ],
     tone,
+    amounts: { CPU: cpu, MEMORY: memory },
     depth: pod ? 1 : 0,
     text: `${app.key} ${app.state} ${nodes.join(' ')}`,
     details: () =>

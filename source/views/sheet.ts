@@ -19,6 +19,8 @@ export interface SheetColumn {
   readonly hasTone?: true;
   /** A label column is dimmed, because it only names the value beside it. */
   readonly isLabel?: true;
+  /** The screen adds a meter if there is room: of a percentage, or of the row's amount beside the largest one. */
+  readonly meter?: 'percent' | 'relative';
 }
 
 export interface DetailLine {
@@ -74,6 +76,8 @@ export interface SheetRow {
   /** There is one cell per column, each a single sanitised line. */
   readonly cells: readonly string[];
   readonly tone?: Tone;
+  /** The numbers for the meters, by the title of their column. */
+  readonly amounts?: Readonly<Record<string, number | null>>;
   /** The heading of the row's details. */
   readonly title?: string;
   /** The index of the cell that has the title in another form. The pane has no title if that cell fits. */

@@ -1,6 +1,7 @@
 import { expect } from 'vitest';
 import { displayWidth } from '../../source/text/width.ts';
 import { columnsOutOfLine, lostWithMoreRoom } from './frame-properties.ts';
+import { listHiddenBesideEmptyRows } from './panes.ts';
 import { sizes } from './states.ts';
 import { withoutFrames } from './without-frames.ts';
 
@@ -65,6 +66,7 @@ export async function expectAtEverySize(
       const frame = frames[at] ?? '';
       const where = `at ${size.columns}×${size.rows}`;
       expectFits(frame, size);
+      expect(listHiddenBesideEmptyRows(frame), `hidden beside empty rows ${where}\n${frame}`).toEqual([]);
       expect(
         landmarks(picture).filter((word) => !frame.includes(word)),
         `not there ${where}`,

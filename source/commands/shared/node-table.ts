@@ -10,8 +10,9 @@ import { columnSeparatorText, sizeColumnsToContent } from '../../ui/format/colum
 /** The table shows the average since boot, because current usage needs two readings 30 s apart. */
 const cpuColumnTitle = 'CPU SINCE BOOT';
 
-/** @param isProved - false while the doctor may still find a problem, so that no node is called healthy yet */
-export function formatNodeTable(state: ClusterState, now: number, isProved = true): readonly string[] {
+/** @param previewRows - set while the doctor may still find a problem, so that no node is called healthy yet */
+export function formatNodeTable(state: ClusterState, now: number, previewRows?: number): readonly string[] {
+  const isProved = previewRows === undefined;
   const cellContext = {
     etcd: selectEtcd(state),
     members: getLastValue(state.etcdMembers),
@@ -20,12 +21,14 @@ export function formatNodeTable(state: ClusterState, now: number, isProved = tru
     configs: null,
     getVerdict: selectVerdictLookup(state),
   };
-  const rows = selectNodes(state.nodes).map((node) => {
-    const cpu = getLastValue(node.facts.cpu);
-    const { isOld: _, verdict, shortTexts: _short, ...cells } = getNodeCells(node, cellContext);
-    const health = isProved || verdict.health !== 'healthy' ? cells.health : `${healthGlyphs.unknown} checking`;
-    return { ...cells, health, cpu: formatPercentCell(cpu && getCpuPercentSinceBoot(cpu)) };
-  });
+  const rows = selectNodes(state.nodes)
+    .slice(0, previewRows)
+    .map((node) => {
+      const cpu = getLastValue(node.facts.cpu);
+      const { isOld: _, verdict, shortTexts: _short, ...cells } = getNodeCells(node, cellContext);
+      const health = isProved || verdict.health !== 'healthy' ? cells.health : `${healthGlyphs.unknown} checking`;
+      return { ...cells, health, cpu: formatPercentCell(cpu && getCpuPercentSinceBoot(cpu)) };
+    });
   const placed = sizeColumnsToContent(rows).map((column) =>
     column.name === 'cpu' ? { ...column, title: cpuColumnTitle, width: cpuColumnTitle.length } : column,
   );

@@ -16,7 +16,11 @@ function previewNodes(store: ClusterStore): () => void {
   let timer: NodeJS.Timeout | undefined;
   function draw(): void {
     timer = undefined;
-    const lines = ['○ checking the cluster …', '', ...formatNodeTable(store.getState(), Date.now(), false)];
+    const lines = [
+      '○ checking the cluster …',
+      '',
+      ...formatNodeTable(store.getState(), Date.now(), process.stdout.rows),
+    ];
     if (lines.join('\n') !== shown) showPreview(lines);
     shown = lines.join('\n');
   }

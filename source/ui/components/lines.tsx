@@ -58,10 +58,13 @@ interface LineTextProps {
   readonly isSelected?: boolean;
 }
 
+const isSameSpan = (a: Span, b: Span | undefined): boolean =>
+  a.text === b?.text && a.tone === b.tone && a.role === b.role;
+
 const isSameLine = (a: LineTextProps, b: LineTextProps): boolean =>
   a.isSelected === b.isSelected &&
   a.line.length === b.line.length &&
-  a.line.every(({ text, tone }, index) => text === b.line[index]?.text && tone === b.line[index]?.tone);
+  a.line.every((part, index) => isSameSpan(part, b.line[index]));
 
 /** Pages build their lines anew for each frame, but few of them change. */
 export const LineText = memo(function LineText({ line, isSelected = false }: LineTextProps): ReactElement {

@@ -14,9 +14,7 @@ const rowPrefixes = { cursor: ' ▸ ', other: '   ' } as const;
 /** Says which part is in sight, e.g. "rows 1–9 of 21 · d details". */
 function describeScrolling(content: ListPageContent, range: string, from: number, to: number): string {
   const { rows, details, lineNumbers = [] } = content;
-  const numberOf = (row: number): number => lineNumbers[row - 1] ?? row;
-  if (rows.length === 0)
-    return to - from < details.length ? `${numberOf(from + 1)}–${numberOf(to)} of ${numberOf(details.length)}` : '';
+  if (rows.length === 0) return formatRange(from, to, details.length, (row) => lineNumbers[row - 1] ?? row);
   return [range && `rows ${range}`, to < details.length && `${keyLabel('details', 'd')} details`]
     .filter(Boolean)
     .join(' · ');

@@ -161,8 +161,8 @@ export const heightToTableShare = (lines: number, page: number): number =>
 export const getDialogTextHeight = (page: number): number => Math.max(1, page - 1);
 
 /** Returns e.g. "1–9 of 21", or nothing if all is in sight. */
-export const formatRange = (top: number, end: number, total: number): string =>
-  end - top < total ? `${top + 1}–${end} of ${total}` : '';
+export const formatRange = (top: number, end: number, total: number, toNumber = (row: number) => row): string =>
+  end - top < total ? `${toNumber(top + 1)}–${toNumber(end)} of ${toNumber(total)}` : '';
 
 interface VisibleRowRange {
   /** The index of the first visible row. */

@@ -1,3 +1,4 @@
+import { formatTimeOfDay } from '../../domain/base/clock-time.ts';
 import { parseShownLine, type ShownLine } from '../../domain/logs/entry.ts';
 import { levelLetters } from '../../domain/logs/level.ts';
 import type { LogLine } from '../../domain/logs/line.ts';
@@ -111,10 +112,6 @@ export function buildLinePrefix({ ring }: LinePosition, line: LogLine, format: L
 }
 
 /** Returns the local time, such as "04:20:31". */
-function formatTimeOfDay(time: number): string {
-  return new Date(time).toLocaleTimeString('en-GB');
-}
-
 /** The most important part comes first, because the end of the line may be cut off. */
 export function describeLogMark(mark: LogMark, nodeName: string): string {
   const timeRange = `${formatTimeOfDay(mark.from)} to ${formatTimeOfDay(mark.to)}`;

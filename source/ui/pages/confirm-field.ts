@@ -21,7 +21,7 @@ interface ConfirmOptions extends Partial<Pick<FieldDefinition, 'cancelled' | 'hi
 /** At most this many accepted words fit in the field's label. */
 const maxListedWords = 3;
 
-function describeWhatToType({ word, purpose }: ConfirmPrompt): string {
+export function describeWhatToType({ word, purpose }: ConfirmPrompt): string {
   const words = [word].flat();
   return `${words.length > maxListedWords ? 'the node’s name' : words.join(' or ')} to ${purpose}`;
 }

@@ -5,14 +5,14 @@ import { isRunChoice } from '../../domain/run/choices/choices.ts';
 import { summarizeCommand } from '../../domain/run/machine/dialogue.ts';
 import { isStopped } from '../../domain/run/machine/transitions.ts';
 import { limitFacts, listAllFacts } from '../../domain/run/page/page.ts';
-import { listRowFacts } from '../../domain/run/page/question.ts';
+import { listFactsBesideQuestion, listRowFacts } from '../../domain/run/page/question.ts';
 import type { ChecklistRow, PageStep, RunPageData } from '../../domain/run/page/types.ts';
 import type { RunPhase } from '../../domain/run/types.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import type { RunLogName } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
-import { formatOpenFieldHint } from '../pages/confirm-field.ts';
+import { describeWhatToType, formatOpenFieldHint } from '../pages/confirm-field.ts';
 import { getVisibleRunLog } from '../pages/run-view.ts';
 import { fullCommandLines, wrapCommand } from '../text/command-lines.ts';
 import { answerLines, factIndent, factLines, keyChoiceLines } from '../text/frame-lines.ts';
@@ -20,6 +20,8 @@ import { type Line, toLine, wrapHanging } from '../text/lines.ts';
 import { adviceLines } from './advice-lines.ts';
 import { listKeyChoices } from './choice-keys.ts';
 import { getNodeConfirmPrompt } from './commands.ts';
+import type { LastPanes } from './last-panes.ts';
+import { divideLastRows } from './last-panes.ts';
 import { countUrgentNodeRows, fitNodeTable, type RunNodeTable } from './node-list.ts';
 import { buildScreenRunPage } from './overview.ts';
 import { nodeProgressLines, runProgressLines } from './step-lines.ts';
@@ -56,9 +58,9 @@ export interface RunLayout extends RunSections {
   /** The open field takes its place. */
   readonly prompt: Line | null;
   readonly log: RunLogName;
-  /** The history and the log share these. */
-  readonly lastRows: number;
-  readonly logRows: number;
+  /** The height of the second pane. */
+  readonly sectionRows: number;
+  readonly last: LastPanes;
 }
 
 function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
@@ -73,7 +75,7 @@ function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
   return toLine(` ▸ ${formatOpenFieldHint(prompt)}`, 'bold');
 }
 
-export function wholeCommandLines(screen: Screen, { state }: RunProgress, columns: number): readonly Line[] {
+function wholeCommandLines(screen: Screen, { state }: RunProgress, columns: number): readonly Line[] {
   const calls = state.pendingConfirmation ? listCalls(state.pendingConfirmation.command) : [];
   return calls.flatMap((call) => fullCommandLines(screen.upgrade.shown(call), columns));
 }
@@ -85,19 +87,16 @@ function pendingCommandLines(screen: Screen, run: RunProgress, columns: number):
   return wrapCommand(summarizeCommand(command), (text) => wrapHanging('   $ ', text, columns, 'dim'));
 }
 
-/** Each section has a title, but the command ends the facts. */
-function getHeight(
-  { steps, checklist, facts, rowFacts, command, advice, choices }: RunSections,
-  columns: number,
-): number {
-  const sections = [
-    nodeProgressLines(steps, checklist, 0, columns),
-    [...factLines(facts, columns, 0), ...command],
-    factLines(rowFacts, columns, 0),
-    [...adviceLines(advice, columns), ...keyChoiceLines(choices, columns)],
-  ];
-  return sections.reduce((sum, { length }) => sum + (length > 0 ? length + 1 : 0), 0);
-}
+/** The lines of each section, without its title. The command ends the facts. */
+export const listSectionBodies = (sections: RunSections, columns: number, factRows = 0, now = 0) => ({
+  steps: nodeProgressLines(sections.steps, sections.checklist, now, columns),
+  facts: [...factLines(sections.facts, columns, factRows), ...sections.command],
+  rowFacts: factLines(sections.rowFacts, columns, 0),
+  choices: [...adviceLines(sections.advice, columns), ...keyChoiceLines(sections.choices, columns)],
+});
+
+const getHeight = (sections: RunSections, columns: number): number =>
+  Object.values(listSectionBodies(sections, columns)).reduce((sum, { length }) => sum + (length && length + 1), 0);
 
 /** A long error must not push the choices out of sight. The details have all of it. */
 const withShortTexts = (sections: RunSections, maxLength: number): RunSections => ({
@@ -132,12 +131,8 @@ function fitSections(whole: RunSections, columns: number, rows: number, logRows 
   );
 }
 
-/** A pane needs its frame and a line. */
-const minLastRows = 3;
 /** The question and a node's steps have this many rows, so that the pane below them seldom moves. */
 const usualSectionRows = { short: 8, tall: 14 };
-/** A log that the user has not asked for leaves these to the history, if it has as many itself. */
-const historyRowsAboveLog = 8;
 const logHeightShare = 1 / 3;
 /** The heading and three nodes. */
 const usualNodeRows = 4;
@@ -198,10 +193,13 @@ function listSections(
   };
 }
 
-function divideLastRows(rows: number, wantsLog: boolean, isAsked: boolean): Pick<RunLayout, 'lastRows' | 'logRows'> {
-  const lastRows = rows < minLastRows ? 0 : rows;
-  const historyRows = !isAsked && lastRows >= 2 * historyRowsAboveLog ? historyRowsAboveLog : 0;
-  return { lastRows, logRows: wantsLog ? lastRows - historyRows : 0 };
+function listBesideQuestion(screen: Screen, run: RunProgress, page: RunPageData, isAsking: boolean, columns: number) {
+  const prompt = isAsking ? getNodeConfirmPrompt(screen) : null;
+  const hasShortCommand = isAsking && !screen.view.getState().upgrade.run.isCommandWhole;
+  return {
+    facts: prompt ? listFactsBesideQuestion(page, `Type ${describeWhatToType(prompt)}`) : [],
+    command: hasShortCommand ? wholeCommandLines(screen, run, columns) : [],
+  };
 }
 
 export function layoutRunPage(screen: Screen, run: RunProgress, columns: number, rows: number, now: number): RunLayout {
@@ -214,7 +212,9 @@ export function layoutRunPage(screen: Screen, run: RunProgress, columns: number,
   const log = getVisibleRunLog(view, screen.upgrade.run.getState(), isKernelLogUseful(page, rows));
   const wantsLog = !isChoosing && shouldShowLog(state.phase, log);
   const askedLogRows = wantsLog && view.log !== null ? Math.floor(rows * logHeightShare) : 0;
-  const whole = listSections(screen, run, page, isAsking, columns);
+  const besides = listBesideQuestion(screen, run, page, isAsking, columns);
+  const mainFacts = page.facts.filter((fact) => !besides.facts.includes(fact));
+  const whole = listSections(screen, run, { ...page, facts: mainFacts }, isAsking, columns);
   const answerRows = answerLines(page.answer, columns).length;
   const freeRows = rows - answerRows - Number(prompt !== null);
   const urgentRows = countUrgentNodeRows(page.nodes);
@@ -245,22 +245,24 @@ export function layoutRunPage(screen: Screen, run: RunProgress, columns: number,
   const table = hasTable ? fitNodeTable(page, columns, nodeRows) : null;
   const height = minHeight + moreFactRows;
   if (!wantsLog) take(usualSectionRows[rows < tallPageRows ? 'short' : 'tall'] - height - Number(prompt !== null));
+  const headRows = answerRows + progress.length + (table?.height ?? 0) + Number(!isJoined);
+  const last = divideLastRows(reservedLogRows + spare, columns, { ...besides, wantsLog, askedLogRows });
+  const shownFacts = sections.facts.length + Number(sections.advice.length > 0) + last.factCount;
   return {
     ...sections,
     page,
     table,
     progress,
-    headRows:
-      answerRows + progress.length + (table ? 1 + table.rows.length + table.folded.length : 0) + Number(!isJoined),
+    headRows,
     isJoined,
     factRows: minFactRows + moreFactRows,
-    hiddenFacts: listAllFacts(page).length - sections.facts.length - Number(sections.advice.length > 0),
-    hiddenChoices: page.otherChoices.filter(({ goal }) => !sections.choices.some((shown) => shown.goal === goal))
-      .length,
+    hiddenFacts: listAllFacts(page).length - shownFacts,
+    hiddenChoices: sections.choices === whole.choices ? page.otherChoices.length : 0,
     height,
     visibleRows: Math.min(height, Math.max(1, room)),
     prompt,
     log,
-    ...divideLastRows(reservedLogRows + spare, wantsLog, askedLogRows > 0),
+    sectionRows: rows + 1 - headRows - last.commandRows - last.historyRows - last.logRows,
+    last,
   };
 }

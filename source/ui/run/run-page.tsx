@@ -18,16 +18,15 @@ import { formatRange } from '../format/layout.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { getRunPageName, getRunProgress } from '../pages/run-view.ts';
 import { frameColumns, getFrameTone } from '../text/edges.ts';
-import { answerLines, factLines, keyChoiceLines, sectionLine, withSectionTitle } from '../text/frame-lines.ts';
+import { answerLines, sectionLine, withSectionTitle } from '../text/frame-lines.ts';
 import type { Line } from '../text/lines.ts';
 import { asideSpan, blankLine } from '../text/lines.ts';
-import { adviceLines } from './advice-lines.ts';
 import { getActionKey } from './choice-keys.ts';
 import { findPodWithCrashLog } from './crash-log.ts';
 import { RunLogPanes } from './log-panes.tsx';
 import { getRunPageText } from './page-text.ts';
-import { layoutRunPage, type RunLayout, wholeCommandLines } from './run-layout.ts';
-import { historyLines, nodeProgressLines } from './step-lines.ts';
+import { layoutRunPage, listSectionBodies, type RunLayout } from './run-layout.ts';
+import { historyLines } from './step-lines.ts';
 import { useNow, useRun } from './use-run.ts';
 
 /** A step, the wait for the storage and a trial each have a clock. A question or a stop has none, and is drawn once. */
@@ -44,7 +43,8 @@ function runSectionLines(
   now: number,
   columns: number,
 ): readonly Line[] {
-  const { page, steps, checklist, facts, factRows, rowFacts, command, advice, choices } = layout;
+  const { page } = layout;
+  const bodies = listSectionBodies(layout, columns, layout.factRows, now);
   const { state } = run;
   const name = getCurrentStep(state)?.node.name ?? '';
   const crashHint = findPodWithCrashLog(screen, run) && `${getActionKey(screen, 'run-crash-log')} crash log`;
@@ -55,18 +55,10 @@ function runSectionLines(
   const rowTitle = `with "${getChoicePrompt('all workers', state)?.word}", one by one and without a question`;
   const choicesTitle = isStopped(state) || state.phase === 'ended' ? 'what now' : 'if you cannot wait';
   return [
-    ...withSectionTitle(name, nodeProgressLines(steps, checklist, now, columns), usualTime),
-    ...withSectionTitle(
-      layout.table ? page.title : `▸ ${name} · ${page.title}`,
-      [...factLines(facts, columns, factRows), ...command],
-      factsHint,
-    ),
-    ...withSectionTitle(rowTitle, factLines(rowFacts, columns, 0)),
-    ...withSectionTitle(
-      choicesTitle,
-      [...adviceLines(advice, columns), ...keyChoiceLines(choices, columns)],
-      countMore(layout.hiddenChoices, 'choice'),
-    ),
+    ...withSectionTitle(name, bodies.steps, usualTime),
+    ...withSectionTitle(layout.table ? page.title : `▸ ${name} · ${page.title}`, bodies.facts, factsHint),
+    ...withSectionTitle(rowTitle, bodies.rowFacts),
+    ...withSectionTitle(choicesTitle, bodies.choices, countMore(layout.hiddenChoices, 'choice')),
   ];
 }
 
@@ -79,36 +71,25 @@ function rangeFoot(top: number, shown: number, total: number): Line {
   return [asideSpan(range && `lines ${range}`)];
 }
 
-/** A question also shows its whole command if the history keeps this many rows. */
-const minHistoryRows = 6;
-
-interface LowerPanesProps extends Omit<PageProps, 'rows'> {
+interface LowerPanesProps {
   readonly run: RunProgress;
   readonly layout: RunLayout;
+  readonly width: number;
 }
 
-function LowerPanes({ screen, run, layout, columns }: LowerPanesProps): ReactElement {
-  const { page, lastRows } = layout;
+function LowerPanes({ run, layout, width }: LowerPanesProps): ReactElement {
+  const { command, commandRows, facts, historyRows, logRows } = layout.last;
   const node = getCurrentStep(run.state)?.node;
-  const width = columns + frameColumns;
-  const logRows = node ? layout.logRows : 0;
-  const calls =
-    layout.command.length > 0 && !screen.view.getState().upgrade.run.isCommandWhole
-      ? wholeCommandLines(screen, run, columns)
-      : [];
-  const commandRows =
-    calls.length > 0 && lastRows - logRows >= calls.length + 2 + minHistoryRows ? calls.length + 2 : 0;
-  const historyRows = lastRows - logRows - commandRows;
   return (
     <>
       {commandRows > 0 && (
         <FramedPane title={sectionLine('the whole command')} columns={width} rows={commandRows}>
-          <LineList lines={calls} />
+          <LineList lines={command} />
         </FramedPane>
       )}
       {historyRows > 0 && (
         <FramedPane title={sectionLine('history')} columns={width} rows={historyRows}>
-          <LineList lines={historyLines(listRunHistory(run, page)).slice(2 - historyRows)} />
+          <LineList lines={[...historyLines(listRunHistory(run, layout.page)), ...facts].slice(2 - historyRows)} />
         </FramedPane>
       )}
       {node && logRows > 0 && (
@@ -135,12 +116,11 @@ function RunPanes({
 }: RunPageProps & { readonly run: RunProgress; readonly scrolled: number }): ReactElement {
   const now = useNow(screen, showsSeconds(run));
   const layout = layoutRunPage(screen, run, columns, rows, now);
-  const { page, table, headRows, isJoined, height, visibleRows, prompt, lastRows } = layout;
+  const { page, table, headRows, isJoined, height, visibleRows, prompt, sectionRows } = layout;
   const top = Math.min(scrolled, height - visibleRows);
   const [answer = blankLine, ...answerRest] = answerLines(page.answer, columns);
   const [title = blankLine, ...sections] = runSectionLines(screen, run, layout, now, columns);
   const width = columns + frameColumns;
-  const sectionRows = rows + 1 - headRows - lastRows;
   const isAsking = prompt !== null;
   return (
     <>
@@ -161,7 +141,7 @@ function RunPanes({
         {isAsking && sectionRows > visibleRows + 2 && <LineText line={blankLine} />}
         {prompt && (field ?? <LineText line={prompt} />)}
       </FramedPane>
-      <LowerPanes screen={screen} run={run} layout={layout} columns={columns} />
+      <LowerPanes run={run} layout={layout} width={width} />
     </>
   );
 }

@@ -1,5 +1,8 @@
+import { formatTimeOfDay } from '../../domain/base/clock-time.ts';
+import { hasRunSucceeded } from '../../domain/run/machine/transitions.ts';
+import { countDoneSteps } from '../../domain/run/overview/run-text.ts';
 import type { RunHistoryEntry } from '../../domain/run/page/history.ts';
-import { listVersionsAhead } from '../../domain/run/page/history.ts';
+import { findUpgradeWay } from '../../domain/run/page/history.ts';
 import type { ChecklistRow, PageStep, RunPageData } from '../../domain/run/page/types.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -9,39 +12,29 @@ import { type Line, span } from '../text/lines.ts';
 import { formatElapsed, formatPhaseTitle, minWidthForBars, stepLines, tonesByState } from '../text/progress.ts';
 
 /** The whole way, if it has further runs, and a bar for this run. */
-export function runProgressLines(
-  { plan, nodes, phase }: RunState,
-  { steps, progress }: RunPageData,
-  columns: number,
-): readonly Line[] {
+export function runProgressLines(state: RunState, { steps, progress }: RunPageData, columns: number): readonly Line[] {
+  const { plan, nodes } = state;
   if (nodes.length < 2 && !plan.step) return [];
-  const done = nodes.filter(({ state }) => state === 'done' || state === 'skipped').length;
-  const partOfNode = steps.length === 0 ? 0 : steps.filter(({ state }) => state === 'done').length / steps.length;
+  const partOfNode = steps.length === 0 ? 0 : steps.filter((step) => step.state === 'done').length / steps.length;
+  const percent = (100 * (countDoneSteps(state).done + partOfNode)) / nodes.length;
   const count = ` ${progress[0] ?? ''}`.trimEnd();
-  const isDone = done === nodes.length;
-  const bar = [
-    span(' '),
-    ...meterLine(
-      (100 * (done + partOfNode)) / nodes.length,
-      columns - 2 - displayWidth(count),
-      isDone ? 'passed' : 'focus',
-    ),
-    span(count, 'dim'),
+  const isDone = hasRunSucceeded(state);
+  const meter = meterLine(percent, columns - 2 - displayWidth(count), isDone ? 'passed' : 'focus');
+  const bar = [span(' '), ...meter, span(count, 'dim')];
+  const way = findUpgradeWay(plan);
+  if (!way) return [bar];
+  const wayLine = [
+    span(` ${way.from} ━━ `, 'dim'),
+    isDone ? span(`✔ ${way.current}`, 'passed') : span(`◆ ${way.current}`, 'accent'),
+    span(way.later.map((version) => ` ── ${version}`).join(''), 'dim'),
   ];
-  const [current, ...later] = listVersionsAhead(plan);
-  if (later.length === 0) return [bar];
-  const way = [
-    span(` ${plan.step?.from} ━━ `, 'dim'),
-    isDone && phase === 'ended' ? span(`✔ ${current}`, 'passed') : span(`◆ ${current}`, 'accent'),
-    span(later.map((version) => ` ── ${version}`).join(''), 'dim'),
-  ];
-  return [way, bar];
+  return [wayLine, bar];
 }
 
 export function historyLines(entries: readonly RunHistoryEntry[]): readonly Line[] {
   const width = maxWidth(entries.map(({ subject }) => subject));
   return entries.map(({ at, subject, text }) => [
-    span(` ${new Date(at).toLocaleTimeString('en-GB')} `, 'dim'),
+    span(` ${formatTimeOfDay(at)} `, 'dim'),
     span(subject && `${padEnd(subject, width)}  `, 'bold'),
     span(text),
   ]);

@@ -1,15 +1,21 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { displayWidth } from '../../text/width.ts';
+import type { SheetColumn } from '../../views/sheet.ts';
 import { type DetailLine, type SheetRow, type SheetSection, splitDetailLines } from '../../views/sheet.ts';
+import type { Tone } from '../../views/tone.ts';
 import { createResultCache } from '../core/cache.ts';
 import { columnGap, formatCell, layoutColumns, type PlacedColumn } from '../text/columns.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
-import { defaultLabelWidth, type Line, labelledLines, span, wrapHanging } from '../text/lines.ts';
-
-const formatCells = (cells: readonly string[], placed: readonly PlacedColumn[]): readonly string[] =>
-  placed.map((column, index) =>
-    index === placed.length - 1 ? formatCell(cells, column) : `${formatCell(cells, column)}${' '.repeat(columnGap)}`,
-  );
+import { meterLine } from '../text/graph.ts';
+import {
+  defaultLabelWidth,
+  joinSameTones,
+  type Line,
+  labelledLines,
+  lineToText,
+  span,
+  wrapHanging,
+} from '../text/lines.ts';
 
 export const cursorIndentSpan = span('   ');
 
@@ -44,20 +50,44 @@ function buildSectionLines(
   const titles = section.columns.map(({ title }) => title);
   const measured = [section, ...sameColumnSections].flatMap(({ rows }) => rows.map(({ cells }) => cells));
   const placed = layoutColumns(section.columns, [titles, ...measured], maxWidth);
+  const meters = planMeters(section, placed, maxWidth);
   const hasTones = section.columns.some(({ hasTone }) => hasTone);
-  const toRowLine = ({ cells, tone = 'plain', isOld }: SheetRow): Line => {
-    const texts = formatCells(cells, placed);
-    if (!hasTones) return [span(texts.join(''), tone)];
-    return texts.map((text, index) => {
-      const { hasTone, isLabel } = section.columns[placed[index]?.at ?? 0] ?? {};
-      return span(text, hasTone ? tone : isOld || isLabel ? 'dim' : 'plain');
+  const toSpans = (cells: readonly string[], getTone: (column?: SheetColumn) => Tone, row?: SheetRow): Line =>
+    placed.flatMap((column, index) => {
+      const tone = getTone(section.columns[column.at]);
+      const gap = span(index < placed.length - 1 ? ' '.repeat(columnGap) : '', tone);
+      return [span(formatCell(cells, column), tone), ...(meters.get(column.at)?.(row) ?? []), gap];
     });
+  const toRowLine = (row: SheetRow): Line => {
+    const getTone = (column?: SheetColumn): Tone => {
+      if (!hasTones || column?.hasTone) return row.tone ?? 'plain';
+      return row.isOld || column?.isLabel ? 'dim' : 'plain';
+    };
+    return joinSameTones(toSpans(row.cells, getTone, row));
   };
-  return {
-    placed,
-    titles: [span(formatCells(titles, placed).join('').trimEnd(), 'dim')],
-    rows: section.rows.map(toRowLine),
-  };
+  const titleText = lineToText(toSpans(titles, () => 'dim'));
+  return { placed, titles: [span(titleText.trimEnd(), 'dim')], rows: section.rows.map(toRowLine) };
+}
+
+const meterWidths = { min: 5, max: 20 };
+
+/** Meters take only the width that the cells leave. Returns what draws a row's meter, by the index of its column. */
+function planMeters({ columns, rows }: SheetSection, placed: readonly PlacedColumn[], maxWidth: number) {
+  const metered = columns.filter(({ meter }, index) => meter && placed.some(({ at }) => at === index));
+  const spare = placed.reduce((left, { width }) => left - width - columnGap, maxWidth + columnGap);
+  const width = Math.min(meterWidths.max, Math.floor(spare / metered.length) - 1);
+  const meters = new Map<number, (row?: SheetRow) => Line>();
+  for (const column of width >= meterWidths.min ? metered : []) {
+    const { title, meter } = column;
+    const isPercent = meter === 'percent';
+    const top = isPercent ? 100 : rows.reduce((largest, { amounts }) => Math.max(largest, amounts?.[title] ?? 0), 0);
+    meters.set(columns.indexOf(column), (row) => {
+      const amount = row?.amounts?.[title] ?? null;
+      if (amount === null) return [span(' '.repeat(width + 1))];
+      return [span(' '), ...meterLine((100 * amount) / (top || 1), width, isPercent ? undefined : 'low')];
+    });
+  }
+  return meters;
 }
 
 /** Labels get at most this width, which leaves most of the line for the text. */

@@ -22,7 +22,7 @@ const spinnerFrames = ['⠋', '⠙', '⠸', '⠴', '⠦', '⠇'] as const;
 export const getSpinnerFrame = (now: number): string =>
   spinnerFrames[Math.floor(now / 1000) % spinnerFrames.length] ?? spinnerFrames[0];
 
-const glyphsByState = { waiting: '·', done: '✔', failed: '✖', 'not seen': '○' } as const;
+export const glyphsByState = { waiting: '·', running: '◆', done: '✔', failed: '✖', 'not seen': '○' } as const;
 
 export const tonesByState: Readonly<Record<ProgressState, Tone>> = {
   waiting: 'dim',

@@ -61,7 +61,7 @@ export function getMountPathProps(fileSystem: FileSystem | null): { readonly pat
 export const diskColumns: readonly SheetColumn[] = [
   { title: 'DEVICE' },
   { title: 'SIZE', align: 'right' },
-  { title: 'USED', align: 'right' },
+  { title: 'USED', align: 'right', meter: 'percent' },
   { title: 'TYPE', max: 24 },
   { title: 'MODEL, LABEL', grows: true },
   { title: 'MOUNTED ON', dropOrder: 1, max: 40 },
@@ -133,6 +133,7 @@ function partitionRow(volume: DiskVolume, disk: DiskView, isLast: boolean): Shee
       `${name ?? unknownText}${isReady ? '' : ` ▲ ${phase}`}`,
       fileSystem === null ? '' : mountPointsText(places),
     ],
+    amounts: { USED: fileSystem?.usedPercent ?? null },
     depth: 1,
     text: places.join(' '),
     ...getMountPathProps(fileSystem),

@@ -35,7 +35,7 @@ import type { TabDefinition, TabInput } from './tab.ts';
 
 const mountColumns: readonly SheetColumn[] = [
   { title: 'MOUNTED ON', grows: true, max: 44, isName: true },
-  { title: 'USED', align: 'right' },
+  { title: 'USED', align: 'right', meter: 'percent' },
   { title: 'SIZE', align: 'right' },
   { title: 'AVAILABLE', align: 'right' },
   { title: 'FILESYSTEM', dropOrder: 1, max: 40 },
@@ -59,6 +59,7 @@ function mountRow(fileSystem: FileSystem): SheetRow {
       availableSpaceText(fileSystem),
       device,
     ],
+    amounts: { USED: reason === null ? fileSystem.usedPercent : null },
     text: places.join(' '),
     ...getMountPathProps(fileSystem),
     ...(tone === null ? {} : { tone }),

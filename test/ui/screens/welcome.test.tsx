@@ -21,16 +21,16 @@ const frameAt = async (columns: number): Promise<string> => {
 
 it('shows the searched talosconfig locations as a table', async () => {
   expect(await frameAt(80)).toMatchInlineSnapshot(`
-    " talos-tui · watch and maintain Talos clusters
-
+    "─ talos-tui ────────────────────────────── watch and maintain Talos clusters ─
      No talosconfig was found.
 
      searched, in this order     found
      TALOSCONFIG                 not set
      /home/日本語/.talos/config  no such file
-
-     p practice cluster: try everything on simulated nodes
+    ─ what now ───────────────────────────────────────────────────────────────────
+     p practice cluster       try everything on simulated nodes
      q quit
+
 
     "
   `);
@@ -38,15 +38,15 @@ it('shows the searched talosconfig locations as a table', async () => {
 
 it('lists the paths untruncated when the table does not fit', async () => {
   expect(await frameAt(34)).toMatchInlineSnapshot(`
-    " talos-tui · watch and maintain T…
-
+    "─ talos-tui ────────────────────
      No talosconfig was found.
 
      - TALOSCONFIG: not set
-     - /home/日本語/.talos/config: no
-     such file
-
-     p practice cluster: try everythi…
+     - /home/日本語/.talos/config:
+     no such file
+    ─ what now ─────────────────────
+     p practice
+       cluster
      q quit
 
     "

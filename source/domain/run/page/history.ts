@@ -1,6 +1,7 @@
 import { formatDuration } from '../../base/duration.ts';
 import { getMinorDistance, getMinorVersion, getNextMinor } from '../../talos/minor-versions.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
+import { getKubeUpgrade } from '../machine/transitions.ts';
 import type { RunTimes } from '../overview/estimate.ts';
 import type { RunPlan } from '../types.ts';
 import type { PageStep, RunPageData } from './types.ts';
@@ -44,14 +45,31 @@ export function listRunHistory(
   return entries.sort((a, b) => a.at - b.at);
 }
 
-/** The versions on the way to an upgrade's goal, beginning with this run's. A later minor's patch is not chosen yet. */
-export function listVersionsAhead({ step, choices: { target } }: RunPlan): readonly string[] {
-  if (!step || target.version === null || isDowngrade(step)) return [];
-  const versions = [step.to];
-  const minor = getMinorVersion(step.to) ?? '';
-  const distance = getMinorDistance(minor, getMinorVersion(target.version) ?? minor);
-  for (let count = 1; count < distance; count += 1) versions.push(`v${getNextMinor(minor, count)}`);
-  if (target.version !== step.to) versions.push(target.version);
-  if (target.kubernetes) versions.push(`Kubernetes ${target.kubernetes}`);
-  return versions;
+/** A later minor's patch is not chosen yet, so only the goal has one. */
+function listVersionsAfter(version: string, goal: string): readonly string[] {
+  const minor = getMinorVersion(version) ?? '';
+  const distance = getMinorDistance(minor, getMinorVersion(goal) ?? minor);
+  const between = Array.from({ length: distance - 1 }, (_, index) => `v${getNextMinor(minor, index + 1)}`);
+  return goal === version ? [] : [...between, goal];
+}
+
+export interface UpgradeWay {
+  readonly from: string;
+  /** What this run upgrades to. */
+  readonly current: string;
+  /** What further runs upgrade to. The last is the goal. */
+  readonly later: readonly string[];
+}
+
+/** Returns the way to an upgrade's goal, or null if no further run is needed. */
+export function findUpgradeWay({ task, step, choices: { target } }: RunPlan): UpgradeWay | null {
+  const kubernetes = getKubeUpgrade(task);
+  if (kubernetes?.way) {
+    const from = `Kubernetes ${kubernetes.from ?? ''}`.trimEnd();
+    return { from, current: kubernetes.to, later: listVersionsAfter(kubernetes.to, kubernetes.way.to) };
+  }
+  if (!step || target.version === null || isDowngrade(step)) return null;
+  const later = [...listVersionsAfter(step.to, target.version)];
+  if (target.kubernetes) later.push(`Kubernetes ${target.kubernetes}`);
+  return later.length === 0 ? null : { from: step.from, current: step.to, later };
 }

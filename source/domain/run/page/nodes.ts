@@ -1,5 +1,6 @@
 import { minuteMs } from '../../base/duration.ts';
 import { type Difference, listDecisiveDifferences } from '../../comparison/findings.ts';
+import { getUpgradeDrainMode } from '../../preflight/drain-mode.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
 import { hasReachedTarget, isRolledBackByUser } from '../choices/choice-rules.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
@@ -28,7 +29,8 @@ interface RowContext {
   readonly input: RunPageInput;
   readonly state: RunState;
   readonly stop: Stop | null;
-  readonly runningStep: PageStep | undefined;
+  /** Those of the node in progress. */
+  readonly steps: readonly PageStep[];
   /** The names of the nodes whose pods the run waits for. */
   readonly doubted: ReadonlySet<string>;
   /** The last step that follows without a question. */
@@ -106,7 +108,8 @@ function isRollbackInProgress({ step }: RunState, { nodeState: { before, observa
 }
 
 /** The node whose turn it is, while the run goes on. */
-function describeTurn({ state, runningStep }: RowContext, turn: CurrentStep): string {
+function describeTurn({ state, steps }: RowContext, turn: CurrentStep): string {
+  const runningStep = steps.find((pageStep) => pageStep.state === 'running');
   const { step, phase, action, plan } = state;
   if (phase !== 'working') return action === 'keep' ? 'in try mode' : 'next';
   if (runningStep) return statusByStep[runningStep.name];
@@ -166,6 +169,27 @@ function listVersions(state: RunState, step: PlacedStep): readonly string[] {
   return hasStayed(state, step, step.at) ? [from] : [from, to];
 }
 
+export const mainUpgradeSteps = ['move pods', 'install', 'reboot', 'verify'] as const;
+
+function getMainStepState(steps: readonly PageStep[], name: PageStep['name']): PageStep['state'] {
+  const getState = (wanted: PageStep['name']) => steps.find((step) => step.name === wanted)?.state ?? 'not seen';
+  if (name !== 'reboot' || getState('reboot') !== 'done') return getState(name);
+  // A reboot is over once the node's services have started.
+  return getState('start') === 'waiting' ? 'running' : getState('start');
+}
+
+function listStepStates({ state, steps }: RowContext, step: PlacedStep): PageNode['stepStates'] {
+  const { task, node, nodeState } = step;
+  if (task.kind !== 'upgrade' || nodeState.state === 'skipped' || isRollingBack(state)) return [];
+  if (nodeState.starts === 0) return mainUpgradeSteps.map(() => 'waiting');
+  if (nodeState.state === 'done') {
+    const isDrained = nodeState.before?.isDrainedFirst || getUpgradeDrainMode(node.command.command) !== 'nobody';
+    return mainUpgradeSteps.map((name) => (name === 'move pods' && !isDrained ? 'not seen' : 'done'));
+  }
+  const isInProgress = step.at === state.at && steps.length > 0;
+  return isInProgress ? mainUpgradeSteps.map((name) => getMainStepState(steps, name)) : [];
+}
+
 function toRow(context: RowContext, step: PlacedStep): PageNode {
   const { state, input } = context;
   const { node, at } = step;
@@ -178,6 +202,7 @@ function toRow(context: RowContext, step: PlacedStep): PageNode {
     isCurrent: at === state.at && state.phase !== 'ended',
     versions: listVersions(state, step),
     tookMs: mark === 'done' ? getWorkMs(input.turns[at]) : null,
+    stepStates: listStepStates(context, step),
   };
 }
 
@@ -188,7 +213,8 @@ function listEarlierRows(state: RunState): readonly PageNode[] {
     const fault = describeNodeFault(state, node);
     if (fault === null) return [];
     const status = `${fault} (upgraded earlier)`;
-    return { node, at: null, mark: 'faulty', status, isCurrent: false, versions: step ? [step.to] : [], tookMs: null };
+    const versions = step ? [step.to] : [];
+    return { node, at: null, mark: 'faulty', status, isCurrent: false, versions, tookMs: null, stepStates: [] };
   });
 }
 
@@ -224,7 +250,7 @@ export function listPageNodes(
     input,
     state,
     stop,
-    runningStep: steps.find((step) => step.state === 'running'),
+    steps,
     doubted: new Set(listDoubtedNodes(state, now)),
     lastUnasked: state.at + unasked - Number(nodes[state.at]?.state === 'waiting'),
   };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { listRunHistory, listVersionsAhead } from '../../../../source/domain/run/page/history.ts';
+import { findUpgradeWay, listRunHistory } from '../../../../source/domain/run/page/history.ts';
 import type { PageNode, PageStep } from '../../../../source/domain/run/page/types.ts';
 import { buildPage } from '../overview-lab.ts';
 import { runPlan, working } from '../run-lab.ts';
@@ -44,32 +44,38 @@ describe('the history of a run', () => {
   });
 });
 
-describe('the versions ahead', () => {
-  const listAhead = (from: string, to: string, version: string | null, kubernetes?: string) => {
+describe('the way of an upgrade', () => {
+  const findWay = (from: string, to: string, version: string | null, kubernetes?: string) => {
     const plan = runPlan();
-    return listVersionsAhead({
+    return findUpgradeWay({
       ...plan,
       step: plan.step && { ...plan.step, from, to },
       choices: { ...plan.choices, target: { version, image: null, ...(kubernetes && { kubernetes }) } },
     });
   };
 
-  it('are only the goal if this run reaches it', () => {
-    expect(listAhead('v1.13.2', 'v1.13.3', 'v1.13.3')).toEqual(['v1.13.3']);
+  it('names each minor, and Kubernetes last', () => {
+    expect(findWay('v1.13.2', 'v1.13.9', 'v1.15.0', '1.35')).toEqual({
+      from: 'v1.13.2',
+      current: 'v1.13.9',
+      later: ['v1.14', 'v1.15.0', 'Kubernetes 1.35'],
+    });
   });
 
-  it('name each minor on the way, and Kubernetes last', () => {
-    expect(listAhead('v1.13.2', 'v1.13.9', 'v1.15.0', '1.35')).toEqual([
-      'v1.13.9',
-      'v1.14',
-      'v1.15.0',
-      'Kubernetes 1.35',
-    ]);
+  it('names the further minors of a Kubernetes run', () => {
+    const upgrade = { from: 'v1.34.3', to: 'v1.35.2', way: { to: 'v1.37.4', next: [] } };
+    const task = { kind: 'apply', source: 'upgrade', trial: 0, kubernetes: true, overrides: [], upgrade } as const;
+    expect(findUpgradeWay(runPlan({ step: null, task }))).toEqual({
+      from: 'Kubernetes v1.34.3',
+      current: 'v1.35.2',
+      later: ['v1.36', 'v1.37.4'],
+    });
   });
 
-  it('are none for a downgrade, an image without a version, or a run that is no upgrade', () => {
-    expect(listAhead('v1.13.3', 'v1.13.2', 'v1.13.2')).toEqual([]);
-    expect(listAhead('v1.13.2', 'v1.13.3', null)).toEqual([]);
-    expect(listVersionsAhead(runPlan({ step: null }))).toEqual([]);
+  it('is missing if this run reaches the goal, goes back, has no version, or is no upgrade', () => {
+    expect(findWay('v1.13.2', 'v1.13.3', 'v1.13.3')).toBeNull();
+    expect(findWay('v1.13.3', 'v1.13.2', 'v1.13.2')).toBeNull();
+    expect(findWay('v1.13.2', 'v1.13.3', null)).toBeNull();
+    expect(findUpgradeWay(runPlan({ step: null }))).toBeNull();
   });
 });
