@@ -24,9 +24,6 @@ interface Syntax {
   readonly test?: Syntax | null;
   readonly arguments?: readonly Syntax[];
   readonly elements?: readonly (Syntax | null)[];
-  readonly params?: readonly Syntax[];
-  readonly expressions?: readonly Syntax[];
-  readonly typeAnnotation?: Syntax | null;
   readonly cases?: readonly Syntax[];
 }
 
