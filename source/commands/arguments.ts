@@ -58,7 +58,7 @@ const listNames = (commands: Commands): readonly string[] => commands.map(({ nam
 
 function findCommand([name]: readonly string[], allCommands: Commands): AnyCommand {
   if (name === undefined) return liveViewCommand;
-  const known = allCommands.find((one) => one.name === name);
+  const known = allCommands.find((command) => command.name === name);
   if (known) return known;
   throw usageError(
     `unknown command ${JSON.stringify(sanitizeLine(name))}`,
@@ -69,7 +69,7 @@ function findCommand([name]: readonly string[], allCommands: Commands): AnyComma
 /** Throws a usage error for an option that belongs only to other commands. */
 function rejectOtherCommandsOptions(command: AnyCommand, values: object, allCommands: Commands): void {
   for (const option of Object.keys(values)) {
-    const owners = allCommands.filter((one) => Object.hasOwn(one.options, option));
+    const owners = allCommands.filter((candidate) => Object.hasOwn(candidate.options, option));
     if (owners.length > 0 && !Object.hasOwn(command.options, option)) {
       const alone = Object.hasOwn(liveViewCommand.options, option) ? 'without a command, or ' : '';
       const names = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(owners.map(({ name }) => name));
@@ -168,7 +168,7 @@ function parseCommandLine(argv: readonly string[], page: HelpPage | null, allCom
   const infoRequest = values.help ? helpRequest : values.version ? 'version' : null;
   // Help is printed even if the rest of the line is wrong.
   if (infoRequest !== null) {
-    const command = allCommands.find((one) => one.name === args[0]) ?? liveViewCommand;
+    const command = allCommands.find((candidate) => candidate.name === args[0]) ?? liveViewCommand;
     return { command, page, request: null, program: toProgramOptions({}, liveViewCommand), infoRequest };
   }
   const program = toProgramOptions(values, liveViewCommand);

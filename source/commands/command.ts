@@ -89,6 +89,6 @@ export function defineCommand<const T extends OptionSpecs, Request>(command: Com
 export const withSubcommands = (page: HelpPage): readonly HelpPage[] => [page, ...(page.subcommands ?? [])];
 
 export function getOwnOptions({ options, subcommands = [] }: HelpPage): OptionSpecs {
-  const isOwn = (name: string): boolean => !subcommands.some((one) => Object.hasOwn(one.options, name));
+  const isOwn = (name: string): boolean => !subcommands.some((page) => Object.hasOwn(page.options, name));
   return Object.fromEntries(Object.entries(options).filter(([name]) => isOwn(name)));
 }

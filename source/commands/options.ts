@@ -93,7 +93,7 @@ export const sharedOptions = {
 
 /** An option may come before its command, so the parser must know the options of all commands. */
 export const mergeOptions = (commands: readonly AnyCommand[]): OptionSpecs =>
-  Object.assign({}, ...commands.map((one) => one.options), sharedOptions);
+  Object.assign({}, ...commands.map((command) => command.options), sharedOptions);
 
 /** The values of these options may start with a minus, which people use to mean "ago", as in -10m. */
 const timeOptionNames: readonly string[] = ['--since', '--until'];
@@ -133,8 +133,8 @@ export function normalizeArgv(argv: readonly string[]): readonly string[] {
 /** Suggests "--level" for `-l` or `--levle`. It lists several options if any of them could be meant. */
 function similarOptionHint(name: string, own: OptionSpecs): string {
   const names = Object.keys({ ...own, ...sharedOptions });
-  const suggestions = name.length === 1 ? names.filter((one) => one.startsWith(name)) : [findSimilarName(name, names)];
-  const known = suggestions.flatMap((one) => (one === null ? [] : `--${one}`));
+  const suggestions = name.length === 1 ? names.filter((candidate) => candidate.startsWith(name)) : [findSimilarName(name, names)];
+  const known = suggestions.flatMap((suggestion) => (suggestion === null ? [] : `--${suggestion}`));
   return known.length === 0 ? '' : `: did you mean ${known.join(' or ')}?`;
 }
 

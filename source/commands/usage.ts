@@ -47,7 +47,7 @@ export function parseOptionChoice<T extends string>(
   known: readonly T[],
 ): T | null {
   if (given === undefined) return null;
-  const match = known.find((one) => one === given);
+  const match = known.find((candidate) => candidate === given);
   if (match === undefined) throw usageError(`--${option} takes ${known.join(', ')}`);
   return match;
 }

@@ -92,7 +92,7 @@ function expectString(value: unknown, keyPath: string): string {
 
 function expectStringList(value: unknown, keyPath: string): readonly string[] {
   if (!Array.isArray(value)) throw new TalosconfigShapeError(keyPath);
-  return value.map((one, index) => expectString(one, `${keyPath}.${index}`));
+  return value.map((item, index) => expectString(item, `${keyPath}.${index}`));
 }
 
 /** Returns the name of the current context, and the unvalidated content of each context. */

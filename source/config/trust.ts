@@ -104,10 +104,10 @@ const trustedCommandsFile = { file: 'trusted-commands.json', what: 'list of trus
 /** Returns the texts to trust. `sops --decrypt` gives one per file, so a file stays trusted if the file list changes. */
 function commandToTrustTexts(command: readonly string[]): readonly string[] {
   const [program, flag, ...files] = command;
-  const hasFiles = files.length > 0 && !files.some((one) => one.startsWith('-'));
+  const hasFiles = files.length > 0 && !files.some((file) => file.startsWith('-'));
   const parts =
     program === 'sops' && flag === '--decrypt' && hasFiles ? files.map((file) => [program, flag, file]) : [command];
-  return parts.map((one) => JSON.stringify(one));
+  return parts.map((part) => JSON.stringify(part));
 }
 
 /** Returns true if the user has allowed exactly this command in this folder. */

@@ -30,7 +30,7 @@ interface ClusterValuesResult {
 }
 
 export function parseClusterValues(files: readonly FileReadResult[]): ClusterValuesResult {
-  const file = files.find((one) => one.file === clusterValuesFileName);
+  const file = files.find((readFile) => readFile.file === clusterValuesFileName);
   if (!file) return { file: null, values: {}, fileErrors: [] };
   if (!isParsedFile(file)) return { file: null, values: {}, fileErrors: [file.fileError] };
   const content = file.documents[0]?.value ?? {};
@@ -112,7 +112,7 @@ export function createFileLocator(plain: PatchFolder | null, nodes: readonly Run
   return {
     home(address, file) {
       if (!plain) return { file, ...mergedPatchDestination };
-      const node = nodes.find((one) => one.address === address);
+      const node = nodes.find((runningNode) => runningNode.address === address);
       const name = node && (node.hostname?.split('.', 1)[0] ?? node.address);
       return { file: `patches/${name === undefined ? 'all' : `nodes/${name}`}.yaml`, ...mergedPatchDestination };
     },

@@ -64,10 +64,10 @@ export function createCommandFolder(command: readonly string[], renderer: Render
   ): Promise<readonly FolderConfig[]> {
     const first = await Promise.all(nodes.slice(0, 2).map((node) => renderNode(folder, node, signal)));
     const others = nodes.slice(2);
-    const [one, other] = first;
-    const problem = one?.problem;
-    if (one && problem !== undefined && problem === other?.problem) {
-      const { file } = one;
+    const [config, other] = first;
+    const problem = config?.problem;
+    if (config && problem !== undefined && problem === other?.problem) {
+      const { file } = config;
       return [...first, ...others.map(({ address }) => createEmptyEntry({ file, addresses: [address], problem }))];
     }
     return [...first, ...(await Promise.all(others.map((node) => renderNode(folder, node, signal))))];

@@ -44,13 +44,13 @@ const truncateAtFirstList = (steps: FieldReference['path']): readonly string[] =
 };
 
 function hasField({ documents }: LocatableDocuments, { kind, name, path: steps }: FieldReference): boolean {
-  const same = documents.filter((one) => one.kind === kind && one.name === name);
-  return same.some((one) => getDocumentValue([one], kind, ...truncateAtFirstList(steps)) !== undefined);
+  const same = documents.filter((document) => document.kind === kind && document.name === name);
+  return same.some((document) => getDocumentValue([document], kind, ...truncateAtFirstList(steps)) !== undefined);
 }
 
 /** Returns the line of the patch that sets the value, or null if the patch does not have the field. */
 export function findLineInPatch(patch: LocatableDocuments, difference: ConfigDifference): number | null {
-  const field = getDifferenceFields(difference).find((one) => hasField(patch, one));
+  const field = getDifferenceFields(difference).find((reference) => hasField(patch, reference));
   return field ? patch.lineOf(field, truncateAtFirstList(field.path)) : null;
 }
 
@@ -69,7 +69,7 @@ export function locateInPatches(
 /** Returns the line of a complete configuration that has the value, or else of the innermost enclosing field. */
 function findLineInConfig(file: LocatableDocuments, difference: ConfigDifference): number {
   const fields = getDifferenceFields(difference);
-  const field = fields.find((one) => hasField(file, one)) ?? fields[0];
+  const field = fields.find((reference) => hasField(file, reference)) ?? fields[0];
   return (field && file.lineOf(field, field.path)) ?? 1;
 }
 
@@ -187,13 +187,13 @@ export function findCompleteConfigs(allFiles: readonly FileReadResult[]): Folder
   );
   // Some folders keep the credentials in one shared file, and the machine type in each machine's file.
   const hasBase = files.some(
-    (one) => isParsedFile(one) && hasCredentials(one) && getConfigFacts(one.documents).role === null,
+    (file) => isParsedFile(file) && hasCredentials(file) && getConfigFacts(file.documents).role === null,
   );
-  const entries = files.filter(isParsedFile).flatMap((one): readonly FolderConfig[] => {
-    const { file, documents } = one;
+  const entries = files.filter(isParsedFile).flatMap((parsedFile): readonly FolderConfig[] => {
+    const { file, documents } = parsedFile;
     const facts = getConfigFacts(documents);
-    if (facts.role === null || !(hasBase || hasCredentials(one) || isGenConfigOutput(one))) return [];
-    const locate = (difference: ConfigDifference) => ({ file, line: findLineInConfig(one, difference) });
+    if (facts.role === null || !(hasBase || hasCredentials(parsedFile) || isGenConfigOutput(parsedFile))) return [];
+    const locate = (difference: ConfigDifference) => ({ file, line: findLineInConfig(parsedFile, difference) });
     isEncrypted ||= hasSopsMetadata(documents);
     return [{ ...facts, file, documents: withoutSopsMetadata(documents), locate }];
   });
@@ -226,9 +226,9 @@ export function withAdjacentPatches(
   isIgnored: (file: string) => boolean,
 ): FolderEntries {
   const patches = files.filter(
-    (one) =>
-      !whole.entries.some(({ file, problem }) => file === one.file && problem === undefined) &&
-      (!isParsedFile(one) || one.documents.some(isTalosDocument)),
+    (readFile) =>
+      !whole.entries.some(({ file, problem }) => file === readFile.file && problem === undefined) &&
+      (!isParsedFile(readFile) || readFile.documents.some(isTalosDocument)),
   );
   const lost = unlisted.find(mayHavePatches);
 
@@ -246,7 +246,7 @@ export function withAdjacentPatches(
         ? patches.filter((patch) => isAssigned(entry, patch) && isUnapplied(entry, patch))
         : [];
     const parsed = unapplied.filter(isParsedFile);
-    const fileError = lost ?? unapplied.find((one): one is UnreadableFile => !isParsedFile(one))?.fileError;
+    const fileError = lost ?? unapplied.find((file): file is UnreadableFile => !isParsedFile(file))?.fileError;
     const [first] = parsed;
     if (!fileError && !first) return entry;
     return {

@@ -38,7 +38,7 @@ export interface MachineImage extends DesiredImage {
 
 export const listMachineImages = (choices: DeployChoices, machines: readonly BareMachine[]): readonly MachineImage[] =>
   choices.machines.flatMap(({ address, hostname, extensions }) => {
-    const machine = machines.find((one) => one.address === address);
+    const machine = machines.find((bareMachine) => bareMachine.address === address);
     if (!machine) return [];
     const desired = buildDesiredImage(machine, extensions);
     const id = desired.text === null ? (machine.image.schematic ?? '') : hashSchematicText(desired.text);
@@ -99,7 +99,7 @@ async function readTextIfExists(file: string): Promise<string | null> {
 /** Appends the missing entries and keeps the existing lines. */
 function extendGitignore(before: string | null, ignored: readonly string[]): string {
   const lines = before?.split(/\r?\n/) ?? [];
-  const missing = ignored.filter((one) => !lines.includes(one) && !lines.includes(`/${one}`));
+  const missing = ignored.filter((logLine) => !lines.includes(logLine) && !lines.includes(`/${logLine}`));
   if (missing.length === 0) return before ?? '';
   const start = before === null || before === '' || before.endsWith('\n') ? (before ?? '') : `${before}\n`;
   return `${start}${missing.join('\n')}\n`;

@@ -53,13 +53,13 @@ async function listTakenHostnames(
   via: RequestOptions,
 ): Promise<readonly string[]> {
   const removed = listed.filter(
-    ({ role, hostname }) => role === 'controlplane' && !members.some((one) => one.hostname === hostname),
+    ({ role, hostname }) => role === 'controlplane' && !members.some((member) => member.hostname === hostname),
   );
-  const addresses = removed.flatMap((one) => one.addresses.slice(0, 1));
+  const addresses = removed.flatMap((member) => member.addresses.slice(0, 1));
   const responses = addresses.length === 0 ? null : await client.read('version', addresses, via);
-  const isGone = (one: DiscoveryMember): boolean =>
-    removed.includes(one) && !one.addresses.some((address) => responses?.values.has(address));
-  return listed.filter((one) => !isGone(one)).map(({ hostname }) => hostname);
+  const isGone = (member: DiscoveryMember): boolean =>
+    removed.includes(member) && !member.addresses.some((address) => responses?.values.has(address));
+  return listed.filter((member) => !isGone(member)).map(({ hostname }) => hostname);
 }
 
 /** Returns null if the node is not a control plane or reports too little. */

@@ -24,7 +24,7 @@ function secretsFromConfigs(files: readonly FileReadResult[]): SecretsFile | nul
   if (!found) return null;
   const { path, documents } = found;
   const getValue = (...steps: readonly string[]): unknown => getDocumentValue(documents, 'v1alpha1', ...steps);
-  const own = all.flatMap((one) => getConfigFacts(one.documents).addresses);
+  const own = all.flatMap((file) => getConfigFacts(file.documents).addresses);
   return {
     path,
     isEncrypted: hasSopsMetadata(documents),
@@ -46,7 +46,7 @@ function secretsFromBundle(folder: PatchFolder): SecretsFile {
     path: secrets.path,
     isEncrypted: hasEncryptedSecrets(folder),
     isConfiguration: false,
-    authority: certificates.find((one) => one !== null) ?? null,
+    authority: certificates.find((certificate) => certificate !== null) ?? null,
     clusterName: getValue.clusterName ?? null,
     addresses: [],
   };
@@ -81,9 +81,9 @@ export async function readSecretsFile(file: string): Promise<SecretsFile | null>
 /** Searches the common configuration folders for secrets, from the working directory upwards. */
 export async function findSecretsUpwards(workingDirectory: string): Promise<SecretsFile | null> {
   const found = new Map<string, SecretsFile>();
-  const folder = await findConfigFolder(workingDirectory, async (one, levels) => {
-    const secrets = await findSecrets(one, levels);
-    if (secrets) found.set(one, secrets);
+  const folder = await findConfigFolder(workingDirectory, async (candidate, levels) => {
+    const secrets = await findSecrets(candidate, levels);
+    if (secrets) found.set(candidate, secrets);
     return secrets !== null;
   });
   return found.get(folder ?? '') ?? null;

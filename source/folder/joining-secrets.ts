@@ -87,7 +87,7 @@ export function withBundleSecrets(
   const kinds = [...identitySettings.kinds, ...encryptionSettings.kinds];
   return generated
     .filter(({ kind, value }) => !(kinds.includes(kind) && JSON.stringify(value).includes(placeholderSecret)))
-    .map((one) => (one.kind === 'v1alpha1' ? { ...one, value: { ...one.value, cluster } } : one));
+    .map((document) => (document.kind === 'v1alpha1' ? { ...document, value: { ...document.value, cluster } } : document));
 }
 
 /**

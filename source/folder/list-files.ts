@@ -26,8 +26,8 @@ export const includedDotfiles = ['.env', '.justfile'];
 
 const isIgnoredName = (name: string): boolean => name.startsWith('.') || name === 'node_modules';
 
-const isInsideFolder = (folder: string, one: string): boolean =>
-  one === folder || one.startsWith(folder.endsWith(path.sep) ? folder : folder + path.sep);
+const isInsideFolder = (folder: string, innerPath: string): boolean =>
+  innerPath === folder || innerPath.startsWith(folder.endsWith(path.sep) ? folder : folder + path.sep);
 
 type EntryKind = 'folder' | 'file' | 'other' | 'gone';
 
@@ -98,7 +98,7 @@ export async function listFiles(
     });
     entries += found.length;
     const deeper: string[] = [];
-    for (const entry of found.sort((one, other) => (one.name < other.name ? -1 : 1))) {
+    for (const entry of found.sort((first, other) => (first.name < other.name ? -1 : 1))) {
       if (signal.aborted || isOverLimit()) return;
       const next = isIgnoredName(entry.name) ? null : await visitEntry(entry, folder, level);
       if (next !== null) deeper.push(next);

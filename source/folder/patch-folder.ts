@@ -65,7 +65,7 @@ export function parsePatchFolder(
   if (!secrets) return null;
   const { file: valuesFile, values: written, fileErrors: valueErrors } = parseClusterValues(files);
   const broken = files.flatMap((file) => (parsePatchTarget(file.file) && !isParsedFile(file) ? file.fileError : []));
-  const fileErrors = [...valueErrors, ...broken, ...lost.filter((one) => !unlisted.includes(one))];
+  const fileErrors = [...valueErrors, ...broken, ...lost.filter((error) => !unlisted.includes(error))];
   const own = isParsedFile(secrets) ? secrets : { ...toFileWithProblem(secrets), problem: secrets.fileError.reason };
   return { path, secrets: own, patches, lost: lost[0] ?? null, fileErrors, written, valuesFile };
 }

@@ -89,7 +89,7 @@ export function listPatchesForNode(
   const withTarget = (requested: PatchTarget | null): readonly PatchFile[] =>
     patches.filter(({ target }) => target === requested);
   const own = [...withTarget('all'), ...withTarget(node.role), ...patches.filter(isForNode)];
-  return own.sort((one, other) => (one.rank ?? 0) - (other.rank ?? 0));
+  return own.sort((file, other) => (file.rank ?? 0) - (other.rank ?? 0));
 }
 
 /** Finds the patches for machines that are not in the cluster. */
@@ -113,7 +113,7 @@ function parsePatchOperations(text: string): readonly PlainObject[] | null {
   } catch {
     return null;
   }
-  const isPatch = (one: unknown): boolean => isPlainObject(one) && 'op' in one && typeof one.path === 'string';
+  const isPatch = (operation: unknown): boolean => isPlainObject(operation) && 'op' in operation && typeof operation.path === 'string';
   return Array.isArray(read) && read.length > 0 && read.every(isPatch) ? (read as readonly PlainObject[]) : null;
 }
 
@@ -126,8 +126,8 @@ function withValueAtPath(fields: PlainObject, [key = '', ...rest]: readonly stri
 }
 
 /** Returns true if one path equals the other or is a prefix of it. */
-const doPathsOverlap = (one: readonly string[], other: readonly string[]): boolean =>
-  one.every((step, at) => other[at] === undefined || other[at] === step);
+const doPathsOverlap = (first: readonly string[], other: readonly string[]): boolean =>
+  first.every((step, at) => other[at] === undefined || other[at] === step);
 
 /**
  * Converts a JSON patch (a list of operations) to a document with the fields that it sets. Returns null for any other
@@ -137,8 +137,8 @@ export function readJsonPatch(text: string): Pick<ParsedFile, 'documents' | 'lin
   const operations = parsePatchOperations(text);
   if (!operations) return null;
   const value = operations.reduce<PlainObject>(
-    (fields, { op, path, value: one = null }) =>
-      withValueAtPath(fields, parseJsonPointer(String(path)), op === 'remove' ? { $patch: 'delete' } : one),
+    (fields, { op, path, value: fieldValue = null }) =>
+      withValueAtPath(fields, parseJsonPointer(String(path)), op === 'remove' ? { $patch: 'delete' } : fieldValue),
     {},
   );
   const pointers = text.split('\n').map((line) => /\bpath["']?\s*:\s*["']?(\/[^\s"',}]*)/.exec(line)?.[1]);
@@ -146,7 +146,7 @@ export function readJsonPatch(text: string): Pick<ParsedFile, 'documents' | 'lin
     documents: [{ kind: 'v1alpha1', name: null, value }],
     lineOf(_document, steps) {
       const requested = steps.map(String);
-      const at = pointers.findIndex((one) => one !== undefined && doPathsOverlap(parseJsonPointer(one), requested));
+      const at = pointers.findIndex((pointer) => pointer !== undefined && doPathsOverlap(parseJsonPointer(pointer), requested));
       return at === -1 ? null : at + 1;
     },
   };
@@ -200,7 +200,7 @@ function findErrorLine(
   unknownField: string | null,
 ): number | null {
   const field = unknownField?.split('.') ?? [];
-  const document = documents.find((one) => getDocumentValue([one], one.kind, ...field) !== undefined);
+  const document = documents.find((configDocument) => getDocumentValue([configDocument], configDocument.kind, ...field) !== undefined);
   if (field.length > 0 && document) return find(document, field);
   // The line in brackets is only where the document starts.
   const line = (/\bline (\d+): /.exec(message) ?? /\(line (\d+)\)/.exec(message))?.[1];

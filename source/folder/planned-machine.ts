@@ -20,11 +20,11 @@ const interfaceSchema = z
     dhcp: z.boolean().catch(false),
   })
   .transform(
-    (one): PlannedLink => ({
-      name: ['bond', 'bridge', 'wireguard', 'dummy', 'ignore'].some((key) => one[key]) ? null : one.interface,
-      addresses: one.addresses,
-      routes: one.routes.map(({ network, gateway }) => ({ destination: network, gateway })),
-      hasDhcp: one.dhcp,
+    (linkDocument): PlannedLink => ({
+      name: ['bond', 'bridge', 'wireguard', 'dummy', 'ignore'].some((key) => linkDocument[key]) ? null : linkDocument.interface,
+      addresses: linkDocument.addresses,
+      routes: linkDocument.routes.map(({ network, gateway }) => ({ destination: network, gateway })),
+      hasDhcp: linkDocument.dhcp,
     }),
   );
 
@@ -34,7 +34,7 @@ const linkConfigSchema = z.object({
 });
 
 function listDocumentLinks(documents: readonly ConfigDocument[]): readonly PlannedLink[] {
-  const listNames = (kind: string) => documents.flatMap((one) => (one.kind === kind ? one.name : []));
+  const listNames = (kind: string) => documents.flatMap((document) => (document.kind === kind ? document.name : []));
   const aliases = listNames('LinkAliasConfig');
   return documents
     .filter(({ kind }) => ['LinkConfig', 'BondConfig', 'BridgeConfig', 'VLANConfig'].includes(kind))

@@ -72,7 +72,7 @@ export async function openCompleteConfigFolder(
     async withConfiguration(machine, tools, use) {
       const { hostname } = machine;
       const config = (await readConfigurations(folder, [machine], tools.signal)).find(
-        (one) => isCompleteConfig(one) && (one.hostname === hostname || one.addresses.includes(machine.address)),
+        (candidate) => isCompleteConfig(candidate) && (candidate.hostname === hostname || candidate.addresses.includes(machine.address)),
       );
       if (!config) {
         const hint = '`talos-tui drift` says why the folder cannot be read.';
@@ -81,7 +81,7 @@ export async function openCompleteConfigFolder(
       return withValidConfigFile(hostname, toConfigText(config), tools, use);
     },
     async talosconfig(tools) {
-      const config = entries.find((one) => isCompleteConfig(one) && one.role === 'controlplane');
+      const config = entries.find((candidate) => isCompleteConfig(candidate) && candidate.role === 'controlplane');
       const inputs = config && getGenConfigInputs({ documents: config.documents, talos: null, kubernetes: null });
       if (!config || !inputs || 'missing' in inputs) {
         throw new AppError('configuration', 'the folder has no complete configuration of a control plane');

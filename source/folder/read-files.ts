@@ -47,11 +47,11 @@ async function readConfigFile(listedFile: ListedFile, state: string, canSkip = t
 
 const parsedBySkippedFile = new WeakMap<ParsedFile, FileReadResult>();
 
-export async function parseIfSkipped(one: FileReadResult): Promise<FileReadResult> {
-  if (!isParsedFile(one) || !one.isSkipped) return one;
-  const { file, path, state } = one;
-  const parsed = parsedBySkippedFile.get(one) ?? (await readConfigFile({ file, path }, state, false)) ?? one;
-  parsedBySkippedFile.set(one, parsed);
+export async function parseIfSkipped(readFile: FileReadResult): Promise<FileReadResult> {
+  if (!isParsedFile(readFile) || !readFile.isSkipped) return readFile;
+  const { file, path, state } = readFile;
+  const parsed = parsedBySkippedFile.get(readFile) ?? (await readConfigFile({ file, path }, state, false)) ?? readFile;
+  parsedBySkippedFile.set(readFile, parsed);
   return parsed;
 }
 

@@ -60,9 +60,9 @@ async function withDecryptedFolder<T>(
   const texts: { path: string; text: string }[] = [];
   for (const { path } of encrypted) texts.push({ path, text: await decryptOrThrow(path, { ...tools, folder }) });
   return withDecryptedFiles(texts, (pathOf) => {
-    const withDecryptedPath = <File extends { readonly path: string }>(one: File): File => ({
-      ...one,
-      path: pathOf(one.path),
+    const withDecryptedPath = <File extends { readonly path: string }>(fileAtPath: File): File => ({
+      ...fileAtPath,
+      path: pathOf(fileAtPath.path),
     });
     return use({ ...plain, secrets: withDecryptedPath(plain.secrets), patches: patches.map(withDecryptedPath) });
   });

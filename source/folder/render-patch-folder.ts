@@ -109,7 +109,7 @@ const getMergeableDocuments = ({ documents, isJsonPatch }: PatchFile): readonly 
 
 const collectFieldNames = (value: unknown): readonly string[] =>
   typeof value === 'object' && value !== null
-    ? Object.entries(value).flatMap(([key, one]) => [key, ...collectFieldNames(one)])
+    ? Object.entries(value).flatMap(([key, fieldValue]) => [key, ...collectFieldNames(fieldValue)])
     : [];
 
 /**
@@ -285,7 +285,7 @@ export async function renderPatchFolder(
       !('documents' in (await render(subset, role)));
     const patch = rendered.isRefusal ? await findRefusedPatch(own, isRefused) : null;
     if (!patch) return fail(rendered.reason);
-    const others = own.filter((one) => one !== patch);
+    const others = own.filter((file) => file !== patch);
     const refused = refusedPatchError(patch, rendered.reason, rendered.unknownField ?? null);
     return { entry: toPartial(others, toPartialReadReason(refused), patch), refused };
   }
@@ -309,12 +309,12 @@ export async function renderPatchFolder(
       : renderComplete({ own, identity, role, toPartial });
   }
 
-  const made = (await Promise.all(cluster.nodes.map(renderNode))).filter((one) => one !== null);
-  const refused = new Map(made.flatMap(({ refused: one }) => (one ? [[one.file, one]] : [])));
+  const made = (await Promise.all(cluster.nodes.map(renderNode))).filter((result) => result !== null);
+  const refused = new Map(made.flatMap(({ refused: error }) => (error ? [[error.file, error]] : [])));
   const orphaned = findOrphanedPatches(patches, cluster.nodes).map(({ file, target }) =>
     createEmptyEntry({ file, hostname: typeof target === 'object' ? target.node : null }),
   );
-  const encrypted = [...(locked ? [folder.secrets] : []), ...patches.filter((one) => one.closed)];
+  const encrypted = [...(locked ? [folder.secrets] : []), ...patches.filter((file) => file.closed)];
   const left = made.flatMap(({ entry }) => entry.leftToNode ?? []);
   const patched = patches.map(({ documents }) => documents);
   const { ofCluster, ofNodes } =

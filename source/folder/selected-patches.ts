@@ -20,7 +20,7 @@ export const replaceSelectors = (
   Object.fromEntries(
     Object.entries(answers).map(([file, nodes]) => [
       file,
-      typeof nodes !== 'string' && hasSelector(nodes) ? replace(nodes.filter((one) => !isNodeSelector(one))) : nodes,
+      typeof nodes !== 'string' && hasSelector(nodes) ? replace(nodes.filter((node) => !isNodeSelector(node))) : nodes,
     ]),
   );
 

@@ -30,7 +30,7 @@ const runSops = (file: string, flags: readonly string[], tools: SopsTools) => {
 /** Encrypts the file in place if there is a `.sops.yaml`. Returns false if the file was left unchanged. */
 export async function encryptIfSopsConfigured(file: string, tools: SopsTools): Promise<boolean> {
   const folders = await listFoldersUpToRepoRoot(path.dirname(file));
-  if (!folders.some((one) => existsSync(path.join(one, '.sops.yaml')))) return false;
+  if (!folders.some((folder) => existsSync(path.join(folder, '.sops.yaml')))) return false;
   return getRendererError(await runSops(file, ['--encrypt', '--in-place'], tools)) === null;
 }
 

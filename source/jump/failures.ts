@@ -156,11 +156,11 @@ export function classifySshFailure(
   const lines = stderr.trim().split('\n');
   const last = sanitizeLine(lines.findLast((line) => !line.includes('open failed')) ?? '');
   const quoted = last === '' ? '' : `: ${last}`;
-  const rule = sshFailureRules.find((one) => {
-    if (one.isAfterLogin && !wasUp) return false;
+  const rule = sshFailureRules.find((failureRule) => {
+    if (failureRule.isAfterLogin && !wasUp) return false;
     // A connection that has worked is always worth another try, whatever was printed while it lasted.
-    if (cause === 'dropped') return one.isRetryable && one.pattern?.test(last);
-    return cause === null ? one.pattern?.test(stderr) : one.cause === cause;
+    if (cause === 'dropped') return failureRule.isRetryable && failureRule.pattern?.test(last);
+    return cause === null ? failureRule.pattern?.test(stderr) : failureRule.cause === cause;
   });
   if (rule) {
     const { message, hint, isRetryable } = rule;

@@ -83,7 +83,7 @@ export function startSshMaster(
     line = lines.pop() ?? '';
     isConnected ||= lines.length > 0;
     if (isConnected) markDone();
-    hasStarted ||= lines.some((one) => one.endsWith(outputStartMarker));
+    hasStarted ||= lines.some((candidate) => candidate.endsWith(outputStartMarker));
     last = lines.at(-1) ?? last;
     if (lines.includes('look')) onAnswer();
   });

@@ -56,7 +56,7 @@ export const encodeFileLines = (text: string): string =>
     ...text
       .trimEnd()
       .split('\n')
-      .map((one) => ` ${one}`),
+      .map((text) => ` ${text}`),
     '.',
     '',
   ].join('\n');

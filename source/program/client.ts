@@ -45,7 +45,7 @@ export function openTalosClient(
       }
     },
     async stop() {
-      await Promise.all([runner, ...others].map((one) => one.stop()));
+      await Promise.all([runner, ...others].map((talosctlRunner) => talosctlRunner.stop()));
     },
   };
 }

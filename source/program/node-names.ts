@@ -18,7 +18,7 @@ export function formatNodeList(nodes: readonly NodeRecord[]): string {
  * @throws AppError `configuration` if the name is ambiguous
  */
 export function pickNodeByName(name: string, matches: readonly NodeRecord[]): NodeRecord | undefined {
-  const isExactly = (one: string): boolean => toCanonicalHost(one) === toCanonicalHost(name);
+  const isExactly = (host: string): boolean => toCanonicalHost(host) === toCanonicalHost(name);
   const exact = matches.find(({ address }) => isExactly(address));
   if (exact || matches.length < 2) return exact ?? matches[0];
   const fullMatches = matches.filter((node) => listNamesAndAddresses(node).some(isExactly));

@@ -36,7 +36,7 @@ export function shareWork(
     const state = kubernetes.cluster.getState();
     const node = createMachineFinder(selectNodes(state.nodes))(address);
     const name = node && getKubernetesName(node);
-    const change = readChangeHistory(setup, state).findLast((one) => one.node === address);
+    const change = readChangeHistory(setup, state).findLast((pastChange) => pastChange.node === address);
     const note = change && toWorkNote(change, formatLeaseOwner({ identity: await getIdentity(false) }));
     if (!name || !note || JSON.stringify(note) === lastShared) return;
     lastShared = JSON.stringify(note);

@@ -10,7 +10,7 @@ const inhibitorLabels = ['--who=talos-tui', '--why=A node is being changed'];
 function startSilently(file: string, args: readonly string[]) {
   try {
     const child = spawn(file, args, { stdio: ['pipe', 'pipe', 'ignore'], detached: true, cwd: '/' });
-    for (const one of [child, child.stdin as Socket, child.stdout as Socket]) one.on('error', () => {}).unref();
+    for (const stream of [child, child.stdin as Socket, child.stdout as Socket]) stream.on('error', () => {}).unref();
     return child;
   } catch {
     return null;

@@ -128,7 +128,7 @@ function getEndpoints({ line, world }: TalosctlCall): readonly string[] {
 }
 
 export function findRespondingEndpoint(call: TalosctlCall): string | null {
-  return getEndpoints(call).find((one) => getEndpointReachability(call.world, one) === 'answers') ?? null;
+  return getEndpoints(call).find((endpoint) => getEndpointReachability(call.world, endpoint) === 'answers') ?? null;
 }
 
 export function getEndpointReachability(world: World, endpoint: string): Reachability {

@@ -149,7 +149,7 @@ function getRemovedMemberFields(
   { etcdMembers }: Pick<ClusterState, 'etcdMembers'>,
 ): Pick<AuditEntry, 'member' | 'hosts'> {
   const id = what.includes('remove-member') ? what.at(-1) : undefined;
-  const member = getLastValue(etcdMembers)?.find((one) => one.id === id);
+  const member = getLastValue(etcdMembers)?.find((etcdMember) => etcdMember.id === id);
   return member ? { member: member.hostname || (member.hosts[0] ?? member.id), hosts: member.hosts } : {};
 }
 

@@ -154,7 +154,7 @@ export async function resolveTarget<Command extends CommandTarget>(
   const getAddresses = createAddressLookup(nodes, lists);
   const isIntended = (row: NodeRecord): boolean =>
     intended.identity === null || getNodeIdentity(row) === null || getNodeIdentity(row) === intended.identity;
-  const row = nodes.find((one) => toCanonicalHost(one.address) === toCanonicalHost(command.node) && isIntended(one));
+  const row = nodes.find((record) => toCanonicalHost(record.address) === toCanonicalHost(command.node) && isIntended(record));
   const own = row ? getAddresses(row).own : command.node;
   const node = own ?? command.node;
   const others = findFallbackEndpoints(command.endpoint, node, { nodes, lists, addressesOf: getAddresses });

@@ -45,7 +45,7 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
   const objects = new Map(
     getLastList(cluster.kubernetesNodes)
       .toReversed()
-      .flatMap((one) => one.addresses.map((address) => [toCanonicalHost(address), one] as const)),
+      .flatMap((machine) => machine.addresses.map((address) => [toCanonicalHost(address), machine] as const)),
   );
   // Without a quorum, nothing can update a Node, although an API server may still serve it.
   const isObjectStale =

@@ -9,7 +9,7 @@ export const selectPlannedWork = memoize(
   (state: ClusterState): readonly (WorkedNode & { readonly node: NodeRecord })[] =>
     (state.outsideUpgrade?.nodes ?? []).flatMap((worked) => {
       const node = state.nodes.byId[worked.address];
-      if (!node || selectFindings(state).some((one) => one.node === worked.address)) return [];
+      if (!node || selectFindings(state).some((finding) => finding.node === worked.address)) return [];
       return worked.endedAt === null || selectOwnVerdict(node).health !== 'healthy' ? { ...worked, node } : [];
     }),
 );

@@ -11,7 +11,7 @@ function buildNotices(
   running: Parameters<typeof listClusterVersionLags>[0],
 ): readonly ReleaseNotice[] {
   return releases
-    ? listClusterVersionLags(running, releases, clock).map((one) => buildReleaseNotice(one, mutedKinds))
+    ? listClusterVersionLags(running, releases, clock).map((lag) => buildReleaseNotice(lag, mutedKinds))
     : [];
 }
 

@@ -105,7 +105,7 @@ function getFactComparator<K extends FactName>(fact: K): (a: FactValues[K], b: F
   return (a, b) => {
     const before = a as readonly TalosService[];
     const now = b as readonly TalosService[];
-    return before.length === now.length && before.every((one, index) => isSameService(one, now[index] as TalosService));
+    return before.length === now.length && before.every((service, index) => isSameService(service, now[index] as TalosService));
   };
 }
 
@@ -258,7 +258,7 @@ export function applyVersionHistory(
   });
   // The last check's time advances all day, and matters only once another follows it.
   const withoutTime = (checks: readonly AppCheck[] = []) =>
-    checks.map((one) => (one === checks.at(-1) ? { ...one, until: 0 } : one));
+    checks.map((check) => (check === checks.at(-1) ? { ...check, until: 0 } : check));
   const isSame = nodes.length === 0 && isDeepStrictEqual(withoutTime(appChecks), withoutTime(state.appChecks));
   return isSame ? state : { ...withUpdatedNodes(state, nodes), appChecks };
 }
@@ -278,7 +278,7 @@ export function withOnlyEtcdStatuses(
   const silent = selectNodes(state.nodes).filter((node) => !statuses.has(node.address));
   const errors = new Map(silent.map((node) => [node.address, parseErrors.get(node.address) ?? noStatusFailure]));
   const contacts = new Map(
-    [...responding, ...statuses.keys(), ...parseErrors.keys()].map((one) => [one, respondingContact]),
+    [...responding, ...statuses.keys(), ...parseErrors.keys()].map((nodeAddress) => [nodeAddress, respondingContact]),
   );
   return applyContactStatuses(applyReading(state, 'etcdStatus', statuses, errors, 0), contacts);
 }

@@ -45,7 +45,7 @@ function startGuard(): Guard {
   });
   const stdin = shell.stdin as Socket;
   // Errors are ignored because everything works without the shell, though kill -9 may then leave things behind.
-  for (const one of [shell, stdin]) one.on('error', () => {}).unref();
+  for (const stream of [shell, stdin]) stream.on('error', () => {}).unref();
   return { stdin, marker };
 }
 

@@ -56,11 +56,11 @@ export function parseNodeConfigurations(stdout: string): readonly PrintedNodeCon
   return stdout
     .split(/^---$/m)
     .map(parseNodeConfiguration)
-    .filter((one) => one !== null);
+    .filter((configuration) => configuration !== null);
 }
 
 function splitActiveAndDisk(printed: readonly PrintedNodeConfiguration[]): ActiveAndDiskConfigs {
-  const [active = null, disk = null] = ['v1alpha1', 'persistent'].map((id) => printed.find((one) => one.id === id));
+  const [active = null, disk = null] = ['v1alpha1', 'persistent'].map((id) => printed.find((configuration) => configuration.id === id));
   return { active, disk };
 }
 
@@ -84,7 +84,7 @@ const configurationsReader: Reader<ActiveAndDiskConfigs> = {
 function toPlainText(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(toPlainText);
   if (!isPlainObject(value)) return typeof value === 'string' ? sanitizeMessage(value) : value;
-  return Object.fromEntries(Object.entries(value).map(([key, one]) => [sanitizeLine(key), toPlainText(one)]));
+  return Object.fromEntries(Object.entries(value).map(([key, fieldValue]) => [sanitizeLine(key), toPlainText(fieldValue)]));
 }
 
 /** Reads the active configurations in a form that may be kept and shown. */
@@ -94,7 +94,7 @@ export const settingsReader: Reader<ConfigDocuments> = {
   parse(...args) {
     const { values, ...rest } = parseConfigurationsByNode(...args);
     const shown = [...values].flatMap(([node, { active }]) => {
-      const documents = active?.documents?.map((one) => ({ ...one, value: withoutSecrets(one.value) }));
+      const documents = active?.documents?.map((document) => ({ ...document, value: withoutSecrets(document.value) }));
       return documents ? [[node, toPlainText(documents) as ConfigDocuments] as const] : [];
     });
     return { ...rest, values: new Map(shown) };

@@ -7,10 +7,10 @@ import type { CallResult } from './runner.ts';
 /** The responses of readings with a `maxAgeMs` are kept, so none of those may have a secret. Of two, the shorter one counts. */
 const validityByCommand = new Map<string, Validity>(
   Object.values(readingsByName)
-    .filter((one) => one.kind === 'read')
+    .filter((definition) => definition.kind === 'read')
     .filter(({ maxAgeMs }) => maxAgeMs !== undefined)
     .sort((a, b) => Number(b.maxAgeMs) - Number(a.maxAgeMs))
-    .map((one) => [one.reader([]).command.join(' '), one]),
+    .map((definition) => [definition.reader([]).command.join(' '), definition]),
 );
 
 /** The node and the version of its active configuration, in the output of `get machineconfig -o yaml`. */

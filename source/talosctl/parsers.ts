@@ -349,7 +349,7 @@ export function combineByNode<R extends { readonly node: string | null }, T>(
   combine: (own: readonly R[], node: string) => T | null,
 ): ParsedOutput<T> {
   const { byNode, unnamed, garbage } = groupByNode(
-    printed.map((one) => ({ node: one.node, value: one })),
+    printed.map((row) => ({ node: row.node, value: row })),
     requested,
   );
   const values = new Map<string, T>();

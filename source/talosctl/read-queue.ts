@@ -75,7 +75,7 @@ function hasRoom(read: QueuedRead, running: readonly QueuedRead[], pace: ReadPac
   // A dead rack leaves room for the nodes that respond.
   const maxRunning = (stuckCallsFactor + (isDoubtful(read, pace) ? 0 : 1)) * pace.maxCalls();
   if (running.length >= maxRunning && read.rank !== delayMsByPriority.guard) return false;
-  return running.filter((one) => isInTheWay(one, read, pace)).length < pace.maxCalls();
+  return running.filter((queued) => isInTheWay(queued, read, pace)).length < pace.maxCalls();
 }
 
 /** The long wait for a first response ends early if other nodes show meanwhile that the cluster is quick. */
@@ -192,7 +192,7 @@ export function createReadQueue(runner: TalosctlRunner, pace: ReadPace): Talosct
 
   function startNext(): void {
     const isFull = (): boolean =>
-      [...running].filter((one) => !one.isStuck && !isDoubtful(one, pace)).length >= pace.maxCalls();
+      [...running].filter((queued) => !queued.isStuck && !isDoubtful(queued, pace)).length >= pace.maxCalls();
     if (isFull()) return;
     for (const read of [...waiting].sort((a, b) => a.rank - b.rank || 0)) {
       if (gap.holdsBack(read)) return;

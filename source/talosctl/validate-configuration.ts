@@ -39,7 +39,7 @@ function listUnknownFields(fieldsYaml: string, kind: string): readonly (readonly
       paths.push(path);
       return;
     }
-    for (const [key, one] of Object.entries(fields)) walk(one, known.fields.get(key), [...path, key]);
+    for (const [key, fieldValue] of Object.entries(fields)) walk(fieldValue, known.fields.get(key), [...path, key]);
   }
   if (isPlainObject(value)) walk(value, getFieldsForKind(kind === mainDocumentRef.kind ? null : kind), []);
   return paths;

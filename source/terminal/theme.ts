@@ -136,12 +136,12 @@ function createTheme(
   const cache = new Map<SgrStyle, SgrStyle>();
   const replaceStyle = (style: SgrStyle): SgrStyle => {
     const parameters = style.split(';');
-    const isSelected = parameters.some((one) => one === selectedRowCode || one in basicStylesByProblemRowCode);
-    const all = parameters.map((one) => {
-      if (one in basicStylesByProblemRowCode) return problems[one] ?? selected[selectedRowCode];
-      return (isSelected ? selected : normal)[one] ?? one;
+    const isSelected = parameters.some((parameter) => parameter === selectedRowCode || parameter in basicStylesByProblemRowCode);
+    const all = parameters.map((parameter) => {
+      if (parameter in basicStylesByProblemRowCode) return problems[parameter] ?? selected[selectedRowCode];
+      return (isSelected ? selected : normal)[parameter] ?? parameter;
     });
-    return applySgr('', [isSelected ? start : '', ...all].filter((one) => one !== '').join(';'));
+    return applySgr('', [isSelected ? start : '', ...all].filter((text) => text !== '').join(';'));
   };
   return (style) => {
     if (style === '') return style;
@@ -155,7 +155,7 @@ const paletteToReplacements = (palette: Palette): SgrReplacements =>
   );
 
 const noColourReplacements: SgrReplacements = Object.fromEntries(
-  Object.values(sgrCodeByColour).map((one) => [one, '']),
+  Object.values(sgrCodeByColour).map((code) => [code, '']),
 );
 
 /** Colours would appear as blocks in an inverse row, so they are dropped. Search matches are underlined. */

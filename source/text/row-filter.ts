@@ -30,6 +30,6 @@ export function parseRowFilter(filter: string): RowFilter | null {
   const { wanted, excluded } = splitFilterWords(filter);
   if (wanted.length + excluded.length === 0) return null;
   return (text, remarks = '') =>
-    wanted.every((choices) => choices.some((one) => text.includes(one) || remarks.includes(one))) &&
-    !excluded.some((one) => hasWordStart(text, one));
+    wanted.every((choices) => choices.some((choice) => text.includes(choice) || remarks.includes(choice))) &&
+    !excluded.some((word) => hasWordStart(text, word));
 }

@@ -58,7 +58,7 @@ function listHistoryDetails(app: Application, pod: AppPod | undefined, now: numb
       text: state === 'short' ? 'short of replicas' : state,
     })),
     ...app.failures
-      .filter((one) => !pod || one.pod === pod.id)
+      .filter((failure) => !pod || failure.pod === pod.id)
       .map(({ at, crash, node }) => ({
         at,
         text: crash ? `crashed on ${node}: ${crash}` : `became unready on ${node}`,

@@ -44,7 +44,7 @@ function sumUsage(
   field: 'cpuPercent' | 'memoryBytes',
 ): number | null {
   const known = pods.flatMap(({ id }) => usages.get(id)?.[field] ?? []);
-  return known.length === 0 ? null : known.reduce((sum, one) => sum + one, 0);
+  return known.length === 0 ? null : known.reduce((sum, usage) => sum + usage, 0);
 }
 
 function getSortValue(app: Application, list: AppListState): number {
@@ -87,7 +87,7 @@ const columns: readonly SheetColumn[] = [
 ];
 
 /** On a narrow screen, the reason for trouble matters more than the usage. */
-const columnsForTrouble = columns.map((one) => (one.grows ? { ...one, min: 36 } : one));
+const columnsForTrouble = columns.map((column) => (column.grows ? { ...column, min: 36 } : column));
 
 function describeUpStatus({ isTroubled, reason, ready, pods }: Application): readonly [string, Tone] {
   if (isTroubled) return [`${appGlyphs.up} ${reason}`, 'warning'];

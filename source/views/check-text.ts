@@ -36,9 +36,9 @@ export function checkTextLines(
   nodes: readonly NodePlan[],
   formatFinding: (finding: Finding, name: string | null) => readonly string[],
 ): readonly string[] {
-  const findings = check.findings.flatMap((one) => {
-    const name = nodes.find(({ address }) => address === one.address)?.name ?? one.address;
-    return formatFinding(one, findMissingName(one, one.reason, name));
+  const findings = check.findings.flatMap((finding) => {
+    const name = nodes.find(({ address }) => address === finding.address)?.name ?? finding.address;
+    return formatFinding(finding, findMissingName(finding, finding.reason, name));
   });
   return [hasOwnSummary(check) ? `${heading}: ${check.summary}` : heading, ...findings];
 }

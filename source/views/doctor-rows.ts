@@ -77,11 +77,11 @@ function differenceDetails({ differences, shown, ruledOut }: FindingGroup, input
   const rest = differences.filter((difference) => !shown.includes(difference));
   const undo = ruledOut
     ? undefined
-    : differences.map((one) => formatUndo(one, selectAdvise(input.cluster))).find(Boolean);
+    : differences.map((difference) => formatUndo(difference, selectAdvise(input.cluster))).find(Boolean);
   return [
-    ...rest.map((one) => ({
-      ...toDifferenceDetail(one, input),
-      ...(one.at === null && !ruledOut && { isMinor: true }),
+    ...rest.map((difference) => ({
+      ...toDifferenceDetail(difference, input),
+      ...(difference.at === null && !ruledOut && { isMinor: true }),
     })),
     ...(undo === undefined ? [] : [{ label: 'undo', text: undo }]),
   ];

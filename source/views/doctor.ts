@@ -55,7 +55,7 @@ function listFindingGroups(input: DoctorInput, list: 'groups' | 'notices' = 'gro
   const groups = toDiagnosis(input)[list];
   const requested = new Set(input.nodes);
   const isRequested = ({ addresses }: Pick<FindingGroup, 'addresses'>): boolean =>
-    addresses.length === 0 || addresses.some((one) => requested.has(one));
+    addresses.length === 0 || addresses.some((address) => requested.has(address));
   return requested.size === 0 ? groups : groups.filter((group) => [group, ...group.follows].some(isRequested));
 }
 
@@ -153,7 +153,7 @@ function buildTable(input: DoctorInput, rows: readonly DoctorRow[], tell: RowTel
 /** Sums up the checks that have the same name. `error` is why some could not be read. */
 function summarizeChecks({ checks }: Diagnosis) {
   return [...Map.groupBy(checks, ({ name }) => name)].map(([name, all]) => {
-    const count = (state: DoctorCheck['state']): number => all.filter((one) => one.state === state).length;
+    const count = (state: DoctorCheck['state']): number => all.filter((check) => check.state === state).length;
     return {
       name,
       command: all[0]?.command ?? '',
@@ -400,7 +400,7 @@ export const doctorReport: CommandReport<DoctorState> = {
       ...findingToJson(cause, input),
       nodes: addresses,
       names: nodes,
-      follows: follows.map((one) => ({ ...findingToJson(one.finding, input), names: one.nodes })),
+      follows: follows.map((effect) => ({ ...findingToJson(effect.finding, input), names: effect.nodes })),
       before: differences
         .filter(({ at }) => at !== null)
         .map((change) => changeToJson(change, selectAdvise(input.cluster))),

@@ -123,7 +123,7 @@ function memberProblemDetails(
 ): readonly DetailLine[] {
   const { health, reason, status, alarms } = view;
   const getAdvice = (alarm: string): string =>
-    alarm === 'CORRUPT' && all.every((one) => one.alarms.includes(alarm)) ? allCorruptRemedy : getAlarmRemedy(alarm);
+    alarm === 'CORRUPT' && all.every((member) => member.alarms.includes(alarm)) ? allCorruptRemedy : getAlarmRemedy(alarm);
   const others = status?.errors.filter((error) => error !== reason) ?? [];
   const [, tone] = styleByMemberStatus[health];
   const textDetail = (text: string, lineTone: Tone = 'plain'): DetailLine => ({
@@ -230,7 +230,7 @@ function alarmListSection(cluster: ClusterState, members: readonly EtcdMemberVie
     members.find(({ id }) => id === memberId)?.name ?? unknownText,
     alarm,
   ]);
-  const advice = alarms?.map((one) => `→ ${one.alarm}: ${getClusterAlarmRemedy(one, etcd)}`);
+  const advice = alarms?.map((alarm) => `→ ${alarm.alarm}: ${getClusterAlarmRemedy(alarm, etcd)}`);
   return {
     ...buildReportSection('alarms', ['MEMBER ID', 'MEMBER', 'ALARM'], rows),
     none: alarms === null ? 'alarms: unknown' : 'no alarms',

@@ -62,9 +62,9 @@ function buildSummaryRemarks(cluster: ClusterState): readonly DetailLine[] {
   if (etcd.notAllowed) return [{ label: null, text: 'only the member list is available', tone: 'dim' }];
   const members = selectMembers(cluster);
   const leader = members.find(({ role }) => role === 'leader');
-  const alarms = (etcd.alarms ?? []).flatMap((one) => {
-    const member = members.find(({ id }) => id === one.memberId);
-    return member && hasAlarm(member) ? [] : `${one.alarm} ${formatAlarmTarget(one, member?.name)}`;
+  const alarms = (etcd.alarms ?? []).flatMap((alarm) => {
+    const member = members.find(({ id }) => id === alarm.memberId);
+    return member && hasAlarm(member) ? [] : `${alarm.alarm} ${formatAlarmTarget(alarm, member?.name)}`;
   });
   const hasAlarms = Boolean(etcd.alarms?.length) || members.some((member) => member.alarms.length > 0);
   const phrases = [
@@ -83,7 +83,7 @@ function buildDefragmentAllRequest(cluster: ClusterState): ActionRequest | strin
   const { etcdMembers } = cluster;
   // A dead machine keeps its member id even after its member is removed, so the id is checked against the member list.
   const isMember = (id: string | null): boolean =>
-    id !== null && (etcdMembers.status !== 'ok' || etcdMembers.value.some((one) => one.id === id));
+    id !== null && (etcdMembers.status !== 'ok' || etcdMembers.value.some((member) => member.id === id));
   const addresses = selectMembers(cluster).flatMap(({ id, address, role }) =>
     // etcd refuses to defragment a learner.
     isMember(id) && role !== 'learner' ? (address ?? []) : [],

@@ -26,8 +26,8 @@ export interface ExtensionRow extends Pick<SchematicEdit, 'kind' | 'name'> {
 const getDisplayName = ({ kind, name }: Pick<SchematicEdit, 'kind' | 'name'>): string =>
   kind === 'extension' ? normalizeExtension(name) : name;
 
-export const getExtensionKey = (one: Pick<SchematicEdit, 'kind' | 'name'>): string =>
-  `${one.kind} ${getDisplayName(one)}`;
+export const getExtensionKey = (edit: Pick<SchematicEdit, 'kind' | 'name'>): string =>
+  `${edit.kind} ${getDisplayName(edit)}`;
 
 export const listNodesInView = ({ cluster, nodes }: ViewInput<unknown>): readonly NodeRecord[] =>
   selectNodes(cluster.nodes).filter(({ address }) => nodes.includes(address));
@@ -50,10 +50,10 @@ function listExtensionRows(input: ExtensionsInput): readonly ExtensionRow[] {
     ),
   );
   const byKey = Map.groupBy(installed, getExtensionKey);
-  const listedByKey = new Map((official ?? []).map((one) => [getExtensionKey({ ...one, kind: 'extension' }), one]));
+  const listedByKey = new Map((official ?? []).map((extension) => [getExtensionKey({ ...extension, kind: 'extension' }), extension]));
   const own = [...installed, ...edits].toSorted((a, b) => b.kind.localeCompare(a.kind) || a.name.localeCompare(b.name));
   const all = [...own, ...(official ?? []).map(({ name }) => ({ kind: 'extension' as const, name }))];
-  return [...new Map(all.map((one) => [getExtensionKey(one), one]))].map(([key, { kind, name }]) => ({
+  return [...new Map(all.map((extensionEdit) => [getExtensionKey(extensionEdit), extensionEdit]))].map(([key, { kind, name }]) => ({
     key,
     kind,
     name,

@@ -17,4 +17,4 @@ export function getFindingStyle({ name, key, severity }: StyleableFinding): Find
 }
 
 export const getMostSevereStyle = (problems: readonly StyleableFinding[]): FindingStyle =>
-  problems.some((one) => getFindingStyle(one) === styleBySeverity.bad) ? styleBySeverity.bad : styleBySeverity.warning;
+  problems.some((finding) => getFindingStyle(finding) === styleBySeverity.bad) ? styleBySeverity.bad : styleBySeverity.warning;

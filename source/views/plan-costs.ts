@@ -67,13 +67,13 @@ export function listNodeCosts(
   const forecasts = nodes.map(({ forecastRequest }) =>
     picked.has(forecastRequest) ? getForecast(forecastRequest) : null,
   );
-  const listNames = createNamer(forecasts.flatMap((one) => one ?? []));
+  const listNames = createNamer(forecasts.flatMap((forecast) => forecast ?? []));
   return nodes.map(({ name, hosted = [] }, at) => {
     const forecast = forecasts[at] ?? null;
     const groups = groupInterruptions(forecast, name, 1);
     const down = groups
       .flatMap(({ isHarmful, workloads }) => (isHarmful ? workloads : []))
-      .flatMap((one) => listNames(one).map((app) => ({ name: app, kind: getOutageKind(one), reason: one.reason })));
+      .flatMap((interruption) => listNames(interruption).map((app) => ({ name: app, kind: getOutageKind(interruption), reason: interruption.reason })));
     const restarts = groups
       .flatMap(({ isNoticed, workloads }) => (isNoticed ? workloads : []))
       .filter(isBriefInterruption)
@@ -96,5 +96,5 @@ export const rankOutage = (outage: AppOutage | undefined): number =>
 
 /** Names each app once, the worst first. */
 export const listOutageNames = (outages: readonly AppOutage[]): readonly string[] => [
-  ...new Set(outages.toSorted((a, b) => rankOutage(a) - rankOutage(b)).map((one) => formatAppOutage(one, false))),
+  ...new Set(outages.toSorted((a, b) => rankOutage(a) - rankOutage(b)).map((outage) => formatAppOutage(outage, false))),
 ];

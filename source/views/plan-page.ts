@@ -165,8 +165,8 @@ function describeWarnings(input: PlanPageInput, warnings: readonly PlanWarning[]
 }
 
 function listKept({ nodes }: UpgradePlan): readonly string[] {
-  const outcomes = nodes.flatMap(({ image }) => image?.extensionsAfter ?? []).filter((one) => one !== 'none');
-  return outcomes.length > 0 && outcomes.every((one) => one === 'kept') ? ['every node’s extensions'] : [];
+  const outcomes = nodes.flatMap(({ image }) => image?.extensionsAfter ?? []).filter((outcome) => outcome !== 'none');
+  return outcomes.length > 0 && outcomes.every((outcome) => outcome === 'kept') ? ['every node’s extensions'] : [];
 }
 
 /** A node that the header does not count as OK. */

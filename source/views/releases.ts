@@ -27,9 +27,9 @@ export const dueReleaseLines = (advise: Advise, all: readonly ReleaseNotice[], i
   // Two patches of one minor have the same end of support.
   const getKey = ({ product, version, minor, notices }: ReleaseNotice): string =>
     `${product} ${!isFull && notices[0] === 'unsupported' ? minor : version}`;
-  const due = new Map(all.filter(shouldShowNotice).map((one) => [getKey(one), one]));
+  const due = new Map(all.filter(shouldShowNotice).map((notice) => [getKey(notice), notice]));
   return [...due.values()].map(
-    (one) => `notice: ${isFull ? one.text : shortNoticeText(one)}; run: ${upgradeCommandText(one, advise)}`,
+    (notice) => `notice: ${isFull ? notice.text : shortNoticeText(notice)}; run: ${upgradeCommandText(notice, advise)}`,
   );
 };
 
@@ -37,5 +37,5 @@ export const dueReleaseLines = (advise: Advise, all: readonly ReleaseNotice[], i
 export const duePatchLines = (all: readonly ReleaseNotice[], advise: Advise): readonly string[] =>
   dueReleaseLines(
     advise,
-    all.map((one) => ({ ...one, notices: one.notices.filter((kind) => kind !== 'unsupported') })),
+    all.map((notice) => ({ ...notice, notices: notice.notices.filter((kind) => kind !== 'unsupported') })),
   );

@@ -7,9 +7,9 @@ export const configValueText = (value: unknown): string =>
   value === undefined ? '–' : sanitizeLine(typeof value === 'string' ? value : JSON.stringify(value));
 
 /** Returns the index of the start of the first word in which the texts differ. */
-function findDifferenceStart(one: string, other: string): number {
-  const at = Array.from(one).findIndex((character, index) => character !== other[index]);
-  return at <= 0 ? 0 : one.slice(0, at).search(/[^\s/:@,]*$/);
+function findDifferenceStart(first: string, other: string): number {
+  const at = Array.from(first).findIndex((character, index) => character !== other[index]);
+  return at <= 0 ? 0 : first.slice(0, at).search(/[^\s/:@,]*$/);
 }
 
 /** Fits each side of a difference to the width. Long values show only the differing part, e.g. "…v1.33.5". */

@@ -18,7 +18,7 @@ export const completionCommand: AnyCommand = defineCommand({
   read(_values, [name, ...words]): CompletionRequest {
     if (name === 'line') return { line: words };
     rejectExtraArguments('completion', words, ': it takes one shell');
-    const shell = supportedShells.find((one) => one === name);
+    const shell = supportedShells.find((candidate) => candidate === name);
     if (shell === undefined) throw usageError(`completion takes ${supportedShells.join(', ')}`);
     return { shell };
   },

@@ -87,7 +87,7 @@ function parseConvertRequest(
   rejectExtraArguments('convert', words, ': it converts the whole folder');
   if (values.json && !dryRun) throw usageError('--json works only with --dry-run');
   const only = splitCommaLists(values.only) ?? null;
-  const unknown = only?.find((name) => !subsystemNames.some((one) => one === name));
+  const unknown = only?.find((name) => !subsystemNames.some((candidate) => candidate === name));
   if (unknown !== undefined) {
     const suggestion = findSimilarName(unknown, subsystemNames);
     throw usageError(

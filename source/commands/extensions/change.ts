@@ -55,13 +55,13 @@ async function resolveEdits(
   const official = typed.some(needsList) ? await fetchOfficialExtensions(factory, version) : [];
   if ('problem' in official) printWarning(`${official.problem}; the names are not checked`);
   const names = 'problem' in official ? null : official.map(({ name }) => name);
-  return typed.map((one) => {
-    const edit = resolveSchematicEditInput(one, needsList(one) ? names : installed);
+  return typed.map((extensionEdit) => {
+    const edit = resolveSchematicEditInput(extensionEdit, needsList(extensionEdit) ? names : installed);
     if (typeof edit !== 'string') return edit;
     throw new AppError(
       'configuration',
       edit,
-      one.kind === 'extension' ? `run: ${advise(lookWithTalosTui('extensions', 'search'))}` : null,
+      extensionEdit.kind === 'extension' ? `run: ${advise(lookWithTalosTui('extensions', 'search'))}` : null,
     );
   });
 }

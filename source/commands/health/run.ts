@@ -88,9 +88,9 @@ async function runHealthChecks(options: HealthCheckOptions): Promise<HealthOutco
   };
   if (health === null) return outcome;
   printLines?.(['', 'talosctl health (waits up to a minute if something is unhealthy)']);
-  const talosctl = await followTalosctlHealth(engine, health, (one) => printLines?.(formatCheck(one)));
+  const talosctl = await followTalosctlHealth(engine, health, (check) => printLines?.(formatCheck(check)));
   const { steps, error } = talosctl;
-  printLines?.(steps.filter((one) => one.state !== 'passed').flatMap(formatCheck));
+  printLines?.(steps.filter((check) => check.state !== 'passed').flatMap(formatCheck));
   if (error) printLines?.([`✖ did not run: ${error.message}`, ...(error.hint === null ? [] : [`  → ${error.hint}`])]);
   return { ...outcome, talosctl };
 }

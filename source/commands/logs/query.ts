@@ -161,7 +161,7 @@ function parsePatternOptions(typed: LogsRequest, now: number): PatternsQuery | n
     throw usageError(`${sort === null ? '--new-since' : '--sort'} needs --patterns`);
   }
   if (typed.follow) throw usageError('--patterns does not work with --follow');
-  const order = patternOrders.find((one) => one === (sort ?? 'newest'));
+  const order = patternOrders.find((candidate) => candidate === (sort ?? 'newest'));
   if (!order) throw usageError(`--sort ${JSON.stringify(sanitizeLine(sort ?? ''))}; use ${patternOrders.join(', ')}`);
   if (newSince !== 'boot') return { order, newSince: parseTimeOption('--new-since', newSince, now) };
   if (!typed.kernel || typed.previous) throw usageError('--new-since boot needs --dmesg, without --previous');

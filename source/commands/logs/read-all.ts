@@ -113,7 +113,7 @@ function groupSourcesByProcess(sources: readonly LogSource[]): readonly (readonl
     source.kind === 'service' ? `service ${source.name}` : getLogSourceKey(source),
   );
   return [...alike.values()].flatMap((group) => {
-    if (group.length <= maxConcurrentProcesses) return group.map((one) => [one]);
+    if (group.length <= maxConcurrentProcesses) return group.map((source) => [source]);
     const count = Math.ceil(group.length / maxNodesPerProcess);
     const size = Math.ceil(group.length / count);
     return Array.from({ length: count }, (_, index) => group.slice(index * size, (index + 1) * size));
@@ -135,7 +135,7 @@ export async function readAllLogs(
     const captures = group.map((source) => createLogCapture(source, options));
     const { done, open } = await limit(() => readLogGroup(captures, options));
     if (options.signal.aborted) return done;
-    return [...done, ...(await Promise.all(open.map((one) => limit(() => readLog(one.source, options, one)))))];
+    return [...done, ...(await Promise.all(open.map((capture) => limit(() => readLog(capture.source, options, capture)))))];
   }
 
   const readings = (await Promise.all(groupSourcesByProcess(sources).map(readSome))).flat();

@@ -100,7 +100,7 @@ function needsKubernetes(
   if (!test) return true;
   return (
     isExited &&
-    lists.some(({ containers }) => containers?.some((one) => test(one.id) && mayBeInitContainer(one, containers)))
+    lists.some(({ containers }) => containers?.some((container) => test(container.id) && mayBeInitContainer(container, containers)))
   );
 }
 

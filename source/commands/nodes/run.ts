@@ -57,18 +57,18 @@ export function buildNodesTableOutput(
   const data = [
     ...(state.outsideUpgrade?.text ? [`${plannedOutageGlyph} ${state.outsideUpgrade.text}`] : []),
     ...selectTakenDownNodes(state)
-      .flatMap((one) => describeTakenDownNode(one) ?? [])
+      .flatMap((node) => describeTakenDownNode(node) ?? [])
       .map((text) => `${plannedOutageGlyph} ${text}`),
     ...selectReasons(state, 'data').map(({ text }) => `✖ ${text}`),
-    ...selectReasons(state, 'rule').map((one) => `▲ ${formatWithSubject(one)}`),
-    ...selectPendingBoots(state).map((one) => `! ${describePendingBoot(one)}`),
+    ...selectReasons(state, 'rule').map((reason) => `▲ ${formatWithSubject(reason)}`),
+    ...selectPendingBoots(state).map((boot) => `! ${describePendingBoot(boot)}`),
     ...limitLines(
       listTroubledApps(state).map(
         (app) => `${appGlyphs[app.state]} ${formatAppTrouble(getAppName(app.key), app, now)}`,
       ),
       10,
     ),
-    ...listOtherProblems(state).map((one) => `▲ ${formatWithSubject(one)}`),
+    ...listOtherProblems(state).map((problem) => `▲ ${formatWithSubject(problem)}`),
     ...selectReasons(state, 'unread').map(({ text }) => `○ ${text}`),
   ];
   const due = namesReleases ? duePatchLines(selectReleaseNotices(state), selectAdvise(state)) : [];

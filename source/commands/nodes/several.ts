@@ -26,8 +26,8 @@ export async function printEachContextOnce(program: ProgramOptions, shutdown: Sh
   const print = openStdoutPrinter(shutdown);
   let separator = '';
   const reports = await Promise.all(
-    splitByContext(program).map(async (one) => {
-      const report = await reportContext(one, shutdown);
+    splitByContext(program).map(async (options) => {
+      const report = await reportContext(options, shutdown);
       const text = `${separator}${report.text}`;
       separator = '\n';
       if (!program.json) await print(text);

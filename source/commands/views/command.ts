@@ -87,7 +87,7 @@ export const appsCommand = defineReportCommand({
   options: appsOptions,
   read(values, names): ReportRequest {
     const typed = (values as OptionValues<typeof appsOptions>).sort ?? 'trouble';
-    const sort = appSortKeys.find((one) => one === typed.toLowerCase());
+    const sort = appSortKeys.find((key) => key === typed.toLowerCase());
     if (!sort) throw usageError(`--sort takes one of: ${appSortKeys.join(', ')}`);
     return { apps: { sort, names } };
   },
@@ -200,7 +200,7 @@ export function parseEtcdRequest(
     };
   }
   if (part === undefined) return {};
-  if (path === undefined && etcdSectionNames.some((one) => one === part)) return { part };
+  if (path === undefined && etcdSectionNames.some((name) => name === part)) return { part };
   throw usageError(`etcd does not take ${JSON.stringify(sanitizeLine(words.join(' ')))}`);
 }
 

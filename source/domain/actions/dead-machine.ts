@@ -41,8 +41,8 @@ export function findMachineNodeObjects<T extends NodeObjectIdentity>(
 ): readonly T[] {
   const taken = nodes.filter(({ contact }) => contact.state === 'answering').map(getKubernetesName);
   const free = objects.filter(({ name }) => !taken.includes(name));
-  const byName = free.filter(({ name }) => names.some((one) => one.toLowerCase() === name));
-  const byAddress = free.filter(({ addresses = [] }) => hosts.some((one) => addresses.includes(toCanonicalHost(one))));
+  const byName = free.filter(({ name }) => names.some((candidate) => candidate.toLowerCase() === name));
+  const byAddress = free.filter(({ addresses = [] }) => hosts.some((host) => addresses.includes(toCanonicalHost(host))));
   return [...new Set([...byName, ...byAddress])];
 }
 

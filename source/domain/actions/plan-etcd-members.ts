@@ -107,9 +107,9 @@ function findQuorumBlockers(
   if (member.learner) return [];
   const rest = voters.filter(({ id }) => id !== member.id);
   if (rest.length === 0) return [`${member.name} is the only voting member; without it, etcd would be lost`];
-  const healthy = rest.filter((one) => one.healthy);
+  const healthy = rest.filter((candidate) => candidate.healthy);
   if (computeQuorum(rest.length, healthy.length).held) return [];
-  const unhealthy = rest.filter((one) => !one.healthy);
+  const unhealthy = rest.filter((candidate) => !candidate.healthy);
   return [
     `without it, etcd would have ${describeQuorumMargin(healthy.length, rest.length)}: ${describeMemberConditions(unhealthy)}; get them healthy first`,
   ];
@@ -185,7 +185,7 @@ function listRemovalWarnings(
 
 function describeRemovalEffects(member: EtcdMemberCondition, { voters }: KnownEtcdMembers): readonly string[] {
   const rest = voters.filter(({ id }) => id !== member.id);
-  const healthy = rest.filter((one) => one.healthy).length;
+  const healthy = rest.filter((candidate) => candidate.healthy).length;
   const count = member.learner
     ? 'It is not a voting member, so the quorum does not change.'
     : rest.length === 0

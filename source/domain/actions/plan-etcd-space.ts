@@ -103,7 +103,7 @@ function planMemberDefragment(input: PlanInput, address: string): ActionStep {
 export function planDefragment(input: PlanInput, addresses: readonly string[]): readonly ActionStep[] {
   const leader = findLeaderAddress(input.nodes, input.etcd);
   const each = [...new Set(addresses)];
-  const ordered = [...each.filter((one) => one !== leader), ...each.filter((one) => one === leader)];
+  const ordered = [...each.filter((nodeAddress) => nodeAddress !== leader), ...each.filter((nodeAddress) => nodeAddress === leader)];
   return ordered.map((address) => planMemberDefragment(input, address));
 }
 
@@ -113,7 +113,7 @@ const getMemberName = ({ members }: EtcdSummary, id: string): string =>
 /** Returns null if the database has room again, so that the alarm stays off. */
 function findNoSpaceWarning(input: PlanInput, { memberId }: EtcdAlarm): string | null {
   const name = getMemberName(input.etcd, memberId);
-  const node = input.nodes.find((one) => findNodeMemberId(one, input.etcd) === memberId);
+  const node = input.nodes.find((record) => findNodeMemberId(record, input.etcd) === memberId);
   const status = node ? getLastValue(node.facts.etcdStatus) : null;
   const alarm = input.problems?.find((problem) => problem.node === node?.address && hasTopic(problem, 'etcd space'));
   const quotaBytes = getTopic(alarm, 'etcd space')?.quotaBytes ?? null;
@@ -150,7 +150,7 @@ export function planDisarmAlarms(input: PlanInput, address: string): ActionStep 
   return planTalosctlStep(input, 'disarm', 'etcd alarms, through', address, (node) => {
     const { etcd } = input;
     const alarms = etcd.alarms ?? [];
-    const alarmTexts = alarms.map((one) => `${one.alarm} ${formatAlarmTarget(one, getMemberName(etcd, one.memberId))}`);
+    const alarmTexts = alarms.map((alarm) => `${alarm.alarm} ${formatAlarmTarget(alarm, getMemberName(etcd, alarm.memberId))}`);
     return {
       command: buildNodeCommand(input, node, ['etcd', 'alarm', 'disarm']),
       does: [
@@ -162,10 +162,10 @@ export function planDisarmAlarms(input: PlanInput, address: string): ActionStep 
         ...checkNodeEtcdMember(input, node).blocked,
         ...findDisarmBlockers(etcd),
       ],
-      warnings: alarms.flatMap((one) => {
-        if (one.alarm === 'NOSPACE') return findNoSpaceWarning(input, one) ?? [];
+      warnings: alarms.flatMap((alarm) => {
+        if (alarm.alarm === 'NOSPACE') return findNoSpaceWarning(input, alarm) ?? [];
         // A cluster-wide CORRUPT alarm outlasts the replacement of the damaged member, so it is a warning, not a blocker.
-        return one.alarm === 'CORRUPT' && isClusterWideAlarm(one) ? [unnamedCorruptionRemedy] : [];
+        return alarm.alarm === 'CORRUPT' && isClusterWideAlarm(alarm) ? [unnamedCorruptionRemedy] : [];
       }),
       word: getStepConfirmationWord(input, node),
     };

@@ -157,7 +157,7 @@ export function checkNodeEtcdMember(
   const membership = getKnownEtcdMembers(input);
   if ('problem' in membership) return { own: null, blocked: [...unreachable, membership.problem] };
   const id = findNodeMemberId(node, input.etcd);
-  const member = membership.members.find((one) => one.id === id);
+  const member = membership.members.find((candidate) => candidate.id === id);
   if (!member) return { own: null, blocked: [...unreachable, `${nodeName(node)} has no etcd member`] };
   return { own: { member, status: getLastValue(node.facts.etcdStatus) }, blocked: unreachable };
 }

@@ -150,7 +150,7 @@ export function planDrain(input: PlanInput, address: string, answers: StopAnswer
     const force = report && listUnmanagedPods(report, name).length > 0 ? ['--force'] : [];
     const stopped = listConfirmedPods(answers, report, name);
     const blocked = findPermissionBlockers(input, 'drain');
-    const isDead = isUnresponsive(node) && report?.nodes.some((one) => one.name === name && one.isSilent);
+    const isDead = isUnresponsive(node) && report?.nodes.some((candidate) => candidate.name === name && candidate.isSilent);
     if (isDead && report?.evictable[name]) {
       const command = input.advise({ action: 'out of service', node: toStepNode(node) });
       const reason = `${name} is down, so its pods cannot stop and a drain would never end; if it is off, move them: ${command}`;
@@ -211,7 +211,7 @@ function isListedInDiscovery(machine: NodeRecord | null, { memberAddresses }: Pl
 /** Plans the equivalent of `kubectl delete node` for a machine that is gone. */
 export function planDeleteNode(input: PlanInput, name: string): ActionStep {
   const machine = findMachineForNodeObject(input, name);
-  const member = (input.etcd.members ?? []).find((one) => one.name === name);
+  const member = (input.etcd.members ?? []).find((candidate) => candidate.name === name);
   const isEtcdHealthy = hasHealthyMember(input.etcd, machine?.address);
   return createActionStep({
     key: `delete node ${name}`,

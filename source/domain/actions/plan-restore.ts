@@ -67,7 +67,7 @@ export function planRestoreEtcd(
 ): ActionStep {
   return planTalosctlStep(input, 'restore etcd', 'etcd on', address, (node, name) => {
     const { responding, silent } = groupControlPlanes(input.nodes);
-    const others = responding.filter((one) => !isEtcdEmpty(one));
+    const others = responding.filter((record) => !isEtcdEmpty(record));
     return {
       command: buildNodeCommand(input, node, buildEtcdRestoreArgs(snapshot)),
       does: [

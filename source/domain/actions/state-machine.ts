@@ -80,7 +80,7 @@ export function reduceActionEvent(state: ActionState, event: ActionEvent, now: n
 }
 
 function withProgress(state: ActionState, patch: Partial<ActionStepProgress>): ActionState {
-  const progress = state.progress.map((one, index) => (index === state.at ? { ...one, ...patch } : one));
+  const progress = state.progress.map((stepProgress, index) => (index === state.at ? { ...stepProgress, ...patch } : stepProgress));
   return { ...state, progress };
 }
 
@@ -106,7 +106,7 @@ function handleChecked(state: ActionState, { step }: ActionEventOfType<'checked'
     const failed = markStepFailed(state, ['the action has changed since you confirmed it']);
     return withoutEffects(withProgress(failed, { hasChanged: true }));
   }
-  const steps = state.plan.steps.map((one, index) => (index === state.at ? step : one));
+  const steps = state.plan.steps.map((actionStep, index) => (index === state.at ? step : actionStep));
   const next = { ...state, plan: { ...state.plan, steps } };
   const blocked = findStepBlockers(step);
   if (blocked.length > 0) return withoutEffects(markStepFailed(next, blocked));
@@ -171,9 +171,9 @@ function handleSkipped(state: ActionState, now: number): ActionTransition {
 function handleClosed(state: ActionState, now: number): ActionTransition {
   if (state.isOver) return withoutEffects(state);
   const from = isActionInProgress(state) ? state.at + 1 : state.at;
-  const progress = state.progress.map((one, index): ActionStepProgress => {
-    const isDropped = index >= from && (one.state !== 'failed' || one.startedAt === null);
-    return isDropped ? { ...one, state: 'skipped', text: null, endedAt: now } : one;
+  const progress = state.progress.map((stepProgress, index): ActionStepProgress => {
+    const isDropped = index >= from && (stepProgress.state !== 'failed' || stepProgress.startedAt === null);
+    return isDropped ? { ...stepProgress, state: 'skipped', text: null, endedAt: now } : stepProgress;
   });
   // A new ticket makes pending responses be ignored. A running command keeps its ticket, so its result still counts.
   const ticket = isActionInProgress(state) ? state.ticket : state.ticket + 1;

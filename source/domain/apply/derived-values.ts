@@ -63,10 +63,10 @@ function flattenValue(value: unknown, path: string, skips: RegExp | undefined): 
     );
   }
   if (!isPlainObject(value)) return [[path, String(value)]];
-  return Object.entries(value).flatMap(([key, one]) =>
+  return Object.entries(value).flatMap(([key, fieldValue]) =>
     alwaysSkippedFieldPattern.test(key) || skips?.test(key)
       ? []
-      : flattenValue(one, path === '' ? key : `${path}.${key}`, skips),
+      : flattenValue(fieldValue, path === '' ? key : `${path}.${key}`, skips),
   );
 }
 

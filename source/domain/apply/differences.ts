@@ -33,7 +33,7 @@ export function toValueChanges(
   for (const { kind, name, path } of differences) {
     const end = path.findIndex((step) => typeof step !== 'string');
     const fields = (end === -1 ? path : path.slice(0, end)) as readonly string[];
-    const documents = desired.filter((one) => one.kind === kind && one.name === name);
+    const documents = desired.filter((document) => document.kind === kind && document.name === name);
     const value = getDocumentValue(documents, kind, ...fields);
     const missing = fields.findIndex(
       (_, index) => getDocumentValue(documents, kind, ...fields.slice(0, index + 1)) === undefined,
@@ -73,9 +73,9 @@ export function findNeededUpgrade(
   installerImage: string | null,
   advise: Advise,
 ): NeededUpgrade | null {
-  const found = differences.filter((one) => isTalosUpgradeDifference(one) && !isFolderBehind(one));
+  const found = differences.filter((difference) => isTalosUpgradeDifference(difference) && !isFolderBehind(difference));
   if (found.length === 0) return null;
-  const running = differences.find((one) => isTalosUpgradeDifference(one) && isFolderBehind(one))?.node;
+  const running = differences.find((difference) => isTalosUpgradeDifference(difference) && isFolderBehind(difference))?.node;
   const image = typeof running === 'string' ? withImageTag(installerImage, running) : installerImage;
   const changes = found.map(
     ({ path, node, folder }) => `${path[0]} ${abbreviateSchematicId(node)} → ${abbreviateSchematicId(folder)}`,
@@ -126,13 +126,13 @@ export function selectDifferencesToApply(
   withKubernetes: boolean,
   advise: Advise,
 ) {
-  const isSkipped = (one: ConfigDifference): boolean =>
-    one.kind === 'running' || (!withKubernetes && isKubernetesVersionChange(one));
+  const isSkipped = (difference: ConfigDifference): boolean =>
+    difference.kind === 'running' || (!withKubernetes && isKubernetesVersionChange(difference));
   return {
-    applied: differences.filter((one) => !isSkipped(one)),
+    applied: differences.filter((difference) => !isSkipped(difference)),
     /** Each note is a sentence about a Kubernetes version that is not applied, and how to get it instead. */
     notes: describeSkippedVersions(
-      differences.filter((one) => isSkipped(one) && (!isTalosUpgradeDifference(one) || isFolderBehind(one))),
+      differences.filter((difference) => isSkipped(difference) && (!isTalosUpgradeDifference(difference) || isFolderBehind(difference))),
       advise,
     ),
   };

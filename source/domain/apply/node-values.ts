@@ -16,8 +16,8 @@ function getEntryIdentity(entry: unknown): string | null {
   return name === null || /^(address|ip) /.test(name) ? null : name;
 }
 
-const isSameDocument = (one: Pick<ConfigDeletion, 'kind' | 'name'>, { kind, name }: ConfigDocument): boolean =>
-  one.kind === kind && one.name === name;
+const isSameDocument = (deletion: Pick<ConfigDeletion, 'kind' | 'name'>, { kind, name }: ConfigDocument): boolean =>
+  deletion.kind === kind && deletion.name === name;
 
 function getSection(fields: PlainObject, key: string): PlainObject {
   const inner = fields[key];
@@ -25,7 +25,7 @@ function getSection(fields: PlainObject, key: string): PlainObject {
 }
 
 const hasValue = (entry: unknown, text: string): boolean =>
-  isPlainObject(entry) && Object.values(entry).some((one) => typeof one !== 'object' && String(one) === text);
+  isPlainObject(entry) && Object.values(entry).some((item) => typeof item !== 'object' && String(item) === text);
 
 function withoutPath(value: unknown, [key, ...path]: readonly string[]): unknown {
   if (key === undefined) return value;
@@ -36,7 +36,7 @@ function withoutPath(value: unknown, [key, ...path]: readonly string[]): unknown
 }
 
 function withoutDeleted(document: ConfigDocument, deletions: readonly ConfigDeletion[]): readonly ConfigDocument[] {
-  const own = deletions.filter((one) => isSameDocument(one, document));
+  const own = deletions.filter((deletion) => isSameDocument(deletion, document));
   if (own.some(({ path }) => path.length === 0)) return [];
   const value = own.reduce<unknown>((rest, { path }) => withoutPath(rest, path), document.value);
   return [{ ...document, value: value as PlainObject }];
@@ -91,8 +91,8 @@ export function withNodeValuesAt(
 ): ConfigDocuments {
   const all = [...documents];
   for (const { kind, name, path } of locations) {
-    const own = node.find((one) => isSameDocument({ kind, name }, one));
-    const index = all.findIndex((one) => isSameDocument({ kind, name }, one));
+    const own = node.find((document) => isSameDocument({ kind, name }, document));
+    const index = all.findIndex((document) => isSameDocument({ kind, name }, document));
     const at = index === -1 ? all.length : index;
     const there = all[at]?.value ?? {};
     const value = own && getDocumentValue([own], kind, ...path);
@@ -123,21 +123,21 @@ export function withNodeValues(
   deletions: readonly ConfigDeletion[],
   publicKeyOf: PublicKeyGetter,
 ): ConfigDocuments {
-  function isSame(one: unknown, other: unknown): boolean {
-    if (Array.isArray(one) && Array.isArray(other))
-      return one.length === other.length && one.every((entry, at) => isSame(entry, other[at]));
-    if (isPlainObject(one) && isPlainObject(other))
-      return [...new Set([...Object.keys(one), ...Object.keys(other)])].every((key) => isSame(one[key], other[key]));
-    return isSameTalosValue(one, other, publicKeyOf);
+  function isSame(first: unknown, other: unknown): boolean {
+    if (Array.isArray(first) && Array.isArray(other))
+      return first.length === other.length && first.every((entry, at) => isSame(entry, other[at]));
+    if (isPlainObject(first) && isPlainObject(other))
+      return [...new Set([...Object.keys(first), ...Object.keys(other)])].every((key) => isSame(first[key], other[key]));
+    return isSameTalosValue(first, other, publicKeyOf);
   }
 
   /** Checks whether two list entries describe the same object, even if some of their values differ. */
-  function isSameEntity(one: unknown, other: unknown): boolean {
-    const name = getEntryIdentity(one);
+  function isSameEntity(first: unknown, other: unknown): boolean {
+    const name = getEntryIdentity(first);
     const otherName = getEntryIdentity(other);
     if (name !== null || otherName !== null) return name === otherName;
-    if (!isPlainObject(one) || !isPlainObject(other)) return false;
-    return Object.entries(one).some(
+    if (!isPlainObject(first) || !isPlainObject(other)) return false;
+    return Object.entries(first).some(
       ([key, value]) => typeof value !== 'boolean' && key in other && isSame(value, other[key]),
     );
   }
@@ -151,19 +151,19 @@ export function withNodeValues(
     const field = location.at(-1);
     const { pairs } = pairListEntries(here, there, field, isSame);
     const partners = new Map(
-      pairs.flatMap(({ folder: one, node: other }) =>
-        one && other && isSameEntity(one.value, other.value) ? [[one.index, other] as const] : [],
+      pairs.flatMap(({ folder: entry, node: other }) =>
+        entry && other && isSameEntity(entry.value, other.value) ? [[entry.index, other] as const] : [],
       ),
     );
     const used = new Set(partners.values());
     const own = pairs.flatMap(({ node: other }) => (other && !used.has(other) ? [other.value] : []));
     // If the folder's list has an unnamed entry, it replaces the node's unnamed entries (except in unordered lists).
-    const isReplaced = pairs.some(({ folder: one }) => one && getEntryIdentity(one.value) === null);
+    const isReplaced = pairs.some(({ folder: entry }) => entry && getEntryIdentity(entry.value) === null);
     const added = pairs.map((pair) => pair.folder?.value);
     const isKept = (entry: unknown): boolean => {
       if (field === 'keys' && isMovedKey(entry, added)) return false;
       const name = getEntryIdentity(entry);
-      if (name !== null) return !here.some((one) => getEntryIdentity(one) === name);
+      if (name !== null) return !here.some((listed) => getEntryIdentity(listed) === name);
       return !isReplaced || unorderedListFields.includes(field);
     };
     return [
@@ -188,10 +188,10 @@ export function withNodeValues(
   }
 
   const rest = node.flatMap((document) => withoutDeleted(document, deletions));
-  const added = rest.filter((one) => !folder.some((other) => isSameDocument(one, other)));
+  const added = rest.filter((document) => !folder.some((other) => isSameDocument(document, other)));
   return [
     ...folder.map((document) => {
-      const own = rest.find((one) => isSameDocument(one, document));
+      const own = rest.find((configDocument) => isSameDocument(configDocument, document));
       return { ...document, value: mergeValues(document.value, own?.value, [document.kind]) as PlainObject };
     }),
     ...added,

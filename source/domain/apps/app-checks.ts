@@ -81,4 +81,4 @@ export function checkApps(
 
 /** Whether it already failed for a reason that this version cannot be. */
 export const hasFailedBefore = ({ failing }: AppCheck, key: string, version: string): boolean =>
-  failing.some((one) => one.key === key && one.version !== version);
+  failing.some((app) => app.key === key && app.version !== version);

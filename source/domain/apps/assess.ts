@@ -31,7 +31,7 @@ export function noteFailure(
   now: number,
 ): readonly RecordedFailure[] {
   const { id, node, crash, restarts } = pod;
-  const add = (one: Omit<RecordedFailure, 'pod' | 'node'>) => [...all, { ...one, pod: id, node }].slice(-maxKeptPerApp);
+  const add = (failure: Omit<RecordedFailure, 'pod' | 'node'>) => [...all, { ...failure, pod: id, node }].slice(-maxKeptPerApp);
   if (before?.uid !== pod.uid) {
     return crash ? add({ at: crash.at, crash: crash.reason, exitCode: crash.exitCode, readyMs: 0 }) : all;
   }
@@ -42,9 +42,9 @@ export function noteFailure(
       ? add({ at: now, crash: reason, exitCode, readyMs: now - (before.changedAt ?? now) })
       : all;
   if (reason === null) return all;
-  const last = all.findLast((one) => one.pod === id);
+  const last = all.findLast((failure) => failure.pod === id);
   if (last?.crash !== null) return add({ at: now, crash: reason, exitCode, readyMs: 0 });
-  return all.map((one) => (one === last ? { ...one, crash: reason, exitCode } : one));
+  return all.map((failure) => (failure === last ? { ...failure, crash: reason, exitCode } : failure));
 }
 
 /** What began before we looked is dated by its pods. */

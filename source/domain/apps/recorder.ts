@@ -62,7 +62,7 @@ export class AppRecorder {
   /** Whether an application that was seen up is not up now. */
   hasOpenOutage(): boolean {
     return [...this.#record.values()].some(
-      ({ state, periods }) => state !== 'up' && periods.some((one) => one.state === 'up'),
+      ({ state, periods }) => state !== 'up' && periods.some((period) => period.state === 'up'),
     );
   }
 

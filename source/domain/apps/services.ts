@@ -81,7 +81,7 @@ export class ServiceRecorder {
     const name = this.#serviceBySlice.get(id) ?? '';
     const service = this.#services.get(name);
     if (!service) return;
-    service.slices = service.slices.filter((one) => one.id !== id);
+    service.slices = service.slices.filter((slice) => slice.id !== id);
     this.#serviceBySlice.delete(id);
     this.#changed.add(name);
   }
@@ -140,7 +140,7 @@ export class ServiceRecorder {
       ...(service?.workloads ?? []),
       ...[...all].flatMap((id) => pods.get(id)?.workload ?? []),
     ]);
-    const stillServing = endpoints.flatMap((one) => (one.isStillServing && !downNodes.has(one.node) ? one.pod : []));
+    const stillServing = endpoints.flatMap((endpoint) => (endpoint.isStillServing && !downNodes.has(endpoint.node) ? endpoint.pod : []));
     const counts = { ready: ready.size, endpoints: all.size };
     return this.#index.put({ name, ...counts, ...(stillServing.length > 0 && { stillServing }) }, workloads);
   }

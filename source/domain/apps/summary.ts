@@ -42,7 +42,7 @@ function listReportedApps(sources: AppSources): readonly Application[] {
   const record = getCurrentApps(sources);
   if (!record) return [];
   return troubledByRecord.getOrInsertComputed(record, () =>
-    [...record.values()].filter((one) => one.isTroubled).sort(compareByTrouble),
+    [...record.values()].filter((application) => application.isTroubled).sort(compareByTrouble),
   );
 }
 

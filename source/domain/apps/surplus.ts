@@ -14,8 +14,8 @@ export const listPendingReasons = ({ warnings }: AppPod): readonly string[] =>
   listSchedulerReasons(warnings.find(({ held }) => held?.state === 'Pending')?.message ?? '');
 
 function isKeptApart(pod: AppPod): boolean {
-  const reasons = listPendingReasons(pod).filter((one) => !otherNodePattern.test(one));
-  return reasons.length > 0 && reasons.every((one) => keptApartPattern.test(one));
+  const reasons = listPendingReasons(pod).filter((reason) => !otherNodePattern.test(reason));
+  return reasons.length > 0 && reasons.every((reason) => keptApartPattern.test(reason));
 }
 
 /** While a node is away, its return is the cure. With more pods than are wanted, a rollout is stuck. */

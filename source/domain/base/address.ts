@@ -31,8 +31,8 @@ export function isMistypedAddress(text: string): boolean {
 }
 
 /** Returns true if both may name one machine, like "lab-4" and "Lab-4.home.lan". IP addresses must be equal. */
-export function isSameHostName(one: string, other: string): boolean {
-  const [a, b] = [one, other].map((name) => toCanonicalHost(name).replace(/\.$/, ''));
+export function isSameHostName(first: string, other: string): boolean {
+  const [a, b] = [first, other].map((name) => toCanonicalHost(name).replace(/\.$/, ''));
   if (!a || !b || a === b) return a === b;
   if (isIpAddress(a) || isIpAddress(b)) return false;
   return a.startsWith(`${b}.`) || b.startsWith(`${a}.`);

@@ -84,6 +84,6 @@ export const toFactItems = (label: FactLabel, texts: readonly string[]): readonl
   texts.map((text) => ({ label, text }));
 
 export const listTextsOf = (all: readonly FactItem[], label: FactLabel): readonly string[] =>
-  all.flatMap((one) => (one.label === label ? one.text : []));
+  all.flatMap((item) => (item.label === label ? item.text : []));
 
 export const isCalmAnswer = ({ mood, isOnlyDoubt }: Answer): boolean => mood === 'healthy' || isOnlyDoubt === true;

@@ -64,29 +64,29 @@ export function decide(
   const gapMs = last ? Math.max(0, Math.min(maxGapMs, date - last.lastDate)) : 0;
   const addGap = (ms: number | null | undefined): number => (ms == null ? 0 : ms + gapMs);
   const waitedMs = addGap(last?.waitedMs);
-  const isLate = (one: RunFinding): boolean =>
-    addGap(last?.doubtMs) >= maxDoubtMs && isDoubt(one) && !last?.seen.has(getId(one));
-  const all = findings.map((one): RunFinding => (isLate(one) ? { ...one, verdict: 'note' } : one));
+  const isLate = (finding: RunFinding): boolean =>
+    addGap(last?.doubtMs) >= maxDoubtMs && isDoubt(finding) && !last?.seen.has(getId(finding));
+  const all = findings.map((finding): RunFinding => (isLate(finding) ? { ...finding, verdict: 'note' } : finding));
   const open = all.filter(({ verdict }) => verdict === 'stop');
-  const seen = new Map([...open.map((one) => [getId(one), { atMs: waitedMs, date }] as const), ...(last?.seen ?? [])]);
-  const getAgeMs = (one: RunFinding): number => waitedMs - (seen.get(getId(one))?.atMs ?? 0);
+  const seen = new Map([...open.map((finding) => [getId(finding), { atMs: waitedMs, date }] as const), ...(last?.seen ?? [])]);
+  const getAgeMs = (finding: RunFinding): number => waitedMs - (seen.get(getId(finding))?.atMs ?? 0);
 
-  const states = new Map(open.flatMap((one) => (one.waitUntil === 'patience' ? [[getId(one), one.progress]] : [])));
+  const states = new Map(open.flatMap((finding) => (finding.waitUntil === 'patience' ? [[getId(finding), finding.progress]] : [])));
   const getState = (id: string) => (states.has(id) ? states.get(id) : 'healed');
   const hasProgress =
     [...(last?.marks ?? [])].some(([id, known]) => !known.has(getState(id))) ||
-    open.some((one) => one.isPulling && getAgeMs(one) < maxPullMs - patienceMs);
+    open.some((finding) => finding.isPulling && getAgeMs(finding) < maxPullMs - patienceMs);
   const progressAtMs = hasProgress ? waitedMs : (last?.progressAtMs ?? 0);
   const marks = new Map(
     [...(last?.marks.keys() ?? []), ...states.keys()].map((id) => [id, new Set(last?.marks.get(id)).add(getState(id))]),
   );
 
-  const isWaiting = (one: RunFinding): boolean =>
-    one.waitUntil === 'patience'
-      ? Math.min(getAgeMs(one), waitedMs - progressAtMs) < patienceMs
-      : Number(one.waitUntil) > date;
+  const isWaiting = (finding: RunFinding): boolean =>
+    finding.waitUntil === 'patience'
+      ? Math.min(getAgeMs(finding), waitedMs - progressAtMs) < patienceMs
+      : Number(finding.waitUntil) > date;
   const differences = all
-    .map((one) => toDifference(one, isWaiting(one), seen.get(getId(one))?.date))
+    .map((finding) => toDifference(finding, isWaiting(finding), seen.get(getId(finding))?.date))
     .sort((a, b) => getRank(b) - getRank(a))
     .slice(0, maxDifferences);
   const doubtMs = open.length > 0 && open.every(isDoubt) ? addGap(last?.doubtMs) : null;

@@ -28,7 +28,7 @@ function pairItems({ baseline, now }: ComparedNode): readonly (readonly [Recorde
   const free = new Set(now.items);
   function take(before: RecordedItem, field: 'id' | 'fallbackId'): NodeItem | undefined {
     const found = [...free].find(
-      (one) => one.kind === before.kind && one[field] !== undefined && one[field] === before[field],
+      (item) => item.kind === before.kind && item[field] !== undefined && item[field] === before[field],
     );
     if (found) free.delete(found);
     return found;
@@ -92,19 +92,19 @@ const findingNamesByKind: Partial<Record<ItemKind, FindingName>> = {
   volume: 'volume',
 };
 
-const asMuted = (one: NodeFinding): NodeFinding => ({ ...one, verdict: 'pass', text: `${one.text} (muted)` });
+const asMuted = (finding: NodeFinding): NodeFinding => ({ ...finding, verdict: 'pass', text: `${finding.text} (muted)` });
 
 function listNewFindings({ baseline, now }: ComparedNode): readonly NodeFinding[] {
   const isNew = ({ kind, id, source = '' }: NodeItem): boolean =>
-    baseline.sources.includes(source) && !baseline.items.some((one) => one.kind === kind && one.id === id);
+    baseline.sources.includes(source) && !baseline.items.some((item) => item.kind === kind && item.id === id);
   // Without the last boot's log, nobody knows whether it had the same errors.
   const isKnowable = ({ isBootError }: NodeItem): boolean => !isBootError || baseline.kernelPatterns !== null;
   return now.items
-    .filter((one) => one.kind === 'finding' && isNew(one) && isKnowable(one))
-    .map((one) => {
-      const text = `new since its reboot: ${one.problem}`;
-      const found = { ...describeItem(one), ...getStop(one), text, brief: one.name, extent: 1 };
-      return one.isMuted ? asMuted(found) : found;
+    .filter((item) => item.kind === 'finding' && isNew(item) && isKnowable(item))
+    .map((item) => {
+      const text = `new since its reboot: ${item.problem}`;
+      const found = { ...describeItem(item), ...getStop(item), text, brief: item.name, extent: 1 };
+      return item.isMuted ? asMuted(found) : found;
     });
 }
 
@@ -154,8 +154,8 @@ export function compareNode(
     return muted.includes(findingNamesByKind[before.kind] ?? '') ? asMuted(found) : found;
   });
   return [...findRename(node), ...listNewFindings(node), ...changed, ...unread, ...listKernelChanges(node)].map(
-    (one) => ({
-      ...one,
+    (finding) => ({
+      ...finding,
       node: node.name,
     }),
   );

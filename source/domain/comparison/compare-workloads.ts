@@ -66,7 +66,7 @@ function findShortfall(key: string, before: number, { pods, wanted, isRemoved }:
   const failing = pods.filter((pod) => !isPodWell(pod) && !isStranded(pod));
   const stranded = pods.length - ready - failing.length;
   // An operator may create no pod at all while its node is away.
-  const foreseen = forecast.flatMap((one) => (one.key === key ? one.pods : [])).filter(({ fate }) => fate !== 'moves');
+  const foreseen = forecast.flatMap((workload) => (workload.key === key ? workload.pods : [])).filter(({ fate }) => fate !== 'moves');
   const absent = Math.max(0, Math.min(expected - pods.length, foreseen.length - stranded));
   return { key, expected, ready, excused: stranded + absent, failing };
 }
@@ -95,7 +95,7 @@ function describeMovesBefore({ at, pod }: RecordedFailure, { history, returned }
     .filter(({ key }) => toWorkloadSubject(key).kind === 'workload')
     .flatMap(({ key, pods }) =>
       pods
-        .filter((one) => one.id !== pod && returned.has(one.node) && isNear(one.createdAt))
+        .filter((appPod) => appPod.id !== pod && returned.has(appPod.node) && isNear(appPod.createdAt))
         .map(({ node, createdAt }) => ({ key, node, gapMs: Math.abs(at - Number(createdAt)) })),
     )
     .sort((a, b) => a.gapMs - b.gapMs);
@@ -232,7 +232,7 @@ function compareAbilities(
   { reading }: Scope,
 ): readonly RunFinding[] {
   const { placement } = reading;
-  const node = placement?.nodes.find((one) => one.name === now.kubernetesName);
+  const node = placement?.nodes.find((placementNode) => placementNode.name === now.kubernetesName);
   if (isReconfigured || !placement || !node || !baseline.traits) return [];
   // Most nodes come back unchanged, and need no pass over all pods.
   if (JSON.stringify(getNodeTraits(node)) === JSON.stringify(baseline.traits)) return [];
@@ -257,9 +257,9 @@ function compareShortfalls(scope: Scope) {
   });
   const isDown = ({ key, ready, expected }: Shortfall): boolean =>
     ready === 0 && expected > 0 && !reading.workloads.get(key)?.oldPodOn;
-  const down = shortfalls.find((one) => isDown(one) && one.excused > 0)?.key;
+  const down = shortfalls.find((shortfall) => isDown(shortfall) && shortfall.excused > 0)?.key;
   const findings = shortfalls.map(
-    (one): RunFinding => ({ ...judgeShortfall(one, down, scope), ...(isDown(one) && { isDown: true }) }),
+    (shortfall): RunFinding => ({ ...judgeShortfall(shortfall, down, scope), ...(isDown(shortfall) && { isDown: true }) }),
   );
   return { findings, down };
 }

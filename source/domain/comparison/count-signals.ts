@@ -112,7 +112,7 @@ function getPattern({ series }: RunOccurrence): string {
 function createSharedCheck(all: Occurrences, scope: Scope): (found: Occurrences) => boolean {
   const isWarning = ({ series }: RunOccurrence) => series.node !== null && ['warning', 'notice'].includes(series.kind);
   const peers = Map.groupBy(
-    all.filter((one) => one.group !== 'new' && isWarning(one)),
+    all.filter((occurrence) => occurrence.group !== 'new' && isWarning(occurrence)),
     getPattern,
   );
   const checks = new Map([...peers].map(([pattern, same]) => [pattern, createUsualCheck(same, scope)]));
@@ -146,13 +146,13 @@ function createSources({ signals, knownUntil, logsReadAt, now }: SignalInput): S
   return {
     getReadAt: ({ series: { source, node } }) =>
       ({ pods: knownUntil, event: knownUntil, log: logsReadAt[node ?? ''] ?? 0, talos: now })[source],
-    isHeldBack: (one) =>
-      one.series.source === 'event' && isThrottled(one, bySubject.get(getSubjectId(one.series)) ?? []),
+    isHeldBack: (occurrence) =>
+      occurrence.series.source === 'event' && isThrottled(occurrence, bySubject.get(getSubjectId(occurrence.series)) ?? []),
   };
 }
 
 const getWeight = ({ kind }: SignalSeries): number => signalKinds.indexOf(kind);
-const getRank = (one: RunFinding): number => Number(one.verdict === 'stop') + Number(isFinalStop(one));
+const getRank = (finding: RunFinding): number => Number(finding.verdict === 'stop') + Number(isFinalStop(finding));
 
 /** Compares the signals of the nodes that have the change with those of the others, and with the time before. */
 export function countSignals(input: SignalInput): readonly RunFinding[] {

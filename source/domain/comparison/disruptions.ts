@@ -62,11 +62,11 @@ function findOutage(app: Application, steps: readonly NodeStep[]): Omit<Outage, 
   const { state, periods, refusal, failures, pods } = app;
   if (refusal !== null) return [];
   if (state === 'up') return findStartBesideOldPod(app);
-  const { since = app.since, isDisrupted } = periods.findLast((one) => one.isDisrupted !== undefined) ?? {};
+  const { since = app.since, isDisrupted } = periods.findLast((period) => period.isDisrupted !== undefined) ?? {};
   const node = pods.find((pod) => pod.problem !== null && pod.node)?.node;
   // The pod of a DaemonSet is not evicted. It seems to fail when its node is back.
   const isRebooted = steps.some(
-    (one) => one.node === node && since >= one.from && since <= (one.to ?? since) + reportDelayMs,
+    (step) => step.node === node && since >= step.from && since <= (step.to ?? since) + reportDelayMs,
   );
   const isCrashing = failures.filter(({ at, crash }) => crash !== null && at >= since).length > 1;
   const isOfStep = isRebooted || (isDisrupted && steps.some(({ from, to }) => since >= from && since <= (to ?? since)));
@@ -104,28 +104,28 @@ export class DisruptionLog {
    */
   noteStep(step: CurrentNodeStep | null, now: number): boolean {
     const before = this.#steps;
-    this.#steps = before.map((one) => {
-      if (one.to !== null) return one;
-      if (one.ticket !== step?.ticket) return { ...one, to: now };
-      return step.isStarted && one.downAt === null ? { ...one, downAt: now } : one;
+    this.#steps = before.map((nodeStep) => {
+      if (nodeStep.to !== null) return nodeStep;
+      if (nodeStep.ticket !== step?.ticket) return { ...nodeStep, to: now };
+      return step.isStarted && nodeStep.downAt === null ? { ...nodeStep, downAt: now } : nodeStep;
     });
     if (step && !before.some(({ ticket }) => ticket === step.ticket)) {
       const { isStarted, ...about } = step;
       this.#steps = [...this.#steps, { ...about, from: now, downAt: isStarted ? now : null, to: null }];
     }
-    return this.#steps.some((one, index) => one !== before[index]);
+    return this.#steps.some((nodeStep, index) => nodeStep !== before[index]);
   }
 
   /** Only a step's first boot is its own. Returns whether that is news. */
   noteBoot(ticket: number, bootId: string | null): boolean {
-    const step = this.#steps.find((one) => one.ticket === ticket && one.bootId === undefined);
-    if (step) this.#steps = this.#steps.map((one) => (one === step ? { ...one, bootId } : one));
+    const step = this.#steps.find((nodeStep) => nodeStep.ticket === ticket && nodeStep.bootId === undefined);
+    if (step) this.#steps = this.#steps.map((nodeStep) => (nodeStep === step ? { ...nodeStep, bootId } : nodeStep));
     return step !== undefined;
   }
 
   /** Somebody has asked this node to reboot. A crash shows no such stage. */
   noteAskedBoot(node: string): void {
-    this.#askedBoots.set(node, this.#steps.findLast((one) => one.node === node)?.bootId);
+    this.#askedBoots.set(node, this.#steps.findLast((step) => step.node === node)?.bootId);
   }
 
   /**
@@ -133,14 +133,14 @@ export class DisruptionLog {
    * another ID, or none, accounts for one change.
    */
   claimBoot(node: string, bootId: string, isChange: boolean): boolean {
-    const own = this.#steps.filter((one) => one.node === node && one.downAt !== null);
+    const own = this.#steps.filter((nodeStep) => nodeStep.node === node && nodeStep.downAt !== null);
     const isOpen = ({ to, bootId: id, isBootReported }: NodeStep): boolean =>
       isChange && !isBootReported && (to === null || id !== undefined);
-    const step = own.find((one) => one.bootId === bootId) ?? own.findLast(isOpen);
+    const step = own.find((nodeStep) => nodeStep.bootId === bootId) ?? own.findLast(isOpen);
     // Kubernetes may never have heard of the boots before it.
-    const isPast = (one: NodeStep): boolean => own.includes(one) && one.ticket <= Number(step?.ticket);
+    const isPast = (nodeStep: NodeStep): boolean => own.includes(nodeStep) && nodeStep.ticket <= Number(step?.ticket);
     if (step && !step.isBootReported)
-      this.#steps = this.#steps.map((one) => (isPast(one) ? { ...one, isBootReported: true } : one));
+      this.#steps = this.#steps.map((nodeStep) => (isPast(nodeStep) ? { ...nodeStep, isBootReported: true } : nodeStep));
     // Kubernetes may report a step's boot after the request that ends it.
     const isAsked = isChange && this.#askedBoots.get(node) !== bootId && this.#askedBoots.delete(node);
     return step !== undefined || isAsked;
@@ -151,13 +151,13 @@ export class DisruptionLog {
     if (!apps) return;
     const disrupted = [...apps.values()].flatMap((app) => findOutage(app, this.#steps));
     const lasting = new Set(disrupted.map(getOutageId));
-    this.#outages = this.#outages.map((one) =>
-      one.to === null && !lasting.has(getOutageId(one)) ? { ...one, to: now } : one,
+    this.#outages = this.#outages.map((outage) =>
+      outage.to === null && !lasting.has(getOutageId(outage)) ? { ...outage, to: now } : outage,
     );
     const open = new Set(this.#outages.filter(({ to }) => to === null).map(getOutageId));
     const added = disrupted
-      .filter((one) => !open.has(getOutageId(one)))
-      .map((one) => ({ ...one, from: now, to: null }));
+      .filter((outage) => !open.has(getOutageId(outage)))
+      .map((outage) => ({ ...outage, from: now, to: null }));
     this.#outages = [...this.#outages, ...added].slice(-maxOutages);
     for (const app of apps.values())
       if (app.isRollingOut || this.#known?.has(app.key) === false) this.changed.add(getAppSubject(app));

@@ -144,7 +144,7 @@ export function summarizeComparison<T extends Pick<Difference, 'subject' | 'text
 }: Pick<Comparison, 'workloads'> & { readonly differences: readonly T[] }) {
   const details = differences.filter(({ subject }) => subject.kind !== 'kernel');
   const parts = [
-    ...differences.filter((one) => !details.includes(one)).map(({ text }) => text),
+    ...differences.filter((difference) => !details.includes(difference)).map(({ text }) => text),
     workloads ? describeReturn(workloads.total - workloads.back) : 'applications not compared',
     ...(details.length === 0 ? ['nothing else changed'] : []),
   ];
@@ -152,13 +152,13 @@ export function summarizeComparison<T extends Pick<Difference, 'subject' | 'text
 }
 
 export const groupByCause = (all: readonly Difference[]): readonly (readonly Difference[])[] => [
-  ...Map.groupBy(all, (one) => one.cause ?? one).values(),
+  ...Map.groupBy(all, (difference) => difference.cause ?? difference).values(),
 ];
 
 /** Names a cause once, however many workloads share it. */
 export const formatDifferences = (all: readonly Difference[], about: string | null = null): readonly string[] =>
   groupByCause(all).flatMap((same) => {
-    if (same.length < 2) return same.map((one) => formatDifference(one, about));
+    if (same.length < 2) return same.map((difference) => formatDifference(difference, about));
     const names = same.flatMap(({ subject }) => subject.app ?? []);
     return `${same.length} applications are not ready ${same[0]?.cause} (${joinFirst(names, 3)})`;
   });

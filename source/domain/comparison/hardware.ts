@@ -30,7 +30,7 @@ export function listLinkItems({ getDetail }: DiagnosedNode): readonly NodeItem[]
     layer === 'default' ? [] : name,
   );
   const isConfigured = ({ name, otherNames = [] }: NetworkLink): boolean =>
-    [name, ...otherNames].some((one) => configured.includes(one));
+    [name, ...otherNames].some((linkName) => configured.includes(linkName));
 
   function toPortItem(link: NetworkLink): NodeItem {
     // The ports of a bond share its address.

@@ -125,11 +125,11 @@ function readKernelAndFindings({ diagnosed, muted, mutes }: InventorySources) {
   const checks = runChecks(diagnosed);
   const findings = checks.flatMap(({ storedName, findings: all }) =>
     all
-      .filter((one) => stopsRun(one) && (isProblemFinding(one) || hasTopic(one, 'unconfirmed log')))
-      .map((one) => ({
-        ...toFindingItem(one, bootEnd),
+      .filter((finding) => stopsRun(finding) && (isProblemFinding(finding) || hasTopic(finding, 'unconfirmed log')))
+      .map((finding) => ({
+        ...toFindingItem(finding, bootEnd),
         source: storedName,
-        isMuted: isFindingMuted(one, muted, mutes),
+        isMuted: isFindingMuted(finding, muted, mutes),
       })),
   );
   const warnings = messages.filter(({ level }) => level >= levelNames.indexOf('warning'));

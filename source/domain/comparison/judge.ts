@@ -70,10 +70,10 @@ export const withAccepted = (
   all: readonly RunFinding[],
   accepted: readonly AcceptedDifference[],
 ): readonly RunFinding[] =>
-  all.map((one) =>
-    one.verdict !== 'pass' && accepted.some((other) => covers(other, one))
-      ? { ...one, verdict: 'pass', text: `${one.text} (accepted)` }
-      : one,
+  all.map((finding) =>
+    finding.verdict !== 'pass' && accepted.some((other) => covers(other, finding))
+      ? { ...finding, verdict: 'pass', text: `${finding.text} (accepted)` }
+      : finding,
   );
 
 /** An application that lacks a pod and has crashed is one finding, which the user accepts once. Its crashes end the wait. */
@@ -83,15 +83,15 @@ function joinByApp(state: readonly RunFinding[], signals: readonly RunFinding[])
   const lacking = new Set(state.map(getApp));
   const joined = signals.filter(({ subject }) => subject.kind === 'pods' && lacking.has(subject.app ?? ''));
   return [
-    ...state.map((one): RunFinding => {
-      const stop = joined.find((other) => isFinalStop(other) && other.subject.app === getApp(one));
-      if (!stop) return one;
+    ...state.map((finding): RunFinding => {
+      const stop = joined.find((other) => isFinalStop(other) && other.subject.app === getApp(finding));
+      if (!stop) return finding;
       const { brief, since, counts, reason } = stop;
-      const failsOn = [...new Set([...(stop.failsOn ?? []), ...(one.failsOn ?? [])])];
-      const blame = one.failsOn && { failsOn, cause: `on ${formatNameList(failsOn)}: ${reason}` };
-      return { ...one, ...blame, text: `${one.brief}: ${reason}`, brief, since, counts, waitUntil: undefined };
+      const failsOn = [...new Set([...(stop.failsOn ?? []), ...(finding.failsOn ?? [])])];
+      const blame = finding.failsOn && { failsOn, cause: `on ${formatNameList(failsOn)}: ${reason}` };
+      return { ...finding, ...blame, text: `${finding.brief}: ${reason}`, brief, since, counts, waitUntil: undefined };
     }),
-    ...signals.filter((one) => !joined.includes(one)),
+    ...signals.filter((finding) => !joined.includes(finding)),
   ];
 }
 

@@ -50,7 +50,7 @@ export const hasBegunAskedReboot = (before: NodeRecord, now: NodeRecord): boolea
 
 /** A service that is down is a warning for as long as that lasts. A health check that times out means a busy machine. */
 export const listServiceWarnings = (services: readonly TalosService[]): readonly NodeSignal[] =>
-  services.filter(isServiceDown).map((one) => describeService(one, hasHealthCheckTimedOut(one) ? 'notice' : 'warning'));
+  services.filter(isServiceDown).map((service) => describeService(service, hasHealthCheckTimedOut(service) ? 'notice' : 'warning'));
 
 const describeKernelError = (text: string): NodeSignal => ({
   source: 'log',

@@ -48,7 +48,7 @@ const hasLeftWithModule = (device: string, { baseline, now }: NodeChange): boole
   !('module' in now.unread) &&
   baseline.items.some(
     ({ kind, id }) =>
-      kind === 'module' && isProvidedBy(id, device) && !now.items.some((one) => one.kind === kind && one.id === id),
+      kind === 'module' && isProvidedBy(id, device) && !now.items.some((item) => item.kind === kind && item.id === id),
   );
 
 function isDaemonUnwanted(id: string, node: string | null, kubernetes: WorkloadReading | null): boolean {

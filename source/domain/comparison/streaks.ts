@@ -39,7 +39,7 @@ export const sortOccurrences = (all: readonly RunOccurrence[]): readonly RunOccu
 
 export function listBursts(all: readonly RunOccurrence[]): readonly RunOccurrence[] {
   const bursts: RunOccurrence[] = [];
-  for (const one of all) if (one.at - (bursts.at(-1)?.at ?? Number.NEGATIVE_INFINITY) >= sameBurstMs) bursts.push(one);
+  for (const occurrence of all) if (occurrence.at - (bursts.at(-1)?.at ?? Number.NEGATIVE_INFINITY) >= sameBurstMs) bursts.push(occurrence);
   return bursts;
 }
 
@@ -54,12 +54,12 @@ function listStreaks(all: readonly RunOccurrence[], { isHeldBack }: StreakSource
   return [...Map.groupBy(all, ({ series }) => series.node).values()].flatMap((own) => {
     const streaks: RunOccurrence[][] = [];
     const limitMs = maxPauseMs + (isHeldBack(getLast(own)) ? throttle.ms : 0);
-    for (const one of own) {
+    for (const occurrence of own) {
       const streak = streaks.at(-1);
       // An occurrence with a count stands for all since the one before it.
-      const pauseMs = streak ? (one.at - getLast(streak).at) / Math.max(1, one.count) : 0;
-      if (streak && (pauseMs <= limitMs || pauseMs <= getRhythmMs(streak))) streak.push(one);
-      else streaks.push([one]);
+      const pauseMs = streak ? (occurrence.at - getLast(streak).at) / Math.max(1, occurrence.count) : 0;
+      if (streak && (pauseMs <= limitMs || pauseMs <= getRhythmMs(streak))) streak.push(occurrence);
+      else streaks.push([occurrence]);
     }
     return streaks;
   });
@@ -95,7 +95,7 @@ function getRepeatMs(streak: Streak, { steps }: RunContext): number {
 /** Its first occurrence without an excuse since the run last took a step. A later outage cannot be its cause. */
 function findOrigin(streak: Streak, { steps }: RunContext): number | undefined {
   const lastAt = getLast(streak).at;
-  const { from = 0, downAt, to } = steps.findLast((one) => one.from < lastAt) ?? {};
+  const { from = 0, downAt, to } = steps.findLast((step) => step.from < lastAt) ?? {};
   const stepAt = Math.max(from, ...[downAt, to].map((at) => (at && at < lastAt ? at : 0)));
   return streak.find(({ at, excuse }) => excuse === null && at > stepAt)?.at;
 }
@@ -168,9 +168,9 @@ function listTimes(streaks: readonly Streak[], kind: SignalKind): readonly RunOc
 
 export interface StreakSources {
   /** Up to which time its source has been read. */
-  readonly getReadAt: (one: RunOccurrence) => number;
+  readonly getReadAt: (occurrence: RunOccurrence) => number;
   /** Whether Kubernetes is holding back the events of its object. */
-  readonly isHeldBack: (one: RunOccurrence) => boolean;
+  readonly isHeldBack: (occurrence: RunOccurrence) => boolean;
 }
 
 /**

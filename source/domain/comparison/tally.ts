@@ -30,5 +30,5 @@ export function tallySignals(all: readonly SignalSeries[], context: RunContext):
     .flatMap(createOccurrenceLister(context))
     .filter(({ excuse }) => excuse === null);
   const isCrash = ({ series }: RunOccurrence): boolean => ['crash', 'failed', 'boot'].includes(series.kind);
-  return { crashes: summarize(counted.filter(isCrash)), warnings: summarize(counted.filter((one) => !isCrash(one))) };
+  return { crashes: summarize(counted.filter(isCrash)), warnings: summarize(counted.filter((occurrence) => !isCrash(occurrence))) };
 }

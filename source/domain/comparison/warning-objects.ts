@@ -47,28 +47,28 @@ export class WarningObjects implements ObjectReader {
   }
 
   takeDue(now: number): readonly ObjectReference[] {
-    return [...this.#objects].flatMap(([key, one]) => {
-      if (now - Math.max(one.warnedAt, one.failedAt) > keepMs) this.#objects.delete(key);
-      if (one.dueAt > now || !this.#objects.has(key)) return [];
-      one.dueAt = now + Math.max(readIntervalsMs.min, Math.min(readIntervalsMs.max, (now - one.firstSeenAt) / 4));
-      return { key, api: one.api };
+    return [...this.#objects].flatMap(([key, event]) => {
+      if (now - Math.max(event.warnedAt, event.failedAt) > keepMs) this.#objects.delete(key);
+      if (event.dueAt > now || !this.#objects.has(key)) return [];
+      event.dueAt = now + Math.max(readIntervalsMs.min, Math.min(readIntervalsMs.max, (now - event.firstSeenAt) / 4));
+      return { key, api: event.api };
     });
   }
 
   noteRead(key: string, { changedAt = 0, isRemoved, isComplete, conditions = [] }: CustomOwner, now: number): void {
-    const one = this.#objects.get(key);
-    if (!one) return;
+    const event = this.#objects.get(key);
+    if (!event) return;
     const isFailing = conditions.some(
       ({ type, reason, isTrue, since }) =>
-        isTrue === false && since > this.#begunAt && (type === 'Ready' || one.signals.has(reason)),
+        isTrue === false && since > this.#begunAt && (type === 'Ready' || event.signals.has(reason)),
     );
     const hasEnded =
-      isRemoved || isComplete || conditions.some(({ isTrue, since }) => isTrue && since >= one.warnedAt - slackMs);
-    for (const signal of one.signals.values()) {
+      isRemoved || isComplete || conditions.some(({ isTrue, since }) => isTrue && since >= event.warnedAt - slackMs);
+    for (const signal of event.signals.values()) {
       this.#log.setState(signal, isFailing || hasEnded ? { at: now, isFailing } : undefined);
       if (changedAt > this.#begunAt) this.#changed.add(signal.subject);
     }
-    if (isFailing) one.failedAt = now;
+    if (isFailing) event.failedAt = now;
     else if (hasEnded) this.#objects.delete(key);
   }
 }

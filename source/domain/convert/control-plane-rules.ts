@@ -56,11 +56,11 @@ function convertAuthorizers(old: OldFormReader, { isFirst, earlier }: Conversion
   const listed = old
     .at(authorizersPath)
     .entries()
-    .flatMap((one) => {
-      const fields = copyFields(one, 'type', 'webhook');
+    .flatMap((section) => {
+      const fields = copyFields(section, 'type', 'webhook');
       if (getContentString(fields.type) === 'Webhook' && !fields.webhook)
-        old.refuse(`${formatFieldPath(one.path)} has no webhook settings`);
-      return buildDocument('KubeAuthorizerConfig', fields, getContentString(one.take('name')) ?? '');
+        old.refuse(`${formatFieldPath(section.path)} has no webhook settings`);
+      return buildDocument('KubeAuthorizerConfig', fields, getContentString(section.take('name')) ?? '');
     });
   if (isFirst) return withDefaultAuthorizers(listed);
   const before = earlier
@@ -69,7 +69,7 @@ function convertAuthorizers(old: OldFormReader, { isFirst, earlier }: Conversion
     .filter(isPlainObject)
     .flatMap(({ name, type }) => buildDocument('KubeAuthorizerConfig', { type: String(type) }, String(name)));
   const order = (all: readonly NewDocument[]): string => [...new Set(all.map(({ name }) => name))].join();
-  const isRepeated = listed.some(({ name }) => before.some((one) => one.name === name));
+  const isRepeated = listed.some(({ name }) => before.some((document) => document.name === name));
   if (
     isRepeated ||
     order(withDefaultAuthorizers([...before, ...listed])) !== order([...withDefaultAuthorizers(before), ...listed])

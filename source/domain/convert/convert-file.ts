@@ -58,13 +58,13 @@ function listFieldConflicts(
   documents: readonly NewDocument[],
   { documents: existing }: ConvertibleFile,
 ): readonly string[] {
-  return documents.flatMap((one) => {
-    const same = existing.find((other) => getDocumentKey(other) === getDocumentKey(one));
-    const isDuplicate = documents.filter((other) => getDocumentKey(other) === getDocumentKey(one)).length > 1;
-    if (isDuplicate) return [`there would be two documents ${getDocumentKey(one)}`];
-    return Object.entries(one.content)
+  return documents.flatMap((document) => {
+    const same = existing.find((other) => getDocumentKey(other) === getDocumentKey(document));
+    const isDuplicate = documents.filter((other) => getDocumentKey(other) === getDocumentKey(document)).length > 1;
+    if (isDuplicate) return [`there would be two documents ${getDocumentKey(document)}`];
+    return Object.entries(document.content)
       .filter(([field, value]) => value !== undefined && same?.value[field] !== undefined)
-      .map(([field]) => `${getDocumentKey(one)} has ${field} already: merge them by hand`);
+      .map(([field]) => `${getDocumentKey(document)} has ${field} already: merge them by hand`);
   });
 }
 
@@ -122,10 +122,10 @@ const createFileLookup = (files: readonly ConvertibleFile[]): MergedFilesLookup 
   values: (path) =>
     files
       .map((file) => getValueAtPath(getMainDocument(file), parseFieldPath(path)))
-      .filter((one) => one !== undefined && one !== null),
+      .filter((found) => found !== undefined && found !== null),
   has: (kind, name) =>
     files.some(({ documents }) =>
-      documents.some((one) => one.kind === kind && (name === undefined || one.name === name)),
+      documents.some((document) => document.kind === kind && (name === undefined || document.name === name)),
     ),
 });
 
@@ -149,7 +149,7 @@ export function tryConvertFile(
   };
   const written = createFileLookup([...earlier, file, ...later].filter(({ isGenerated }) => !isGenerated));
   return convertibleSubsystems.flatMap((subsystem) => {
-    const isFirst = !earlier.some((one) => hasSubsystem(one, subsystem));
+    const isFirst = !earlier.some((convertibleFile) => hasSubsystem(convertibleFile, subsystem));
     return tryConvertSubsystem(file, subsystem, { ...context, isFirst }, written) ?? [];
   });
 }

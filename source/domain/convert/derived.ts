@@ -86,7 +86,7 @@ function withoutVirtualAddresses(changes: readonly DerivedChange[], now: Derived
     .filter(([place]) => place.startsWith(operatorsLabel) && place.endsWith(': vip.ip'))
     .map(([, ip]) => `/${ip}/${ip.includes(':') ? 128 : 32}: `);
   return changes.filter(
-    ({ place }) => !(place.startsWith('addresses ') && addresses.some((one) => place.includes(one))),
+    ({ place }) => !(place.startsWith('addresses ') && addresses.some((address) => place.includes(address))),
   );
 }
 
@@ -114,7 +114,7 @@ export function diffDerivedValues(first: DerivedValues, last: DerivedValues): re
   const all = places
     .filter((place) => before[place] !== after[place] && (hasOperators || !place.startsWith(operatorsLabel)))
     .map((place) => ({ place, before: before[place] ?? null, after: after[place] ?? null }));
-  const changes = withoutVirtualAddresses(all, after).filter((one) => !isHarmlessChange(one));
+  const changes = withoutVirtualAddresses(all, after).filter((change) => !isHarmlessChange(change));
   const moved = changes.filter(({ place }) => authArgumentPattern.test(place));
-  return moved.length === 2 ? changes.filter((one) => !moved.includes(one)) : changes;
+  return moved.length === 2 ? changes.filter((change) => !moved.includes(change)) : changes;
 }

@@ -77,11 +77,11 @@ function buildDiskMatch(old: OldFormReader, { earlier, isFirst }: ConversionCont
  */
 function canKeepKernelArguments(old: OldFormReader, { others, bootsWithUki }: ConversionContext): boolean {
   const all = (name: string): readonly unknown[] =>
-    [old.at(installPath).read(name), ...others.values(`${installPath}.${name}`)].filter((one) => one !== undefined);
+    [old.at(installPath).read(name), ...others.values(`${installPath}.${name}`)].filter((setting) => setting !== undefined);
   const switches = all('grubUseUKICmdline');
   const images = all('image');
-  const isTrue = switches.length > 0 && switches.every((one) => one === true);
-  const isSecureBoot = images.length > 0 && images.every((one) => /installer-secureboot\//.test(String(one)));
+  const isTrue = switches.length > 0 && switches.every((setting) => setting === true);
+  const isSecureBoot = images.length > 0 && images.every((image) => /installer-secureboot\//.test(String(image)));
   return isTrue || isSecureBoot || bootsWithUki === true || others.has('UnattendedInstallConfig');
 }
 

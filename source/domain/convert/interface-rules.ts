@@ -44,7 +44,7 @@ function convertLinkFields(old: OldFormReader, link: OldFormSection) {
   const all = addresses.length === 0 && link.read('cidr') ? [link.in('cidr')] : addresses;
   return {
     mtu: link.take('mtu'),
-    ...(all.length > 0 && { addresses: all.map((one) => convertAddress(old, one)) }),
+    ...(all.length > 0 && { addresses: all.map((section) => convertAddress(old, section)) }),
     ...(routes.length > 0 && { routes: routes.map((route) => convertRoute(old, route)) }),
   };
 }
@@ -164,10 +164,10 @@ function getLinkKind(old: OldFormReader, link: OldFormSection, name: string, ear
     .values(interfacesPath)
     .flat()
     .filter(isPlainObject)
-    .filter((one) => one.interface === name);
+    .filter((earlier) => earlier.interface === name);
   const kinds = Object.entries(linkKindsByField).flatMap(([field, kind]) => {
     const isOwn = Boolean(link.in(field).value);
-    const isEarlier = before.some((one) => one[field]);
+    const isEarlier = before.some((earlier) => earlier[field]);
     if (isOwn && before.length > 0) refuseSplitSetting(old, `the interface ${name}`);
     return isOwn || isEarlier ? [kind] : [];
   });

@@ -37,7 +37,7 @@ function convertControlPlaneTaint(old: OldFormReader, { role, isFirst, earlier }
   const wasSchedulable = isFirst || (before[0] ?? before[1]) === true;
   const isWritten = earlier
     .values('machine.nodeTaints')
-    .some((one) => isPlainObject(one) && controlPlaneRoleKey in one);
+    .some((labels) => isPlainObject(labels) && controlPlaneRoleKey in labels);
   if (isWritten && isSchedulable !== wasSchedulable) refuseSplitSetting(old, `the taint ${controlPlaneRoleKey}`);
   const isOwn = old.at('machine.nodeTaints').in(controlPlaneRoleKey).isPresent;
   if (isSchedulable) return wasSchedulable || isOwn ? undefined : { $patch: 'delete' };
@@ -160,8 +160,8 @@ function convertKubernetesCa(old: OldFormReader, { earlier }: ConversionContext)
   const others = old
     .at('cluster.acceptedCAs')
     .entries()
-    .map((one) => readPem(old, one, 'crt'));
-  const accepted = [key === undefined ? cert : undefined, ...others].filter((one) => one !== undefined);
+    .map((section) => readPem(old, section, 'crt'));
+  const accepted = [key === undefined ? cert : undefined, ...others].filter((certificate) => certificate !== undefined);
   return {
     issuingCA: key === undefined ? undefined : { cert, key },
     acceptedCAs: accepted.length > 0 ? accepted : undefined,
@@ -247,7 +247,7 @@ export const kubernetesSubsystems: readonly Subsystem[] = [
           'cluster.serviceAccount must move with it, or Talos 1.14.0 crashes, but it was not found in these files',
         );
       }
-      if (others.values('cluster.controlPlane').some((one) => isPlainObject(one) && Object.keys(one).length === 0)) {
+      if (others.values('cluster.controlPlane').some((controlPlane) => isPlainObject(controlPlane) && Object.keys(controlPlane).length === 0)) {
         old.refuse(
           'another file has an empty cluster.controlPlane, which Talos refuses without the endpoint: remove it first',
         );

@@ -71,7 +71,7 @@ const olderTalosVersions = ['v1.13.0', 'v1.12.0', 'v1.11.0'];
 /** Returns the newest Talos minor version that lacks one of the new document kinds, or null. */
 export function findIncompatibleMinor({ files }: ConversionReport): string | null {
   const kinds = files.flatMap(({ moves }) => moves.flatMap((move) => move.documents.map(({ kind }) => kind)));
-  const version = olderTalosVersions.find((one) => findUnsupportedKinds(kinds, one).length > 0);
+  const version = olderTalosVersions.find((candidate) => findUnsupportedKinds(kinds, candidate).length > 0);
   return version === undefined ? null : version.replace(/^v|\.0$/g, '');
 }
 
@@ -118,7 +118,7 @@ export function conversionPreviewLines(report: ConversionReport): readonly Conve
   const { folder, files, machines, unexamined, guesses } = report;
   const changed = listChangedFiles(report);
   const byHand = files.filter((file) => file.byHand !== null);
-  const checked = machines.filter((one) => (one.refused ?? one.unchecked) === null).map(({ name }) => name);
+  const checked = machines.filter((validation) => (validation.refused ?? validation.unchecked) === null).map(({ name }) => name);
   const summary = [
     '',
     ...guesses.map((guess) => `assumed: ${guess}`),

@@ -76,7 +76,7 @@ function convertMirror(old: OldFormReader, mirror: OldFormSection, earlier: Merg
     'RegistryMirrorConfig',
     {
       ...(endpoints.length > 0 && {
-        endpoints: endpoints.map((one) => ({ url: one.whole(), overridePath })),
+        endpoints: endpoints.map((section) => ({ url: section.whole(), overridePath })),
       }),
       skipFallback: mirror.take('skipFallback'),
     },
@@ -152,8 +152,8 @@ const kernelModulesSubsystem: Subsystem = {
       .flatMap((module) => {
         const name = getContentString(module.take('name')) ?? '';
         // A later file's parameters replace earlier ones in the old form, but are added to them in the new form.
-        const hasParameters = (one: unknown): boolean =>
-          isPlainObject(one) && one.name === name && Boolean(one.parameters);
+        const hasParameters = (settings: unknown): boolean =>
+          isPlainObject(settings) && settings.name === name && Boolean(settings.parameters);
         if (earlier.values('machine.kernel.modules').flat().some(hasParameters))
           refuseSplitSetting(old, `the kernel module ${name}`);
         return buildDocument('KernelModuleConfig', copyFields(module, 'parameters'), name);

@@ -54,7 +54,7 @@ function convertManifestUrls(
     .entries()
     .map((entry) => entry.whole());
   // The old form sends its headers with every download, whichever file sets them.
-  if (urls.length > 0 && others.values(headers).some((one) => isPlainObject(one) && Object.keys(one).length > 0)) {
+  if (urls.length > 0 && others.values(headers).some((headerSet) => isPlainObject(headerSet) && Object.keys(headerSet).length > 0)) {
     refuseSplitSetting(old, `${path} with ${headers}`);
   }
   const own = omitIfUnset(old.at(headers).whole());
@@ -80,11 +80,11 @@ export const manifestsSubsystem: Subsystem = {
     const inlined = old
       .at(inline)
       .entries()
-      .flatMap((one) => {
-        const name = getContentString(one.take('name')) ?? '';
+      .flatMap((section) => {
+        const name = getContentString(section.take('name')) ?? '';
         if (!isValidDocumentName(name))
-          old.refuse(`${formatFieldPath(one.path)} needs a name of lower-case letters, digits, dots and hyphens`);
-        return buildDocument('KubeInlineManifestConfig', { manifest: one.take('contents') }, name);
+          old.refuse(`${formatFieldPath(section.path)} needs a name of lower-case letters, digits, dots and hyphens`);
+        return buildDocument('KubeInlineManifestConfig', { manifest: section.take('contents') }, name);
       });
     return [...convertManifestUrls(old, context, extra, urlToManifestName), ...inlined];
   },

@@ -35,7 +35,7 @@ export const networkSubsystems: readonly Subsystem[] = [
       const section = old.at(networkPath);
       const servers = section.in('nameservers').entries();
       return buildDocument('ResolverConfig', {
-        ...(servers.length > 0 && { nameservers: servers.map((one) => ({ address: one.whole() })) }),
+        ...(servers.length > 0 && { nameservers: servers.map((server) => ({ address: server.whole() })) }),
         searchDomains: groupFields({
           domains: section.take('searchDomains'),
           disableDefault: section.take('disableSearchDomain'),

@@ -67,9 +67,9 @@ function findTalhelperBlocker({ documents }: ConversionAttempt, users: readonly 
     : null;
 }
 
-function findUncertaintyBlocker(one: ConversionAttempt, files: readonly FileToConvert[]): ConversionBlocker | null {
+function findUncertaintyBlocker(attempt: ConversionAttempt, files: readonly FileToConvert[]): ConversionBlocker | null {
   for (const { file, uncertainties } of files) {
-    const uncertainty = uncertainties?.find((candidate) => isAffectedBy(one, candidate));
+    const uncertainty = uncertainties?.find((candidate) => isAffectedBy(attempt, candidate));
     if (uncertainty) return { file, reason: uncertainty.reason };
   }
   return null;
@@ -131,13 +131,13 @@ function findOtherFileBlocker(
   machineParts: readonly FileSubsystem[],
   { files }: MachineToConvert,
 ): ConversionBlocker | null {
-  const at = (one: FileSubsystem): number => files.indexOf(one.file.file);
+  const at = (subsystem: FileSubsystem): number => files.indexOf(subsystem.file.file);
   const other = machineParts.find(
-    (one) =>
-      isBlocked(one) &&
-      one.subsystem === part.subsystem &&
+    (subsystem) =>
+      isBlocked(subsystem) &&
+      subsystem.subsystem === part.subsystem &&
       // If both forms may coexist, an earlier file can stay unconverted: the later file still wins, as the new form.
-      !(one.subsystem.canCoexist && at(one) < at(part)),
+      !(subsystem.subsystem.canCoexist && at(subsystem) < at(part)),
   );
   return other?.cause ?? null;
 }
@@ -148,11 +148,11 @@ function findOldFormBlocker(
 ): ConversionBlocker | null {
   for (const { kind } of documents) {
     const excluded = conflictingPathsByKind[kind] ?? [];
-    for (const one of machineParts.filter(isBlocked)) {
-      const path = one.places.find((candidate) => excluded.some((other) => isPathWithin(candidate, other)));
+    for (const subsystem of machineParts.filter(isBlocked)) {
+      const path = subsystem.places.find((candidate) => excluded.some((other) => isPathWithin(candidate, other)));
       if (path === undefined) continue;
-      const reason = `${kind} excludes ${path}, which stays: ${one.cause?.reason}`;
-      return { file: one.file.file, reason };
+      const reason = `${kind} excludes ${path}, which stays: ${subsystem.cause?.reason}`;
+      return { file: subsystem.file.file, reason };
     }
   }
   return null;
@@ -172,19 +172,19 @@ function findMissingValueBlocker(
   machineParts: readonly FileSubsystem[],
   all: readonly ConvertibleFile[],
 ): ConversionBlocker | null {
-  const newDocuments = machineParts.filter((one) => !isBlocked(one)).flatMap((one) => one.documents);
+  const newDocuments = machineParts.filter((subsystem) => !isBlocked(subsystem)).flatMap((subsystem) => subsystem.documents);
   for (const { kind } of documents) {
     const missingKind = requiredKindsByKind[kind]?.find(
-      (other) => ![...newDocuments, ...all.flatMap((one) => one.documents)].some((one) => one.kind === other),
+      (other) => ![...newDocuments, ...all.flatMap((convertibleFile) => convertibleFile.documents)].some((document) => document.kind === other),
     );
     if (missingKind !== undefined)
       return { file: file.file, reason: `${kind} needs ${missingKind}: write that by hand first` };
     const same = [
-      ...newDocuments.filter((one) => one.kind === kind).map(({ content }) => content),
-      ...all.flatMap((one) => one.documents.filter((one) => one.kind === kind).map(({ value }) => value)),
+      ...newDocuments.filter((document) => document.kind === kind).map(({ content }) => content),
+      ...all.flatMap((convertibleFile) => convertibleFile.documents.filter((document) => document.kind === kind).map(({ value }) => value)),
     ];
-    if (same.some((one) => one.enabled === false || one.$patch === 'delete')) continue;
-    const missing = requiredFieldsByKind[kind]?.find((path) => !same.some((one) => hasValueAt(one, path.split('.'))));
+    if (same.some((document) => document.enabled === false || document.$patch === 'delete')) continue;
+    const missing = requiredFieldsByKind[kind]?.find((path) => !same.some((document) => hasValueAt(document, path.split('.'))));
     if (missing !== undefined)
       return {
         file: file.file,
@@ -230,23 +230,23 @@ export function planConversion(
   const unread = files.filter(({ isUnread }) => isUnread);
   const parts = files.flatMap((file): readonly FileSubsystem[] => {
     const users = machines.filter((machine) => machine.files.includes(file.file));
-    const unreadFile = unread.find((one) => users.some((machine) => machine.files.includes(one.file)));
+    const unreadFile = unread.find((candidate) => users.some((machine) => machine.files.includes(candidate.file)));
     const other = unreadFile ? { file: unreadFile.file, reason: 'it cannot be read' } : null;
     const before = users.flatMap((machine) => machine.files.slice(0, machine.files.indexOf(file.file)));
-    const earlier = files.filter((one) => before.includes(one.file));
+    const earlier = files.filter((candidate) => before.includes(candidate.file));
     const after = users.flatMap((machine) => machine.files.slice(machine.files.indexOf(file.file) + 1));
-    const later = files.filter((one) => after.includes(one.file));
+    const later = files.filter((candidate) => after.includes(candidate.file));
     const known = { role: getCommonRole(users), bootsWithUki: areAllBootedWithUki(users) };
-    return tryConvertFile(file, known, earlier, later).map((one) => {
+    return tryConvertFile(file, known, earlier, later).map((attempt) => {
       const own = (reason: string | null | undefined): ConversionBlocker | null =>
         reason ? { file: file.file, reason } : null;
       const cause =
-        own(one.isReplaced && one.refusals[0]) ??
-        own(findOnlyFlagBlocker(one, only) ?? file.fixed ?? findTalhelperBlocker(one, users)) ??
-        findUncertaintyBlocker(one, [file, ...earlier, ...later]) ??
-        own(file.kept?.[one.subsystem.name] ?? findMachineBlocker(one, users) ?? one.refusals[0]) ??
+        own(attempt.isReplaced && attempt.refusals[0]) ??
+        own(findOnlyFlagBlocker(attempt, only) ?? file.fixed ?? findTalhelperBlocker(attempt, users)) ??
+        findUncertaintyBlocker(attempt, [file, ...earlier, ...later]) ??
+        own(file.kept?.[attempt.subsystem.name] ?? findMachineBlocker(attempt, users) ?? attempt.refusals[0]) ??
         other;
-      return { ...one, file, cause };
+      return { ...attempt, file, cause };
     });
   });
   propagateBlockers(parts, files, machines);
@@ -254,12 +254,12 @@ export function planConversion(
     const own = parts.filter((part) => part.file === file);
     const staying = own.flatMap(({ subsystem: { name }, cause, isReplaced }) => {
       if (cause === null || isReplaced) return [];
-      const isNamed = cause.file !== file.file && !files.find((one) => one.file === cause.file)?.isGenerated;
+      const isNamed = cause.file !== file.file && !files.find((candidate) => candidate.file === cause.file)?.isGenerated;
       return [{ subsystem: name, reason: isNamed ? `${cause.reason} (${cause.file})` : cause.reason }];
     });
     for (const uncertainty of file.uncertainties ?? []) {
       const unseen = listAffectedSubsystems(uncertainty).filter(
-        (name) => !staying.some((one) => one.subsystem === name),
+        (name) => !staying.some((stayingEntry) => stayingEntry.subsystem === name),
       );
       staying.push(...unseen.map((subsystem) => ({ subsystem, reason: uncertainty.reason })));
     }

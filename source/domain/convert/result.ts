@@ -24,7 +24,7 @@ function toPlainValue(content: DocumentContent): unknown {
 
 const toPlainFields = (fields: NewDocument['content']): PlainObject =>
   Object.fromEntries(
-    Object.entries(fields).flatMap(([name, one]) => (one === undefined ? [] : [[name, toPlainValue(one)]])),
+    Object.entries(fields).flatMap(([name, document]) => (document === undefined ? [] : [[name, toPlainValue(document)]])),
   );
 
 /** Removes the field at this path, and any sections that become empty as a result. */
@@ -42,16 +42,16 @@ export function applyConversionPlan(
   { moves }: Pick<FileConversionPlan, 'moves'>,
 ): ConfigDocuments {
   const places = moves.flatMap((move) => move.places.map(parseFieldPath));
-  const result = documents.map((one) =>
-    isMainDocument(one) ? { ...one, value: places.reduce<unknown>(withoutPath, one.value) as PlainObject } : one,
+  const result = documents.map((document) =>
+    isMainDocument(document) ? { ...document, value: places.reduce<unknown>(withoutPath, document.value) as PlainObject } : document,
   );
   for (const { kind, name, content } of moves.flatMap((move) => move.documents)) {
-    const at = result.findIndex((one) => one.kind === kind && one.name === name);
+    const at = result.findIndex((document) => document.kind === kind && document.name === name);
     const head = { apiVersion: 'v1alpha1', kind, ...(name !== null && { name }) };
     const value = { ...(result[at]?.value ?? head), ...toPlainFields(content) };
     result.splice(at === -1 ? result.length : at, 1, { kind, name, value });
   }
-  return result.filter((one) => !isMainDocument(one) || Object.keys(one.value).length > 0);
+  return result.filter((document) => !isMainDocument(document) || Object.keys(document.value).length > 0);
 }
 
 export const mergeFileDocuments = ([first = [], ...patches]: readonly ConfigDocuments[]): ConfigDocuments =>
@@ -106,13 +106,13 @@ export function verifyConversion(
   const [plan] = planConversion([whole], [{ ...machine, files: [file] }], only);
   const expected = plan ? applyConversionPlan(whole.documents, plan) : whole.documents;
   const differences = compareConfigurations(result, expected, publicKeyOf);
-  const moves = [...plans, ...(plan ? [plan] : [])].flatMap((one) => one.moves);
+  const moves = [...plans, ...(plan ? [plan] : [])].flatMap((conversionPlan) => conversionPlan.moves);
   const isCausedBy = (move: MovedSubsystem, { kind, path }: ConfigDifference): boolean =>
     kind === 'v1alpha1'
       ? move.places.some((place) => place.startsWith(path.filter((step) => typeof step === 'string').join('.')))
-      : move.documents.some((one) => one.kind === kind);
-  const wrong = differences.flatMap((one) =>
-    moves.filter((move) => isCausedBy(move, one)).map(({ subsystem }) => [subsystem, formatConfigLocation(one)]),
+      : move.documents.some((document) => document.kind === kind);
+  const wrong = differences.flatMap((difference) =>
+    moves.filter((move) => isCausedBy(move, difference)).map(({ subsystem }) => [subsystem, formatConfigLocation(difference)]),
   );
   return { ...configurations, differences, wrong: Object.fromEntries(wrong) };
 }
@@ -136,7 +136,7 @@ export function planToMatchFolder(
   const main = folder.find(isMainDocument)?.value ?? {};
   const matching = plan(convertibleSubsystems.map(({ name }) => name))?.moves.filter(
     ({ documents, places }) =>
-      documents.some(({ kind }) => folder.some((one) => one.kind === kind)) &&
+      documents.some(({ kind }) => folder.some((document) => document.kind === kind)) &&
       places.every((place) => getValueAtPath(main, parseFieldPath(place)) === undefined),
   );
   const matchingPlan = matching && matching.length > 0 ? plan(matching.map(({ subsystem }) => subsystem)) : undefined;

@@ -20,7 +20,7 @@ export function isAffectedBy({ subsystem, documents }: ConversionAttempt, { plac
     ...subsystem.fieldPaths,
     ...documents.flatMap(({ kind }) => [kind, ...(conflictingPathsByKind[kind] ?? [])]),
   ];
-  return needed.some((one) => places.some((place) => isPathWithin(one, place) || isPathWithin(place, one)));
+  return needed.some((neededPath) => places.some((place) => isPathWithin(neededPath, place) || isPathWithin(place, neededPath)));
 }
 
 export const listAffectedSubsystems = ({ places, isDeletion }: UnanalysableSettings): readonly string[] =>
@@ -43,6 +43,6 @@ export function listLeafValues(
   path: readonly string[] = [],
 ): readonly (readonly [place: string, value: unknown])[] {
   if (isPlainObject(value) && !('$patch' in value) && Object.keys(value).length > 0)
-    return Object.entries(value).flatMap(([key, one]) => listLeafValues(one, [...path, key]));
+    return Object.entries(value).flatMap(([key, fieldValue]) => listLeafValues(fieldValue, [...path, key]));
   return path.length === 0 ? [] : [[path.join('.'), value]];
 }

@@ -197,7 +197,7 @@ export function withOtherRole(
       ? findFreeHostname([hostnamePrefixByRole[role], 1], taken)
       : choice.hostname;
   const changed = { ...choice, role, hostname } as const;
-  return { ...choices, machines: choices.machines.map((one) => (one === choice ? changed : one)) };
+  return { ...choices, machines: choices.machines.map((machine) => (machine === choice ? changed : machine)) };
 }
 
 export const listChosenControlPlanes = ({ machines }: DeployChoices): readonly MachineChoices[] =>
@@ -240,17 +240,17 @@ export function buildPreparedChoices(
   joins: boolean,
 ): DeployChoices {
   const byAddress = machines.map(({ address }) => prepared.find(({ addresses }) => addresses.includes(address)));
-  const left = prepared.filter((one) => !byAddress.includes(one));
+  const left = prepared.filter((machine) => !byAddress.includes(machine));
   const none = { name: '', endpoint: null, isVirtual: false, talos: '', kubernetes: '', contract: '' };
   return {
     cluster: { ...none, joins, schedules: false, isPrepared: true },
     machines: machines.map(({ address }, index) => {
-      const one = byAddress[index] ?? left.shift();
+      const machine = byAddress[index] ?? left.shift();
       return {
         address,
-        hostname: one?.name ?? '',
-        role: one?.role ?? 'worker',
-        disk: one?.disk ?? null,
+        hostname: machine?.name ?? '',
+        role: machine?.role ?? 'worker',
+        disk: machine?.disk ?? null,
         network: 'dhcp',
         extensions: [],
       };

@@ -88,10 +88,10 @@ export const describeReadFailure = ({ part, problem }: MachineReadFailure): stri
 
 /** Returns the address that the machine was found at, with its prefix length and link. */
 export const findContactAddress = ({ addresses, address }: BareMachine): LinkAddress | null =>
-  addresses.find((one) => one.address.split('/')[0] === address) ?? null;
+  addresses.find((linkAddress) => linkAddress.address.split('/')[0] === address) ?? null;
 
 export const hasAddress = ({ addresses, address }: BareMachine, candidate: string): boolean =>
-  address === candidate || addresses.some((one) => one.address.split('/')[0] === candidate);
+  address === candidate || addresses.some((linkAddress) => linkAddress.address.split('/')[0] === candidate);
 
 /** Guesses from the processor and system names. Returns null if they are inconclusive. */
 export function guessArchitecture(
@@ -147,7 +147,7 @@ const rankInstallDisk = (disk: DiskView): number => {
 export const listInstallDisks = ({ disks }: BareMachine): readonly DiskView[] =>
   disks
     .filter((disk) => findInstallDiskBlocker(disk) === null)
-    .toSorted((one, other) => rankInstallDisk(one) - rankInstallDisk(other));
+    .toSorted((disk, other) => rankInstallDisk(disk) - rankInstallDisk(other));
 
 /** Identifies a disk. A device path is the last resort, because it may refer to another disk after the next boot. */
 export type DiskIdentifier =
@@ -160,7 +160,7 @@ const globCharacterPattern = /[*?[\]{}\\!]/;
 export function getDiskId(disk: DiskView, all: readonly DiskView[]): DiskIdentifier {
   const { serial, wwid, path } = disk;
   const isUnique = (key: 'serial' | 'wwid'): boolean =>
-    !globCharacterPattern.test(disk[key] ?? '') && all.filter((one) => one[key] === disk[key]).length === 1;
+    !globCharacterPattern.test(disk[key] ?? '') && all.filter((otherDisk) => otherDisk[key] === disk[key]).length === 1;
   if (serial && isUnique('serial')) return { by: 'serial', value: serial };
   if (wwid && isUnique('wwid')) return { by: 'wwid', value: wwid };
   return { by: 'path', value: path };
@@ -218,7 +218,7 @@ export function proposeHostnames(
 ): readonly string[] {
   const free = patches.filter(({ name }) => !nodes.includes(name));
   const found = machines.map(
-    (one) => free.find((patch) => isPatchForMachine(patch, one))?.name ?? getNetworkHostname(one),
+    (machine) => free.find((patch) => isPatchForMachine(patch, machine))?.name ?? getNetworkHostname(machine),
   );
   const own = found.map((name, index) =>
     name === null || nodes.includes(name) || found.indexOf(name) < index ? null : name,

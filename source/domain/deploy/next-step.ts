@@ -227,8 +227,8 @@ function getBootstrapStep(
   // A machine that got a bootstrap request may have started a cluster, so bootstrapping another is unsafe.
   const requestedAddresses = bootstrap ? [bootstrap.address, ...(bootstrap.earlier ?? [])] : [];
   const requested = all.filter(({ address }) => requestedAddresses.includes(address));
-  const unresolved = requested.filter((one) => !one.isLeftOut && !ready.includes(one));
-  const first = requested.find((one) => ready.includes(one)) ?? ready[0];
+  const unresolved = requested.filter((machine) => !machine.isLeftOut && !ready.includes(machine));
+  const first = requested.find((machine) => ready.includes(machine)) ?? ready[0];
   if (!first || unresolved.length > 0) {
     const awaited = unresolved.length > 0 ? unresolved : controlPlanes;
     const isInstalling = awaited.every(({ situation }) => situation === 'installing');

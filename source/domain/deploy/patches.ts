@@ -41,7 +41,7 @@ interface InstallSettings {
 }
 
 function getInstallSettings(machine: BareMachine, { disk: id }: MachineChoices, image: string): InstallSettings {
-  const disk = machine.disks.find((one) => one.id === id);
+  const disk = machine.disks.find((candidate) => candidate.id === id);
   const mark: DiskIdentifier = disk ? getDiskId(disk, machine.disks) : { by: 'path', value: '' };
   return { mark, path: disk?.path ?? '', image, wipe: Boolean(disk?.volumes?.length) };
 }

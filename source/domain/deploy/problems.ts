@@ -162,9 +162,9 @@ function validateMachine(
   { machines, running }: ValidationContext,
 ): readonly ChoiceProblem[] {
   const { address, hostname, disk, network, role } = choice;
-  const machine = machines.find((one) => one.address === address);
+  const machine = machines.find((bareMachine) => bareMachine.address === address);
   const isNode = cluster.joins && running?.nodes.includes(hostname) === true;
-  const isDuplicate = isNode || all.some((one) => one !== choice && one.hostname === hostname);
+  const isDuplicate = isNode || all.some((choices) => choices !== choice && choices.hostname === hostname);
   const isUnknown = machine !== undefined && findContactAddress(machine) === null;
   return collectProblems(address, [
     [
@@ -188,7 +188,7 @@ function validateMachine(
 /** A machine that is listed under two of its addresses would get two configurations. */
 const findDuplicateMachines = (machines: readonly BareMachine[]): readonly ChoiceProblem[] =>
   machines.flatMap(({ address }) => {
-    const same = machines.find((one) => one.address !== address && hasAddress(one, address));
+    const same = machines.find((machine) => machine.address !== address && hasAddress(machine, address));
     const text = `this is the same machine as ${same?.address}: press Esc, and remove one of them`;
     return collectProblems(address, [['hostname', same !== undefined, text]]);
   });
@@ -197,7 +197,7 @@ const findDuplicateMachines = (machines: readonly BareMachine[]): readonly Choic
 const validatePreparedChoices = ({ machines }: DeployChoices): readonly ChoiceProblem[] =>
   machines.flatMap((choice) => {
     const { address, hostname } = choice;
-    const isDuplicate = machines.some((one) => one !== choice && one.hostname === hostname);
+    const isDuplicate = machines.some((machine) => machine !== choice && machine.hostname === hostname);
     return collectProblems(address, [
       ['hostname', hostname === '', 'the folder has no configuration left for it'],
       ['hostname', hostname !== '' && isDuplicate, `another machine gets the configuration of ${hostname}, too`],
@@ -214,7 +214,7 @@ export function validateDeployChoices(
   running: ClusterToJoin | null = null,
   table: ReleaseTable = builtInReleases,
 ): readonly ChoiceProblem[] {
-  const machines = discovered.filter(({ address }) => choices.machines.some((one) => one.address === address));
+  const machines = discovered.filter(({ address }) => choices.machines.some((machine) => machine.address === address));
   const context = { machines, running, table };
   const same = findDuplicateMachines(machines);
   if (choices.cluster.isPrepared) return [...same, ...validatePreparedChoices(choices)];

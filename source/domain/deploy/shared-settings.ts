@@ -44,11 +44,11 @@ const genConfigDefaults: PlainObject = {
 const pickNonDefaults = (value: unknown): PlainObject =>
   Object.fromEntries(
     Object.entries(isPlainObject(value) ? value : {})
-      .map(([name, one]): [string, unknown] => (name === 'disabled' ? ['enabled', one !== true] : [name, one]))
+      .map(([name, fieldValue]): [string, unknown] => (name === 'disabled' ? ['enabled', fieldValue !== true] : [name, fieldValue]))
       .filter(
-        ([name, one]) =>
+        ([name, fieldValue]) =>
           !['apiVersion', 'kind', 'image'].includes(name) &&
-          JSON.stringify(one) !== JSON.stringify(genConfigDefaults[name]),
+          JSON.stringify(fieldValue) !== JSON.stringify(genConfigDefaults[name]),
       ),
   );
 
@@ -171,8 +171,8 @@ function findVirtualAddress(documents: readonly ConfigDocument[]): string | null
   const named = documents.find(({ kind }) => kind === 'Layer2VIPConfig')?.name;
   if (named) return named;
   const links = readOldSetting(documents, 'interfaces');
-  const found = (Array.isArray(links) ? links : []).flatMap((one) =>
-    isPlainObject(one) && isPlainObject(one.vip) && typeof one.vip.ip === 'string' ? one.vip.ip : [],
+  const found = (Array.isArray(links) ? links : []).flatMap((link) =>
+    isPlainObject(link) && isPlainObject(link.vip) && typeof link.vip.ip === 'string' ? link.vip.ip : [],
   );
   return found[0] ?? null;
 }

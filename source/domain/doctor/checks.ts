@@ -198,7 +198,7 @@ function runKubernetesChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] 
       findStuckPodProblems(events, notReady, getReadTime(warnings, now), objects.flatMap(listPressures)),
       findRepeatedWarnings(events, getReadTime(warnings, now)),
       findFailedJobs(events),
-      diagnosedNodes.map((one) => !isStopping.has(one.node.address) && findRebootsInEvents(one, nodeEvents, changes)),
+      diagnosedNodes.map((diagnosed) => !isStopping.has(diagnosed.node.address) && findRebootsInEvents(diagnosed, nodeEvents, changes)),
     ]),
     ...stopping,
     ...checkJobTests(cluster, events),

@@ -45,7 +45,7 @@ export function diagnoseCluster(
 ): Diagnosis {
   const evaluation = evaluateCluster(cluster, mutedKinds, mutes);
   const { checks, findings, open, hidden, starting, unsettled, recovering, advisedNodes } = evaluation;
-  const notices = open.flatMap((one) => (includesProblem(one) ? [] : [one.cause, ...one.follows]));
+  const notices = open.flatMap((chain) => (includesProblem(chain) ? [] : [chain.cause, ...chain.follows]));
   const chains = open.filter(includesProblem);
   const causes = [...new Map(chains.map(({ cause }) => [cause.key, cause])).values()].slice(0, maxCausesToFollow);
   const context = { ...cluster, findings, checks, podReach: mapPodReach(cluster) };
@@ -59,7 +59,7 @@ export function diagnoseCluster(
     toCompare: [
       ...[...groups, ...noticeGroups].flatMap(({ compared }) => compared),
       ...findings.flatMap((finding) => (finding.advises && getMainNode(finding)) || []),
-      ...causes.flatMap((one) => findConfiguredNode(one, cluster.diagnosedNodes)?.node.address ?? []),
+      ...causes.flatMap((finding) => findConfiguredNode(finding, cluster.diagnosedNodes)?.node.address ?? []),
       ...advisedNodes,
     ],
     toLocate: listNodesToLocate(causes, cluster.diagnosedNodes),

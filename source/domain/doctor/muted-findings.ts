@@ -32,9 +32,9 @@ export function splitMutedFindings(
   names: readonly string[],
   mutes: readonly Mute[] = [],
 ): MutedSplit {
-  const isMuted = (one: DoctorFinding): boolean =>
-    isFindingMuted(one, names, mutes) || areItsAppsMuted(one, cluster, mutes);
-  const isHidden = (one: DoctorFinding): boolean => !isProblemFinding(one) && isMuted(one);
+  const isMuted = (finding: DoctorFinding): boolean =>
+    isFindingMuted(finding, names, mutes) || areItsAppsMuted(finding, cluster, mutes);
+  const isHidden = (finding: DoctorFinding): boolean => !isProblemFinding(finding) && isMuted(finding);
   function isKept(effect: DoctorFinding, cause: DoctorFinding): boolean {
     if (!canBeMuted(effect)) return true;
     if (names.includes(cause.name) || effect.severity !== 'bad' || isMuted(effect)) return false;
@@ -42,20 +42,20 @@ export function splitMutedFindings(
       includesFault(faults, toFindingFault(effect)),
     );
   }
-  const problemChains = groupByRootCause(findings.filter((one) => !isHidden(one)));
+  const problemChains = groupByRootCause(findings.filter((finding) => !isHidden(finding)));
   const accepted = problemChains.filter(({ cause }) => isMuted(cause));
   const hidden = [...findings.filter(isHidden), ...accepted.map(({ cause }) => cause)];
   if (cluster.isReport) {
-    const open = problemChains.filter((one) => includesProblem(one) || !accepted.includes(one));
+    const open = problemChains.filter((chain) => includesProblem(chain) || !accepted.includes(chain));
     return { open, hidden, hiddenChains: [] };
   }
   const kept = accepted.flatMap(({ cause, follows }) => follows.filter((effect) => isKept(effect, cause)));
   return {
-    open: [...groupByRootCause(kept), ...problemChains.filter((one) => !accepted.includes(one))],
+    open: [...groupByRootCause(kept), ...problemChains.filter((chain) => !accepted.includes(chain))],
     hidden,
     hiddenChains: accepted.map(({ cause, follows }) => ({
       cause,
-      follows: follows.filter((one) => !kept.includes(one)),
+      follows: follows.filter((finding) => !kept.includes(finding)),
     })),
   };
 }

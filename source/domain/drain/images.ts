@@ -38,7 +38,7 @@ export function toFullImageName(text: string): string | null {
 }
 
 const listImages = ({ images = [] }: PlacementPod): readonly string[] =>
-  images.flatMap((one) => toFullImageName(one) ?? []);
+  images.flatMap((image) => toFullImageName(image) ?? []);
 
 const mayRestartElsewhere = ({ outcome, startsFirst, isKeptByBudget }: WorkloadForecast): boolean =>
   (outcome === 'restarts elsewhere' || outcome === 'unknown') && !startsFirst && !isKeptByBudget;
@@ -76,7 +76,7 @@ export function planImagePulls(
     node?.images?.find(({ names }) => names.includes(image));
   const has = (node: PlacementNode, image: string): boolean =>
     findListed(node, image) !== undefined ||
-    lookup.listPodsOn(node.name).some((one) => one.isReady && listImages(one).includes(image));
+    lookup.listPodsOn(node.name).some((pod) => pod.isReady && listImages(pod).includes(image));
   const needs = lookup
     .listPodsOn(drained)
     // A Job is awaited, and an agent that its operator pins goes nowhere else.
@@ -131,7 +131,7 @@ export const describeFailedPull = ({ node, problem }: FailedPull): string =>
   `its image is not pulled first on ${node}: ${problem}`;
 
 export const withFailedPulls = (forecast: DrainForecast, failed: readonly FailedPull[]): DrainForecast =>
-  forecast.map((one) => {
-    const pull = failed.find(({ workloads }) => workloads.includes(one.key));
-    return pull ? { ...one, caveat: describeFailedPull(pull) } : one;
+  forecast.map((workload) => {
+    const pull = failed.find(({ workloads }) => workloads.includes(workload.key));
+    return pull ? { ...workload, caveat: describeFailedPull(pull) } : workload;
   });

@@ -62,11 +62,11 @@ export function listPodsToSteer(placement: Placement, node: string, preferred: r
   const isPreferred = new Set(preferred);
   function hasFreeNodes(pod: PlacementPod): boolean {
     const replicas = (lookup.podsByWorkload.get(pod.workload.key) ?? []).filter(({ isTerminating }) => !isTerminating);
-    const taken = new Set(replicas.map((one) => one.node));
+    const taken = new Set(replicas.map((placementPod) => placementPod.node));
     const free = lookup
       .listRoomy(pod)
       .filter(({ name, isReady, isCordoned }) => isPreferred.has(name) && isReady && !isCordoned && !taken.has(name));
-    return free.length >= replicas.filter((one) => one.node === node).length;
+    return free.length >= replicas.filter((placementPod) => placementPod.node === node).length;
   }
   return leaving.filter(hasFreeNodes).map(({ name }) => name);
 }
@@ -128,7 +128,7 @@ export function findReasonToStay(reading: MoveReading, old: ReleasedPod): string
   if (own.length < replicas) return 'not created yet';
   if (ready.length < replicas) return own.some(({ node }) => node === null) ? 'not scheduled' : 'not ready';
   for (const [service, some] of Map.groupBy(slices, (slice) => slice.service)) {
-    const serving = new Set(some.flatMap(({ endpoints }) => endpoints.flatMap((one) => (one.isReady ? one.pod : []))));
+    const serving = new Set(some.flatMap(({ endpoints }) => endpoints.flatMap((endpoint) => (endpoint.isReady ? endpoint.pod : []))));
     const isMissing = serving.has(old.name) && ready.filter((name) => serving.has(name)).length < replicas;
     if (service !== null && isMissing) return `not in the Service ${service} yet`;
   }

@@ -32,10 +32,10 @@ const ranks: Readonly<Record<Exclude<PortResponse, 'unknown'>, number>> = { refu
  * @param readyMs - for how long Kubernetes has called its successor ready
  */
 export function findPortWait(ports: readonly PortComparison[], readyMs: number): string | null {
-  const compared = ports.flatMap((one) =>
-    one.old === 'unknown' || one.new === 'unknown' || one.old === 'refuses'
+  const compared = ports.flatMap((comparison) =>
+    comparison.old === 'unknown' || comparison.new === 'unknown' || comparison.old === 'refuses'
       ? []
-      : { port: one.port, isWorse: ranks[one.new] < ranks[one.old] },
+      : { port: comparison.port, isWorse: ranks[comparison.new] < ranks[comparison.old] },
   );
   const worse = compared.find(({ isWorse }) => isWorse);
   if (worse) return readyMs < maxPortWaitMs ? `port ${worse.port} does not respond yet` : null;

@@ -23,7 +23,7 @@ export const hasTemporaryChanges = (changes: TemporaryChanges | undefined): chan
   changes !== undefined && changes.pods.length + changes.nodes.length > 0;
 
 export const withoutChanges = (all: TemporaryChanges, some: Partial<TemporaryChanges>): TemporaryChanges => ({
-  pods: all.pods.filter(({ name }) => !some.pods?.some((one) => one.name === name)),
+  pods: all.pods.filter(({ name }) => !some.pods?.some((pod) => pod.name === name)),
   nodes: all.nodes.filter((name) => !some.nodes?.includes(name)),
 });
 

@@ -71,20 +71,20 @@ export function reassignPatch(
 ): readonly PatchAssignment[] | { readonly problem: string } {
   const text = typed.trim();
   const namesOf = ({ file }: PatchAssignment) => [file, file.replace(/^.*[\\/]/, '')];
-  const [exact, short] = [0, 1].map((at) => patches.filter((one) => text.startsWith(`${namesOf(one)[at]} `)));
+  const [exact, short] = [0, 1].map((at) => patches.filter((assignment) => text.startsWith(`${namesOf(assignment)[at]} `)));
   const [patch, other] = exact?.length ? exact : (short ?? []);
   if (!patch || other) return { problem: `type yes, or e.g.: ${patches[0]?.file} worker` };
-  const name = namesOf(patch).find((one) => text.startsWith(one)) ?? '';
+  const name = namesOf(patch).find((prefix) => text.startsWith(prefix)) ?? '';
   const words =
     text
       .slice(name.length)
       .toLowerCase()
       .match(/[^\s,]+/g) ?? [];
-  const group = (['all', 'controlplane', 'worker', 'none'] as const).find((one) => one === words.join());
+  const group = (['all', 'controlplane', 'worker', 'none'] as const).find((role) => role === words.join());
   if (!group && !words.every((word) => nodeNames.includes(word)))
     return { problem: `unknown node: the cluster has ${nodeNames.join(', ')}` };
   const nodes = group === 'none' ? [] : (group ?? words);
-  return patches.map((one) => (one === patch ? { file: one.file, nodes, by: { kind: 'answer' } } : one));
+  return patches.map((assignment) => (assignment === patch ? { file: assignment.file, nodes, by: { kind: 'answer' } } : assignment));
 }
 
 export const assignFileRemedy = 'Name its nodes under configPatches in config.json, or [] for none.';

@@ -107,7 +107,7 @@ function isEffectivelyUnset(value: unknown, location: CompareContext, isInFolder
   if (Array.isArray(value)) return value.length === 0 && document.kind === 'v1alpha1';
   if (!isPlainObject(value)) return value === false || value === '' || value === 0;
   if (meaningfulSectionPatterns.some((pattern) => pattern.test(field))) return false;
-  return Object.entries(value).every(([key, one]) => isEffectivelyUnset(one, enterField(location, key), isInFolder));
+  return Object.entries(value).every(([key, fieldValue]) => isEffectivelyUnset(fieldValue, enterField(location, key), isInFolder));
 }
 
 const hasHiddenValue = (value: unknown): boolean =>
@@ -136,7 +136,7 @@ function createDifference(
 function diffOneSided(value: unknown, location: CompareContext, isInFolder: boolean): readonly ConfigDifference[] {
   if (isPlainObject(value) && !location.field.hasSecretKeys) {
     const entries = Object.entries(value).filter(
-      ([key, one]) => !isEffectivelyUnset(one, enterField(location, key), isInFolder),
+      ([key, fieldValue]) => !isEffectivelyUnset(fieldValue, enterField(location, key), isInFolder),
     );
     const [only, ...more] = entries;
     if (only && more.length === 0) return diffOneSided(only[1], enterField(location, only[0]), isInFolder);
@@ -153,7 +153,7 @@ function diffLists(
     folder,
     node,
     location.path.at(-1),
-    (one, other) => diffValues(one, other, location).length === 0,
+    (first, other) => diffValues(first, other, location).length === 0,
   );
   if (isReordered) return [createDifference(location, folder, node)];
   if (pairs.length === 0) return [];
@@ -162,12 +162,12 @@ function diffLists(
   const [inFolder, onNode] = [folder, node].map((list) => toArray(redactField(field, key, list)));
   // An entry that only the node has may be the counterpart of one with a placeholder.
   const mayBeSecret = pairs.some((pair) => !pair.node && hasPlaceholder(pair.folder?.value));
-  return pairs.flatMap(({ label, folder: one, node: other }) => {
-    const shownOnNode = mayBeSecret && !one ? hiddenSecretText : onNode?.[other?.index ?? -1];
-    const entry = { folder: inFolder?.[one?.index ?? -1], node: shownOnNode };
-    const inside = { ...location, path: [...location.path, { label, index: one?.index ?? null }], entry };
-    if (one && other) return diffValues(one.value, other.value, inside);
-    return isWholePlaceholder(one?.value) ? [] : [createDifference(inside, one?.value, other?.value)];
+  return pairs.flatMap(({ label, folder: indexedEntry, node: other }) => {
+    const shownOnNode = mayBeSecret && !indexedEntry ? hiddenSecretText : onNode?.[other?.index ?? -1];
+    const entry = { folder: inFolder?.[indexedEntry?.index ?? -1], node: shownOnNode };
+    const inside = { ...location, path: [...location.path, { label, index: indexedEntry?.index ?? null }], entry };
+    if (indexedEntry && other) return diffValues(indexedEntry.value, other.value, inside);
+    return isWholePlaceholder(indexedEntry?.value) ? [] : [createDifference(inside, indexedEntry?.value, other?.value)];
   });
 }
 
@@ -177,7 +177,7 @@ function isEquivalent(folder: unknown, node: unknown, location: CompareContext):
     return true;
   if (isRedacted(node)) return true;
   if (isValuePlaceholder(folder)) return node !== undefined && fitsPlaceholder(String(folder), node);
-  if ([folder, node].some((one) => typeof one === 'object' || one === undefined)) return false;
+  if ([folder, node].some((side) => typeof side === 'object' || side === undefined)) return false;
   // Labels and similar values are compared as strings, whatever they look like.
   if (location.isOpen) return String(folder) === String(node);
   const field = joinFieldNames(location);
@@ -230,16 +230,16 @@ export function compareConfigurations(
   publicKeyOf: PublicKeyGetter,
 ): readonly ConfigDifference[] {
   const [inFolder, onNode] = [folder, node].map(
-    (documents) => new Map(documents.map((one) => [getDocumentKey(one), one])),
+    (documents) => new Map(documents.map((document) => [getDocumentKey(document), document])),
   );
   const keys = [...new Set([...folder, ...node].map(getDocumentKey))];
   return keys.flatMap((key) => {
-    const one = inFolder?.get(key);
+    const configDocument = inFolder?.get(key);
     const other = onNode?.get(key);
-    const document = one ?? other;
+    const document = configDocument ?? other;
     if (!document) return [];
     const { kind, name } = document;
-    const field = getFieldsForDocuments(kind === 'v1alpha1' ? null : kind, [one?.value, other?.value]);
+    const field = getFieldsForDocuments(kind === 'v1alpha1' ? null : kind, [configDocument?.value, other?.value]);
     const holder = {
       field: { rule: 'shown', fields: new Map([['document', field]]) },
       key: 'document',
@@ -253,8 +253,8 @@ export function compareConfigurations(
       entry: null,
       publicKeyOf,
     };
-    return one && other
-      ? diffValues(one.value, other.value, location)
-      : [createDifference(location, one?.value, other?.value)];
+    return configDocument && other
+      ? diffValues(configDocument.value, other.value, location)
+      : [createDifference(location, configDocument?.value, other?.value)];
   });
 }

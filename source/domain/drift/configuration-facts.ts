@@ -11,7 +11,7 @@ export function getDocumentValue(
   return path.reduce<unknown>(
     (value, key) =>
       typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>)[key] : undefined,
-    documents.find((one) => one.kind === kind)?.value,
+    documents.find((document) => document.kind === kind)?.value,
   );
 }
 
@@ -32,14 +32,14 @@ export interface ConfigFacts {
 
 function listStaticAddresses(documents: readonly ConfigDocument[]): readonly string[] {
   const interfaces = asArray(readOldSetting(documents, 'interfaces'));
-  const written = interfaces.flatMap((one) => asArray(getField(one, 'addresses')));
+  const written = interfaces.flatMap((link) => asArray(getField(link, 'addresses')));
   const linked = documents
     .filter(
       ({ kind }) =>
         kind.endsWith('LinkConfig') || ['LinkConfig', 'BondConfig', 'VLANConfig', 'BridgeConfig'].includes(kind),
     )
-    .flatMap(({ value }) => asArray(value.addresses).map((one) => getField(one, 'address')));
-  return [...written, ...linked].flatMap((one) => (typeof one === 'string' ? [one.replace(/\/\d+$/, '')] : []));
+    .flatMap(({ value }) => asArray(value.addresses).map((item) => getField(item, 'address')));
+  return [...written, ...linked].flatMap((listed) => (typeof listed === 'string' ? [listed.replace(/\/\d+$/, '')] : []));
 }
 
 export function getConfigFacts(documents: readonly ConfigDocument[]): ConfigFacts {

@@ -224,7 +224,7 @@ export function findDifferenceLocation(
 ): FolderLocation | null {
   if (comparison?.kind !== 'compared' || !comparison.places) return null;
   const text = formatConfigLocation(difference);
-  const at = comparison.drift.differences.findIndex((one) => formatConfigLocation(one) === text);
+  const at = comparison.drift.differences.findIndex((configDifference) => formatConfigLocation(configDifference) === text);
   return comparison.places[at] ?? null;
 }
 
@@ -257,7 +257,7 @@ interface SharedDifference {
 /** Keys are sorted because their order on a node depends on the order of its patches. */
 const sortKeysReplacer = (_key: string, value: unknown): unknown =>
   isPlainObject(value)
-    ? Object.fromEntries(Object.entries(value).toSorted(([one], [other]) => (one < other ? -1 : 1)))
+    ? Object.fromEntries(Object.entries(value).toSorted(([firstKey], [other]) => (firstKey < other ? -1 : 1)))
     : value;
 
 /** Groups the differences of these nodes that have the same location and the same values on both sides. */
@@ -293,7 +293,7 @@ export type WantedVersions = Readonly<Partial<Record<'Talos' | 'Kubernetes', str
 /** The versions in the folder that are newer than a node's. Of several, the oldest comes first. */
 export function findWantedVersions({ nodes }: Pick<DriftState, 'nodes'>): WantedVersions {
   const newer = Object.values(nodes)
-    .flatMap((one) => (one.kind === 'compared' ? (one.drift.versions ?? []) : []))
+    .flatMap((comparison) => (comparison.kind === 'compared' ? (comparison.drift.versions ?? []) : []))
     .map(({ path, folder, node }) => ({
       product: path[0],
       wanted: String(folder).replace(/-(fat|slim)$/, ''),

@@ -108,7 +108,7 @@ export function matchConfigsToNodes<T extends FolderConfigEntry>(
     ambiguous: Object.fromEntries(
       matches.flatMap(({ address, own, isAmbiguous }) => (isAmbiguous ? [[address, own.map(({ file }) => file)]] : [])),
     ),
-    unmatched: entries.filter((one) => !used.has(one)).map(({ file }) => file),
+    unmatched: entries.filter((entry) => !used.has(entry)).map(({ file }) => file),
   };
 }
 

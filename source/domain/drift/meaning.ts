@@ -107,8 +107,8 @@ type PartialDifference = Pick<ConfigDifference, 'kind' | 'path'> & Partial<Pick<
 
 /** Returns the paths of all fields in a value, e.g. "a.b" and "a.c", or one empty path if it has no fields. */
 function listLeafPaths(value: unknown): readonly string[] {
-  const names = Object.entries(isPlainObject(value) ? value : {}).flatMap(([key, one]) =>
-    listLeafPaths(one).map((name) => (name === '' ? key : `${key}.${name}`)),
+  const names = Object.entries(isPlainObject(value) ? value : {}).flatMap(([key, fieldValue]) =>
+    listLeafPaths(fieldValue).map((name) => (name === '' ? key : `${key}.${name}`)),
   );
   return names.length === 0 ? [''] : names;
 }

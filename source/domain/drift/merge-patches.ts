@@ -67,7 +67,7 @@ function findUniqueField(entries: readonly unknown[]): string | null {
 function withoutEqualEntries(
   folder: readonly unknown[],
   node: readonly unknown[],
-  isSame: (one: unknown, other: unknown) => boolean,
+  isSame: (first: unknown, other: unknown) => boolean,
 ): { readonly here: readonly IndexedEntry[]; readonly there: readonly IndexedEntry[]; readonly isInOrder: boolean } {
   const there = node.map((value, index) => ({ value, index }));
   const here: IndexedEntry[] = [];
@@ -76,7 +76,7 @@ function withoutEqualEntries(
   // A placeholder can match other entries, so those of which more is known are matched first.
   const rank = (value: unknown): number => Number(isValuePlaceholder(value)) + Number(isWholePlaceholder(value));
   for (const [index, value] of [...folder.entries()].sort(([, a], [, b]) => rank(a) - rank(b))) {
-    const at = there.findIndex((one) => isSame(value, one.value));
+    const at = there.findIndex((entry) => isSame(value, entry.value));
     const partner = there[at];
     if (partner === undefined) {
       here.push({ value, index });
@@ -94,7 +94,7 @@ export function pairListEntries(
   folder: readonly unknown[],
   node: readonly unknown[],
   field: KeyPathSegment | undefined,
-  isSame: (one: unknown, other: unknown) => boolean,
+  isSame: (first: unknown, other: unknown) => boolean,
 ): PairingResult {
   const { here, there, isInOrder } = withoutEqualEntries(folder, node, isSame);
   if (here.length + there.length === 0)
@@ -105,9 +105,9 @@ export function pairListEntries(
   const named = name !== null && findUniqueField(there.map(({ value }) => value)) === name;
   // If one entry remains on each side, that entry has changed.
   const isOnePair = here.length === 1 && there.length === 1;
-  const findPartner = (one: IndexedEntry): IndexedEntry | undefined =>
-    isOnePair ? there[0] : named ? there.find((other) => label(other) === label(one)) : undefined;
-  const pairs = here.map((one) => ({ label: label(one), folder: one, node: findPartner(one) ?? null }));
+  const findPartner = (entry: IndexedEntry): IndexedEntry | undefined =>
+    isOnePair ? there[0] : named ? there.find((other) => label(other) === label(entry)) : undefined;
+  const pairs = here.map((entry) => ({ label: label(entry), folder: entry, node: findPartner(entry) ?? null }));
   const alone = there.filter((other) => !pairs.some(({ node }) => node === other));
   return {
     pairs: [...pairs, ...alone.map((other) => ({ label: label(other), folder: null, node: other }))],
@@ -160,19 +160,19 @@ const isSelectorMatch = (entry: unknown, [key, value]: readonly [key: string, va
 
 /** Returns the index that a patch entry changes, or -1 if it is new. Entries edited on the node match by name. */
 function findEntryIndex(list: readonly unknown[], entry: unknown, keys: readonly string[] | undefined): number {
-  const key = keys?.find((one) => isPlainObject(entry) && entry[one] !== undefined);
-  if (key !== undefined) return list.findIndex((one) => isSelectorMatch(one, [key, (entry as PlainObject)[key]]));
-  const same = list.findIndex((one) => isLooselyEqual(entry, one));
+  const key = keys?.find((candidate) => isPlainObject(entry) && entry[candidate] !== undefined);
+  if (key !== undefined) return list.findIndex((listed) => isSelectorMatch(listed, [key, (entry as PlainObject)[key]]));
+  const same = list.findIndex((listed) => isLooselyEqual(entry, listed));
   const name = getListEntryName(entry);
-  return same === -1 && name !== null ? list.findIndex((one) => getListEntryName(one) === name) : same;
+  return same === -1 && name !== null ? list.findIndex((listed) => getListEntryName(listed) === name) : same;
 }
 
 function mergeList(base: readonly unknown[], patch: readonly unknown[], fieldPath: FieldPath): readonly unknown[] {
   const keys = mergeKeysByList[fieldPath.at(-1) ?? ''];
   const list = [...base];
-  for (const entry of patch.filter((one) => !isWholePlaceholder(one))) {
+  for (const entry of patch.filter((patchEntry) => !isWholePlaceholder(patchEntry))) {
     const at = isDeleteDirective(entry)
-      ? list.findIndex((one) => isSelectorMatch(one, getDeleteSelector(entry)))
+      ? list.findIndex((listed) => isSelectorMatch(listed, getDeleteSelector(entry)))
       : findEntryIndex(list, entry, keys);
     const isThere = at !== -1;
     if (isDeleteDirective(entry)) list.splice(at, isThere ? 1 : 0);
@@ -235,12 +235,12 @@ function buildListDeletions(
 const findIncompleteLists = (value: unknown): readonly string[] =>
   !isPlainObject(value)
     ? []
-    : Object.entries(value).flatMap(([key, one]) =>
-        Array.isArray(one)
-          ? hasPlaceholder(one) || one.some(isDeleteDirective)
+    : Object.entries(value).flatMap(([key, fieldValue]) =>
+        Array.isArray(fieldValue)
+          ? hasPlaceholder(fieldValue) || fieldValue.some(isDeleteDirective)
             ? [key]
             : []
-          : findIncompleteLists(one),
+          : findIncompleteLists(fieldValue),
       );
 
 /** Removes the lists whose entries all come from the folder's patches, so that the patches can rebuild them. */
@@ -250,7 +250,7 @@ const withoutPatchOnlyLists = (
   isPatchOnly: (name: string) => boolean,
 ): ConfigDocuments =>
   node.map((document) => {
-    const own = patches.filter((one) => isSameDocument(one, document));
+    const own = patches.filter((configDocument) => isSameDocument(configDocument, document));
     const value = own.reduce<unknown>(
       (rest, patch) => mergeValue(rest, buildListDeletions(patch.value, [patch.kind], isPatchOnly), [patch.kind]),
       document.value,
@@ -258,8 +258,8 @@ const withoutPatchOnlyLists = (
     return { ...document, value: value as PlainObject };
   });
 
-const isSameDocument = (one: ConfigDocument, other: ConfigDocument): boolean =>
-  one.kind === other.kind && one.name === other.name;
+const isSameDocument = (document: ConfigDocument, other: ConfigDocument): boolean =>
+  document.kind === other.kind && document.name === other.name;
 
 /**
  * Applies the folder's patches to a node's configuration, in order. The result differs from the node only if a patch
@@ -281,7 +281,7 @@ export function withPatchLayers(
   const documents = others ? [...withoutPatchOnlyLists(node, patches, isPatchOnly)] : [...node];
   for (const patch of patches) {
     if (isValuePlaceholder(patch.kind) || isValuePlaceholder(patch.name)) continue;
-    const found = documents.findIndex((one) => isSameDocument(one, patch));
+    const found = documents.findIndex((document) => isSameDocument(document, patch));
     const at = found === -1 ? documents.length : found;
     const value = mergeValue(documents[at]?.value, patch.value, [patch.kind], isPatchOnly);
     const merged = isPlainObject(value) ? [{ kind: patch.kind, name: patch.name, value }] : [];
@@ -295,7 +295,7 @@ export function listDeletions(documents: ConfigDocuments): readonly ConfigDeleti
   function listPaths(value: unknown, path: readonly string[]): readonly (readonly string[])[] {
     if (isDeleteDirective(value)) return [path];
     if (!Array.isArray(value)) {
-      return isPlainObject(value) ? Object.entries(value).flatMap(([key, one]) => listPaths(one, [...path, key])) : [];
+      return isPlainObject(value) ? Object.entries(value).flatMap(([key, fieldValue]) => listPaths(fieldValue, [...path, key])) : [];
     }
     return value.filter(isDeleteDirective).map((entry) => [...path, String(getDeleteSelector(entry)[1])]);
   }
@@ -307,11 +307,11 @@ export function withPlaceholderFields(documents: ConfigDocuments, names: Readonl
   const mask = (value: unknown): unknown => {
     if (!isPlainObject(value)) return value;
     return Object.fromEntries(
-      Object.entries(value).map(([key, one]) => [
+      Object.entries(value).map(([key, fieldValue]) => [
         key,
-        names.has(key) && !isPlainObject(one) ? placeholderMarker : mask(one),
+        names.has(key) && !isPlainObject(fieldValue) ? placeholderMarker : mask(fieldValue),
       ]),
     );
   };
-  return documents.map((one) => ({ ...one, value: mask(one.value) as PlainObject }));
+  return documents.map((document) => ({ ...document, value: mask(document.value) as PlainObject }));
 }

@@ -34,8 +34,8 @@ const numberParsers: readonly ((text: string) => number | null)[] = [parseIntege
  * Returns true if Talos treats both values alike. This covers quoted numbers, other spellings of a duration or size, a
  * key in base64 or PEM, and a certificate that was reissued for the same key.
  */
-export function isSameTalosValue(one: unknown, other: unknown, getPublicKey: PublicKeyGetter): boolean {
-  const first = String(one);
+export function isSameTalosValue(fromFolder: unknown, other: unknown, getPublicKey: PublicKeyGetter): boolean {
+  const first = String(fromFolder);
   const second = String(other);
   if (first === second) return true;
   if (numberParsers.some((read) => read(first) !== null && read(first) === read(second))) return true;
@@ -170,7 +170,7 @@ export function isLooselyEqual(folder: unknown, node: unknown): boolean {
   if (isValuePlaceholder(folder)) return node !== undefined && fitsPlaceholder(String(folder), node);
   if (isDeepEmpty(folder) && isDeepEmpty(node)) return true;
   if (Array.isArray(folder) && Array.isArray(node)) {
-    return folder.length === node.length && folder.every((one, index) => isLooselyEqual(one, node[index]));
+    return folder.length === node.length && folder.every((item, index) => isLooselyEqual(item, node[index]));
   }
   if (isPlainObject(folder) && isPlainObject(node)) {
     return Object.keys({ ...folder, ...node }).every((key) => isLooselyEqual(folder[key], node[key]));
@@ -186,7 +186,7 @@ function resolveValue(folder: unknown, node: unknown, path: KeyPath, report: (pa
   if (isPlainObject(folder)) {
     const onNode = isPlainObject(node) ? node : {};
     return Object.fromEntries(
-      Object.entries(folder).map(([key, one]) => [key, resolveValue(one, onNode[key], [...path, key], report)]),
+      Object.entries(folder).map(([key, fieldValue]) => [key, resolveValue(fieldValue, onNode[key], [...path, key], report)]),
     );
   }
   if (!hasPlaceholder(folder)) return folder;
@@ -207,7 +207,7 @@ function withResolvedNames(
   folder: readonly ConfigDocument[],
   node: readonly ConfigDocument[],
 ): readonly ConfigDocument[] {
-  const free = new Set(node.filter(({ kind, name }) => !folder.some((one) => one.kind === kind && one.name === name)));
+  const free = new Set(node.filter(({ kind, name }) => !folder.some((document) => document.kind === kind && document.name === name)));
   return folder.map((document) => {
     if (!isValuePlaceholder(document.name)) return document;
     const candidates = [...free].filter(({ kind }) => kind === document.kind);
@@ -227,7 +227,7 @@ export function resolvePlaceholders(
   if (!folder.some(({ value }) => hasPlaceholder(value))) return { documents: folder, open: null };
   let open: ResolvedDocuments['open'] = null;
   const documents = withResolvedNames(folder, node).map(({ kind, name, value }) => {
-    const onNode = node.find((one) => one.kind === kind && one.name === name)?.value;
+    const onNode = node.find((document) => document.kind === kind && document.name === name)?.value;
     const report = (path: KeyPath): void => {
       open ??= { kind, name, path };
     };

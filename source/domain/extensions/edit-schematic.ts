@@ -42,7 +42,7 @@ function withKernelArgs(schematic: string, lines: readonly string[]): string {
 function applyEdit(schematic: string, { kind, name, isAdded }: SchematicEdit): string {
   if (kind === 'extension') {
     const all = parseSchematicExtensions(schematic);
-    const others = all.filter((one) => normalizeExtension(one) !== normalizeExtension(name));
+    const others = all.filter((extensionName) => normalizeExtension(extensionName) !== normalizeExtension(name));
     if (isAdded === others.length < all.length) return schematic;
     return formatSchematicYaml(isAdded ? [...all, name] : others, schematic);
   }

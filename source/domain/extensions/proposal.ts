@@ -60,7 +60,7 @@ function formatSchematicChange(
 
 /** Describes the changes per node. `isDetailed` adds the text and the full ID of each new schematic. */
 export const formatSchematicProposal = (proposal: SchematicProposal, isDetailed: boolean): readonly string[] => [
-  ...proposal.schematics.flatMap((one) => formatSchematicChange(one, isDetailed)),
+  ...proposal.schematics.flatMap((schematic) => formatSchematicChange(schematic, isDetailed)),
   ...proposal.problems,
 ];
 

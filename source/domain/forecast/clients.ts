@@ -50,8 +50,8 @@ export function withClients(
       .map(({ client }) => client);
     return [...new Set([...named, ...seen])].filter((client) => client !== key && podsByWorkload.has(client)).sort();
   }
-  return forecast.map((one) => {
-    const clients = listClients(one);
-    return clients.length > 0 ? { ...one, clients } : one;
+  return forecast.map((workload) => {
+    const clients = listClients(workload);
+    return clients.length > 0 ? { ...workload, clients } : workload;
   });
 }

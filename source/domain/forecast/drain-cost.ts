@@ -33,9 +33,9 @@ export function estimateDrainCost(placement: Placement, node: string): DrainCost
     .listPodsOn(node)
     .filter(({ isDaemon, isTerminating }) => !isDaemon && !isTerminating)
     .map((pod) => getOutagePoints(lookup, pod));
-  const outages = points.filter((one) => one > 0).length;
+  const outages = points.filter((point) => point > 0).length;
   return {
-    points: points.reduce((sum, one) => sum + one + 1, 0),
+    points: points.reduce((sum, point) => sum + point + 1, 0),
     summary: `evicts ${pluralize(points.length, 'pod')}, interrupts ${outages === 0 ? 'no app' : pluralize(outages, 'app')}`,
   };
 }

@@ -17,7 +17,7 @@ const rules = [listAntiAffinityLimits, listPortLimits, listRoomLimits, listAffin
 
 export function listPlacementLimits(scene: DrainScene, pod: PlacementPod): readonly PlacementLimit[] {
   const list = limitsByScene.getOrInsertComputed(scene, () =>
-    cacheResults((one: PlacementPod) => rules.flatMap((rule) => rule(scene, one))),
+    cacheResults((placementPod: PlacementPod) => rules.flatMap((rule) => rule(scene, placementPod))),
   );
   return list(pod);
 }

@@ -59,7 +59,7 @@ function getOutcome({ lookup, unsettled, down }: DrainScene, key: string, fates:
   if (fates.includes('lost')) return 'lost';
   const spare = lookup.podsByWorkload
     .get(key)
-    ?.filter((one) => one.isReady && !one.isTerminating && !down.has(one.node));
+    ?.filter((pod) => pod.isReady && !pod.isTerminating && !down.has(pod.node));
   if (spare?.some((pod) => !unsettled.has(pod))) return 'keeps running';
   if (spare?.length) return 'unknown';
   if (fates.includes('moves')) return 'restarts elsewhere';
@@ -77,7 +77,7 @@ function forecastWorkloads(scene: DrainScene, node: string, areVictimsKnown: boo
   const decideStart = createStartFirstRule(scene);
   // The second pass finds the pods whose webhook the first has put in doubt.
   for (const pod of [...evicted, ...evicted]) {
-    const doubt = byPod.get(pod)?.fate === 'moves' && findSuccessorDoubt(scene, pod, (one) => byPod.get(one)?.fate);
+    const doubt = byPod.get(pod)?.fate === 'moves' && findSuccessorDoubt(scene, pod, (placementPod) => byPod.get(placementPod)?.fate);
     if (doubt) byPod.set(pod, unknown(doubt));
   }
   return [...Map.groupBy(byPod, ([{ workload }]) => workload.key)].map(([key, pods]) => {
@@ -130,11 +130,11 @@ function refineForPreemption(
     : [];
   const isInvolved = (key: string): boolean => (contenders ?? victims).some(({ workload }) => workload.key === key);
   const elsewhere = [...new Set(victims.map(({ workload }) => workload.key))].filter(
-    (key) => isInvolved(key) && !all.some((one) => one.key === key),
+    (key) => isInvolved(key) && !all.some((workload) => workload.key === key),
   );
   return [
-    ...all.map((one) =>
-      one.outcome === 'down' || isInvolved(one.key) ? one : (rest.find(({ key }) => key === one.key) ?? one),
+    ...all.map((workload) =>
+      workload.outcome === 'down' || isInvolved(workload.key) ? workload : (rest.find(({ key }) => key === workload.key) ?? workload),
     ),
     ...elsewhere
       .slice(0, maxNamedVictims)

@@ -13,27 +13,27 @@ export interface Interruption extends Omit<WorkloadForecast, 'outcome' | 'isKept
 export type EvictedPods = 'all' | 'owned' | 'none';
 
 /** A budget only counts in a full drain, because a node that drains itself does not wait for long. */
-function applyBudget(one: WorkloadForecast, evicted: EvictedPods): WorkloadForecast {
-  const { isKeptByBudget, ...rest } = one;
-  if (!isKeptByBudget) return one;
+function applyBudget(workload: WorkloadForecast, evicted: EvictedPods): WorkloadForecast {
+  const { isKeptByBudget, ...rest } = workload;
+  if (!isKeptByBudget) return workload;
   return evicted === 'all' ? { ...rest, outcome: 'keeps running' } : rest;
 }
 
-function applyStartFirst(one: WorkloadForecast, isOwnDrain: boolean): WorkloadForecast {
-  const { startsFirst, caveat: _, ...rest } = one;
-  if (!startsFirst) return one;
-  const pods = one.pods.map(({ name }) => ({ name, fate: 'moves' as const }));
-  return isOwnDrain ? { ...one, outcome: 'keeps running', reason: null, pods } : rest;
+function applyStartFirst(workload: WorkloadForecast, isOwnDrain: boolean): WorkloadForecast {
+  const { startsFirst, caveat: _, ...rest } = workload;
+  if (!startsFirst) return workload;
+  const pods = workload.pods.map(({ name }) => ({ name, fate: 'moves' as const }));
+  return isOwnDrain ? { ...workload, outcome: 'keeps running', reason: null, pods } : rest;
 }
 
 /** What keeps running takes no client down, and a client that is down anyway needs no second mention. */
 function trimClients(all: readonly Interruption[]): readonly Interruption[] {
   const down = new Set(all.flatMap(({ key, outcome }) => (['down', 'lost', 'stops'].includes(outcome) ? key : [])));
   return all.map((original) => {
-    const { clients, ...one } = original;
+    const { clients, ...rest } = original;
     if (!clients) return original;
-    const others = one.outcome === 'keeps running' ? [] : clients.filter((key) => !down.has(key));
-    return others.length > 0 ? { ...one, clients: others } : one;
+    const others = rest.outcome === 'keeps running' ? [] : clients.filter((key) => !down.has(key));
+    return others.length > 0 ? { ...rest, clients: others } : rest;
   });
 }
 
@@ -49,16 +49,16 @@ export function listInterruptions(
   // Without an eviction, nothing is preempted.
   const all = forecast
     .filter(({ pods, outcome }) => evicted !== 'none' || outcome !== 'unknown' || pods.length > 0)
-    .map((one) => applyStartFirst(applyBudget(one, evicted), isOwnDrain))
-    .map((one): Interruption => {
-      const isLost = one.outcome === 'lost';
-      if (evicted === 'all' || (evicted === 'owned' && !isLost) || one.outcome === 'down') return one;
+    .map((workload) => applyStartFirst(applyBudget(workload, evicted), isOwnDrain))
+    .map((workload): Interruption => {
+      const isLost = workload.outcome === 'lost';
+      if (evicted === 'all' || (evicted === 'owned' && !isLost) || workload.outcome === 'down') return workload;
       // Whether such a pod is replaced elsewhere depends on how the kubelet stops, and how long the node is away.
-      const pods = one.pods.map((pod) => (pod.fate === 'stays' ? pod : { ...pod, fate: 'unknown' as const }));
-      if (one.outcome === 'keeps running') return { ...one, pods };
-      return { ...one, outcome: 'stops', reason: isLost ? 'may be lost' : null, pods };
+      const pods = workload.pods.map((pod) => (pod.fate === 'stays' ? pod : { ...pod, fate: 'unknown' as const }));
+      if (workload.outcome === 'keeps running') return { ...workload, pods };
+      return { ...workload, outcome: 'stops', reason: isLost ? 'may be lost' : null, pods };
     })
-    .map((one): Interruption => (one.services ? { ...one, outcome: 'interrupted briefly' } : one));
+    .map((interruption): Interruption => (interruption.services ? { ...interruption, outcome: 'interrupted briefly' } : interruption));
   return trimClients(all);
 }
 
@@ -82,5 +82,5 @@ export function forecastInterruptions(request: ForecastRequest | undefined): rea
   const forecast = getKeptForecast(placement, node, away);
   const awaited = plannedAt === undefined ? [] : listAwaitedWorkloads(placement, node, plannedAt);
   const complete = withClients(forecast, placement, [node, ...away], pastClients);
-  return listInterruptions(complete, evicted, isOwnDrain).filter((one) => !awaited.includes(one.key));
+  return listInterruptions(complete, evicted, isOwnDrain).filter((interruption) => !awaited.includes(interruption.key));
 }

@@ -77,7 +77,7 @@ export function listAffinityLimits(scene: DrainScene, pod: PlacementPod): readon
   if (pod.affinity.length === 0) return [];
   const { lookup, unsettled, gone, rivals, mayLand } = scene;
   const [first = [], ...others] = pod.affinity.map(lookup.select);
-  const partners = new Set([...first].filter((one) => others.every((selected) => selected.has(one))));
+  const partners = new Set([...first].filter((placementPod) => others.every((selected) => selected.has(placementPod))));
   const placed = [...partners].filter(({ node }) =>
     pod.affinity.some(({ topologyKey }) => lookup.nodesByName.get(node)?.labels[topologyKey] !== undefined),
   );
@@ -90,22 +90,22 @@ export function listAffinityLimits(scene: DrainScene, pod: PlacementPod): readon
     mayPass: (node) =>
       mayBeFirst ||
       listNeighbours(scene, partners, topologyKey, node).length > 0 ||
-      moving.some((partner) => listDomainNodes(scene, node, topologyKey).some((one) => mayLand(partner, one))),
+      moving.some((partner) => listDomainNodes(scene, node, topologyKey).some((placementNode) => mayLand(partner, placementNode))),
     getSlack: (node) =>
-      isFirst || listNeighbours(scene, partners, topologyKey, node).some((one) => !unsettled.has(one)) ? 0 : -1,
+      isFirst || listNeighbours(scene, partners, topologyKey, node).some((placementPod) => !unsettled.has(placementPod)) ? 0 : -1,
     getWeight: () => 0,
     // The pod follows a partner that is sure to move, or the first of its own group.
     listAlternatives(isSureToFit) {
       const leader = moving.find(
-        (one) =>
-          gone.has(one) &&
-          one.affinity.length === 0 &&
-          one.doubt === null &&
-          !one.hasOtherScheduler &&
-          isSureToFit(one),
+        (placementPod) =>
+          gone.has(placementPod) &&
+          placementPod.affinity.length === 0 &&
+          placementPod.doubt === null &&
+          !placementPod.hasOtherScheduler &&
+          isSureToFit(placementPod),
       );
       const group = isGroupMoving ? [pod, ...moving] : [];
-      const targets = lookup.nodes.filter((node) => (leader ? [leader] : group).some((one) => mayLand(one, node)));
+      const targets = lookup.nodes.filter((node) => (leader ? [leader] : group).some((placementPod) => mayLand(placementPod, node)));
       const domains = new Set(targets.map((node) => listDomainNodes(scene, node, topologyKey)));
       return domains.size > 0 && domains.size <= maxFollowedDomains ? [...domains] : null;
     },

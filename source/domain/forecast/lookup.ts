@@ -129,7 +129,7 @@ function buildLookup({ nodes, pods, slices = [], budgets = [] }: Placement) {
     listServices: mapServices(pods, slices),
     /** The ready pods of each disruption budget that selects this ready pod and needs at least one. */
     listBudgets: mapBudgets(budgets, select),
-    listBudgetsIn: cacheResults((namespace: string) => budgets.filter((one) => one.namespace === namespace)),
+    listBudgetsIn: cacheResults((namespace: string) => budgets.filter((budget) => budget.namespace === namespace)),
     groupByDomain: cacheResults((key: string) =>
       cacheResults((some: ReadonlySet<PlacementPod>) =>
         Map.groupBy(some, ({ node }) => nodesByName.get(node)?.labels[key]),

@@ -38,8 +38,8 @@ export const matchesNodeRules = (rules: readonly NodeTerms[], { name, labels }: 
     terms.some(
       ({ matchExpressions, matchFields }) =>
         matchExpressions.length + matchFields.length > 0 &&
-        matchExpressions.every((one) => meetsRequirement(one, labels)) &&
-        matchFields.every((one) => meetsRequirement(one, { 'metadata.name': name })),
+        matchExpressions.every((requirement) => meetsRequirement(requirement, labels)) &&
+        matchFields.every((requirement) => meetsRequirement(requirement, { 'metadata.name': name })),
     ),
   );
 

@@ -17,7 +17,7 @@ function listVictims(scene: DrainScene, changes: SceneChanges, pod: PlacementPod
   for (const node of lookup.getAdmitting(pod)) {
     if (victims.length > maxVictims) break;
     if (!scene.isOpen(pod, node) || node.name === scene.drained) continue;
-    const lower = lookup.listPodsOn(node.name).filter((one) => one.priority < pod.priority && !unsettled.has(one));
+    const lower = lookup.listPodsOn(node.name).filter((placementPod) => placementPod.priority < pod.priority && !unsettled.has(placementPod));
     if (!limits.every(({ mayPass, getWeight }) => mayPass(node) || lower.some(getWeight))) continue;
     const without = buildDrainScene(lookup, { ...changes, victims: [...(changes.victims ?? []), ...lower] });
     if (passesFilters(listPlacementLimits(without, pod), node)) victims.push(...lower);
@@ -50,7 +50,7 @@ function hasRoomForSmall(
 ): boolean {
   const resources = [...new Set([...large, ...small].flatMap(({ requests }) => Object.keys(requests)))];
   const canFit = (pods: readonly PlacementPod[]): boolean =>
-    resources.every((one) => sumRequests(pods, one) <= scene.getMaxRoom(one)(node));
+    resources.every((resource) => sumRequests(pods, resource) <= scene.getMaxRoom(resource)(node));
   const combinations: PlacementPod[][] = [[]];
   for (const pod of large) combinations.push(...combinations.map((some) => [...some, pod]).filter(canFit));
   return combinations.every((some) => canFit([...some, ...small]));

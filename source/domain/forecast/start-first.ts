@@ -64,7 +64,7 @@ export function createStartFirstRule(
     const own = pods.flatMap(({ surge }) => surge?.blocker ?? []);
     // The strategy comes last, so that it is named only if an annotation would help.
     const blocker =
-      own.find((one) => !isStrategyBlocker(one)) ?? findBlocker(pods, budgets) ?? own[0] ?? takeQuota(first);
+      own.find((blocker) => !isStrategyBlocker(blocker)) ?? findBlocker(pods, budgets) ?? own[0] ?? takeQuota(first);
     if (blocker === null)
       return { startsFirst: true, ...(first.surge.unprobedPorts && { caveat: 'no readiness probe' }) };
     return wouldGoDown ? { blocker } : {};
@@ -73,7 +73,7 @@ export function createStartFirstRule(
 
 /** A drain does not wait for the new pods of a workload whose failure the user has accepted. */
 export const withoutAcceptedStarts = (forecast: DrainForecast, accepted: readonly string[]): DrainForecast =>
-  forecast.map((one) => {
-    const { startsFirst, caveat: _, ...rest } = one;
-    return startsFirst && accepted.includes(one.key) ? rest : one;
+  forecast.map((workload) => {
+    const { startsFirst, caveat: _, ...rest } = workload;
+    return startsFirst && accepted.includes(workload.key) ? rest : workload;
   });

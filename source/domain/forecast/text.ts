@@ -34,7 +34,7 @@ export interface InterruptionGroup {
 const getBareName = (key: string): string => parseWorkloadKey(key).name;
 
 /** Returns the names that users see for a workload. A name that occurs twice in `all` gets its namespace. */
-export function createNamer(all: readonly Interruption[]): (one: Interruption) => readonly string[] {
+export function createNamer(all: readonly Interruption[]): (interruption: Interruption) => readonly string[] {
   const name = createAppNamer(all.flatMap(({ key, clients = [] }) => [key, ...clients]));
   return ({ key, services = [] }) => {
     if (services.length === 0) return [name(key)];
@@ -79,7 +79,7 @@ export function groupInterruptions(
     label: labels[outcome] ?? outcome,
     isHarmful: harmfulOutcomes.includes(outcome),
     isNoticed: outcome !== 'keeps running',
-    workloads: (all ?? []).filter((one) => getShownOutcome(one) === outcome && !isDaemon(one)),
+    workloads: (all ?? []).filter((interruption) => getShownOutcome(interruption) === outcome && !isDaemon(interruption)),
   });
   const daemons = {
     label: 'storage daemons',
@@ -102,9 +102,9 @@ export function formatInterruptionGroup(
   maxNames: number,
 ): string {
   const listNames = createNamer(all);
-  const names = workloads.flatMap((one) => {
-    const reason = getShownReason(one);
-    return listNames(one).map((name) => (reason === null ? name : `${name} (${reason})`));
+  const names = workloads.flatMap((interruption) => {
+    const reason = getShownReason(interruption);
+    return listNames(interruption).map((name) => (reason === null ? name : `${name} (${reason})`));
   });
   return `${label}: ${joinFirst(names, maxNames)}`;
 }

@@ -44,7 +44,7 @@ export function detectApiServerProblem(
   { containers, pods, failing }: ApiServerReadings,
   now: number,
 ): ApiServerProblem | null {
-  const own = containers?.filter((one) => one.isInPod && isApiServerPod(one)) ?? [];
+  const own = containers?.filter((container) => container.isInPod && isApiServerPod(container)) ?? [];
   const live = own.find(isContainerRunning);
   const pod = pods?.find(isApiServerPod);
   const isSteady = isKubeletSteady(node, now);

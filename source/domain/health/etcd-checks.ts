@@ -20,7 +20,7 @@ type EtcdCheckId = keyof typeof checkTitles;
 
 /** If the member's node responds, its log shows the reason. */
 function getMemberTarget(address: string | null, nodes: readonly NodeRecord[]): InspectTarget {
-  const node = nodes.find((one) => one.address === address);
+  const node = nodes.find((record) => record.address === address);
   if (address === null || !node) return etcdPageTarget;
   return isUnresponsive(node) ? { kind: 'node', address } : { kind: 'log', address, service: 'etcd' };
 }
@@ -47,8 +47,8 @@ function listMemberFindings(
 function listQuorumFindings(etcd: EtcdSummary, advise: Advise): readonly HealthFinding[] {
   const { error, findings } = checkEtcdQuorum(etcd);
   if (error) return [healthFinding('warning', error.message, etcdPageTarget, error.hint)];
-  const lost = findings.map((one) =>
-    healthFinding('failed', one.text, etcdPageTarget, formatRemedyClause(one, advise)),
+  const lost = findings.map((finding) =>
+    healthFinding('failed', finding.text, etcdPageTarget, formatRemedyClause(finding, advise)),
   );
   if (lost.length > 0 || etcd.members?.filter(({ learner }) => !learner).length !== 2) return lost;
   const reason = 'etcd has two members and stops if either is down';

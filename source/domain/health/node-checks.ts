@@ -33,8 +33,8 @@ function getFindingTarget(finding: DoctorFinding, address: string): InspectTarge
 function toHealthFindings(node: NodeRecord, { findings, error }: DoctorCheck): readonly HealthFinding[] {
   const name = nodeName(node);
   const { address } = node;
-  const failed = findings.map((one) =>
-    healthFinding('failed', `${name}: ${one.text}`, getFindingTarget(one, address), one.next || null),
+  const failed = findings.map((finding) =>
+    healthFinding('failed', `${name}: ${finding.text}`, getFindingTarget(finding, address), finding.next || null),
   );
   if (error === null) return failed;
   if (error.kind === 'permission') {
@@ -119,9 +119,9 @@ export const checkServicesUp = (nodes: readonly NodeRecord[], now: number): Heal
       const problems = check.findings.filter(isProblemFinding);
       const down = getLastList(node.facts.services).filter(isServiceDown);
       // The text has the full reason, because a health finding has no separate details.
-      const findings = problems.map((one, at) => ({
-        ...one,
-        text: down[at] ? describeServiceProblem(down[at]) : one.text,
+      const findings = problems.map((finding, at) => ({
+        ...finding,
+        text: down[at] ? describeServiceProblem(down[at]) : finding.text,
       }));
       return [{ ...check, findings }];
     },

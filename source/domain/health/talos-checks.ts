@@ -31,8 +31,8 @@ function checkTalosconfigCert(view: TalosHealthInput): HealthCheck {
     null,
     `run: ${view.advise(lookWithTalosctl(null, 'config', 'info'))}`,
   );
-  const findings = checkClientCertificate(view, findIssuerAddress(view.nodes)).findings.map((one) =>
-    healthFinding(one.severity === 'bad' ? 'failed' : 'warning', one.text, null, formatRemedyClause(one, view.advise)),
+  const findings = checkClientCertificate(view, findIssuerAddress(view.nodes)).findings.map((finding) =>
+    healthFinding(finding.severity === 'bad' ? 'failed' : 'warning', finding.text, null, formatRemedyClause(finding, view.advise)),
   );
   return createHealthCheck({
     id: 'certificate',

@@ -63,7 +63,7 @@ interface HealthCheckInput {
 export function createHealthCheck({ id, title, passed, findings, reading }: HealthCheckInput): HealthCheck {
   const states = [...findings.map(({ state }) => state), ...(reading === null ? [] : ['reading' as const])];
   const state = getWorstState(states);
-  const first = findings.find((one) => one.state === state);
+  const first = findings.find((finding) => finding.state === state);
   const summary = first && first.reason + andMore(findings.length - 1, ', ');
   return { id, title, state, summary: summary ?? (state === 'reading' ? (reading ?? '') : passed), findings };
 }

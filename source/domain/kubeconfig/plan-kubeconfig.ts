@@ -25,7 +25,7 @@ const emptySummary: KubeconfigSummary = { clusters: [], users: [], contexts: [],
 
 /** Tries "homelab", then "homelab-1" and so on, as talosctl does when it does not overwrite. */
 function findFreeName(name: string, taken: readonly { readonly name: string }[]): string {
-  const isTaken = (one: string): boolean => taken.some((entry) => entry.name === one);
+  const isTaken = (candidate: string): boolean => taken.some((entry) => entry.name === candidate);
   if (!isTaken(name)) return name;
   let count = 1;
   while (isTaken(`${name}-${count}`)) count += 1;
@@ -65,7 +65,7 @@ function listSameServerContexts(
   { clusters, contexts }: KubeconfigSummary,
   { server }: AdminKubeconfigInfo,
 ): readonly string[] {
-  const same = clusters.filter((one) => one.server === server).map(({ name }) => name);
+  const same = clusters.filter((cluster) => cluster.server === server).map(({ name }) => name);
   return contexts.filter(({ cluster }) => same.includes(cluster)).map(({ name }) => name);
 }
 
@@ -117,9 +117,9 @@ function listAffectedContexts(
   { contexts }: KubeconfigSummary,
 ): readonly string[] {
   const isReplaced = ({ change }: PlannedEntry): boolean => change === 'renewed' || change === 'replaced';
-  const uses = (one: KubeconfigContext): boolean =>
-    (isReplaced(cluster) && one.cluster === cluster.name) || (isReplaced(user) && one.user === user.name);
-  return contexts.filter((one) => one.name !== context.name && uses(one)).map(({ name }) => name);
+  const uses = (kubeconfigContext: KubeconfigContext): boolean =>
+    (isReplaced(cluster) && kubeconfigContext.cluster === cluster.name) || (isReplaced(user) && kubeconfigContext.user === user.name);
+  return contexts.filter((kubeconfigContext) => kubeconfigContext.name !== context.name && uses(kubeconfigContext)).map(({ name }) => name);
 }
 
 function toEntryPlans({ cluster, user, context }: DraftEntries): KubeconfigPlan['entries'] {
@@ -154,12 +154,12 @@ function draftEntries(
     isSameServer,
   );
   const name = options.contextName ?? offered.context;
-  const inFile = file.contexts.map((one) => ({
-    name: one.name,
-    isSame: one.cluster === cluster.name && one.user === user.name,
+  const inFile = file.contexts.map((context) => ({
+    name: context.name,
+    isSame: context.cluster === cluster.name && context.user === user.name,
   }));
   // The user chose this name, so never add a number.
-  const isTaken = inFile.some((one) => one.name === name);
+  const isTaken = inFile.some((context) => context.name === name);
   const planned = planEntry(name, inFile, [], true, isSameServer);
   return { cluster, user, context: isTaken ? planned : { name, change: 'added' } };
 }
@@ -196,10 +196,10 @@ export function planKubeconfig(
   const inFile = isOwn || file === null ? emptySummary : file;
   const draft = draftEntries(offered, inFile, options, listed);
   const { name } = draft.context;
-  const contexts = [inFile, ...listed].flatMap((one) => one.contexts);
-  const sameServer = [inFile, ...listed].flatMap((one) => listSameServerContexts(one, offered));
-  const freeName = contexts.some((one) => one.name === name) ? findFreeName(name, contexts) : null;
-  const takenIn = listed.find((one) => one.contexts.some((context) => context.name === name))?.path ?? null;
+  const contexts = [inFile, ...listed].flatMap((summary) => summary.contexts);
+  const sameServer = [inFile, ...listed].flatMap((summary) => listSameServerContexts(summary, offered));
+  const freeName = contexts.some((context) => context.name === name) ? findFreeName(name, contexts) : null;
+  const takenIn = listed.find((kubeconfigFile) => kubeconfigFile.contexts.some((context) => context.name === name))?.path ?? null;
   const earlier = listed.find(({ isEarlier, current }) => isEarlier && current !== null);
   const isFileTaken = isOwn && file !== null;
   const fileBlocked =
@@ -210,9 +210,9 @@ export function planKubeconfig(
   return {
     entries: toEntryPlans(draft),
     ...current,
-    kept: inFile.contexts.filter((one) => one.name !== name).length,
+    kept: inFile.contexts.filter((context) => context.name !== name).length,
     affected: listAffectedContexts(draft, inFile),
-    sameServer: sameServer.filter((one) => one !== name),
+    sameServer: sameServer.filter((otherName) => otherName !== name),
     replaces: isFileTaken || changes.some((change) => change === 'renewed' || change === 'replaced'),
     blocked:
       findOtherFileBlocker(draft, takenIn, earlier, freeName, options) ??

@@ -25,7 +25,7 @@ export const listFinishedContainers = (histories: readonly ContainerHistory[]): 
 export const mayBeInitContainer = ({ id, isRunning }: ListedContainer, listed: readonly ListedContainer[]): boolean =>
   !isRunning &&
   !staticPodNames.includes(parseContainerId(id).container ?? '') &&
-  !listed.some((one) => one.isRunning && stripContainerHash(one.id) === stripContainerHash(id));
+  !listed.some((container) => container.isRunning && stripContainerHash(container.id) === stripContainerHash(id));
 
 /** @param histories - null if Kubernetes cannot be read */
 export function classifyExit(

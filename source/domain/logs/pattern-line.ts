@@ -95,7 +95,7 @@ const kindByByte = Uint8Array.from({ length: 256 }, (_, byte) => {
 });
 
 const mixByte = (hash: number, byte: number): number => Math.imul(hash ^ (byte | 0x20), 0x01000193);
-const hashWord = (word: string): number => [...word].reduce((hash, one) => mixByte(hash, one.charCodeAt(0)), 1);
+const hashWord = (word: string): number => [...word].reduce((hash, character) => mixByte(hash, character.charCodeAt(0)), 1);
 const fixedWordHashes = new Set(fixedWords.map(hashWord));
 const codeWordHashes = new Set(codeWords.map(hashWord));
 const linkWordHashes = new Set(linkWords.map(hashWord));
@@ -106,7 +106,7 @@ const dot = 0x2e;
 /** A tail holds a word's last four letters. */
 const addToTail = (tail: number, byte: number): number => ((tail << 7) | byte | 0x20) & 0xfffffff;
 const codeTails = new Set(
-  codeEndings.map((word) => [...word].reduce((tail, one) => addToTail(tail, one.charCodeAt(0)), 0)),
+  codeEndings.map((word) => [...word].reduce((tail, word) => addToTail(tail, word.charCodeAt(0)), 0)),
 );
 
 const isCodeWord = (word: number, tail: number): boolean => codeWordHashes.has(word) || codeTails.has(tail);

@@ -56,7 +56,7 @@ export function createPatternMarks(
   for (const boots of logs.values()) {
     for (const ring of boots) {
       const at = findTime(ring, boots);
-      if (at !== null && boots.some((one) => getStart(one) < at)) timeByRing.set(ring, at);
+      if (at !== null && boots.some((logRing) => getStart(logRing) < at)) timeByRing.set(ring, at);
     }
   }
   const ringsByFamily = Map.groupBy(startByRing.keys(), getLogFamily);

@@ -240,7 +240,7 @@ export function createPatternTable(
       for (const cursor of cursors) {
         while (countUnread(cursor) > 0) {
           readStep(cursor);
-          if (now() >= end) return cursors.some((one) => countUnread(one) > 0);
+          if (now() >= end) return cursors.some((candidate) => countUnread(candidate) > 0);
         }
       }
       return false;

@@ -53,7 +53,7 @@ function escapeLooseHyphens(token: string): string {
   if (!token.startsWith('[')) return token;
   return token.replace(/^\[\^?|(\\.|[^\\])-(\\.|[^\\\]])|\\./gsu, (part, from = '', to = '') =>
     [from, to].some((end) => /^\\[dsw]$/i.test(end))
-      ? [from, '-', to].map((one) => (one === '-' ? '\\-' : one)).join('')
+      ? [from, '-', to].map((bound) => (bound === '-' ? '\\-' : bound)).join('')
       : part,
   );
 }
@@ -64,7 +64,7 @@ export const maxInstructions = 2500;
 /** Parses a regular expression in the syntax of Go or JavaScript. Ignores case unless it has a capital letter. */
 export function parseUserRegex(source: string): LineMatcher | SearchProblem {
   const tokens = source.match(tokenPattern) ?? [];
-  const problem = tokens.map(findUnsupportedSyntax).find((one) => one !== null);
+  const problem = tokens.map(findUnsupportedSyntax).find((unsupported) => unsupported !== null);
   if (problem) return { problem };
   if (engine === null) return { problem: 'loading regular expressions', needsEngine: true };
   try {

@@ -19,7 +19,7 @@ const getTotalBytes = ({ received, sent }: DeviceCounters): number => received.b
 function findBusiestLink(devices: readonly DeviceCounters[]): string | undefined {
   const uplinks = devices.filter(({ device }) => uplinkNamePattern.test(device));
   const candidates = uplinks.length > 0 ? uplinks : devices.filter(({ device }) => device !== 'lo');
-  const weight = (one: DeviceCounters): number => getTotalBytes(one) * (one.device.startsWith('bond') ? 2 : 1);
+  const weight = (device: DeviceCounters): number => getTotalBytes(device) * (device.device.startsWith('bond') ? 2 : 1);
   return candidates.toSorted((a, b) => weight(b) - weight(a))[0]?.device;
 }
 

@@ -61,6 +61,6 @@ export function buildRecentGraph(
     );
     return { values, seconds: recent.seconds };
   }
-  const scale = secondsPerColumnSteps.find((one) => one * columns <= recent.seconds) ?? 1;
+  const scale = secondsPerColumnSteps.find((step) => step * columns <= recent.seconds) ?? 1;
   return { values: toGraphColumns(recent[name], recent.second, columns, scale), seconds: scale * columns };
 }

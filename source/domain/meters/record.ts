@@ -28,10 +28,10 @@ const isSeriesEmpty = (series: PercentSeries): boolean => series.every((value) =
 function shiftMeters(meters: ClusterMeters, minute: number): ClusterMeters {
   const by = minute - meters.minute;
   if (by === 0) return meters;
-  const moved = Object.entries(meters.byAddress).flatMap(([address, one]) => {
-    const cpu = shiftSeries(one.cpu, by);
-    const memory = shiftSeries(one.memory, by);
-    return isSeriesEmpty(cpu) && isSeriesEmpty(memory) ? [] : [[address, { ...one, cpu, memory }] as const];
+  const moved = Object.entries(meters.byAddress).flatMap(([address, nodeMeters]) => {
+    const cpu = shiftSeries(nodeMeters.cpu, by);
+    const memory = shiftSeries(nodeMeters.memory, by);
+    return isSeriesEmpty(cpu) && isSeriesEmpty(memory) ? [] : [[address, { ...nodeMeters, cpu, memory }] as const];
   });
   return { minute, watched: shiftSeries(meters.watched, by), byAddress: Object.fromEntries(moved) };
 }
@@ -84,9 +84,9 @@ export function withPastMeters(meters: ClusterMeters, past: ClusterMeters): Clus
 
 /** Lets a machine keep its graphs when its address changes. `moved` maps old addresses to new ones. */
 export function withMovedMeters(meters: ClusterMeters, moved: Readonly<Record<string, string>>): ClusterMeters {
-  const past = Object.entries(meters.byAddress).flatMap(([address, one]) => {
+  const past = Object.entries(meters.byAddress).flatMap(([address, nodeMeters]) => {
     const to = moved[address];
-    return to === undefined ? [] : [[to, { ...one, ...emptyGauges }] as const];
+    return to === undefined ? [] : [[to, { ...nodeMeters, ...emptyGauges }] as const];
   });
   const staying = Object.entries(meters.byAddress).filter(([address]) => moved[address] === undefined);
   return withPastMeters(

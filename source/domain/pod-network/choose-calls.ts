@@ -5,11 +5,11 @@ import type { NetworkPath, PodCall, PodNetwork, ProbedPod } from './types.ts';
 const maxPods = { firstSample: 24, laterSample: 6, path: 3, others: 3 };
 
 /** Puts those first that pass the first test, then the second, and so on. */
-export const prefer = <T>(all: readonly T[], ...tests: readonly ((one: T) => boolean)[]): readonly T[] =>
-  tests.reduceRight((rest, test) => [...rest.filter(test), ...rest.filter((one) => !test(one))], all);
+export const prefer = <T>(all: readonly T[], ...tests: readonly ((item: T) => boolean)[]): readonly T[] =>
+  tests.reduceRight((rest, test) => [...rest.filter(test), ...rest.filter((item) => !test(item))], all);
 
 /** Takes one of each group in turn, so that a small sample has many groups. */
-export function spread<T>(all: readonly T[], getGroup: (one: T) => string): readonly T[] {
+export function spread<T>(all: readonly T[], getGroup: (item: T) => string): readonly T[] {
   const turns = [...Map.groupBy(all, getGroup).values()].flatMap((group) => group.map((one, turn) => ({ one, turn })));
   return turns.sort((a, b) => a.turn - b.turn).map(({ one }) => one);
 }
@@ -23,10 +23,10 @@ export const isAnyReached = (baseline: PodNetwork['baseline']): boolean =>
 /** The API servers that can test a node, best first. Its own would not use the network between nodes. */
 function listCallers({ servers, controlPlanes, changed }: PodNetwork, node: string): readonly (string | null)[] {
   const others = prefer(
-    servers.filter((one) => one !== node),
-    (one) => !changed.has(one),
+    servers.filter((server) => server !== node),
+    (server) => !changed.has(server),
   );
-  return others.length === 0 && controlPlanes.some((one) => one !== node) ? [null] : others;
+  return others.length === 0 && controlPlanes.some((controlPlane) => controlPlane !== node) ? [null] : others;
 }
 
 const callFromBest = (network: PodNetwork, pods: readonly ProbedPod[], count = 1): readonly PodCall[] =>
@@ -98,7 +98,7 @@ export function chooseCrossChecks(network: PodNetwork, path: NetworkPath): reado
   const calls = choosePathCalls(network, path);
   const pods = calls.map(({ pod }) => pod);
   if (path.direction === 'out') {
-    const servers = network.servers.filter((one) => one !== path.node);
+    const servers = network.servers.filter((server) => server !== path.node);
     return servers.length === 0 ? calls : [...calls, ...callFromBest({ ...network, servers }, pods)];
   }
   const twins = pods.flatMap(

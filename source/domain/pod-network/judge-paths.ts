@@ -19,11 +19,11 @@ export function toNetworkBaseline(
   { changed, controlPlanes }: PodNetwork,
   results: readonly PodCallResult[],
 ): NetworkBaseline {
-  const telling = results.filter((one) => isKnown(one) && !changed.has(one.pod.node));
+  const telling = results.filter((call) => isKnown(call) && !changed.has(call.pod.node));
   const entries = [...Map.groupBy(telling, ({ pod }) => pod.workload)].map(([key, own]): [string, WorkloadReach] => {
     const reached = own.filter(isReached);
     const [onlyOn, second] = new Set(reached.map(({ pod }) => pod.node));
-    const isDoubtful = !second && reached.every((one) => mayBeLocal(one, controlPlanes));
+    const isDoubtful = !second && reached.every((call) => mayBeLocal(call, controlPlanes));
     return [key, { isReached: reached.length > 0, ...(onlyOn && isDoubtful && { onlyOn }) }];
   });
   return Object.fromEntries(entries);
@@ -54,13 +54,13 @@ export function judgePath(network: PodNetwork, path: NetworkPath, results: reado
   const own = known.filter(isOwn);
   if (own.length === 0) return { kind: 'unknown' };
   // A load balancer may have sent a call to the API server on the pod's own node, so the others count too.
-  const isDoubtful = direction === 'in' && own.every((one) => mayBeLocal(one, network.controlPlanes));
-  const lost = own.filter((one) => !isReached(one));
+  const isDoubtful = direction === 'in' && own.every((call) => mayBeLocal(call, network.controlPlanes));
+  const lost = own.filter((call) => !isReached(call));
   if (own.some(isReached) && !(isDoubtful && listMissed(network.baseline, lost).length > 0)) return { kind: 'reached' };
   if (network.baseline[getPathKey(path)]?.isReached === false) return { kind: 'untested' };
-  const others = known.filter((one) => !isOwn(one));
+  const others = known.filter((call) => !isOwn(call));
   if (direction === 'out') {
-    const same = others.filter(({ pod }) => own.some((one) => one.pod.name === pod.name));
+    const same = others.filter(({ pod }) => own.some((call) => call.pod.name === pod.name));
     return judgeLoss(listMissed(network.baseline, own), same.length > 0 && !same.some(isReached));
   }
   const now = Object.entries(toNetworkBaseline(network, others));

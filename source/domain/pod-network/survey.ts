@@ -35,8 +35,8 @@ const maxPods = { first: 2, crossCheck: 5, fromCaller: 3 };
 export function chooseSurveyNodes(pods: readonly ProbedPod[], troubled: readonly string[]): readonly string[] {
   const all = [...new Set(pods.map(({ node }) => node))].sort();
   const sample = all.filter((_, index) => (index * maxNodes.sample) % all.length < maxNodes.sample);
-  const more = all.filter((one) => troubled.includes(one) && !sample.includes(one)).slice(0, maxNodes.troubled);
-  return prefer([...sample, ...more], (one) => troubled.includes(one));
+  const more = all.filter((nodeName) => troubled.includes(nodeName) && !sample.includes(nodeName)).slice(0, maxNodes.troubled);
+  return prefer([...sample, ...more], (nodeName) => troubled.includes(nodeName));
 }
 
 /** Takes one pod of each workload. Those with twins come first, and policies often spare kube-system. */
@@ -62,7 +62,7 @@ export const chooseFirstCalls = (scope: SurveyScope): readonly PodCall[] =>
 
 /** Lists the calls that are known to have crossed the network. */
 export const listCrossings = ({ controlPlanes }: SurveyScope, results: readonly PodCallResult[]) =>
-  results.filter((one) => one.outcome === 'reached' && !mayBeLocal(one, controlPlanes));
+  results.filter((call) => call.outcome === 'reached' && !mayBeLocal(call, controlPlanes));
 
 /**
  * Chooses more pods of the nodes that were not reached, with their twins, and reachable pods for the API servers that
@@ -71,7 +71,7 @@ export const listCrossings = ({ controlPlanes }: SurveyScope, results: readonly 
 export function chooseSurveyCrossChecks(scope: SurveyScope, results: readonly PodCallResult[]): readonly PodCall[] {
   const crossings = listCrossings(scope, results);
   const reached = new Set(crossings.map(({ pod }) => pod.node));
-  const hasResponded = (node: string) => results.some((one) => one.pod.node === node && one.outcome === 'reached');
+  const hasResponded = (node: string) => results.some((call) => call.pod.node === node && call.outcome === 'reached');
   const own = scope.nodes
     .filter((node) => !hasResponded(node) && scope.callers.some((from) => from !== node))
     .slice(0, maxNodes.crossChecked)
@@ -91,7 +91,7 @@ export function chooseSurveyCrossChecks(scope: SurveyScope, results: readonly Po
   const calls = [
     ...callFromAll(scope, [...own, ...twins]),
     ...scope.callers.flatMap((from) =>
-      crossings.some((one) => one.from === from) ? [] : callReachable(from, maxPods.fromCaller),
+      crossings.some((call) => call.from === from) ? [] : callReachable(from, maxPods.fromCaller),
     ),
   ];
   if (crossings.length === 0 || calls.length === 0) return [];
@@ -107,7 +107,7 @@ export function judgeSurvey(scope: SurveyScope, results: readonly PodCallResult[
   const losses = results.filter(({ outcome }) => outcome === 'lost');
   const prove = (calls: readonly PodCall[], isProof: (lost: PodCall, reached: PodCall) => boolean) =>
     calls.flatMap((lost) => {
-      const reached = crossings.find((one) => isProof(lost, one));
+      const reached = crossings.find((call) => isProof(lost, call));
       return reached ? { lost, reached } : [];
     });
   function findLostIn(node: string): readonly ProvenLoss[] {
@@ -126,7 +126,7 @@ export function judgeSurvey(scope: SurveyScope, results: readonly PodCallResult[
       (lost, { pod }) => pod.name === lost.pod.name,
     );
   }
-  const nodes = new Set([...scope.nodes, ...scope.callers.filter((one) => one !== null)]);
+  const nodes = new Set([...scope.nodes, ...scope.callers.filter((caller) => caller !== null)]);
   return new Map(
     [...nodes].map((node) => [
       node,

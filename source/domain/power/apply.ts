@@ -60,7 +60,7 @@ export function isStoppingApiServer(input: PlanInput, task: PowerTask, { record 
 
 function getNodeTrialSeconds(input: PlanInput, { trial }: ApplyTask, address: string): number {
   const status = getChangeStatus(input, address);
-  const node = input.nodes.find((one) => one.address === address);
+  const node = input.nodes.find((record) => record.address === address);
   if (status.kind !== 'ready' || !node) return trial;
   return getTrialSeconds(trial, listAffectedStaticPods(status.change, getNodeRole(node)));
 }
@@ -164,7 +164,7 @@ function groupFindingsByReason(
   return [...Map.groupBy(reasons, ({ reason }) => reason)].map(([reason, of]) => {
     const addresses = of.map(({ address }) => address);
     const names = addresses.map((address) => {
-      const node = nodes.find((one) => one.address === address);
+      const node = nodes.find((record) => record.address === address);
       return node ? nodeName(node) : address;
     });
     const subject = names.length > maxListedNodes ? pluralize(names.length, 'node') : formatNameList(names);

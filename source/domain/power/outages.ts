@@ -30,12 +30,12 @@ export function listNodeOutages(
   task: PowerTask,
   targets: readonly NodeGoingDown[],
 ): readonly NodeOutage[] {
-  return targets.flatMap((one) => {
-    const { address } = one.record;
-    const node = { address, kubernetes: getKubernetesNodeName(input, { address, name: one.name }) };
-    if (isDrainedForKubelet(input, task, one)) return [{ ...node, isDrained: true }];
+  return targets.flatMap((leaving) => {
+    const { address } = leaving.record;
+    const node = { address, kubernetes: getKubernetesNodeName(input, { address, name: leaving.name }) };
+    if (isDrainedForKubelet(input, task, leaving)) return [{ ...node, isDrained: true }];
     if (isRebootFree(input, task, address)) return [];
-    const { isDrained } = decideDrain(input, task.kind === 'apply' ? stagedRebootTask : task, one);
+    const { isDrained } = decideDrain(input, task.kind === 'apply' ? stagedRebootTask : task, leaving);
     return [{ ...node, isDrained }];
   });
 }
@@ -122,7 +122,7 @@ export function checkWipedReplicas(
   const { kubernetes } = input.survey.cluster;
   if (task.kind !== 'reset') return [];
   const outages = listNodeOutages(input, task, targets);
-  const names = outages.map((one) => one.kubernetes);
+  const names = outages.map((outage) => outage.kubernetes);
   const placement = getLastValue(kubernetes)?.placement;
   const wipesData = isEphemeralWiped(task) || task.userDisks.length > 0;
   return outages.flatMap(({ address, kubernetes: name }, index) => {

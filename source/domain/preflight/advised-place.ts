@@ -11,7 +11,7 @@ export function namePlaceOnNode(
   address: string | undefined,
   setting: MachineSetting,
 ): string {
-  const node = nodes.find((one) => one.address === address);
+  const node = nodes.find((record) => record.address === address);
   const summary = node && getLastValue(getNodeSurvey(survey, node.address).configuration);
   return nameUsedPlace(setting, {
     version: node ? getTalosVersion(node) : null,

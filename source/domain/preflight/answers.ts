@@ -84,7 +84,7 @@ function explainUnreadValue(
   { accessFailure, nodes }: PlanInput,
 ): string | null {
   const error = getLoadError(loaded);
-  const node = nodes.find((one) => one.address === address);
+  const node = nodes.find((record) => record.address === address);
   // The `nodes` check already blocks on a silent node and explains why.
   if (node && isUnresponsive(node) && accessFailure === null && (error || loaded.status === 'loading'))
     return 'not responding';
@@ -136,7 +136,7 @@ export function createUnreadWarnings(what: string, unread: readonly UnreadNode[]
   const reasons = [...new Set(unread.map(({ reason }) => reason))];
   return reasons.flatMap((reason) => {
     // Several reads of one node can fail for the same reason.
-    const nodes = new Set(unread.filter((one) => one.reason === reason).map(({ node }) => node));
+    const nodes = new Set(unread.filter((node) => node.reason === reason).map(({ node }) => node));
     return createGroupFinding([...nodes], (names) =>
       makeWarning(`unread/${what}`, `could not check ${what} of ${names}: ${reason}`, null),
     );

@@ -84,17 +84,17 @@ export function requestRunForecast(...args: Parameters<typeof requestForecast>):
 }
 
 export function findStuckBootReason({ nodes, now }: Pick<PlanInput, 'nodes' | 'now'>, address: string): string | null {
-  const node = nodes.find((one) => one.address === address);
+  const node = nodes.find((record) => record.address === address);
   return node ? explainStuckBoot(node, now) : null;
 }
 
 /** How many more members may fail while this one is down, or -1 without a quorum. Empty if it is no known member. */
 export function getEtcdSpare({ members, list }: EtcdSummary, address: string): { readonly etcdSpare?: number } {
-  if (list !== 'read' || !members?.some((one) => one.address === address)) return {};
+  if (list !== 'read' || !members?.some((member) => member.address === address)) return {};
   const voters = listVoters(members);
   const { held, tolerates } = computeQuorum(
     voters.length,
-    countHealthy(voters.filter((one) => one.address !== address)),
+    countHealthy(voters.filter((member) => member.address !== address)),
   );
   return { etcdSpare: held ? tolerates : -1 };
 }

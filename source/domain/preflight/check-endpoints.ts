@@ -153,7 +153,7 @@ export function checkEndpoints(input: PlanInput, nodes: readonly RoutedNode[], p
 function listNodeHosts({ address, name }: NodeLabel, { nodes, memberAddresses }: PlanInput): ReadonlySet<string> {
   const node = nodes.find((candidate) => candidate.address === address);
   const own = [address, name, ...(node?.announced.addresses ?? [])].map(toCanonicalHost);
-  const machine = memberAddresses.filter((addresses) => addresses.some((one) => own.includes(toCanonicalHost(one))));
+  const machine = memberAddresses.filter((addresses) => addresses.some((candidate) => own.includes(toCanonicalHost(candidate))));
   return new Set([...own, ...machine.flat().map(toCanonicalHost)]);
 }
 
@@ -173,7 +173,7 @@ const loopbackHostPattern = /^(localhost|::1|127(\.\d+){3})$/;
  * @param drained - the nodes that talosctl drains
  */
 export function checkForwardedDrain(input: PlanInput, drained: readonly NodeLabel[]): readonly Finding[] {
-  const host = listClusterEndpoints(input, drained).find((one) => loopbackHostPattern.test(one));
+  const host = listClusterEndpoints(input, drained).find((endpoint) => loopbackHostPattern.test(endpoint));
   if (host === undefined) return [];
   if (input.hasProxyUrl) {
     const reason = `the Kubernetes API is at ${host}, so talosctl's drain connects to this computer, not to the proxy`;

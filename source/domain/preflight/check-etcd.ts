@@ -29,11 +29,11 @@ function listEtcdProblems({ etcd, advise }: EtcdInput): readonly EtcdProblem[] {
   const unknown = explainUnknownEtcdState(etcd);
   return [
     ...(unknown ? [{ kind: 'unknown', reason: unknown.message, remedy: unknown.hint } as const] : []),
-    ...listEtcdMemberProblems(etcd).map((one) => ({
-      kind: one.name,
-      reason: one.sentence,
-      remedy: formatRemedyClause(one, advise),
-      member: one.member,
+    ...listEtcdMemberProblems(etcd).map((problem) => ({
+      kind: problem.name,
+      reason: problem.sentence,
+      remedy: formatRemedyClause(problem, advise),
+      member: problem.member,
     })),
   ];
 }
@@ -120,7 +120,7 @@ type QuorumInput = Pick<PlanInput, 'nodes' | 'etcd'>;
 /** Returns the names of the other control planes that respond, but are not members. */
 const listOutsiders = ({ nodes, etcd }: QuorumInput, address: string): readonly string[] =>
   listNodesOutsideEtcd(nodes, etcd)
-    .filter((one) => one.address !== address && one.contact.state === 'answering')
+    .filter((node) => node.address !== address && node.contact.state === 'answering')
     .map(nodeName);
 
 /** Describes the other control planes that respond, but have no vote. */
@@ -173,7 +173,7 @@ export function checkQuorum<N extends DownNode>(
   if (isReading(etcd)) return stillReadingResult;
   const all = nodes.flatMap((node) => {
     const risk = checkLastMember(etcd, node) ?? findQuorumRisk(input, node, policy);
-    const warnings = risk ? [] : findEtcdBlockers(etcd, node.loss).warnings.flatMap((one) => warn(node, one));
+    const warnings = risk ? [] : findEtcdBlockers(etcd, node.loss).warnings.flatMap((warning) => warn(node, warning));
     return (risk ? [risk] : warnings).map((found) => ({ node, found }));
   });
   // A reason shared by several nodes is reported once, unless each node needs its own override.

@@ -27,7 +27,7 @@ function parseTable(text: string): FieldTable {
   for (const line of text.split('\n').filter(Boolean)) {
     const [parent = '', fields = ''] = line.split(': ');
     parents.add(parent);
-    for (const [key = '', since] of fields.split(' ').map((one) => one.split('@')))
+    for (const [key = '', since] of fields.split(' ').map((declaration) => declaration.split('@')))
       releases.set(joinId(parent, key), since);
   }
   for (const { id, since } of newerValues) releases.set(id, since);
@@ -53,7 +53,7 @@ function listInField(field: ConfigField, value: unknown): readonly ConfigField[]
   const since = releases.get(field.id);
   return [
     ...(since && since !== oldestCoveredRelease ? [field] : []),
-    ...newerValues.filter((one) => one.field === field.id && one.test(value)).map(({ id }) => ({ ...field, id })),
+    ...newerValues.filter((rule) => rule.field === field.id && rule.test(value)).map(({ id }) => ({ ...field, id })),
     ...listInValue(field, value),
   ];
 }
@@ -65,13 +65,13 @@ function listInValue(field: ConfigField, value: unknown): readonly ConfigField[]
   if (Array.isArray(value)) {
     const id = joinId(field.id, '[]');
     if (releases.has(id)) return listInField({ ...field, id }, value);
-    return value.flatMap((one, index) => listInValue(below({ label: String(index), index }, field.id), one));
+    return value.flatMap((item, index) => listInValue(below({ label: String(index), index }, field.id), item));
   }
   const anyKey = joinId(field.id, '*');
-  return Object.entries(value).flatMap(([key, one]) =>
+  return Object.entries(value).flatMap(([key, fieldValue]) =>
     key === '<<'
-      ? listInValue(field, one)
-      : listInField(below(key, releases.has(anyKey) ? anyKey : joinId(field.id, key)), one),
+      ? listInValue(field, fieldValue)
+      : listInField(below(key, releases.has(anyKey) ? anyKey : joinId(field.id, key)), fieldValue),
   );
 }
 
@@ -81,7 +81,7 @@ export const listNewerFields = (documents: ConfigDocuments): readonly ConfigFiel
 
 /** Says what is new about the value, or returns undefined if the field itself is new. */
 export const getValueLabel = ({ id }: ConfigField): string | undefined =>
-  id.endsWith('[]') ? 'a list' : newerValues.find((one) => one.id === id)?.label;
+  id.endsWith('[]') ? 'a list' : newerValues.find((rule) => rule.id === id)?.label;
 
 /** The first releases with this field or kind, or none if the table lacks it. */
 export const listFirstReleases = (id: string): readonly string[] => getTable().releases.get(id)?.split(',') ?? [];
@@ -105,13 +105,13 @@ export function listUnknownFields(fields: readonly ConfigField[], version: strin
 
 /** How far the table knows a version: the `release` itself, only other releases of its `minor`, or `nothing`. */
 export function getCoverage(version: string): 'release' | 'minor' | 'nothing' {
-  const last = lastCoveredReleases.split(' ').find((one) => isSameMinor(one, version));
+  const last = lastCoveredReleases.split(' ').find((release) => isSameMinor(release, version));
   if (last === undefined) return 'nothing';
   return version === last || (isStableVersion(version) && compareVersions(version, last) < 0) ? 'release' : 'minor';
 }
 
 /** Whether `older` reads every configuration that `running` does. */
 export function hasSameFields(older: string, running: string): boolean {
-  if ([older, running].some((one) => getCoverage(one) !== 'release')) return false;
+  if ([older, running].some((compared) => getCoverage(compared) !== 'release')) return false;
   return [...getTable().releases.keys()].every((id) => isKnownTo(older, id) || !isKnownTo(running, id));
 }

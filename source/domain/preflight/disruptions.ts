@@ -81,7 +81,7 @@ const hasStandby = (
   !second &&
   budget?.currentHealthy === 1 &&
   (siblings.get(getSiblingKey(pod)) ?? []).some(
-    (one) => one.isReady && one.node !== pod.node && !matchesLabelSelector(budget.selector, one.labels),
+    (candidate) => candidate.isReady && candidate.node !== pod.node && !matchesLabelSelector(budget.selector, candidate.labels),
   );
 
 function wantsAllPods(budget: DisruptionBudget, neighbours: readonly Pod[]): boolean {
@@ -89,7 +89,7 @@ function wantsAllPods(budget: DisruptionBudget, neighbours: readonly Pod[]): boo
   if (own.length !== budget.desiredHealthy) return false;
   // A standby that is still catching up is outside its leader's budget.
   const keys = new Set(own.map(getSiblingKey));
-  return neighbours.every((one) => one.isReady || !keys.has(getSiblingKey(one)));
+  return neighbours.every((pod) => pod.isReady || !keys.has(getSiblingKey(pod)));
 }
 
 export const permanentBudgetRemedy = 'add a replica, or relax the budget';

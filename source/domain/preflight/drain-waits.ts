@@ -23,9 +23,9 @@ export function listOperatorHeldPods(
     if (!('state' in reading)) return [];
     const { liftedBudgets, hazards } = reading.state;
     const isLifted = (budget: string): boolean =>
-      liftedBudgets.includes(budget) && !hazards.some((one) => one.node === node && one.budget === budget);
+      liftedBudgets.includes(budget) && !hazards.some((hazard) => hazard.node === node && hazard.budget === budget);
     return blocked
-      .filter((one) => one.node === node && isLifted(one.budget))
+      .filter((eviction) => eviction.node === node && isLifted(eviction.budget))
       .map(({ pod }) => ({ pod, operator: reading.title }));
   });
   return [...lifted, ...migrating];

@@ -65,7 +65,7 @@ interface HostIndex {
 /** Returns the virtual IPs from all machine configurations read so far. */
 export function getVirtualIps({ nodes }: PlanSurvey): ReadonlySet<string> {
   const configurations = Object.values(nodes).map(({ configuration }) => getLastValue(configuration));
-  return new Set(configurations.flatMap((one) => one?.virtualAddresses.map(toCanonicalHost) ?? []));
+  return new Set(configurations.flatMap((summary) => summary?.virtualAddresses.map(toCanonicalHost) ?? []));
 }
 
 /** The index is needed for each of possibly hundreds of nodes, so it is built only once per input. */
@@ -81,7 +81,7 @@ function buildHostIndex({ nodes, survey, memberAddresses }: PlanInput): HostInde
   const owners = new Map<string, NodeRecord>();
   for (const node of nodes) {
     const own = [node.address, ...node.announced.addresses].map(toCanonicalHost);
-    for (const host of [...own, ...own.flatMap((one) => addressesByHost.get(one) ?? [])]) {
+    for (const host of [...own, ...own.flatMap((ownHost) => addressesByHost.get(ownHost) ?? [])]) {
       if (!owners.has(host)) owners.set(host, node);
     }
   }

@@ -63,7 +63,7 @@ const shutdownGraceSeconds = 20;
 function findSlowPods(slow: KubernetesReport['slow'], nodes: ReadonlySet<string>, limitSeconds: number) {
   const found = (slow ?? [])
     .filter(({ node, seconds }) => nodes.has(node) && seconds > limitSeconds)
-    .toSorted((one, other) => other.seconds - one.seconds);
+    .toSorted((eviction, other) => other.seconds - eviction.seconds);
   const [slowest] = found;
   if (!slowest) return null;
   const pods = found.map(({ pod }) => pod);

@@ -66,7 +66,7 @@ function withOverrides<Id extends string>(
   findings: readonly Finding[],
   overrides: readonly BlockerOverride<Id, string | null>[],
 ): readonly Finding[] {
-  const own = overrides.filter((one) => one.check === check);
+  const own = overrides.filter((override) => override.check === check);
   return findings.map((source) => ({
     ...source,
     isOverridden:
@@ -105,7 +105,7 @@ export function buildCheck<Id extends string>(
   const { id, title, passed, reading = null, isNeeded = true, skipped = 'no node to upgrade' } = source;
   const findings = withOverrides(id, source.findings, overrides);
   const status = deriveCheckStatus(findings, reading !== null, isNeeded);
-  const [first] = findings.filter((one) => one.status === 'blocked' && !one.isOverridden);
+  const [first] = findings.filter((finding) => finding.status === 'blocked' && !finding.isOverridden);
   const named = first ?? findings[0];
   const defaultSummary = status === 'skipped' ? skipped : passed;
   const summary = status === 'reading' ? `reading ${reading}` : (named?.reason ?? defaultSummary);
@@ -122,8 +122,8 @@ export function buildCheck<Id extends string>(
 
 /** Lists the blockers that can still be overridden. Blockers with the same node and key count as one. */
 export function listOpenBlockers(findings: readonly Finding[]): readonly Finding[] {
-  const open = findings.filter((one) => one.status === 'blocked' && one.canOverride && !one.isOverridden);
-  return open.filter((one) => open.find(({ address, key }) => address === one.address && key === one.key) === one);
+  const open = findings.filter((finding) => finding.status === 'blocked' && finding.canOverride && !finding.isOverridden);
+  return open.filter((finding) => open.find(({ address, key }) => address === finding.address && key === finding.key) === finding);
 }
 
 /**

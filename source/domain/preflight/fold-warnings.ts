@@ -16,7 +16,7 @@ export function foldWarnings(
   nodes: readonly NodeRecord[],
 ): readonly KeyedWarning[] {
   const names = new Map(nodes.map((node) => [node.address, nodeName(node)]));
-  const listNames = (keys: readonly WarningKey[]) => listNodes(keys).map((one) => names.get(one) ?? one);
+  const listNames = (keys: readonly WarningKey[]) => listNodes(keys).map((nodeName) => names.get(nodeName) ?? nodeName);
   const parts = checks.flatMap(({ id, findings }) =>
     findings.filter(isWarning).map((finding) => {
       const { common, reason } = finding;
@@ -26,7 +26,7 @@ export function foldWarnings(
     }),
   );
   return [...Map.groupBy(parts, ({ template }) => template)].map(([template, same]) => {
-    const keys = same.flatMap((one) => one.keys);
+    const keys = same.flatMap((sameWarning) => sameWarning.keys);
     const list = formatNameList(listNames(keys));
     return { text: same.length > 1 ? template.replaceAll(placeholder, () => list) : String(same[0]?.reason), keys };
   });

@@ -16,7 +16,7 @@ const getChild = (value: unknown, key: string): unknown => (value as Record<stri
 const matches =
   (pattern: RegExp): Test =>
   (value) =>
-    [value].flat().some((one) => typeof one !== 'object' && pattern.test(String(one)));
+    [value].flat().some((item) => typeof item !== 'object' && pattern.test(String(item)));
 
 const hasNoHostname: Test = (document) =>
   matches(/^off$/i)(getChild(document, 'auto')) && !getChild(document, 'hostname');

@@ -80,7 +80,7 @@ function checkFields(survey: PlanSurvey, node: NodeGoingBack, fields: readonly C
   if (unknown.length === 0) return [];
   // A narrow screen cuts the reason short, so it starts with the fields, and those with whole documents.
   const sorted = unknown.toSorted((a, b) => Math.sign(a.path.length) - Math.sign(b.path.length));
-  const has = `${name} has ${formatNameList(sorted.map((one) => quoteField(survey, address, one)))}`;
+  const has = `${name} has ${formatNameList(sorted.map((field) => quoteField(survey, address, field)))}`;
   const quote = (finding: Finding): readonly Finding[] => [{ ...finding, quotesField: true }];
   const remove = `first apply a configuration without ${unknown.length === 1 ? 'it' : 'them'}`;
   if (node.isAssumed) {

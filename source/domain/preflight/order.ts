@@ -33,7 +33,7 @@ const getAddresses = (nodes: readonly NodeRecord[]) => nodes.map(({ address }) =
 /** Returns the control planes' addresses in list order, with `last` moved to the end. */
 function orderControlPlanes(nodes: readonly NodeRecord[], last: string | null): readonly string[] {
   const addresses = getAddresses(nodes.filter((node) => getNodeRole(node) === 'controlplane'));
-  return [...addresses.filter((one) => one !== last), ...addresses.filter((one) => one === last)];
+  return [...addresses.filter((address) => address !== last), ...addresses.filter((address) => address === last)];
 }
 
 /** A smaller saving keeps the order of the list, which would otherwise change with every pod that comes or goes. */

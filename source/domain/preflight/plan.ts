@@ -252,7 +252,7 @@ export function withNewNodesLeftOut(
 export function withNodeToggled(choices: UpgradeChoices, address: string): UpgradeChoices {
   if (choices.chosenAmong?.includes(address) === false)
     return { ...choices, chosenAmong: [...choices.chosenAmong, address] };
-  const others = choices.leftOut.filter((one) => one !== address);
+  const others = choices.leftOut.filter((leftOut) => leftOut !== address);
   const leftOut = others.length < choices.leftOut.length ? others : [...others, address];
   return { ...choices, leftOut, canary: choices.canary === address ? null : choices.canary };
 }

@@ -30,10 +30,10 @@ function listNodeProblems(node: NodeRecord, { now, etcd, survey, problems = [] }
     runBasicNodeChecks({ ...toBasicDiagnosedNode(node, now), member: undefined, etcd, ...(object && { object }) }),
   )
     .filter(isProblemFinding)
-    .map((one) => withUsedPlaces(one, [toBasicDiagnosedNode(node, now)]));
-  const isNew = (one: DoctorFinding): boolean => one.node === node.address && !own.some(({ key }) => key === one.key);
+    .map((finding) => withUsedPlaces(finding, [toBasicDiagnosedNode(node, now)]));
+  const isNew = (finding: DoctorFinding): boolean => finding.node === node.address && !own.some(({ key }) => key === finding.key);
   // The doctor's reading of a condition is never newer than the node's own status.
-  return [...own, ...problems.filter((one) => isNew(one) && one.name !== 'condition')];
+  return [...own, ...problems.filter((finding) => isNew(finding) && finding.name !== 'condition')];
 }
 
 const extentBySeverity = { notice: 1, warning: 2, bad: 3 } as const;
@@ -71,7 +71,7 @@ function toFlapFinding(
   const about = { name: nodeName(node), address: node.address };
   // The same failure is a warning once the service list has it, and the two are never read at the same moment.
   const isServiceOnly = condition.name === 'services' && !listConditionSubjects(condition).includes('etcd');
-  const topics = toTopics([key, ...listConditionSubjects(condition).map((one) => `${key}/${one}`)]);
+  const topics = toTopics([key, ...listConditionSubjects(condition).map((conditionSubject) => `${key}/${conditionSubject}`)]);
   return canBlock && !isServiceOnly
     ? { ...makeOverridableBlocker(key, reason, flapRemedy, about), topics, isSettling: true }
     : makeWarning(topics, reason, flapRemedy, about);
@@ -115,15 +115,15 @@ export function checkKnownProblems(
     .flatMap((node) =>
       listNodeProblems(node, input)
         .slice(0, 1)
-        .map((one) =>
-          makeWarning(listProblemTopics(one), `${nodeName(node)}: ${one.text}`, one.next, { address: node.address }),
+        .map((finding) =>
+          makeWarning(listProblemTopics(finding), `${nodeName(node)}: ${finding.text}`, finding.next, { address: node.address }),
         ),
     );
   return [
     ...notRunning,
     ...nodes
       .filter(isNodeRunning)
-      .flatMap((node) => listNodeProblems(node, input).flatMap((one) => toFindings(one, node))),
-    ...(input.problems ?? []).flatMap((one) => (one.node === null ? toFindings(one, null) : [])),
+      .flatMap((node) => listNodeProblems(node, input).flatMap((finding) => toFindings(finding, node))),
+    ...(input.problems ?? []).flatMap((finding) => (finding.node === null ? toFindings(finding, null) : [])),
   ];
 }

@@ -27,7 +27,7 @@ export function runChecks<Id extends CheckId | PowerCheckId>(
   judge: (id: Id) => CheckResult,
 ) {
   const checks = checkList
-    .filter(({ tasks }) => tasks.some((one) => one === task))
+    .filter(({ tasks }) => tasks.some((candidate) => candidate === task))
     .map(({ id, title }) =>
       buildCheck({ id: id as Id, title, ...foldSingleNodeWarnings(input, judge(id as Id)) }, overrides),
     )

@@ -44,9 +44,9 @@ export function decidePodStop(
   { pod, node, budget, isPermanent, hasStandby, ownerKind }: BlockedEviction,
   { placement, storage = [] }: Pick<KubernetesReport, 'placement' | 'storage'> = {},
 ): PodStopVerdict {
-  const systems = storage.flatMap((one) => ('state' in one ? one.state : []));
-  const hazards = systems.flatMap((one) => one.hazards);
-  if (hazards.some((one) => one.stoppablePod === pod && one.budget === budget)) return 'may stop';
+  const systems = storage.flatMap((system) => ('state' in system ? system.state : []));
+  const hazards = systems.flatMap((state) => state.hazards);
+  if (hazards.some((hazard) => hazard.stoppablePod === pod && hazard.budget === budget)) return 'may stop';
   const mayBeManaged =
     ownerKind !== undefined ||
     storageDaemonPattern.test(pod) ||
@@ -78,11 +78,11 @@ export function listStoppablePods(report: KubernetesReport, node: string): reado
 /** Also lists the databases whose blocker the storage check has. */
 export function listAllStoppablePods(report: KubernetesReport, node: string): readonly StoppablePod[] {
   const databases = (report.storage ?? [])
-    .flatMap((one) => ('state' in one ? one.state.hazards : []))
+    .flatMap((system) => ('state' in system ? system.state.hazards : []))
     .flatMap(({ stoppablePod: pod, budget, key, stopNote, node: own }) => {
       if (own !== node || !pod || !budget) return [];
       // The pod may have a second budget, which the storage check does not know.
-      const eviction = report.blocked.find((one) => one.pod === pod) ?? { node, pod, budget };
+      const eviction = report.blocked.find((blockedEviction) => blockedEviction.pod === pod) ?? { node, pod, budget };
       return decidePodStop(eviction, report) === 'may stop' ? { pod, budget, key, stopNote } : [];
     });
   return [...listStoppablePods(report, node), ...databases];

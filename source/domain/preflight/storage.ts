@@ -46,7 +46,7 @@ const getConcernKind = ({ key }: StorageConcern): string => key.split('/', 2).jo
 function groupSimilarConcerns(concerns: readonly StorageConcern[]): readonly ConcernGroup[] {
   return [...Map.groupBy(concerns, getConcernKind)].flatMap(([kind, same]) => {
     const [first, ...others] = same;
-    if (!first || same.length <= maxUngroupedConcerns) return same.map((one) => ({ ...one, topics: [toTopic(one)] }));
+    if (!first || same.length <= maxUngroupedConcerns) return same.map((concern) => ({ ...concern, topics: [toTopic(concern)] }));
     const members = same.map(({ key }) => key).toSorted();
     const message = `${first.message}; also ${formatNameList(others.map(({ subject }) => subject))}`;
     return [{ ...first, key: `${kind}/${hashText(members.join()).toString(16)}`, message, topics: same.map(toTopic) }];
@@ -63,7 +63,7 @@ function concernsToFindings<T extends StorageConcern>(
     ...groupSimilarConcerns(concerns.filter(blocks)).map(({ key, topics, message, remedy }) =>
       makeFinding('blocked', message, remedy, { address: blockedAt, key, topics }),
     ),
-    ...groupSimilarConcerns(concerns.filter((one) => !blocks(one))).map(({ topics, message, remedy }) =>
+    ...groupSimilarConcerns(concerns.filter((address) => !blocks(address))).map(({ topics, message, remedy }) =>
       makeWarning(topics, message, remedy, warnedAt),
     ),
   ];
@@ -168,7 +168,7 @@ export function checkStorageForPlan(
   if (outages.length === 0) return [];
   if (error) return [warnUnreachableStorage(input, error)];
   if (!report) return [];
-  const down = new Set(outages.map((one) => one.kubernetes));
+  const down = new Set(outages.map((outage) => outage.kubernetes));
   const isAllDown = report.nodes.every(({ name }) => down.has(name)) && (staysDown || down.size === 1);
   const together = staysDown && !isAllDown ? checkCombinedOutages(report, outages) : [];
   return [

@@ -58,7 +58,7 @@ export function withVirtualMachines(
       };
     });
   if (virtualMachines.length === 0) return report;
-  const handled = new Set(virtualMachines.flatMap((one) => (one.onEviction === 'stops' ? [] : one.pods)));
+  const handled = new Set(virtualMachines.flatMap((machine) => (machine.onEviction === 'stops' ? [] : machine.pods)));
   const isOrdinary = ({ pod }: { readonly pod: string }): boolean => !handled.has(pod);
   return {
     ...report,
@@ -106,7 +106,7 @@ export function checkVirtualMachines(
   return [
     ...own
       .filter(({ onEviction }) => onEviction !== 'stops')
-      .map((one) => buildMigrationFinding(one, address, mayBlock, advise)),
+      .map((machine) => buildMigrationFinding(machine, address, mayBlock, advise)),
     ...(stopped.length > 0
       ? warnAbout(
           address,

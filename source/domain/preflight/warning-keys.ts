@@ -15,7 +15,7 @@ export interface Topic {
 export type Topics = string | Topic | readonly (string | Topic)[];
 
 export const toTopics = (topics: Topics): readonly Topic[] =>
-  [topics].flat().map((one) => (typeof one === 'string' ? { id: one } : one));
+  [topics].flat().map((topic) => (typeof topic === 'string' ? { id: topic } : topic));
 
 /** One topic on one node. */
 export interface WarningKey {
@@ -62,10 +62,10 @@ const covers = (seen: WarningKey, { id, node, extent }: WarningKey): boolean =>
 
 /** A warning without keys never counts as seen. */
 export const isWarningSeen = ({ keys }: KeyedWarning, seen: readonly WarningKey[]): boolean =>
-  keys.length > 0 && keys.every((key) => seen.some((one) => covers(one, key)));
+  keys.length > 0 && keys.every((key) => seen.some((warningKey) => covers(warningKey, key)));
 
 /** Adds the keys that are new or have grown. */
 export const addSeenKeys = (seen: readonly WarningKey[], keys: readonly WarningKey[]): readonly WarningKey[] => [
   ...seen,
-  ...keys.filter((key) => !seen.some((one) => covers(one, key))),
+  ...keys.filter((key) => !seen.some((warningKey) => covers(warningKey, key))),
 ];

@@ -109,7 +109,7 @@ function toVolumeProblem(finding: DoctorFinding, { nodes }: AppProblemSources): 
 
 /** A machine that boots or goes down has no working kubelet, long before Kubernetes calls it NotReady. */
 function stopsPodsOf({ reasons }: ClusterProblem, app: Application, sources: AppProblemSources): boolean {
-  const address = reasons.find((one) => one.origin === 'node' && isHostOf(app, one.address, sources))?.address;
+  const address = reasons.find((reason) => reason.origin === 'node' && isHostOf(app, reason.address, sources))?.address;
   const node = sources.nodes.get(address ?? '');
   if (!node) return false;
   return (

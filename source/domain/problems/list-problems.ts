@@ -65,7 +65,7 @@ function toProblem(
   sources: ProblemSources,
 ): ClusterProblem {
   const head = toProblemPart(cause, sources);
-  const effects = follows.filter(affectsHealth).map((one) => toProblemPart(one, sources));
+  const effects = follows.filter(affectsHealth).map((finding) => toProblemPart(finding, sources));
   const { next, steps, isCauseUnknown, appCause, since = null } = cause;
   const causeLabel = cause.key === removedMemberKey ? 'not in etcd' : findingRulesByName[cause.name].label;
   return {

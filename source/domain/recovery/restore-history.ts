@@ -18,7 +18,7 @@ export function buildRestoreHistory(
   nodes: readonly NodeRecord[],
 ): RestoreCommandHistory {
   const changes = mapChangesToNodes(history, nodes);
-  const wipes = changes.flatMap((one) => (one.kind === 'reset' && one.wipesEtcd && one.end !== 'failed' ? [one] : []));
+  const wipes = changes.flatMap((change) => (change.kind === 'reset' && change.wipesEtcd && change.end !== 'failed' ? [change] : []));
   const order = changes.findLast(({ kind }) => kind === 'restore');
   // Only a wipe of the restored node cancels the restore. Other nodes may be wiped later so that they can join.
   const isCurrent = order?.node && order.at > (wipes.findLast(({ node }) => node === order.node)?.at ?? 0);
@@ -27,8 +27,8 @@ export function buildRestoreHistory(
       isCurrent && order.node
         ? { address: order.node, at: order.at, ...(order.end === 'failed' && { hasFailed: true }) }
         : null,
-    removed: changes.flatMap((one) =>
-      one.kind === 'remove member' ? [...(one.name === null ? [] : [one.name]), ...one.hosts.map(toCanonicalHost)] : [],
+    removed: changes.flatMap((change) =>
+      change.kind === 'remove member' ? [...(change.name === null ? [] : [change.name]), ...change.hosts.map(toCanonicalHost)] : [],
     ),
     wipes: new Map(
       wipes

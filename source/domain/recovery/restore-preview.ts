@@ -161,7 +161,7 @@ export function listRestoreWarnings(
 ): readonly string[] {
   const risks = questions
     .filter(({ kind }) => kind !== 'give up')
-    .flatMap((one) => explainRestoreQuestion(observation, one, advise).slice(0, 1));
+    .flatMap((question) => explainRestoreQuestion(observation, question, advise).slice(0, 1));
   const stepWarnings =
     step.kind === 'wipe'
       ? [...explainWipe(observation, step), ...describeWipeLosses(observation, memory, step.controlPlanes)]

@@ -72,9 +72,9 @@ const createWaitingPhase = (phase: RecoveryPhase): SessionPhase => ({
 /** Skipped phases are dropped. When the task goes back to an earlier phase, later ones are reset to waiting. */
 export function enterRecoveryPhase(session: RecoverySession, phase: RecoveryPhase, now: number): RecoverySession {
   const order: readonly RecoveryPhase[] = recoveryPhasesByTask[session.request.task];
-  const phases = order.flatMap((one, at): SessionPhase[] => {
-    const known = session.phases.find((old) => old.phase === one) ?? createWaitingPhase(one);
-    if (one === phase) return [{ phase, state: 'running', startedAt: known.startedAt ?? now, endedAt: null }];
+  const phases = order.flatMap((phaseName, at): SessionPhase[] => {
+    const known = session.phases.find((old) => old.phase === phaseName) ?? createWaitingPhase(phaseName);
+    if (phaseName === phase) return [{ phase, state: 'running', startedAt: known.startedAt ?? now, endedAt: null }];
     if (at > order.indexOf(phase)) return [{ ...known, state: 'waiting' }];
     return known.startedAt === null
       ? []
@@ -88,8 +88,8 @@ export function enterRecoveryPhase(session: RecoverySession, phase: RecoveryPhas
 /** A restore continues if a control plane cannot be saved, but the save phase is marked as incomplete. */
 export function withRecoveryNote(session: RecoverySession, note: RecoveryNote): RecoverySession {
   const phases = session.phases.map(
-    (one): SessionPhase =>
-      note.kind === 'failed' && one.phase === 'save' && one.state === 'running' ? { ...one, isIncomplete: true } : one,
+    (phase): SessionPhase =>
+      note.kind === 'failed' && phase.phase === 'save' && phase.state === 'running' ? { ...phase, isIncomplete: true } : phase,
   );
   return { ...session, phases, notes: [...session.notes, note] };
 }
@@ -103,11 +103,11 @@ export function endRecoverySession(session: RecoverySession, result: RecoveryRes
   const isComplete = result.kind === 'complete';
   const phases = session.phases
     .filter(({ state }) => !isComplete || state !== 'waiting')
-    .map((one): SessionPhase => {
-      if (one.state !== 'running') return one;
+    .map((phase): SessionPhase => {
+      if (phase.state !== 'running') return phase;
       // Nothing has failed if the user stops at a question.
-      if (session.question) return { ...one, state: 'waiting' };
-      return { ...one, state: isComplete ? 'done' : 'failed', endedAt: now };
+      if (session.question) return { ...phase, state: 'waiting' };
+      return { ...phase, state: isComplete ? 'done' : 'failed', endedAt: now };
     });
   return { ...session, phases, question: null, running: null, result };
 }

@@ -39,7 +39,7 @@ function parseOwnSnapshotFiles(files: readonly string[], owner: SnapshotOwner): 
 export const listClusterBackups = (files: readonly string[], owner: SnapshotOwner): readonly BackupFile[] =>
   parseOwnSnapshotFiles(files, owner)
     .filter(({ kind }) => kind !== 'unfinished')
-    .toSorted((one, other) => one.at - other.at);
+    .toSorted((file, other) => file.at - other.at);
 
 /** Whether the file looks like a snapshot but its name does not identify a cluster. */
 export function isUnattributedSnapshot(file: string, owner: SnapshotOwner): boolean {
@@ -76,8 +76,8 @@ export function chooseBackup(
   const newest = sortSnapshotsByAge(own, now).at(-1);
   if (!newest) return null;
   const { file, revision } = newest;
-  const highest = all.reduce((best, one) => (one.revision > best.revision ? one : best));
-  const future = own.filter((one) => isDatedInFuture(one, now)).map((one) => one.file);
+  const highest = all.reduce((best, backupFile) => (backupFile.revision > best.revision ? backupFile : best));
+  const future = own.filter((backupFile) => isDatedInFuture(backupFile, now)).map((backupFile) => backupFile.file);
   const passedOver = [...unknown, ...(hasProven ? doubtful : [])];
   const newer = passedOver.filter(({ at }) => at > Math.min(newest.at, now)).toSorted((a, b) => b.at - a.at);
   const which = own.length === 1 ? 'the only snapshot' : `the newest of ${own.length} snapshots`;
@@ -94,7 +94,7 @@ export function chooseBackup(
     future.length > 0 && `Dated in the future, so a clock was or is wrong: ${joinFirst(future, 3)}.`,
     newer.length > 0 &&
       `Newer, but from an unknown cluster: ${joinFirst(
-        newer.map((one) => one.file),
+        newer.map((snapshot) => snapshot.file),
         3,
       )}. To restore such a file, name it.`,
   ];
@@ -108,7 +108,7 @@ export function chooseBackup(
 export function findNewerBackup(all: readonly BackupFile[], chosen: number | null, since: number): BackupFile | null {
   const saved = all.filter(({ at }) => at > since - dayMs);
   const best = saved.reduce<BackupFile | null>(
-    (one, next) => (next.revision > (one?.revision ?? 0) ? next : one),
+    (file, next) => (next.revision > (file?.revision ?? 0) ? next : file),
     null,
   );
   return best !== null && best.revision > (chosen ?? 0) ? best : null;
@@ -120,7 +120,7 @@ export function findNewerBackup(all: readonly BackupFile[], chosen: number | nul
  */
 export function listSupersededSaves(all: readonly BackupFile[], now: number): readonly string[] {
   const saves = all.filter(
-    (one) => one.before === 'wipe' && one.ownership === 'proven' && one.revision > 0 && !isDatedInFuture(one, now),
+    (file) => file.before === 'wipe' && file.ownership === 'proven' && file.revision > 0 && !isDatedInFuture(file, now),
   );
   const since = Math.max(...saves.map(({ at }) => at)) - dayMs;
   const highest = Math.max(...saves.filter(({ at }) => at > since).map(({ revision }) => revision));

@@ -22,7 +22,7 @@ export function listFoldersLostInWipe({ folders }: DiskUsageTree, volumes: reado
       ({ name }) => /^((lib|mnt)\/)?[^/]+$/.test(name) && !systemFolderPattern.test(name) && !apart.includes(name),
     )
     .filter(({ bytes }) => bytes >= minReportedBytes)
-    .toSorted((one, other) => other.bytes - one.bytes)
+    .toSorted((folder, other) => other.bytes - folder.bytes)
     .map(({ name, bytes }) => `/var/${name} (${formatBytes(bytes)})`);
 }
 
@@ -33,7 +33,7 @@ const isImageStoreWiped = (observation: RestoreObservation, node: NodeRecord): b
 function listImagePullWarnings(observation: RestoreObservation, planes: readonly NodeRecord[]): readonly string[] {
   const pulling = planes.filter((node) => isImageStoreWiped(observation, node));
   if (pulling.length === 0) return [];
-  const image = pulling.map((node) => getControlPlaneDetails(observation, node).etcdImage).find((one) => one !== null);
+  const image = pulling.map((node) => getControlPlaneDetails(observation, node).etcdImage).find((image) => image !== null);
   return [
     `A wiped machine must pull the etcd image${image ? ` (${image})` : ''} and the Kubernetes images again. Make sure that its registry, mirror and DNS server work without this cluster, or etcd cannot start.`,
   ];

@@ -42,7 +42,7 @@ function getListMetadata({ date, source }: Pick<ReleaseTable, 'date' | 'source'>
 function listNewerPatches(version: string, latest: string | null): readonly string[] {
   const length = latest === null ? 0 : (parse(latest)?.patch ?? 0) + 1;
   const all = Array.from({ length }, (_, patch) => `v${getMinorVersion(version)}.${patch}`);
-  return all.filter((one) => compareVersions(one, version) > 0);
+  return all.filter((compared) => compareVersions(compared, version) > 0);
 }
 
 const countNewerMinors = (minor: string, newest: string | null): number =>
@@ -53,10 +53,10 @@ export function getTalosVersionLag(version: string | null, table: ReleaseTable, 
   const minor = getMinorVersion(version ?? '');
   if (version === null || minor === null) return null;
   const latest = findLatestStablePatch(table, minor);
-  const newest = table.releases.flatMap((one) => findLatestStablePatch(table, one.minor) ?? []).at(-1) ?? null;
+  const newest = table.releases.flatMap((release) => findLatestStablePatch(table, release.minor) ?? []).at(-1) ?? null;
   return {
     ...{ product: 'Talos', version, minor, latest, newest },
-    patches: listNewerPatches(version, latest).filter((one) => !isWithdrawn(table, one)).length,
+    patches: listNewerPatches(version, latest).filter((candidate) => !isWithdrawn(table, candidate)).length,
     isWithdrawn: isWithdrawn(table, version),
     isUnsupported: countNewerMinors(minor, newest) > 0,
     ...getListMetadata(table, now),
@@ -74,7 +74,7 @@ export function getKubernetesVersionLag(tag: string | null, table: ReleaseTable,
   const { releases } = table.kubernetes;
   const latest = findLatestKubernetesPatch(table, minor);
   const newest = findLatestKubernetesPatch(table, releases.at(-1)?.minor ?? '');
-  const endOfLife = releases.find((one) => one.minor === minor)?.endOfLife ?? null;
+  const endOfLife = releases.find((release) => release.minor === minor)?.endOfLife ?? null;
   const today = new Date(now).toISOString().slice(0, 10);
   return {
     ...{ product: 'Kubernetes', version, minor, latest, newest },
@@ -94,8 +94,8 @@ export function listClusterVersionLags(
   const distinct = (versions: readonly (string | null)[]): readonly string[] =>
     [...new Set(versions.map(stripTagVariant))].filter(isFullVersion).sort(compareVersions);
   return [
-    ...distinct(running.talos).flatMap((one) => getTalosVersionLag(one, table, now) ?? []),
-    ...distinct(running.kubernetes).flatMap((one) => getKubernetesVersionLag(one, table, now) ?? []),
+    ...distinct(running.talos).flatMap((version) => getTalosVersionLag(version, table, now) ?? []),
+    ...distinct(running.kubernetes).flatMap((version) => getKubernetesVersionLag(version, table, now) ?? []),
   ];
 }
 

@@ -87,13 +87,13 @@ function withPools(nodes: readonly RunPlanNode[], input: PlanInput): RunPlanNode
 }
 
 function findNodeIdentity(address: string, { nodes }: PlanInput): string | null {
-  const node = nodes.find((one) => one.address === address);
+  const node = nodes.find((record) => record.address === address);
   return node ? getNodeIdentity(node) : null;
 }
 
 /** Extension versions are left out, because they change with the Talos version. */
 function listExtensionNames(address: string, { nodes }: PlanInput): readonly string[] {
-  const node = nodes.find((one) => one.address === address);
+  const node = nodes.find((record) => record.address === address);
   return (node && getLastValue(node.facts.extensions))?.list.map(({ name }) => name) ?? [];
 }
 
@@ -145,8 +145,8 @@ function findPreviousPatch(to: string, nodes: readonly NodeRecord[]): string | u
   const running = nodes.map((node) => withoutTagVariant(getKubernetesVersion(node) ?? ''));
   return running
     .filter(
-      (one) =>
-        getMinorVersion(one) !== null && getMinorVersion(one) === getMinorVersion(to) && compareVersions(one, to) < 0,
+      (version) =>
+        getMinorVersion(version) !== null && getMinorVersion(version) === getMinorVersion(to) && compareVersions(version, to) < 0,
     )
     .toSorted(compareVersions)
     .at(-1);
@@ -236,9 +236,9 @@ export function withCurrentAddresses(run: RunState, nodes: readonly NodeRecord[]
     }),
   );
   if (moved.size === 0) return run;
-  const relocate = <T extends { readonly address: string | null }>(one: T): T => ({
-    ...one,
-    address: moved.get(one.address ?? '') ?? one.address,
+  const relocate = <T extends { readonly address: string | null }>(item: T): T => ({
+    ...item,
+    address: moved.get(item.address ?? '') ?? item.address,
   });
   const movedTask = (task: RunTask): RunTask =>
     isPowerTask(task) ? { ...task, overrides: task.overrides.map(relocate) } : task;

@@ -53,10 +53,10 @@ function replaceSerials(text: string, known: KnownNames): string {
   );
   // Firmware often has a word in place of a serial number, and a USB controller its PCI address.
   const serials = [...known.serials, ...findSerialsInNames(known.nodes, known.serials), ...found].filter(
-    (one) => one.length >= 5 && /[1-9]|^(?!UNKNOWN|DEFAULT|INVALID)[A-Z]{7,}$/.test(one) && !/^0000:/.test(one),
+    (serial) => serial.length >= 5 && /[1-9]|^(?!UNKNOWN|DEFAULT|INVALID)[A-Z]{7,}$/.test(serial) && !/^0000:/.test(serial),
   );
   const getNumber = createNumbering();
-  const replacements = new Map(serials.map((one) => [one.toLowerCase(), `SERIAL${getNumber(one.toLowerCase())}`]));
+  const replacements = new Map(serials.map((serial) => [serial.toLowerCase(), `SERIAL${getNumber(serial.toLowerCase())}`]));
   return replaceAll(text, replacements, String.raw`[a-wyz\d]`);
 }
 
@@ -76,7 +76,7 @@ function replaceHardwareAddresses(text: string, nodes: readonly string[]): strin
   });
   // Machines that boot from the network are often named after their address.
   const inNames = nodes.flatMap((name) => name.toLowerCase().match(/(?<![\da-z])[\da-f]{12}(?![\da-z])/g) ?? []);
-  return replaceAll(replaced, new Map([...getNumber.values(), ...inNames].map((one) => [one, toStandIn(one)])));
+  return replaceAll(replaced, new Map([...getNumber.values(), ...inNames].map((numberInText) => [numberInText, toStandIn(numberInText)])));
 }
 
 /** The first group is that of a public or local address, so that the end of a label such as `Src:` is not taken for it. */
@@ -120,7 +120,7 @@ const isVersion = (numbers: string, before: string): boolean =>
 /** Four numbers with dashes may as well be a version or a time, but those seldom have a number above 59. */
 const isDashedAddress = (numbers: string, before: string): boolean =>
   cloudPrefixPattern.test(before) ||
-  (numbers.split('-').some((one) => Number(one) > 59) && !isVersion(numbers, before));
+  (numbers.split('-').some((segment) => Number(segment) > 59) && !isVersion(numbers, before));
 
 function replaceIpv4(text: string, nodes: readonly string[]): string {
   const getNetwork = createNumbering();
@@ -142,7 +142,7 @@ function replaceIpv4(text: string, nodes: readonly string[]): string {
     isDashedAddress(numbers, getTextBefore(text, index)) ? numbers : [],
   );
   const dashed = [...inNames, ...inText];
-  for (const address of dashed.map((one) => one.replaceAll('-', '.')).filter(isPublicIpv4)) getStandIn(address);
+  for (const address of dashed.map((listed) => listed.replaceAll('-', '.')).filter(isPublicIpv4)) getStandIn(address);
   return replaceAll(replaced, withDashes, String.raw`\d`);
 }
 
@@ -195,11 +195,11 @@ function replaceDomains(text: string, { nodes, hosts }: KnownNames): string {
   const domains = [...getDomain.values(), ...own].filter((domain) => !domain.startsWith('.'));
   // Once a domain is known, it is also replaced where it did not look like one. Certificates are often named after it.
   const replacements = new Map([
-    ...domains.flatMap((one) => [
-      [one, `domain${getDomain(one)}.example`] as const,
-      [one.replaceAll('.', '-'), `domain${getDomain(one)}-example`] as const,
+    ...domains.flatMap((domain) => [
+      [domain, `domain${getDomain(domain)}.example`] as const,
+      [domain.replaceAll('.', '-'), `domain${getDomain(domain)}-example`] as const,
     ]),
-    ...own.flatMap((one) => listOwnerNames(one).map((name) => [name, `domain${getDomain(one)}`] as const)),
+    ...own.flatMap((domainName) => listOwnerNames(domainName).map((name) => [name, `domain${getDomain(domainName)}`] as const)),
   ]);
   return replaceAll(withoutLabels, replacements);
 }

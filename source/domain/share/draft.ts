@@ -63,8 +63,8 @@ export function listDraftLines({ report, added, dropped, edit }: ReportDraft): r
   });
 }
 
-const toggle = (all: readonly string[], one: string): readonly string[] =>
-  all.includes(one) ? all.filter((other) => other !== one) : [...all, one];
+const toggle = (all: readonly string[], item: string): readonly string[] =>
+  all.includes(item) ? all.filter((other) => other !== item) : [...all, item];
 
 export const toggleDraftPart = (draft: ReportDraft, name: string): ReportDraft => ({
   ...draft,

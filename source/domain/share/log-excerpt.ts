@@ -60,7 +60,7 @@ export function excerptLog(
   const lastOld = whole.findLastIndex(({ time }) => time !== null && time < from);
   const start = Math.min(lastOld + 1, whole.length - (isFailing ? contextLines.end : 0));
   const isInQuotes = ({ quote }: (typeof whole)[number]): boolean =>
-    quote.length > 10 && quotes.some((one) => one.includes(quote));
+    quote.length > 10 && quotes.some((candidate) => candidate.includes(quote));
   const all = whole.filter((line, position) => position >= start || isInQuotes(line));
   if (all.length === 0) return [`[… ${texts.length}, all from before the problem]`];
   const byKey = Map.groupBy(all, ({ key }) => key);

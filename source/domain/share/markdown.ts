@@ -45,7 +45,7 @@ function shorten(part: PlacedPart, length: number): PlacedPart {
   // Whole lines are kept, unless one alone is too long.
   const head = text.slice(0, half).replace(/\n[^\n]*$/, '');
   const tail = text.slice(text.length - half).replace(/^[^\n]*\n/, '');
-  return { ...part, lines: [head, '[… shortened to fit]', tail].map((one) => one.toWellFormed()) };
+  return { ...part, lines: [head, '[… shortened to fit]', tail].map((text) => text.toWellFormed()) };
 }
 
 const maxUnfoldedLines = 15;
@@ -53,7 +53,7 @@ const maxUnfoldedLines = 15;
 /** Finds the parts that a word of `--add` names: "intel/kernel", or either half of that, or "all". */
 export const findExtraParts = ({ extras }: SharedReport, word: string): readonly ExtraPart[] =>
   extras.filter(({ name }) =>
-    ['all', name, ...name.split('/')].some((one) => one.toLowerCase() === word.toLowerCase()),
+    ['all', name, ...name.split('/')].some((candidate) => candidate.toLowerCase() === word.toLowerCase()),
   );
 
 /**
@@ -65,7 +65,7 @@ export function formatMarkdownReport({ intro, parts, extras }: SharedReport, add
   const names = left.map(({ name, lines }) => `${name} (${lines.length})`).join(', ');
   const all: readonly PlacedPart[] = [
     ...parts,
-    ...extras.flatMap((one) => (left.includes(one) ? [] : { ...one, isFolded: one.lines.length > maxUnfoldedLines })),
+    ...extras.flatMap((part) => (left.includes(part) ? [] : { ...part, isFolded: part.lines.length > maxUnfoldedLines })),
     { title: 'Left out, with their number of lines', lines: names.match(/\S.{0,98}(?:,|$)|\S[^,]*,?/g) ?? [] },
   ];
   const filled = all.filter(({ lines }) => lines.length > 0);

@@ -15,7 +15,7 @@ export const mayBeNamedAfterSerial = (name: string): boolean => listSerialWords(
 
 /** A node that is down reports no serial number, but its name follows the same pattern as those of the others. */
 export function findSerialsInNames(names: readonly string[], serials: readonly string[]): readonly string[] {
-  const known = new Set(serials.map((one) => one.toLowerCase()));
+  const known = new Set(serials.map((serial) => serial.toLowerCase()));
   const words = names.flatMap(listSerialWords);
   const schemes = new Set(words.filter(({ word }) => known.has(word)).map(({ scheme }) => scheme));
   return words.filter(({ scheme }) => schemes.has(scheme)).map(({ word }) => word);

@@ -51,11 +51,11 @@ const defaultPatterns = [
 ];
 
 export const listChangedSettings = (documents: readonly ConfigDocument[]): readonly SharedSetting[] =>
-  documents.flatMap(flattenDocument).filter((one) => {
-    const key = formatFieldKey(one);
+  documents.flatMap(flattenDocument).filter((setting) => {
+    const key = formatFieldKey(setting);
     return (
       !identityPatterns.some((pattern) => pattern.test(key)) &&
-      !defaultPatterns.some((pattern) => pattern.test(`${key}=${one.values.join()}`))
+      !defaultPatterns.some((pattern) => pattern.test(`${key}=${setting.values.join()}`))
     );
   });
 
@@ -132,7 +132,7 @@ export interface RelatedSetting extends SharedSetting {
   readonly isUnique: boolean;
 }
 
-const toKey = (one: SharedSetting): string => `${formatFieldKey(one)} ${one.name} ${one.values}`;
+const toKey = (setting: SharedSetting): string => `${formatFieldKey(setting)} ${setting.name} ${setting.values}`;
 
 /**
  * Returns the settings that the errors name, that the peers lack, or that affect all pods, in that order.
@@ -146,15 +146,15 @@ export function findRelatedSettings(
 ): readonly RelatedSetting[] {
   const named = splitIntoWords(errors.replaceAll('apiserver', 'api server'));
   const usual = new Set(peers.flat().map(toKey));
-  const rated = changed.map((one) => {
-    const key = formatFieldKey(one);
-    const words = [...splitIntoWords(`${key} ${one.name ?? ''}`)].filter((word) => !vagueWords.includes(word));
-    const isQuoted = one.values.some((value) => String(value).length > 5 && errors.includes(String(value)));
+  const rated = changed.map((setting) => {
+    const key = formatFieldKey(setting);
+    const words = [...splitIntoWords(`${key} ${setting.name ?? ''}`)].filter((word) => !vagueWords.includes(word));
+    const isQuoted = setting.values.some((value) => String(value).length > 5 && errors.includes(String(value)));
     const mentions = words.filter((word) => named.has(word)).length + 2 * Number(isQuoted);
-    const isUnique = peers.length > 0 && !usual.has(toKey(one));
+    const isUnique = peers.length > 0 && !usual.has(toKey(setting));
     const score =
       3 * mentions + 2 * Number(isUnique) + Number(farReachingPatterns.some((pattern) => pattern.test(key)));
-    return { setting: { ...one, isUnique }, score };
+    return { setting: { ...setting, isUnique }, score };
   });
   return rated
     .filter(({ score }) => score > 0 || errors === '')

@@ -22,7 +22,7 @@ export const isOutdatedStatus = ({ key }: StorageBlocker): boolean => key.endsWi
 export const isBlockerAccepted = (
   accepted: readonly AcceptedStorageBlocker[],
   { key, extent }: AcceptedStorageBlocker,
-): boolean => accepted.some((one) => one.key === key && one.extent >= extent);
+): boolean => accepted.some((blocker) => blocker.key === key && blocker.extent >= extent);
 
 export function damageToBlocker({ key, severity, extent = 0, message, remedy }: DataDamage): StorageBlocker {
   return { key: `${key} ${severity}`, extent, message, remedy };
@@ -79,7 +79,7 @@ export function listStorageBlockers(
     return [
       ...damages.filter(({ severity }) => scope.damages && severity !== 'notice').map(damageToBlocker),
       ...(scope.absentNodes ? absentNodes.map(absent) : []),
-      ...hazards.filter((one) => one.status === 'blocked' && scope.hazards(one)).map(hazardToBlocker),
+      ...hazards.filter((hazard) => hazard.status === 'blocked' && scope.hazards(hazard)).map(hazardToBlocker),
     ];
   });
 }
@@ -126,5 +126,5 @@ export function withUncordonRemedy<Damage extends { readonly remedy?: string | n
 ): readonly Damage[] {
   if (cordoned.length === 0) return damages;
   const remedy = `uncordon ${formatNameList(cordoned)}, because the storage's pods may be unable to start there`;
-  return damages.map((one) => (one.remedy ? one : { ...one, remedy }));
+  return damages.map((damage) => (damage.remedy ? damage : { ...damage, remedy }));
 }

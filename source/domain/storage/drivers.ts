@@ -58,5 +58,5 @@ export function findUncheckedStorage(
     const isHarmless = volumes === 0 || unreplicatedDriverPatterns.some((driver) => driver.test(name));
     return isChecked || isHarmless ? [] : [{ title: name, isReplicated: false }];
   });
-  return keepLastByKey(unchecked, (one) => one.title);
+  return keepLastByKey(unchecked, (storage) => storage.title);
 }

@@ -32,8 +32,8 @@ export const isConnecting = ({ state }: Connection): boolean => /^SYN_?SENT$/.te
 /** The most frequent state comes first. Listening UDP sockets have no state, and count as LISTEN. */
 export function countSocketStates(connections: readonly Connection[]): readonly (readonly [string, number])[] {
   const counts = new Map<string, number>();
-  for (const one of connections) {
-    const state = one.state ?? (isListening(one) ? 'LISTEN' : 'UNCONNECTED');
+  for (const connection of connections) {
+    const state = connection.state ?? (isListening(connection) ? 'LISTEN' : 'UNCONNECTED');
     counts.set(state, (counts.get(state) ?? 0) + 1);
   }
   return [...counts].toSorted(([a, some], [b, others]) => others - some || (a < b ? -1 : 1));
@@ -41,9 +41,9 @@ export function countSocketStates(connections: readonly Connection[]): readonly 
 
 /** Puts listening sockets first, sorted by port, followed by the rest, sorted by remote address. */
 export function sortConnections(connections: readonly Connection[]): readonly Connection[] {
-  const port = ({ port: one }: SocketEndpoint): number => one ?? 0;
+  const port = ({ port: port }: SocketEndpoint): number => port ?? 0;
   const listeners = connections.filter(isListening);
-  const others = connections.filter((one) => !isListening(one));
+  const others = connections.filter((connection) => !isListening(connection));
   return [
     ...listeners.toSorted((a, b) => port(a.local) - port(b.local) || compareStrings(a.protocol, b.protocol)),
     ...others.toSorted((a, b) => compareStrings(a.remote.address, b.remote.address) || port(a.remote) - port(b.remote)),
@@ -135,7 +135,7 @@ export interface PeerGroup extends ConnectionGroup {
 }
 
 function buildConnectionGroup(key: string, all: readonly Connection[]): ConnectionGroup {
-  const connections = all.filter((one) => !isListening(one));
+  const connections = all.filter((connection) => !isListening(connection));
   return {
     key,
     connections,
@@ -150,14 +150,14 @@ const toServerPortKey = ({ direction, protocol, port }: ServerPort): string =>
 /** Ports that the machine listens on come before those it connects to, each in ascending order. */
 export function groupByPort(connections: readonly Connection[]): readonly PortGroup[] {
   const listeningPorts = getListeningPorts(connections);
-  const ports = new Map(connections.map((one) => [one, findServerPort(one, listeningPorts)]));
+  const ports = new Map(connections.map((connection) => [connection, findServerPort(connection, listeningPorts)]));
   const groups = Map.groupBy(ports, ([, served]) => toServerPortKey(served));
   return [...groups]
     .flatMap(([key, same]) => {
       const served = same[0]?.[1];
       const group = buildConnectionGroup(
         key,
-        same.map(([one]) => one),
+        same.map(([connection]) => connection),
       );
       return served === undefined ? [] : [{ ...group, ...served }];
     })
@@ -167,11 +167,11 @@ export function groupByPort(connections: readonly Connection[]): readonly PortGr
 /** The remote machine with the most connections comes first. */
 export function groupByRemoteAddress(connections: readonly Connection[]): readonly PeerGroup[] {
   const listeningPorts = getListeningPorts(connections);
-  const others = connections.filter((one) => !isListening(one));
+  const others = connections.filter((connection) => !isListening(connection));
   return [...Map.groupBy(others, ({ remote }) => remote.address)]
     .map(([address, same]) => {
       const ports = new Map(
-        same.map((one) => findServerPort(one, listeningPorts)).map((served) => [toServerPortKey(served), served]),
+        same.map((connection) => findServerPort(connection, listeningPorts)).map((served) => [toServerPortKey(served), served]),
       );
       return { ...buildConnectionGroup(address, same), address, ports: [...ports.values()] };
     })

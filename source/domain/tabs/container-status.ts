@@ -35,7 +35,7 @@ export function summarizeContainerStates(
   const startFailure = exit?.reason === 'StartError' && exit.message && { startError: exit.message };
   const waiting = statuses
     .map(({ state }) => state?.waiting)
-    .find((one) => one?.reason && one.reason !== 'CrashLoopBackOff');
+    .find((ending) => ending?.reason && ending.reason !== 'CrashLoopBackOff');
   return {
     ...(waiting && { waiting: [waiting.reason, waiting.message].filter(Boolean).join(': ') }),
     ...(running && since !== null && { running: { container: running.containerID ?? '', since } }),

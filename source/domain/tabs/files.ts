@@ -74,7 +74,7 @@ export function findMountForPath(path: string, mounts: readonly Mount[]): Mount 
   return mounts
     .filter(isAbove)
     .reduce<Mount | null>(
-      (nearest, one) => (nearest === null || one.place.length >= nearest.place.length ? one : nearest),
+      (nearest, mount) => (nearest === null || mount.place.length >= nearest.place.length ? mount : nearest),
       null,
     );
 }

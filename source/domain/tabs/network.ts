@@ -200,11 +200,11 @@ export function computeDeviceRates(
 ): ReadonlyMap<string, DeviceRate> {
   const seconds = before === null ? 0 : (now.at - before.at) / 1000;
   if (before === null || seconds <= 0) return new Map();
-  const earlier = new Map(before.value.map((one) => [one.device, one]));
+  const earlier = new Map(before.value.map((device) => [device.device, device]));
   return new Map(
-    now.value.flatMap((one) => {
-      const first = earlier.get(one.device);
-      return first ? [[one.device, computeDeviceRate(one, first, seconds)] as const] : [];
+    now.value.flatMap((device) => {
+      const first = earlier.get(device.device);
+      return first ? [[device.device, computeDeviceRate(device, first, seconds)] as const] : [];
     }),
   );
 }

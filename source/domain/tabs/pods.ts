@@ -42,7 +42,7 @@ export function getPodUsages(
 ): ReadonlyMap<string, PodUsage> {
   const containers = usages.filter(({ id }) => parseContainerId(id).container !== null);
   const pods = [...Map.groupBy(containers, ({ id }) => parseContainerId(id).pod)].map(([id, own]) => {
-    const known = own.flatMap((one) => cpuPercents.get(one.id) ?? []);
+    const known = own.flatMap((usage) => cpuPercents.get(usage.id) ?? []);
     const use: PodUsage = {
       id,
       memoryBytes: sumValues(own.map(({ memoryBytes }) => memoryBytes)),

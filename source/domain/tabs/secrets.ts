@@ -21,8 +21,8 @@ const isFieldMap = (value: unknown): value is PlainObject =>
 
 /** Hides every value except booleans and empty ones. */
 function hideAllValues(value: unknown, placeholder = hiddenSecretText): unknown {
-  if (Array.isArray(value)) return value.map((one) => hideAllValues(one, placeholder));
-  if (isFieldMap(value)) return mapFields(value, (_, one) => hideAllValues(one, placeholder));
+  if (Array.isArray(value)) return value.map((item) => hideAllValues(item, placeholder));
+  if (isFieldMap(value)) return mapFields(value, (_, fieldValue) => hideAllValues(fieldValue, placeholder));
   return value === null || value === '' || typeof value === 'boolean' ? value : placeholder;
 }
 
@@ -53,23 +53,23 @@ const isNamedSecret = ({ name }: PlainObject, key: string): boolean =>
 export function withoutLikelySecrets(value: unknown): unknown {
   if (typeof value === 'string') return isLikelySecret(value) ? hiddenSecretText : value;
   if (Array.isArray(value))
-    return value.map((one, at) => (isSecretFlag(value[at - 1]) ? hideAllValues(one) : withoutLikelySecrets(one)));
+    return value.map((item, at) => (isSecretFlag(value[at - 1]) ? hideAllValues(item) : withoutLikelySecrets(item)));
   if (!isFieldMap(value)) return value;
-  return mapFields(value, (key, one) => {
-    if (isEnvVariableList(key, one)) return one.map(hideEnvVariableValue);
-    return isSecretFieldName(key) || isNamedSecret(value, key) ? hideAllValues(one) : withoutLikelySecrets(one);
+  return mapFields(value, (key, fieldValue) => {
+    if (isEnvVariableList(key, fieldValue)) return fieldValue.map(hideEnvVariableValue);
+    return isSecretFieldName(key) || isNamedSecret(value, key) ? hideAllValues(fieldValue) : withoutLikelySecrets(fieldValue);
   });
 }
 
 function redactSubfields(value: unknown, field: KnownConfigField, placeholder: string): unknown {
-  if (Array.isArray(value)) return value.map((one) => redactSubfields(one, field, placeholder));
+  if (Array.isArray(value)) return value.map((item) => redactSubfields(item, field, placeholder));
   if (!isFieldMap(value)) return hideAllValues(value, placeholder);
-  return mapFields(value, (key, one) => {
+  return mapFields(value, (key, fieldValue) => {
     const known = field.fields?.get(key) ?? field.fields?.get('*');
-    if (known === undefined) return hideAllValues(one, placeholder);
-    return known.rule === 'secret' && isEnvVariableList(key, one)
-      ? one.map(hideEnvVariableValue)
-      : redactValue(one, known, placeholder);
+    if (known === undefined) return hideAllValues(fieldValue, placeholder);
+    return known.rule === 'secret' && isEnvVariableList(key, fieldValue)
+      ? fieldValue.map(hideEnvVariableValue)
+      : redactValue(fieldValue, known, placeholder);
   });
 }
 
@@ -80,7 +80,7 @@ function redactValue(value: unknown, field: KnownConfigField, placeholder: strin
   if (field.fields !== null)
     return redactSubfields(value, field, field.rule === 'secret' ? hiddenSecretText : placeholder);
   if (field.rule === 'secret') return hideAllValues(value);
-  if (Array.isArray(value)) return value.map((one) => redactValue(one, field, placeholder));
+  if (Array.isArray(value)) return value.map((item) => redactValue(item, field, placeholder));
   if (isFieldMap(value)) return hideAllValues(value, placeholder);
   // Even a harmless field is hidden if its value contains a secret, e.g. a URL with a password.
   return typeof value === 'string' && containsSecret(value) ? hiddenSecretText : value;

@@ -51,8 +51,8 @@ function withOverlaysNamed(mounts: readonly Mount[]): readonly Mount[] {
   const diskSizes = new Set(
     mounts.flatMap(({ device, totalBytes }) => (device.startsWith('/dev/') && totalBytes) || []),
   );
-  return mounts.map((one) =>
-    one.device === 'none' && diskSizes.has(one.totalBytes ?? 0) ? { ...one, device: 'overlay' } : one,
+  return mounts.map((mount) =>
+    mount.device === 'none' && diskSizes.has(mount.totalBytes ?? 0) ? { ...mount, device: 'overlay' } : mount,
   );
 }
 
@@ -76,10 +76,10 @@ export function listFileSystems(mounts: readonly Mount[]): readonly FileSystem[]
     const mountPoints = sortVarFirst(group.map(({ place }) => place));
     return [{ ...rest, places: mountPoints, fullness: getFullness(first) }];
   });
-  const weight = (one: FileSystem): number => (getFullnessExemption(one) === null ? (one.usedPercent ?? 0) : -1);
-  const rank = (one: FileSystem): number => {
-    if (one.fullness !== null) return 2;
-    return getFullnessExemption(one) === null && one.device.startsWith('/dev/') ? 1 : 0;
+  const weight = (fileSystem: FileSystem): number => (getFullnessExemption(fileSystem) === null ? (fileSystem.usedPercent ?? 0) : -1);
+  const rank = (fileSystem: FileSystem): number => {
+    if (fileSystem.fullness !== null) return 2;
+    return getFullnessExemption(fileSystem) === null && fileSystem.device.startsWith('/dev/') ? 1 : 0;
   };
   return all.toSorted((a, b) => rank(b) - rank(a) || weight(b) - weight(a));
 }

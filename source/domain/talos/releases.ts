@@ -107,7 +107,7 @@ export function findRelease(table: ReleaseTable, versionOrMinor: string): TalosR
 }
 
 export function isWithdrawn(table: ReleaseTable, version: string): boolean {
-  return table.withdrawn.some((one) => compareVersions(one, version) === 0);
+  return table.withdrawn.some((withdrawnVersion) => compareVersions(withdrawnVersion, version) === 0);
 }
 
 /** Skips withdrawn patches. Returns null if the table has no stable patch of the minor. */

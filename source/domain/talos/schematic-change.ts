@@ -58,18 +58,18 @@ export const extensionReplacements = [
 
 /** An extension and its replacement have the same key, so that a downgrade is as planned, too. */
 export const toReplacementKey = (name: string): string =>
-  extensionReplacements.find((one) => one.name === normalizeExtension(name))?.by ?? normalizeExtension(name);
+  extensionReplacements.find((replacement) => replacement.name === normalizeExtension(name))?.by ?? normalizeExtension(name);
 
 /** Returns the extensions that the edits add if `isAdded` is true, and otherwise those that they remove. */
 export const listEditedExtensions = (edits: readonly SchematicEdit[], isAdded: boolean): readonly string[] =>
   edits
-    .filter((one) => one.kind === 'extension' && one.isAdded === isAdded)
+    .filter((edit) => edit.kind === 'extension' && edit.isAdded === isAdded)
     .map(({ name }) => normalizeExtension(name));
 
 /** Returns a node's extension names after the edits. A name in `extensions` may be followed by its version. */
 export function applyExtensionEdits(extensions: readonly string[], edits: readonly SchematicEdit[]): readonly string[] {
   const removed = listEditedExtensions(edits, false);
-  const names = extensions.map((one) => one.replace(/ .*/, ''));
+  const names = extensions.map((extension) => extension.replace(/ .*/, ''));
   return [...names.filter((name) => !removed.includes(normalizeExtension(name))), ...listEditedExtensions(edits, true)];
 }
 

@@ -44,7 +44,7 @@ const isOldFormRefused = (setting: MachineSetting, documents: SettingDocuments):
   Object.entries(conflictingPathsByKind).some(
     ([kind, paths]) =>
       paths.some((path) => `${placesBySetting[setting][0]}.`.startsWith(`${path}.`)) &&
-      documents.some((one) => one.kind === kind),
+      documents.some((document) => document.kind === kind),
   );
 
 /** Returns what to do instead, if these documents rule out a setting that has no successor. */
@@ -62,7 +62,7 @@ export function nameUsedPlace(setting: MachineSetting, { version, documents }: A
   if (!documents)
     return minor === null || isBefore(firstMinorWith.allDocuments) ? nameSetting(setting) : nameBothForms(setting);
   if (isOldFormRefused(setting, documents)) return nameNewPlaces(setting);
-  if (!places.some(({ kind }) => documents.some((one) => one.kind === kind))) return nameSetting(setting);
+  if (!places.some(({ kind }) => documents.some((document) => document.kind === kind))) return nameSetting(setting);
   return readOldSetting(documents, setting) == null ? nameNewPlaces(setting) : nameBothForms(setting);
 }
 

@@ -69,7 +69,7 @@ export const failedBootHint = 'Check its kernel log from before this boot for th
 
 /** The versions that the last upgrade or rollback was to leave and to boot. Where talos-tui did not log them, the boots tell. */
 function getIntendedVersions({ ours, from }: MachineAbsence, boot: KnownBoot) {
-  const step = ours.findLast((one) => one.kind === 'upgrade' || one.kind === 'rollback');
+  const step = ours.findLast((change) => change.kind === 'upgrade' || change.kind === 'rollback');
   // The boot's cause may be an upgrade that the rollback has undone.
   const logged = boot.cause === 'upgrade' && step?.kind !== 'rollback' ? boot.detail : null;
   return { kind: step?.kind ?? 'upgrade', from: step?.fromVersion ?? from, target: step?.version ?? logged };
@@ -120,7 +120,7 @@ const simultaneousStopSeries: NonNullable<EntryDescription['series']> = {
 };
 
 function describeUnexpectedStop({ hardware, detail }: KnownBoot, down: string | null): EntryDescription {
-  const reasons = [detail, hardware].filter((one) => one !== null);
+  const reasons = [detail, hardware].filter((reason) => reason !== null);
   const unknown = 'The cause is unknown: a power loss, a freeze, a panic and a watchdog all look like this.';
   return {
     kind: 'outage',
@@ -259,10 +259,10 @@ export function mergeBootLoopEntries(drafts: readonly EntryDraft[]): readonly En
   const stops = drafts.filter(({ series }) => series?.name === 'stopped');
   const seriesByKey = new Map(stops.map(({ key, series }) => [key, series]));
   const loops = mergeDraftSeries(
-    stops.map((one) => ({
-      ...one,
+    stops.map((draft) => ({
+      ...draft,
       series: {
-        name: one.nodes[0]?.address ?? '',
+        name: draft.nodes[0]?.address ?? '',
         withinMs: 15 * minuteMs,
         text: (count) => `rebooted ${count} times in a row`,
       },
@@ -270,9 +270,9 @@ export function mergeBootLoopEntries(drafts: readonly EntryDraft[]): readonly En
   );
   return [
     ...drafts.filter(({ key }) => !seriesByKey.has(key)),
-    ...loops.map((one) => {
-      const series = seriesByKey.get(one.key);
-      return series ? { ...one, series } : one;
+    ...loops.map((draft) => {
+      const series = seriesByKey.get(draft.key);
+      return series ? { ...draft, series } : draft;
     }),
   ];
 }

@@ -39,14 +39,14 @@ function findCausingChanges(
 ): readonly PastChange[] {
   const at = period?.at ?? boot?.at ?? 0;
   const until = boot?.at ?? period?.until ?? 0;
-  const recent = changes.filter((one) => one.at > since && one.at < until && one.end !== 'failed');
+  const recent = changes.filter((change) => change.at > since && change.at < until && change.end !== 'failed');
   const isCause = (change: PastChange): boolean => {
     if (!isDisruptiveChange(change) || change.at > at + (period?.sawStart ? minuteMs / 2 : 0)) return false;
     if (!change.restarts) return !period?.sawStart || at - change.at < 30 * minuteMs;
     return at < (change.endedAt === null ? change.at + 30 * minuteMs : change.endedAt + 10 * minuteMs);
   };
   // An upgrade may be installed long before the reboot that activates it.
-  return recent.some(isCause) ? recent.filter((one) => isCause(one) || one.kind === 'upgrade') : [];
+  return recent.some(isCause) ? recent.filter((change) => isCause(change) || change.kind === 'upgrade') : [];
 }
 
 export const getBootedVersion = ({ version, loggedVersion, cause, detail }: KnownBoot): string | null =>

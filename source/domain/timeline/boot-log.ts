@@ -129,6 +129,6 @@ export function findBootLogAt(boots: readonly BootLog[], moment: LogMoment | und
     return boots.findLast(({ lines }) => (lines.find((line) => line.at !== null)?.at ?? Infinity) <= at);
   }
   const distances = boots.map(({ startedAt }) => Math.abs((startedAt ?? Infinity) - at));
-  const nearest = distances.reduce((min, one) => Math.min(min, one), Infinity);
+  const nearest = distances.reduce((min, distance) => Math.min(min, distance), Infinity);
   return nearest <= bootTimeToleranceMs ? boots[distances.indexOf(nearest) - 1] : undefined;
 }

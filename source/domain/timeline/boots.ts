@@ -96,8 +96,8 @@ function findKernelCrash({ lines }: BootLog): string | null {
   const kernelLines = lines.filter(({ writer }) => writer === 'kernel').map(({ message }) => message);
   const [bug] = kernelLines
     .slice(-maxCallTraceLines)
-    .flatMap((one) => /^kernel BUG at [\w./-]{1,80}:\d+/.exec(one) ?? []);
-  return bug ?? (kernelLines.some((one) => one.startsWith('Kernel panic')) ? 'kernel panic' : null);
+    .flatMap((line) => /^kernel BUG at [\w./-]{1,80}:\d+/.exec(line) ?? []);
+  return bug ?? (kernelLines.some((line) => line.startsWith('Kernel panic')) ? 'kernel panic' : null);
 }
 
 function determineBootReason(before: BootLog | undefined, boot: BootLog): BootReason {

@@ -28,7 +28,7 @@ const draftChangeEntry = (kind: EntryDraft['kind'], at: number, text: string) =>
 
 /** Returns e.g. ", by you" if one of the commands ran shortly before `at`, or since `notBefore`. */
 function formatRecentAuthor(changes: readonly PastChange[], at: number, notBefore = at): string {
-  const change = changes.findLast((one) => one.end !== 'failed' && one.at <= at && one.at > notBefore - 10 * minuteMs);
+  const change = changes.findLast((pastChange) => pastChange.end !== 'failed' && pastChange.at <= at && pastChange.at > notBefore - 10 * minuteMs);
   return change ? formatAuthor(change) : '';
 }
 
@@ -85,8 +85,8 @@ export function draftMachineEntries(own: MachineNotes, { changes, spans }: Timel
     },
   );
   const configured = filterByKind(notes, 'configured')
-    .filter(({ at }) => !changes.some((one) => isCauseOfConfigUpdate(one, machine.address, at)))
-    .filter(({ at }) => !filterByKind(notes, 'upgraded').some((one) => at > one.at && at - one.at < tupprImageUpdateMs))
+    .filter(({ at }) => !changes.some((change) => isCauseOfConfigUpdate(change, machine.address, at)))
+    .filter(({ at }) => !filterByKind(notes, 'upgraded').some((note) => at > note.at && at - note.at < tupprImageUpdateMs))
     .map(
       (note): EntryDraft => ({
         ...draftChangeEntry('configuration', note.at, 'configuration changed outside talos-tui'),
@@ -109,7 +109,7 @@ export function draftMemberEntries(
       const removals = changes.filter(({ kind }) => kind === 'remove member' || kind === 'reset' || kind === 'restore');
       const by = formatRecentAuthor(removals, at, unseen.notBefore);
       const difference = (some: typeof members, others: typeof members) =>
-        some.filter(({ id }) => !others.some((one) => one.id === id));
+        some.filter(({ id }) => !others.some((otherEntry) => otherEntry.id === id));
       const entry = (id: string, text: string) => ({
         ...draftChangeEntry('etcd', at, text),
         ...unseen,
@@ -136,31 +136,31 @@ type CommandDescription = readonly [EntryDraft['kind'], string] | null;
 
 const formatVersionSuffix = (version: string | null): string => (version === null ? '' : ` to ${version}`);
 
-function describeFailedCommand(one: PastChange): CommandDescription {
-  if (one.kind === 'read' && one.isSnapshot) return ['snapshot', 'etcd snapshot failed'];
-  if (one.kind === 'service') return ['service', `${one.service} ${one.verb} failed`];
-  return one.kind === 'upgrade' ? ['upgrade', `Talos upgrade${formatVersionSuffix(one.version)} failed`] : null;
+function describeFailedCommand(change: PastChange): CommandDescription {
+  if (change.kind === 'read' && change.isSnapshot) return ['snapshot', 'etcd snapshot failed'];
+  if (change.kind === 'service') return ['service', `${change.service} ${change.verb} failed`];
+  return change.kind === 'upgrade' ? ['upgrade', `Talos upgrade${formatVersionSuffix(change.version)} failed`] : null;
 }
 
-function describeCommand(one: PastChange): CommandDescription {
-  if (one.end !== 'succeeded') return one.end === 'failed' ? describeFailedCommand(one) : null;
-  switch (one.kind) {
+function describeCommand(change: PastChange): CommandDescription {
+  if (change.end !== 'succeeded') return change.end === 'failed' ? describeFailedCommand(change) : null;
+  switch (change.kind) {
     case 'read':
-      return one.isSnapshot ? ['snapshot', 'etcd snapshot saved'] : null;
+      return change.isSnapshot ? ['snapshot', 'etcd snapshot saved'] : null;
     case 'configure':
-      return ['configuration', `configuration ${one.mode === 'staged' ? 'staged' : 'changed'}${formatAuthor(one)}`];
+      return ['configuration', `configuration ${change.mode === 'staged' ? 'staged' : 'changed'}${formatAuthor(change)}`];
     case 'service':
-      return ['service', `${one.service} ${one.verb}, by you`];
+      return ['service', `${change.service} ${change.verb}, by you`];
     case 'restore':
       return ['etcd', 'etcd restored from a snapshot, by you'];
     case 'upgrade':
-      if (!one.restarts) return ['upgrade', `Talos ${one.version ?? 'image'} installed for the next boot, by you`];
-      return ['upgrade', `Talos upgraded${formatVersionSuffix(one.version)}, by you`];
+      if (!change.restarts) return ['upgrade', `Talos ${change.version ?? 'image'} installed for the next boot, by you`];
+      return ['upgrade', `Talos upgraded${formatVersionSuffix(change.version)}, by you`];
     case 'install':
       // No boot of the installed system is known, so the installation may have failed.
       return ['boot', 'installation started, by you'];
     default:
-      return isDisruptiveChange(one) ? ['boot', `${describeCompletedOperation(one.kind)}${formatAuthor(one)}`] : null;
+      return isDisruptiveChange(change) ? ['boot', `${describeCompletedOperation(change.kind)}${formatAuthor(change)}`] : null;
   }
 }
 
@@ -170,19 +170,19 @@ export function draftCommandEntries(
   machines: readonly MachineSnapshot[],
 ): readonly EntryDraft[] {
   const names = new Map(machines.map(({ address, name }) => [address, name]));
-  return mergeUpgradeReboots(changes).flatMap((one): EntryDraft[] => {
-    const [kind, text] = describeCommand(one) ?? [];
+  return mergeUpgradeReboots(changes).flatMap((change): EntryDraft[] => {
+    const [kind, text] = describeCommand(change) ?? [];
     if (kind === undefined || text === undefined) return [];
-    const { node, at } = one;
+    const { node, at } = change;
     const { series, ...entry } = draftChangeEntry(kind, at, text);
     return [
       {
         ...entry,
         ...(kind !== 'snapshot' && { series }),
-        key: `command ${node} ${at} ${one.kind}`,
-        severity: one.end === 'failed' ? 'warning' : 'calm',
+        key: `command ${node} ${at} ${change.kind}`,
+        severity: change.end === 'failed' ? 'warning' : 'calm',
         nodes: node === null || kind === 'snapshot' ? [] : [{ name: names.get(node) ?? node, address: node }],
-        details: one.kind === 'configure' && one.summary !== undefined ? [one.summary] : [],
+        details: change.kind === 'configure' && change.summary !== undefined ? [change.summary] : [],
       },
     ];
   });

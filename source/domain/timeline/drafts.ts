@@ -40,11 +40,11 @@ const maxDetailLines = 20;
 function mergeDrafts(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDraft {
   const { series, needsControlPlane: _needsControlPlane, ...entry } = first;
   if (drafts.length === 1) return entry;
-  const nodes = [...new Map(drafts.flatMap((one) => one.nodes).map((node) => [node.address, node])).values()];
-  const isOngoing = drafts.some((one) => one.isOngoing);
+  const nodes = [...new Map(drafts.flatMap((draft) => draft.nodes).map((node) => [node.address, node])).values()];
+  const isOngoing = drafts.some((draft) => draft.isOngoing);
   const text = series?.text?.(drafts.length, drafts) ?? first.text;
-  const withNodeName = (one: EntryDraft, line: string): string =>
-    nodes.length > 1 && one.nodes[0] ? `${one.nodes[0].name}: ${line}` : line;
+  const withNodeName = (draft: EntryDraft, line: string): string =>
+    nodes.length > 1 && draft.nodes[0] ? `${draft.nodes[0].name}: ${line}` : line;
   const isCommon = (line: string): boolean => drafts.every(({ details }) => details.includes(line));
   const own = drafts.flatMap((draft) => {
     const hasOwnText = draft.series?.text !== undefined && !draft.series.isCovered;
@@ -52,14 +52,14 @@ function mergeDrafts(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDra
     return (hasOwnText ? [draft.text, ...ownDetails] : ownDetails).map((line) => withNodeName(draft, line));
   });
   const lines = [...new Set(own)];
-  const end = drafts.reduce((latest, one) => Math.max(latest, one.endedAt ?? one.at), first.at);
+  const end = drafts.reduce((latest, draft) => Math.max(latest, draft.endedAt ?? draft.at), first.at);
   return {
     ...entry,
-    ...(!isPlannedChange(first) && { lastAt: Math.max(...drafts.map((one) => one.lastAt ?? one.at)) }),
+    ...(!isPlannedChange(first) && { lastAt: Math.max(...drafts.map((draft) => draft.lastAt ?? draft.at)) }),
     nodes,
     text,
     isOngoing,
-    severity: severityOrder.find((severity) => drafts.some((one) => one.severity === severity)) ?? first.severity,
+    severity: severityOrder.find((severity) => drafts.some((draft) => draft.severity === severity)) ?? first.severity,
     endedAt: isOngoing || end === first.at ? null : end,
     details: [
       ...(series?.advice ? [series.advice] : []),

@@ -189,8 +189,8 @@ export function findUnexpectedBoots(input: TimelineInput): ReadonlyMap<string, r
   const context = createTimelineContext(input);
   const { of } = groupByMachine(input.notes, input.nodes);
   const findBoots = (node: NodeRecord): readonly KnownBoot[] =>
-    findAbsences({ machine: toMachineSnapshot(node), notes: of(node) }, context).flatMap((one) =>
-      one.boot?.cause === 'failed' || (one.boot?.cause === 'unexpected' && !isPlannedAbsence(one)) ? [one.boot] : [],
+    findAbsences({ machine: toMachineSnapshot(node), notes: of(node) }, context).flatMap((absence) =>
+      absence.boot?.cause === 'failed' || (absence.boot?.cause === 'unexpected' && !isPlannedAbsence(absence)) ? [absence.boot] : [],
     );
   return new Map(input.nodes.map((node) => [node.address, findBoots(node)]));
 }
@@ -209,11 +209,11 @@ export function buildTimelineEntries(input: TimelineInput): readonly TimelineEnt
   // A configuration change keeps its own entry, because the entry for its reboot does not mention it.
   const covered = new Set(absences.flatMap(({ ours }) => ours).filter(({ kind }) => kind !== 'configure'));
   const commands = draftCommandEntries(
-    changes.filter((one) => !covered.has(one)),
+    changes.filter((change) => !covered.has(change)),
     machines.map(({ machine }) => machine),
   );
 
-  const away = absences.flatMap((one) => draftAbsenceEntry(one, context) ?? []).sort((a, b) => a.at - b.at);
+  const away = absences.flatMap((absence) => draftAbsenceEntry(absence, context) ?? []).sort((a, b) => a.at - b.at);
   const [withEffects, rest] = foldIntoSoleControlPlaneAbsences(
     away,
     [...draftForMachines('problem'), ...draftForCluster('quorum')],
@@ -265,7 +265,7 @@ export function buildTimelineEntries(input: TimelineInput): readonly TimelineEnt
     ...draftMemberEntries(notes, context),
     ...draftUpgradeResults(
       notes,
-      absences.flatMap((one) => toVersionChange(one) ?? []),
+      absences.flatMap((absence) => toVersionChange(absence) ?? []),
     ),
     ...draftUnwatchedEntries(context),
   ]).filter((entry) => now - getEntryEnd(entry, now) < maxTimelineAgeMs);

@@ -59,7 +59,7 @@ export function findNewMemoryKills(
     )
     .filter(({ at }) => context.now - at < maxTimelineAgeMs)
     .filter(
-      ({ at, podUid }) => !noted.some((one) => Math.abs(one.at - at) <= duplicateKillWindowMs && one.podUid === podUid),
+      ({ at, podUid }) => !noted.some((note) => Math.abs(note.at - at) <= duplicateKillWindowMs && note.podUid === podUid),
     );
 }
 
@@ -69,7 +69,7 @@ export function findNewMemoryKills(
  */
 export function findPodNameByUid(directories: readonly string[], uid: string | null): string | null {
   const [namespace, name] =
-    directories.map((one) => one.split('_')).find((parts) => uid !== null && parts[2] === uid) ?? [];
+    directories.map((directory) => directory.split('_')).find((parts) => uid !== null && parts[2] === uid) ?? [];
   return namespace === undefined ? null : `${namespace}/${name}`;
 }
 
@@ -79,7 +79,7 @@ export function findNewConfigChange(context: MachineHistoryContext, changedAt: n
   const { boot, notes, now } = context;
   const at = toLocalClock(context, changedAt);
   const isOld = at - boot.at < startupDurationMs || now - at > maxTimelineAgeMs;
-  const isNoted = filterByKind(notes, 'configured').some((one) => Math.abs(one.at - at) < 60_000);
+  const isNoted = filterByKind(notes, 'configured').some((note) => Math.abs(note.at - at) < 60_000);
   return isOld || isNoted ? [] : [{ kind: 'configured', machine: boot.machine, at }];
 }
 
@@ -120,6 +120,6 @@ export function findPastServiceFailures(
   }
   // The times of events are only accurate to a few seconds.
   const isNoted = ({ at, until }: NoteOfKind<'spell'>) =>
-    noted.some((one) => one.sawEnd && one.at - 5000 <= at && until <= one.until + 5000);
+    noted.some((note) => note.sawEnd && note.at - 5000 <= at && until <= note.until + 5000);
   return periods.filter((period) => !isNoted(period));
 }

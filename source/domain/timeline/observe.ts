@@ -104,14 +104,14 @@ function findNodeConditions(
   const stage = getLastValue(node.facts.machineStatus)?.stage ?? '';
   if (shutdownStages.includes(stage)) return [{ machine, what: 'leaving', subject: stage, reason: '' }];
   return getLastList(node.facts.services)
-    .filter((one) => hasServiceFailed(one) || (one.state === 'Running' && one.health === 'Fail'))
-    .map((one) => ({
+    .filter((service) => hasServiceFailed(service) || (service.state === 'Running' && service.health === 'Fail'))
+    .map((service) => ({
       machine,
       what: 'service',
-      subject: one.id,
-      reason: formatLastEvent(one),
+      subject: service.id,
+      reason: formatLastEvent(service),
       // A failed health check does not change the state, so it may be much newer.
-      ...(hasServiceFailed(one) && { since: one.changedAt }),
+      ...(hasServiceFailed(service) && { since: service.changedAt }),
     }));
 }
 
@@ -123,12 +123,12 @@ const findProblemConditions = (
   causes
     .filter(({ name }) => !hasTrait(name, 'not in timeline'))
     .filter(
-      (cause) => !noted.some((one) => one.machine?.address === cause.node && isAbout(cause, 'service', one.subject)),
+      (cause) => !noted.some((condition) => condition.machine?.address === cause.node && isAbout(cause, 'service', condition.subject)),
     )
     .filter(
       ({ name, node }) =>
         name !== 'etcd-member' ||
-        !noted.some((one) => one.what === 'member' && (node === null || one.machine?.address === node)),
+        !noted.some((condition) => condition.what === 'member' && (node === null || condition.machine?.address === node)),
     )
     .map(({ key, node, text }) => {
       const record = nodes.find(({ address }) => address === node);
@@ -162,7 +162,7 @@ function findClusterConditions(
   const members = (etcd.members ?? []).flatMap(
     ({ healthy, learner, isSlow, name, address, reason }): ObservedCondition[] => {
       if (healthy || learner || isSlow) return [];
-      const node = nodes.find((one) => one.address === address);
+      const node = nodes.find((record) => record.address === address);
       const machine = node ? toMachineSnapshot(node) : { id: null, name, address: address ?? name };
       return [{ machine, what: 'member', subject: '', reason: reason ?? '' }];
     },
@@ -185,7 +185,7 @@ const findAppOutages = ({ apps, nodes }: TimelineObservation): readonly Observed
     .filter(({ state }) => state === 'down')
     .slice(0, maxAppOutages)
     .map(({ key, node, reason, since }) => {
-      const record = nodes.find((one) => getKubernetesName(one) === node);
+      const record = nodes.find((candidate) => getKubernetesName(candidate) === node);
       return {
         machine: record ? toMachineSnapshot(record) : null,
         what: 'app',
@@ -208,7 +208,7 @@ export function trackProblemPeriods(
     .filter((node) => observation.problem === null && !isResponding(node) && !isUnresponsive(node))
     .flatMap(({ address }) => [`contact ${address}`, `services ${address}`])
     .filter((topic) => before?.known.has(topic));
-  const reasons = observation.problems.flatMap((one) => one.reasons);
+  const reasons = observation.problems.flatMap((problem) => problem.reasons);
   const troubled = new Set(reasons.flatMap(({ origin, address }) => (origin === 'node' ? address : [])));
   const healthy = observation.nodes
     .filter((node) => before?.known.has(getHealthyTopic(node)) || !troubled.has(node.address))
@@ -221,7 +221,7 @@ export function trackProblemPeriods(
   for (const [key, period] of before?.open ?? []) {
     if (uncertain.includes(getConditionTopic(period))) open.set(key, { ...period, until: at });
   }
-  for (const { since, ...condition } of conditions.filter((one) => topics.has(getConditionTopic(one)))) {
+  for (const { since, ...condition } of conditions.filter((observedCondition) => topics.has(getConditionTopic(observedCondition)))) {
     const sawStart = before?.known.has(getConditionTopic(condition)) ?? false;
     const start = Math.min(at, Math.max(since ?? at, sawStart ? at - maxWatchGapMs : 0));
     const newPeriod: PeriodNote = { kind: 'spell', ...condition, at: start, until: at, sawStart, sawEnd: false };
@@ -250,8 +250,8 @@ export function getCurrentBootNote(
   if (node.facts.identity.status === 'loading') return null;
   // A machine without a hardware clock may have the same marker in every boot.
   const isUnique = parseBootTime(marker) !== null;
-  const noted = filterByKind(own, 'boot').findLast((one) =>
-    isUnique ? one.marker === marker : Math.abs(one.at - at) < bootTimeToleranceMs,
+  const noted = filterByKind(own, 'boot').findLast((boot) =>
+    isUnique ? boot.marker === marker : Math.abs(boot.at - at) < bootTimeToleranceMs,
   );
   // The version of a recent boot is updated, because around a reboot it may have been read before the marker changed.
   if (noted) return now - noted.at < maxBootDurationMs ? { ...noted, version } : noted;

@@ -36,7 +36,7 @@ export function mapLatestChanges(
     const absences = findAbsences({ machine: toMachineSnapshot(node), notes: of(node) }, context);
     const factChanges = findFactsNote(of(node))?.changes ?? [];
     return {
-      versionChange: absences.flatMap((one) => toVersionChange(one) ?? []).at(-1),
+      versionChange: absences.flatMap((absence) => toVersionChange(absence) ?? []).at(-1),
       factChanges: factChanges.length > 0 ? factChanges : undefined,
     };
   }
@@ -59,7 +59,7 @@ export function noteUpgraders(nodes: readonly NodeRecord[], upgraders: readonly 
   return nodes.flatMap((node): TimelineNote[] => {
     const { at = getBootTime(node), to: version = getTalosVersion(node), by = null } = node.versionChange ?? {};
     if (by !== null || at === null || version === null) return [];
-    const upgrader = upgraders.find((one) => namesVersion(one, version) && hasUpgraded(one, node, at));
+    const upgrader = upgraders.find((candidate) => namesVersion(candidate, version) && hasUpgraded(candidate, node, at));
     return upgrader
       ? [{ kind: 'upgraded', machine: toMachineSnapshot(node), at, version, program: upgrader.program }]
       : [];
@@ -106,8 +106,8 @@ export function draftUpgradeResults(
     const first = beganAt ?? at;
     const nextAt = sorted[index + 1]?.at ?? Number.POSITIVE_INFINITY;
     beganAt = nextAt - at < maxNodeGapMs ? first : undefined;
-    const before = checks.findLast((one) => one.at < first);
-    const after = checks.find((one) => one.at >= at && one.at < nextAt);
+    const before = checks.findLast((check) => check.at < first);
+    const after = checks.find((check) => check.at >= at && check.at < nextAt);
     if (beganAt !== undefined || !before || !after || after.until - at < minResultAgeMs) return [];
     const broken = after.failing.filter(({ key, isBrief }) => !isBrief && !hasFailedBefore(before, key, to));
     // An application that is still starting is no proof.

@@ -115,14 +115,14 @@ export function planImageChanges(
   running: string | null = null,
 ): readonly ValueChange[] | UpgradeBlocker {
   const changes: ValueChange[] = [];
-  for (const one of kubernetesParts) {
-    const isHere = one === 'kubelet' || role === 'controlplane';
-    if (!isHere || (part !== undefined && part !== one)) continue;
-    const old = getEffectiveImage(documents, one, running);
-    if (old === null) return { reason: `the version of ${one} is unknown`, remedy: null };
-    const value = retagImage(old, one, to);
+  for (const component of kubernetesParts) {
+    const isHere = component === 'kubelet' || role === 'controlplane';
+    if (!isHere || (part !== undefined && part !== component)) continue;
+    const old = getEffectiveImage(documents, component, running);
+    if (old === null) return { reason: `the version of ${component} is unknown`, remedy: null };
+    const value = retagImage(old, component, to);
     if (typeof value !== 'string') return value;
-    if (value !== old) changes.push({ ...resolveImageLocation(documents, one), value });
+    if (value !== old) changes.push({ ...resolveImageLocation(documents, component), value });
   }
   return changes;
 }
@@ -199,7 +199,7 @@ export function resolveKubernetesTarget(
 ): { readonly to: string } | { readonly problem: string } {
   const bare = typed?.replace(/^v/, '') ?? null;
   if (bare !== null && isFullVersion(bare)) return { to: `v${bare}` };
-  const known = running.flatMap((one) => (one !== null && isFullVersion(one) ? [withoutTagVariant(one)] : []));
+  const known = running.flatMap((version) => (version !== null && isFullVersion(version) ? [withoutTagVariant(version)] : []));
   const newest = known.sort(compareVersions).at(-1);
   const minor = bare ?? getMinorVersion(newest ?? '');
   if (minor === null) return { problem: 'no node has reported its Kubernetes version' };

@@ -76,12 +76,12 @@ export function listOutdatedImages(
   running: readonly string[],
 ): readonly string[] {
   const [images = [], ...others] = manifestImages;
-  if (others.some((one) => one.join(' ') !== images.join(' '))) return [];
+  if (others.some((otherImages) => otherImages.join(' ') !== images.join(' '))) return [];
   return images.map(parseImageNameAndTag).flatMap(({ name, tag }) => {
     const [oldest] = running
       .map(parseImageNameAndTag)
-      .filter((one) => one.name === name && isFullVersion(one.tag))
-      .map((one) => one.tag)
+      .filter((deployed) => deployed.name === name && isFullVersion(deployed.tag))
+      .map((deployed) => deployed.tag)
       .toSorted(compareVersions);
     const isOlder = oldest !== undefined && isFullVersion(tag) && compareVersions(oldest, tag) < 0;
     return isOlder ? [`${addonLabels[name] ?? name} ${oldest} → ${tag}`] : [];
@@ -115,7 +115,7 @@ function findPendingConfigBlocker({ controlPlanes, unread }: ManifestsInput): st
 }
 
 function findTalosctlBlocker({ talosctl, talos, version, releases }: ManifestsInput): string | null {
-  const [tool, node] = [talosctl, talos].map((one) => getMinorVersion(one ?? ''));
+  const [tool, node] = [talosctl, talos].map((version) => getMinorVersion(version ?? ''));
   // For `upgrade-k8s`, talosctl must not be older than the nodes' Talos minor, although it can upgrade them to that
   // minor.
   if (tool && node && compareMinors(tool, node) < 0) {
@@ -141,7 +141,7 @@ export function manifestsReminderLines(
   kubernetes: readonly (string | null)[],
   advise: Advise,
 ): readonly string[] {
-  const known = kubernetes.flatMap((one) => (one === null ? [] : [withoutTagVariant(one)]));
+  const known = kubernetes.flatMap((version) => (version === null ? [] : [withoutTagVariant(version)]));
   const newest = known.toSorted(compareVersions).at(-1);
   const command = newest === undefined ? advise(openPlan('upgrade-k8s')) : formatUpgradeK8sCommand(newest, advise);
   return older.length === 0
@@ -188,7 +188,7 @@ export function planManifestsCommand(
   const [first] = updates;
   if (!first) return null;
   if ('problem' in first) return { instead: [old, `Update them by hand, because ${first.problem}.`] };
-  if (updates.some((one) => JSON.stringify(one) !== JSON.stringify(first))) {
+  if (updates.some((result) => JSON.stringify(result) !== JSON.stringify(first))) {
     const reason = 'the control planes have images from different registries';
     return { instead: [old, `Update them by hand, because ${reason}.`] };
   }

@@ -31,7 +31,7 @@ export function buildKubernetesOverview(
   const running = listClusterVersionLags({ ...versions, talos: [] }, table, now);
   const [oldest] = running;
   if (!oldest) return { running, minors: [] };
-  const known = versions.talos.flatMap((one) => (one !== null && isFullVersion(one) ? [one] : []));
+  const known = versions.talos.flatMap((version) => (version !== null && isFullVersion(version) ? [version] : []));
   const [talos = ''] = known.sort(compareVersions);
   const range = findRelease(table, talos)?.kubernetesRange;
   const defaults = table.releases.flatMap(({ kubernetes }) => getMinorVersion(kubernetes ?? '') ?? []);
@@ -52,7 +52,7 @@ const newerMinorHeadings = [
 
 export function kubernetesOverviewLines({ running, minors }: KubernetesVersionOverview): readonly string[] {
   return [
-    ...running.map((one) => `${describeVersionLag(one)} (${describeReleaseListDate(one)})`),
+    ...running.map((lag) => `${describeVersionLag(lag)} (${describeReleaseListDate(lag)})`),
     ...newerMinorHeadings.flatMap(([needs, title]) => {
       const own = minors.filter(({ needsNewerTalos }) => needsNewerTalos === needs);
       const named = own.map(({ minor, latest }) => `${minor} (${latest})`);

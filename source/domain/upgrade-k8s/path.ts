@@ -195,7 +195,7 @@ interface RunningVersions {
 }
 
 const sortKnownVersions = (versions: readonly (string | null)[]): readonly string[] =>
-  versions.filter((one) => one !== null && getMinorVersion(one) !== null).toSorted(compareNullableVersions) as string[];
+  versions.filter((version) => version !== null && getMinorVersion(version) !== null).toSorted(compareNullableVersions) as string[];
 
 const compareNullableVersions = (a: string | null, b: string | null): number => compareVersions(a ?? '', b ?? '');
 

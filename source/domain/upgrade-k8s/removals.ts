@@ -28,7 +28,7 @@ export interface RemovedUse {
 
 /** A list flag may be written as one comma-separated text, or given several times. */
 const splitFlagValues = (value: unknown): readonly string[] =>
-  [value].flat().flatMap((one) => (typeof one === 'string' ? one.split(',') : []));
+  [value].flat().flatMap((item) => (typeof item === 'string' ? item.split(',') : []));
 
 /** `kind` and `path` give the location of `settings` in the configuration. */
 function findRemovedSettings(
@@ -47,7 +47,7 @@ function findRemovedSettings(
     minor,
   });
   const removedGates = splitWords(gates);
-  const gatesGiven = splitFlagValues(extraArgs['feature-gates']).map((one) => one.split('=', 1)[0]?.trim() ?? '');
+  const gatesGiven = splitFlagValues(extraArgs['feature-gates']).map((value) => value.split('=', 1)[0]?.trim() ?? '');
   const configured = ['extraConfig', 'config'].flatMap((field) => {
     const config = settings[field];
     const own = isPlainObject(config) && isPlainObject(config.featureGates) ? config.featureGates : {};

@@ -52,7 +52,7 @@ export function assessApiServerState({ readyz, hasResponded, pods, now }: ApiSer
     return { kind: 'down', reason: `/readyz fails${checks}` };
   }
   if (readyz.kind === 'silent' && hasResponded) return { kind: 'down', reason: '/readyz is not responding' };
-  const pod = pods?.find((one) => isPodOfPart(one, 'kube-apiserver'));
+  const pod = pods?.find((staticPod) => isPodOfPart(staticPod, 'kube-apiserver'));
   if (pods && pod?.isReady !== true) return { kind: 'down', reason: 'its pod is not ready' };
   const hasJustRestarted = pod?.restarts && pod.running && now - pod.running.since < recentRestartWindowMs;
   if (hasJustRestarted) return { kind: 'down', reason: 'its pod has just restarted' };
@@ -72,7 +72,7 @@ export function assessApiServerReliability(
   if (server.kind === 'unasked' && pods === undefined) {
     return { state: 'unknown', reason: 'neither /readyz nor its pod can be read' };
   }
-  const { lastExit, running } = pods?.find((one) => isPodOfPart(one, 'kube-apiserver')) ?? {};
+  const { lastExit, running } = pods?.find((pod) => isPodOfPart(pod, 'kube-apiserver')) ?? {};
   const hasCrashed = lastExit !== undefined && lastExit.code !== 0 && (lastExit.ranMs ?? 0) < maxCrashLoopRunMs;
   return hasCrashed && running && Math.abs(now - running.since) < recentRestartWindowMs
     ? { state: 'unknown', reason: `it has just restarted after exit code ${lastExit.code}` }

@@ -89,8 +89,8 @@ export function findKubeDefaultChanges<T extends TalosVersionChange>(
     const [first] = before;
     if (!first) return [];
     const minor = getDefaultKubernetesMinor(input, node.to);
-    const changed = before.map((one) => ({ ...one, minor }));
-    all = [...all.filter((one) => !before.includes(one)), ...changed];
+    const changed = before.map((component) => ({ ...component, minor }));
+    all = [...all.filter((component) => !before.includes(component)), ...changed];
     const [kind, effect] = classifyVersionChange(first.minor, minor, findSkewViolation(all, changed));
     const parts = before.map(({ part }) => part);
     const message = `no image is set for ${formatNameList(parts)}, so Talos ${node.to} ${effect}`;

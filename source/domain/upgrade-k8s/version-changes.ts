@@ -93,7 +93,7 @@ function findMinorChangeBlocker(
   const minor = getMinorVersion(to ?? '');
   if (old === null || minor === null || old === minor) return null;
   const isUp = compareMinors(old, minor) < 0;
-  if (others.length === 0 || others.some((one) => getMinorVersion(one ?? '') !== minor)) {
+  if (others.length === 0 || others.some((version) => getMinorVersion(version ?? '') !== minor)) {
     return {
       problem: `this would change Kubernetes from ${from} to ${to} without the checks of an upgrade`,
       remedy: isUp

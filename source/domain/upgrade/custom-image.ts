@@ -59,7 +59,7 @@ function listImageRefusals(context: UserImageContext): readonly ImageRefusal[] {
     checkImagePlatform(context),
     checkImageSecureBoot(context),
     checkImageBoardOverlay(context),
-  ].filter((one) => one !== null);
+  ].filter((refusal) => refusal !== null);
 }
 
 /** A custom image may add a suffix to the version, so "v1.13.9-zfs" counts as v1.13.9. */

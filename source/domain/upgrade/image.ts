@@ -122,7 +122,7 @@ function chooseDerivedImage(running: RunningImage, version: string | null): Imag
   const derived = refusal === null && version !== null ? deriveImage(running, version) : null;
   const derivedRefusal =
     derived && (derived.image === null ? buildInvalidNameRefusal(running) : checkImageSource(running, derived.image));
-  const refusals = [refusal ?? derivedRefusal].filter((one) => one !== null);
+  const refusals = [refusal ?? derivedRefusal].filter((imageRefusal) => imageRefusal !== null);
   const extensions = running.extensions ?? [];
   const isDerived = derived !== null && derived.image !== null;
   return {

@@ -178,7 +178,7 @@ function listTargetVersionWarnings(target: string, table: ReleaseTable): readonl
       ? null
       : makeWarning('pre-release', `${target} is a pre-release`, 'choose a stable release'),
   ];
-  return warnings.filter((one) => one !== null);
+  return warnings.filter((finding) => finding !== null);
 }
 
 /** Warns if some running versions are unknown or newer than the target. */

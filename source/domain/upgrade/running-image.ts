@@ -134,7 +134,7 @@ function detectBoard(
   if (hasFeature('boardOverlays', version) !== false) return null;
   // All boards are arm64.
   if (kernelArguments === null) return architecture === 'amd64' ? null : unknownBoard;
-  const argument = kernelArguments.findLast((one) => one.startsWith('talos.board='));
+  const argument = kernelArguments.findLast((candidate) => candidate.startsWith('talos.board='));
   const board = argument?.slice('talos.board='.length) ?? '';
   return board === '' || board === 'none' ? null : board;
 }

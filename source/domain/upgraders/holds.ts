@@ -72,8 +72,8 @@ const isLeftOnOldVersion = (node: NodeRecord, upgrader: Upgrader): boolean =>
 function findNodeHold(upgrader: Upgrader, node: NodeRecord, now: number): HoldDraft | null {
   const { program, progress } = upgrader;
   const name = getKubernetesName(node);
-  const obstacles = upgrader.obstacles.find((one) => one.node === name);
-  const failure = progress.failed.find((one) => one.node === name);
+  const obstacles = upgrader.obstacles.find((candidate) => candidate.node === name);
+  const failure = progress.failed.find((failed) => failed.node === name);
   if (!(obstacles || failure) || !isLeftOnOldVersion(node, upgrader)) return null;
   const budget = obstacles && findBudgetHold(upgrader, obstacles, node.address, now);
   const job = obstacles?.failedJob;

@@ -100,7 +100,7 @@ function describeProgress(upgrader: Upgrader, nodes: readonly NodeRecord[], now:
   const count = (done: number, word = ''): string => (isPartial ? '' : `, ${done} of ${total}${word}`);
   const [first] = current;
   if (first !== undefined) {
-    const node = nodes.find((one) => getKubernetesName(one) === first);
+    const node = nodes.find((record) => getKubernetesName(record) === first);
     const names = current.length > 1 ? `${current.length} nodes` : node ? nodeName(node) : first;
     return `${upgrader.program} is upgrading ${names}${count(total - waiting + current.length)}`;
   }
@@ -118,7 +118,7 @@ function describeWorkByHand(worked: readonly WorkedNode[], nodes: readonly NodeR
 /** Returns null while nobody else works on the cluster. */
 export function trackOutsideUpgrade(before: OutsideUpgrade | null, input: OutsideUpgradeInput): OutsideUpgrade | null {
   const { nodes, upgraders, now } = input;
-  const upgrader = upgraders.find((one) => one.progress.phase !== 'idle' && listRemaining(one, nodes).length > 0);
+  const upgrader = upgraders.find((candidate) => candidate.progress.phase !== 'idle' && listRemaining(candidate, nodes).length > 0);
   const hold = upgrader ? findUpgradeHold(upgrader, nodes, now) : null;
   const current = upgrader?.progress.current ?? [];
   const worked = nodes.flatMap((node) => {

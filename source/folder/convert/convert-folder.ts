@@ -63,7 +63,7 @@ async function planRewrites(
 function revealGeneratedNames(text: string, { moves }: FileConversionPlan): string {
   const documents = moves.flatMap((move) => move.documents);
   return text.replace(/<secret (\w+)\.([\w.]+\.name)>/g, (hidden, kind: string, place: string) => {
-    const own = documents.find((one) => one.kind === kind);
+    const own = documents.find((document) => document.kind === kind);
     const name = own && getValueAtPath(own.content, parseFieldPath(place));
     return typeof name === 'string' ? name : hidden;
   });
@@ -168,7 +168,7 @@ async function planAndVerify(
 function skipFilesUsedWithJsonPatch({ files, machines }: SourceFolder): readonly SourceFile[] {
   return files.map((file) => {
     const users = machines.filter((machine) => machine.files.includes(file.file));
-    const patch = files.find((one) => one.isJsonPatch && users.some((user) => user.files.includes(one.file)));
+    const patch = files.find((sourceFile) => sourceFile.isJsonPatch && users.some((user) => user.files.includes(sourceFile.file)));
     if (!patch || file.isByHand || file.fixed !== undefined) return file;
     const reason = `the JSON patch ${patch.file} would no longer apply: rewrite it first`;
     const all = convertibleSubsystems.map(({ name }) => name);
@@ -217,12 +217,12 @@ export async function planFolderConversion(
   const proofs = [...written.proofs, ...whole.proofs];
   return {
     // Generated files are not listed. They appear only as the reason why another file must keep the old form.
-    files: written.texts.flatMap((one, index) =>
-      one[0].path !== null || one[0].isByHand ? [toConvertedFile(one, whole.texts[index]?.[1] ?? one[1])] : [],
+    files: written.texts.flatMap((text, index) =>
+      text[0].path !== null || text[0].isByHand ? [toConvertedFile(text, whole.texts[index]?.[1] ?? text[1])] : [],
     ),
     machines: machines.flatMap(({ name }, index) => {
-      if (machines.findIndex((one) => one.name === name) < index) return [];
-      const own = proofs.filter((one) => one.name === name);
+      if (machines.findIndex((machine) => machine.name === name) < index) return [];
+      const own = proofs.filter((validation) => validation.name === name);
       return own.find(({ refused, unchecked }) => (refused ?? unchecked) !== null) ?? own[0] ?? [];
     }),
     fileErrors,

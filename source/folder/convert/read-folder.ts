@@ -122,13 +122,13 @@ async function readFullConfigFolder(
   /** Only the token identifies a complete configuration, because some folders set the machine type in a patch. */
   const isComplete = (file: string): boolean =>
     entries.some(
-      (one) => one.file === file && getDocumentValue(one.documents, 'v1alpha1', 'machine', 'token') !== undefined,
+      (config) => config.file === file && getDocumentValue(config.documents, 'v1alpha1', 'machine', 'token') !== undefined,
     );
   const machines = nodes.flatMap((node): readonly MachineToConvert[] => {
     const own = matches.entries[node.address]?.file;
     const found = own === undefined ? (matches.ambiguous[node.address] ?? []) : [own];
     // If several configurations match the node, any of them may be the one that it uses.
-    const shared = patches.filter((one) => isPatchFor(one, node)).map((one) => one.file);
+    const shared = patches.filter((file) => isPatchFor(file, node)).map((file) => file.file);
     return found.map((file) => ({
       name: getNodeName(node),
       role: node.role,
@@ -137,7 +137,7 @@ async function readFullConfigFolder(
       files: isComplete(file) ? [file, ...shared] : [...shared, file],
     }));
   });
-  const used = files.filter(isParsedFile).filter((one) => bases.includes(one.file) || patches.includes(one));
+  const used = files.filter(isParsedFile).filter((file) => bases.includes(file.file) || patches.includes(file));
   const sources = await Promise.all(used.map(readSourceFile));
   return { files: [...sources, ...broken.map(({ file }) => createUnreadSource(file))], machines, fileErrors };
 }
@@ -162,7 +162,7 @@ function listAssumptions(
 ): readonly string[] {
   const guessed = (assignments?.patches ?? [])
     .filter(isGuessedAssignment)
-    .map((one) => widenGuessedAssignment(one, patches));
+    .map((assignment) => widenGuessedAssignment(assignment, patches));
   const created = `the cluster was created with Talos ${contract} (talosVersion in cluster.yaml sets this)`;
   return [...(isOffline(nodes) && !written.talosVersion ? [created] : []), ...formatAssignments(guessed)];
 }
@@ -191,9 +191,9 @@ async function readPatchFolderSource(plain: PatchFolder, options: SourceFolderOp
     ],
   }));
   // A patch for several nodes is listed once for each node, so duplicates are removed.
-  const all = keepLastByKey(plain.patches, (one) => one.file);
+  const all = keepLastByKey(plain.patches, (file) => file.file);
   const patches = all.filter(({ problem }) => problem === undefined);
-  const unread = [...all.filter((one) => !patches.includes(one)), ...(plain.lost ? [plain.lost] : [])];
+  const unread = [...all.filter((file) => !patches.includes(file)), ...(plain.lost ? [plain.lost] : [])];
   return {
     files: [
       ...Object.values(bases),
@@ -211,8 +211,8 @@ function getReportedInfo(
   { nodes }: SourceFolderOptions,
 ): ReportedMachineInfo {
   if (isOffline(nodes)) return nodes;
-  const own = nodes.filter((one) =>
-    isForRole ? one.role === role : matchesNodeNameOrAddress(one, name) || addresses.includes(one.address),
+  const own = nodes.filter((node) =>
+    isForRole ? node.role === role : matchesNodeNameOrAddress(node, name) || addresses.includes(node.address),
   );
   // The oldest version determines which documents all of these machines support.
   const known = own.flatMap(({ version }) => version ?? []).sort(compareVersions);
@@ -230,7 +230,7 @@ function findFullyEncryptedFiles(files: readonly FileReadResult[], hasOthers: bo
   const isFullyEncrypted = ({ documents }: ParsedFile): boolean =>
     documents.some(({ value }) => Object.keys(value).sort().join() === 'data,sops');
   return files
-    .filter((one) => isParsedFile(one) && isFullyEncrypted(one) && (!hasOthers || guessPatchTarget(one.file) !== null))
+    .filter((file) => isParsedFile(file) && isFullyEncrypted(file) && (!hasOthers || guessPatchTarget(file.file) !== null))
     .map(({ file }) => ({
       file,
       line: null,

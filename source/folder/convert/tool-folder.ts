@@ -121,9 +121,9 @@ export const buildJsonPatchSourceFields = (places: readonly string[]) =>
   }) as const;
 
 /** Merges patches with the same name. Values that differ between machines are marked as unknown. */
-function mergeSources(known: SourceFile | undefined, one: SourceFile): SourceFile {
-  if (!known) return one;
-  const [here, there] = [known, one].map(({ documents }) => listMainDocumentValues(documents));
+function mergeSources(known: SourceFile | undefined, file: SourceFile): SourceFile {
+  if (!known) return file;
+  const [here, there] = [known, file].map(({ documents }) => listMainDocumentValues(documents));
   const texts = [here, there].map((values = []) => new Set(values.map((value) => JSON.stringify(value))));
   const places = [...(here ?? []), ...(there ?? [])]
     .filter((value) => !texts.every((all) => all.has(JSON.stringify(value))))
@@ -132,7 +132,7 @@ function mergeSources(known: SourceFile | undefined, one: SourceFile): SourceFil
     ...known,
     uncertainties: [
       ...(known.uncertainties ?? []),
-      ...(one.uncertainties ?? []),
+      ...(file.uncertainties ?? []),
       { places, reason: dependsOnTemplate },
     ],
   };
@@ -191,7 +191,7 @@ export async function readToolFolderSources(
       ...(program === 'talhelper' ? [buildTalhelperSource(node)] : []),
       ...layers,
     ];
-    for (const one of own) sources.set(one.file, mergeSources(sources.get(one.file), one));
+    for (const file of own) sources.set(file.file, mergeSources(sources.get(file.file), file));
     const names = [...new Set(own.map(({ file }) => file))];
     machines.push({ name: node.name, role: node.role, ...getReported(node), files: names, program });
   }

@@ -38,7 +38,7 @@ type ValidationVerdict =
       readonly refused?: string | undefined;
     };
 
-export type ConversionValidator = (one: MachineConversion) => Promise<ValidationVerdict>;
+export type ConversionValidator = (conversion: MachineConversion) => Promise<ValidationVerdict>;
 
 const hasUnknownValue = (value: unknown): boolean =>
   typeof value === 'object' && value !== null
@@ -52,7 +52,7 @@ function withStandIns(value: unknown, base: unknown, unread: readonly string[], 
   const own = isPlainObject(value) ? value : {};
   const childPath = (key: string): string => (path === '' ? key : `${path}.${key}`);
   const missing = Object.keys(base).filter((key) =>
-    unread.some((one) => one !== '' && (isPathWithin(one, childPath(key)) || isPathWithin(childPath(key), one))),
+    unread.some((invalidPath) => invalidPath !== '' && (isPathWithin(invalidPath, childPath(key)) || isPathWithin(childPath(key), invalidPath))),
   );
   const keys = [...new Set([...Object.keys(own), ...missing])];
   return Object.fromEntries(keys.map((key) => [key, withStandIns(own[key], base[key], unread, childPath(key))]));
@@ -99,7 +99,7 @@ export function createConversionValidator({
     // Line numbers are removed: they refer to a merged text that the user never sees, and shift with each conversion.
     return 'problem' in errors
       ? errors
-      : errors.map((one) => ({ ...one, reason: one.reason.replace(/;? ?\(?line \d+.*/, '') }));
+      : errors.map((error) => ({ ...error, reason: error.reason.replace(/;? ?\(?line \d+.*/, '') }));
   }
 
   async function listErrors(documents: ConfigDocuments, machine: MachineToConvert) {
@@ -109,27 +109,27 @@ export function createConversionValidator({
 
   const isTooOldFor = async (machine: MachineToConvert): Promise<boolean> =>
     hasFeature('allDocuments', machine.version) === true &&
-    (await listErrors(versionProbeDocuments, machine)).some((one) => one.isUnknown);
+    (await listErrors(versionProbeDocuments, machine)).some((error) => error.isUnknown);
 
-  async function fillUnknownValues(one: MachineConversion): Promise<MachineConversion> {
-    const { machine, moved, unread } = one;
+  async function fillUnknownValues(conversion: MachineConversion): Promise<MachineConversion> {
+    const { machine, moved, unread } = conversion;
     const tools = { talosctl: talosctlFor(machine.version), run, signal };
     // If no stand-in values can be generated, talosctl also refuses the old configuration, and the verdict says so.
     bases ??= generateBaseConfigs(lastLegacyContract, null, tools).catch(() => null);
     const baseConfigs = await bases;
     const findMain = (documents: ConfigDocuments = []) => documents.find(({ kind }) => kind === 'v1alpha1');
-    const before = one.before.map((own) => {
-      if (own !== findMain(one.before)) return own;
+    const before = conversion.before.map((own) => {
+      if (own !== findMain(conversion.before)) return own;
       const value = withStandIns(own.value, findMain(baseConfigs?.[machine.role ?? 'controlplane'])?.value, unread);
       // Stand-ins for control plane values are added too, because some folders give control plane secrets to workers.
       return { ...own, value: withStandIns(value, findMain(baseConfigs?.controlplane)?.value, []) as PlainObject };
     });
     const afterOnly = (only: readonly string[]): ConfigDocuments => convertWholeConfiguration(machine, before, only);
-    return { ...one, before, after: afterOnly(moved), afterOnly };
+    return { ...conversion, before, after: afterOnly(moved), afterOnly };
   }
 
-  async function blame(one: MachineConversion, reasons: readonly string[]): Promise<ValidationVerdict> {
-    const { machine, before, moved, afterOnly, isWritten } = one;
+  async function blame(conversion: MachineConversion, reasons: readonly string[]): Promise<ValidationVerdict> {
+    const { machine, before, moved, afterOnly, isWritten } = conversion;
     const known = (await listErrors(before, machine)).map(({ reason }) => reason);
     const newReason = reasons.find((reason) => !known.includes(reason));
     if (newReason) {
@@ -152,13 +152,13 @@ export function createConversionValidator({
     const isPartial = hasUnknownValue(given.before) || given.unread.length > 0;
     const firstResult = await validate(given.after, given.machine);
     if ('problem' in firstResult) return { unchecked: firstResult.problem };
-    const one = isPartial && firstResult.length > 0 ? await fillUnknownValues(given) : given;
-    const { machine, after } = one;
+    const conversion = isPartial && firstResult.length > 0 ? await fillUnknownValues(given) : given;
+    const { machine, after } = conversion;
     const result = await validate(after, machine);
     if ('problem' in result) return { unchecked: result.problem };
     if ((await isTooOldFor(machine)) && result.every((error) => error.isUnknown))
       return { unchecked: 'this talosctl is older than 1.14: install a newer one to check the result' };
     const reasons = result.map(({ reason }) => reason);
-    return reasons.length === 0 ? { unchecked: null } : blame(one, reasons);
+    return reasons.length === 0 ? { unchecked: null } : blame(conversion, reasons);
   };
 }

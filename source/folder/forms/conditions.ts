@@ -27,14 +27,14 @@ function toTruthValue(value: ValueOrUnknown): boolean | null {
 
 const negate = (value: ValueOrUnknown): ValueOrUnknown => (value === null ? null : !toTruthValue(value));
 
-function areValuesEqual(one: ValueOrUnknown, other: ValueOrUnknown): boolean | null {
-  if (one === null || other === null || isList(one) || isList(other)) return null;
-  if (typeof one === typeof other) return typeof one === 'object' ? null : one === other;
-  if (typeof one === 'string') return areValuesEqual(other, one);
+function areValuesEqual(value: ValueOrUnknown, other: ValueOrUnknown): boolean | null {
+  if (value === null || other === null || isList(value) || isList(other)) return null;
+  if (typeof value === typeof other) return typeof value === 'object' ? null : value === other;
+  if (typeof value === 'string') return areValuesEqual(other, value);
   if (typeof other !== 'string') return null;
-  if (typeof one === 'boolean') return /^(?:true|false)$/.test(other) ? String(one) === other : null;
+  if (typeof value === 'boolean') return /^(?:true|false)$/.test(other) ? String(value) === other : null;
   const role = parseRoleName(other);
-  return role === null || typeof one === 'number' ? null : role === one.role;
+  return role === null || typeof value === 'number' ? null : role === value.role;
 }
 
 /** One true operand decides `or` and one false operand decides `and`, even if the others are unknown. */
@@ -97,7 +97,7 @@ function evaluateGoTemplate(terms: ExpressionTerm, known: KnownVariables): Value
   if (name === 'has') return typeof first === 'string' && isList(others[0]) ? others[0].list.includes(first) : null;
   if (name !== 'eq' && name !== 'ne') return null;
   const isSame = evaluateAndOr(
-    others.map((one) => areValuesEqual(first, one)),
+    others.map((value) => areValuesEqual(first, value)),
     true,
   );
   return name === 'eq' ? isSame : negate(isSame);

@@ -32,7 +32,7 @@ export function readMainFile(files: TextsByPath, file: string, variables: readon
   const known = (variables ?? [])
     .toReversed()
     .flatMap((name) =>
-      [...parseVariables(files.get(name) ?? '')].map(([key, one]) => [key, { ...one, file: name }] as const),
+      [...parseVariables(files.get(name) ?? '')].map(([key, variable]) => [key, { ...variable, file: name }] as const),
     );
   const definitions = new Map(known);
   const names = new Map(

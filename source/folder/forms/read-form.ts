@@ -60,7 +60,7 @@ function findRunningNode(
   running: readonly RunningNode[],
 ): RunningNode | undefined {
   if (node.isForRole) return undefined;
-  const others = form.nodes.filter((one) => one !== node);
+  const others = form.nodes.filter((folderNode) => folderNode !== node);
   const named = findMachinesByName(running, node.name);
   if (named.length === 1) return named[0];
   return (named.length > 0 ? named : running).find(
@@ -105,7 +105,7 @@ function buildFolderEntries(
 ): ToolFolderEntries {
   // A template for a role that the cluster does not have, e.g. workers, is not reported as a missing node.
   const used = form.nodes.filter(
-    ({ isForRole, role }) => !isForRole || running.length === 0 || running.some((one) => one.role === role),
+    ({ isForRole, role }) => !isForRole || running.length === 0 || running.some((node) => node.role === role),
   );
   // Entries with hidden names are skipped if there is output, because the output has the real names.
   const named = used.filter(({ isNameHidden }) => !isNameHidden || outputs.length === 0);
@@ -264,7 +264,7 @@ export async function readToolFolderConfigs(
   );
   const unread = form.nodes.flatMap(({ layers }) => layers.flatMap(({ fileError }) => fileError ?? []));
   const isNamed = (file: string, line: number | null): boolean =>
-    fileErrors.some((one) => one.file === file && one.line === line);
+    fileErrors.some((error) => error.file === file && error.line === line);
   const reading: FolderReading = {
     kind: 'read',
     path: folder,

@@ -45,12 +45,12 @@ export async function readToolFolderFiles(folder: string, signal: AbortSignal): 
   const files = new Map<string, string>();
   const state = createHash('sha256');
   const candidates = [...includedDotfiles.map((file) => ({ file, path: path.join(folder, file) })), ...list.files];
-  for (const one of candidates) {
+  for (const file of candidates) {
     if (signal.aborted) return null;
-    const result = await readTextFile(one.path);
+    const result = await readTextFile(file.path);
     if (result === null) continue;
-    files.set(one.file.replaceAll(path.sep, '/'), 'text' in result ? normalizeLineEndings(result.text) : '');
-    state.update(`${one.path} ${await readChangeStamp(one.path)}\n`);
+    files.set(file.file.replaceAll(path.sep, '/'), 'text' in result ? normalizeLineEndings(result.text) : '');
+    state.update(`${file.path} ${await readChangeStamp(file.path)}\n`);
   }
   return { files, state: state.digest('hex') };
 }

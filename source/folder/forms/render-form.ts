@@ -80,13 +80,13 @@ const failureRules: readonly ((failed: FailedRender) => FolderFileError | undefi
   },
   ({ text, files }) => {
     const mentioned = [...text.matchAll(/([\w./-]+\.ya?ml)\b/g)].map(([, file = '']) => file);
-    const file = /not found|no such file/.test(text) ? mentioned.find((one) => !files.has(one)) : undefined;
+    const file = /not found|no such file/.test(text) ? mentioned.find((candidate) => !files.has(candidate)) : undefined;
     return file === undefined ? undefined : { file, line: null, reason: `missing (${text})`, next: 'Put it back.' };
   },
   ({ text, files }) => {
     const [file, line] = [...files.keys()]
       .filter((name) => text.includes(name))
-      .sort((one, other) => other.length - one.length)
+      .sort((key, other) => other.length - key.length)
       .map((name) => [name, text.split(name)[1]?.match(/^:(\d+)/)?.[1]] as const)[0] ?? [undefined];
     return file === undefined ? undefined : { file, line: line === undefined ? null : Number(line), reason: text };
   },
@@ -189,7 +189,7 @@ async function validateOutputs(
     });
     const failure = answer.failure ? null : getRendererError(answer);
     if (failure === null) continue;
-    const node = job.form.nodes.find((one) => one.name === name);
+    const node = job.form.nodes.find((folderNode) => folderNode.name === name);
     fileErrors.push({
       ...(node?.place ?? { file: name, line: null }),
       reason: `Talos refuses the configuration generated for ${name}: ${failure}`,

@@ -14,8 +14,8 @@ const schematicFieldOrder = [
   'secureboot',
 ];
 
-const compareSchematicFields = (one: { key: unknown }, other: { key: unknown }): number =>
-  schematicFieldOrder.indexOf(String(one.key)) - schematicFieldOrder.indexOf(String(other.key));
+const compareSchematicFields = (first: { key: unknown }, other: { key: unknown }): number =>
+  schematicFieldOrder.indexOf(String(first.key)) - schematicFieldOrder.indexOf(String(other.key));
 
 /** Returns true for a string that no YAML writer would quote. */
 const isPlainScalar = (value: unknown): boolean =>
@@ -26,9 +26,9 @@ const isPlainScalar = (value: unknown): boolean =>
 /** Returns null if any field is unknown, and undefined if no fields remain. */
 function normalizeFields(fields: PlainObject): unknown {
   const entries = Object.entries(fields)
-    .map(([key, one]) => [key, schematicFieldOrder.includes(key) ? normalizeValue(one) : null] as const)
-    .filter(([, one]) => one !== undefined);
-  if (entries.some(([, one]) => one === null)) return null;
+    .map(([key, fieldValue]) => [key, schematicFieldOrder.includes(key) ? normalizeValue(fieldValue) : null] as const)
+    .filter(([, fieldValue]) => fieldValue !== undefined);
+  if (entries.some(([, fieldValue]) => fieldValue === null)) return null;
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 

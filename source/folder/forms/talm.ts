@@ -18,7 +18,7 @@ function parseNodeFile(file: string, text: string, main: ToolMainFile): ToolFold
   return {
     name: hostname ?? id,
     id,
-    addresses: [...addresses.matchAll(/"([^"]+)"/g)].map(([, one = '']) => one),
+    addresses: [...addresses.matchAll(/"([^"]+)"/g)].map(([, quoted = '']) => quoted),
     role: role ?? (/templates=\[[^\]]*worker/.test(text) ? 'worker' : 'controlplane'),
     place: { file, line: 1 },
     wanted: resolveDesiredVersions({ talos: null, schematic: null, kubernetes }, [layer]),

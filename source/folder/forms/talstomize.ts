@@ -55,7 +55,7 @@ function readNode(files: TextsByPath, main: ToolMainFile, name: string): ToolFol
   return {
     name,
     id: name,
-    addresses: [main.text(...path, 'ip')].filter((one) => one !== null),
+    addresses: [main.text(...path, 'ip')].filter((ip) => ip !== null),
     role: isWorker ? 'worker' : 'controlplane',
     place: main.place(...path) ?? { file: main.file, line: 1 },
     wanted: resolveDesiredVersions(base, layers),

@@ -47,7 +47,7 @@ function findMakeCommand(text: string): readonly string[] | null {
 function findJustCommand(text: string): readonly string[] | null {
   const name = renderRecipePattern.exec(text)?.[1];
   if (name === undefined) return null;
-  const names = [...text.matchAll(/^([a-z][\w-]*)(?: [^:\n]*)?:(?!=)/gm)].map(([, one]) => one);
+  const names = [...text.matchAll(/^([a-z][\w-]*)(?: [^:\n]*)?:(?!=)/gm)].map(([, item]) => item);
   const called = new RegExp(`\\bjust ((?:[\\w-]+ )*)(?:${names.join('|')})\\b`).exec(text)?.[1] ?? '';
   return ['just', ...called.split(' ').filter(Boolean), name, nodePlaceholder];
 }
@@ -61,7 +61,7 @@ function getRoleVariableValue(name: string, role: Role): TemplateValue | null {
 }
 
 function withRoleVariables(text: string, variables: TemplateVariables, role: Role | null): TemplateVariables {
-  const used = [...text.matchAll(/\{%[\s\S]*?%\}/g)].flatMap(([one]) => one.match(/[\w.]+/g) ?? []);
+  const used = [...text.matchAll(/\{%[\s\S]*?%\}/g)].flatMap(([block]) => block.match(/[\w.]+/g) ?? []);
   const roleVariables = used.flatMap((name) => {
     const value = role && getRoleVariableValue(name, role);
     return value === null ? [] : [[name, value] as const];
@@ -93,8 +93,8 @@ function findDeclaredRole(all: TemplateSet, file: string): Role | null {
 
 function readNode(all: TemplateSet, file: string, stated = findDeclaredRole(all, file)): ToolFolderNode {
   const { files, forAll, forRoles, unclear } = all;
-  const role = stated ?? (forRoles.some((one) => getRoleFromFileName(one) === 'worker') ? null : 'controlplane');
-  const names = [...new Set([...forAll, ...forRoles.filter((one) => role && getRoleFromFileName(one) === role), file])];
+  const role = stated ?? (forRoles.some((candidate) => getRoleFromFileName(candidate) === 'worker') ? null : 'controlplane');
+  const names = [...new Set([...forAll, ...forRoles.filter((candidate) => role && getRoleFromFileName(candidate) === role), file])];
   // Only the last complete configuration is used as the base, because complete ones are not merged with each other.
   const completeFiles = names.filter((name) => isCompleteConfig(files.get(name)));
   const used = [...completeFiles.slice(-1), ...names.filter((name) => !completeFiles.includes(name))];
@@ -119,7 +119,7 @@ function readNode(all: TemplateSet, file: string, stated = findDeclaredRole(all,
 /** If there are no per-machine files, a complete template stands for all machines of a role. */
 function listRoleTemplateEntries(all: TemplateSet): readonly ToolFolderNode[] {
   return (['controlplane', 'worker'] as const).flatMap((role) => {
-    const names = [...all.forAll, ...all.forRoles.filter((one) => getRoleFromFileName(one) === role)];
+    const names = [...all.forAll, ...all.forRoles.filter((candidate) => getRoleFromFileName(candidate) === role)];
     const file = names.at(-1);
     if (!file || !names.some((name) => isCompleteConfig(all.files.get(name)))) return [];
     if ((findDeclaredRole(all, file) ?? role) !== role) return [];
@@ -131,7 +131,7 @@ function findGeneratorCommand(files: TextsByPath, nodes: readonly ToolFolderNode
   const command = [...files]
     .filter(([file]) => recipeFilePattern.test(file))
     .map(([file, text]) => (/makefile$/i.test(file) ? findMakeCommand : findJustCommand)(text))
-    .find((one) => one !== null);
+    .find((commandWords) => commandWords !== null);
   if (command && !nodes[0]?.isForRole) {
     return { command, refusal: null, asksUser: [...files.values()].some((text) => text.includes('op://')) };
   }

@@ -22,8 +22,8 @@ const isTemplate = (file: string): boolean => file.endsWith('.tpl');
 const toFolderPrefix = (path: string): string => path.replace(/^\.(?:\/|$)/, '').replace(/([^/])$/, '$1/');
 
 /** Sorts paths by name, keeping the contents of each folder together. */
-const comparePaths = (one: string, other: string): number => {
-  const [a, b] = [one, other].map((file) => file.replaceAll('/', '\0')) as [string, string];
+const comparePaths = (first: string, other: string): number => {
+  const [a, b] = [first, other].map((file) => file.replaceAll('/', '\0')) as [string, string];
   return a < b ? -1 : 1;
 };
 
@@ -32,7 +32,7 @@ function flattenVariables(prefix: string, value: unknown): readonly (readonly [s
   if (typeof value !== 'object' || value === null) {
     return value === null || value === undefined ? [] : [[prefix, value as TemplateValue]];
   }
-  return Object.entries(value).flatMap(([key, one]) => flattenVariables(`${prefix}.${key}`, one));
+  return Object.entries(value).flatMap(([key, fieldValue]) => flattenVariables(`${prefix}.${key}`, fieldValue));
 }
 
 const listClasses = (main: ToolMainFile, index: number): readonly string[] =>
@@ -66,7 +66,7 @@ function getNodeVariables(main: ToolMainFile, index: number): TemplateVariables 
 function readFolderLayers(files: TextsByPath, folder: string, names: TemplateVariables): readonly PatchLayer[] {
   return [...files]
     .filter(([file]) => file.startsWith(folder) && patchFilePattern.test(file.slice(folder.length)))
-    .toSorted(([one], [other]) => comparePaths(one, other))
+    .toSorted(([firstPath], [other]) => comparePaths(firstPath, other))
     .map(([file, text]) =>
       parseLayer(file, isTemplate(file) ? fillTemplate(text, names) : asPlainTemplate(text), text),
     );
@@ -101,7 +101,7 @@ function readNode(files: TextsByPath, main: ToolMainFile, index: number): ToolFo
   return {
     name,
     id: name,
-    addresses: [main.text(...path, 'ip')].filter((one) => one !== null),
+    addresses: [main.text(...path, 'ip')].filter((ip) => ip !== null),
     role: role === 'worker' ? 'worker' : 'controlplane',
     place: main.place(...path) ?? { file: main.file, line: 1 },
     wanted: resolveDesiredVersions(base, layers),

@@ -16,13 +16,13 @@ export async function applyAdjacentPatches(
   options: LooseFilesOptions,
   signal: AbortSignal,
 ): Promise<FolderEntries> {
-  const patches = contents.patches.filter((one) => !whole.entries.some(({ file }) => file === one.file));
+  const patches = contents.patches.filter((readFile) => !whole.entries.some(({ file }) => file === readFile.file));
   const known = (await resolveAssignments(folder, patches.map(toFileWithProblem), options, signal)).filter(
-    (one) => !isGuessedAssignment(one),
+    (assignment) => !isGuessedAssignment(assignment),
   );
   const nodes = options.nodes.map((node) => ({ ...node, addresses: node.addresses ?? [] }));
   const matches = matchConfigsToNodes(whole.entries, nodes).entries;
-  const hasOwn = known.some((one) => typeof one.nodes !== 'string');
+  const hasOwn = known.some((assignment) => typeof assignment.nodes !== 'string');
   const nodeByEntry = new Map<FolderConfig, (typeof nodes)[number] | undefined>();
   for (const entry of whole.entries) {
     const own = nodes.filter(({ address }) => matches[address] === entry);
@@ -31,8 +31,8 @@ export async function applyAdjacentPatches(
     else nodeByEntry.set(entry, own.length === 1 ? own[0] : undefined);
   }
   const files = [...new Set([...contents.files, ...patches])];
-  const broken = patches.flatMap((one) =>
-    isParsedFile(one) || options.answers[one.file]?.length === 0 ? [] : one.fileError,
+  const broken = patches.flatMap((file) =>
+    isParsedFile(file) || options.answers[file.file]?.length === 0 ? [] : file.fileError,
   );
   const fileErrors = [...new Set([...whole.fileErrors, ...broken])];
   return withAdjacentPatches(
@@ -40,7 +40,7 @@ export async function applyAdjacentPatches(
     files,
     unlisted,
     (file, entry) => {
-      const targets = known.find((one) => one.file === file)?.nodes;
+      const targets = known.find((assignment) => assignment.file === file)?.nodes;
       if (typeof targets === 'string') return targets === 'all' || targets === entry.role;
       const node = nodeByEntry.get(entry);
       if (!node || !targets) return undefined;

@@ -43,7 +43,7 @@ function parseGroupName(word: string): NodeRole | 'all' | null {
 }
 
 const filterByAddress = (nodes: readonly RunningNode[], wanted: readonly string[]): readonly RunningNode[] =>
-  nodes.filter(({ address, addresses = [] }) => [address, ...addresses].some((one) => wanted.includes(one)));
+  nodes.filter(({ address, addresses = [] }) => [address, ...addresses].some((host) => wanted.includes(host)));
 
 /** Matches a patch to one node if it sets that node's host name or address, or is named after it. */
 function matchSingleNode({ file, documents }: LoosePatch, nodes: readonly RunningNode[]): PatchMatch | null {
@@ -99,7 +99,7 @@ function listPatchUses(
   const named = call.patches.filter(({ pattern }) => !pattern.includes('*'));
   const own = named
     .flatMap(({ pattern }) => findMatchingPatches(pattern, patches))
-    .flatMap((one) => matchSingleNode(one, nodes)?.nodes ?? []);
+    .flatMap((patch) => matchSingleNode(patch, nodes)?.nodes ?? []);
   const targeted = call.nodes.flatMap((name) => {
     const found = [...new Set([...findMachinesByName(nodes, name), ...filterByAddress(nodes, [name])])];
     // A name that fits several machines stays as it is, so that their plans are blocked.
@@ -154,7 +154,7 @@ function matchByRole(patch: LoosePatch): PatchMatch | null {
   const { role } = getConfigFacts(patch.documents);
   if (role) return createMatch(role, 'type');
   const named = splitPatchPath(patch.file).flatMap((step) => parseGroupName(step) ?? []);
-  const group = named.find((one) => one !== 'all') ?? named[0];
+  const group = named.find((groupName) => groupName !== 'all') ?? named[0];
   return group ? createMatch(group, 'name') : null;
 }
 
@@ -183,7 +183,7 @@ function matchBySimilarName({ file }: LoosePatch, nodes: readonly RunningNode[])
 
 function matchByRoleWord({ file }: LoosePatch): PatchMatch {
   const words = splitPatchPath(file.replace(/control[-_]plane/gi, 'cp')).flatMap((step) => step.split(/[-_.]/));
-  const group = words.map(parseGroupName).find((one) => one !== null);
+  const group = words.map(parseGroupName).find((role) => role !== null);
   return group ? createMatch(group, 'similar name') : createMatch('all', 'nothing');
 }
 
@@ -214,14 +214,14 @@ function doubtSharedAddress(
   if (match.by.kind !== 'address') return match;
   const { addresses } = getConfigFacts(patch.documents);
   const rivals = patches.filter(
-    (one) =>
-      one !== patch &&
-      getConfigFacts(one.documents).addresses.some((address) => addresses.includes(address)) &&
-      matchSingleNode(one, evidence.nodes),
+    (loosePatch) =>
+      loosePatch !== patch &&
+      getConfigFacts(loosePatch.documents).addresses.some((address) => addresses.includes(address)) &&
+      matchSingleNode(loosePatch, evidence.nodes),
   );
   if (rivals.length === 0) return match;
   if (matchByRunningConfig(patch, evidence)) return createMatch(match.nodes, 'nodes');
-  return createMatch(rivals.some((one) => matchByRunningConfig(one, evidence)) ? [] : match.nodes, 'nothing');
+  return createMatch(rivals.some((loosePatch) => matchByRunningConfig(loosePatch, evidence)) ? [] : match.nodes, 'nothing');
 }
 
 /** Decides which nodes get each patch, and returns the assignments in the order in which they are applied. */

@@ -34,11 +34,11 @@ export function isPatchDocument(document: ConfigDocument): boolean {
 export function findPatchFiles(files: readonly FileReadResult[]): readonly FileReadResult[] {
   const whole = findCompleteConfigs(files).entries.filter(({ problem }) => problem === undefined);
   return files
-    .filter((one) => !whole.some(({ file }) => file === one.file) && one !== findUnreadableSecrets(files))
-    .filter((one) =>
-      isParsedFile(one)
-        ? one.documents.some(isPatchDocument)
-        : one.isLikely || parsePatchTarget(one.file) !== undefined,
+    .filter((readFile) => !whole.some(({ file }) => file === readFile.file) && readFile !== findUnreadableSecrets(files))
+    .filter((file) =>
+      isParsedFile(file)
+        ? file.documents.some(isPatchDocument)
+        : file.isLikely || parsePatchTarget(file.file) !== undefined,
     );
 }
 
@@ -64,30 +64,30 @@ function isMistypedDocument(document: ConfigDocument): boolean {
 }
 
 /** Turns the file into an unreadable one if Talos would refuse its top level. The key is not quoted: it may be a secret. */
-function rejectUnknownKeys(one: FileReadResult): FileReadResult {
-  if (!isParsedFile(one)) return one;
-  const wrong = one.documents.find((document) => listUnknownKeys(document).length > 0);
-  if (!wrong) return one;
-  const line = one.lineOf(wrong, listUnknownKeys(wrong).slice(0, 1));
+function rejectUnknownKeys(file: FileReadResult): FileReadResult {
+  if (!isParsedFile(file)) return file;
+  const wrong = file.documents.find((document) => listUnknownKeys(document).length > 0);
+  if (!wrong) return file;
+  const line = file.lineOf(wrong, listUnknownKeys(wrong).slice(0, 1));
   const reason = 'a patch must start with machine:, cluster: or apiVersion: v1alpha1';
-  return { file: one.file, path: one.path, fileError: { file: one.file, line, reason }, isLikely: false };
+  return { file: file.file, path: file.path, fileError: { file: file.file, line, reason }, isLikely: false };
 }
 
-function isMeantAsPatch(one: FileReadResult): boolean {
-  const target = parsePatchTarget(one.file);
-  if (!isParsedFile(one)) return Boolean(target);
+function isMeantAsPatch(file: FileReadResult): boolean {
+  const target = parsePatchTarget(file.file);
+  if (!isParsedFile(file)) return Boolean(target);
   const hasTalosKeysOnly = (document: ConfigDocument): boolean => listUnknownKeys(document).length === 0;
-  return one.documents.some(
+  return file.documents.some(
     (document) => target || isMistypedDocument(document) || (target === null && hasTalosKeysOnly(document)),
   );
 }
 
-function listUnusedFileNotes(one: FileReadResult): readonly FolderNote[] {
+function listUnusedFileNotes(file: FileReadResult): readonly FolderNote[] {
   const next = 'If it is a patch, correct it. If not, move it, or give it [] in configPatches.';
-  if (!isParsedFile(one)) return [{ ...one.fileError, reason: `not used: ${one.fileError.reason}`, next }];
-  return one.documents.length === 0
+  if (!isParsedFile(file)) return [{ ...file.fileError, reason: `not used: ${file.fileError.reason}`, next }];
+  return file.documents.length === 0
     ? []
-    : [{ file: one.file, line: null, reason: 'not used: not a Talos patch', next }];
+    : [{ file: file.file, line: null, reason: 'not used: not a Talos patch', next }];
 }
 
 const createMissingFileNote = (file: string): FolderNote => ({
@@ -101,10 +101,10 @@ const createMissingFileNote = (file: string): FolderNote => ({
 function withoutOtherInputs(files: readonly FileReadResult[]): readonly FileReadResult[] {
   const whole = findCompleteConfigs(files).entries.filter(({ problem }) => problem === undefined);
   const taken = [...whole.map(({ file }) => file), findUnreadableSecrets(files)?.file];
-  const hasValues = (one: FileReadResult): boolean =>
-    one.file === clusterValuesFileName &&
-    (!isParsedFile(one) || Object.keys(parseClusterValues([one]).values).length > 0);
-  return files.filter((one) => !taken.includes(one.file) && !hasValues(one) && !isSecretsBundle(one));
+  const hasValues = (file: FileReadResult): boolean =>
+    file.file === clusterValuesFileName &&
+    (!isParsedFile(file) || Object.keys(parseClusterValues([file]).values).length > 0);
+  return files.filter((file) => !taken.includes(file.file) && !hasValues(file) && !isSecretsBundle(file));
 }
 
 export interface FolderContents {
@@ -132,22 +132,22 @@ export async function collectPatches(
   const isAmongPatches = ({ file }: FileReadResult): boolean =>
     directories.has(path.dirname(file)) || /^(?:patches|nodes)[\\/]/.test(file);
   const unclear = withoutOtherInputs(all)
-    .filter((one) => !recognised.includes(one) && answers[one.file]?.length !== 0)
-    .filter((one) => isListed(one) || isAmongPatches(one) || path.dirname(one.file) === '.');
+    .filter((file) => !recognised.includes(file) && answers[file.file]?.length !== 0)
+    .filter((file) => isListed(file) || isAmongPatches(file) || path.dirname(file.file) === '.');
   const read: FileReadResult[] = [];
-  for (const one of unclear) read.push(await parseIfSkipped(one));
-  const { meant = [], foreign = [] } = Object.groupBy(read, (one) =>
-    isListed(one) || isMeantAsPatch(one) ? 'meant' : 'foreign',
+  for (const file of unclear) read.push(await parseIfSkipped(file));
+  const { meant = [], foreign = [] } = Object.groupBy(read, (file) =>
+    isListed(file) || isMeantAsPatch(file) ? 'meant' : 'foreign',
   );
-  const added = meant.map((one) => findPatchFiles([one])[0] ?? rejectUnknownKeys(one));
-  const patchByFile = new Map([...recognised, ...added].map((one) => [one.file, one]));
+  const added = meant.map((file) => findPatchFiles([file])[0] ?? rejectUnknownKeys(file));
+  const patchByFile = new Map([...recognised, ...added].map((file) => [file.file, file]));
   const missing = Object.keys(answers).filter(
     (name) => answers[name]?.length !== 0 && !all.some(({ file }) => file === name),
   );
   // The top of a repository has JSON files of all kinds, including our own config.json.
-  const unused = foreign.filter((one) => isAmongPatches(one) && !/^[^\\/]+\.json$/i.test(one.file));
+  const unused = foreign.filter((file) => isAmongPatches(file) && !/^[^\\/]+\.json$/i.test(file.file));
   return {
-    files: yamlFiles.map((one) => patchByFile.get(one.file) ?? one),
+    files: yamlFiles.map((file) => patchByFile.get(file.file) ?? file),
     patches: all.flatMap(({ file }) => patchByFile.get(file) ?? []),
     notes: [...unused.flatMap(listUnusedFileNotes), ...missing.map(createMissingFileNote)],
   };

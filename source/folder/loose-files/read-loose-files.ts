@@ -31,12 +31,12 @@ export interface LooseFilesOptions extends Pick<RunningCluster, 'nodes' | 'readF
 
 /** If a patch's nodes are only guessed, this assigns it to all nodes that fit its machine.type. */
 export function widenGuessedAssignment(
-  one: PatchAssignment,
+  assignment: PatchAssignment,
   patches: readonly Pick<PatchFile, 'file' | 'documents'>[],
 ): PatchAssignment {
-  if (!isGuessedAssignment(one) || one.by.kind === 'nodes' || one.nodes === 'controlplane') return one;
-  const { role } = getConfigFacts(patches.find(({ file }) => file === one.file)?.documents ?? []);
-  return { ...one, nodes: role ?? 'all', by: { kind: 'nothing' } };
+  if (!isGuessedAssignment(assignment) || assignment.by.kind === 'nodes' || assignment.nodes === 'controlplane') return assignment;
+  const { role } = getConfigFacts(patches.find(({ file }) => file === assignment.file)?.documents ?? []);
+  return { ...assignment, nodes: role ?? 'all', by: { kind: 'nothing' } };
 }
 
 /** The nodes' configurations are only read if the folder alone leaves an assignment uncertain. */
@@ -100,21 +100,21 @@ export async function readPatchFolder(
     const { nodes } = options.isCautious ? widenGuessedAssignment(assignment, read) : assignment;
     const targets = typeof nodes === 'string' ? [nodes] : nodes.map((node) => ({ node }));
     return read
-      .filter((one) => one.file === file)
-      .flatMap((one) => targets.map((target) => ({ ...one, target, rank })));
+      .filter((secretsFile) => secretsFile.file === file)
+      .flatMap((secretsFile) => targets.map((target) => ({ ...secretsFile, target, rank })));
   });
   const {
     file: valuesFile,
     values: written,
     fileErrors,
-  } = parseClusterValues(files.filter((one) => !patchFiles.includes(one)));
-  const isUsed = ({ file }: FileReadResult): boolean => patches.some((one) => one.file === file);
+  } = parseClusterValues(files.filter((file) => !patchFiles.includes(file)));
+  const isUsed = ({ file }: FileReadResult): boolean => patches.some((patchFile) => patchFile.file === file);
   return {
     ...{ path: folder, secrets: pickSecretsFile(folder, files), patches, written, valuesFile },
     lost: unlisted.find(mayHavePatches) ?? null,
     fileErrors: [
       ...fileErrors,
-      ...patchFiles.filter(isUsed).flatMap((one) => (isParsedFile(one) ? [] : one.fileError)),
+      ...patchFiles.filter(isUsed).flatMap((file) => (isParsedFile(file) ? [] : file.fileError)),
     ],
     assignments: { patches: assigned, isConfirmed: assigned.every(({ by }) => by.kind === 'config') },
   };

@@ -60,7 +60,7 @@ const expandMakeForeach = (text: string, variables: ScriptVariables): string =>
   text.replace(/\$\(foreach (\w+), *([^,]*),([^,$]*)\$\(\1\)"?\)/g, (_all, _name, list: string, flag: string) =>
     expandVariables(list.replace(/\$\(wildcard (.*)\)/, '$1'), variables)
       .split(/\s+/)
-      .map((one) => flag + one)
+      .map((flagValue) => flag + flagValue)
       .join(' '),
   );
 
@@ -97,7 +97,7 @@ function findCommandRole(rest: string, isGenerate: boolean): NodeRole | null {
 
 export function parseScriptPatchCommands(file: string, text: string): readonly ScriptPatchCommand[] {
   const commands = splitCommands(text);
-  const variables = collectVariables(commands.map((one) => one.text));
+  const variables = collectVariables(commands.map((command) => command.text));
   return commands.flatMap(({ line, text: written }): readonly ScriptPatchCommand[] => {
     if (!/patch|talosctl/i.test(written) || /\bkubectl\b/.test(written)) return [];
     const command = expandVariables(expandMakeForeach(written, variables), variables).replace(/["']/g, '');
@@ -112,7 +112,7 @@ export function parseScriptPatchCommands(file: string, text: string): readonly S
     const rest = command.replace(patchFlagPattern, ' ');
     const isGenerate = /\bgen config\b/.test(rest);
     const named = /\s(?:--nodes|-n)[= ]+(\S+)/.exec(rest)?.[1]?.split(',') ?? [];
-    const nodes = named.filter((one) => /^[\w.:-]+$/.test(one));
+    const nodes = named.filter((namedNode) => /^[\w.:-]+$/.test(namedNode));
     return [{ file, line, isGenerate, role: findCommandRole(rest, isGenerate), nodes, patches }];
   });
 }
@@ -140,7 +140,7 @@ export async function findScriptPatchCommands(
   }
   const readmeRank = (file: string): number => Number(/\.md$/i.test(file));
   const calls: ScriptPatchCommand[] = [];
-  for (const file of [...new Set(files.map((one) => one.path))].sort((a, b) => readmeRank(a) - readmeRank(b))) {
+  for (const file of [...new Set(files.map((listedFile) => listedFile.path))].sort((a, b) => readmeRank(a) - readmeRank(b))) {
     const found = await readTextFile(file);
     if (found && 'text' in found && /patch|talosctl/i.test(found.text))
       calls.push(...parseScriptPatchCommands(sanitizeLine(path.relative(folder, file)), found.text));

@@ -37,12 +37,12 @@ const minReliableMs = dayMs;
 const minFailedAttempts = 2;
 
 const hasCondition = ({ status }: Job, type: string): boolean =>
-  status?.conditions.some((one) => one.type === type && one.status === 'True') ?? false;
+  status?.conditions.some((condition) => condition.type === type && condition.status === 'True') ?? false;
 
 const groupByOwner = <T extends Job>(items: readonly T[], kind: string) =>
   Map.groupBy(
     items,
-    ({ metadata }) => `${metadata.namespace}/${metadata.ownerReferences.find((one) => one.kind === kind)?.name}`,
+    ({ metadata }) => `${metadata.namespace}/${metadata.ownerReferences.find((owner) => owner.kind === kind)?.name}`,
   );
 
 const getId = ({ metadata }: Pick<Job, 'metadata'>): string => `${metadata.namespace}/${metadata.name}`;

@@ -155,18 +155,18 @@ function getRolloutTime({ metadata }: RevisionObject, before: RevisionObject | u
 /** Keeps only how the templates differ, because they may hold secrets. */
 export function toRevisions(all: readonly RevisionObject[], owner: WorkloadObject): readonly Revision[] {
   const own = all
-    .filter((one) => getNumber(one) > 0 && one.metadata.ownerReferences.some(({ uid }) => uid === owner.metadata.uid))
+    .filter((revision) => getNumber(revision) > 0 && revision.metadata.ownerReferences.some(({ uid }) => uid === owner.metadata.uid))
     .toSorted((a, b) => getNumber(a) - getNumber(b));
   const newest = own.map(getTemplate).at(-1);
-  return own.map((one, index) => ({
-    number: getNumber(one),
-    at: getRolloutTime(one, own[index - 1], owner),
-    hasReadyPods: Boolean(one.status?.readyReplicas),
-    differences: listTemplateDifferences(getTemplate(one), newest).map(({ kind, text }) => ({
+  return own.map((revision, index) => ({
+    number: getNumber(revision),
+    at: getRolloutTime(revision, own[index - 1], owner),
+    hasReadyPods: Boolean(revision.status?.readyReplicas),
+    differences: listTemplateDifferences(getTemplate(revision), newest).map(({ kind, text }) => ({
       kind,
       text: sanitizeLine(text),
     })),
-    ...listDoubts(getTemplate(one), owner),
+    ...listDoubts(getTemplate(revision), owner),
   }));
 }
 

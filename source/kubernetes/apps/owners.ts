@@ -50,7 +50,7 @@ const suspendedPattern = /(?:^|\/)(?:suspend(?:ed)?|paused?|stop(?:ped)?|shutdow
 
 function isSuspended({ spec, status }: z.output<typeof ownerSchema>): boolean {
   const switches = Object.entries(spec ?? {}).flatMap(([name, value]) => (value === true ? name : []));
-  const conditions = status?.conditions.flatMap((one) => (one.status === 'True' ? one.type : [])) ?? [];
+  const conditions = status?.conditions.flatMap((condition) => (condition.status === 'True' ? condition.type : [])) ?? [];
   return [...switches, ...conditions, status?.phase, status?.state].some((word) => suspendedPattern.test(word ?? ''));
 }
 
@@ -112,7 +112,7 @@ async function readOwnerFrom(
   resources: readonly ApiResource[],
 ): Promise<OwnerState | null> {
   const [kind, namespace, name] = key.split(/[ /]/).map(encodeURIComponent);
-  const resource = resources.find((one) => one.kind === kind && !one.name.includes('/'));
+  const resource = resources.find((candidate) => candidate.kind === kind && !candidate.name.includes('/'));
   if (!resource) return null;
   const scope = resource.namespaced ? `/namespaces/${namespace}` : '';
   const path = `${getApiPath(version)}${scope}/${encodeURIComponent(resource.name)}/${name}`;
@@ -120,7 +120,7 @@ async function readOwnerFrom(
   if (!owner || owner.metadata?.deletionTimestamp) return { isRemoved: true };
   const { spec, status } = owner;
   const stated = spec?.replicas ?? spec?.instances ?? spec?.pods?.length ?? status?.desiredNumberScheduled;
-  const canScale = stated === undefined && resources.some((one) => one.name === `${resource.name}/scale`);
+  const canScale = stated === undefined && resources.some((candidate) => candidate.name === `${resource.name}/scale`);
   const scale = canScale ? await readObject(api, `${path}/scale`, key, ownerSchema) : null;
   // A Scale leaves out a count of 0.
   const wanted = scale ? (scale.spec?.replicas ?? 0) : stated;
@@ -166,7 +166,7 @@ export function createOwnerReader(
     const owner = await read(key, known ?? 'v1');
     if (owner && !owner.isRemoved) return owner;
     const others = await Promise.all((await listOtherApis(known)).map((version) => read(key, version)));
-    return others.find((one) => one && !one.isRemoved) ?? owner ?? others.find(Boolean) ?? null;
+    return others.find((otherOwner) => otherOwner && !otherOwner.isRemoved) ?? owner ?? others.find(Boolean) ?? null;
   }
 
   return (key, version) =>

@@ -48,7 +48,7 @@ async function readPages<T extends z.ZodType>(
     if (response === null) return null;
     const { success, data } = schema.safeParse(response);
     if (!success) throw unreadableResponseError(api.connection, resource, false);
-    for (const one of data.items ?? []) items.push(one);
+    for (const item of data.items ?? []) items.push(item);
     continueToken = data.metadata?.continue ?? '';
     if (continueToken === '') return items;
   }

@@ -21,7 +21,7 @@ export function getStatusCauseMessage(
   text: string,
   reason: 'DisruptionBudget' | 'NamespaceTerminating',
 ): string | null {
-  const cause = parseStatus(text)?.details?.causes?.find((one) => one.reason === reason);
+  const cause = parseStatus(text)?.details?.causes?.find((candidate) => candidate.reason === reason);
   return cause ? (cause.message ?? '') : null;
 }
 

@@ -41,7 +41,7 @@ async function readCsiDrivers(read: ResourceReader): Promise<readonly CsiDriver[
     volumes.flatMap(({ spec }) => spec?.csi?.driver ?? []),
     (name) => name,
   );
-  const names = new Set([...declared.map((one) => one.metadata.name), ...used.keys()]);
+  const names = new Set([...declared.map((declaredClass) => declaredClass.metadata.name), ...used.keys()]);
   return [...names].map((name) => ({ name, volumes: used.get(name)?.length ?? 0 }));
 }
 
@@ -65,7 +65,7 @@ async function readVmInstances(read: ResourceReader): Promise<readonly VirtualMa
     uid,
     node: status?.phase === 'Running' ? status.nodeName : '',
     strategy: spec?.evictionStrategy || (kubevirt?.spec?.configuration?.evictionStrategy ?? ''),
-    canMigrate: (status?.conditions ?? []).some((one) => one.type === 'LiveMigratable' && one.status === 'True'),
+    canMigrate: (status?.conditions ?? []).some((condition) => condition.type === 'LiveMigratable' && condition.status === 'True'),
   }));
 }
 

@@ -155,7 +155,7 @@ function listUnprobedPorts({ spec }: ListedPlacementPod, { services }: SurgeSour
     ...declared.find(({ name, containerPort }) => name === target || containerPort === target),
   }));
   const serving = found.length > 0 ? found.map(({ container }) => container) : spec.containers.slice(0, 1);
-  if (serving.some((one) => one?.readinessProbe || one?.startupProbe)) return null;
+  if (serving.some((container) => container?.readinessProbe || container?.startupProbe)) return null;
   return [...new Set(found.flatMap(({ containerPort }) => containerPort ?? []))];
 }
 

@@ -119,12 +119,12 @@ export function summarizeKubeconfig(text: string, { cluster, user }: ClusterKube
     return typeof address === 'string' ? address : null;
   };
   return {
-    clusters: (file?.clusters ?? []).map((one) => ({
-      name: one.name,
-      server: server(one.cluster),
-      isSame: isDeepStrictEqual(one.cluster, cluster),
+    clusters: (file?.clusters ?? []).map((namedCluster) => ({
+      name: namedCluster.name,
+      server: server(namedCluster.cluster),
+      isSame: isDeepStrictEqual(namedCluster.cluster, cluster),
     })),
-    users: (file?.users ?? []).map((one) => ({ name: one.name, isSame: isDeepStrictEqual(one.user, user) })),
+    users: (file?.users ?? []).map((namedUser) => ({ name: namedUser.name, isSame: isDeepStrictEqual(namedUser.user, user) })),
     contexts: (file?.contexts ?? []).map(({ name, context }) => {
       const { cluster: clusterName, user: userName } = (context ?? {}) as { cluster?: unknown; user?: unknown };
       return { name, cluster: stringOrEmpty(clusterName), user: stringOrEmpty(userName) };

@@ -112,7 +112,7 @@ export function createConfigurationEditor({ engine, setup, run, now }: EditorOpt
     // If talosctl cannot be run, the node will still validate the configuration.
     if ('problem' in errors || errors.length === 0) return [];
     const old = await validateConfiguration(before, platform, tools);
-    return errors.filter(({ reason }) => 'problem' in old || !old.some((one) => one.reason === reason));
+    return errors.filter(({ reason }) => 'problem' in old || !old.some((error) => error.reason === reason));
   }
 
   async function check(text: string, start: EditBaseline): Promise<ConfigurationErrors> {

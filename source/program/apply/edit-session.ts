@@ -90,7 +90,7 @@ async function archiveEditFile(file: string, now: number): Promise<string> {
 
 /** Also removes the backup copy that some editors leave behind. */
 export async function deleteEditFile(file: string): Promise<void> {
-  for (const one of [file, `${file}~`]) await rm(one, { force: true });
+  for (const leftover of [file, `${file}~`]) await rm(leftover, { force: true });
 }
 
 export type ConfigurationErrors = readonly ConfigParseError[];
@@ -138,7 +138,7 @@ type EditStopReason = { readonly kind: 'not valid' } | { readonly kind: 'other';
 
 /** Names the error that was left in the file, e.g. "canceled: line 9: needs true or false". */
 function describeInvalidEdit(errors: ConfigurationErrors, line: number): string {
-  const located = errors.find((one) => one.line !== null);
+  const located = errors.find((error) => error.line !== null);
   if (!located) return errors[0] ? `canceled: ${errors[0].reason}` : 'canceled: not valid yet';
   return `canceled: line ${line}: ${located.reason}`;
 }

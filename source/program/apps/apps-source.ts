@@ -44,7 +44,7 @@ export async function readAppUsages(engine: Engine): Promise<AppListState['usage
 
 /** Returns the logs of a pod's last crash, or why there are none. */
 async function findCrashLogs({ store, readContainers }: Engine, pod: AppPod): Promise<readonly LogSource[] | string> {
-  const node = selectNodes(store.getState().nodes).find((one) => getKubernetesName(one) === pod.node);
+  const node = selectNodes(store.getState().nodes).find((record) => getKubernetesName(record) === pod.node);
   if (!node) return `${pod.id} runs on none of these nodes`;
   const listed = await readContainers(node.address);
   if ('kind' in listed) return `no log from ${pod.node}: ${withoutDialPrefix(listed.message, node.address)}`;

@@ -57,7 +57,7 @@ function createConversionVerifier(engine: Engine, stateFolder: string, store: Dr
     check,
     expect(names: readonly string[]) {
       const nodes = selectNodes(engine.store.getState().nodes);
-      for (const node of nodes.filter((one) => names.includes(nodeName(one)))) {
+      for (const node of nodes.filter((record) => names.includes(nodeName(record)))) {
         pendingBoots.set(nodeName(node), getBootMarker(node));
       }
     },

@@ -66,7 +66,7 @@ function compareWithBaseline(
   }
   const lines = [
     `${name}: ${pluralize(changes.length, 'value')} not as on ${since}`,
-    ...changes.map((one) => `  ${one.place}: ${one.before ?? 'nothing'} → ${one.after ?? 'nothing'}`),
+    ...changes.map((change) => `  ${change.place}: ${change.before ?? 'nothing'} → ${change.after ?? 'nothing'}`),
     ...(isProof ? [] : [`  ${next}`]),
   ];
   return { ...createUnverifiedResult(...lines), isProof };

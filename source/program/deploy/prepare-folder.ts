@@ -38,8 +38,8 @@ function buildMachineRecords(
 ): readonly DeployedMachineRecord[] {
   const workers = choices.machines.filter(({ role }) => role === 'worker');
   return [...listChosenControlPlanes(choices), ...workers].map(({ address, hostname, role, disk: id }) => {
-    const disks = machines.find((one) => one.address === address)?.disks ?? [];
-    const disk = disks.find((one) => one.id === id);
+    const disks = machines.find((machine) => machine.address === address)?.disks ?? [];
+    const disk = disks.find((candidate) => candidate.id === id);
     const data = disk ? describeDiskContents(disk) : null;
     const diskLabel = disk
       ? `${summarizeDisk(disk)}${data === null ? '' : ` (${data})`}`
@@ -89,7 +89,7 @@ function createDeployRecord(
   { setup, folder, choices, machines }: PrepareFolderOptions,
   { name, inFolder, ...known }: NewRecordFields,
 ): DeployRecord {
-  const isChosen = (one: string): boolean => choices.machines.some(({ hostname }) => hostname === one);
+  const isChosen = (machineName: string): boolean => choices.machines.some(({ hostname }) => hostname === machineName);
   return {
     version: 1,
     folder,
@@ -98,7 +98,7 @@ function createDeployRecord(
     ...known,
     isAddition: choices.cluster.joins,
     machines: buildMachineRecords(choices, machines),
-    others: inFolder.filter((one) => !isChosen(one)),
+    others: inFolder.filter((machineName) => !isChosen(machineName)),
     bootstrap: null,
     isFinished: false,
   };

@@ -168,13 +168,13 @@ export async function readPlannedMachines(
 }
 
 function listLocatedSettings({ layers, documents, locate }: FolderConfig): readonly NamedSetting[] {
-  const shown = (layers?.flat() ?? documents).map((one) => ({
-    ...one,
-    value: withoutSecrets(one.value) as typeof one.value,
+  const shown = (layers?.flat() ?? documents).map((document) => ({
+    ...document,
+    value: withoutSecrets(document.value) as typeof document.value,
   }));
-  return listNamedSettings(shown).map((one) => ({
-    ...one,
-    place: locate?.({ ...one, folder: one.value, node: undefined, isSecret: false }) ?? undefined,
+  return listNamedSettings(shown).map((setting) => ({
+    ...setting,
+    place: locate?.({ ...setting, folder: setting.value, node: undefined, isSecret: false }) ?? undefined,
   }));
 }
 

@@ -14,7 +14,7 @@ const maxFileBytes = 2_000_000;
 const seriesSchema = z
   .string()
   .transform((text): PercentSeries => new Uint8Array(Buffer.from(text, 'base64')))
-  .refine((bytes) => bytes.length === maxSeriesMinutes && bytes.every((one) => one <= 100 || one >= outageMark));
+  .refine((bytes) => bytes.length === maxSeriesMinutes && bytes.every((byte) => byte <= 100 || byte >= outageMark));
 
 const fileSchema = z.object({
   version: z.literal(1),

@@ -128,7 +128,7 @@ export interface PracticeClusterSet {
 /** @throws AppError for an unknown fault, with a suggestion or a pointer to the full list */
 function parseFaultArgument(text: string): Fault {
   const [name = ''] = text.split(':');
-  if (faultNames.some((one) => one === name)) return parseFault(text);
+  if (faultNames.some((candidate) => candidate === name)) return parseFault(text);
   const suggestion = findSimilarName(name, faultNames);
   const some = `${joinFirst(faultNames, 3)}; run: talos-tui docs practice`;
   const hint = suggestion === null ? `known faults: ${some}` : `did you mean ${suggestion}?`;
@@ -162,7 +162,7 @@ export async function openPracticeClusters(demo: DemoChoice, faults: readonly st
       return opened.getOrInsertComputed(context, () => {
         const scenario = all.find(({ clusterName }) => clusterName === context);
         if (!scenario || isRemoved) throw new AppError('configuration', 'There is no such practice cluster.');
-        const neighbours = all.filter((one) => one !== scenario);
+        const neighbours = all.filter((otherScenario) => otherScenario !== scenario);
         return startPracticeCluster(scenario, [], neighbours);
       });
     },

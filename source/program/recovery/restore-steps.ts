@@ -111,7 +111,7 @@ async function explainFailedWipe(
 ): Promise<void> {
   if ((orders.wipes.get(controlPlane.address) ?? 0) < context.observation.now) return;
   const name = nodeName(controlPlane);
-  const isBack = nodes.some((one) => one.address === controlPlane.address && getFreshEtcdStatus(one) !== null);
+  const isBack = nodes.some((node) => node.address === controlPlane.address && getFreshEtcdStatus(node) !== null);
   await context.work.guide.notify(
     'info',
     ...(isBack

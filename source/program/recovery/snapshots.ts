@@ -226,7 +226,7 @@ const toAbsolutePath = (typed: string): string => {
 
 /** Deletes copies left by a power cut. Each name holds a PID, so that a running restore keeps its copy. */
 async function removeStaleDecryptedFiles(folder: string): Promise<void> {
-  for (const name of (await readdir(folder)).filter((one) => one.endsWith('.decrypted'))) {
+  for (const name of (await readdir(folder)).filter((fileName) => fileName.endsWith('.decrypted'))) {
     const pid = /\.(\d+)-[0-9a-f]+\.decrypted$/.exec(name)?.[1];
     if (pid === undefined || getProcessIdentity(Number(pid)) === null)
       await rm(path.join(folder, name), { force: true });

@@ -51,7 +51,7 @@ interface ManifestsStatus {
 async function readControlPlanes(engine: Engine) {
   const { store, feed, client } = engine;
   const { signal } = new AbortController();
-  const records = selectNodes(store.getState().nodes).filter((one) => getNodeRole(one) === 'controlplane');
+  const records = selectNodes(store.getState().nodes).filter((node) => getNodeRole(node) === 'controlplane');
   const addresses = records.map(({ address }) => address);
   const [configsByAddress, { proxies, older }] = await Promise.all([
     readCurrentConfigs({ client, channel: feed }, addresses, signal),
@@ -89,7 +89,7 @@ function hasLastUpdateFailed(setup: ClusterSetup, state: ClusterState): boolean 
 async function readManifestsStatus({ engine, setup, upgrade }: ManifestsJob): Promise<ManifestsStatus | null> {
   const { store, surveyStore, feed, client } = engine;
   const { read, unread, older, reporter } = await readControlPlanes(engine);
-  const [version, ...others] = new Set(read.map((one) => one.version));
+  const [version, ...others] = new Set(read.map((plane) => plane.version));
   if (!version || others.length > 0) return null;
   const input = buildPlanInput(
     store.getState(),

@@ -93,7 +93,7 @@ export async function updateManifests(update: ManifestsUpdateOptions): Promise<b
     const secondPreview = await preview();
     if (secondPreview === null) return false;
     const now = listDeletableObjects(parseManifestChanges(secondPreview));
-    if (now.length === 0 || now.some((one) => !objects.includes(one))) {
+    if (now.length === 0 || now.some((object) => !objects.includes(object))) {
       await guide.print(['The list of objects to delete has changed, so nothing was updated.']);
       return updateManifests(update);
     }

@@ -18,7 +18,7 @@ export function toReleaseAction(
   id: string,
   patch: ObjectPatch,
 ): RecordedAction | null {
-  const pod = applicationPods.find((one) => one.id === id && isCurrentPod(one));
+  const pod = applicationPods.find((applicationPod) => applicationPod.id === id && isCurrentPod(applicationPod));
   const node = nodes.find(({ hostname }) => hostname === pod?.hostname)?.node.address;
   const hash = patch?.metadata?.labels?.['pod-template-hash'];
   return node && hash !== undefined ? { at: now, node, releasedPod: id, isReleased: hash === null } : null;
@@ -31,7 +31,7 @@ export const outOfServiceKey = 'node.kubernetes.io/out-of-service';
 export function toTaintAction({ now }: World, node: string, patch: ObjectPatch): RecordedAction | null {
   const taints = patch?.spec?.taints;
   if (!Array.isArray(taints)) return null;
-  const has = (key: string): boolean => taints.some((one) => one?.key === key);
+  const has = (key: string): boolean => taints.some((taint) => taint?.key === key);
   return { at: now, node, isTainted: has(drainTaintKey), ...(has(outOfServiceKey) && { isOutOfService: true }) };
 }
 

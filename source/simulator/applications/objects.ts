@@ -132,7 +132,7 @@ function buildOwnerState(world: World, application: SimulatedApplication): objec
 /** Returns the application as it was first deployed, and after each update. */
 const listRevisions = ({ applicationPods }: World, first: SimulatedApplication): readonly SimulatedApplication[] =>
   [first, ...applicationPods.flatMap(({ application }) => (application.id === first.id ? application : []))].filter(
-    (one, index, all) => one !== all[index - 1],
+    (application, index, all) => application !== all[index - 1],
   );
 
 const getRevisionTimestamp = (world: World, revision: SimulatedApplication): string =>

@@ -84,7 +84,7 @@ function recordInstall(call: TalosctlCall, node: SimulatedNode, documents: reado
 }
 
 function checkCertFingerprints(expected: readonly string[], node: SimulatedNode): string | null {
-  const broken = expected.find((one) => !/^[\w+/]+=*$/.test(one) || one.length % 4 !== 0);
+  const broken = expected.find((expectedValue) => !/^[\w+/]+=*$/.test(expectedValue) || expectedValue.length % 4 !== 0);
   if (broken !== undefined) {
     return `error parsing certificate fingerprint ${JSON.stringify(broken)}: illegal base64 data at input byte 0`;
   }

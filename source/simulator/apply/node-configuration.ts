@@ -62,7 +62,7 @@ const noRebootFeatures = 'kubernetesTalosAPIAccess kubePrism hostDNS imageCache 
 
 /** Returns a text diff of the changes that need a reboot, or null if there are none. */
 function diffRebootOnlyChanges(active: readonly YamlMapping[], next: readonly YamlMapping[]): string | null {
-  const [before = {}, after = {}] = [active, next].map((all) => all.find((one) => getDocumentKind(one) === ''));
+  const [before = {}, after = {}] = [active, next].map((all) => all.find((document) => getDocumentKind(document) === ''));
   const machine = revertImmediateFields(before.machine, after.machine, noRebootFields);
   const old = getNestedValue(before, 'machine', 'features');
   // If there were no features before, every new feature needs a reboot.
@@ -147,7 +147,7 @@ function validateAndApply(call: TalosctlCall, state: NodeState, text: string): A
     call.record({ at: call.readActionLog().now, node: address, keepsTrial: true });
   const documents = parseTalosDocuments(text, parseMinorVersion(state.node.talosVersion));
   if ('problem' in documents) return createInvalidArgumentError(documents.problem);
-  if (!documents.some((one) => getDocumentKind(one) === '')) return createInvalidArgumentError(missingV1alpha1Message);
+  if (!documents.some((document) => getDocumentKind(document) === '')) return createInvalidArgumentError(missingV1alpha1Message);
   // The node is already installed, so its install disk is not checked.
   const problems = [...validateTalosDocuments(documents, 'installed'), ...findKubernetesAgeErrors(world, state)];
   return problems.length > 0
@@ -239,7 +239,7 @@ function recordApply(
   if (reboots) call.record(buildRebootAction(call, state, null));
   if (!hasFault('trial-elsewhere')) return;
   const inUse = mode === 'staged' ? parseDocumentsOrEmpty(getNodeConfigurationText(world, state, 'active')) : documents;
-  for (const one of buildOtherUserTrialActions(action, inUse, world.scenario.pace)) call.record(one);
+  for (const recorded of buildOtherUserTrialActions(action, inUse, world.scenario.pace)) call.record(recorded);
 }
 
 const getActiveDocuments = ({ world }: TalosctlCall, state: NodeState): readonly YamlMapping[] =>

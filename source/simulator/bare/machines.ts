@@ -263,7 +263,7 @@ const usedMachineHardware: SimulatedHardware = {
 /** For a schematic that the simulator does not know, this returns the extensions that the hardware needs. */
 export function getSchematicExtensions(schematic: string | null, { node }: BareMachine): readonly SimulatedExtension[] {
   if (schematic === null || schematic === emptySchematicId) return [];
-  const known = createHomelabScenario(0).nodes.find((one) => one.schematic === schematic);
+  const known = createHomelabScenario(0).nodes.find((simulatedNode) => simulatedNode.schematic === schematic);
   if (known) return known.extensions;
   const vendorExtensions = extensionsByCpuVendor[node.hardware?.board.processorMaker ?? ''] ?? [];
   return vendorExtensions.map(([name, version, description]) => ({ name, version, description }));

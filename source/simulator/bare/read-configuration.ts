@@ -63,30 +63,30 @@ const getListAtPath = (value: unknown, ...path: readonly string[]): readonly unk
 
 /** Returns none if any interface also uses DHCP, because the machine then keeps its current address. */
 function getStaticAddresses(documents: readonly YamlMapping[]): readonly string[] {
-  const interfaces = documents.flatMap((one) => getListAtPath(one, 'machine', 'network', 'interfaces'));
+  const interfaces = documents.flatMap((document) => getListAtPath(document, 'machine', 'network', 'interfaces'));
   const usesDhcp =
-    interfaces.some((one) => getNestedValue(one, 'dhcp') === true) ||
-    documents.some((one) => getDocumentKind(one) === 'DHCPv4Config');
+    interfaces.some((link) => getNestedValue(link, 'dhcp') === true) ||
+    documents.some((document) => getDocumentKind(document) === 'DHCPv4Config');
   if (usesDhcp) return [];
-  const linkConfigs = documents.filter((one) => getDocumentKind(one) === 'LinkConfig');
+  const linkConfigs = documents.filter((document) => getDocumentKind(document) === 'LinkConfig');
   return [
-    ...interfaces.flatMap((one) => getListAtPath(one, 'addresses')).map(String),
+    ...interfaces.flatMap((link) => getListAtPath(link, 'addresses')).map(String),
     ...linkConfigs
-      .flatMap((one) => getListAtPath(one, 'addresses'))
-      .flatMap((one) => getNestedString(one, 'address') ?? []),
+      .flatMap((link) => getListAtPath(link, 'addresses'))
+      .flatMap((linkAddress) => getNestedString(linkAddress, 'address') ?? []),
   ].map((address) => address.replace(/\/\d+$/, ''));
 }
 
 function findVirtualAddress(main: YamlMapping): string | null {
-  const addresses = getListAtPath(main, 'machine', 'network', 'interfaces').map((one) =>
-    getNestedString(one, 'vip', 'ip'),
+  const addresses = getListAtPath(main, 'machine', 'network', 'interfaces').map((link) =>
+    getNestedString(link, 'vip', 'ip'),
   );
   return addresses.find((address) => address !== null) ?? null;
 }
 
 function toStringRecord(value: unknown): Readonly<Record<string, string>> {
   return isYamlMapping(value)
-    ? Object.fromEntries(Object.entries(value).map(([name, one]) => [name, String(one)]))
+    ? Object.fromEntries(Object.entries(value).map(([name, fieldValue]) => [name, String(fieldValue)]))
     : {};
 }
 

@@ -55,7 +55,7 @@ const recordedTalosctlVersions: readonly TalosctlVersion[] = ['1.15.0', '1.14.9'
 /** Returns the recorded version closest to this Talos minor. The newer version wins a tie. */
 function findNearestTalosctlVersion(minor: number): TalosctlVersion {
   const distance = (version: TalosctlVersion): number => Math.abs(parseMinorVersion(version) - minor);
-  return recordedTalosctlVersions.reduce((best, one) => (distance(one) < distance(best) ? one : best));
+  return recordedTalosctlVersions.reduce((best, version) => (distance(version) < distance(best) ? version : best));
 }
 
 function hashToHex(parts: readonly string[], length: number): string {

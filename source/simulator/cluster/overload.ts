@@ -38,10 +38,10 @@ const sliceMs = 200;
 /** A machine that is still failing, or has only just recovered, starts no new failure. */
 function recordHealthTimeouts(call: TalosctlCall, address: string, at: number, load: number): void {
   const isNear = listHealthTimeouts(call.readActionLog().actions).some(
-    (one) =>
-      one.node === address &&
-      at > one.at - 2.5 * healthCheckPeriodMs &&
-      at < one.at + one.lasts + healthCheckPeriodMs / 2,
+    (action) =>
+      action.node === address &&
+      at > action.at - 2.5 * healthCheckPeriodMs &&
+      at < action.at + action.lasts + healthCheckPeriodMs / 2,
   );
   if (!isNear) for (const action of drawHealthTimeouts(address, at, load)) call.record(action);
 }
@@ -63,7 +63,7 @@ async function occupyMachines(
   const demands = demandsByCluster.get(call.world.scenario) ?? new Set();
   demandsByCluster.set(call.world.scenario, demands.add(demand));
   const addresses = [...demand.keys()];
-  const getLoad = (address: string) => [...demands].reduce((sum, one) => sum + (one.get(address) ?? 0), 0);
+  const getLoad = (address: string) => [...demands].reduce((sum, demand) => sum + (demand.get(address) ?? 0), 0);
   try {
     for (let leftMs = durationMs; leftMs > 0;) {
       const before = call.readActionLog().now;

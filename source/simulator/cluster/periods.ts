@@ -203,10 +203,10 @@ export function subtractIntervals(
 ): readonly TimeInterval[] {
   return others.reduce<readonly TimeInterval[]>(
     (rest, { from, to }) =>
-      rest.flatMap((one) =>
+      rest.flatMap((interval) =>
         [
-          { from: one.from, to: Math.min(one.to, from) },
-          { from: Math.max(one.from, to), to: one.to },
+          { from: interval.from, to: Math.min(interval.to, from) },
+          { from: Math.max(interval.from, to), to: interval.to },
         ].filter((part) => part.from < part.to),
       ),
     all,

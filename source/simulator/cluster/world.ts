@@ -38,7 +38,7 @@ function buildWorld(declared: Scenario, actions: readonly RecordedAction[], now:
   const faults = history.at(-1)?.faults ?? [];
   // On a node that the user has changed, a crash would look like the result of that change, and hold a run up.
   const isAfterChange = ({ address, at }: ServiceRestart): boolean =>
-    actions.some((one) => !isFaultAction(one) && one.node === address && one.at < at);
+    actions.some((action) => !isFaultAction(action) && action.node === address && action.at < at);
   const undisturbed = listServiceRestarts(scenario, now).filter(
     (restart) => !isDuringDisruption(history, restart) && !isAfterChange(restart),
   );
@@ -138,7 +138,7 @@ function buildNodeState(original: SimulatedNode, index: number, past: WorldHisto
   const { scenario, actions, history, faults } = past;
   const { address } = original;
   const releases = getMachineReleases(original, actions, history, past.now);
-  const membership = history.at(-1)?.members.find((one) => one.address === address) ?? null;
+  const membership = history.at(-1)?.members.find((candidate) => candidate.address === address) ?? null;
   const now = (name: FaultName) => isFaultActive(faults, name, address);
   const installedNode = { ...original, ...releases.running, etcdMemberId: membership?.id ?? null };
   const declared = { ...installedNode, extensions: getNodeExtensions(installedNode, now('extension-waits')) };
@@ -327,7 +327,7 @@ function listTransitionsSinceBoot(
   { actions, history, faults, now }: WorldHistory,
   address: string,
 ): readonly ServiceTransition[] {
-  const own = history.at(-1)?.members.find((one) => one.address === address);
+  const own = history.at(-1)?.members.find((membership) => membership.address === address);
   const isMember = own?.state === 'member' && !isFaultActive(faults, 'etcd-lost', address);
   const all = listServiceTransitions(actions, address, bootedAt, now);
   return isMember ? all.filter(({ service }) => service !== 'etcd') : all;

@@ -30,7 +30,7 @@ function readSnapshotFile(
   { files, line }: TalosctlCall,
   path: string,
 ): RecoverySnapshot | { readonly problem: string } {
-  const read = files.readBytes ?? ((one) => Buffer.from(files.read(one) ?? '', 'latin1'));
+  const read = files.readBytes ?? ((filePath) => Buffer.from(files.read(filePath) ?? '', 'latin1'));
   const file = files.has(path) ? read(path) : null;
   if (file === null) return { problem: `stat ${path}: no such file or directory` };
   const data = parseSimulatedSnapshot(file);
@@ -106,8 +106,8 @@ function recordRestore(call: TalosctlCall, state: NodeState, { data, isValid: is
   call.record({ at, clear: 'cordoned', node: null });
   for (const address of data.cordoned) call.record({ at, fault: 'cordoned', node: address });
   // Nodes that the snapshot lacks are gone again, unless they booted after it and so registered anew.
-  const gone = nodes.filter((one) => data.deleted.includes(one.node.address) && one.bootedAt < data.at);
-  for (const one of gone) call.record({ at: at + 1, node: one.node.address, nodeDeleted: true });
+  const gone = nodes.filter((nodeState) => data.deleted.includes(nodeState.node.address) && nodeState.bootedAt < data.at);
+  for (const nodeState of gone) call.record({ at: at + 1, node: nodeState.node.address, nodeDeleted: true });
 }
 
 const formatRpcError = (code: string, message: string): string => `rpc error: code = ${code} desc = ${message}`;

@@ -67,12 +67,12 @@ export async function simulateDmesg(call: TalosctlCall): Promise<number> {
   const cut = createLogCutFault(call);
   const log = memoizePerNode((now, { target }) => getKernelLog(now, target));
   const ending = await followStream(call, subscriptions, {
-    read: (one, now, from, to) => {
-      if (now.byName.get(one.target)?.bootedAt !== one.bootedAt) return;
+    read: (subscription, now, from, to) => {
+      if (now.byName.get(subscription.target)?.bootedAt !== subscription.bootedAt) return;
       printLogLines(
         call,
-        one.target,
-        log(one, now)?.between(from, to) ?? [],
+        subscription.target,
+        log(subscription, now)?.between(from, to) ?? [],
         cut.isDue(now, to) ? cut.part : undefined,
       );
     },

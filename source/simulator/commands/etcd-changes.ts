@@ -183,7 +183,7 @@ const memberNotFoundMessage = 'etcdserver: member not found';
 export function findRemovalBlocker(world: World, id: string): string | null {
   if (world.etcd.leader === null) return 'etcdserver: no leader';
   const listed = listAllEtcdMembers(world);
-  const member = listed.find((one) => one.id === id);
+  const member = listed.find((entry) => entry.id === id);
   if (!member) return memberNotFoundMessage;
   const voters = listed.filter(({ state }) => !state.learner);
   if (voters.length === 1 && voters[0] === member) {

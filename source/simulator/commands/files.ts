@@ -94,10 +94,10 @@ function isFolderReported({ name, entries = [] }: SimulatedFile, next: Simulated
 /** Lists folders down to `levels` deep, each after its subfolders. */
 function buildFolderUsageRows(folder: SimulatedFile, levels: number, prefix = ''): TableRows {
   const folders = (folder.entries ?? []).filter(({ entries }) => entries !== undefined);
-  const reported = levels === 0 ? [] : folders.filter((one, at) => isFolderReported(one, folders[at + 1]));
-  return reported.flatMap((one) => {
-    const name = `${prefix}${one.name}`;
-    return [...buildFolderUsageRows(one, levels - 1, `${name}/`), [String(getTotalBytes(one)), name]];
+  const reported = levels === 0 ? [] : folders.filter((file, at) => isFolderReported(file, folders[at + 1]));
+  return reported.flatMap((file) => {
+    const name = `${prefix}${file.name}`;
+    return [...buildFolderUsageRows(file, levels - 1, `${name}/`), [String(getTotalBytes(file)), name]];
   });
 }
 

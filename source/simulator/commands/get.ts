@@ -168,8 +168,8 @@ async function printResources(
     const state = connect(target);
     const lookup = 'problem' in state ? state : findResources(state, world, type, call.line.args[2]);
     if ('problem' in lookup) errors.push(formatListError(call, target, lookup.problem));
-    else if (write === null) rows.push(...lookup.resources.map((one) => toResourceRow(target, type, one)));
-    else for (const one of lookup.resources) write(target, toResourceDocument(lookup.state, type, one));
+    else if (write === null) rows.push(...lookup.resources.map((resource) => toResourceRow(target, type, resource)));
+    else for (const resource of lookup.resources) write(target, toResourceDocument(lookup.state, type, resource));
   }
   const header = [
     'NODE',

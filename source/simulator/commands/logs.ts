@@ -44,7 +44,7 @@ export async function simulateLogs(call: TalosctlCall): Promise<number> {
       formatNodeError(call, getTargetNodes(call)[0] ?? '', unreachable, `error fetching logs: ${unreachable}`),
     );
   }
-  const subscriptions = subscribeToNodes(call).map((one) => withMissingLogError(call, one, service));
+  const subscriptions = subscribeToNodes(call).map((subscription) => withMissingLogError(call, subscription, service));
   const print = createLogPrinter(call);
   const { line, world } = call;
   const count = line.tail === null || line.tail < 0 ? maxRetainedLogLines : line.tail;
@@ -73,10 +73,10 @@ async function followLogs(
   const cut = createLogCutFault(call);
   const log = memoizePerNode((world, { target }) => getRequestedLog(call, world, target));
   const ending = await followStream(call, subscriptions, {
-    read: (one, world, from, to) => {
+    read: (subscription, world, from, to) => {
       // A stream opened before a reboot does not receive what the machine writes afterwards.
-      if (world.byName.get(one.target)?.bootedAt !== one.bootedAt) return;
-      return print(one.target, log(one, world)?.between(from, to) ?? [], cut.isDue(world, to) ? cut : null);
+      if (world.byName.get(subscription.target)?.bootedAt !== subscription.bootedAt) return;
+      return print(subscription.target, log(subscription, world)?.between(from, to) ?? [], cut.isDue(world, to) ? cut : null);
     },
     lost: (error, target) => {
       exitCode = 1;

@@ -102,16 +102,16 @@ export async function simulateProcesses(call: TalosctlCall): Promise<number> {
   const rows = responses.flatMap(({ target, value }) =>
     value
       .toSorted((a, b) => b.residentBytes - a.residentBytes)
-      .map((one) => [
+      .map((runningProcess) => [
         target,
-        String(one.pid),
+        String(runningProcess.pid),
         'S',
-        String(one.threads),
-        one.cpuSeconds.toFixed(2),
-        humanizeBytes(one.virtualBytes),
-        humanizeBytes(one.residentBytes),
+        String(runningProcess.threads),
+        runningProcess.cpuSeconds.toFixed(2),
+        humanizeBytes(runningProcess.virtualBytes),
+        humanizeBytes(runningProcess.residentBytes),
         ...(hasLabels ? [''] : []),
-        one.command,
+        runningProcess.command,
       ]),
   );
   const header = ['NODE', 'PID', 'STATE', 'THREADS', 'CPU-TIME', 'VIRTMEM', 'RESMEM'];
@@ -125,13 +125,13 @@ export async function simulateProcesses(call: TalosctlCall): Promise<number> {
 const getProcessName = ({ command }: RunningProcess): string => command.split(' ')[0]?.split('/').at(-1) ?? '';
 
 export function findPidByName(world: World, state: NodeState, name: string): number | null {
-  return listProcesses(world, state).find((one) => getProcessName(one) === name)?.pid ?? null;
+  return listProcesses(world, state).find((runningProcess) => getProcessName(runningProcess) === name)?.pid ?? null;
 }
 
 /** Returns the part of /proc/PID/stat that talos-tui reads, or null if there is no such process. */
 export function readProcStat(world: World, state: NodeState, path: string): string | null {
   const pid = /^\/proc\/(\d+)\/stat$/.exec(path)?.[1];
-  const match = listProcesses(world, state).find((one) => String(one.pid) === pid);
+  const match = listProcesses(world, state).find((runningProcess) => String(runningProcess.pid) === pid);
   if (!match) return null;
   return `${match.pid} (${getProcessName(match)}) S ${match.parent} ${match.pid} ${match.pid} 0 -1 4194560`;
 }

@@ -45,7 +45,7 @@ function planServiceAction(
   verb: ServiceVerb,
 ): ServiceVerb | 'nothing' | RpcFailure {
   if (getClientRole(world) === 'os:reader') return notAuthorizedError;
-  const service = listSimulatedServices(state, world.now).find((one) => one.id === id);
+  const service = listSimulatedServices(state, world.now).find((simulatedService) => simulatedService.id === id);
   if (!service) return createRpcError('Unknown', `service ${JSON.stringify(id)} not defined`);
   const isRunning = isServiceUp(service);
   if (verb === 'start' && isRunning) return 'nothing';

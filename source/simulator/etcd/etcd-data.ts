@@ -45,7 +45,7 @@ export function getRevisionAt(
   const from = first && 'bootstrapped' in first ? (first.restored ?? 1) : initialRevision;
   const writeCount = actions.filter((action) => isEtcdWrite(action) && action.at > since && action.at <= now).length;
   const idle = leaderless.map(({ from: start, to }) => Math.min(to, now) - Math.max(start, since));
-  const msWithLeader = now - since - idle.reduce((sum, one) => sum + Math.max(0, one), 0);
+  const msWithLeader = now - since - idle.reduce((sum, idleMs) => sum + Math.max(0, idleMs), 0);
   return from + writeCount + (hasVaryingLoad ? Math.floor(msWithLeader / revisionIntervalMs) : 0);
 }
 

@@ -15,11 +15,11 @@ export function getInitialMemberships({ nodes, bare, faults, startedAt }: Scenar
 
 /** Only the first control plane still has its data. */
 const withQuorumLost = (members: readonly EtcdMembership[], at: number): readonly EtcdMembership[] =>
-  members.map((one, index) => (index === 0 ? one : { ...applyWipe(one, at), isLost: true }));
+  members.map((membership, index) => (index === 0 ? membership : { ...applyWipe(membership, at), isLost: true }));
 
-function withDataRecovered(one: EtcdMembership): EtcdMembership {
-  const [id] = one.stale;
-  return !one.isLost || id === undefined ? one : { address: one.address, id, state: 'member', stale: [] };
+function withDataRecovered(membership: EtcdMembership): EtcdMembership {
+  const [id] = membership.stale;
+  return !membership.isLost || id === undefined ? membership : { address: membership.address, id, state: 'member', stale: [] };
 }
 
 /** Returns the same array if nothing changes. @param faults - the faults that are active after the action */
@@ -32,39 +32,39 @@ export function applyActionToMembers(
   if ('fault' in action && action.fault === 'quorum-lost') return withQuorumLost(before, action.at);
   const isOver = 'clear' in action && ['quorum-lost', 'all'].includes(action.clear);
   const current = isOver ? before.map(withDataRecovered) : before;
-  const changed = current.map((one) =>
-    joinIfPossible(applyActionToMember(one, action, current, faults), { members: current, faults }, scenario),
+  const changed = current.map((membership) =>
+    joinIfPossible(applyActionToMember(membership, action, current, faults), { members: current, faults }, scenario),
   );
-  return changed.every((one, at) => one === before[at]) ? before : changed;
+  return changed.every((membership, at) => membership === before[at]) ? before : changed;
 }
 
 /** In a list of wiped labels, this stands for only etcd's data within EPHEMERAL. */
 export const etcdWipeLabel = 'ETCD';
 
 function applyActionToMember(
-  one: EtcdMembership,
+  membership: EtcdMembership,
   action: RecordedAction,
   before: readonly EtcdMembership[],
   faults: readonly ActiveFault[],
 ): EtcdMembership {
-  if ('bootstrapped' in action) return applyBootstrap(one, action, before, faults);
-  if ('removedMember' in action) return withoutMember(one, action.removedMember);
+  if ('bootstrapped' in action) return applyBootstrap(membership, action, before, faults);
+  if ('removedMember' in action) return withoutMember(membership, action.removedMember);
   const isWiped =
     'wiped' in action &&
-    action.node === one.address &&
+    action.node === membership.address &&
     ['EPHEMERAL', etcdWipeLabel].some((label) => action.wiped.includes(label));
-  return isWiped ? applyWipe(one, action.at) : removeOldMember(one, before, faults);
+  return isWiped ? applyWipe(membership, action.at) : removeOldMember(membership, before, faults);
 }
 
 /** A running machine without etcd's data removes the member with its name, if the others have a quorum (`addMember`). */
 function removeOldMember(
-  one: EtcdMembership,
+  membership: EtcdMembership,
   members: readonly EtcdMembership[],
   faults: readonly ActiveFault[],
 ): EtcdMembership {
-  if (one.state !== 'waits' || one.stale.length === 0 || getReachability(faults, one.address) !== 'answers') return one;
-  if (notRunningFaults.some((name) => isFaultActive(faults, name, one.address))) return one;
-  return listRunningVoters({ faults, members }) === null ? one : { ...one, stale: [] };
+  if (membership.state !== 'waits' || membership.stale.length === 0 || getReachability(faults, membership.address) !== 'answers') return membership;
+  if (notRunningFaults.some((name) => isFaultActive(faults, name, membership.address))) return membership;
+  return listRunningVoters({ faults, members }) === null ? membership : { ...membership, stale: [] };
 }
 
 /**
@@ -72,7 +72,7 @@ function removeOldMember(
  * running, the old cluster's members are no longer listed anywhere.
  */
 function applyBootstrap(
-  one: EtcdMembership,
+  membership: EtcdMembership,
   { node, isBroken, restored }: BootstrapAction,
   before: readonly EtcdMembership[],
   faults: readonly ActiveFault[],
@@ -83,22 +83,22 @@ function applyBootstrap(
   // A restored etcd is the only one that works, unless the old members have a quorum.
   const canOthersWork = restored === undefined || listRunningVoters({ faults, members: before }) !== null;
   const hasOthers = responding.some(({ address }) => canOthersWork || address === node);
-  if (one.address !== node) {
-    if (hasOthers) return one;
+  if (membership.address !== node) {
+    if (hasOthers) return membership;
     // A member that is down comes back with the data of a cluster that no longer exists.
-    return { ...one, state: one.state === 'member' ? 'stranded' : one.state, stale: [] };
+    return { ...membership, state: membership.state === 'member' ? 'stranded' : membership.state, stale: [] };
   }
-  if (one.state !== 'waits') return one;
-  return hasOthers || isBroken ? { ...one, state: 'removed' } : { ...one, state: 'member', stale: [] };
+  if (membership.state !== 'waits') return membership;
+  return hasOthers || isBroken ? { ...membership, state: 'removed' } : { ...membership, state: 'member', stale: [] };
 }
 
 /** Returns when etcd was last restored from a snapshot, in ms since the epoch, or 0 if it never was. */
 export const getLastRestoreTime = (actions: readonly RecordedAction[], now: number): number =>
   actions.findLast((action) => 'restored' in action && action.at <= now)?.at ?? 0;
 
-function withoutMember(one: EtcdMembership, id: string): EtcdMembership {
-  if (one.state === 'member' && one.id === id) return { ...one, state: 'removed' };
-  return one.stale.includes(id) ? { ...one, stale: one.stale.filter((other) => other !== id) } : one;
+function withoutMember(membership: EtcdMembership, id: string): EtcdMembership {
+  if (membership.state === 'member' && membership.id === id) return { ...membership, state: 'removed' };
+  return membership.stale.includes(id) ? { ...membership, stale: membership.stale.filter((other) => other !== id) } : membership;
 }
 
 function applyWipe({ address, id, state, stale }: EtcdMembership, at: number): EtcdMembership {
@@ -126,23 +126,23 @@ function acceptsNewMember(
   address: string,
 ): boolean {
   if (nodes.every(({ talosVersion }) => parseMinorVersion(talosVersion) >= 14)) return true;
-  const others = members.filter((one) => one.address !== address);
-  return others.every((one) => one.stale.length === 0 && (!isVoter(one, faults) || isEtcdRunning(one, faults)));
+  const others = members.filter((membership) => membership.address !== address);
+  return others.every((membership) => membership.stale.length === 0 && (!isVoter(membership, faults) || isEtcdRunning(membership, faults)));
 }
 
 /** Talos adds the member once its machine runs, no stale member has its address, and a cluster exists. */
 function joinIfPossible(
-  one: EtcdMembership,
+  membership: EtcdMembership,
   period: Pick<FaultPeriod, 'faults' | 'members'>,
   scenario: Scenario,
 ): EtcdMembership {
-  if (one.state !== 'waits' || one.stale.length > 0) return one;
+  if (membership.state !== 'waits' || membership.stale.length > 0) return membership;
   const { faults, members: all } = period;
   const isRunning =
-    getReachability(faults, one.address) === 'answers' &&
-    !notRunningFaults.some((name) => isFaultActive(faults, name, one.address));
-  const hasOthers = all.some(({ address, state }) => address !== one.address && state === 'member');
-  return isRunning && hasOthers && acceptsNewMember(period, scenario, one.address) ? { ...one, state: 'member' } : one;
+    getReachability(faults, membership.address) === 'answers' &&
+    !notRunningFaults.some((name) => isFaultActive(faults, name, membership.address));
+  const hasOthers = all.some(({ address, state }) => address !== membership.address && state === 'member');
+  return isRunning && hasOthers && acceptsNewMember(period, scenario, membership.address) ? { ...membership, state: 'member' } : membership;
 }
 
 export interface SimulatedRaftState {
@@ -209,9 +209,9 @@ const isEtcdRunning = ({ address }: EtcdMembership, faults: readonly ActiveFault
 
 /** Returns the running voters' IDs, or null without quorum. Stale members raise the quorum but never run. */
 function listRunningVoters({ faults, members }: Pick<FaultPeriod, 'faults' | 'members'>): readonly string[] | null {
-  const voters = members.filter((one) => isVoter(one, faults));
+  const voters = members.filter((membership) => isVoter(membership, faults));
   const count = voters.length + members.flatMap(({ stale }) => stale).length;
-  const running = voters.filter((one) => isEtcdRunning(one, faults));
+  const running = voters.filter((membership) => isEtcdRunning(membership, faults));
   if (running.length < Math.floor(count / 2) + 1) return null;
   return running.map(({ id }) => id);
 }

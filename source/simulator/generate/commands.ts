@@ -84,7 +84,7 @@ function simulateGenSecrets(argv: readonly string[], context: OfflineCommandCont
   const given = options.last('--from-controlplane-config');
   const documents = given === null ? [] : readConfigDocuments(given, context);
   if ('problem' in documents) return documents.problem;
-  const main = documents.find((one) => getDocumentKind(one) === '');
+  const main = documents.find((document) => getDocumentKind(document) === '');
   const file = options.last('--output-file') ?? 'secrets.yaml';
   const text = toYaml(main ? extractSecretsBundle(main) : generateFakeSecrets());
   if (file !== '-') return writeNewFile(context, file, text, 0o600, options);
@@ -191,7 +191,7 @@ function writeGeneratedFiles(
   const output = options.last('--output');
   if (output === '-' && types.length > 1) return "can't use multiple output types with stdout";
   const texts = new Map<string, string>();
-  for (const type of outputTypes.filter((one) => types.includes(one))) {
+  for (const type of outputTypes.filter((candidate) => types.includes(candidate))) {
     const text =
       type === 'talosconfig'
         ? toYaml(generateFakeTalosconfig(request))
@@ -204,9 +204,9 @@ function writeGeneratedFiles(
   return runUntilFirstError([...texts], ([file, text]) => writeGeneratedFile(file, text, options, context));
 }
 
-function runUntilFirstError<T>(all: readonly T[], work: (one: T) => string | null): string | null {
-  for (const one of all) {
-    const problem = work(one);
+function runUntilFirstError<T>(all: readonly T[], work: (item: T) => string | null): string | null {
+  for (const item of all) {
+    const problem = work(item);
     if (problem !== null) return problem;
   }
   return null;

@@ -123,7 +123,7 @@ export function mergeIntoMainDocument(documents: readonly YamlMapping[]): YamlMa
   const own = documents.find((document) => getDocumentKind(document) === '') ?? {};
   return Object.entries(talos14FieldByLegacyPath).reduce((main, [location, source]) => {
     const [kind, field = ''] = source.split(' ');
-    const document = documents.find((one) => getDocumentKind(one) === kind);
+    const document = documents.find((candidate) => getDocumentKind(candidate) === kind);
     const value = getNestedValue(document, ...field.split('.'));
     return value === undefined ? main : mergeMappings(main, nestUnderPath(location.split('.'), value), '');
   }, own);
@@ -166,12 +166,12 @@ export function applyStrategicMerge(
   patch: readonly YamlMapping[],
 ): readonly YamlMapping[] {
   const result = [...documents];
-  for (const one of patch) {
-    const at = result.findIndex((document) => getDocumentKey(document) === getDocumentKey(one));
+  for (const patchDocument of patch) {
+    const at = result.findIndex((document) => getDocumentKey(document) === getDocumentKey(patchDocument));
     const found = result[at];
     if (found === undefined) {
-      if (!isDeletePatch(one)) result.push(one);
-    } else result.splice(at, 1, ...(isDeletePatch(one) ? [] : [mergeMappings(found, one, '')]));
+      if (!isDeletePatch(patchDocument)) result.push(patchDocument);
+    } else result.splice(at, 1, ...(isDeletePatch(patchDocument) ? [] : [mergeMappings(found, patchDocument, '')]));
   }
   return result;
 }
@@ -199,12 +199,12 @@ function mergeListsByKey(
   path: string,
 ): readonly unknown[] {
   const result = [...left];
-  for (const one of right) {
-    const name = getNestedString(one, key);
+  for (const item of right) {
+    const name = getNestedString(item, key);
     const at = result.findIndex((other) => name !== null && getNestedString(other, key) === name);
     const found = result[at];
-    if (isYamlMapping(found) && isYamlMapping(one)) result[at] = mergeMappings(found, one, path);
-    else result.push(one);
+    if (isYamlMapping(found) && isYamlMapping(item)) result[at] = mergeMappings(found, item, path);
+    else result.push(item);
   }
   return result;
 }
@@ -223,7 +223,7 @@ export function validateTalosDocuments(documents: readonly YamlMapping[], mode: 
       : []),
     ...validateMachineRole(main, role),
     ...validateHostname(documents),
-    ...documents.flatMap((one) => findLegacyConflicts(documents, getDocumentKind(one))),
+    ...documents.flatMap((document) => findLegacyConflicts(documents, getDocumentKind(document))),
   ];
 }
 
@@ -239,7 +239,7 @@ const legacySectionByKind: Readonly<Record<string, readonly [words: string, plac
 
 function findLegacyConflicts(documents: readonly YamlMapping[], kind: string): readonly string[] {
   const [label, location = ''] = legacySectionByKind[kind] ?? [];
-  const old = documents.find((one) => getDocumentKind(one) === '');
+  const old = documents.find((document) => getDocumentKind(document) === '');
   const isBoth = label !== undefined && getNestedValue(old, ...location.split('.')) !== undefined;
   return isBoth ? [`${label} is already set in v1alpha1 config (.${location})`] : [];
 }

@@ -34,7 +34,7 @@ export async function startKubernetesApi(directory: string, extension?: ApiExten
   const token = randomBytes(16).toString('hex');
   // The same array finds the cached history.
   const readActionsUpTo = (at: number, all = readActions()) =>
-    all.every((one) => one.at <= at) ? all : all.filter((one) => one.at <= at);
+    all.every((action) => action.at <= at) ? all : all.filter((action) => action.at <= at);
   const getContext = (at?: number) => ({
     world: getWorldAt(scenario, at === undefined ? readActions() : readActionsUpTo(at), at ?? Date.now()),
     token,
@@ -106,7 +106,7 @@ interface RequestContext {
 /** Like a real API server, this one does not respond while etcd has no leader. */
 const isApiAvailable = ({ etcd, nodes, faults }: World): boolean =>
   etcd.leader !== null &&
-  nodes.some((one) => one.node.role === 'controlplane' && one.withoutCluster === null && !one.isApiServerLate) &&
+  nodes.some((node) => node.node.role === 'controlplane' && node.withoutCluster === null && !node.isApiServerLate) &&
   !faults.some(({ name }) => name === 'api-down');
 
 async function handleRequest(
@@ -335,7 +335,7 @@ function handleDelete(path: string, body: string, world: World, record: RequestC
 function handleEviction(path: string, world: World, record: RequestContext['record']): ApiResponse {
   const [, namespace, name] = /^\/api\/v1\/namespaces\/([^/]+)\/pods\/([^/]+)\/eviction$/.exec(path) ?? [];
   for (const state of world.nodes) {
-    const pod = listEvictablePods(world, state).find((one) => one.name === `${namespace}/${name}`);
+    const pod = listEvictablePods(world, state).find((evictablePod) => evictablePod.name === `${namespace}/${name}`);
     if (!pod) continue;
     if (pod.isHeld) {
       const causes = [{ reason: 'DisruptionBudget', message: pod.cause }];
@@ -370,13 +370,13 @@ function parseUnschedulable(body: string): boolean | null | undefined {
 function applyFieldSelector(objects: readonly object[], query: URLSearchParams): readonly object[] {
   const selector = query.get('fieldSelector') ?? '';
   const terms = [...selector.matchAll(/status\.phase(!?)=(\w+)/g)];
-  const all = objects.filter((one) => {
-    const phase = (one as { readonly status?: { readonly phase?: string } }).status?.phase;
+  const all = objects.filter((object) => {
+    const phase = (object as { readonly status?: { readonly phase?: string } }).status?.phase;
     return terms.every(([, not, wanted]) => (wanted === (phase === 'Pending' ? 'Running' : phase)) === (not === ''));
   });
   const name = /spec\.nodeName=([^,]+)/.exec(selector)?.[1];
   if (name === undefined) return all;
-  return all.filter((one) => (one as { readonly spec: { readonly nodeName?: string } }).spec.nodeName === name);
+  return all.filter((pod) => (pod as { readonly spec: { readonly nodeName?: string } }).spec.nodeName === name);
 }
 
 /** Filters events by type and by the name of their object. */
@@ -390,8 +390,8 @@ function applyEventSelector(all: readonly object[], query: URLSearchParams): rea
 /** Understands only terms of the form `KEY=VALUE`. */
 function applyLabelSelector(all: readonly object[], query: URLSearchParams): readonly object[] {
   const terms = [...(query.get('labelSelector') ?? '').matchAll(/(?:^|,)([\w./-]+)=([\w.-]+)/g)];
-  return (all as readonly { readonly metadata: { readonly labels?: Record<string, string> } }[]).filter((one) =>
-    terms.every(([, key = '', value]) => one.metadata.labels?.[key] === value),
+  return (all as readonly { readonly metadata: { readonly labels?: Record<string, string> } }[]).filter((pod) =>
+    terms.every(([, key = '', value]) => pod.metadata.labels?.[key] === value),
   );
 }
 

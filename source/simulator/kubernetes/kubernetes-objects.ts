@@ -132,7 +132,7 @@ export function buildNodeObject(state: NodeState, world?: World): object {
     ...(node.role === 'controlplane' && { 'node-role.kubernetes.io/control-plane': '' }),
   };
   const notes = world?.actions
-    .flatMap((one) => ('workNotes' in one && one.node === node.address ? one.workNotes : []))
+    .flatMap((action) => ('workNotes' in action && action.node === node.address ? action.workNotes : []))
     .at(-1);
   return {
     metadata: { name: hostname, labels, ...(notes && { annotations: { [workNotesKey]: notes } }) },
@@ -181,9 +181,9 @@ function listPodObjects(world: World, state: NodeState): readonly SimulatedPodOb
   const containers = listSimulatedContainers(world, state).filter(({ applicationPod }) => !applicationPod);
   const running = containers.map(({ pod: name, id }: SimulatedContainer) => {
     const app = id.split(':')[1] ?? '';
-    const one = buildPodObject(state, name, app, ownerKindByApp[app] ?? 'ReplicaSet');
-    if (!isSystemPodCrashing(world, state, app)) return one;
-    return { ...one, status: buildCrashLoopStatus(one.metadata, app, getPodCrashLoop(world, state, { from: 0 })) };
+    const pod = buildPodObject(state, name, app, ownerKindByApp[app] ?? 'ReplicaSet');
+    if (!isSystemPodCrashing(world, state, app)) return pod;
+    return { ...pod, status: buildCrashLoopStatus(pod.metadata, app, getPodCrashLoop(world, state, { from: 0 })) };
   });
   const database = getProtectedAppName(state);
   return [
@@ -260,7 +260,7 @@ const formatBudgetCause = (name: string, healthy: number, desired: number): stri
 /** The budget counts nodes, so it would otherwise let all replicas go at once if they share one. */
 function isLastStartedReplica({ applicationPods, now, scenario }: World, pod: ApplicationPod | undefined): boolean {
   const others = applicationPods.filter(
-    (one) => one.application.id === pod?.application.id && one.id !== pod.id && isCurrentPod(one),
+    (applicationPod) => applicationPod.application.id === pod?.application.id && applicationPod.id !== pod.id && isCurrentPod(applicationPod),
   );
   return others.length > 0 && others.every(({ from }) => now < from + podStartMs * scenario.pace);
 }

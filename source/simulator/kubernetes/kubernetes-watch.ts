@@ -13,7 +13,7 @@ const minIntervalMs = 2000;
 const pauseFactor = 100;
 
 const indexByName = (objects: readonly object[]) =>
-  new Map((objects as readonly NamedObject[]).map((one) => [`${one.metadata.namespace}/${one.metadata.name}`, one]));
+  new Map((objects as readonly NamedObject[]).map((object) => [`${object.metadata.namespace}/${object.metadata.name}`, object]));
 
 /**
  * Streams the changes of a list. A resource version is a time, because the world follows from the time.
@@ -34,9 +34,9 @@ export function serveWatch(
         `${JSON.stringify({ type, object: { ...object, metadata: { ...object?.metadata, resourceVersion: String(at) } } })}\n`,
       );
     const current = indexByName(objects);
-    for (const [name, one] of current)
-      if (!isDeepStrictEqual(one, known.get(name))) send(known.has(name) ? 'MODIFIED' : 'ADDED', one);
-    for (const [name, one] of known) if (!current.has(name)) send('DELETED', one);
+    for (const [name, object] of current)
+      if (!isDeepStrictEqual(object, known.get(name))) send(known.has(name) ? 'MODIFIED' : 'ADDED', object);
+    for (const [name, object] of known) if (!current.has(name)) send('DELETED', object);
     send('BOOKMARK');
     known = current;
   }

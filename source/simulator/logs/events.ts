@@ -40,7 +40,7 @@ export function listRuntimeEvents(world: World, state: NodeState): readonly Runt
   const all: RuntimeEvent[] = [bootedAt, ...boots].flatMap((boot, index) => {
     const next = boots[index] ?? Number.POSITIVE_INFINITY;
     const during = between.filter(({ at }) => at > boot && at <= next);
-    return [...listEventsForBoot(world, state, boot), ...during].map((one) => ({ ...one, bootedAt: boot }));
+    return [...listEventsForBoot(world, state, boot), ...during].map((event) => ({ ...event, bootedAt: boot }));
   });
   return all.toSorted((a, b) => a.at - b.at);
 }
@@ -171,9 +171,9 @@ function listOverloadEvents(world: World, state: NodeState): readonly EventWitho
     listTimedOutServices(healthTimeouts, at).length > 0 ||
     etcdUnhealthy.some(({ from, to }) => from <= at && at < to);
   return [
-    ...healthTimeouts.flatMap((one) => listTimeoutEvents(one).map((event) => createServiceEvent(one.timedOut, event))),
+    ...healthTimeouts.flatMap((action) => listTimeoutEvents(action).map((event) => createServiceEvent(action.timedOut, event))),
     ...[...new Set(listHealthChangeTimes(healthTimeouts))]
-      .filter((at) => !shutdowns.some((one) => one.at > state.bootedAt && one.at <= at))
+      .filter((at) => !shutdowns.some((shutdown) => shutdown.at > state.bootedAt && shutdown.at <= at))
       .map((at) =>
         statusEvent('RUNNING', [...(isUnhealthy(at) ? ['services'] : []), ...(at < podsAt ? ['staticPods'] : [])], at),
       ),

@@ -51,7 +51,7 @@ function listBootsDuringScenario({ history, actions }: World, node: SimulatedNod
     );
     const past = history.filter((period) => period.at <= at);
     const isRollback = actions.some(
-      (one) => 'install' in one && one.install === null && one.node === node.address && one.at === after.at,
+      (action) => 'install' in action && action.install === null && action.node === node.address && action.at === after.at,
     );
     return {
       at,

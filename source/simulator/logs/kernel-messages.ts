@@ -12,7 +12,7 @@ import { listRecordedBootLines } from './recorded-boot.ts';
 
 function listDiskMessages({ installed, node }: NodeState): readonly string[] {
   const { systemDisk } = installed;
-  const partitions = listPartitions(installed).map((one) => getPartitionDevice(one));
+  const partitions = listPartitions(installed).map((partition) => getPartitionDevice(partition));
   return [
     ...(systemDisk.startsWith('nvme') ? [`nvme nvme0: ${node.cores}/0/0 default/read/poll queues`] : []),
     ...[systemDisk, ...(installed.userDisks ?? [])]

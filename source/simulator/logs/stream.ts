@@ -99,7 +99,7 @@ export async function followStream(
     if (reader.isCut?.(world, snapshot.now)) return 'endpoint';
     if (world === before.world) continue;
     if (endpoint !== null && getEndpointReachability(world, endpoint) !== 'answers') return 'endpoint';
-    subscriptions = subscriptions.map((one) => revalidateSubscription(call, world, one));
+    subscriptions = subscriptions.map((subscription) => revalidateSubscription(call, world, subscription));
     if (subscriptions.every((subscription) => !subscription.loss && reader.hasEnded?.(subscription, world)))
       return 'last node';
   }

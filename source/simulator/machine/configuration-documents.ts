@@ -18,12 +18,12 @@ type Document = readonly [kind: string, fields: object];
 
 /** Writes block YAML by hand, because the YAML library is slow to load. */
 function renderLines(value: object): readonly string[] {
-  return Object.entries(value).flatMap(([key, one]) => {
+  return Object.entries(value).flatMap(([key, fieldValue]) => {
     const label = Array.isArray(value) ? '-' : `${key}:`;
-    if (typeof one === 'object' && Object.keys(one).length > 0)
-      return [label, ...renderLines(one).map((line) => `    ${line}`)];
-    const isPlain = typeof one === 'string' && /^(?!(?:true|false|null)$)[a-z][\w.:/-]*\w$/i.test(one);
-    return `${label} ${isPlain ? one : JSON.stringify(one)}`;
+    if (typeof fieldValue === 'object' && Object.keys(fieldValue).length > 0)
+      return [label, ...renderLines(fieldValue).map((line) => `    ${line}`)];
+    const isPlain = typeof fieldValue === 'string' && /^(?!(?:true|false|null)$)[a-z][\w.:/-]*\w$/i.test(fieldValue);
+    return `${label} ${isPlain ? fieldValue : JSON.stringify(fieldValue)}`;
   });
 }
 
@@ -122,6 +122,6 @@ export function renderDocuments(scenario: Scenario, machine: ConfigurableMachine
     ...listRoleDocuments(scenario, machine, controlPlaneVersion),
   ].map(([kind, fields]) => ({ apiVersion: 'v1alpha1', kind, ...fields }));
   return [buildMainDocument(scenario, machine), ...documents]
-    .map((one) => `${renderLines(one).join('\n')}\n`)
+    .map((yamlDocument) => `${renderLines(yamlDocument).join('\n')}\n`)
     .join('---\n');
 }

@@ -140,8 +140,8 @@ export function listSimulatedContainers(world: World, state: NodeState): readonl
   const hasStaticPods = node.role === 'controlplane' && !state.has('static-pods-missing');
   // These are in the order of their process IDs.
   const templates = [
-    ...daemonSetPods.map((one) => toPodTemplate(one, false)),
-    ...(hasStaticPods ? staticPodDefinitions.map((one) => toPodTemplate(one, true)) : []),
+    ...daemonSetPods.map((definition) => toPodTemplate(definition, false)),
+    ...(hasStaticPods ? staticPodDefinitions.map((definition) => toPodTemplate(definition, true)) : []),
     ...(drained || scenario.applications ? [] : [webPodTemplate]),
   ];
   const all = templates.map(({ namespace, name, container, isStatic, stream, prompter }, index) => {

@@ -84,7 +84,7 @@ export function findSimulatedFile(root: SimulatedFile, path: string, links = max
   const names = path.split('/').filter((name) => name !== '' && name !== '.');
   let current = root;
   for (const [at, name] of names.entries()) {
-    const entry = current.entries?.find((one) => one.name === name);
+    const entry = current.entries?.find((file) => file.name === name);
     if (!entry || links === 0) return null;
     if (entry.target !== undefined) {
       const before = entry.target.startsWith('/') ? [] : names.slice(0, at);

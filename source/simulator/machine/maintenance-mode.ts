@@ -19,7 +19,7 @@ const certificateRequiredMessage =
 export function findMaintenanceMachine({ world, line }: TalosctlCall): MaintenanceMachine | RpcFailure {
   const results = line.nodes.map((address) => connectInsecurely(world, address));
   const [first = { problem: noEndpointsMessage }] = results;
-  return results.find((one) => 'state' in one) ?? first;
+  return results.find((result) => 'state' in result) ?? first;
 }
 
 /** A client without a certificate may only read. */
@@ -42,7 +42,7 @@ function buildStandaloneWorld(
   address: string,
 ): MaintenanceMachine | null {
   const { bare, bootstrappedAt: _, ...rest } = scenario;
-  const machine = bare?.find((one) => one.node.address === address);
+  const machine = bare?.find((bareMachine) => bareMachine.node.address === address);
   if (!machine) return null;
   const status = getBareMachineStatus(machine, actions, now);
   if (status.stage !== 'waiting') return null;

@@ -130,7 +130,7 @@ function listTalosClientSockets(state: NodeState, { now }: World): readonly Simu
 
 function listConnectedSockets(state: NodeState, world: World): readonly SimulatedSocket[] {
   const own = state.node.address;
-  const servers = world.nodes.filter((one) => isControlPlane(one) && one.node.address !== own);
+  const servers = world.nodes.filter((node) => isControlPlane(node) && node.node.address !== own);
   return [
     ...buildLoopbackSockets('kubelet', 'init', 7445, 2),
     ...servers.flatMap(({ node, reachability }) =>

@@ -43,7 +43,7 @@ export function playNight(given: Scenario): { scenario: Scenario; actions: reado
     if (!more) break;
     if (more.length > 0) actions = [...actions, ...more];
   }
-  const others = given.faults.filter((one) => !faults.includes(one));
+  const others = given.faults.filter((fault) => !faults.includes(fault));
   return {
     scenario,
     actions: [...actions, ...others.map(({ name, node }) => ({ at: given.startedAt, fault: name, node }))],

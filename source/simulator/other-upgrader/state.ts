@@ -6,7 +6,7 @@ import type { World } from '../cluster/world-state.ts';
 import type { OtherUpgrade, OtherUpgradeAction } from './types.ts';
 
 export const findOtherUpgrade = ({ actions, now }: Pick<World, 'actions' | 'now'>): OtherUpgradeAction | undefined =>
-  actions.findLast((one): one is OtherUpgradeAction => 'otherUpgrade' in one && one.at <= now);
+  actions.findLast((action): action is OtherUpgradeAction => 'otherUpgrade' in action && action.at <= now);
 
 export const hasEnded = ({ step }: OtherUpgrade): boolean => step === 'completed' || step === 'failed';
 
@@ -45,7 +45,7 @@ const scenariosWithTuppr = new WeakMap<Scenario, Scenario>();
 /** A fault of tuppr installs it in a cluster that lacks it. */
 export function withTuppr(scenario: Scenario, actions: readonly RecordedAction[], now: number): Scenario {
   const isInitial = scenario.faults.some(({ name }) => upgradersByFault[name] === 'tuppr');
-  const later = actions.find((one) => 'fault' in one && upgradersByFault[one.fault] === 'tuppr' && one.at <= now);
+  const later = actions.find((action) => 'fault' in action && upgradersByFault[action.fault] === 'tuppr' && action.at <= now);
   if ((!isInitial && !later) || hasTuppr(scenario)) return scenario;
   const tuppr = {
     ...createTuppr(scenario.nodes.map(({ hostname }) => hostname)),

@@ -47,7 +47,7 @@ function failAttempt(context: StepContext, error: string): readonly RecordedActi
   const { by, attempts } = context.upgrade;
   const failure = { at: context.world.now, error };
   const step = attempts.length < maxAttempts[by] ? 'back-off' : 'failed';
-  return [moveOn(context, { step, attempts: attempts.map((one) => ({ failure, ...one })) })];
+  return [moveOn(context, { step, attempts: attempts.map((attempt) => ({ failure, ...attempt })) })];
 }
 
 const check: Step = (context) => {

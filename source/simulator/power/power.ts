@@ -41,7 +41,7 @@ export function expandReboot(action: RebootAction): readonly FaultAction[] {
   const stage = stageFaultByOperation[descent];
   // A machine may have hung in an earlier power-down, so the other stages are cleared.
   const start = [
-    ...powerDownFaults.filter((one) => one !== stage).map((one) => createClearFaultAction(at, one, node)),
+    ...powerDownFaults.filter((fault) => fault !== stage).map((fault) => createClearFaultAction(at, fault, node)),
     createSetFaultAction(at, stage, node),
     createClearFaultAction(away, 'reboot-hangs', node),
   ];
@@ -126,9 +126,9 @@ export function withBootEvents<Entry extends { readonly at: number }>(
 
 /** Returns whether Talos cordoned the machine in this interval and nobody uncordoned it afterwards. */
 function isSelfCordoned(recorded: readonly RecordedAction[], node: string, since: number, until: number): boolean {
-  const nodeActions = recorded.filter((one) => one.node === node && one.at >= since && one.at <= until);
-  const marked = nodeActions.findLast((one) => 'ownCordon' in one);
-  const ended = nodeActions.findLast((one) => 'clear' in one && one.clear === 'cordoned');
+  const nodeActions = recorded.filter((action) => action.node === node && action.at >= since && action.at <= until);
+  const marked = nodeActions.findLast((action) => 'ownCordon' in action);
+  const ended = nodeActions.findLast((action) => 'clear' in action && action.clear === 'cordoned');
   return marked !== undefined && !(ended && ended.at >= marked.at);
 }
 

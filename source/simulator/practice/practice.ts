@@ -141,12 +141,12 @@ function resolveFaultOrThrow(scenario: Scenario, fault: Fault): ActiveFault {
 /** The client certificate and key are placeholders, because no connection is ever made. */
 function buildTalosconfigYaml(scenario: Scenario, neighbours: readonly Scenario[]): string {
   const placeholder = Buffer.from('practice cluster: nothing secret here\n').toString('base64');
-  const contexts = [scenario, ...neighbours].map((one) => [
-    one.clusterName,
+  const contexts = [scenario, ...neighbours].map((clusterScenario) => [
+    clusterScenario.clusterName,
     {
-      endpoints: one.endpoints,
-      nodes: one.nodes.map((node) => node.address),
-      ca: getFakeTalosCa(one),
+      endpoints: clusterScenario.endpoints,
+      nodes: clusterScenario.nodes.map((node) => node.address),
+      ca: getFakeTalosCa(clusterScenario),
       crt: placeholder,
       key: placeholder,
     },

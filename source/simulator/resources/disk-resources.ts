@@ -95,7 +95,7 @@ function listDiscoveredVolumes(state: NodeState): readonly SimulatedResource[] {
   const { installed, node } = state;
   const disk = installed.systemDisk;
   const attached = (node.hardware?.disks ?? []).filter(({ id }) => id !== disk);
-  if (disk === '') return attached.flatMap((one) => listAttachedVolumes(state, one));
+  if (disk === '') return attached.flatMap((attachedDisk) => listAttachedVolumes(state, attachedDisk));
   const partitions = listPartitions(installed).map((partition) => {
     const { index, label, content, bytes } = partition;
     const rest = {
@@ -106,7 +106,7 @@ function listDiscoveredVolumes(state: NodeState): readonly SimulatedResource[] {
     };
     return toDiscoveredVolume(state, { id: getPartitionDevice(partition), content, bytes }, rest);
   });
-  if (node.hardware) return [...partitions, ...attached.flatMap((one) => listAttachedVolumes(state, one))];
+  if (node.hardware) return [...partitions, ...attached.flatMap((attachedDisk) => listAttachedVolumes(state, attachedDisk))];
   const wholeDisks = listUserDisks(state).map(({ id, bytes }) => {
     const path = `/dev/${id}`;
     const content = state.wipes.includes(path)
@@ -174,7 +174,7 @@ function toDiscoveredVolume(
 function listMountStatuses(state: NodeState): readonly SimulatedResource[] {
   const mountPoints = { EPHEMERAL: '/var', STATE: '/system/state' };
   return Object.entries(mountPoints).map(([label, target]) => {
-    const partition = listPartitions(state.installed).find((one) => one.label === label);
+    const partition = listPartitions(state.installed).find((systemPartition) => systemPartition.label === label);
     const source = partition ? `/dev/${getPartitionDevice(partition)}` : '';
     return buildUnchangedResource(state, label, {
       encrypted: false,

@@ -107,7 +107,7 @@ function buildKubeSpanPeers(state: NodeState, { nodes, now }: World): readonly S
 
 /** Each machine has its own pod subnet, derived from its index in the cluster. */
 const getPodSubnetPrefix = ({ node }: NodeState, { nodes }: World): string => {
-  const at = nodes.findIndex((one) => one.node.address === node.address);
+  const at = nodes.findIndex((nodeState) => nodeState.node.address === node.address);
   return `10.${244 + Math.floor(at / 256)}.${at % 256}`;
 };
 
@@ -199,12 +199,12 @@ function buildRouteStatus(state: NodeState, { dst, gateway, link, metric, table 
 export const networkResourceBuilders: ResourceBuildersByType = {
   linkstatuses: (state, world) => listSimulatedLinks(world, state).map((link) => buildLinkStatus(state, link)),
   addressstatuses: (state, world) =>
-    listLinkAddresses(state, world).map((one) => buildAddressStatus(state, world, one)),
+    listLinkAddresses(state, world).map((linkAddress) => buildAddressStatus(state, world, linkAddress)),
   nodeaddresses: (state) =>
     ['accumulative', 'current', 'default', 'routed'].map((id) =>
       buildUnchangedResource(state, id, { addresses: [`${state.node.address}/24`], sortAlgorithm: 'v1' }),
     ),
-  routestatuses: (state, world) => listRoutes(state, world).map((one) => buildRouteStatus(state, one)),
+  routestatuses: (state, world) => listRoutes(state, world).map((route) => buildRouteStatus(state, route)),
   resolverstatuses: (state) => [
     buildUnchangedResource(state, 'resolvers', {
       dnsServers: [getGatewayAddress(state), '1.1.1.1'],

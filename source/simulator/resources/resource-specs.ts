@@ -244,6 +244,6 @@ export function listHeldVirtualIps(
   { nodes }: World,
 ): readonly string[] {
   if (virtualAddress === null || has('virtual-ip-missing')) return [];
-  const holder = nodes.find((one) => one.installed.virtualAddress === virtualAddress && one.reachability === 'answers');
+  const holder = nodes.find((nodeState) => nodeState.installed.virtualAddress === virtualAddress && nodeState.reachability === 'answers');
   return holder?.node.address === node.address ? [virtualAddress] : [];
 }

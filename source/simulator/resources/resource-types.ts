@@ -122,8 +122,8 @@ function listAutomaticAliases(type: string): readonly string[] {
   return parts.slice(0, -1).map((_, at) => parts.slice(0, at + 1).join('.'));
 }
 
-function buildDefinitionSpec(one: ResourceType): unknown {
-  const { type, display, namespace, aliases, columns } = one;
+function buildDefinitionSpec(resourceType: ResourceType): unknown {
+  const { type, display, namespace, aliases, columns } = resourceType;
   const hasAutoAliases = type !== typeWithoutAutoAliases;
   return {
     aliases,
@@ -131,15 +131,15 @@ function buildDefinitionSpec(one: ResourceType): unknown {
     defaultNamespace: namespace,
     displayType: display,
     printColumns: columns,
-    ...(isSensitiveType(one) ? { sensitivity: 'sensitive' } : {}),
+    ...(isSensitiveType(resourceType) ? { sensitivity: 'sensitive' } : {}),
     ...(hasAutoAliases ? {} : { skipAutomaticAliases: true }),
     type,
   };
 }
 
-export const resourceDefinitions = listedResourceTypes.map((one) => ({
-  id: one.type.toLowerCase(),
-  spec: buildDefinitionSpec(one),
+export const resourceDefinitions = listedResourceTypes.map((type) => ({
+  id: type.type.toLowerCase(),
+  spec: buildDefinitionSpec(type),
 }));
 
 /** An ambiguous alias matches more than one type. */
@@ -150,7 +150,7 @@ export const findTypesByAlias = (name: string): readonly ResourceType[] =>
 export function findTypeByName(name: string): ResourceType | undefined {
   return allResourceTypes.find(
     ({ type, display }) =>
-      [type, display].some((one) => one.toLowerCase() === name) || type.toLowerCase().startsWith(`${name}.`),
+      [type, display].some((candidate) => candidate.toLowerCase() === name) || type.toLowerCase().startsWith(`${name}.`),
   );
 }
 

@@ -162,7 +162,7 @@ export const listPodEvictionBlockers = createStorageLister((operators) => {
   return listStorageWorkloads(operators).map((pod) => {
     // Evicting a pod that is not ready does not count against its budget.
     const cost = isWorkloadRunning(operators.pods, pod) ? 1 : 0;
-    const blocker = budgets.find((one) => one.covered.includes(pod.id) && one.healthy - cost < one.desired);
+    const blocker = budgets.find((budget) => budget.covered.includes(pod.id) && budget.healthy - cost < budget.desired);
     return {
       id: pod.id,
       node: getPodPlacement(operators.pods, pod).node,

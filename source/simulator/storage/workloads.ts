@@ -10,7 +10,7 @@ export interface ClusterConditions {
 }
 
 export const hasStorageFault = ({ faults }: ClusterConditions, name: FaultName, node?: string): boolean =>
-  faults.some((one) => one.name === name && (node === undefined || one.node === null || one.node === node));
+  faults.some((fault) => fault.name === name && (node === undefined || fault.node === null || fault.node === node));
 
 export const canSchedulePods = ({ up, cordoned }: ClusterConditions, node: string): boolean =>
   up.includes(node) && !cordoned.includes(node);
@@ -81,7 +81,7 @@ export function advancePlacement(
   const isUp = (node: string | null) => node !== null && conditions.up.includes(node);
   // Kubernetes waits five minutes before it moves pods off a failed node. The simulator moves them at once.
   const leaves = isEvicted || (claim !== undefined && before.node !== null && !isUp(before.node));
-  const free = (claim ? conditions.hosts : [home]).find((one) => canSchedulePods(conditions, one)) ?? null;
+  const free = (claim ? conditions.hosts : [home]).find((placedOn) => canSchedulePods(conditions, placedOn)) ?? null;
   const node = leaves ? null : (before.node ?? free);
   const isLeftBehind = before.attachedTo !== null && before.attachedTo !== node;
   const attachedTo = isLeftBehind || !claim ? findLingeringAttachment(before, conditions, isStuck) : node;

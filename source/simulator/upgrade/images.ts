@@ -72,7 +72,7 @@ export function listSimulatedImages(
   }[namespace];
   const isRetained = (at: number): boolean => namespace === 'cri' || world.now - at < maxUnusedImageAgeMs;
   const pulled = world.pulled.filter(
-    (one) => one.node === address && one.namespace === namespace && isRetained(one.at),
+    (action) => action.node === address && action.namespace === namespace && isRetained(action.at),
   );
   const dated = [
     ...[...new Set(names)].map((name) => ({ name, createdAt: state.bootedAt - initialPullLeadMs })),
@@ -177,7 +177,7 @@ async function simulateImagePull(call: TalosctlCall, namespace: ImageNamespace, 
 }
 
 export const isPullSlow = ({ pulled }: World, { node, has }: NodeState, image: string): boolean =>
-  has('overloaded') && !pulled.some((one) => one.node === node.address && one.image === image);
+  has('overloaded') && !pulled.some((action) => action.node === node.address && action.image === image);
 
 /** A pull takes this long only with `life` on. */
 const pullDurationMs = { min: 1500, spread: 2500 } as const;

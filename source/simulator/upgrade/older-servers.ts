@@ -16,7 +16,7 @@ export function formatOlderServerWarning(call: TalosctlCall, nodes: readonly str
 
 /** Compares versions like 1.13.3 by hand, because loading locale data would take longer than the whole call. */
 function isOlderVersion(version: string, than: string): boolean {
-  const [left = [], right = []] = [version, than].map((one) => one.split('.').map(Number));
+  const [left = [], right = []] = [version, than].map((version) => version.split('.').map(Number));
   const firstDifference = left.findIndex((part, index) => part !== right[index]);
   return firstDifference >= 0 && (left[firstDifference] ?? 0) < (right[firstDifference] ?? 0);
 }

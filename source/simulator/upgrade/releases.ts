@@ -39,11 +39,11 @@ export const hasRunningInstaller = (
   { address }: SimulatedNode,
   actions: readonly RecordedAction[],
   now: number,
-): boolean => actions.some((one) => 'startedAt' in one && one.node === address && one.startedAt <= now && now < one.at);
+): boolean => actions.some((action) => 'startedAt' in action && action.node === address && action.startedAt <= now && now < action.at);
 
 /** Returns whether the node's next reboot is its first since an installer ran, and so completes an upgrade. */
 export function hasUnbootedInstallation({ address }: SimulatedNode, actions: readonly RecordedAction[]): boolean {
-  const last = actions.findLast((one) => one.node === address && ('install' in one || 'reboot' in one));
+  const last = actions.findLast((action) => action.node === address && ('install' in action || 'reboot' in action));
   return last !== undefined && 'startedAt' in last;
 }
 
@@ -80,7 +80,7 @@ function getImageRelease(
 ): InstalledRelease {
   const schematic = /\/([0-9a-f]{64})[:@]/.exec(image)?.[1] ?? null;
   const talosVersion = parseInstallerVersion(image) ?? running.talosVersion;
-  const { contents } = posted.find((one) => one.schematic === schematic) ?? {};
+  const { contents } = posted.find((action) => action.schematic === schematic) ?? {};
   if (contents)
     return { talosVersion, schematic, contents, extensions: listSchematicExtensions(contents, running.extensions) };
   const hasNone = schematic !== running.schematic && (schematic === null || schematic === emptySchematicId);

@@ -39,7 +39,7 @@ export const listSchematicExtensions = (
   running: readonly SimulatedExtension[],
 ): readonly SimulatedExtension[] =>
   [...contents.matchAll(/^ {12}- siderolabs\/(\S+)$/gm)].flatMap(
-    ([, name]) => [...running, ...factoryExtensionCatalogue].find((one) => one.name === name) ?? [],
+    ([, name]) => [...running, ...factoryExtensionCatalogue].find((extension) => extension.name === name) ?? [],
   );
 
 /** Replaces the recorded schematic IDs with hashes of the contents, because editing a schematic requires such an ID. */

@@ -140,7 +140,7 @@ const findDefaultedFields = ({ hasDefaults, locate }: FolderConfig, differences:
   differences
     // Skips values that only the node has, which are already kept or deleted by a patch. List entries are not skipped.
     .filter(({ folder, path }) => folder !== undefined || path.some((step) => typeof step !== 'string'))
-    .filter((one) => hasDefaults && !one.isSecret && !locate?.(one))
+    .filter((difference) => hasDefaults && !difference.isSecret && !locate?.(difference))
     .map(({ kind, name, path }) => {
       const end = path.findIndex((step) => typeof step !== 'string');
       return { kind, name, path: (end === -1 ? path : path.slice(0, end)) as readonly string[] };
@@ -155,7 +155,7 @@ function withNodeImages(
   const paths = listPreservedImagePaths(folder, kept, getLastValue(node.facts.kubernetesVersion), task.kubernetes);
   // If an image belongs in a document that the folder lacks, that document's header is copied from the node too.
   const headers = paths
-    .filter(({ kind }) => !folder.some((one) => one.kind === kind))
+    .filter(({ kind }) => !folder.some((document) => document.kind === kind))
     .flatMap((place) => ['apiVersion', 'kind'].map((field) => ({ ...place, path: [field] })));
   return withNodeValuesAt(folder, kept, [...headers, ...paths]);
 }
@@ -176,8 +176,8 @@ function buildDesiredConfig(input: FolderApplyInput, entry: FolderConfig) {
     documents,
     missing,
     drift: { ...drift, differences: [...compareConfigurations(documents, kept, publicKeyOf), ...running] },
-    stays: own.filter((one) => one.node !== undefined).map(describeNodeOnlyValue),
-    unset: own.filter((one) => one.node === undefined).map((one) => sanitizeLine(formatConfigLocation(one))),
+    stays: own.filter((difference) => difference.node !== undefined).map(describeNodeOnlyValue),
+    unset: own.filter((difference) => difference.node === undefined).map((difference) => sanitizeLine(formatConfigLocation(difference))),
   };
 }
 
@@ -219,7 +219,7 @@ export function buildConfigFromFolder(input: FolderApplyInput, advise: Advise): 
   if (!drift) return toBlockedStatus('its configuration cannot be read');
   if (!drift.isThisCluster) return explainOtherCluster(entry);
   const { applied, notes } = selectDifferencesToApply(drift.differences, task.kubernetes, advise);
-  const [unassigned] = applied.flatMap((one) => (one.folder === undefined && entry.findUnassigned?.(one)) || []);
+  const [unassigned] = applied.flatMap((difference) => (difference.folder === undefined && entry.findUnassigned?.(difference)) || []);
   if (unassigned)
     return toBlockedStatus(
       `this would remove what ${unassigned.file} says, which is assigned to no node`,

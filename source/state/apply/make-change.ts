@@ -79,7 +79,7 @@ export function createConfigValidator({ run, programFor }: ValidatorOptions): Co
   ): Promise<ValidationResult> {
     const { talosVersion = null, platform = null } = getLastValue(node.facts.version) ?? {};
     const { talosctl, version } = programFor(talosVersion);
-    const validate = (one: string) => validateConfiguration(one, platform, { talosctl, run, signal });
+    const validate = (configuration: string) => validateConfiguration(configuration, platform, { talosctl, run, signal });
     const errors = await validate(text);
     if ('problem' in errors) return { unchecked: errors.problem };
     // talosctl stops at the first thing that it does not recognise, so one older than the node cannot judge the rest.
@@ -88,7 +88,7 @@ export function createConfigValidator({ run, programFor }: ValidatorOptions): Co
     if (errors.length === 0) return null;
     const before = await validate(kept);
     const old = 'problem' in before ? [] : before;
-    const added = errors.find(({ reason }) => !old.some((one) => one.reason === reason));
+    const added = errors.find(({ reason }) => !old.some((error) => error.reason === reason));
     return added ? { problem: added.reason } : null;
   }
 
@@ -157,8 +157,8 @@ const findPlaceholderPaths = (documents: ConfigDocuments): readonly string[] =>
   documents.flatMap(({ kind, name, value: whole }) => {
     const findPaths = (value: unknown, path: readonly string[]): readonly string[] => {
       if (typeof value === 'object' && value !== null)
-        return Object.entries(value).flatMap(([key, one]) =>
-          findPaths(isValuePlaceholder(key) ? key : one, [...path, key]),
+        return Object.entries(value).flatMap(([key, fieldValue]) =>
+          findPaths(isValuePlaceholder(key) ? key : fieldValue, [...path, key]),
         );
       return isPlaceholderValue(value) ? [formatConfigLocation({ kind, name, path })] : [];
     };
@@ -210,7 +210,7 @@ function findConfigBlocker(documents: ConfigDocuments, kept: ConfigDocuments, ta
       remedy: 'put the real value in the folder',
     };
   }
-  const added = documents.filter(({ kind }) => kind !== 'v1alpha1' && !kept.some((one) => one.kind === kind));
+  const added = documents.filter(({ kind }) => kind !== 'v1alpha1' && !kept.some((document) => document.kind === kind));
   const [unknown] = findUnsupportedKinds(
     added.map(({ kind }) => kind),
     talosVersion,
@@ -222,7 +222,7 @@ function findConfigBlocker(documents: ConfigDocuments, kept: ConfigDocuments, ta
 
 /** Returns a line such as "settings move to 2 new documents", or no line if no setting moves. */
 function describeMovedSettings(inForm: ConfigDocuments, kept: ConfigDocuments): readonly string[] {
-  const { length } = inForm.filter((one) => !kept.some(({ kind, name }) => kind === one.kind && name === one.name));
+  const { length } = inForm.filter((document) => !kept.some(({ kind, name }) => kind === document.kind && name === document.name));
   return length === 0 ? [] : [`settings move to ${pluralize(length, 'new document')}, with the same values`];
 }
 
@@ -271,7 +271,7 @@ export function prepareConfigChange(
   if (blocker) return { kind: 'blocked', ...blocker };
   const all = compareConfigurations(read.documents, kept, publicKeyOf);
   const valueDifferences = inForm === kept ? all : compareConfigurations(read.documents, inForm, publicKeyOf);
-  const [removals, others] = [true, false].map((is) => valueDifferences.filter((one) => isRemoval(one) === is));
+  const [removals, others] = [true, false].map((is) => valueDifferences.filter((difference) => isRemoval(difference) === is));
   const differences = [...(removals ?? []), ...(others ?? [])];
   if (all.length === 0) {
     return {

@@ -82,7 +82,7 @@ const convertFolderRemedy = 'convert the folder to the node’s form: talos-tui 
 /** Suggests a fix for a configuration that Talos rejects. `stays` lists the paths that only the node has. */
 export function suggestRejectionRemedy(refused: string, stays: readonly string[]): string | null {
   const fieldPath = /\.((?:machine|cluster)\.[\w.]+)/.exec(refused)?.[1] ?? '';
-  if (stays.some((one) => one.startsWith(fieldPath))) return removeOldFormRemedy;
+  if (stays.some((changedPath) => changedPath.startsWith(fieldPath))) return removeOldFormRemedy;
   return refused.includes('already set in v1alpha1') ? convertFolderRemedy : null;
 }
 

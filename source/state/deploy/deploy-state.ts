@@ -72,9 +72,9 @@ export function withoutMachine(
   address: string,
 ): Partial<DeployState> {
   const insecureResponse = <T>(all: Readonly<Record<string, T>>): Readonly<Record<string, T>> =>
-    Object.fromEntries(Object.entries(all).filter(([one]) => one !== address));
+    Object.fromEntries(Object.entries(all).filter(([knownAddress]) => knownAddress !== address));
   return {
-    addresses: addresses.filter((one) => one !== address),
+    addresses: addresses.filter((candidate) => candidate !== address),
     observations: insecureResponse(observations),
     machines: insecureResponse(machines),
     fingerprints: insecureResponse(fingerprints),

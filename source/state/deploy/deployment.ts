@@ -31,9 +31,9 @@ async function bootstrapEtcd(
 ): Promise<Failure | null> {
   if (!members) return { kind: 'configuration', message: 'no talosconfig found', hint: null };
   const { bootstrap: before = null, machines = [], others = [] } = record ?? {};
-  const isOther = (one: string): boolean => one !== address;
+  const isOther = (otherAddress: string): boolean => otherAddress !== address;
   const earlier = before ? [before.address, ...(before.earlier ?? [])].filter(isOther) : [];
-  const names = machines.filter((one) => isOther(one.address)).map(({ hostname }) => hostname);
+  const names = machines.filter((machine) => isOther(machine.address)).map(({ hostname }) => hostname);
   const until = now() + bootstrapTimeoutMs;
   for (;;) {
     note({ address, at: now(), earlier });
@@ -103,11 +103,11 @@ function createRecordUpdater(store: StoreApi<DeployState>, { save }: DeployDepen
   return {
     change,
     findMachine: (address: string): DeployedMachineRecord | null =>
-      store.getState().record?.machines.find((one) => one.address === address) ?? null,
+      store.getState().record?.machines.find((machine) => machine.address === address) ?? null,
     changeMachine: (address: string, changed: Partial<DeployedMachineRecord>): void =>
       change({
-        machines: (store.getState().record?.machines ?? []).map((one) =>
-          one.address === address ? { ...one, ...changed } : one,
+        machines: (store.getState().record?.machines ?? []).map((machine) =>
+          machine.address === address ? { ...machine, ...changed } : machine,
         ),
       }),
   };

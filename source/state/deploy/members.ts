@@ -25,7 +25,7 @@ const findBlockingCondition = ({ unmetConditions }: MachineStatus): UnmetConditi
 
 /** The services are checked too, because the machine status is slow to show a crashing kubelet. */
 const findKubeletCrash = (services: readonly TalosService[] | undefined): UnmetCondition | null =>
-  services?.some((one) => one.id === 'kubelet' && hasServiceFailed(one))
+  services?.some((service) => service.id === 'kubelet' && hasServiceFailed(service))
     ? { name: 'kubelet', reason: 'kubelet has crashed' }
     : null;
 
@@ -123,7 +123,7 @@ export function createMemberClient(client: Pick<TalosClient, 'read' | 'bootstrap
       const { values } = await client.read('hostname', [address], via(address, readTimeoutMs, signal));
       const name = values.get(address);
       // Only another machine's name is rejected. An unknown name is fine, because the configuration may have set it.
-      if (name && others.some((one) => isSameHostName(name, one))) {
+      if (name && others.some((otherName) => isSameHostName(name, otherName))) {
         const message = `${address} now points to ${name}`;
         const hint = 'Nothing was changed. Give each machine a fixed address.';
         return { kind: 'refused', failure: { kind: 'other', message, hint } };
@@ -189,7 +189,7 @@ export function watchMachines(options: MachineWatchOptions): () => void {
     const insecureResponse = isKnown ? 'configured' : await maintenance.probe(address, signal);
     if (signal.aborted) return;
     const { record, machines, observations: before } = store.getState();
-    const configuredAt = record?.machines.find((one) => one.address === address)?.configuredAt ?? null;
+    const configuredAt = record?.machines.find((machine) => machine.address === address)?.configuredAt ?? null;
     const since = configuredAt === null ? null : now() - configuredAt;
     const installation = member?.installation?.kind;
     const observed = getMachineDeployState(member?.response ?? 'unknown', insecureResponse, since, installation);

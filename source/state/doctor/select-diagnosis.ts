@@ -124,12 +124,12 @@ export async function prepareDiagnosis(cluster: ClusterState, read: DoctorState)
 /** Returns the logs that may explain the findings, causes first, and logs that may reveal hidden problems. */
 export function selectLogsToRead(cluster: ClusterState, read: DoctorState, round: number): readonly LogToRead[] {
   const { groups, checks } = selectDiagnosis(cluster, read);
-  const findingByKeyAndNode = new Map(collectFindings(checks).map((one) => [`${one.key} ${one.node}`, one]));
+  const findingByKeyAndNode = new Map(collectFindings(checks).map((finding) => [`${finding.key} ${finding.node}`, finding]));
   const shown = [
     ...groups.map(({ cause, addresses }) => ({ finding: cause, addresses })),
     ...groups.flatMap(({ follows }) => follows),
   ].flatMap(({ finding, addresses }) =>
-    addresses.flatMap((one) => findingByKeyAndNode.get(`${finding.key} ${one}`) ?? []),
+    addresses.flatMap((address) => findingByKeyAndNode.get(`${finding.key} ${address}`) ?? []),
   );
   const diagnosedNodes = selectDiagnosedNodes(cluster, read);
   // Logs of running services are read only if nothing serious is wrong, because in an outage they all have errors.

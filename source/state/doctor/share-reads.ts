@@ -66,7 +66,7 @@ function listFindingPods(finding: DoctorFinding, cluster: ClusterState): readonl
 }
 
 function toContainerLogs({ id, node }: AppPod, names: readonly string[], cluster: ClusterState): readonly SharedLog[] {
-  const address = selectNodes(cluster.nodes).find((one) => getKubernetesName(one) === node)?.address;
+  const address = selectNodes(cluster.nodes).find((record) => getKubernetesName(record) === node)?.address;
   return address ? names.map((name) => ({ kind: 'container', name: `${id}:${name}`, address })) : [];
 }
 
@@ -122,8 +122,8 @@ function splitGroups(
 ): Pick<ShareScope, 'groups' | 'others'> {
   const { groups, notices } = selectDiagnosis(cluster, read);
   const all = [...groups, ...notices];
-  const chosen = all.filter((one) => one.key === key);
-  const asked = [...addresses, ...chosen.flatMap((one) => one.addresses)];
+  const chosen = all.filter((group) => group.key === key);
+  const asked = [...addresses, ...chosen.flatMap((group) => group.addresses)];
   const hosts = selectNodes(cluster.nodes).flatMap((node) =>
     asked.includes(node.address) ? getKubernetesName(node) : [],
   );
@@ -131,18 +131,18 @@ function splitGroups(
     finding.node === null
       ? listFindingPods(finding, cluster).some(({ node }) => hosts.includes(node))
       : asked.includes(finding.node);
-  const own = all.filter((one) => listGroupFindings(one).some(isOnAskedNode));
-  if (chosen.length === 0 && !own.some((one) => groups.includes(one))) return { groups: all, others: [] };
+  const own = all.filter((group) => listGroupFindings(group).some(isOnAskedNode));
+  if (chosen.length === 0 && !own.some((group) => groups.includes(group))) return { groups: all, others: [] };
   const ofCluster = groups.filter(({ cause }) => cause.node === null && !cause.pods && !isApplicationFinding(cause));
   const covered = [...new Set([...chosen, ...own, ...ofCluster])];
-  return { groups: covered, others: groups.filter((one) => !covered.includes(one)) };
+  return { groups: covered, others: groups.filter((group) => !covered.includes(group)) };
 }
 
 function selectShareScope(cluster: ClusterState, read: DoctorState, subject: ShareSubject): ShareScope {
   const { addresses = [] } = subject;
   const { groups, others } = splitGroups(cluster, read, subject);
   const findings = groups.flatMap(listGroupFindings);
-  const failing = findings.flatMap((one) => listFindingPods(one, cluster));
+  const failing = findings.flatMap((finding) => listFindingPods(finding, cluster));
   const pods = [...Map.groupBy(failing, ({ workload }) => workload).values()]
     .flatMap((same) => same.slice(0, 1))
     .slice(0, limits.podSpecs);

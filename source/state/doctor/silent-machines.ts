@@ -34,6 +34,6 @@ export async function readSilentMachines(
     .slice(0, maxBareMachines);
   const machines = await Promise.all(waiting.map((address) => known[address] ?? readBareMachine?.(address, signal)));
   const plannedMachines = (await planned) ?? [];
-  const bareMachines = Object.fromEntries(machines.flatMap((one) => (one ? [[one.address, one]] : [])));
+  const bareMachines = Object.fromEntries(machines.flatMap((machine) => (machine ? [[machine.address, machine]] : [])));
   if (!signal.aborted) store.setState({ bareMachines, plannedMachines });
 }

@@ -47,7 +47,7 @@ export async function testPodNetwork(
   if (!options.reachPods) return { kind: 'untested', reason: 'off' };
   if (all.length < 2) return { kind: 'untested', reason: 'one node' };
   if (cluster.apps?.status !== 'ok') return { kind: 'untested', reason: 'no pod list' };
-  const namesByAddress = new Map(all.map((one) => [one.node.address, getSteadyName(one)]));
+  const namesByAddress = new Map(all.map((diagnosed) => [diagnosed.node.address, getSteadyName(diagnosed)]));
   const steady = new Set([...namesByAddress.values()].filter((name) => name !== null));
   if (steady.size < 2) return { kind: 'untested', reason: 'no steady nodes' };
   const pods = listSteadyPods(options.listPods(), steady, options.now());

@@ -113,7 +113,7 @@ export class AppImagePuller {
   ): Promise<string | null> {
     if (this.#stopped.signal.aborted) return 'stopped';
     const node = selectNodes(this.#options.cluster.getState().nodes).find(
-      (one) => getKubernetesName(one) === pull.node,
+      (record) => getKubernetesName(record) === pull.node,
     );
     if (!node) return 'it is not in the list of nodes';
     const { address } = node;

@@ -161,8 +161,8 @@ function convertToEntryLayout(
   convertLayout: LayoutConverter | null,
 ): { readonly current: ActiveAndDiskConfigs; readonly oldForm: readonly string[] | null } {
   const { hostname, role, address } = toMatchedNode(node);
-  const convert = (one: ActiveAndDiskConfigs['disk']) =>
-    one?.documents && convertLayout?.(getEntryDocuments(entry), one.documents, { name: hostname ?? address, role });
+  const convert = (configuration: ActiveAndDiskConfigs['disk']) =>
+    configuration?.documents && convertLayout?.(getEntryDocuments(entry), configuration.documents, { name: hostname ?? address, role });
   const active = convert(current.active);
   const disk = convert(current.disk);
   if (!active && !disk) return { current, oldForm: null };

@@ -29,7 +29,7 @@ export function keepNodeConfigs(read: NodeConfigReader): NodeConfigReader {
     return {
       values: new Map(readings.flatMap(({ values }) => [...values].filter(isRequested))),
       errors: new Map(readings.flatMap(({ errors }) => [...errors].filter(isRequested))),
-      endpointFailure: readings.find((one) => one.endpointFailure)?.endpointFailure ?? null,
+      endpointFailure: readings.find((reading) => reading.endpointFailure)?.endpointFailure ?? null,
     };
   };
 }

@@ -89,7 +89,7 @@ async function buildEditedSchematic(
   if (typeof contents !== 'string') return `${formatNameList(names)} cannot be changed: ${contents.problem}`;
   const { text, edits } = editSchematic(contents, requestedEdits);
   const builtBy =
-    all.find((one) => one.factory && one.factory !== publicFactoryHost)?.factory ?? running.factory ?? null;
+    all.find((node) => node.factory && node.factory !== publicFactoryHost)?.factory ?? running.factory ?? null;
   const to = createHash('sha256').update(text).digest('hex');
   return { nodes: names, from: running.schematic, to, edits, text, builtBy };
 }
@@ -111,8 +111,8 @@ export async function proposeSchematics(
     factory: getFactoryHost(factory),
     version,
     older: nodes.filter((node) => (getTalosVersion(node) ?? version) !== version).map(nodeName),
-    schematics: results.filter((one) => typeof one !== 'string'),
-    problems: results.filter((one) => typeof one === 'string'),
+    schematics: results.filter((result) => typeof result !== 'string'),
+    problems: results.filter((result) => typeof result === 'string'),
   };
 }
 
@@ -122,19 +122,19 @@ const stripFormatting = (text: string): string => text.replaceAll(/[\s'"]/g, '')
 /** A factory may reformat the text, which changes its ID. Any other difference is rejected. */
 async function registerNewSchematic(
   factory: ImageFactoryClient,
-  one: ProposedSchematic,
+  schematic: ProposedSchematic,
 ): Promise<ProposedSchematic | FactoryProblem> {
   const host = getFactoryHost(factory);
-  if (host === publicFactoryHost && (one.builtBy ?? host) !== host) {
+  if (host === publicFactoryHost && (schematic.builtBy ?? host) !== host) {
     return {
-      problem: `${one.builtBy} built the image of ${formatNameList(one.nodes)}, so its schematic is not sent to ${host}; set upgrade.imageFactory in config.json`,
+      problem: `${schematic.builtBy} built the image of ${formatNameList(schematic.nodes)}, so its schematic is not sent to ${host}; set upgrade.imageFactory in config.json`,
     };
   }
-  const response = await fetchFactoryJson(factory, 'schematics', one.text);
+  const response = await fetchFactoryJson(factory, 'schematics', schematic.text);
   if ('problem' in response) return { problem: `${host} did not accept the schematic: ${response.problem}` };
-  const { id = '', schematic: text = one.text } = createdSchematicSchema.safeParse(response.value).data ?? {};
-  const isSame = isVerifiedSchematicText(id, text) && stripFormatting(text) === stripFormatting(one.text);
-  return isSame ? { ...one, to: id, text } : { problem: `${host} did not return the id of the schematic` };
+  const { id = '', schematic: text = schematic.text } = createdSchematicSchema.safeParse(response.value).data ?? {};
+  const isSame = isVerifiedSchematicText(id, text) && stripFormatting(text) === stripFormatting(schematic.text);
+  return isSame ? { ...schematic, to: id, text } : { problem: `${host} did not return the id of the schematic` };
 }
 
 /** Registers the new schematics, because a factory only builds images of those that it knows. */
@@ -143,10 +143,10 @@ export async function registerProposal(
   proposal: SchematicProposal,
 ): Promise<SchematicProposal | FactoryProblem> {
   const registered = new Map<ProposedSchematic, ProposedSchematic>();
-  for (const one of listChangedSchematics(proposal)) {
-    const result = await registerNewSchematic(factory, one);
+  for (const schematic of listChangedSchematics(proposal)) {
+    const result = await registerNewSchematic(factory, schematic);
     if ('problem' in result) return result;
-    registered.set(one, result);
+    registered.set(schematic, result);
   }
-  return { ...proposal, schematics: proposal.schematics.map((one) => registered.get(one) ?? one) };
+  return { ...proposal, schematics: proposal.schematics.map((schematic) => registered.get(schematic) ?? schematic) };
 }

@@ -97,16 +97,16 @@ export function createEventReadScheduler(
   function scheduleFlush(): void {
     if (stopped || isReading || waiting.size === 0) return;
     if (timer) clearTimeout(timer);
-    const at = Math.min(...[...waiting.values()].map((one) => one.dueAt));
+    const at = Math.min(...[...waiting.values()].map((pending) => pending.dueAt));
     timer = setTimeout(flush, Math.max(0, at - performance.now()));
   }
 
   return {
     add(node, facts) {
       if (facts.length === 0) return;
-      const one = waiting.get(node) ?? { facts: new Set(), dueAt: dueAt(node, performance.now()) };
-      for (const fact of facts) one.facts.add(fact);
-      waiting.set(node, one);
+      const pending = waiting.get(node) ?? { facts: new Set(), dueAt: dueAt(node, performance.now()) };
+      for (const fact of facts) pending.facts.add(fact);
+      waiting.set(node, pending);
       scheduleFlush();
     },
     stop() {

@@ -30,10 +30,10 @@ export function createRunNodeReads(store: ClusterStore, facts: FactReader): RunN
   let isStopped = false;
 
   function start(key: FactName): void {
-    const one = waiting.get(key);
+    const waiter = waiting.get(key);
     waiting.delete(key);
-    clearTimeout(one?.timer);
-    if (!isStopped) one?.read();
+    clearTimeout(waiter?.timer);
+    if (!isStopped) waiter?.read();
   }
 
   function putOff(key: FactName, read: () => unknown): void {

@@ -173,7 +173,7 @@ export function watchApiServers({
       return [[node.address, { apiServer, idleComponents }] as const];
     });
     updateStore(cluster, (now) =>
-      problems.reduce((next, [address, one]) => withControlPlaneStatus(next, address, one), now),
+      problems.reduce((next, [address, read]) => withControlPlaneStatus(next, address, read), now),
     );
   }
 

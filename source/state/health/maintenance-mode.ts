@@ -50,7 +50,7 @@ export function watchMaintenanceMode(prober: InsecureProber, signal: AbortSignal
 
   function update(): void {
     const suspects = listSuspects(cluster.getState());
-    for (const address of [...probedAt.keys()].filter((one) => !suspects.includes(one))) {
+    for (const address of [...probedAt.keys()].filter((key) => !suspects.includes(key))) {
       probedAt.delete(address);
       mark(cluster, address, false);
     }

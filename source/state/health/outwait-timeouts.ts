@@ -24,12 +24,12 @@ const listSuspects = {
       .map(({ id }) => id),
   machineStatus: (node: NodeRecord) =>
     (getLastValue(node.facts.machineStatus)?.unmetConditions ?? [])
-      .filter((one) => one.name === 'services' && isConditionFlapping(one, node))
+      .filter((condition) => condition.name === 'services' && isConditionFlapping(condition, node))
       .flatMap(listConditionSubjects)
       .filter(
         (id) =>
           !getLastList(node.facts.services).some(
-            (one) => one.id === id && isServiceDown(one) && !hasHealthCheckTimedOut(one),
+            (service) => service.id === id && isServiceDown(service) && !hasHealthCheckTimedOut(service),
           ),
       ),
 };

@@ -36,7 +36,7 @@ function isRead(state: ClusterState, { key, subject, finding }: RecordedFault): 
   const id = finding?.id;
   if (id && (state.round?.suspected.has(id) || state.round?.confirmed.has(id))) return false;
   // Readings that failed together return one by one.
-  if (finding?.name === 'unknown' && selectProblems(state).some((one) => one.finding?.name === 'unknown')) return false;
+  if (finding?.name === 'unknown' && selectProblems(state).some((problem) => problem.finding?.name === 'unknown')) return false;
   if (finding?.name === 'api-down') return state.kubernetesNodes.status === 'ok' || isNotAllowed(state.kubernetesNodes);
   if (subject.kind === 'app') return Boolean(getCurrentApps(state));
   if (subject.kind === 'storage' && finding)

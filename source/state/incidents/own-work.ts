@@ -47,8 +47,8 @@ export function trackOwnWork({ run, actions, now }: OwnWorkOptions) {
       ...listActionOperations(actions?.getState() ?? null),
     ]);
     for (const [address, staysDown] of current) affected.set(address, { staysDown, endedAt: null });
-    for (const [address, one] of affected) {
-      if (!current.has(address) && one.endedAt === null) affected.set(address, { ...one, endedAt: now() });
+    for (const [address, node] of affected) {
+      if (!current.has(address) && node.endedAt === null) affected.set(address, { ...node, endedAt: now() });
     }
   };
   update();
@@ -59,7 +59,7 @@ export function trackOwnWork({ run, actions, now }: OwnWorkOptions) {
     /** Takes a node's address, or null for any node. */
     find(address: string | null): OwnWork | null {
       const own =
-        address === null ? [...affected.values()] : [affected.get(address)].filter((one) => one !== undefined);
+        address === null ? [...affected.values()] : [affected.get(address)].filter((node) => node !== undefined);
       const recent = own.filter(isRecent);
       if (recent.length === 0) return null;
       return recent.some(({ staysDown }) => staysDown) ? 'lasting' : 'passing';

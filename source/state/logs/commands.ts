@@ -85,7 +85,7 @@ export function planLogProcesses(
     count -= group.length - 1;
   }
   const planned = groups.flatMap((group): LogProcessGroup[] =>
-    shared.has(group) ? [group] : group.map((one) => [one]),
+    shared.has(group) ? [group] : group.map((source) => [source]),
   );
   const isBlocking = ([first]: LogProcessGroup): number => Number(first !== undefined && isAlone(first));
   const all = planned.length > maxProcesses ? planned.toSorted((a, b) => isBlocking(a) - isBlocking(b)) : planned;

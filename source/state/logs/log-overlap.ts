@@ -59,7 +59,7 @@ function createInnerStartMatcher({ known, history, tolerance }: OverlapFinderOpt
 
   function findStarts(line: LogLineKey): void {
     const oldest = Math.max(0, known.length - history);
-    const possible = known.flatMap((one, position) => (position >= oldest && same(one, line) ? [position] : []));
+    const possible = known.flatMap((key, position) => (position >= oldest && same(key, line) ? [position] : []));
     const cost = (position: number): number => getTimeDifferenceMs(known[position] ?? line, line);
     starts = tolerance === null ? possible : possible.toSorted((a, b) => cost(a) - cost(b));
   }
@@ -74,8 +74,8 @@ function createInnerStartMatcher({ known, history, tolerance }: OverlapFinderOpt
       if (count === 0) findStarts(line);
       else
         starts = starts.filter((position) => {
-          const one = known[position + count];
-          return one === undefined || same(one, line);
+          const key = known[position + count];
+          return key === undefined || same(key, line);
         });
       count++;
     },

@@ -72,7 +72,7 @@ function isWaitingForSchedulable(steps: readonly HealthStep[]): boolean {
 
 /** Returns talosctl's final message without its prefix, or null if there is none. */
 function getLastErrorLine(stderr: string): string | null {
-  const line = stderr.split('\n').findLast((one) => one.trim() !== '');
+  const line = stderr.split('\n').findLast((logLine) => logLine.trim() !== '');
   return line === undefined ? null : line.replace(/^healthcheck error: /, '');
 }
 

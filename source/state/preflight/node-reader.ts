@@ -123,7 +123,7 @@ function readFact(
       plan(addresses) {
         // The skipped nodes are read once they are back.
         for (const address of addresses.filter(isGone)) bootByAddress.delete(address);
-        const present = addresses.flatMap((one) => (isGone(one) ? [] : (cluster.getState().nodes.byId[one] ?? [])));
+        const present = addresses.flatMap((address) => (isGone(address) ? [] : (cluster.getState().nodes.byId[address] ?? [])));
         return planReadBatches({ part: fact, args: [] }, present);
       },
       async read(batch, until, drop) {

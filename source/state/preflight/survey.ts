@@ -181,7 +181,7 @@ function startSurveySession(
     updateStore(survey, (state) => ({ diagnosed: null, ...state }));
     const findings = await options.readDiagnosis(abort.signal);
     diagnosedAt = Date.now();
-    const diagnosed = findings.map((one) => dateFinding(one, cluster.getState().nodes.byId, diagnosedAt));
+    const diagnosed = findings.map((finding) => dateFinding(finding, cluster.getState().nodes.byId, diagnosedAt));
     if (!abort.signal.aborted) updateStore(survey, (state) => ({ ...state, diagnosed }));
   }
   const doctor = createCoalescingJob(diagnose, abort.signal, onChange);

@@ -5,7 +5,7 @@ import { toMatchedNode } from '../drift/compare-nodes.ts';
 /** The hash ignores the node's hostname and addresses, so similar nodes share a result. */
 export function getValidationCacheKey(text: string, node: NodeRecord): string {
   const { hostname, addresses } = toMatchedNode(node);
-  const own = [hostname, node.address, ...addresses].filter((one) => one !== null && one !== '');
-  const shared = own.reduce<string>((rest, one) => rest.replaceAll(one ?? '', '-'), text);
+  const own = [hostname, node.address, ...addresses].filter((host) => host !== null && host !== '');
+  const shared = own.reduce<string>((rest, identifier) => rest.replaceAll(identifier ?? '', '-'), text);
   return createHash('sha256').update(shared).digest('hex');
 }

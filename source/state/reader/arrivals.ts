@@ -242,7 +242,7 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
   }
 
   async function readFirst(addresses: readonly string[]): Promise<void> {
-    const isStart = performance.now() - startedAt < startWindowMs && !addresses.some((one) => seen.has(one));
+    const isStart = performance.now() - startedAt < startWindowMs && !addresses.some((address) => seen.has(address));
     for (const address of addresses) seen.add(address);
     const opened = await opening.take();
     // Only a node that has arrived in a command's first round lacks its status.
@@ -256,7 +256,7 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
     void Promise.all([members, readList('clusterName', isStart)]).then(afterLists);
     await roles;
     const state = store.getState();
-    const isListKept = state.etcdMembers.status === 'ok' && addresses.every((one) => isExpectedBack(state, one));
+    const isListKept = state.etcdMembers.status === 'ok' && addresses.every((address) => isExpectedBack(state, address));
     // This is not awaited, because without quorum each member takes seconds to reject the request.
     if (!isListKept) void readList('etcdMembers', isStart).then(afterLists);
     // The etcd status is read early, as the cluster's health needs it. The wait is limited in case a member hangs.

@@ -39,11 +39,11 @@ export function chooseSharedEndpoint(
   nodes: readonly string[],
   calls: ReturnType<ReadPace['listRecentCalls']>,
 ): string | undefined {
-  const usable = working.filter((one) => canShareLoad(state, one));
+  const usable = working.filter((candidate) => canShareLoad(state, candidate));
   const getAddress = (endpoint: string): string => findEndpointNode(state, endpoint)?.address ?? '';
   // An endpoint among the nodes adds no machine to the call.
-  const own = usable.filter((one) => nodes.includes(getAddress(one)));
-  const countCalls = (one: string): number => calls.filter(({ endpoint }) => endpoint === one).length;
+  const own = usable.filter((usableEndpoint) => nodes.includes(getAddress(usableEndpoint)));
+  const countCalls = (usableEndpoint: string): number => calls.filter(({ endpoint }) => endpoint === usableEndpoint).length;
   const candidates = own.length > 0 && nodes.length === 1 ? own : [...own, ...usable];
   return candidates.toSorted((a, b) => countCalls(a) - countCalls(b))[0];
 }
@@ -60,7 +60,7 @@ export function createEndpointChecker({ store, channel, endpoints, timeoutMs }: 
   async function check(endpoint: string): Promise<boolean> {
     const state = store.getState();
     const node = [findEndpointNode(state, endpoint), ...selectNodes(state.nodes)].find(
-      (one) => one?.contact.state === 'answering',
+      (record) => record?.contact.state === 'answering',
     );
     if (!node) return false;
     // The endpoint is avoided in advance, so that only one caller tries it and none retries it too soon.
@@ -79,7 +79,7 @@ export function createEndpointChecker({ store, channel, endpoints, timeoutMs }: 
     const node = findEndpointNode(state, endpoints.current() ?? '');
     const stage = node && getLastValue(node.facts.machineStatus)?.stage;
     if (!stage || stage === 'running' || stage === 'booting') return;
-    const other = endpoints.listWorking().find((one) => canShareLoad(state, one));
+    const other = endpoints.listWorking().find((candidate) => canShareLoad(state, candidate));
     if (other !== undefined) use(other);
   }
 
@@ -93,7 +93,7 @@ export function createEndpointChecker({ store, channel, endpoints, timeoutMs }: 
   return {
     /** Switches from a virtual IP to a node's own address if one responds. */
     async switchIfBetter(): Promise<void> {
-      const better = endpoints.findPreferred((one) => !isVirtualEndpoint(store.getState(), one));
+      const better = endpoints.findPreferred((endpoint) => !isVirtualEndpoint(store.getState(), endpoint));
       if (better !== null && (await check(better))) use(better);
     },
     /** Looks for more endpoints to share the load: once a minute, and when a node is back. Returns a stop function. */
@@ -101,7 +101,7 @@ export function createEndpointChecker({ store, channel, endpoints, timeoutMs }: 
       store.subscribe((now, before) => {
         if (now.nodes === before.nodes && now.clock === before.clock) return;
         queueMicrotask(leaveIfGoingDown);
-        for (const one of now.endpoints) if (isCheckDue(one, now, before)) void check(one);
+        for (const endpoint of now.endpoints) if (isCheckDue(endpoint, now, before)) void check(endpoint);
       }),
   };
 }

@@ -125,8 +125,8 @@ export function createFailoverChannel(
 
   return {
     async readFact(fact, nodes, { timeoutMs = defaultCallTimeoutMs, isShared, endpoint, ...options } = {}) {
-      const read = (one: string): ReturnType<typeof client.read<typeof fact>> =>
-        client.read(fact, nodes, { endpoint: one, timeoutMs, ...options });
+      const read = (target: string): ReturnType<typeof client.read<typeof fact>> =>
+        client.read(fact, nodes, { endpoint: target, timeoutMs, ...options });
       if (isShared) return readShared(nodes, read);
       if (endpoint === undefined) return readWithFailover(listCandidateEndpoints(nodes), read);
       // A caller-chosen endpoint gets no failover, and its failure says nothing about the endpoint in use.

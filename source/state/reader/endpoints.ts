@@ -76,8 +76,8 @@ export function createEndpointSelector(configured: readonly string[]): EndpointS
   return {
     current: () => current,
     for: (node) => current ?? ownEndpoint(node) ?? preferred,
-    listWorking: () => all.filter((one) => working.has(one)),
-    listUntried: () => all.filter((one) => !working.has(one) && isTrusted(one)),
+    listWorking: () => all.filter((candidate) => working.has(candidate)),
+    listUntried: () => all.filter((candidate) => !working.has(candidate) && isTrusted(candidate)),
     doubt: (endpoint) => void working.delete(endpoint),
     alternatives(node, tried) {
       const others = rotation(tried);
@@ -104,7 +104,7 @@ export function createEndpointSelector(configured: readonly string[]): EndpointS
     },
     findPreferred(isPreferred) {
       if (current === null || isPreferred(current)) return null;
-      return all.find((one) => isPreferred(one) && isTrusted(one)) ?? null;
+      return all.find((candidate) => isPreferred(candidate) && isTrusted(candidate)) ?? null;
     },
     use(endpoint) {
       distrusted.delete(endpoint);

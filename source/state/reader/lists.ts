@@ -66,8 +66,8 @@ export function createClusterListReader({
 
   /** `isOver` is true if the endpoint failed, in which case no other node can be read either. */
   async function readFromNode<T>(node: string, read: (node: string, via: RequestOptions) => Promise<Reading<T>>) {
-    const { values, errors, endpointFailure } = await channel.request(node, (one, via) =>
-      read(one, { ...via, priority: 'health' }),
+    const { values, errors, endpointFailure } = await channel.request(node, (target, via) =>
+      read(target, { ...via, priority: 'health' }),
     );
     return { value: values.get(node), error: errors.get(node), isOver: Boolean(endpointFailure) };
   }
@@ -172,7 +172,7 @@ function isExplainedByRun(state: ClusterState, { address, contact, facts: { etcd
   if (address !== runNode || etcdMembers.status !== 'ok') return false;
   if (etcdStatus.status !== 'ok') return isExpectedBack(state, address);
   const { memberId, learner } = etcdStatus.value;
-  const isListed = etcdMembers.value.some((one) => one.id === memberId && one.learner === learner);
+  const isListed = etcdMembers.value.some((member) => member.id === memberId && member.learner === learner);
   return isListed && (contact.state === 'answering' || isExpectedBack(state, address));
 }
 

@@ -158,9 +158,9 @@ export async function takeBackup(job: BackupJob): Promise<CompletedBackup | Snap
   try {
     if ('file' in target && pathExistsSync(target.file))
       return { problem: describeExistingFile(target.file), isRefused: true };
-    for (const one of new Set([folder, at])) {
-      makePrivateFolderSync(one);
-      await removeFiles(one, listAbandonedSnapshots(await readdir(one), cluster, now));
+    for (const privateFolder of new Set([folder, at])) {
+      makePrivateFolderSync(privateFolder);
+      await removeFiles(privateFolder, listAbandonedSnapshots(await readdir(privateFolder), cluster, now));
     }
     const unfinished = path.join(at, buildUnfinishedFileName(cluster, now));
     removeOnExit(unfinished);
@@ -217,7 +217,7 @@ export async function findNewestBackup(job: BackupNoteLocation, now: number): Pr
   // Snapshots dated in the future are ignored, because they would hide that a backup job has stopped.
   return (
     candidates
-      .filter((one) => !isDatedInFuture(one, now))
+      .filter((backup) => !isDatedInFuture(backup, now))
       .toSorted((a, b) => a.at - b.at)
       .at(-1) ?? null
   );

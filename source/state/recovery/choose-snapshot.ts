@@ -23,8 +23,8 @@ export async function chooseSnapshotToRestore(
 ): Promise<ChosenBackup | { readonly problem: string }> {
   const files = await readdir(folder);
   const own = [];
-  for (const one of listClusterBackups(files, owner)) {
-    own.push({ ...one, revision: one.revision || ((await readSnapshotRevision(path.join(folder, one.file))) ?? 0) });
+  for (const file of listClusterBackups(files, owner)) {
+    own.push({ ...file, revision: file.revision || ((await readSnapshotRevision(path.join(folder, file.file))) ?? 0) });
   }
   const unknown = await Promise.all(
     files

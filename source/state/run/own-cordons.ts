@@ -18,7 +18,7 @@ function readCordonsFile(stateFolder: string): readonly OwnCordon[] {
 
 /** Returns the addresses of this cluster's nodes that our runs have left cordoned. */
 export function listOwnCordons(stateFolder: string, clusterId: string): readonly string[] {
-  return readCordonsFile(stateFolder).flatMap((one) => (one.clusterId === clusterId ? [one.address] : []));
+  return readCordonsFile(stateFolder).flatMap((cordon) => (cordon.clusterId === clusterId ? [cordon.address] : []));
 }
 
 /** Adds the cordons that our runs have left behind to a one-off survey. */
@@ -37,7 +37,7 @@ export function saveOwnCordons(
   changes: Readonly<Record<string, boolean>>,
 ): void {
   const before = readCordonsFile(stateFolder);
-  const others = before.filter((one) => one.clusterId !== clusterId || changes[one.address] === undefined);
+  const others = before.filter((cordon) => cordon.clusterId !== clusterId || changes[cordon.address] === undefined);
   const left = Object.keys(changes).filter((address) => changes[address]);
   if (left.length === 0 && others.length === before.length) return;
   makePrivateFolderSync(stateFolder);

@@ -137,7 +137,7 @@ export function createDrainController(context: EffectContext, guard: OutageGuard
     async undo() {
       const cordonProblem = isCordonInherited(target.step) ? null : await liftOwnCordon(context, signal);
       const problems = [cordonProblem, await undoTemporaryChanges(context, signal)];
-      return problems.filter((one) => one !== null).join('; ') || null;
+      return problems.filter((problem) => problem !== null).join('; ') || null;
     },
   });
 

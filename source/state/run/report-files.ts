@@ -46,7 +46,7 @@ function writeReport(journal: string, report: RunReport, markdown: string): void
 function saveLeftoverCordons({ journal, track: { state } }: LiveRun, cordoned?: readonly CordonedNode[]): void {
   const left = [...getLeftoverCordons(state)].map(([address, isLeft]) => [
     address,
-    isLeft && (cordoned?.some((one) => one.address === address) ?? true),
+    isLeft && (cordoned?.some((node) => node.address === address) ?? true),
   ]);
   try {
     saveOwnCordons(getJournalStateFolder(journal), state.plan.clusterId, Object.fromEntries(left));

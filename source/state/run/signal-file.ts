@@ -56,7 +56,7 @@ const fileSchema = z.object({
         times: z.array(z.number()),
         state: z.object({ at: z.number(), isFailing: z.boolean() }).optional(),
       })
-      .transform(({ source, ...one }) => ({ ...one, source: source ?? getOldSource(one.signature) })),
+      .transform(({ source, ...rest }) => ({ ...rest, source: source ?? getOldSource(rest.signature) })),
   ),
 });
 
@@ -73,7 +73,7 @@ const getPath = (journal: string): string => journal.replace(/(?:\.jsonl)?$/, '.
 export function loadSignals(journal: string): SavedSignals | undefined {
   const saved = fileSchema.safeParse(tryReadJson(getPath(journal))).data;
   if (!saved || saved.version > 2) return saved;
-  return { ...saved, signals: saved.signals.filter((one) => !isOldOwnBoot(one, saved.steps)) };
+  return { ...saved, signals: saved.signals.filter((signal) => !isOldOwnBoot(signal, saved.steps)) };
 }
 
 /** @param saved - null deletes the file */

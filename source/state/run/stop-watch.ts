@@ -139,7 +139,7 @@ class StopWatch {
     const reported = getOwnStep({ step: stepHandler.followed(), state: state() })?.reported ?? null;
     const checked: CheckedRemedy[] = [];
     for (const choice of listRemedies(state(), found, reported)) {
-      if (signal.aborted || checked.some((one) => isUsable(one, this.#memory))) break;
+      if (signal.aborted || checked.some((remedy) => isUsable(remedy, this.#memory))) break;
       if (isUndoing(choice) && tools.now() < this.#blameFrom) continue;
       const starts = listStartBlockers(state(), found, choice);
       const blockers =

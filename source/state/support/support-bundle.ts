@@ -139,7 +139,7 @@ async function prepareBundle(collected: string, hasEnded: boolean, signal: Abort
 /** For an unresponsive node, talosctl 1.14 repeats one reason with ever more text around it. The shortest is kept. */
 function listDistinctReasons(problems: readonly SupportProblem[]): readonly string[] {
   const all = [...new Set(problems.map(({ message }) => stripErrorPrefixes(message)))];
-  return all.filter((one) => !all.some((other) => other !== one && one.includes(other)));
+  return all.filter((shorter) => !all.some((other) => other !== shorter && shorter.includes(other)));
 }
 
 async function runCollection(
@@ -238,7 +238,7 @@ export function createBundleCollector(options: BundleCollectorOptions): BundleCo
   const change = (own: AbortController, at: number, part: Partial<BundleStatus>): void => {
     if (own !== controller) return;
     store.setState(({ parts }) => ({
-      parts: parts.map((one, index) => (index === at ? { ...one, ...part } : one)),
+      parts: parts.map((status, index) => (index === at ? { ...status, ...part } : status)),
     }));
   };
 

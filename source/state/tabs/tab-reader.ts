@@ -54,11 +54,11 @@ async function readMissingItems(
   for (let at = 0; at < started.missing.length; at += itemBatchSize) {
     const words = started.missing.slice(at, at + itemBatchSize);
     const result = await Promise.all(words.map(read));
-    const failed = result.find((one) => one === null || ('problem' in one && isFailureForAllItems(one.problem)));
+    const failed = result.find((itemResult) => itemResult === null || ('problem' in itemResult && isFailureForAllItems(itemResult.problem)));
     if (failed === null) return;
     if (failed && 'problem' in failed) return take({ problem: failed.problem });
-    for (const [index, one] of result.entries()) {
-      value = part.put(value, words[index] ?? '', one && 'value' in one ? one.value : null);
+    for (const [index, itemResult] of result.entries()) {
+      value = part.put(value, words[index] ?? '', itemResult && 'value' in itemResult ? itemResult.value : null);
     }
     take({ value });
   }
@@ -184,7 +184,7 @@ export function createTabReader(options: TabReaderOptions) {
   async function readAll({ address, parts }: TabReadRequest, isRefresh: boolean, signal: AbortSignal) {
     const node = cluster.getState().nodes.byId[address];
     if (node) store.setState(forCurrentBoot(node, store.getState()), true);
-    const read = parts.filter((one) => getPart(one.part).kind === 'read' && isSupported(address, one));
+    const read = parts.filter((partRequest) => getPart(partRequest.part).kind === 'read' && isSupported(address, partRequest));
     const due = isRefresh ? read : filterDueParts(read, store.getState(), now());
     const result = await Promise.all(due.map((part) => readOne(address, part, isRefresh, signal)));
     if (!signal.aborted) await Promise.all(parts.map((part) => readItems(address, part, signal)));

@@ -94,8 +94,8 @@ export function filterDueParts(
   { readings }: TabsState,
   now: number,
 ): readonly PartRequest[] {
-  return parts.filter((one) => {
-    const reading = readings[getPartKey(one)];
-    return reading?.loaded.status !== 'ok' || !isReadWithin(getReadingTerms(one.part).maxAgeMs ?? 0, reading.at, now);
+  return parts.filter((request) => {
+    const reading = readings[getPartKey(request)];
+    return reading?.loaded.status !== 'ok' || !isReadWithin(getReadingTerms(request.part).maxAgeMs ?? 0, reading.at, now);
   });
 }

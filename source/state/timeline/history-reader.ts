@@ -79,13 +79,13 @@ async function readFromMachines<K extends ReadingName>(
 
 /** The kubelet has a log directory for each pod, so the pod's name can be found without a kubeconfig. */
 async function recordMemoryKills(
-  one: MachineHistoryContext,
+  machine: MachineHistoryContext,
   kills: readonly MemoryKill[],
   round: ReadRoundContext,
 ): Promise<void> {
-  const fresh = findNewMemoryKills(one, kills);
+  const fresh = findNewMemoryKills(machine, kills);
   const [pods] = fresh.some(({ podUid }) => podUid !== null)
-    ? await readFromMachines([one], 'list', ['/var/log/pods'], round)
+    ? await readFromMachines([machine], 'list', ['/var/log/pods'], round)
     : [];
   const directories = pods?.value?.entries.map(({ name }) => name) ?? [];
   round.noteStore.add(fresh.map((kill) => ({ ...kill, pod: findPodNameByUid(directories, kill.podUid) })));
@@ -190,36 +190,36 @@ export function createHistoryReader(noteStore: NoteStore, options: HistoryReader
     filterByKind(notes, 'boot').some(({ marker }) => marker !== boot.marker);
 
   const dueLogs = (nodes: readonly NodeRecord[]): readonly MachineHistoryContext[] =>
-    listReadable(nodes).filter((one) => {
-      const { count = 0, at = 0 } = tries.get(tryKey(one)) ?? {};
-      const isRead = filterByKind(one.notes, 'log').some(({ marker }) => marker === one.boot.marker);
-      const shouldRead = !isContainerNode(one.node) && (nodes.length <= maxSmallClusterNodes || hasRebooted(one));
+    listReadable(nodes).filter((machine) => {
+      const { count = 0, at = 0 } = tries.get(tryKey(machine)) ?? {};
+      const isRead = filterByKind(machine.notes, 'log').some(({ marker }) => marker === machine.boot.marker);
+      const shouldRead = !isContainerNode(machine.node) && (nodes.length <= maxSmallClusterNodes || hasRebooted(machine));
       return (
         shouldRead &&
         !isRead &&
         count < maxLogReadAttempts &&
         now() - at >= retryDelayMs &&
-        Math.abs(now() - one.boot.at) >= logFlushDelayMs
+        Math.abs(now() - machine.boot.at) >= logFlushDelayMs
       );
     });
 
-  async function readLog(one: MachineHistoryContext, isMissing: boolean, signal: AbortSignal): Promise<void> {
-    const { address } = one.node;
+  async function readLog(machine: MachineHistoryContext, isMissing: boolean, signal: AbortSignal): Promise<void> {
+    const { address } = machine.node;
     if (signal.aborted) return;
-    const before = filterByKind(one.notes, 'log').at(-1)?.at;
-    const request = { talosVersion: one.boot.version, signal, ...(before && { since: before }) };
+    const before = filterByKind(machine.notes, 'log').at(-1)?.at;
+    const request = { talosVersion: machine.boot.version, signal, ...(before && { since: before }) };
     const result = isMissing ? noSavedLogProblem : await options.readBoots(address, request);
     if (signal.aborted) return;
     if ('problem' in result) {
-      const count = result.kind === 'failed' ? (tries.get(tryKey(one))?.count ?? 0) + 1 : maxLogReadAttempts;
-      tries.set(tryKey(one), { count, at: now() });
+      const count = result.kind === 'failed' ? (tries.get(tryKey(machine))?.count ?? 0) + 1 : maxLogReadAttempts;
+      tries.set(tryKey(machine), { count, at: now() });
       problems.log.set(address, result.problem);
       return;
     }
     problems.log.delete(address);
-    noteStore.add([createLogNote(one, result.boots)]);
+    noteStore.add([createLogNote(machine, result.boots)]);
     await recordMemoryKills(
-      one,
+      machine,
       result.boots.flatMap(({ memoryKills }) => memoryKills),
       createRound(signal),
     );
@@ -230,14 +230,14 @@ export function createHistoryReader(noteStore: NoteStore, options: HistoryReader
     async readLogs(nodes, signal, bootedSince = -Infinity) {
       const due = dueLogs(nodes).filter(({ boot }) => boot.at >= bootedSince);
       const missing = await findMachinesWithoutLog(due, createRound(signal));
-      await pLimit(2).map(due, (one) => readLog(one, missing.includes(one), signal));
+      await pLimit(2).map(due, (machine) => readLog(machine, missing.includes(machine), signal));
     },
     async readRecent(nodes, only, allowed, signal) {
       const targets = listReadable(nodes).filter(({ node }) => only?.has(node.address) ?? true);
       const isFew = targets.length <= maxSmallClusterNodes;
       // Nodes that run in a container are skipped, because their kernel log is that of the host.
       const logged = targets.filter(
-        (one) => !isContainerNode(one.node) && (isFew || (hasRebooted(one) && one.boot.at > since)),
+        (machine) => !isContainerNode(machine.node) && (isFew || (hasRebooted(machine) && machine.boot.at > since)),
       );
       await readDmesg(logged.slice(0, maxSmallClusterNodes), createRound(signal));
       await readConfigChanges(targets, allowed, createRound(signal));

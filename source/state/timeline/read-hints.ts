@@ -12,7 +12,7 @@ export function findNodesWorthReading(state: ClusterState, before: ClusterState)
   return state.nodes.ids.filter((address) => {
     const old = before.nodes.byId[address];
     const node = state.nodes.byId[address];
-    const [then, memory] = [old, node].map((one) => one && getLastValue(one.facts.memory));
+    const [then, memory] = [old, node].map((record) => record && getLastValue(record.facts.memory));
     const hasFreed = then && memory && then.usedBytes - memory.usedBytes > memory.totalBytes / 10;
     return hasFreed || hasNewBootMarker(old, node);
   });

@@ -60,7 +60,7 @@ function applyValueChange(document: YAML.Document, { path, value, kept = path.le
   // A parent field that exists without a value cannot hold children, so the nearest map above it is used.
   let depth = path.length - 1;
   while (depth > 0 && !isMap(depth)) depth--;
-  const inner = path.slice(depth + 1).reduceRight<unknown>((one, key) => ({ [key]: one }), value);
+  const inner = path.slice(depth + 1).reduceRight<unknown>((nested, key) => ({ [key]: nested }), value);
   const targetPath = path.slice(0, depth + 1);
   document.setIn(targetPath, createReplacementNode(document.getIn(targetPath, true), inner));
 }
@@ -72,19 +72,19 @@ function applyValueChange(document: YAML.Document, { path, value, kept = path.le
 export function applyConfigurationChanges(text: string, changes: readonly ValueChange[]): string {
   const documents = [...YAML.parseAllDocuments(text, verbatimYamlOptions)].filter(({ contents }) => contents !== null);
   const parts = documents.flatMap((document): readonly string[] => {
-    const own = changes.filter((one) => isTargetDocument(document, one));
+    const own = changes.filter((change) => isTargetDocument(document, change));
     const [from, , to] = document.range;
     if (own.length === 0) return [text.slice(from, to).replace(/^---[^\S\n]*\n/, '')];
     const whole = own.find(({ path }) => path.length === 0);
     if (whole) return whole.value === undefined ? [] : [toYamlText(whole.value)];
     expandAliases(document);
-    for (const one of own) applyValueChange(document, one);
+    for (const change of own) applyValueChange(document, change);
     if (document.directives) document.directives.docStart = null;
     return [document.toString(yamlOutputOptions)];
   });
-  const added = changes.flatMap((one) =>
-    one.path.length === 0 && one.value !== undefined && !documents.some((document) => isTargetDocument(document, one))
-      ? [toYamlText(one.value)]
+  const added = changes.flatMap((change) =>
+    change.path.length === 0 && change.value !== undefined && !documents.some((document) => isTargetDocument(document, change))
+      ? [toYamlText(change.value)]
       : [],
   );
   return [...parts, ...added].map((part) => `${part.trimEnd()}\n`).join('---\n');

@@ -58,8 +58,8 @@ function preserveStringValues(document: YAML.Document.Parsed): void {
   YAML.visit(document, {
     Pair(_, { key, value }) {
       if (!YAML.isScalar(key) || !YAML.isMap(value) || !stringMapFieldPattern.test(String(key.value))) return;
-      for (const { value: one } of value.items) {
-        if (YAML.isScalar(one) && typeof one.value === 'number') one.value = one.source;
+      for (const { value: derivedScalar } of value.items) {
+        if (YAML.isScalar(derivedScalar) && typeof derivedScalar.value === 'number') derivedScalar.value = derivedScalar.source;
       }
     },
   });
@@ -74,14 +74,14 @@ export function parseConfigDocuments(text: string): ParseDocumentsResult {
     return { reason: `larger than ${maxTalosMessageBytes / 1024 / 1024} MiB, which Talos refuses`, line: null };
   const counter = new YAML.LineCounter();
   const documents: ConfigDocument[] = [];
-  for (const one of parseYamlDocuments(text, { ...configYamlOptions, merge: true, lineCounter: counter })) {
-    const [error] = one.errors;
+  for (const parsed of parseYamlDocuments(text, { ...configYamlOptions, merge: true, lineCounter: counter })) {
+    const [error] = parsed.errors;
     if (error) return { reason: describeYamlError(text, error), line: counter.linePos(error.pos[0]).line };
-    const line = counter.linePos(one.range[0]).line;
-    preserveStringValues(one);
+    const line = counter.linePos(parsed.range[0]).line;
+    preserveStringValues(parsed);
     let value: unknown;
     try {
-      value = one.toJS({ maxAliasCount });
+      value = parsed.toJS({ maxAliasCount });
     } catch {
       return { reason: `recursive aliases, or more than ${maxAliasCount} uses of them`, line };
     }
@@ -146,10 +146,10 @@ export function createLineFinder(text: string): LineFinder {
   const counter = new YAML.LineCounter();
   const documents = parseYamlDocuments(text, { ...configYamlOptions, merge: true, lineCounter: counter });
   return (at, path) => {
-    const same = [...documents].filter((one) => {
-      if (!YAML.isMap(one.contents)) return false;
-      const kind = toNonEmptyString(one.get('kind')) ?? 'v1alpha1';
-      const name = toNonEmptyString(one.get('name'));
+    const same = [...documents].filter((parsed) => {
+      if (!YAML.isMap(parsed.contents)) return false;
+      const kind = toNonEmptyString(parsed.get('kind')) ?? 'v1alpha1';
+      const name = toNonEmptyString(parsed.get('name'));
       return kind === at.kind && (at.name === null || name === at.name);
     });
     // A patch may repeat a document, so the one that matches most of the path is used.

@@ -37,12 +37,12 @@ export function withoutConfigurationSecrets(text: string): string | null {
   try {
     const documents = YAML.parseAllDocuments(text, yamlParseOptions);
     if (documents.some(({ errors, warnings }) => errors.length + warnings.length > 0)) return null;
-    const values: readonly unknown[] = documents.map((one) => one.toJS({ maxAliasCount: 100 }));
+    const values: readonly unknown[] = documents.map((document) => document.toJS({ maxAliasCount: 100 }));
     // A document that is only a string is rejected, because secrets cannot be located in it.
-    if (values.some((one) => typeof one === 'string')) return null;
+    if (values.some((value) => typeof value === 'string')) return null;
     return values
-      .map((one) =>
-        YAML.stringify(withoutSecrets(one), { ...yamlParseOptions, lineWidth: 0, aliasDuplicateObjects: false }),
+      .map((value) =>
+        YAML.stringify(withoutSecrets(value), { ...yamlParseOptions, lineWidth: 0, aliasDuplicateObjects: false }),
       )
       .join('---\n');
   } catch {

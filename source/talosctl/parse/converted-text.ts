@@ -64,7 +64,7 @@ function buildFieldRemoval(
   if (!YAML.isMap(parent) || !parent.flow) return [buildLineRemoval(text, pair)];
   const at = parent.items.indexOf(pair);
   const [next, ...later] = parent.items.slice(at + 1);
-  if (next && [next, ...later].some((one) => !removed.includes(one)))
+  if (next && [next, ...later].some((candidate) => !removed.includes(candidate)))
     return [{ start: getPairStart(pair), end: getPairStart(next), text: '' }];
   return [
     { start: at === 0 ? getPairStart(pair) : findValueEnd(parent.items[at - 1]), end: findValueEnd(pair), text: '' },
@@ -120,9 +120,9 @@ const getDocumentKey = (kind: unknown, name: unknown): string => `${String(kind)
 /** Documents with the same kind and name are merged into one. */
 function mergeDocuments(documents: readonly NewDocument[]): readonly NewDocument[] {
   const found = new Map<string, NewDocument>();
-  for (const one of documents) {
-    const key = getDocumentKey(one.kind, one.name);
-    found.set(key, { ...one, content: { ...found.get(key)?.content, ...one.content } });
+  for (const document of documents) {
+    const key = getDocumentKey(document.kind, document.name);
+    found.set(key, { ...document, content: { ...found.get(key)?.content, ...document.content } });
   }
   return [...found.values()];
 }
@@ -141,7 +141,7 @@ export function findRewriteBlocker(text: string): string | null {
   if (text.includes('\r\n') && /(?<!\r)\n/.test(text)) return 'the file has mixed line endings';
   const main = [...YAML.parseAllDocuments(text, verbatimYamlOptions)].filter(isMainDocument);
   if (main.length > 1) return 'the file has two main documents';
-  const [contents] = main.map((one) => one.contents);
+  const [contents] = main.map((parsedDocument) => parsedDocument.contents);
   if (!contents) return null;
   const found: string[] = [];
   const aliased = new Set<string>();
@@ -177,13 +177,13 @@ function collectOrphanedComments(
   written: string,
 ): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
-  const linesIn = (one: string) =>
-    findYamlComments(one).map(({ start, end }) => ({ start, line: one.slice(start, end).trimEnd() }));
+  const linesIn = (text: string) =>
+    findYamlComments(text).map(({ start, end }) => ({ start, line: text.slice(start, end).trimEnd() }));
   const moved = linesIn(written).map(({ line }) => line);
   const isRemoved = (at: number): boolean => removals.some(({ start, end }) => at >= start && at < end);
   let rest = linesIn(text).filter(({ start, line }) => line !== '#' && isRemoved(start));
-  const keep = (parts: readonly TextEdit[], one: NewDocument | undefined): void => {
-    const key = getDocumentKey(one?.kind, one?.name);
+  const keep = (parts: readonly TextEdit[], document: NewDocument | undefined): void => {
+    const key = getDocumentKey(document?.kind, document?.name);
     const isOwn = (at: number): boolean => parts.some(({ start, end }) => at >= start && at < end);
     for (const { line } of rest.filter(({ start }) => isOwn(start))) {
       const index = moved.indexOf(line);
@@ -219,11 +219,11 @@ function buildConversionEdits(text: string, { moves }: FileConversionPlan): Conv
   const edits = [...removals, ...inlineOrphanedAliases(main, removals)];
   const old = cloneWithoutAliases(main.contents, main);
   const newDocuments = mergeDocuments(moves.flatMap((move) => move.documents));
-  const written = newDocuments.map((one) => formatFields(one, old, style)).join('');
+  const written = newDocuments.map((document) => formatFields(document, old, style)).join('');
   const lost = collectOrphanedComments(text, main, moves, removals, written);
   const added: string[] = [];
-  for (const one of newDocuments) {
-    const key = getDocumentKey(one.kind, one.name);
+  for (const document of newDocuments) {
+    const key = getDocumentKey(document.kind, document.name);
     const comments = lost.get(key) ?? '';
     const existing = documents.find(
       ({ contents }) =>
@@ -237,9 +237,9 @@ function buildConversionEdits(text: string, { moves }: FileConversionPlan): Conv
       edits.push({
         start: at,
         end: at,
-        text: gap + comments + formatFields(one, old, style),
+        text: gap + comments + formatFields(document, old, style),
       });
-    } else added.push(comments + formatNewDocument(one, old, style));
+    } else added.push(comments + formatNewDocument(document, old, style));
   }
   return { edits, added };
 }
@@ -249,7 +249,7 @@ export function formatNewDocuments(text: string, { moves }: FileConversionPlan):
   const main = [...YAML.parseAllDocuments(text, verbatimYamlOptions)].find(isMainDocument);
   const documents = mergeDocuments(moves.flatMap((move) => move.documents));
   const old = main && cloneWithoutAliases(main.contents, main);
-  return documents.map((one) => formatNewDocument(one, old, detectYamlStyle(text))).join('---\n');
+  return documents.map((document) => formatNewDocument(document, old, detectYamlStyle(text))).join('---\n');
 }
 
 /** Returns true if only comments and separators are left of the main document. */

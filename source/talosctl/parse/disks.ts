@@ -211,10 +211,10 @@ function getMountSpace({ place: mountPoint, totalBytes, availableBytes }: Mount)
 export function findEphemeralSpace(mounts: readonly Mount[]): EphemeralSpace | null {
   const mount = mounts.find(({ place: mountPoint }) => mountPoint === '/var');
   if (!mount) return null;
-  const volumes = mounts.flatMap((one) => {
-    const name = volumesByMountPoint[one.place];
+  const volumes = mounts.flatMap((mounted) => {
+    const name = volumesByMountPoint[mounted.place];
     // A directory of EPHEMERAL that is mounted a second time has no space of its own.
-    return name && one.device !== mount.device ? [{ name, ...getMountSpace(one) }] : [];
+    return name && mounted.device !== mount.device ? [{ name, ...getMountSpace(mounted) }] : [];
   });
   return { ...getMountSpace(mount), ...(volumes.length > 0 && { volumes }) };
 }

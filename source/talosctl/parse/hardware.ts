@@ -21,13 +21,13 @@ import type { TalosctlRow } from './table.ts';
 /** A missing value, or a firmware placeholder such as "Not Specified", becomes null. */
 const firmwareTextSchema = textSchema
   .nullish()
-  .transform((one) =>
-    one && !/^(not specified|to be filled.*|default string|none|unknown|0+)$/i.test(one) ? one : null,
+  .transform((text) =>
+    text && !/^(not specified|to be filled.*|default string|none|unknown|0+)$/i.test(text) ? text : null,
   );
 const optionalCountSchema = z
   .number()
   .nullish()
-  .transform((one) => one || null);
+  .transform((amount) => amount || null);
 
 const systemInformationSchema = z.object({
   manufacturer: firmwareTextSchema,

@@ -58,9 +58,9 @@ const virtualAddressKinds = ['Layer2VIPConfig', 'HCloudVIPConfig'];
 function parseSpecDocuments(printed: unknown): readonly unknown[] {
   const spec = unquoteConfigSpec(printed);
   if (typeof spec !== 'string') return [spec];
-  return YAML.parseAllDocuments(spec, yamlParseOptions).map((one) => {
-    if (one.errors.length > 0) throw new Error('no YAML');
-    return one.toJS() as unknown;
+  return YAML.parseAllDocuments(spec, yamlParseOptions).map((document) => {
+    if (document.errors.length > 0) throw new Error('no YAML');
+    return document.toJS() as unknown;
   });
 }
 
@@ -68,7 +68,7 @@ function listVirtualAddresses(config: SettingDocuments, others: readonly z.infer
   const interfaces = oldInterfacesSchema.parse(readOldSetting(config, 'interfaces')) ?? [];
   const written = interfaces.flatMap(({ vip, vlans }) => [vip?.ip, ...(vlans ?? []).map((vlan) => vlan.vip?.ip)]);
   const named = others.filter(({ kind }) => virtualAddressKinds.includes(kind ?? '')).map(({ name }) => name);
-  const addresses = [...written, ...named].flatMap((one) => (one && isIP(one) !== 0 ? [one] : []));
+  const addresses = [...written, ...named].flatMap((givenAddress) => (givenAddress && isIP(givenAddress) !== 0 ? [givenAddress] : []));
   return [...new Set(addresses)];
 }
 
@@ -124,7 +124,7 @@ function findObsoleteContainerd(
   const criFiles = (oldFilesSchema.parse(readOldSetting(config, 'files')) ?? []).filter(({ path }) =>
     path?.startsWith('/etc/cri/conf.d/'),
   );
-  const settings = [...criFiles, ...documents.map((one) => containerdSettingsSchema.parse(one))];
+  const settings = [...criFiles, ...documents.map((document) => containerdSettingsSchema.parse(document))];
   const found = settings.flatMap(({ content }) =>
     [...(content ?? '').matchAll(obsoleteContainerdPattern)].map(([, section, key, runtime]) =>
       runtime === undefined ? (section?.replaceAll(/\s/g, '') ?? `[${key}]`) : 'default_runtime_name = "nvidia"',
@@ -156,7 +156,7 @@ function extractImageCollection(config: SettingDocuments) {
 function summarizeConfiguration(documents: readonly unknown[]): MachineConfigSummary {
   // Every running machine has a configuration, so finding no document is an error rather than "nothing is set".
   if (documents.length === 0) throw new Error('no document');
-  const others = documents.map((one) => documentSchema.parse(one));
+  const others = documents.map((document) => documentSchema.parse(document));
   const main = v1alpha1Schema.parse(documents.find((_, index) => !others[index]?.kind) ?? {});
   const config = toUnnamedDocuments(others);
   const install = oldInstallSchema.parse(readOldSetting(config, 'install'));
@@ -167,7 +167,7 @@ function summarizeConfiguration(documents: readonly unknown[]): MachineConfigSum
   const apiServerPort = z.number().nullish().parse(readSetting(config, 'apiServerPort'));
   const kinds = new Set(others.flatMap(({ kind }) => sanitizeOrNull(kind) ?? []));
   const type = main.machine?.type;
-  const role = ['controlplane', 'init'].some((one) => one === type) ? 'controlplane' : 'worker';
+  const role = ['controlplane', 'init'].some((role) => role === type) ? 'controlplane' : 'worker';
   return {
     installImage: unattended ?? sanitizeOrNull(install?.image),
     ...(unattended === null ? {} : { isUnattendedInstall: true }),
@@ -213,8 +213,8 @@ interface ParsedSpec {
 }
 
 function parseSpec(spec: unknown): ParsedSpec {
-  const documents = parseSpecDocuments(spec).filter((one) => one !== null);
-  const fields = documents.map((one) => documentSchema.parse(one));
+  const documents = parseSpecDocuments(spec).filter((document) => document !== null);
+  const fields = documents.map((document) => documentSchema.parse(document));
   return { value: summarizeConfiguration(documents), digest: computeConfigDigest(toUnnamedDocuments(fields)) };
 }
 

@@ -51,7 +51,7 @@ export function parseManifestChanges(stdout: string): ManifestChanges | null {
     unknown: [],
   };
   let manifest = '';
-  for (const line of withoutDiffs(lines.slice(start + 1)).filter((one) => !noChangePattern.test(one))) {
+  for (const line of withoutDiffs(lines.slice(start + 1)).filter((logLine) => !noChangePattern.test(logLine))) {
     const [, word = '', subject = ''] = /^ < (\S+) (\S+\/.+)$/.exec(line) ?? [];
     const action = changeKindsByVerb.get(word);
     const [, processed] = /^ > processing manifest (\S+)$/.exec(line) ?? [];

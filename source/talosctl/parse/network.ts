@@ -19,11 +19,11 @@ import type { TalosctlRow } from './table.ts';
  * sparse, so further fields are from Talos's pkg/machinery/resources/network/*_status.go.
  */
 
-const textOrNullSchema = textSchema.nullish().transform((one) => one || null);
+const textOrNullSchema = textSchema.nullish().transform((text) => text || null);
 const numberOrNullSchema = orNull(z.number());
 
 /** Flags are printed as one string, such as "permanent,noprefixroute". */
-const flagsSchema = textOrEmptySchema.transform((one) => one.split(/[,|]/).filter(Boolean));
+const flagsSchema = textOrEmptySchema.transform((text) => text.split(/[,|]/).filter(Boolean));
 
 const addressSchema = z.object({
   address: textSchema,
@@ -111,7 +111,7 @@ const routeSchema = z.object({
   table: z
     .union([textSchema, z.number().transform(String)])
     .nullish()
-    .transform((one) => one ?? ''),
+    .transform((text) => text ?? ''),
   family: textOrEmptySchema,
   scope: textOrEmptySchema,
   type: textOrEmptySchema,

@@ -52,7 +52,7 @@ function buildYamlNode(
   }
   if (Array.isArray(content)) {
     const list = new YAML.YAMLSeq();
-    list.items = content.map((one: DocumentContent) => buildYamlNode(one, old).node);
+    list.items = content.map((document: DocumentContent) => buildYamlNode(document, old).node);
     return { node: list, above: null };
   }
   return isPlainObject(content)

@@ -230,5 +230,5 @@ export const readDiagnostics: ResourceReader<readonly Diagnostic[]> = (resources
     ...diagnosticSchema.parse(rawSpec),
   }));
 
-export const textOrEmptySchema = textSchema.nullish().transform((one) => one ?? '');
+export const textOrEmptySchema = textSchema.nullish().transform((text) => text ?? '');
 export const textListSchema = listOrEmpty(textSchema);

@@ -67,7 +67,7 @@ function createSecretMatcher(hidden: readonly HiddenValue[]): (comment: string) 
   lines.delete('');
   const long = hidden
     .map(({ value }) => String(value))
-    .filter((one) => one.length >= minSubstringMatchLength && !one.includes('\n'));
+    .filter((secret) => secret.length >= minSubstringMatchLength && !secret.includes('\n'));
   return (comment) =>
     lines.has(comment.replace(/^[#\s]+/, '')) ||
     comment.split(/[\s"'`,;()]+/).some((word) => lines.has(word)) ||
@@ -132,7 +132,7 @@ export function applyTextEdits(text: string, edits: readonly TextEdit[]): Edited
   const moves: { readonly line: number; readonly breaks: number; readonly more: number }[] = [];
   let at = 0;
   let line = 1;
-  for (const edit of edits.toSorted((one, other) => one.start - other.start)) {
+  for (const edit of edits.toSorted((textEdit, other) => textEdit.start - other.start)) {
     if (edit.start < at) continue;
     const between = text.slice(at, edit.start);
     line += countLineBreaks(between);

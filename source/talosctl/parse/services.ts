@@ -25,7 +25,7 @@ function parseLastChange(cell: string, now: number): number | null {
 export function parseServiceRow(row: TalosctlRow, now: number): TalosService | null {
   const id = sanitizeLine(row.SERVICE ?? '');
   const state = sanitizeLine(row.STATE ?? '');
-  const health = healthValues.find((one) => one === row.HEALTH);
+  const health = healthValues.find((candidate) => candidate === row.HEALTH);
   if (!/^[\w.-]+$/.test(id) || !/^[A-Z][A-Za-z]*$/.test(state) || health === undefined) return null;
   return {
     id,

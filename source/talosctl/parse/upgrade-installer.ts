@@ -34,7 +34,7 @@ function listKeyPaths(yaml: readonly string[]): readonly string[] {
       parents = [...parents.filter(({ depth }) => depth < indent.length), { depth: indent.length, key }];
     // A value follows its key, or is an item of a list.
     if (value !== undefined || (key === undefined && /^ *- /.test(line)))
-      paths.add(parents.map((one) => one.key).join('.'));
+      paths.add(parents.map((parent) => parent.key).join('.'));
     if (/(?:^| )[|>][\d+-]{0,2}$/.test(line)) break;
   }
   return [...paths];

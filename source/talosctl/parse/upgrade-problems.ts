@@ -209,6 +209,6 @@ export function createEvictionTracker(): EvictionTracker {
       for (const { namespace, name, reason } of listPodErrors(text)) put(namespace, name, at, reason);
     },
     clear: () => pods.clear(),
-    left: () => [...pods.values()].toSorted((one, other) => one.since - other.since),
+    left: () => [...pods.values()].toSorted((eviction, other) => eviction.since - other.since),
   };
 }

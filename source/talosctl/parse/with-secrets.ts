@@ -63,7 +63,7 @@ function buildScalarEdit(
     const lines = fillBlockPlaceholders(text.slice(first, end), secrets);
     if (lines !== null) return { start: first, end, text: lines };
   }
-  const value = scalar.value.replace(placeholderPattern, (_, one: string) => getSecretText(secrets.get(one)));
+  const value = scalar.value.replace(placeholderPattern, (_, secretId: string) => getSecretText(secrets.get(secretId)));
   return { start, end, text: `${unquotedEnvPairPattern.test(value) ? value : toQuotedYaml(value)}${rest}` };
 }
 
@@ -97,7 +97,7 @@ export function restoreSecrets(edited: string, secrets: PlaceholderSecrets): Edi
           return YAML.visit.BREAK;
         }
         if (scalar.value.search(placeholderPattern) < 0) return undefined;
-        const isInline = path.some((one) => YAML.isCollection(one) && one.flow === true);
+        const isInline = path.some((ancestor) => YAML.isCollection(ancestor) && ancestor.flow === true);
         edits.push(buildScalarEdit(scalar as YAML.Scalar<string>, text, isInline, secrets));
         return undefined;
       },

@@ -23,8 +23,8 @@ const extractDigest = (image: string): string => /sha256:\w+$/.exec(image)?.[0] 
 
 /** If the running `image` is unknown, a version is found only if all kubelet images agree. Talos removes unused ones. */
 function findVersionInImages(images: readonly ImageListRow[], image: string): string | null {
-  const own = images.filter((one) =>
-    image === '' ? /\/kubelet:/.test(one.name) : one.digest === extractDigest(image),
+  const own = images.filter((row) =>
+    image === '' ? /\/kubelet:/.test(row.name) : row.digest === extractDigest(image),
   );
   const versions = new Set(own.flatMap(({ name }) => parseImageVersion(name) ?? []));
   return versions.size === 1 ? ([...versions][0] ?? null) : null;

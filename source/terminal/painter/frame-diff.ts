@@ -95,7 +95,7 @@ function cursorRightSequence(columns: number): string {
   return columns === 1 ? '\x1b[C' : `\x1b[${columns}C`;
 }
 
-const pickShorter = (one: string, other: string): string => (one.length <= other.length ? one : other);
+const pickShorter = (first: string, other: string): string => (first.length <= other.length ? first : other);
 
 /** A block of rows that has moved since the last frame, as when following a log. */
 interface MovedRows {

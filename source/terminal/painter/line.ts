@@ -67,7 +67,7 @@ function parseStyle(parameters: string): ParsedStyle {
 
 function serializeStyle({ attributes: brightness, foreground, background }: ParsedStyle): SgrStyle {
   const parameters = sgrAttributeCodes.flatMap(([parameter]) => (brightness.has(parameter) ? [parameter] : []));
-  return [...parameters, foreground, background].filter((one) => one !== '').join(';');
+  return [...parameters, foreground, background].filter((parameter) => parameter !== '').join(';');
 }
 
 /** Few styles are in use, and each is requested thousands of times. */

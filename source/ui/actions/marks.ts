@@ -4,8 +4,8 @@ import type { Screen } from '../core/screen.ts';
 import { getServiceCursorIndex } from '../core/services.ts';
 import { getSelectedService, moveSelection } from '../core/view-state.ts';
 
-const toggleItem = (list: readonly string[], one: string): readonly string[] =>
-  list.includes(one) ? list.filter((other) => other !== one) : [...list, one];
+const toggleItem = (list: readonly string[], item: string): readonly string[] =>
+  list.includes(item) ? list.filter((other) => other !== item) : [...list, item];
 
 /** Returns the address of the node whose screen is open, even if other pages cover it, or null if there is none. */
 export function getOpenNodeAddress({ view }: Screen): string | null {

@@ -19,7 +19,7 @@ export const toolPageNames = ['kubeconfig', 'support', 'certificate', 'share'] a
 
 export type ToolPageName = (typeof toolPageNames)[number];
 
-export const isToolPage = (name: string): name is ToolPageName => toolPageNames.some((one) => one === name);
+export const isToolPage = (name: string): name is ToolPageName => toolPageNames.some((page) => page === name);
 
 const generalPages = [
   'actions',
@@ -43,7 +43,7 @@ export const wizardStepPageNames = ['target', 'plan', 'preflight', 'commands', '
 /** This adds the pages that open on top of a step: the row details and the prompt about pulling images. */
 const allWizardPages = [...wizardStepPageNames, 'sheet', 'pull'] as const;
 
-export const isWizardPage = (page: PageName): boolean => allWizardPages.some((one) => one === page);
+export const isWizardPage = (page: PageName): boolean => allWizardPages.some((candidate) => candidate === page);
 
 const placesWithAnswer: readonly string[] = [
   ...wizardStepPageNames,

@@ -29,9 +29,9 @@ function clusterChoiceRows({ choices, releases, problems, machines }: ChoicesCon
     cluster: { ...cluster, ...changed },
   });
   const problem = (field: ChoiceProblem['what']): string | null =>
-    problems.find((one) => one.about === null && one.what === field)?.text ?? null;
+    problems.find((choiceProblem) => choiceProblem.about === null && choiceProblem.what === field)?.text ?? null;
   const isForeign =
-    endpoint !== null && isSingleIpAddress(endpoint) && !machines.some((one) => one.address === endpoint);
+    endpoint !== null && isSingleIpAddress(endpoint) && !machines.some((machine) => machine.address === endpoint);
   const controlPlaneCount = listChosenControlPlanes(choices).length;
   return [
     {
@@ -59,7 +59,7 @@ function clusterChoiceRows({ choices, releases, problems, machines }: ChoicesCon
         text: endpoint ?? '',
         take(text) {
           const host = parseEndpointHost(text);
-          const isShared = isSingleIpAddress(host) && !machines.some((one) => one.address === host);
+          const isShared = isSingleIpAddress(host) && !machines.some((machine) => machine.address === host);
           return change({ endpoint: host === '' ? null : host, isVirtual: isShared });
         },
       },
@@ -125,7 +125,7 @@ function joinClusterRows({
   if (!running) return [];
   const { joins } = choices.cluster;
   const { name, talos, kubernetes, isInFolder } = running;
-  const chosen = machines.filter(({ address }) => choices.machines.some((one) => one.address === address));
+  const chosen = machines.filter(({ address }) => choices.machines.some((machine) => machine.address === address));
   return [
     {
       key: 'joins',
@@ -153,7 +153,7 @@ const preparedMachineRows = ({ choices, prepared, problems }: ChoicesContext): r
       problem: problems.find(({ about }) => about === address)?.text ?? null,
       next: () => ({
         ...choices,
-        machines: choices.machines.map((one) => (one === choice ? changed : one)),
+        machines: choices.machines.map((machine) => (machine === choice ? changed : machine)),
       }),
     };
   });
@@ -172,7 +172,7 @@ export function getChoicesContext(screen: Screen): ChoicesContext | null {
   const { machines: byAddress, addresses } = source.store.getState();
   // A machine that was removed from the list is ignored.
   const machines = addresses.flatMap((address) => byAddress[address] ?? []);
-  const skipped = addresses.filter((one) => choices.machines.every(({ address }) => address !== one));
+  const skipped = addresses.filter((candidate) => choices.machines.every(({ address }) => address !== candidate));
   const { releases, prepared, patches } = source;
   const running = source.running ?? null;
   const problems = validateDeployChoices(choices, machines, running, releases);

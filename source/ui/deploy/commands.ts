@@ -42,7 +42,7 @@ export function findDeployKeyBlocker(screen: Screen): string | null {
 export function getSelectedDeployAddress(screen: Screen): string | undefined {
   const { addresses } = getDeployState(screen);
   const { cursor } = getPageViewState(screen, 'deploy-machines');
-  return addresses.find((one) => one === cursor) ?? addresses[0];
+  return addresses.find((address) => address === cursor) ?? addresses[0];
 }
 
 export function submitAddresses(screen: Screen, field: PageField): void {
@@ -73,7 +73,7 @@ export function findChoicesPageBlocker(screen: Screen): string | null {
   const state = getDeployState(screen);
   const { addresses, observations, machines } = state;
   const isRead = addresses.every(
-    (one) => observations[one] && (observations[one].situation !== 'waiting' || machines[one]),
+    (address) => observations[address] && (observations[address].situation !== 'waiting' || machines[address]),
   );
   if (addresses.length === 0) return 'add the addresses of your machines first';
   if (!isRead) return 'still reading the machines';
@@ -87,7 +87,7 @@ export function openChoicesPage(screen: Screen): void {
   const { choices: before } = screen.view.getState().deploy;
   const isSame =
     before?.machines.length === machines.length &&
-    machines.every(({ address }) => before.machines.some((one) => one.address === address));
+    machines.every(({ address }) => before.machines.some((machine) => machine.address === address));
   const proposed = (): DeployChoices =>
     prepared.length === 0
       ? buildDefaultChoices(machines, releases, running, patches)

@@ -154,15 +154,15 @@ function extensionsRow({ extensions }: MachineChoices, machine: BareMachine, cha
 export function machineChoiceRows(choice: MachineChoices, input: ChoicesContext): readonly DeployChoiceRow[] {
   const { choices, machines, problems, running, patches } = input;
   const { address, hostname, role, network } = choice;
-  const machine = machines.find((one) => one.address === address);
+  const machine = machines.find((bareMachine) => bareMachine.address === address);
   if (!machine) return [];
   const change: ChoicesUpdater = (changed) => ({
     ...choices,
-    machines: choices.machines.map((one) => (one === choice ? { ...one, ...changed } : one)),
+    machines: choices.machines.map((machineChoices) => (machineChoices === choice ? { ...machineChoices, ...changed } : machineChoices)),
   });
   const row = (field: string, rest: MachineRowFields): DeployChoiceRow => ({
     key: `${address} ${field}`,
-    problem: problems.find((one) => one.about === address && one.what === field)?.text ?? null,
+    problem: problems.find((problem) => problem.about === address && problem.what === field)?.text ?? null,
     ...rest,
     label: rest.isHeading ? rest.label : `  ${rest.label}`,
   });

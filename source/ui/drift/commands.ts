@@ -44,7 +44,7 @@ export function getSelectedRowPatch(screen: Screen): { readonly text: string } |
   const { difference } = row.finding;
   const { nodes } = drift.getState();
   // The patch must be allowed on every node of the row.
-  const [blocker] = row.addresses.flatMap((one) => findPatchBlocker(nodes[one], difference) ?? []);
+  const [blocker] = row.addresses.flatMap((address) => findPatchBlocker(nodes[address], difference) ?? []);
   if (blocker !== undefined) return { problem: blocker };
   return drift.patch(difference);
 }
@@ -56,8 +56,8 @@ export const copyNodePatchAction = defineKeyAction((screen) => {
   return async () => screen.showNote(await screen.exporter.copy(patch.text));
 });
 
-async function copyFolderPatch(screen: Screen, addresses: readonly string[], one: ConfigDifference): Promise<void> {
-  const patch = await screen.sources.drift.forFolder(addresses, one);
+async function copyFolderPatch(screen: Screen, addresses: readonly string[], difference: ConfigDifference): Promise<void> {
+  const patch = await screen.sources.drift.forFolder(addresses, difference);
   if ('problem' in patch) {
     screen.showNote(patch.problem);
     return;

@@ -44,7 +44,7 @@ function setRowMark(
   isAdded: boolean | null,
 ): void {
   const cursor = getExtensionKey({ kind, name });
-  const others = getDraft(screen).edits.filter((one) => getExtensionKey(one) !== cursor);
+  const others = getDraft(screen).edits.filter((edit) => getExtensionKey(edit) !== cursor);
   screen.sources.extensions.mark(isAdded === null ? others : [...others, { kind, name, isAdded }]);
   updatePageView(screen, pageName, { cursor, filter: '', field: null });
 }

@@ -38,10 +38,10 @@ const isOtherCluster = (comparison: NodeComparison): boolean =>
   comparison.kind === 'compared' && !comparison.drift.isThisCluster;
 
 export function summarizeDrift(nodes: readonly NodeComparison[]): string | null {
-  const compared = nodes.flatMap((one) =>
-    one.kind === 'compared' ? { ...one.drift, count: countDifferences(one) } : [],
+  const compared = nodes.flatMap((comparison) =>
+    comparison.kind === 'compared' ? { ...comparison.drift, count: countDifferences(comparison) } : [],
   );
-  const count = (predicate: (one: (typeof compared)[number]) => boolean): number => compared.filter(predicate).length;
+  const count = (predicate: (comparison: (typeof compared)[number]) => boolean): number => compared.filter(predicate).length;
   const differing = count((node) => node.pending === null && node.count > 0);
   const parts = [
     [differing, differing === 1 ? 'node has config drift' : 'nodes have config drift'],
@@ -67,7 +67,7 @@ export const selectDriftTexts = memoize(({ folder, nodes }: DriftState): DriftTe
   const compared = all.filter(({ kind }) => kind === 'compared');
   if (folder.kind !== 'read' || hasNoReadableConfig(all)) return null;
   if (compared.length > 0 && compared.every(isOtherCluster)) return null;
-  const texts = Object.entries(nodes).map(([address, one]) => [address, formatComparison(one)]);
+  const texts = Object.entries(nodes).map(([address, comparison]) => [address, formatComparison(comparison)]);
   const partialText = folder.untrustedCommand
     ? `the configurations are compared in part: ${keyLabel('compare', 'c')} shows why`
     : null;
@@ -130,7 +130,7 @@ function etcdCellText(node: NodeRecord, etcd: EtcdSummary, list: readonly EtcdMe
   if (isNotAllowed(node.facts.etcdStatus)) return notAllowedCell;
   const member = etcd.members?.find((candidate) => candidate.id === id);
   // A node remembers its ID after its member was removed.
-  if (list && !list.some((one) => one.id === id)) return toCellText(unknownCellText);
+  if (list && !list.some((etcdMember) => etcdMember.id === id)) return toCellText(unknownCellText);
   const label = etcd.leaderId === id ? 'leader' : member?.learner ? 'learner' : 'member';
   const alarm = etcd.alarms?.find((candidate) => candidate.memberId === id);
   if (alarm) return toCellText(`${label} ${alarm.alarm}`, alarm.alarm);

@@ -155,7 +155,7 @@ export function layoutNodeColumns(shape: TableLayoutInput): readonly NodeColumn[
   const name = Math.max(1, Math.min(desired, preferredNameWidth, Math.floor(available * 0.6)));
   let widths: ColumnWidths = { name, health: Math.max(1, Math.min(16, available - name - columnSeparatorText.length)) };
   const steps = listGrowthSteps(shape);
-  const urgent = shape.urgent.flatMap((one) => steps.find((step) => one in step) ?? []);
+  const urgent = shape.urgent.flatMap((urgentColumn) => steps.find((step) => urgentColumn in step) ?? []);
   for (const step of urgent)
     if (getTotalWidth(applyGrowthStep(widths, step)) <= available) widths = applyGrowthStep(widths, step);
   for (const step of steps) {

@@ -89,7 +89,7 @@ function versionParts(
   const [oldest, ...others] = versions;
   const newest = others.at(-1);
   if (oldest === undefined) return [];
-  const due = selectReleaseNotices(state).find((one) => one.product === name && shouldShowNotice(one));
+  const due = selectReleaseNotices(state).find((notice) => notice.product === name && shouldShowNotice(notice));
   const part = { kind, side: 'left' } as const;
   if (newest !== undefined) return [{ ...part, text: `${name} mixed: ${oldest}–${newest}`, short: `${name} mixed` }];
   const wanted = state.wantedVersions?.[name];
@@ -172,7 +172,7 @@ function buildHeaderParts(state: ClusterState): readonly HeaderPart[] {
     if (kind === 'certificate') return [];
     if (!host || kind !== 'name') return [part];
     const short = `via ${truncate(host.slice(host.indexOf('@') + 1), minNameWidth)}`;
-    const latency = place.find((one) => one.kind === 'jump host')?.latency ?? '';
+    const latency = place.find((headerPart) => headerPart.kind === 'jump host')?.latency ?? '';
     return [part, { kind: 'jump host', side: 'left', text: `via ${host}`, short, latency }];
   });
   return [
@@ -211,12 +211,12 @@ function addFittingSuffixes(
   texts: Map<HeaderPart['kind'], string>,
   freeWidth: number,
 ): number {
-  const shortest = parts.map((one) => ({ ...one, marks: one.marks?.slice(-1) ?? [] }));
+  const shortest = parts.map((part) => ({ ...part, marks: part.marks?.slice(-1) ?? [] }));
   return [...shortest, ...parts].reduce((left, { kind, text, marks = [] }) => {
     const shown = texts.get(kind);
     if (!shown?.startsWith(text)) return left;
     const free = left + displayWidth(shown);
-    const marked = marks.map((one) => `${text} ${one}`).find((one) => displayWidth(one) <= free) ?? shown;
+    const marked = marks.map((mark) => `${text} ${mark}`).find((marked) => displayWidth(marked) <= free) ?? shown;
     texts.set(kind, marked);
     return free - displayWidth(marked);
   }, freeWidth);
@@ -243,24 +243,24 @@ export function fitHeaderParts(parts: readonly HeaderPart[], columns: number): r
     started.add(side);
     return true;
   };
-  const addPart = (one: HeaderPart): void => {
-    const text = one.kind === 'name' ? truncate(one.text, minNameWidth) : one.text;
-    if (one.isWarning && one.marks && tryAdd(one, `${text} ${one.marks?.at(-1)}`)) return;
-    if (tryAdd(one, text) || tryAdd(one, one.short ?? text)) return;
-    if (one.kind === 'name') tryAdd(one, truncate(text, freeWidth));
+  const addPart = (part: HeaderPart): void => {
+    const text = part.kind === 'name' ? truncate(part.text, minNameWidth) : part.text;
+    if (part.isWarning && part.marks && tryAdd(part, `${text} ${part.marks?.at(-1)}`)) return;
+    if (tryAdd(part, text) || tryAdd(part, part.short ?? text)) return;
+    if (part.kind === 'name') tryAdd(part, truncate(text, freeWidth));
   };
   for (const kind of partKindsByPriority) {
     if (kind === 'endpoint') freeWidth = addFittingSuffixes(parts, texts, addLatency(parts, texts, freeWidth));
-    const one = parts.find((candidate) => candidate.kind === kind);
+    const headerPart = parts.find((candidate) => candidate.kind === kind);
     // Without its jump host, an endpoint such as 127.0.0.1 would mislead.
     const isAlone = kind === 'endpoint' && !texts.has('jump host') && parts.some((part) => part.kind === 'jump host');
-    if (one && !isAlone) addPart(one);
+    if (headerPart && !isAlone) addPart(headerPart);
   }
   const name = parts.find(({ kind }) => kind === 'name')?.text ?? '';
   const shownName = texts.get('name') ?? '';
   if (shownName !== name) texts.set('name', truncate(name, displayWidth(shownName) + freeWidth));
-  return parts.flatMap((one) => {
-    const text = texts.get(one.kind);
-    return text === undefined || text === '' ? [] : [{ ...one, text }];
+  return parts.flatMap((part) => {
+    const text = texts.get(part.kind);
+    return text === undefined || text === '' ? [] : [{ ...part, text }];
   });
 }

@@ -67,7 +67,7 @@ function getUsageRank(currentFocus: KeyboardFocus, binding: KeyBinding): number 
 export const sortByUsage = (bindings: readonly KeyBinding[], currentFocus: KeyboardFocus): readonly KeyBinding[] =>
   bindings
     .filter(({ focus }) => focus.includes(currentFocus))
-    .sort((one, other) => getUsageRank(currentFocus, one) - getUsageRank(currentFocus, other));
+    .sort((binding, other) => getUsageRank(currentFocus, binding) - getUsageRank(currentFocus, other));
 
 /** The node table has too many keys for one glance. The actions page and the palette lead to the others. */
 const firstTableKeys: readonly string[] = [
@@ -84,6 +84,6 @@ export function pickFirstKeys(
 ): readonly KeyBinding[] {
   if (currentFocus === 'table') return sorted.filter((binding) => firstTableKeys.includes(getBindingId(binding)));
   const major = sorted.filter((binding) => !isMinorBinding(binding));
-  const picked = [...major.filter(isAvailable), ...major.filter((one) => !isAvailable(one))].slice(0, maxFirstKeys);
+  const picked = [...major.filter(isAvailable), ...major.filter((binding) => !isAvailable(binding))].slice(0, maxFirstKeys);
   return major.filter((binding) => picked.includes(binding));
 }

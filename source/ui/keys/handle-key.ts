@@ -201,7 +201,7 @@ export function handleKey(key: KeyName, screen: Screen, isAlone = true): void {
     return;
   }
   if (isAlone && escapeThenKeyPattern.test(key) && !binding && !isEditing) {
-    for (const one of ['escape', key.replace('alt+', '')]) handleKey(one, screen, false);
+    for (const singleKey of ['escape', key.replace('alt+', '')]) handleKey(singleKey, screen, false);
     return;
   }
   deliverKey(key, { field, focus, binding }, screen, isAlone);

@@ -90,7 +90,7 @@ function foldRepeats({ entries, index }: DecidingEntries): readonly RepeatedEntr
   const groups = Map.groupBy(entries, ({ level, quote }) => `${level} ${getPatternKey(quote)}`);
   return [...groups.values()]
     .flatMap((same) => {
-      const entry = same.find((one) => one === entries[index]) ?? same.at(-1);
+      const entry = same.find((evidenceEntry) => evidenceEntry === entries[index]) ?? same.at(-1);
       return entry ? { entry, count: same.length } : [];
     })
     .sort((a, b) => a.entry.index - b.entry.index);
@@ -132,10 +132,10 @@ export function decidingLogLines(found: DecidingEntries, { rows, columns, view, 
       span(text, getTone(entry, isDeciding)),
     ]);
   }
-  const deciding = folded.slice(index, index + 1).flatMap((one) => entryLines(one, true));
+  const deciding = folded.slice(index, index + 1).flatMap((entry) => entryLines(entry, true));
   const spare = rows - deciding.length;
   const after = folded.slice(index + 1, index + 1 + Math.max(Math.floor(spare / 3), spare - index));
   const before = folded.slice(Math.max(0, index - (spare - after.length)), index);
-  const toContext = (one: RepeatedEntry) => entryLines(one, false);
+  const toContext = (entry: RepeatedEntry) => entryLines(entry, false);
   return [...before.flatMap(toContext), ...deciding, ...after.flatMap(toContext)];
 }

@@ -47,8 +47,8 @@ export function foldedLogLines(
   }
 
   // The newest message gets spare rows first. Each one above it needs one row.
-  return shown.reduceRight<readonly Line[]>((below, one, above) => {
+  return shown.reduceRight<readonly Line[]>((below, folded, above) => {
     const maxRows = Math.min(maxRowsPerMessage, rows - below.length - above);
-    return ('notice' in one ? [toLine(one.notice, 'dim')] : messageLines(one, maxRows)).concat(below);
+    return ('notice' in folded ? [toLine(folded.notice, 'dim')] : messageLines(folded, maxRows)).concat(below);
   }, []);
 }

@@ -34,9 +34,9 @@ function getNameWidth(choices: readonly LogPickerEntry[], columns: number): numb
 
 const checkboxTexts = { all: '[x]', some: '[~]', none: '[ ]' } as const;
 
-function getCheckboxText(one: LogPickerEntry, chosen: ReadonlySet<string>): string {
-  if (one.sources.length === 0) return '   ';
-  return checkboxTexts[getChoiceCheckState(one, chosen)];
+function getCheckboxText(entry: LogPickerEntry, chosen: ReadonlySet<string>): string {
+  if (entry.sources.length === 0) return '   ';
+  return checkboxTexts[getChoiceCheckState(entry, chosen)];
 }
 
 /** Shows e.g. "all logs ryzen (14 logs)". A long name is cut in the middle, so that its node stays visible. */
@@ -84,13 +84,13 @@ export function LogPickerPage({ screen, columns, rows, colours }: LogPickerPageP
               : '   no match; type part of a pod’s name, deploy/NAME or ns/NAME'}
           </Text>
         ) : null}
-        {choices.slice(top, end).map((one, index) => {
+        {choices.slice(top, end).map((entry, index) => {
           const isCursor = top + index === picker.cursor;
-          const box = `${isCursor ? ' ▸ ' : '   '}${getCheckboxText(one, chosen)} `;
+          const box = `${isCursor ? ' ▸ ' : '   '}${getCheckboxText(entry, chosen)} `;
           const line = [
-            span(box, getChoiceCheckState(one, chosen) === 'none' ? 'dim' : 'accent'),
+            span(box, getChoiceCheckState(entry, chosen) === 'none' ? 'dim' : 'accent'),
             ...choiceLabelLine(
-              one === selectedServiceChoice ? nameSelectedService(screen) : one,
+              entry === selectedServiceChoice ? nameSelectedService(screen) : entry,
               nameWidth,
               availableWidth,
             ),

@@ -182,7 +182,7 @@ const getSearchText = memoize(({ name, place }: LogPickerEntry): string => `${na
 
 export function filterLogChoices(choices: readonly LogPickerEntry[], query: string): readonly LogPickerEntry[] {
   const matches = parseRowFilter(query);
-  return matches ? choices.filter((one) => matches(getSearchText(one))) : choices;
+  return matches ? choices.filter((entry) => matches(getSearchText(entry))) : choices;
 }
 
 /** The typed text is offered last, as it would be read after `logs -k`. It needs no list of containers. */
@@ -199,9 +199,9 @@ export function getChoiceCheckState({ sources }: LogPickerEntry, chosen: Readonl
   return count === sources.length ? 'all' : 'some';
 }
 
-export function toggleLogChoice(chosen: readonly LogTarget[], one: LogPickerEntry): readonly LogTarget[] {
+export function toggleLogChoice(chosen: readonly LogTarget[], entry: LogPickerEntry): readonly LogTarget[] {
   const keys = new Set(chosen.map(getPickedKey));
-  const own = new Set(one.sources.map(getPickedKey));
-  if (getChoiceCheckState(one, keys) === 'all') return chosen.filter((source) => !own.has(getPickedKey(source)));
-  return [...chosen, ...one.sources.filter((source) => !keys.has(getPickedKey(source)))];
+  const own = new Set(entry.sources.map(getPickedKey));
+  if (getChoiceCheckState(entry, keys) === 'all') return chosen.filter((source) => !own.has(getPickedKey(source)));
+  return [...chosen, ...entry.sources.filter((source) => !keys.has(getPickedKey(source)))];
 }

@@ -39,7 +39,7 @@ function assignColours(keys: readonly string[]): ReadonlyMap<string, string> {
       const own = hashText(key) % darkColourCount;
       const darkIndices = Array.from({ length: darkColourCount }, (_, step) => (own + step) % darkColourCount);
       const indices = [...darkIndices, ...darkIndices.map((index) => index + darkColourCount)];
-      const index = indices.find((one) => !taken.has(one)) ?? own;
+      const index = indices.find((candidate) => !taken.has(candidate)) ?? own;
       taken.add(index);
       return [key, sourceColours[index] ?? sourceColours[0]];
     }),
@@ -183,8 +183,8 @@ export function describeSources(sources: readonly LogSource[], nodeNames: (addre
   ];
   // The starts of one container are one log.
   const logCount = countDistinct(
-    sources.map((one) =>
-      one.kind === 'container' ? `${one.address} ${splitContainerName(one).fullName}` : getLogSourceKey(one),
+    sources.map((source) =>
+      source.kind === 'container' ? `${source.address} ${splitContainerName(source).fullName}` : getLogSourceKey(source),
     ),
   );
   if (logCount === 1) {

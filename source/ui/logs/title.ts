@@ -63,8 +63,8 @@ export const describeLag = (lag: LogState['lag']): string | null => (lag ? `${fo
 export const formatLineCount = (value: number): string => value.toLocaleString('en-US');
 
 /** Returns e.g. "12 lines", or "12 lines, 40 % searched" during a search. */
-function describeMatchCount({ count: number, progress }: ScanProgress, one: string, several: string): string {
-  const label = `${formatLineCount(number)} ${number === 1 ? one : several}`;
+function describeMatchCount({ count: number, progress }: ScanProgress, singular: string, several: string): string {
+  const label = `${formatLineCount(number)} ${number === 1 ? singular : several}`;
   return progress < 1 ? `${label}, ${Math.floor(progress * 100)} % searched` : label;
 }
 

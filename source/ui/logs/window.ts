@@ -64,9 +64,9 @@ export function isLineFullyVisible(
   rows: number,
   heightOf: LineHeightGetter,
 ): boolean {
-  const at = places.findIndex((one) => isSameLinePosition(one, position));
+  const at = places.findIndex((linePosition) => isSameLinePosition(linePosition, position));
   if (at < places.length - 1 || at <= 0) return at >= 0;
-  return places.reduce((sum, one) => sum + heightOf(one), 0) <= rows;
+  return places.reduce((sum, linePosition) => sum + heightOf(linePosition), 0) <= rows;
 }
 
 interface ScrollPosition {

@@ -36,8 +36,8 @@ function findBrokenServiceLog(node: NodeRecord, { service, shownLog, log }: View
 
 /** An unreachable control plane has no log to show, but a peer's etcd log records when it went down. */
 function findPeerEtcdLog(node: NodeRecord, nodes: readonly NodeRecord[]): LogSource | null {
-  const isMember = (one: NodeRecord): boolean => getNodeRole(one) === 'controlplane';
-  const other = nodes.find((one) => isMember(one) && !isUnresponsive(one));
+  const isMember = (record: NodeRecord): boolean => getNodeRole(record) === 'controlplane';
+  const other = nodes.find((record) => isMember(record) && !isUnresponsive(record));
   return isUnresponsive(node) && isMember(node) && other ? createServiceLogSource(other.address, 'etcd') : null;
 }
 

@@ -63,10 +63,10 @@ export const selectRunOutage = memoizeStable((view: RunView): PlannedOutage | nu
 });
 
 const listStoppedNodes = (state: ClusterState): readonly PlannedOutage[] =>
-  selectTakenDownNodes(state).flatMap((one) => {
-    const text = describeTakenDownNode(one);
-    const activity = one.how === 'restarted' ? 'rebooting' : one.how;
-    return text === null ? [] : { address: one.node.address, isInProgress: false, activity, text };
+  selectTakenDownNodes(state).flatMap((node) => {
+    const text = describeTakenDownNode(node);
+    const activity = node.how === 'restarted' ? 'rebooting' : node.how;
+    return text === null ? [] : { address: node.node.address, isInProgress: false, activity, text };
   });
 
 const listOutsideOutages = (state: ClusterState): readonly PlannedOutage[] =>
@@ -84,9 +84,9 @@ export function listPlannedOutages(state: ClusterState, ofRun: PlannedOutage | n
   const node = state.nodes.byId[ofRun?.address ?? ''];
   const current = ofRun && !(node && isRebootOverdue(node, state.clock)) ? [ofRun] : [];
   const stopped = listStoppedNodes(state);
-  const outside = listOutsideOutages(state).filter(({ address }) => !stopped.some((one) => one.address === address));
+  const outside = listOutsideOutages(state).filter(({ address }) => !stopped.some((outage) => outage.address === address));
   const others = [...stopped, ...outside];
-  return toStableOutages([...current, ...others.filter((one) => one.address !== ofRun?.address)]);
+  return toStableOutages([...current, ...others.filter((outage) => outage.address !== ofRun?.address)]);
 }
 
 export function usePlannedOutages({ subscribe, getState }: RunSource): readonly PlannedOutage[] {

@@ -22,7 +22,7 @@ export function updatePageView(screen: Screen, name: PageName, change: Partial<P
 export function openPage(screen: Screen, name: PageName, view: Partial<PageViewState> = {}): void {
   screen.view.setState(({ pages, pageViews }) => ({
     dialog: 'none',
-    pages: [...pages.filter((one) => one !== name), name],
+    pages: [...pages.filter((page) => page !== name), name],
     pageViews: { ...pageViews, [name]: { ...initialPageViewState, ...view } },
   }));
 }
@@ -47,7 +47,7 @@ export function showFieldError(screen: Screen, name: PageName, field: PageField,
 export function closePage(screen: Screen): void {
   const name = getTopPage(screen);
   if (name === null) return;
-  screen.view.setState(({ pages: open }) => ({ pages: open.filter((one) => one !== name) }));
+  screen.view.setState(({ pages: open }) => ({ pages: open.filter((openPage) => openPage !== name) }));
   screen.pageControls(name).onClose?.(screen);
 }
 

@@ -38,11 +38,11 @@ export function checkDetailLines(screen: Screen, check: RunCheck, key: string, c
   const typed = new Set(offers.map(({ word }) => word)).size === 1 ? offers[0]?.word : 'the node’s name';
   const findings = joinCommonFindings(screen, check.findings);
   const remedies = findings.map(({ fix, remedy }) => fix ?? remedy);
-  const lines = findings.flatMap((one, index) => {
+  const lines = findings.flatMap((finding, index) => {
     const remedy = remedies[index] === remedies[index - 1] ? null : (remedies[index] ?? null);
     return [
-      ...findingLines({ ...one, remedy, canOverride: false }, one.address && screen.nodeName(one.address), columns),
-      ...(one === offers[0]?.finding
+      ...findingLines({ ...finding, remedy, canOverride: false }, finding.address && screen.nodeName(finding.address), columns),
+      ...(finding === offers[0]?.finding
         ? wrapHanging('     ', `to override it, press ${key} and type ${typed}`, columns, 'dim')
         : []),
     ];
@@ -97,7 +97,7 @@ export function defineOverrides(page: PlanPage, getCheck: (screen: Screen) => Ru
     },
     field: defineConfirmField(page, {
       ask(screen, { kind }) {
-        const word = [...new Set(listOffers(screen).map((one) => one.word))];
+        const word = [...new Set(listOffers(screen).map((offer) => offer.word))];
         return word.length > 0 && (page === 'power' || kind === getCheck(screen)?.id)
           ? { word, purpose: 'override it' }
           : null;

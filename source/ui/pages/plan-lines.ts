@@ -33,8 +33,8 @@ export function findingLines(finding: Finding, name: string | null, columns: num
  * left out, because they would be the same on every node.
  */
 export function listNodeFindings({ checks }: AnyPlan, address: string): readonly Finding[] {
-  const isAbout = (one: Finding): boolean =>
-    one.address === address || (one.status === 'blocked' && one.concerns.includes(address));
+  const isAbout = (finding: Finding): boolean =>
+    finding.address === address || (finding.status === 'blocked' && finding.concerns.includes(address));
   const rank = ({ status }: Finding): number => Number(status !== 'blocked');
   return checks.flatMap(({ findings }) => findings.filter(isAbout)).toSorted((a, b) => rank(a) - rank(b));
 }

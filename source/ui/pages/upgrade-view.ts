@@ -32,7 +32,7 @@ export function goToWizardPage(screen: Screen, page: WizardPage): void {
   const name = getWizardStepPage(screen, page);
   screen.view.setState(({ upgrade, pages, pageViews }) => ({
     upgrade: { ...upgrade, page, planPage: upgrade.page === 'run' ? upgrade.planPage : upgrade.page },
-    pages: [...new Set(pages.map((one) => (isWizardPage(one) ? name : one)))],
+    pages: [...new Set(pages.map((openPage) => (isWizardPage(openPage) ? name : openPage)))],
     pageViews: { ...pageViews, [name]: { ...initialPageViewState, ...pageViews[name], top: 0 } },
   }));
 }

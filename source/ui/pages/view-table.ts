@@ -36,7 +36,7 @@ function getViewData(screen: Screen, name: ViewName): CachedViewData {
   const inputs = [input.cluster, input.viewState, input.nodes, filter];
   const cache = viewDataCache.get(screen) ?? new Map<ViewName, CachedViewData>();
   const cached = cache.get(name);
-  if (cached?.inputs.every((one, at) => one === inputs[at])) return cached;
+  if (cached?.inputs.every((cachedInput, at) => cachedInput === inputs[at])) return cached;
   const view = getViewDefinition(name);
   const whole = view.table(input);
   const [table = whole] = filterSheet({ summary: '', sections: [whole], notes: [] }, filter).sections;

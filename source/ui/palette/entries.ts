@@ -178,11 +178,11 @@ function buildDirectEntries(
 
 /** The entry opens the binding's page, or the view in which the user first chooses what that page should show. */
 function buildOtherPageEntry(screen: Screen, below: KeyboardFocus, binding: KeyBinding): PaletteEntry | null {
-  const target = binding.focus.find((one) => findRoute(screen, one) !== null);
+  const target = binding.focus.find((focus) => findRoute(screen, focus) !== null);
   const route = target && findRoute(screen, target);
   const opener = route && screen.bindingOf(route.key, 'table');
   if (!target || !route || !opener) return null;
-  const isSameNode = [target, below].every((one) => tabPages.some((page) => page === one));
+  const isSameNode = [target, below].every((focus) => tabPages.some((page) => page === focus));
   const tab = isSameNode ? getTabForPage(target as PageName) : null;
   const keys = [...opener.keys.slice(0, 1).map(formatKey), route.label].filter(Boolean).join(' then ');
   return {

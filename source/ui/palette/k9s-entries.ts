@@ -45,7 +45,7 @@ function buildKubectlEntry({ screen, below }: PaletteContext): PaletteEntry {
 
 function buildFilteredEntry({ screen, goToNodes }: PaletteContext, name: ViewName, filter: string): PaletteEntry {
   const { title, keyName, searchNames } = getViewDefinition(name);
-  const opener = screen.bindings.find((one) => one.name === keyName && one.focus.includes('table'));
+  const opener = screen.bindings.find((binding) => binding.name === keyName && binding.focus.includes('table'));
   return {
     id: `filtered ${name}`,
     keys: '',

@@ -79,5 +79,5 @@ export function searchEntries<Entry extends SearchableEntry>(
     return Number.isFinite(fit) ? [{ entry, fit, rank: fit + getPenalty(entry) }] : [];
   });
   const good = matched.filter(({ fit }) => fit < substringMatchRank);
-  return (good.length > 0 ? good : matched).sort((one, other) => one.rank - other.rank).map(({ entry }) => entry);
+  return (good.length > 0 ? good : matched).sort((first, other) => first.rank - other.rank).map(({ entry }) => entry);
 }

@@ -235,7 +235,7 @@ function listK8sUpgradeOptions(task: ApplyTask, upgrade: KubernetesUpgrade): rea
       label,
       value,
       help,
-      values: values.map((one) => ({ ...one, change: {} })),
+      values: values.map((choiceValue) => ({ ...choiceValue, change: {} })),
       next: (direction) => ({ ...task, upgrade: next?.(direction) ?? upgrade }),
     }),
   );

@@ -34,7 +34,7 @@ function KernelLogPane({ node, columns, rows }: PaneSize & { readonly node: RunP
   const nodeNames = useCluster(selectNodeNameLookup);
   const draw = useMemo(() => createLineRenderer(reader, nodeNames), [reader, nodeNames]);
   const source = createKernelLogSource(node.address);
-  const own = log.sources.filter((one) => getLogSourceKey(one.source) === getLogSourceKey(source));
+  const own = log.sources.filter((followedLog) => getLogSourceKey(followedLog.source) === getLogSourceKey(source));
   const ring = reader.archive.ring(source);
   const positions = ring ? listLastLines(ring, rows - 2) : [];
   const format = buildLogPaneLayout({ ...log, sources: own }, initialLogView, { columns, rows }, { nodeNames, clock });

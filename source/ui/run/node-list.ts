@@ -32,9 +32,9 @@ export interface RunNodeTable extends Pick<ShortTableProps, 'headings' | 'rows'>
 }
 
 function foldedLines(nodes: readonly PageNode[]): readonly Line[] {
-  const toWord = (one: PageNode): string => {
-    if (isAtFault(one)) return 'with a fault';
-    return one.mark === 'waiting' || one.mark === 'current' ? 'not begun' : one.mark;
+  const toWord = (pageNode: PageNode): string => {
+    if (isAtFault(pageNode)) return 'with a fault';
+    return pageNode.mark === 'waiting' || pageNode.mark === 'current' ? 'not begun' : pageNode.mark;
   };
   const counts = [...Map.groupBy(nodes, toWord)].map(([word, { length }]) =>
     length === nodes.length ? word : `${length} ${word}`,
@@ -48,13 +48,13 @@ function foldedLines(nodes: readonly PageNode[]): readonly Line[] {
 function withoutRepeatedFaults(all: readonly PageNode[]): readonly PageNode[] {
   const faults = Map.groupBy(all.filter(isAtFault), ({ node, status }) => `${node.address} ${status}`);
   const kept = new Set([...faults.values()].map((same) => same.find(({ isCurrent }) => isCurrent) ?? same[0]));
-  return all.filter((one) => !isAtFault(one) || kept.has(one));
+  return all.filter((pageNode) => !isAtFault(pageNode) || kept.has(pageNode));
 }
 
 /** The rows that the heading, the current node and the first few with a fault need. */
 export function countUrgentNodeRows(all: readonly PageNode[]): number {
   const nodes = withoutRepeatedFaults(all);
-  const urgent = Math.min(4, nodes.filter((one) => one.isCurrent || isAtFault(one)).length);
+  const urgent = Math.min(4, nodes.filter((pageNode) => pageNode.isCurrent || isAtFault(pageNode)).length);
   return 1 + Math.min(nodes.length, Math.max(1, urgent) + 1);
 }
 
@@ -112,13 +112,13 @@ export function fitNodeTable({ nodes: all, steps }: RunPageData, columns: number
   // A node with several steps has several rows with the same name.
   const machines = [...new Map(nodes.map(({ node }) => [node.address, node])).values()];
   const names = new Map(fitNodeNames(machines, maxNameWidth).map((name, at) => [machines[at]?.address, name]));
-  const shownNodes = nodes.filter((one) => shown.has(one));
+  const shownNodes = nodes.filter((pageNode) => shown.has(pageNode));
   const toTable = (chosen: readonly NodeColumn[]) => ({
     headings: chosen.map(([heading]) => heading),
     rows: shownNodes.map((pageNode) => chosen.map(([, toCell]) => toCell(pageNode))),
     columns,
   });
-  const folded = foldedLines(nodes.filter((one) => !shown.has(one)));
+  const folded = foldedLines(nodes.filter((pageNode) => !shown.has(pageNode)));
   const first = listFirstColumns(names, steps.length > 0);
   const tables = listFurtherColumns(nodes, columns).map((further) => toTable([...first, ...further]));
   return {

@@ -122,7 +122,7 @@ function fitSections(whole: RunSections, columns: number, rows: number, logRows 
   const fewest = fewer.at(-1) ?? least;
   const shorter =
     whole.choices.length > 0 ? [5, 4, 3, 2].map((count) => withShortTexts(fewest, count * (columns - factIndent))) : [];
-  const fitsIn = (max: number) => (one: RunSections) => getHeight(one, columns) <= max;
+  const fitsIn = (max: number) => (candidate: RunSections) => getHeight(candidate, columns) <= max;
   const smallest = [fewest, ...shorter, ...shorter.slice(-1).map(withOneRowFacts)];
   return (
     [whole, withoutRow, least, ...fewer, ...shorter].find(fitsIn(rows - logRows)) ??

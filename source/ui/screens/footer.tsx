@@ -42,7 +42,7 @@ export interface FooterKeyStatus {
 
 function getItemRank({ name, footer, keys, isPreferred }: KeyBinding, isUrgent: boolean): number {
   const names = [name ?? footer ?? '', ...keys];
-  const at = priorityKeyGroups.findIndex((group) => names.some((one) => group.includes(one)));
+  const at = priorityKeyGroups.findIndex((group) => names.some((candidate) => group.includes(candidate)));
   return at >= 0 ? at : priorityKeyGroups.length + (isUrgent || isPreferred ? 0 : 1);
 }
 

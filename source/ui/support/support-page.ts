@@ -122,7 +122,7 @@ function findNodeProgress(screen: Screen, address: string): BundleStatus | undef
 }
 
 function findNodePlan(screen: Screen, address: string): SupportBundlePlan | undefined {
-  return screen.sources.files.support.plan(getSupportSettings(screen)).find((one) => one.address === address);
+  return screen.sources.files.support.plan(getSupportSettings(screen)).find((plan) => plan.address === address);
 }
 
 /** Lists the settings and then one line per node, with all values aligned in one column. */
@@ -136,7 +136,7 @@ function settingAndNodeLines(screen: Screen): readonly Line[] {
     const state = [glyph, sanitizeLine(text)].filter(Boolean).join(' ');
     return [span(fitToWidth(names[at] ?? name, width)), span(`  ${state}`, tone)];
   });
-  return [...choiceLines(settings.map((one) => ({ ...one, label: fitToWidth(one.label, width) }))), ...states];
+  return [...choiceLines(settings.map((row) => ({ ...row, label: fitToWidth(row.label, width) }))), ...states];
 }
 
 /** Returns the directory, or the command for the selected node. */

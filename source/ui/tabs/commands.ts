@@ -43,7 +43,7 @@ export function showTab(screen: Screen, tab: TabName): void {
   const page = toTabPageName(tab);
   const view = getPageViewState(screen, page);
   screen.view.setState(({ pages }) => ({
-    pages: pages.filter((one) => getTabForPage(one) === null),
+    pages: pages.filter((candidate) => getTabForPage(candidate) === null),
   }));
   openPage(screen, page, { ...view, field: null });
   updateNodeScreen(screen, { tab });

@@ -64,7 +64,7 @@ function getSelectedEntry(screen: Screen): SelectedEntry | null {
   const { path } = getFilesChoices(screen);
   const folder = getLastValue(getPartReading(screen.sources.tabs.getState(), 'list', [path]).loaded);
   const key = getSelectedSheetRow(screen, 'files')?.key;
-  const entry = folder?.entries.find((one) => getEntryRowKey(one, Number.parseInt(key ?? '', 10)) === key);
+  const entry = folder?.entries.find((fileEntry) => getEntryRowKey(fileEntry, Number.parseInt(key ?? '', 10)) === key);
   if (!folder || !entry) return null;
   // If the path is not a directory, its only entry is the path itself.
   return { entry, path: folder.isFolder ? resolveEntryPath(path, entry) : path };

@@ -122,8 +122,8 @@ function buildTabRows(screen: Screen, tab: TabName, { sections }: Sheet, columns
   const isFiltered = getPageViewState(screen, toTabPageName(tab)).filter !== '';
   const isUnreachable = getOpenNode(screen)?.contact.state === 'failing';
   const [first] = sections;
-  const isUnread = (one: SheetSection) =>
-    one.rows.length === 0 && findSectionFailure(one, readings, isFiltered) !== null;
+  const isUnread = (section: SheetSection) =>
+    section.rows.length === 0 && findSectionFailure(section, readings, isFiltered) !== null;
   // One line is enough, because every section would give the same reason.
   if (isUnreachable && first && sections.every(isUnread)) {
     const line = toLine(`${statusGlyphs.blocked} ${notRespondingText}`, 'blocked');

@@ -29,7 +29,7 @@ export const isCheckFolded = (check: ShownCheck): boolean =>
 /** Returns the checks that have a row of their own, blockers first. */
 export const listUnfoldedChecks = <One extends ShownCheck>(checks: readonly One[]): readonly One[] =>
   checks
-    .filter((one) => !isCheckFolded(one))
+    .filter((check) => !isCheckFolded(check))
     .toSorted((a, b) => statusSortOrder.indexOf(a.status) - statusSortOrder.indexOf(b.status));
 
 const getFallbackText = (check: ShownCheck, hasWord: boolean): string =>

@@ -75,9 +75,9 @@ function groupedCommandLines(commands: readonly string[], columns: number): read
     else groups.push([command]);
   }
   return groups.flatMap(([command = '', ...others]) => {
-    const nodes = others.flatMap((one) => nodeFlagPattern.exec(one)?.[1] ?? []);
+    const nodes = others.flatMap((otherCommand) => nodeFlagPattern.exec(otherCommand)?.[1] ?? []);
     if (nodes.length + 1 < minCommandsToGroup)
-      return [command, ...others].flatMap((one) => fullCommandLines(one, columns));
+      return [command, ...others].flatMap((eachCommand) => fullCommandLines(eachCommand, columns));
     const same = `the same command for ${formatNameList(nodes)}`;
     return [...fullCommandLines(command, columns), ...wrapHanging(' '.repeat(first), same, columns, 'dim', further)];
   });

@@ -30,7 +30,7 @@ export const forecastListLines = (
     ...workloads.flatMap((workload) => {
       const { key, services = [] } = workload;
       const reason = getShownReason(workload);
-      const details = reason === null ? services.map((one) => `Service ${one}`) : [reason];
+      const details = reason === null ? services.map((service) => `Service ${service}`) : [reason];
       return wrapHanging('   ', details.length > 0 ? `${key} (${details.join(', ')})` : key, columns);
     }),
   ]);

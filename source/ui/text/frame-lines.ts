@@ -92,10 +92,10 @@ export function factLines(facts: readonly Fact<string>[], columns: number, rows 
     .map((fact) => ({ fact, texts: fitItems(fact, width, Number.isFinite(rows) ? 1 : rows) }));
   let spare = Number.isFinite(rows) ? rows - fitted.flatMap(({ texts }) => texts).length : 0;
   for (const share of [1, 2, rows]) {
-    for (const one of spare > 0 ? fitted : []) {
-      const texts = fitItems(one.fact, width, one.texts.length + Math.min(share, spare));
-      spare -= texts.length - one.texts.length;
-      one.texts = texts;
+    for (const fittedFact of spare > 0 ? fitted : []) {
+      const texts = fitItems(fittedFact.fact, width, fittedFact.texts.length + Math.min(share, spare));
+      spare -= texts.length - fittedFact.texts.length;
+      fittedFact.texts = texts;
     }
   }
   return fitted.flatMap(({ fact, texts }) =>

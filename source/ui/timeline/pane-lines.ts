@@ -54,7 +54,7 @@ function formatEntryLines(
     const text = timelineEntryText(entry);
     const texts = wrapToRows(text, textWidth, 1 + spare);
     spare -= texts.length - 1;
-    return texts.map((one, at) => [...(at === 0 ? head : indent), span(one, isGap ? 'dim' : 'plain')]);
+    return texts.map((text, at) => [...(at === 0 ? head : indent), span(text, isGap ? 'dim' : 'plain')]);
   });
 }
 
@@ -63,7 +63,7 @@ function fitEntryLines(entries: readonly TimelineEntry[], now: number, columns: 
   const rank = ({ kind, severity, isOngoing }: TimelineEntry): number =>
     kind === 'unwatched' ? 3 : rankBySeverity[severity] - (isOngoing ? 3 : 0);
   const ranked = entries
-    .map((one) => ({ ...one, at: one.lastAt ?? one.at }))
+    .map((entry) => ({ ...entry, at: entry.lastAt ?? entry.at }))
     .sort((a, b) => rank(a) - rank(b) || b.at - a.at);
   const count = ranked.length > rows ? Math.max(rows - 1, Math.min(1, rows)) : ranked.length;
   if (count <= 0) return [];
@@ -93,7 +93,7 @@ export function timelinePaneLines(
     ...fitEntryLines(recent, now, columns, Math.max(1, rows - 1)),
     ...(isQuiet ? [toLine(emptyText, isReading ? 'dim' : 'plain')] : []),
     // Name the missing sources, or an empty list would suggest that nothing happened.
-    ...(isQuiet ? missing.flatMap((text) => wrapWords(text, columns).map((one) => toLine(one, 'dim'))) : []),
+    ...(isQuiet ? missing.flatMap((text) => wrapWords(text, columns).map((row) => toLine(row, 'dim'))) : []),
   ];
   const before = fitEntryLines(earlier, now, columns, rows - lines.length - 1);
   return [...lines, ...(before.length === 0 ? [] : [toLine('earlier', 'dim'), ...before])].slice(0, rows);

@@ -35,7 +35,7 @@ export function listPlannedPulls({ nodes, steps }: UpgradePlan): readonly Planne
   const commands = steps.flatMap((step) => step.commands.filter(isPullCommand));
   return nodes.flatMap((node) => {
     const image = node.image?.image ?? null;
-    const command = commands.find((one) => one.node === node.address);
+    const command = commands.find((plannedCommand) => plannedCommand.node === node.address);
     return node.part === 'upgrade' && image !== null && command ? [{ node, image, command }] : [];
   });
 }
@@ -48,18 +48,18 @@ function getPullProgress({ pulls }: PlanSurvey, { node, image }: PlannedPull): I
 
 /** Returns the images that are neither pulled nor being pulled. */
 export function listRemainingPulls(plan: UpgradePlan, survey: PlanSurvey): readonly PlannedPull[] {
-  return listPlannedPulls(plan).filter((one) => {
-    const pull = getPullProgress(survey, one);
+  return listPlannedPulls(plan).filter((plannedPull) => {
+    const pull = getPullProgress(survey, plannedPull);
     return pull === null || pull.state === 'failed';
   });
 }
 
 /** Returns e.g. "images: 1 pulled, 2 pulling, of 3", or null if no pull was requested. */
 function pullSummaryText(plan: UpgradePlan, survey: PlanSurvey): string | null {
-  const states = listPlannedPulls(plan).map((one) => getPullProgress(survey, one)?.state ?? null);
+  const states = listPlannedPulls(plan).map((pull) => getPullProgress(survey, pull)?.state ?? null);
   const items = (['pulled', 'pulling', 'failed'] as const)
     .filter((state) => states.includes(state))
-    .map((state) => `${states.filter((one) => one === state).length} ${state}`);
+    .map((state) => `${states.filter((candidate) => candidate === state).length} ${state}`);
   return items.length === 0 ? null : `images: ${items.join(', ')}, of ${states.length}`;
 }
 
@@ -71,11 +71,11 @@ function describePull(pull: ImagePullState): { readonly text: string; readonly t
 
 function pullProgressLines(screen: Screen, columns: number): readonly Line[] {
   const survey = screen.upgrade.survey.getState();
-  return listPlannedPulls(screen.plan()).flatMap((one) => {
-    const pull = getPullProgress(survey, one);
+  return listPlannedPulls(screen.plan()).flatMap((plannedPull) => {
+    const pull = getPullProgress(survey, plannedPull);
     if (!pull) return [];
     const { text, tone } = describePull(pull);
-    return wrapHanging(` ${statusGlyphs[tone]} `, `${one.node.name}: ${text}`, columns, tone);
+    return wrapHanging(` ${statusGlyphs[tone]} `, `${plannedPull.node.name}: ${text}`, columns, tone);
   });
 }
 
@@ -126,7 +126,7 @@ export function getCheckAtCursor(screen: Screen): RunCheck | undefined {
   const check = getPageViewState(screen, 'preflight').cursor;
   const first = (expected: Check['status']) => checks.find(({ status }) => status === expected);
   if (check === foldedRowKey) return undefined;
-  return checks.find((one) => one.id === check && !isCheckFolded(one)) ?? first('blocked') ?? first('warning');
+  return checks.find((runCheck) => runCheck.id === check && !isCheckFolded(runCheck)) ?? first('blocked') ?? first('warning');
 }
 
 export const preflightOverrides = defineOverrides('preflight', getCheckAtCursor);
@@ -146,7 +146,7 @@ export function preflightContent(screen: Screen, columns: number): PageContent {
   const pulls = 'path' in plan ? pullSummaryText(plan, screen.upgrade.survey.getState()) : null;
   const all: readonly RunCheck[] = plan.checks;
   // The details show the selected check in full, so its row does not repeat them.
-  const own = listUnfoldedChecks(all).map((one) => (one.id === check?.id ? { ...one, summary: '' } : one));
+  const own = listUnfoldedChecks(all).map((runCheck) => (runCheck.id === check?.id ? { ...runCheck, summary: '' } : runCheck));
   const folded = all.filter(isCheckFolded);
   return {
     head: pulls === null ? [] : [toLine(` ${pulls}`)],

@@ -92,7 +92,7 @@ function listAllTargetRows(screen: Screen): readonly TargetRow[] {
   const back = previous
     ? [{ target: { version: previous.version, image: null }, suggestion: null, upgradedOn: previous.day }]
     : [];
-  const added = back.filter((one) => !suggested.some((row) => isSameTarget(one.target, row.target)));
+  const added = back.filter((earlierRelease) => !suggested.some((row) => isSameTarget(earlierRelease.target, row.target)));
   const offered = countBlamedApps(screen) > 0 ? [...added, ...suggested] : [...suggested, ...added];
   const newest = suggestNewestGoal(getNodeVersions(screen), screen.upgrade.releases);
   const goals = newest?.kubernetes ? [{ target: newest, suggestion: null, isNewest: true as const }] : [];
@@ -339,7 +339,7 @@ function targetDetailLines(screen: Screen, row: TargetRow | undefined, columns: 
   return [
     ...(result ? wrapHanging(' ', `After going back on ${result.day}, ${result.result}.`, columns) : []),
     ...image,
-    ...problems.flatMap((one) => findingLines(one, null, columns)),
+    ...problems.flatMap((finding) => findingLines(finding, null, columns)),
     ...describeWholeWay(screen, path).flatMap((text) => wrapHanging(' ', text, columns)),
     ...(row.target.schematics && path.steps.length === 0
       ? wrapHanging(' ', 'Only the extensions or kernel arguments change.', columns)

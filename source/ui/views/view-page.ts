@@ -60,7 +60,7 @@ function emptyPageDetails(screen: Screen, name: ViewName): readonly DetailLine[]
 }
 
 const withoutRepeatedLabels = (details: readonly DetailLine[]): readonly DetailLine[] =>
-  details.map((one, at) => (one.label && one.label === details[at - 1]?.label ? { ...one, label: '' } : one));
+  details.map((line, at) => (line.label && line.label === details[at - 1]?.label ? { ...line, label: '' } : line));
 
 /** Each detail shows at most this many lines, until the user presses `d` to see it in full. */
 const maxLinesPerDetail = 3;
@@ -99,20 +99,20 @@ function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras,
   const answer = getViewAnswer(screen, name);
   const filterText = formatFilter(filter);
   const head = [
-    ...withoutRepeatedLabels(remarks).flatMap((one) => sheetDetailLines(one, columns)),
+    ...withoutRepeatedLabels(remarks).flatMap((line) => sheetDetailLines(line, columns)),
     ...(extras.head?.(screen, columns) ?? []),
   ];
   const progress = extras.progress?.(screen, columns) ?? [];
   const row = getViewRowAtCursor(screen, name);
   const instead = question ?? (row === undefined ? emptyPageDetails(screen, name) : null);
   if (instead !== null) {
-    const details = [...progress, ...withoutRepeatedLabels(instead).flatMap((one) => sheetDetailLines(one, columns))];
+    const details = [...progress, ...withoutRepeatedLabels(instead).flatMap((line) => sheetDetailLines(line, columns))];
     return { answer, head, gapAfter: head.length, rows: [], keys: [], title: filterText, details };
   }
   const table = getFilteredViewTable(screen, name);
   const { titles, rows, placed } = getSectionLines(table, getTableWidth(columns));
   const key = view.getKey(row);
-  const selected = table.rows.find((one) => one.key === key);
+  const selected = table.rows.find((sheetRow) => sheetRow.key === key);
   const rowDetails = selected ? listRowDetails(table, selected, placed, isWhole) : [];
   const fullTitle = selected?.title ?? view.getTitle(row);
   const title = selected && !isWhole ? withoutShownTitle(fullTitle, selected, placed) : fullTitle;
@@ -130,7 +130,7 @@ function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras,
     head: [...head, [cursorIndentSpan, ...titles]],
     gapAfter: head.length,
     rows,
-    keys: table.rows.map((one) => one.key),
+    keys: table.rows.map((sheetRow) => sheetRow.key),
     initial: key,
     ...stackDetails(
       [filterText, (rowDetails.length > 0 || isTruncated) && title].filter(Boolean).join(' · '),

@@ -233,7 +233,7 @@ export function listVersionRows(nodes: DriftState['nodes'], addresses: readonly 
 /** If every configuration in the folder is for another cluster, one sentence replaces the rows. */
 export function isForOtherCluster({ nodes }: DriftState): boolean {
   const compared = Object.values(nodes).filter(({ kind }) => kind === 'compared');
-  return compared.length > 0 && compared.every((one) => getDriftStatus(one) === 'other cluster');
+  return compared.length > 0 && compared.every((comparison) => getDriftStatus(comparison) === 'other cluster');
 }
 
 /** Errors in the folder, and the reasons that nodes were not compared, come first. */

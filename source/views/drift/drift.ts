@@ -194,10 +194,10 @@ const comparedFilesText = ({ nodes }: DriftState, addresses: readonly string[]):
   );
 
 /** Lists where the folder sets the value, if known. Different nodes may get it from different patches. */
-const sourceLocationsText = ({ nodes }: DriftState, addresses: readonly string[], one: ConfigDifference): string =>
+const sourceLocationsText = ({ nodes }: DriftState, addresses: readonly string[], difference: ConfigDifference): string =>
   fileListText(
     addresses.flatMap((address) => {
-      const location = findDifferenceLocation(nodes[address], one);
+      const location = findDifferenceLocation(nodes[address], difference);
       return location ? `${location.file}:${location.line}` : [];
     }),
   );
@@ -213,14 +213,14 @@ const getNodeTalosVersion = (node: NodeRecord | undefined): string | null => (no
 function differenceDetails(
   { viewState, cluster }: DriftInput,
   addresses: readonly string[],
-  one: ConfigDifference,
+  difference: ConfigDifference,
   file: string,
 ): readonly DetailLine[] {
-  const location = sourceLocationsText(viewState, addresses, one) || file;
-  const meaning = explainDifference(one, getNodeTalosVersion(cluster.nodes.byId[addresses[0] ?? ''])).join('; ');
+  const location = sourceLocationsText(viewState, addresses, difference) || file;
+  const meaning = explainDifference(difference, getNodeTalosVersion(cluster.nodes.byId[addresses[0] ?? ''])).join('; ');
   return [
-    valueDetail('folder', one.folder),
-    valueDetail('node', one.node),
+    valueDetail('folder', difference.folder),
+    valueDetail('node', difference.node),
     ...(location === '' ? [] : [{ label: 'file', text: location }]),
     { label: 'meaning', text: meaning },
   ];
@@ -343,21 +343,21 @@ const versionLineToJson = ({ file, line, subject, from, to }: VersionLine): obje
 const keyStepText = (step: KeyPathSegment): string => (typeof step === 'string' ? step : step.label);
 
 function differenceToJson(
-  one: ConfigDifference,
+  difference: ConfigDifference,
   talos: string | null,
   from: FolderLocation | null | undefined,
 ): object {
-  const { kind, name, path, folder, node, isSecret } = one;
+  const { kind, name, path, folder, node, isSecret } = difference;
   return {
-    place: formatConfigLocation(one),
+    place: formatConfigLocation(difference),
     kind,
     name,
     path: path.map(keyStepText),
     folder: folder ?? null,
     node: node ?? null,
     isSecret,
-    effect: getEffectTiming(one, talos),
-    older: findOlderSide(one),
+    effect: getEffectTiming(difference, talos),
+    older: findOlderSide(difference),
     ...(from && { from }),
   };
 }
@@ -372,8 +372,8 @@ function nodeToJson(node: NodeRecord, { nodes }: DriftState): object {
     files: comparison?.kind === 'ambiguous' ? comparison.files : isRead ? [comparison.file] : [],
     reason: comparison?.kind === 'unread' ? comparison.reason : null,
     differences: isRead
-      ? comparison.drift.differences.map((one, index) =>
-          differenceToJson(one, getNodeTalosVersion(node), comparison.places?.[index]),
+      ? comparison.drift.differences.map((difference, index) =>
+          differenceToJson(difference, getNodeTalosVersion(node), comparison.places?.[index]),
         )
       : null,
     versionLines: isRead ? (comparison.versionLines ?? []).map(versionLineToJson) : null,

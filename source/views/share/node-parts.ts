@@ -95,14 +95,14 @@ export function describeSharedNode(own: DiagnosedNode, peers: readonly Diagnosed
   const bootedAt = getBootTime(node);
   const label = (name: string, texts: readonly string[]) =>
     texts.length > 0 ? [`${name}: ${[...new Set(texts)].join('; ')}`] : [];
-  const records = peers.map((one) => one.node);
+  const records = peers.map((diagnosed) => diagnosed.node);
   return [
     ...label(nodeName(node), [
-      ...describeRead(getDetail('systemInformation'), (one) => [
-        `${one?.manufacturer ?? '?'} ${one?.product ?? ''}`.trim(),
+      ...describeRead(getDetail('systemInformation'), (system) => [
+        `${system?.manufacturer ?? '?'} ${system?.product ?? ''}`.trim(),
       ]),
-      ...describeRead(facts.memory, (one) => [
-        `${formatMemory(one.usedBytes)} of ${formatMemory(one.totalBytes)} used`,
+      ...describeRead(facts.memory, (usage) => [
+        `${formatMemory(usage.usedBytes)} of ${formatMemory(usage.totalBytes)} used`,
       ]),
       ...describeRead(facts.machineStatus, ({ stage, unmetConditions }) => [
         stage,
@@ -146,7 +146,7 @@ export function buildSettingsPart(
     const shown = findRelatedSettings(changed, errors, theirs).slice(0, limits.settings);
     const rest = changed.length - shown.length;
     return [
-      ...shown.map((one) => formatSetting(one, names)),
+      ...shown.map((setting) => formatSetting(setting, names)),
       ...(rest > 0 ? [`not shown: ${pluralize(rest, 'other changed setting')}`] : []),
     ];
   });
@@ -160,7 +160,7 @@ const podLinkPattern = /^(?:veth|lxc|cali)[\da-f]{6,}$/;
 function formatSection({ key, title, columns, rows }: SheetSection): readonly string[] {
   if (!sharedSections.includes(key) || rows.length === 0) return [];
   const shown = rows.filter(({ cells }) => !cells.some((cell) => podLinkPattern.test(cell.trim())));
-  const table = formatPlainTable([columns.map((one) => one.title), ...shown.map(({ cells }) => cells)]);
+  const table = formatPlainTable([columns.map((column) => column.title), ...shown.map(({ cells }) => cells)]);
   const hidden = rows.length - shown.length;
   return [
     `# ${title ?? key}`,
@@ -232,8 +232,8 @@ export const listSerials = ({ getDetail }: DiagnosedNode): readonly string[] =>
 
 function listHostSettings(value: unknown, isHost = false): readonly string[] {
   if (typeof value === 'string') return isHost ? [value] : [];
-  return Object.entries(value ?? {}).flatMap(([key, one]) =>
-    listHostSettings(one, isHost || /SANs$|^searchDomains$|^hostname$/.test(key)),
+  return Object.entries(value ?? {}).flatMap(([key, fieldValue]) =>
+    listHostSettings(fieldValue, isHost || /SANs$|^searchDomains$|^hostname$/.test(key)),
   );
 }
 

@@ -48,7 +48,7 @@ const indent = (line: string): string => `  ${line}`;
 
 function describeFinding(finding: DoctorFinding, nodes: readonly string[], limits: ProblemLimits): readonly string[] {
   const quotes = listEvidence({ ...finding, evidence: listFurtherEvidence(finding) })
-    .filter((one) => limits.hasSettings || !quotesSettingValue(one))
+    .filter((item) => limits.hasSettings || !quotesSettingValue(item))
     .map(({ label, text }) => `${label}: ${text}`);
   return [
     `${nodes.length > 0 ? `${formatNameList(nodes)}: ` : ''}${finding.text}${formatSince(finding)}`,
@@ -89,7 +89,7 @@ export function describeSharedProblems(
     .filter((app) => !shown.some(({ cause }) => isApplicationFinding(cause) && isFindingAbout(cause, app)))
     .map((app) => `application ${formatAppTrouble(getAppName(app.key), app, now)}`);
   return [
-    ...(shown.length === 0 ? ['The doctor found no problem.'] : shown.flatMap((one) => describeGroup(one, limits))),
+    ...(shown.length === 0 ? ['The doctor found no problem.'] : shown.flatMap((group) => describeGroup(group, limits))),
     ...limitLines(apps, limits.apps),
     ...(rest.length > 0 ? [`also found: ${limitLines([...new Set(rest.map(nameGroup))], 8).join(', ')}`] : []),
     ...limitLines(
@@ -143,8 +143,8 @@ export function describeSharedWarnings({ read }: SharedReportInput): readonly st
     latestFirst.filter(({ message }) => /\w/.test(message)),
     ({ reason, message }) => `${reason} ${message}`,
   );
-  const lines = [...byText.values()].flatMap(([one]) =>
-    one ? `${one.namespace} ${one.object} ${one.reason}: ${one.message}` : [],
+  const lines = [...byText.values()].flatMap(([warning]) =>
+    warning ? `${warning.namespace} ${warning.object} ${warning.reason}: ${warning.message}` : [],
   );
   return limitLines(lines, maxWarnings);
 }

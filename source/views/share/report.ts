@@ -40,8 +40,8 @@ const limits = { changes: 5, kernelLines: 60, logLines: 40, lineLength: 600 };
 function buildLogPart({ node, getDetail }: DiagnosedNode, log: SharedLog | null, input: SharedReportInput): ExtraPart {
   const findings = input.scope.groups
     .flatMap(listGroupFindings)
-    .filter((one) => [null, node.address].includes(one.node));
-  const since = findings.find((one) => one.since != null)?.since ?? null;
+    .filter((finding) => [null, node.address].includes(finding.node));
+  const since = findings.find((finding) => finding.since != null)?.since ?? null;
   const options = {
     since: since && since + node.clockDifferenceMs,
     quotes: findings.map(joinQuotes),
@@ -84,14 +84,14 @@ function listLogParts(
   diagnosed: readonly DiagnosedNode[],
   nodes: readonly DiagnosedNode[],
 ): readonly ExtraPart[] {
-  const build = (one: DiagnosedNode, log: SharedLog | null) => {
-    const part = buildLogPart(one, log, input);
-    return { part, rank: logOrder.indexOf(classifyLog(one, log, part, input)) };
+  const build = (diagnosedNode: DiagnosedNode, log: SharedLog | null) => {
+    const part = buildLogPart(diagnosedNode, log, input);
+    return { part, rank: logOrder.indexOf(classifyLog(diagnosedNode, log, part, input)) };
   };
   const ofPrograms = input.scope.logs.flatMap((log) =>
-    diagnosed.filter(({ node }) => node.address === log.address).map((one) => build(one, log)),
+    diagnosed.filter(({ node }) => node.address === log.address).map((diagnosedNode) => build(diagnosedNode, log)),
   );
-  return [...nodes.map((one) => build(one, null)), ...ofPrograms]
+  return [...nodes.map((diagnosedNode) => build(diagnosedNode, null)), ...ofPrograms]
     .sort((a, b) => a.rank - b.rank)
     .map(({ part }) => part);
 }
@@ -120,16 +120,16 @@ function listReportParts(input: SharedReportInput, diagnosed: readonly Diagnosed
       { title: 'Why the run has stopped', lines: stop },
       { title: 'What fails', lines: failures },
       { title: 'From the log of the failed run', lines: listFailedRunErrors(input) },
-      { title: 'Nodes', lines: [...table, ...nodes.flatMap((one) => describeSharedNode(one, peers))] },
+      { title: 'Nodes', lines: [...table, ...nodes.flatMap((diagnosedNode) => describeSharedNode(diagnosedNode, peers))] },
       { title: 'What happened before', lines: changes },
-      ...responding.slice(0, 1).map((one) => buildSettingsPart(one, peers, errors)),
+      ...responding.slice(0, 1).map((diagnosedNode) => buildSettingsPart(diagnosedNode, peers, errors)),
     ],
     extras: [
       ...listLogParts(input, diagnosed, responding),
       { name: 'events', title: 'Warnings from Kubernetes', lines: describeSharedWarnings(input) },
       ...input.podSpecs.map(buildPodSpecPart),
-      ...responding.flatMap((one) =>
-        buildNodeDetails(one, read.nodes.get(one.node.address) ?? emptyTabsState, cluster),
+      ...responding.flatMap((diagnosedNode) =>
+        buildNodeDetails(diagnosedNode, read.nodes.get(diagnosedNode.node.address) ?? emptyTabsState, cluster),
       ),
       {
         name: 'problems',

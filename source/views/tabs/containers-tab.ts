@@ -144,11 +144,11 @@ function podRows({ id, rows, use, report }: NodePod, usage: UsageIndex, hasRepor
     return [withLimitsAndRestarts({ key: `pod:${id}`, cells, tone: 'warning', details }, reports, report?.message)];
   }
   const problem = findSandboxOnlyPods(rows).size > 0 ? (waiting ?? 'no container is running') : waiting;
-  return rows.map((one) => {
-    const { container } = parseContainerId(one.id);
-    const row = one.isInPod
-      ? containerRow(one, 'pod', getUsageFigures(one.id, usage))
-      : containerRow(one, 'pod', use ?? {}, problem);
+  return rows.map((listedContainer) => {
+    const { container } = parseContainerId(listedContainer.id);
+    const row = listedContainer.isInPod
+      ? containerRow(listedContainer, 'pod', getUsageFigures(listedContainer.id, usage))
+      : containerRow(listedContainer, 'pod', use ?? {}, problem);
     if (!hasReports) return row;
     const own = reports.filter(({ name }) => container === null || name === container);
     return withLimitsAndRestarts(row, own, container === null ? report?.message : '');
@@ -181,7 +181,7 @@ const staticPodColumns: readonly SheetColumn[] = [
 /** A list that has not been read is null, and is left out of the summary. */
 function summaryText(pods: readonly NodePod[] | null, own: readonly Container[] | null, sort: PodSortKey): string {
   const inPods = (pods ?? []).flatMap(({ rows }) => rows.filter(({ isInPod }) => isInPod));
-  const notRunning = [...inPods, ...(own ?? [])].filter((one) => !isContainerRunning(one)).length;
+  const notRunning = [...inPods, ...(own ?? [])].filter((container) => !isContainerRunning(container)).length;
   const pending = (pods ?? []).filter(({ rows }) => rows.length === 0).length;
   const phrases = [
     pods && `${pluralize(pods.length, 'pod')}, ${pluralize(inPods.length, 'container')}`,
@@ -215,7 +215,7 @@ export const containersTab: TabDefinition = {
     const usage = buildUsageIndex(read('podStats'));
     const talosUsage = buildUsageIndex(read('talosStats'));
     const { podReports = loadingState } = cluster;
-    const reports = getLastList(podReports).filter((one) => one.node === getKubernetesName(node));
+    const reports = getLastList(podReports).filter((report) => report.node === getKubernetesName(node));
     const hasReports = getLastValue(podReports) !== null;
     const hasImages = own.some(({ image }) => image !== '');
     const { sort } = choices.containers;
@@ -244,7 +244,7 @@ export const containersTab: TabDefinition = {
         key: 'talos',
         title: 'Talos containers',
         columns: [...buildContainerColumns('CONTAINER'), { ...imageColumn, title: hasImages ? 'IMAGE' : '' }],
-        rows: own.map((one) => containerRow(one, 'talos', getUsageFigures(one.id, talosUsage))),
+        rows: own.map((container) => containerRow(container, 'talos', getUsageFigures(container.id, talosUsage))),
         from: [getPartRequestKey('talosContainers'), getPartRequestKey('talosStats')],
         none: 'no Talos containers',
       },

@@ -42,7 +42,7 @@ const listNodeChecks = ({ node, cluster, now, read }: TabInput): readonly Doctor
 /** Adds the findings about this machine that only cluster-wide checks or the doctor's page produce. */
 function listAllChecks(input: TabInput): readonly DoctorCheck[] {
   const checks = listNodeChecks(input).map((check) =>
-    mapFindings(check, (one) => withUsedPlaces(one, [toBasicDiagnosedNode(input.node, input.now)])),
+    mapFindings(check, (finding) => withUsedPlaces(finding, [toBasicDiagnosedNode(input.node, input.now)])),
   );
   const known = new Set(collectFindings(checks).map(({ key }) => key));
   const findings = selectFindings(input.cluster).filter(
@@ -191,7 +191,7 @@ export const diagnosticsTab: TabDefinition = {
             { title: '↵ OPENS', dropOrder: 1 },
             { title: 'READ FROM', dropOrder: 2 },
           ],
-          rows: found.map((one) => findingRow(one, input)),
+          rows: found.map((finding) => findingRow(finding, input)),
           from: [],
           none: verdict === noProblemsText ? `${statusGlyphs.passed} ${noProblemsText}` : verdict,
         },
@@ -219,7 +219,7 @@ export const diagnosticsTab: TabDefinition = {
         gravity: severity,
         text,
         next,
-        details: evidence.map((one) => one.text),
+        details: evidence.map((item) => item.text),
         readFrom: command ?? '',
       })),
       checks: checks.map((check) => ({

@@ -85,7 +85,7 @@ function getStorageData({ read, node }: TabInput): StorageData {
   const disks = getLastValue(read('disks').loaded) ?? table?.disks ?? null;
   const volumes =
     getLastValue(read('volumes').loaded)?.filter(
-      (one) => !(hasVolumeProblem(one) && isContainerMetaVolume(node, one)),
+      (volume) => !(hasVolumeProblem(volume) && isContainerMetaVolume(node, volume)),
     ) ?? null;
   const fileSystems = mounts && listFileSystems(mounts);
   const systemDisk = getLastValue(read('systemDisk').loaded) ?? table?.systemDisk ?? null;

@@ -101,7 +101,7 @@ function folderSheet(input: TabInput): Sheet {
       {
         key: 'folder',
         columns: folderColumns,
-        rows: listSizedEntries(input).map((one, at) => fileEntryRow(getEntryPath(one.entry), one, at)),
+        rows: listSizedEntries(input).map((entry, at) => fileEntryRow(getEntryPath(entry.entry), entry, at)),
         from: [getPartRequestKey('list', path)],
         none: 'the directory is empty',
       },
@@ -209,7 +209,7 @@ function usageSheet(input: TabInput): Sheet {
       {
         key: 'usage',
         columns: usageColumns,
-        rows: listSizedEntries(input).map((one, at) => usageRow(input, one, at, { usage, mount })),
+        rows: listSizedEntries(input).map((entry, at) => usageRow(input, entry, at, { usage, mount })),
         from: [getPartRequestKey('list', path), getPartRequestKey('usage', measured ?? path)],
         none: 'the directory is empty',
       },
@@ -242,7 +242,7 @@ let sheetCache: { readonly inputs: readonly unknown[]; readonly sheet: Sheet } |
 function getCachedSheet(input: TabInput): Sheet {
   const { choices, read } = input;
   const inputs = [choices.files, ...listRequiredParts(choices).map(({ part, args }) => read(part, args).loaded)];
-  if (sheetCache?.inputs.length !== inputs.length || !sheetCache.inputs.every((one, at) => one === inputs[at])) {
+  if (sheetCache?.inputs.length !== inputs.length || !sheetCache.inputs.every((cachedInput, at) => cachedInput === inputs[at])) {
     sheetCache = { inputs, sheet: buildSheet(input) };
   }
   return sheetCache.sheet;

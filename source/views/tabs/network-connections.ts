@@ -132,13 +132,13 @@ function peerGroupRow(group: PeerGroup, resolveName: NameResolver): SheetRow {
 }
 
 /** Names the node at the other end, if it belongs to the cluster. */
-function peerDetails(one: Connection, resolveName: NameResolver): readonly DetailLine[] {
-  const name = resolveName(one.remote.address);
-  return isListening(one) || name === one.remote.address ? [] : [{ label: 'with', text: name }];
+function peerDetails(connection: Connection, resolveName: NameResolver): readonly DetailLine[] {
+  const name = resolveName(connection.remote.address);
+  return isListening(connection) || name === connection.remote.address ? [] : [{ label: 'with', text: name }];
 }
 
-function connectionRow(one: Connection, key: string, { purpose }: ServerPort, resolveName: NameResolver): SheetRow {
-  const { protocol, local, remote, state, receiveQueue, sendQueue, program } = one;
+function connectionRow(connection: Connection, key: string, { purpose }: ServerPort, resolveName: NameResolver): SheetRow {
+  const { protocol, local, remote, state, receiveQueue, sendQueue, program } = connection;
   return {
     key,
     cells: [
@@ -151,8 +151,8 @@ function connectionRow(one: Connection, key: string, { purpose }: ServerPort, re
       purpose ?? unknownText,
       program === null ? unknownText : `${program.pid}/${program.name}`,
     ],
-    ...(isConnecting(one) ? { tone: 'warning' as const } : {}),
-    details: () => peerDetails(one, resolveName),
+    ...(isConnecting(connection) ? { tone: 'warning' as const } : {}),
+    details: () => peerDetails(connection, resolveName),
   };
 }
 
@@ -160,11 +160,11 @@ function connectionRow(one: Connection, key: string, { purpose }: ServerPort, re
 function connectionRows(connections: readonly Connection[], resolveName: NameResolver): readonly SheetRow[] {
   const listened = getListeningPorts(connections);
   const counts = new Map<string, number>();
-  return connections.map((one) => {
-    const ends = `${one.protocol} ${endpointText(one.local)} ${endpointText(one.remote)}`;
+  return connections.map((connection) => {
+    const ends = `${connection.protocol} ${endpointText(connection.local)} ${endpointText(connection.remote)}`;
     const count = counts.get(ends) ?? 0;
     counts.set(ends, count + 1);
-    return connectionRow(one, `connection:${ends} ${count}`, findServerPort(one, listened), resolveName);
+    return connectionRow(connection, `connection:${ends} ${count}`, findServerPort(connection, listened), resolveName);
   });
 }
 

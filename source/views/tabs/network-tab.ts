@@ -117,7 +117,7 @@ function linksSection({ read }: TabInput, visible: readonly NetworkLink[]): Shee
   const reading = read('deviceCounters');
   const rates = getDeviceRates(reading);
   const neighbors = getLastValue(read('neighbors').loaded) ?? [];
-  const counters = new Map(getLastList(reading.loaded).map((one) => [one.device, one]));
+  const counters = new Map(getLastList(reading.loaded).map((device) => [device.device, device]));
   return {
     key: 'links',
     title: 'Links',

@@ -95,7 +95,7 @@ const loadAveragesText = ({ one, five, fifteen }: LoadAverage): string =>
 function loadAverageRow({ read, node }: TabInput): SheetRow {
   const { loaded } = read('loadAverage');
   const processors = getLastValue(read('processors').loaded) ?? [];
-  const threads = processors.reduce((sum, one) => sum + (one.threads ?? one.cores ?? 0), 0);
+  const threads = processors.reduce((sum, processor) => sum + (processor.threads ?? processor.cores ?? 0), 0);
   const hasValue = getLastValue(loaded) !== null;
   const { text, tone } = describeLoadedValue(loaded, node, (value) => ({ text: loadAveragesText(value) }));
   const span = '1, 5, 15 min';
@@ -158,7 +158,7 @@ function groupedHardwareRows<T>(
   node: NodeRecord,
   label: string,
   { loaded }: PartReading<readonly T[]>,
-  toItem: (one: T) => HardwareItem,
+  toItem: (item: T) => HardwareItem,
 ): readonly SheetRow[] {
   const all = getLastValue(loaded);
   if (all === null) return [labelValueRow(label, explainMissingValue(loaded, node))];
@@ -200,13 +200,13 @@ export function hardwareSection({ read, node }: TabInput): SheetSection {
     columns: labelValueColumns,
     rows: [
       labelValueRow('machine', describeLoadedValue(read('systemInformation').loaded, node, describeMachine)),
-      ...groupedHardwareRows(node, 'processor', read('processors'), (one) => ({
-        place: one.socket,
-        text: processorText(one),
+      ...groupedHardwareRows(node, 'processor', read('processors'), (processor) => ({
+        place: processor.socket,
+        text: processorText(processor),
       })),
-      ...groupedHardwareRows(node, 'memory', read('memoryModules'), (one) => ({
-        place: one.slot,
-        text: memoryModuleText(one),
+      ...groupedHardwareRows(node, 'memory', read('memoryModules'), (module) => ({
+        place: module.slot,
+        text: memoryModuleText(module),
       })),
       labelValueRow('time', describeLoadedValue(read('timeStatus').loaded, node, describeTimeSync)),
       ...(clock === null ? [] : [labelValueRow('clock', describeLoadedValue(clock, node, describeClockCheck))]),

@@ -256,7 +256,7 @@ function linkRow(summary: LinkSummary): SheetRow {
 
 /** Returns the link's global addresses, or all of its addresses if none is global. */
 function listLinkAddresses(link: NetworkLink, sorted: readonly LinkAddress[]): readonly string[] {
-  const own = sorted.filter((one) => one.link === link.name);
+  const own = sorted.filter((linkAddress) => linkAddress.link === link.name);
   const global = own.filter(({ scope }) => scope === 'global');
   return (global.length === 0 ? own : global).map(({ address }) => address);
 }

@@ -64,7 +64,7 @@ function changeRow(change: ResourceChange, show: FieldFormatter, now: number): S
     tone: toneByEvent[event],
     details: () => [
       { label: event, text: `${id}, version ${version}, ${formatLocalTimestamp(at, now)} (node clock)` },
-      ...changes.map((one): DetailLine => ({ label: null, text: fieldChangeText(one, show) })),
+      ...changes.map((fieldChange): DetailLine => ({ label: null, text: fieldChangeText(fieldChange, show) })),
     ],
   };
 }
@@ -72,7 +72,7 @@ function changeRow(change: ResourceChange, show: FieldFormatter, now: number): S
 /** Returns a resource's cell in one of the type-specific columns that talosctl prints. */
 function cellForPrintColumn({ fields }: WatchedResource, { path }: ResourceTypeColumn, show: FieldFormatter): string {
   if (path === null) return '–';
-  const field = fields.find((one) => one.path === path);
+  const field = fields.find((resourceField) => resourceField.path === path);
   return field === undefined ? '' : show(field);
 }
 

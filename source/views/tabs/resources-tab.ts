@@ -126,7 +126,7 @@ function findRangesToHide(text: string, shouldHide: HidePredicate): readonly Tex
     Scalar(role, node: Scalar, path) {
       if (node.comment || node.commentBefore || node.anchor) isCertain = false;
       if (role === 'key' || node.value === null || node.value === '' || !node.range) return;
-      const keys = path.flatMap((one) => (isPair(one) && isScalar(one.key) ? [String(one.key.value)] : []));
+      const keys = path.flatMap((ancestor) => (isPair(ancestor) && isScalar(ancestor.key) ? [String(ancestor.key.value)] : []));
       if (shouldHide(keys, node.value) || isAfterSecretFlag(role, path.at(-1)))
         ranges.push({ from: node.range[0], to: node.range[1] });
     },

@@ -67,8 +67,8 @@ function releaseItem(notice: ReleaseNotice, advise: Advise): SecurityItem {
 }
 
 function releasesSections({ cluster, node }: TabInput): readonly SheetSection[] {
-  const rows = getNodeReleaseNotices(cluster, node).map((one) =>
-    securityItemRow(releaseItem(one, selectAdvise(cluster)), node, selectAdvise(cluster)),
+  const rows = getNodeReleaseNotices(cluster, node).map((notice) =>
+    securityItemRow(releaseItem(notice, selectAdvise(cluster)), node, selectAdvise(cluster)),
   );
   return rows.length === 0
     ? []

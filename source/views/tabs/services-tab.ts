@@ -149,7 +149,7 @@ export const servicesTab: TabDefinition = {
   sheet(input) {
     const { node } = input;
     const services = getLastList(node.facts.services);
-    const ordered = [...services.filter(isServiceDown), ...services.filter((one) => !isServiceDown(one))];
+    const ordered = [...services.filter(isServiceDown), ...services.filter((service) => !isServiceDown(service))];
     const { up, total } = countNodeServices(node);
     return {
       summary: services.length === 0 ? 'services' : `${up} of ${pluralize(total, 'service')} up`,

@@ -9,7 +9,7 @@ function getKeyPaths(lines: readonly string[]): readonly string[] {
     const [, lead = '', key] = /^( *(?:- )*)(?:([\w./-]+):(?: |$))?/.exec(line) ?? [];
     ancestors = ancestors.filter(({ indent }) => indent < lead.length);
     if (key !== undefined) ancestors = [...ancestors, { indent: lead.length, key }];
-    return ancestors.map((one) => one.key).join('.');
+    return ancestors.map((ancestor) => ancestor.key).join('.');
   });
 }
 

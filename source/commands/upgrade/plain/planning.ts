@@ -56,7 +56,7 @@ export async function askForTarget(context: PlanningContext, choices: UpgradeCho
   const survey = upgrade.survey.getState();
   const previous = findPreviousVersion(survey, nodes);
   const listBreaks = (version: string) =>
-    listBrokenSubjects({ nodes, survey, releases: upgrade.releases }, version).map((one) => `breaks ${one}`);
+    listBrokenSubjects({ nodes, survey, releases: upgrade.releases }, version).map((subject) => `breaks ${subject}`);
   const options = [
     ...suggested.map(({ version, note, steps }) =>
       createOption(version, [note, pluralize(steps, 'step'), ...listBreaks(version)].join(', ')),
@@ -128,7 +128,7 @@ async function askToMoveNode(
   const toUpgrade = getUpgradeTargets(plan);
   const node = await askForNode(context, 'move', 'Which node?', toUpgrade, backOption);
   if (!node) return choices;
-  const others = toUpgrade.filter((one) => one !== node);
+  const others = toUpgrade.filter((nodePlan) => nodePlan !== node);
   const positions = [
     createOption('first', `before ${others[0]?.name ?? 'all'}`),
     ...others.map(({ name }) => createOption(`after ${name}`)),

@@ -82,7 +82,7 @@ function watchChecks(
     /** Resolves once every check has a result, or after the timeout. */
     known,
     stop() {
-      for (const one of [timer, heartbeat, deadline]) clearTimeout(one ?? undefined);
+      for (const pendingTimer of [timer, heartbeat, deadline]) clearTimeout(pendingTimer ?? undefined);
       for (const unsubscribe of unsubscribes) unsubscribe();
       dialogue.setStatusLines(() => []);
     },
@@ -94,7 +94,7 @@ async function askWhichToOverride(context: PlanningContext, choices: UpgradeChoi
   // A menu can offer all of a node's blockers at once.
   const open = checks.flatMap((check) =>
     listOpenBlockers(check.findings)
-      .flatMap((one) => listOverrideOffers({ ...check, findings: [one] }, nodes))
+      .flatMap((finding) => listOverrideOffers({ ...check, findings: [finding] }, nodes))
       .map((offer) => ({ ...offer, check })),
   );
   if (open.length === 0) {
@@ -103,18 +103,18 @@ async function askWhichToOverride(context: PlanningContext, choices: UpgradeChoi
   }
   const options = open.map(({ check, word, finding }) => createOption(`${check.title} on ${word}`, finding.reason));
   const [only] = open.length === 1 ? open : [];
-  const one =
+  const chosen =
     only ??
     open[await askForOption(context, 'override', ['Which one do you want to override?'], [...options, backOption])];
-  const address = one?.override.address;
-  if (!one || !address) return choices;
+  const address = chosen?.override.address;
+  if (!chosen || !address) return choices;
   const isTyped = await askToOverride(
     context.dialogue,
-    one.word,
-    [`check ${one.check.title}:`, one.finding.reason],
+    chosen.word,
+    [`check ${chosen.check.title}:`, chosen.finding.reason],
     'back',
   );
-  return isTyped ? { ...choices, overrides: [...choices.overrides, { ...one.override, address }] } : choices;
+  return isTyped ? { ...choices, overrides: [...choices.overrides, { ...chosen.override, address }] } : choices;
 }
 
 /** On overloaded machines, static pods were unready for up to a minute. */
@@ -126,7 +126,7 @@ async function planWhenSettled(
   choices: UpgradeChoices,
 ): Promise<UpgradePlan> {
   function listFlapReasons(): readonly string[] {
-    const blockers = upgrade.plan(choices).checks.flatMap(({ findings }) => findings.filter((one) => !isWarning(one)));
+    const blockers = upgrade.plan(choices).checks.flatMap(({ findings }) => findings.filter((finding) => !isWarning(finding)));
     return blockers.every(({ isSettling }) => isSettling) ? blockers.map(({ reason }) => reason) : [];
   }
   const reasons = listFlapReasons();

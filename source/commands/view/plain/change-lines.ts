@@ -20,11 +20,11 @@ const maxNamesPerLine = 30;
 function describeProblem(problem: ClusterProblem, isShort: boolean): string {
   if (isShort) return problem.short;
   const { subject, reasons, takesDown } = problem;
-  const own = reasons.filter((one) => hasSameSubject(one, problem));
+  const own = reasons.filter((reason) => hasSameSubject(reason, problem));
   const repeatsEtcd = own.some(({ origin }) => origin === 'member');
   const texts = [
     ...(own.length > 0 ? own : [problem]).map(({ text }) => text),
-    ...reasons.filter((one) => !own.includes(one) && !(repeatsEtcd && one.origin === 'etcd')).map(formatWithSubject),
+    ...reasons.filter((reason) => !own.includes(reason) && !(repeatsEtcd && reason.origin === 'etcd')).map(formatWithSubject),
   ];
   const down = subject.kind === 'app' ? '' : joinFirst(takesDown.apps, maxReasonsPerLine);
   return `${joinFirst([...new Set(texts)], maxReasonsPerLine)}${down && `; down: ${down}`}`;
@@ -41,22 +41,22 @@ function mergeIdenticalMessages(lines: readonly SubjectMessage[]): readonly stri
 /** Returns one line for each problem that began or ended, with its subject and since when. */
 export const newsLines = (news: readonly News[], problems: readonly ClusterProblem[]): readonly string[] =>
   mergeIdenticalMessages(
-    news.map((one) => {
-      const label = getNewsLabel(one, problems);
-      const isShort = one.kind === 'end' || news.length > maxDetailedLines;
-      const reason = label === 'healthy' ? '' : `: ${describeProblem(one.problem, isShort)}`;
+    news.map((item) => {
+      const label = getNewsLabel(item, problems);
+      const isShort = item.kind === 'end' || news.length > maxDetailedLines;
+      const reason = label === 'healthy' ? '' : `: ${describeProblem(item.problem, isShort)}`;
       return {
-        name: getSubjectName(one.problem),
-        text: `${label} since ${formatDayAndTime(one.problem.knownSince ?? one.at, one.at)}${reason}`,
+        name: getSubjectName(item.problem),
+        text: `${label} since ${formatDayAndTime(item.problem.knownSince ?? item.at, item.at)}${reason}`,
       };
     }),
   );
 
 export const problemLines = (problems: readonly ClusterProblem[]): readonly string[] =>
   mergeIdenticalMessages(
-    problems.map((one) => ({
-      name: getSubjectName(one),
-      text: `${one.severity}${one.excuse ? ` (${one.excuse})` : ''}: ${describeProblem(one, problems.length > maxDetailedLines)}`,
+    problems.map((problem) => ({
+      name: getSubjectName(problem),
+      text: `${problem.severity}${problem.excuse ? ` (${problem.excuse})` : ''}: ${describeProblem(problem, problems.length > maxDetailedLines)}`,
     })),
   );
 
@@ -70,10 +70,10 @@ const nodeChangeLabels = {
 export function nodeChangeLines(changes: readonly NodeChange[], at: number): readonly string[] {
   const since = `since ${formatClockTime(at)}`;
   return mergeIdenticalMessages(
-    changes.map((one) => ({
-      name: one.name,
+    changes.map((change) => ({
+      name: change.name,
       text:
-        one.kind === 'version' ? `Talos ${one.to} ${since}, was ${one.from}` : `${nodeChangeLabels[one.kind]} ${since}`,
+        change.kind === 'version' ? `Talos ${change.to} ${since}, was ${change.from}` : `${nodeChangeLabels[change.kind]} ${since}`,
     })),
   );
 }

@@ -102,11 +102,11 @@ function assessUnlistedNode(id: string | null, node: NodeRecord): MemberAssessme
 
 function assessMember(id: string | null, node: NodeRecord | null, context: MemberContext): MemberAssessment {
   const { members, list } = context.summary;
-  const condition = members?.find((one) => one.id === id);
+  const condition = members?.find((member) => member.id === id);
   if (condition?.healthy) return { health: 'healthy', reason: null };
   // A member is silent if it has started but reports no status.
   const isSilent =
-    !(node && getFreshEtcdStatus(node)) && context.members.some((one) => one.id === id && one.hostname !== '');
+    !(node && getFreshEtcdStatus(node)) && context.members.some((member) => member.id === id && member.hostname !== '');
   if (condition && isSilent) return { ...noResponseAssessment, health: 'unhealthy' };
   if (condition) return { health: 'unhealthy', reason: condition.reason };
   if (node === null) return { health: 'not known', reason: 'has no known node' };
@@ -196,7 +196,7 @@ export function buildMemberViews(
     if (id === null && (!canRunEtcd(node) || hasLeftEtcd(node, summary))) continue;
     const view = buildMemberView(
       id,
-      members.find((one) => one.id === id),
+      members.find((member) => member.id === id),
       node,
       context,
     );

@@ -17,28 +17,28 @@ export const isDatedInFuture = ({ at }: Pick<DatedSnapshot, 'at'>, now: number):
 /** Revisions only grow unless etcd is restored, so the list is split at the last drop in revision. */
 function splitAtRestore<T extends DatedSnapshot>(all: readonly T[]): readonly [readonly T[], readonly T[]] {
   const last = all.findLastIndex(({ revision }, index) => {
-    const next = all.slice(index + 1).find((one) => one.revision > 0);
+    const next = all.slice(index + 1).find((later) => later.revision > 0);
     return next !== undefined && revision > next.revision;
   });
   return [all.slice(0, last + 1), all.slice(last + 1)];
 }
 
-const compareByTime = (one: DatedSnapshot, other: DatedSnapshot): number => one.at - other.at;
+const compareByTime = (snapshot: DatedSnapshot, other: DatedSnapshot): number => snapshot.at - other.at;
 
 /** Snapshots dated in the future are placed by their revision, because their dates cannot be trusted. */
 function insertByRevision<T extends DatedSnapshot>(past: readonly T[], future: readonly T[]): readonly T[] {
-  return future.reduce((all, one) => {
-    const index = all.findLastIndex(({ revision }) => revision > 0 && revision < one.revision);
-    return all.toSpliced(index + 1, 0, one);
+  return future.reduce((all, snapshot) => {
+    const index = all.findLastIndex(({ revision }) => revision > 0 && revision < snapshot.revision);
+    return all.toSpliced(index + 1, 0, snapshot);
   }, past);
 }
 
 /** The oldest snapshot comes first. */
 export function sortSnapshotsByAge<T extends DatedSnapshot>(all: readonly T[], now: number): readonly T[] {
   const sorted = all.toSorted(compareByTime);
-  const future = sorted.filter((one) => isDatedInFuture(one, now));
+  const future = sorted.filter((snapshot) => isDatedInFuture(snapshot, now));
   if (future.length === sorted.length) return sorted;
-  const [earlier, since] = splitAtRestore(sorted.filter((one) => !isDatedInFuture(one, now)));
+  const [earlier, since] = splitAtRestore(sorted.filter((snapshot) => !isDatedInFuture(snapshot, now)));
   return [...earlier, ...insertByRevision(since, future)];
 }
 
@@ -51,7 +51,7 @@ export function sortSnapshotsByAge<T extends DatedSnapshot>(all: readonly T[], n
 export function findOutdatedSnapshots(others: readonly DatedSnapshot[], newest: DatedSnapshot, keep: number) {
   const sorted = others.toSorted(compareByTime);
   const split = (isFuture: boolean) =>
-    splitAtRestore([...sorted.filter((one) => isDatedInFuture(one, newest.at) === isFuture), newest]);
+    splitAtRestore([...sorted.filter((snapshot) => isDatedInFuture(snapshot, newest.at) === isFuture), newest]);
   const [pastEarlier, pastSince] = split(false);
   const [futureEarlier, futureSince] = split(true);
   const older = insertByRevision(pastSince.slice(0, -1), futureSince.slice(0, -1));

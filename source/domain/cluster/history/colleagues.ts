@@ -33,7 +33,7 @@ export function withWorkNote(
   bootId: string,
 ): readonly WorkNote[] {
   const started = notes.find(({ by, at }) => by === note.by && at === note.at);
-  const others = notes.filter((one) => one !== started);
+  const others = notes.filter((workNote) => workNote !== started);
   return [...others, { ...note, bootId: started?.bootId ?? bootId }].slice(-maxWorkNotes);
 }
 
@@ -59,7 +59,7 @@ export function withColleaguesWork(
   const ownTimes = new Set(own.map(({ at }) => at));
   const others = getLastList(machines).flatMap((machine) => {
     const { notes = [], bootId } = machine;
-    const node = notes.length > 0 ? nodes.find((one) => isSameKubernetesNode(one, machine)) : undefined;
+    const node = notes.length > 0 ? nodes.find((record) => isSameKubernetesNode(record, machine)) : undefined;
     if (!node) return [];
     return notes
       .filter((note) => !ownTimes.has(note.at) && hasPlausibleDates(note, now))

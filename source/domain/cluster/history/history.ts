@@ -278,16 +278,16 @@ function linkUpgradeReboots(changes: readonly PastChange[]): readonly PastChange
 /** For the user, an installation and its reboot are one upgrade, which has the time and the result of the reboot. */
 export const mergeUpgradeReboots = (changes: readonly PastChange[]): readonly PastChange[] =>
   changes
-    .filter((one) => !isUpgradeReboot(one))
-    .map((one) =>
-      one.kind === 'upgrade' && one.reboot ? { ...one, ...one.reboot, restarts: true, waits: true } : one,
+    .filter((change) => !isUpgradeReboot(change))
+    .map((change) =>
+      change.kind === 'upgrade' && change.reboot ? { ...change, ...change.reboot, restarts: true, waits: true } : change,
     );
 
 /** Returns the changes of one cluster with their outcomes, oldest first. */
 export function listPastChanges(lines: readonly AuditLine[], cluster: ClusterSelector): readonly PastChange[] {
   const changes: PastChange[] = [];
   const startIndexes = new Map<string, number>();
-  for (const line of filterClusterLines(lines, cluster).filter((one) => !isTemporaryChange(one))) {
+  for (const line of filterClusterLines(lines, cluster).filter((auditLine) => !isTemporaryChange(auditLine))) {
     const { at, node, machine = null, clusterKey = null } = line;
     // A resumed step ends in another process, so only the command can link an end to its start.
     const command = JSON.stringify([node, line.what]);
@@ -304,7 +304,7 @@ export function listPastChanges(lines: readonly AuditLine[], cluster: ClusterSel
 
 /** Returns a function that finds a machine by its listed address or by any other address that it has. */
 export function createMachineFinder(nodes: readonly NodeRecord[]): (address: string) => NodeRecord | undefined {
-  const others = nodes.flatMap((node) => node.announced.addresses.map((one) => [toCanonicalHost(one), node] as const));
+  const others = nodes.flatMap((node) => node.announced.addresses.map((address) => [toCanonicalHost(address), node] as const));
   const byOther = new Map(others);
   const byListed = new Map(nodes.map((node) => [node.address, node]));
   return (address) => byListed.get(address) ?? byOther.get(toCanonicalHost(address));

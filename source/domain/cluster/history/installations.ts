@@ -105,7 +105,7 @@ export function inferInstallations(
   const { other, upgrade } = [...changes, ...earlier, current]
     .toSorted((a, b) => a.at - b.at)
     .reduce(
-      (state, one) => ('kind' in one ? replayChange(state, one) : replayBoot(state, one, missedAt)),
+      (state, change) => ('kind' in change ? replayChange(state, change) : replayBoot(state, change, missedAt)),
       initialReplayState,
     );
   return { other, upgrade };

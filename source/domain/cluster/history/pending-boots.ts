@@ -29,9 +29,9 @@ function findPendingBoot(node: NodeRecord, own: readonly PastChange[], now: numb
   const running = getTalosVersion(node);
   const isUp = !isUnresponsive(node) && getLastValue(node.facts.machineStatus)?.stage === 'running';
   if (at === null || running === null || !isUp) return null;
-  const changes = own.filter((one) => one.at > at);
+  const changes = own.filter((change) => change.at > at);
   // The audit log may know of a reboot before the node's new boot has been read.
-  if (changes.some((one) => isInProgress(one, now) || (one.waits && one.end === 'succeeded'))) return null;
+  if (changes.some((change) => isInProgress(change, now) || (change.waits && change.end === 'succeeded'))) return null;
   const next = predictNextBoot(running, null, inferInstallations(changes, [], { at, version: running }));
   if (next === null) return null;
   const version = next.version === running ? null : next.version;

@@ -65,7 +65,7 @@ function isProxyEndpoint(node: NodeRecord, lists: MembershipLists): boolean {
   const host = toCanonicalHost(node.address);
   return !members.some(
     ({ addresses, hostname }) =>
-      toCanonicalHost(hostname) === host || addresses.some((one) => toCanonicalHost(one) === host),
+      toCanonicalHost(hostname) === host || addresses.some((address) => toCanonicalHost(address) === host),
   );
 }
 
@@ -77,9 +77,9 @@ function findSharedHosts({ members, etcdMembers }: MembershipLists): ReadonlySet
     if ((seen.get(host) ?? machine) !== machine) shared.add(host);
     seen.set(host, machine);
   };
-  for (const { addresses, nodeId } of members ?? []) for (const one of addresses) note(toCanonicalHost(one), nodeId);
+  for (const { addresses, nodeId } of members ?? []) for (const address of addresses) note(toCanonicalHost(address), nodeId);
   seen.clear();
-  for (const { hosts, id } of etcdMembers ?? []) for (const one of hosts) note(toCanonicalHost(one), id);
+  for (const { hosts, id } of etcdMembers ?? []) for (const host of hosts) note(toCanonicalHost(host), id);
   return shared;
 }
 
@@ -248,9 +248,9 @@ export function mergeInventory(nodes: NodeInventory, lists: MembershipLists, fix
     nodes.ids.flatMap((id) => nodes.byId[id] ?? []),
     lists,
   );
-  const listed = collectListedMachines(lists).map((one) => ({
-    ...one,
-    addresses: rankAddresses(one.addresses, hints),
+  const listed = collectListedMachines(lists).map((machine) => ({
+    ...machine,
+    addresses: rankAddresses(machine.addresses, hints),
   }));
   const known = dedupeByAddress(nodes.ids.flatMap((id) => nodes.byId[id] ?? []));
   const records = known.filter((node) => !isProxyEndpoint(node, lists));

@@ -42,7 +42,7 @@ export const startupTaintPattern = /\/(?:uninitialized|unregistered|agent-not-re
 
 /** Whether it is Ready, and has no taint that should go away. A cordon and each condition come with one. */
 export const isInService = ({ ready, taints = [] }: KubernetesMachine): boolean =>
-  ready && !taints.some((one) => one.startsWith('node.kubernetes.io/') || startupTaintPattern.test(one));
+  ready && !taints.some((taint) => taint.startsWith('node.kubernetes.io/') || startupTaintPattern.test(taint));
 
 export function getKubernetesName(node: NodeRecord): string | null {
   return getLastValue(node.facts.kubernetes)?.name ?? getHostname(node);
@@ -89,7 +89,7 @@ export function listKubernetesOnlyNodes({
   ]);
   return kubernetes.filter(
     ({ name, addresses, isVirtual }) =>
-      !isVirtual && ![name, ...addresses].some((one) => listed.has(toCanonicalHost(one))),
+      !isVirtual && ![name, ...addresses].some((host) => listed.has(toCanonicalHost(host))),
   );
 }
 

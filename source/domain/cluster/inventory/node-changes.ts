@@ -32,7 +32,7 @@ export function compareNodes(
 ): { readonly known: readonly KnownNode[]; readonly changes: readonly NodeChange[] } {
   const listed = new Set(nodes.map(({ address }) => address));
   const old = new Map(
-    before.map((one) => [listed.has(one.address) ? one.address : (moved[one.address] ?? one.address), one]),
+    before.map((node) => [listed.has(node.address) ? node.address : (moved[node.address] ?? node.address), node]),
   );
   const known = nodes.map((node) => ({
     address: node.address,
@@ -43,5 +43,5 @@ export function compareNodes(
   const removed = [...old].flatMap(([address, { name }]) =>
     listed.has(address) ? [] : ({ name, kind: 'removed' } as const),
   );
-  return { known, changes: [...known.flatMap((one) => listChanges(old.get(one.address), one)), ...removed] };
+  return { known, changes: [...known.flatMap((knownNode) => listChanges(old.get(knownNode.address), knownNode)), ...removed] };
 }

@@ -42,7 +42,7 @@ export function findStableAddresses(
   kubeletAddresses: readonly string[],
   platform: string | null = null,
 ): readonly string[] {
-  const hasNetwork = (one: string): boolean => !one.endsWith(one.includes(':') ? '/128' : '/32');
+  const hasNetwork = (otherAddress: string): boolean => !otherAddress.endsWith(otherAddress.includes(':') ? '/128' : '/32');
   const isStable = listed.some(
     ({ address, link }) =>
       toCanonicalHost(address) === host &&
@@ -56,14 +56,14 @@ export function findStableAddresses(
 /** The lookup returns no hosts for a null key. */
 function createHostLookup<T>(
   all: readonly T[] | null | undefined,
-  getKey: (one: T) => string,
-  addressesOf: (one: T) => readonly string[],
+  getKey: (item: T) => string,
+  addressesOf: (item: T) => readonly string[],
 ): (key: string | null) => readonly string[] {
   const hosts = new Map<string, string[]>();
-  for (const one of all ?? []) {
-    const known = hosts.get(getKey(one)) ?? [];
-    known.push(...addressesOf(one).map(toCanonicalHost));
-    hosts.set(getKey(one), known);
+  for (const item of all ?? []) {
+    const known = hosts.get(getKey(item)) ?? [];
+    known.push(...addressesOf(item).map(toCanonicalHost));
+    hosts.set(getKey(item), known);
   }
   return (key) => (key === null ? undefined : hosts.get(key)) ?? [];
 }
@@ -100,21 +100,21 @@ export function createAddressLookup(
     // etcd keeps the address that a machine had when its member first started.
     const current = peers.filter((peer) => listed.length === 0 || listed.includes(peer));
     // Talos never announces a virtual IP as the address of an etcd member.
-    const isVirtual = (one: string): boolean =>
-      hints.shared.has(one) || (!peers.includes(one) && current.some((peer) => getAddressProximity(peer, one) === 2));
+    const isVirtual = (host: string): boolean =>
+      hints.shared.has(host) || (!peers.includes(host) && current.some((peer) => getAddressProximity(peer, host) === 2));
     const isElsewhere = known.length > 0 && !known.includes(host);
     const isDoubtful = isIpAddress(host) && (isVirtual(host) || isElsewhere);
     const others = rankAddresses(
       [...new Set([...known, ...inKubernetes(getKubernetesName(node))])].filter(
-        (one) => isIpAddress(one) && one !== host && !hints.shared.has(one),
+        (announced) => isIpAddress(announced) && announced !== host && !hints.shared.has(announced),
       ),
       hints,
     );
-    const isOwnedByOther = (one: string): boolean => identity !== null && (used.get(one) ?? identity) !== identity;
-    const exclusive = others.filter((one) => !isVirtual(one) && !isOwnedByOther(one));
+    const isOwnedByOther = (host: string): boolean => identity !== null && (used.get(host) ?? identity) !== identity;
+    const exclusive = others.filter((host) => !isVirtual(host) && !isOwnedByOther(host));
     const isCertain = isIpAddress(host) && !isDoubtful;
     return {
-      addresses: others.filter((one) => !used.has(one) && !isVirtual(one)),
+      addresses: others.filter((host) => !used.has(host) && !isVirtual(host)),
       isDoubtful,
       virtual: listed.filter(isVirtual),
       isVirtual: isIpAddress(host) && isVirtual(host),

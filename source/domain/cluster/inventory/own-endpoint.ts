@@ -47,12 +47,12 @@ export function findFallbackEndpoints(
 ): readonly string[] {
   const host = toCanonicalHost(endpoint);
   if (!isIpAddress(host) || loopbackPattern.test(host) || !lists.etcdMembers) return [];
-  const isMember = lists.etcdMembers.some(({ hosts }) => hosts.some((one) => toCanonicalHost(one) === host));
+  const isMember = lists.etcdMembers.some(({ hosts }) => hosts.some((candidate) => toCanonicalHost(candidate) === host));
   if (isMember) return [];
   const responding = nodes.filter((node) => node.contact.state === 'answering' && getNodeRole(node) === 'controlplane');
   const isNodeAddress = nodes.some((node) => toCanonicalHost(node.address) === host && !addressesOf(node).isVirtual);
   if (isNodeAddress) return [];
   return [...new Set(responding.flatMap((node) => addressesOf(node).own ?? []))]
-    .filter((one) => isIpAddress(toCanonicalHost(one)) && one !== target)
+    .filter((host) => isIpAddress(toCanonicalHost(host)) && host !== target)
     .slice(0, maxFallbackEndpoints);
 }

@@ -42,5 +42,5 @@ export function isKubernetesApiDown(nodes: readonly NodeRecord[], { memberCount 
   const problems = nodes.filter((node) => getNodeRole(node) === 'controlplane').map(getApiServerProblem);
   // With `--nodes`, there may be control planes that are not in the list.
   if (memberCount === null || problems.length < memberCount) return false;
-  return problems.every((one) => one?.kind === 'stopped' || one?.kind === 'not serving');
+  return problems.every((problem) => problem?.kind === 'stopped' || problem?.kind === 'not serving');
 }

@@ -102,7 +102,7 @@ export interface DiskReadings {
 
 function toDiskVolume(partition: Partition, { volumes, fileSystems }: DiskReadings): DiskVolume {
   const { path, label, content, bytes } = partition;
-  const volume = volumes?.find((one) => one.path === path);
+  const volume = volumes?.find((candidate) => candidate.path === path);
   const fileSystem = fileSystems?.find(({ device }) => device === path || device === volume?.device);
   return {
     path,
@@ -152,7 +152,7 @@ export function buildDiskViews(readings: DiskReadings): readonly DiskView[] {
 export function getUnpartitionedBytes({ path, bytes, volumes }: DiskView): number | null {
   const partitions = volumes?.filter((volume) => volume.path !== path) ?? [];
   if (bytes === null || partitions.length === 0) return null;
-  return Math.max(0, bytes - partitions.reduce((sum, one) => sum + (one.bytes ?? 0), 0));
+  return Math.max(0, bytes - partitions.reduce((sum, volume) => sum + (volume.bytes ?? 0), 0));
 }
 
 /** One or both image caches may be missing (internal/app/machined/pkg/controllers/cri/image_cache_config.go). */

@@ -14,7 +14,7 @@ function describeUnhealthyServices(services: readonly TalosService[]): string | 
 
 function withConditions(status: MachineStatus, unmet: readonly string[], services: readonly TalosService[]) {
   const unmetConditions = unmet.flatMap((name) => {
-    const known = status.unmetConditions.find((one) => one.name === name)?.reason;
+    const known = status.unmetConditions.find((condition) => condition.name === name)?.reason;
     const reason = name === 'services' ? describeUnhealthyServices(services) : known;
     return reason ? { name, reason } : [];
   });
@@ -39,5 +39,5 @@ export function inferFactFromNews(
   // A new stream repeats the last events.
   if (service.health === health) return { services: services.value };
   const changed: TalosService = { ...service, health, message: news.message, changedAt: at };
-  return { services: services.value.map((one) => (one === service ? changed : one)) };
+  return { services: services.value.map((talosService) => (talosService === service ? changed : talosService)) };
 }

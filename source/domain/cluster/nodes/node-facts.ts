@@ -68,7 +68,7 @@ export function listNamesAndAddresses(node: NodeRecord): readonly string[] {
 
 /** A short host name also matches. */
 export function hasNameOrAddress(node: NodeRecord, name: string): boolean {
-  return listNamesAndAddresses(node).some((one) => isSameHostName(one, name));
+  return listNamesAndAddresses(node).some((candidate) => isSameHostName(candidate, name));
 }
 
 /** The upgrade that gave the node the version that it runs, or null if none is known. */

@@ -23,7 +23,7 @@ export const hasHealthCheckTimedOut = (service: TalosService): boolean =>
 
 /** An API server that a liveness probe has stopped exits with 0. Extensions do not affect the rest of the node. */
 export const hasAnythingCrashed = ({ facts, apiServer }: NodeRecord): boolean =>
-  getLastList(facts.services).some((one) => hasServiceFailed(one) && !one.id.startsWith('ext-')) ||
+  getLastList(facts.services).some((service) => hasServiceFailed(service) && !service.id.startsWith('ext-')) ||
   (apiServer != null && 'exitCode' in apiServer && Boolean(apiServer.exitCode));
 
 /** Returns the services or pods that a condition names, e.g. cri and kubelet. */

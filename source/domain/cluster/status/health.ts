@@ -155,7 +155,7 @@ export function listSymptoms(node: NodeRecord): readonly NodeSymptom[] {
   return [
     ...(isOtherStage ? [{ kind: 'stage', stage: status.stage } as const] : []),
     ...down.map((service) => ({ kind: 'service', service }) as const),
-    ...conditions.map((one) => ({ kind: 'condition', ...one }) as const),
+    ...conditions.map((condition) => ({ kind: 'condition', ...condition }) as const),
     ...(isUnexplained ? [{ kind: 'not ready' } as const] : []),
     ...(getLastValue(node.facts.kubernetes)?.ready === false ? [{ kind: 'kubernetes' } as const] : []),
     ...(clock === null ? [] : [{ kind: 'clock', offset: clock } as const]),

@@ -30,7 +30,7 @@ function isCarrying(link: NetworkLink, used: readonly string[], links: readonly 
     isCarrying(
       master,
       used,
-      links.filter((one) => one !== link),
+      links.filter((networkLink) => networkLink !== link),
     )
   );
 }
@@ -39,8 +39,8 @@ function isCarrying(link: NetworkLink, used: readonly string[], links: readonly 
 function listActiveRoutes(routes: readonly NetworkRoute[]): readonly NetworkRoute[] {
   const main = routes.filter(({ table }) => table === 'main');
   const isOutranked = ({ family, metric }: NetworkRoute): boolean =>
-    main.some((one) => one.destination === null && one.family === family && Number(one.metric) < Number(metric));
-  return main.filter((one) => one.destination !== null || !isOutranked(one));
+    main.some((route) => route.destination === null && route.family === family && Number(route.metric) < Number(metric));
+  return main.filter((route) => route.destination !== null || !isOutranked(route));
 }
 
 const getDestination = ({ destination, family }: NetworkRoute): string =>
@@ -54,7 +54,7 @@ function findSpareSubnets(
 ): readonly string[] | null {
   const { node, getDetail } = diagnosed;
   const links = getLastList(getDetail('links'));
-  const link = links.find((one) => one.name === linkName);
+  const link = links.find((networkLink) => networkLink.name === linkName);
   const routes = listActiveRoutes(getLastList(getDetail('routes')));
   const ownFamily = node.address.includes(':') ? 'inet6' : 'inet4';
   const defaults = routes.filter(({ destination, family }) => destination === null && family === ownFamily);
@@ -64,13 +64,13 @@ function findSpareSubnets(
   const main = findMainLink(diagnosed);
   // The kernel's log may use a name that the link no longer has.
   if (!link || main === undefined) return null;
-  const used = [main, ...defaults.flatMap((one) => one.link ?? [])];
+  const used = [main, ...defaults.flatMap((route) => route.link ?? [])];
   // Talos shortens the name of a VLAN on a link with a long name, so its parent is not always known.
-  const isVlanPlaced = (vlan: NetworkLink): boolean => links.some((one) => vlan.name.startsWith(`${one.name}.`));
-  if (links.some((one) => one.kind === 'vlan' && used.includes(one.name) && !isVlanPlaced(one))) return null;
+  const isVlanPlaced = (vlan: NetworkLink): boolean => links.some((networkLink) => vlan.name.startsWith(`${networkLink.name}.`));
+  if (links.some((networkLink) => networkLink.kind === 'vlan' && used.includes(networkLink.name) && !isVlanPlaced(networkLink))) return null;
   if (isCarrying(link, used, links)) return null;
-  const isOnLink = (one: { readonly link: string | null }): boolean =>
-    one.link !== null && isCarrying(link, [one.link], links);
+  const isOnLink = (linked: { readonly link: string | null }): boolean =>
+    linked.link !== null && isCarrying(link, [linked.link], links);
   const addresses = getLastList(getDetail('addresses')).filter(isOnLink);
   const subnets = [...addresses.map(({ address }) => address), ...routes.filter(isOnLink).map(getDestination)];
   // Two cards may be in one subnet.

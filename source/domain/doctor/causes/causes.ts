@@ -36,7 +36,7 @@ const isDatedByLastAttempt = (finding: DoctorFinding): boolean =>
 
 /** Marks the findings whose real start may be out of sight, unless their check knows. */
 export const markUnseenStarts: FindingPass = (findings, { diagnosedNodes: nodes }) => {
-  const byAddress = new Map<string | null, DiagnosedNode>(nodes.map((one) => [one.node.address, one]));
+  const byAddress = new Map<string | null, DiagnosedNode>(nodes.map((diagnosed) => [diagnosed.node.address, diagnosed]));
   return findings.map((finding) => {
     const { name, since, node } = finding;
     const diagnosed = byAddress.get(node);
@@ -49,7 +49,7 @@ export const markUnseenStarts: FindingPass = (findings, { diagnosedNodes: nodes 
 
 /** An earlier effect shows that the cause's time is not its start. Pods may have failed earlier on their own. */
 export const withoutRefutedStart = (cause: DoctorFinding, effects: readonly DoctorFinding[]): DoctorFinding =>
-  !hasTrait(cause.name, 'one-off') && effects.some((one) => !one.pods && beganBefore(one, cause))
+  !hasTrait(cause.name, 'one-off') && effects.some((finding) => !finding.pods && beganBefore(finding, cause))
     ? { ...cause, since: null }
     : cause;
 
@@ -69,7 +69,7 @@ function listPossibleCauses(effect: DoctorFinding, index: FindingIndex): readonl
   const nodes = [...new Set([null, effect.node, ...(effect.concerns ?? [])])];
   return (findingRulesByName[getCausalName(effect)].causes ?? [])
     .flatMap((name) => nodes.flatMap((node) => index.get(toIndexKey(name, node)) ?? []))
-    .filter((one) => one !== effect && dependsOn(effect, one));
+    .filter((finding) => finding !== effect && dependsOn(effect, finding));
 }
 
 /** Returns a function that gives the cause of a status among these findings. Only etcd's can lie outside its node. */
@@ -116,14 +116,14 @@ function getUrgencyRank({ cause, follows }: CauseWithEffects): number {
 export function groupByRootCause(findings: readonly DoctorFinding[]): readonly CauseWithEffects[] {
   const index = Map.groupBy(
     findings.filter((finding) => !isAlone(finding)),
-    (one) => toIndexKey(getCausalName(one), one.node),
+    (finding) => toIndexKey(getCausalName(finding), finding.node),
   );
   const findRoot = (finding: DoctorFinding, visited: readonly DoctorFinding[] = []): DoctorFinding => {
     // A link without a time must not lead to a root that began too late. An application never splits a node's chain.
-    const isEarlier = (one: DoctorFinding): boolean =>
-      visited.every((effect) => effect.pods || !beganBefore(effect, one) || fitsInTime(effect, one));
+    const isEarlier = (doctorFinding: DoctorFinding): boolean =>
+      visited.every((effect) => effect.pods || !beganBefore(effect, doctorFinding) || fitsInTime(effect, doctorFinding));
     const named = finding.causeKey === undefined ? [] : findings.filter(({ key }) => key === finding.causeKey);
-    const timely = named.filter((one) => one.mayBeOlder || !beganBefore(finding, one));
+    const timely = named.filter((doctorFinding) => doctorFinding.mayBeOlder || !beganBefore(finding, doctorFinding));
     const cause = isQuorumFinding(finding)
       ? undefined
       : [...listPossibleCauses(finding, index), ...timely].find(isEarlier);
@@ -131,18 +131,18 @@ export function groupByRootCause(findings: readonly DoctorFinding[]): readonly C
     if (!visited.includes(cause)) return findRoot(cause, [...visited, finding]);
     // In a cycle of causes, the same finding must be the root wherever the search starts.
     const cycle = [...visited.slice(visited.indexOf(cause)), finding];
-    return findings.filter((one) => cycle.includes(one)).toSorted(compareByKind)[0] ?? finding;
+    return findings.filter((doctorFinding) => cycle.includes(doctorFinding)).toSorted(compareByKind)[0] ?? finding;
   };
   const suspects = findings
     .filter(isQuorumFinding)
     .flatMap((quorum) => listPossibleCauses(quorum, index))
     .filter(({ severity }) => severity === 'bad');
-  const quorumCauses = new Set(suspects.map((one) => findRoot(one)));
+  const quorumCauses = new Set(suspects.map((finding) => findRoot(finding)));
   const getRank = (problem: CauseWithEffects): number =>
     isQuorumFinding(problem.cause) ? -1 : quorumCauses.has(problem.cause) ? -2 : getUrgencyRank(problem);
-  const roots = new Set(findings.map((one) => findRoot(one)));
+  const roots = new Set(findings.map((finding) => findRoot(finding)));
   return [...Map.groupBy(findings, (finding) => (roots.has(finding) ? finding : findRoot(finding)))]
-    .map(([cause, group]) => ({ cause, follows: group.filter((one) => one !== cause).toSorted(compareByKind) }))
+    .map(([cause, group]) => ({ cause, follows: group.filter((finding) => finding !== cause).toSorted(compareByKind) }))
     .toSorted(
       (a, b) => getRank(a) - getRank(b) || compareByKind(a.cause, b.cause) || compareBySeverity(a.cause, b.cause),
     );

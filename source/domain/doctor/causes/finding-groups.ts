@@ -38,11 +38,11 @@ export function groupMatchingFindings(
   findings: readonly DoctorFinding[],
   getNodeName: NodeNameLookup,
 ): readonly MatchingFindings[] {
-  const equal = Map.groupBy(findings, (one) => toGroupKey(one, one.text));
-  const groups = Map.groupBy(findings, (one) => {
+  const equal = Map.groupBy(findings, (finding) => toGroupKey(finding, finding.text));
+  const groups = Map.groupBy(findings, (finding) => {
     // If several nodes have the identical text, it may list all their names, so it is left unmasked.
-    const isShared = (equal.get(toGroupKey(one, one.text))?.length ?? 0) > 1;
-    return toGroupKey(one, isShared ? one.text : maskNodeName(one.text, one.node, getNodeName));
+    const isShared = (equal.get(toGroupKey(finding, finding.text))?.length ?? 0) > 1;
+    return toGroupKey(finding, isShared ? finding.text : maskNodeName(finding.text, finding.node, getNodeName));
   });
   return [...groups.values()].flatMap(([first, ...others]): MatchingFindings[] => (first ? [[first, ...others]] : []));
 }
@@ -53,13 +53,13 @@ const nameHashPattern = /\b(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{5,}\b/g;
 
 /** Lists each item once, prefixed with its node's name unless all nodes have exactly the same item. */
 function mergeEvidence(same: MatchingFindings, getNodeName: NodeNameLookup): NonNullable<DoctorFinding['evidence']> {
-  const items = same.flatMap(({ node, evidence = [] }) => evidence.map((one) => ({ ...one, node })));
+  const items = same.flatMap(({ node, evidence = [] }) => evidence.map((item) => ({ ...item, node })));
   const alike = Map.groupBy(items, ({ node, text }) =>
     maskNodeName(text, node, getNodeName).replace(nameHashPattern, ''),
   );
   return [...alike.values()].slice(0, maxEvidenceItems).flatMap((all) =>
     all.slice(0, 1).map(({ node, label, text, key, isLonger = false }) => {
-      const isOnAllNodes = all.filter((one) => one.text === text).length >= same.length;
+      const isOnAllNodes = all.filter((quote) => quote.text === text).length >= same.length;
       if (!isOnAllNodes && node !== null) return { label, text: `${getNodeName(node)}: ${text}` };
       return { label, text, ...(key && { key, isLonger }) };
     }),
@@ -70,7 +70,7 @@ function mergeEvidence(same: MatchingFindings, getNodeName: NodeNameLookup): Non
 export function mergeFindings(same: MatchingFindings, getNodeName: NodeNameLookup): DoctorFinding {
   const [first] = same;
   if (same.length === 1) return first;
-  const steps = new Map(same.flatMap((one) => one.steps ?? []).map((step) => [JSON.stringify(step), step]));
+  const steps = new Map(same.flatMap((finding) => finding.steps ?? []).map((step) => [JSON.stringify(step), step]));
   const isOneText = same.every(({ text }) => text === first.text);
   const mask = (text: string): string => (isOneText ? text : maskNodeName(text, first.node, getNodeName));
   return {
@@ -129,7 +129,7 @@ function findPeers(
   cluster: GroupingContext,
 ): readonly DiagnosedNode[] {
   if (!canPeersExplain(cause, hosts)) return [];
-  const isBlemish = (one: DoctorFinding): boolean => one.key === cause.key || one.severity === 'bad';
+  const isBlemish = (finding: DoctorFinding): boolean => finding.key === cause.key || finding.severity === 'bad';
   const unwell = new Set(cluster.findings.filter(isBlemish).map(({ node }) => node));
   const isProven = (address: string): boolean =>
     cause.name !== 'pods-unreachable' || cluster.podReach.get(address) === 'reachable';
@@ -153,7 +153,7 @@ function withQuotes(
   notices: readonly DoctorFinding[],
   cluster: SettingSources,
 ): DoctorFinding {
-  const quotes = notices.filter((notice) => same.some((one) => mayExplain(notice, one))).map(formatWithQuote);
+  const quotes = notices.filter((notice) => same.some((finding) => mayExplain(notice, finding))).map(formatWithQuote);
   const quoted = [
     ...(same.some(isProblemFinding) || hasEffects ? followErrorToSettings(same[0], cluster) : []),
     ...[...new Set(quotes)].slice(0, maxNoticesQuoted).map((text) => ({ label: 'notice', text })),
@@ -176,7 +176,7 @@ export function buildFindingGroups(
     ...new Set(findings.flatMap(({ node }) => (node === null ? [] : nameOf(node)))),
   ];
   const selectNames = (hosts: readonly string[]) =>
-    hosts.length > 0 ? new Map(hosts.map((one) => [one, nameOf(one)])) : names;
+    hosts.length > 0 ? new Map(hosts.map((host) => [host, nameOf(host)])) : names;
   const effectsByCause = new Map(problemChains.map(({ cause, follows }) => [cause, follows]));
   const about = (same: readonly DoctorFinding[]) => ({
     nodes: listNodeNames(same),
@@ -184,7 +184,7 @@ export function buildFindingGroups(
   });
   return groupMatchingFindings([...effectsByCause.keys()], nameOf).map((same, index): FindingGroup => {
     const { nodes, addresses } = about(same);
-    const follows = same.flatMap((one) => effectsByCause.get(one) ?? []);
+    const follows = same.flatMap((finding) => effectsByCause.get(finding) ?? []);
     const cause = withoutRefutedStart(mergeFindings(same, nameOf), follows);
     const hosts = listHosts(cause, addresses);
     const explains = !isProblemFinding(cause) && follows.some(isProblemFinding);

@@ -29,7 +29,7 @@ export function isDownForRestart(diagnosed: DiagnosedNode, changes: readonly Pas
   const silent = getUnresponsiveSince(diagnosed) ?? node.contact.since;
   // The machine still responded when we restarted it, so an earlier NotReady period does not count as downtime.
   const running = changes.findLast(
-    (one) => one.node === node.address && one.restarts && one.endedAt === null && !one.by,
+    (change) => change.node === node.address && change.restarts && change.endedAt === null && !change.by,
   );
   const since = silent === null ? null : Math.max(silent, running?.at ?? 0);
   if (!isUnresponsive(node) || since === null || now - since > maxRestartDowntimeMs) return false;
@@ -98,7 +98,7 @@ export function checkRemovedNode(
   const last = changes.findLast((change) => change.end !== 'failed' && removes(change));
   if (isMember || etcd.list !== 'read' || last === undefined) return null;
   const isConfigured = node.sources.includes('configuration');
-  const isListed = isConfigured || node.sources.some((one) => one === 'talosconfig' || one === 'endpoint');
+  const isListed = isConfigured || node.sources.some((source) => source === 'talosconfig' || source === 'endpoint');
   const file = isConfigured ? 'config.json' : 'the talosconfig';
   const finding: FindingDraft = {
     name: 'not-responding',

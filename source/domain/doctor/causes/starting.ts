@@ -84,10 +84,10 @@ function isJustReconfigured(diagnosed: DiagnosedNode, own: readonly DoctorFindin
   );
   const at = Math.max(ours?.at ?? 0, toLocalClock(node, getLastValue(getDetail('configurationAt'))) ?? 0);
   const restarted = own.filter(({ name }) => isNormalDuring(name, 'reconfigured'));
-  const isCausedByChange = (one: DoctorFinding): boolean =>
-    isExpectedFinding(one, diagnosed, 'reconfigured') &&
-    (one.name !== 'service' || isAbout(one, 'service', 'kubelet')) &&
-    (one.since ?? at) > at - minuteMs;
+  const isCausedByChange = (finding: DoctorFinding): boolean =>
+    isExpectedFinding(finding, diagnosed, 'reconfigured') &&
+    (finding.name !== 'service' || isAbout(finding, 'service', 'kubelet')) &&
+    (finding.since ?? at) > at - minuteMs;
   return isRecent(at, maxComponentRestartMs, now) && restarted.length > 0 && restarted.every(isCausedByChange);
 }
 
@@ -118,7 +118,7 @@ function detectTransition(
 ): NodeTransition | null {
   const { node, now } = diagnosed;
   const { stage, changedAt } = getLastValue(node.facts.machineStatus) ?? {};
-  if (own.some((one) => one.name === 'reboots' && isPermanentFailure(one))) return null;
+  if (own.some((finding) => finding.name === 'reboots' && isPermanentFailure(finding))) return null;
   if (isUnresponsive(node)) return isAwayForRestart(diagnosed, changes) ? 'away' : null;
   const isEnding = stage === 'rebooting' || stage === 'upgrading';
   // Neither a recent boot nor a new configuration explains a shutdown or a reset.
@@ -132,8 +132,8 @@ function detectTransition(
     : isBeingRestarted(diagnosed, changes);
   if (isInTime && !own.some(hangs)) return 'going down';
   if (isGoingDown(node)) return null;
-  const joins = (one: DoctorFinding): boolean =>
-    one.name === 'etcd-join' && one.since != null && !isPermanentFailure(one) && isWithinJoinTimeout(one, now);
+  const joins = (finding: DoctorFinding): boolean =>
+    finding.name === 'etcd-join' && finding.since != null && !isPermanentFailure(finding) && isWithinJoinTimeout(finding, now);
   if (own.some(joins)) return 'joining';
   return isJustReconfigured(diagnosed, own, changes) ? 'reconfigured' : null;
 }
@@ -196,7 +196,7 @@ function listWaitingForSoleControlPlane(
     restarts &&
     end !== 'failed' &&
     (endedAt === null ? isRecent(at, maxStepDurationMs, now) : isRecent(endedAt, maxBootDurationMs, now));
-  const isPlanned = changes.some(isOurs) || diagnosedNodes.some((one) => one.node === sole && one.isTakenDownByOther);
+  const isPlanned = changes.some(isOurs) || diagnosedNodes.some((diagnosed) => diagnosed.node === sole && diagnosed.isTakenDownByOther);
   if (!sole || !isTransitioning(sole.address) || !isPlanned) return new Set();
   const waiting = nodes.filter((node) => node !== sole && isOnlyMissingControlPlane(node, nodes));
   return new Set(waiting.map(({ address }) => address));
@@ -234,7 +234,7 @@ export function withoutTransientFindings(
   function isExplained(finding: DoctorFinding): boolean {
     const { name, node, severity, concerns = [] } = finding;
     // The endpoint may be the machine that restarts.
-    if (name === 'access') return silent.length > 0 && silent.every((one) => isTransitioning(one) || waiting.has(one));
+    if (name === 'access') return silent.length > 0 && silent.every((nodeAddress) => isTransitioning(nodeAddress) || waiting.has(nodeAddress));
     const own = node === null ? undefined : transitioning.get(node);
     if (own && isExpectedFinding(finding, own.diagnosedNode, own.transition)) return true;
     if (!hasTrait(name, 'indirect') || concerns.length === 0 || isPermanentFailure(finding)) return false;
@@ -244,20 +244,20 @@ export function withoutTransientFindings(
       : concerns.every(isTransitioning);
   }
   const left = findings.filter(
-    (one) =>
-      !isExplained(one) &&
-      !isEchoOfRestart(one, byAddress, isTransitioning) &&
-      !wasNormalWhenRead(one, byAddress, changes) &&
-      !(waiting.has(one.node) && isEffectOfAbsentControlPlane(one)),
+    (finding) =>
+      !isExplained(finding) &&
+      !isEchoOfRestart(finding, byAddress, isTransitioning) &&
+      !wasNormalWhenRead(finding, byAddress, changes) &&
+      !(waiting.has(finding.node) && isEffectOfAbsentControlPlane(finding)),
   );
-  const endsGrace = (one: DoctorFinding): boolean =>
-    one.name === 'task' || (one.name === 'controller' && isProblemFinding(one)) || isPermanentFailure(one);
+  const endsGrace = (finding: DoctorFinding): boolean =>
+    finding.name === 'task' || (finding.name === 'controller' && isProblemFinding(finding)) || isPermanentFailure(finding);
   const failed = new Set(left.filter(endsGrace).map(({ node }) => node));
   const starting = [...transitioning.values()]
     .map(({ diagnosedNode }) => diagnosedNode.node)
     .filter(({ address }) => !failed.has(address));
   const isExcused = ({ address }: NodeRecord): boolean =>
-    (byNode.get(address) ?? []).some((one) => !left.includes(one));
+    (byNode.get(address) ?? []).some((finding) => !left.includes(finding));
   return {
     starting,
     unsettled: starting.filter((node) => !hasFinishedStarting(node) || isExcused(node)),
@@ -271,7 +271,7 @@ const maxFlapMs = 30_000;
 /** Whether the service's check has only just timed out, or has only just passed again. */
 function isFreshFlap(id: string, diagnosed: DiagnosedNode, mayBeOver: boolean): boolean {
   const { node, now, etcd } = diagnosed;
-  const service = getLastList(node.facts.services).find((one) => one.id === id);
+  const service = getLastList(node.facts.services).find((talosService) => talosService.id === id);
   if (!service || (id === 'etcd' && !etcd.members?.every(({ healthy }) => healthy))) return false;
   const earlier = findHealthFlapping(service, diagnosed);
   if (now - (service.changedAt ?? 0) >= maxFlapMs || (earlier && isLastingFlapping(earlier))) return false;

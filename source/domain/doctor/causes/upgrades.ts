@@ -43,7 +43,7 @@ export function adviseGoingBack(
   { from, to }: VersionChange,
   { upgraders = [] }: UpgradeSources,
 ): { readonly next: string; readonly first?: readonly AdviceStep[]; readonly step: StepOf<'upgrade'> } {
-  const keeper = upgraders.find((one) => namesVersion(one, to));
+  const keeper = upgraders.find((upgrader) => namesVersion(upgrader, to));
   if (from === null) {
     const next = 'revert it in Git, whose history has the version from before';
     return { next, step: { action: 'upgrade', to: versionPlaceholder, isDryRun: true } };

@@ -35,7 +35,7 @@ export function choosePeers(
   hosts: readonly DiagnosedNode[],
   healthy: readonly DiagnosedNode[],
 ): readonly DiagnosedNode[] {
-  const others = healthy.filter((one) => one.node.contact.state === 'answering' && !hosts.includes(one));
+  const others = healthy.filter((diagnosed) => diagnosed.node.contact.state === 'answering' && !hosts.includes(diagnosed));
   const alike = others.filter(({ node }) => hosts.some((host) => getNodeRole(host.node) === getNodeRole(node)));
   return (alike.length > 0 ? alike : others).slice(0, maxPeers);
 }
@@ -58,7 +58,7 @@ function compareWithPeers({ cause, hosts, peers }: ComparedProblem): readonly Fo
       ...listOwnFacts(host, peers),
       ...listOwnSettings(host, peers),
     ]);
-  return first.filter(({ key }) => others.every((theirs) => theirs.some((one) => one.key === key)));
+  return first.filter(({ key }) => others.every((theirs) => theirs.some((difference) => difference.key === key)));
 }
 
 function listChanges(nodes: readonly DiagnosedNode[], sources: ComparisonSources): readonly FoundDifference[] {
@@ -68,7 +68,7 @@ function listChanges(nodes: readonly DiagnosedNode[], sources: ComparisonSources
   return [
     ...listAuditedChanges(changes),
     ...listRollouts(nodes, sources),
-    ...nodes.flatMap((one) => [...listFactChanges(one), ...listOutsideChanges(one, changes, sources)]),
+    ...nodes.flatMap((diagnosed) => [...listFactChanges(diagnosed), ...listOutsideChanges(diagnosed, changes, sources)]),
   ];
 }
 
@@ -90,9 +90,9 @@ function isToldByChange(
   cause: DoctorFinding,
 ): boolean {
   if (kind === 'Talos')
-    return cause.isSinceUpgrade ?? all.some((one) => one.kind === 'upgrade' || one.kind === 'upgraded elsewhere');
-  const isChangeOfIt = (one: FoundDifference) =>
-    one.kind === kind && one.at !== null && one.names?.includes(names[0] ?? '');
+    return cause.isSinceUpgrade ?? all.some((difference) => difference.kind === 'upgrade' || difference.kind === 'upgraded elsewhere');
+  const isChangeOfIt = (difference: FoundDifference) =>
+    difference.kind === kind && difference.at !== null && difference.names?.includes(names[0] ?? '');
   return at === null && all.some(isChangeOfIt);
 }
 
@@ -106,8 +106,8 @@ export function findDifferences(problem: ComparedProblem, sources: ComparisonSou
     ({ kind, key }) =>
       !(cause.isSinceUpgrade && kind === 'upgraded elsewhere') && !ownApps.some((app) => app.key === key),
   );
-  const events = (cause.isCauseUnknown || cause.name === 'not-responding' ? nodes : []).flatMap((one) =>
-    listEvents(one, sources.machineEvents?.get(one.node.address) ?? [], cause),
+  const events = (cause.isCauseUnknown || cause.name === 'not-responding' ? nodes : []).flatMap((diagnosed) =>
+    listEvents(diagnosed, sources.machineEvents?.get(diagnosed.node.address) ?? [], cause),
   );
   const onPeers = new Set(listChanges(peers, sources).map(({ key }) => key));
   const onHosts = Map.groupBy(changes, ({ key }) => key);
@@ -121,7 +121,7 @@ export function findDifferences(problem: ComparedProblem, sources: ComparisonSou
   const since = cause.since ?? ownApps[0]?.since ?? sources.now;
   const errors = [cause, ...effects].flatMap(listErrors);
   const ranked = mergeAlike(rankDifferences(all, { finding: cause, since, errors, getSplit }));
-  return ranked.filter((one) => !isToldByChange(one, ranked, cause)).slice(0, maxDifferences);
+  return ranked.filter((difference) => !isToldByChange(difference, ranked, cause)).slice(0, maxDifferences);
 }
 
 /** Returns at most two. The second must have as good a reason as the first. */

@@ -31,7 +31,7 @@ const tunnelKinds = ['vxlan', 'geneve', 'wireguard'];
 function listOwnAddresses(link: string, { getDetail }: NodeContext): string | undefined {
   const shared = getLastList(getDetail('sharedAddresses')).map(({ address }) => toCanonicalHost(address));
   return getLastValue(getDetail('addresses'))
-    ?.filter((one) => one.link === link && one.scope === 'global' && !one.flags.includes('temporary'))
+    ?.filter((linkAddress) => linkAddress.link === link && linkAddress.scope === 'global' && !linkAddress.flags.includes('temporary'))
     .map(({ address }) => toCanonicalHost(address))
     .filter((host) => !shared.includes(host))
     .sort()

@@ -99,13 +99,13 @@ export function toFactDifferences<T extends FactDifference>(
     isPlural: boolean,
   ) => Pick<FoundDifference, 'what' | 'at' | 'after' | 'statesTime'>,
 ): readonly FoundDifference[] {
-  const getGroup = (one: T): string =>
-    one.kind === 'extension' && 'at' in one ? `${one.to === null} ${one.at}` : `${one.kind} ${one.id}`;
+  const getGroup = (change: T): string =>
+    change.kind === 'extension' && 'at' in change ? `${change.to === null} ${change.at}` : `${change.kind} ${change.id}`;
   return [...Map.groupBy(all, getGroup).values()].flatMap((group) => {
     const [first] = group;
     if (!first || !isFactKind(first.kind)) return [];
     const { kind, from, to } = first;
-    const names = group.map((one) => (one.from ?? one.to)?.name ?? '');
+    const names = group.map((change) => (change.from ?? change.to)?.name ?? '');
     const subject =
       names.length > 1
         ? `the extensions ${formatNameList(names)}`

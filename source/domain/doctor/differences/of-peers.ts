@@ -93,7 +93,7 @@ const isIndividual = (difference: ConfigDifference): boolean =>
 
 const compareSettings = memoizeByLog((own: ConfigDocuments) =>
   memoizeByLog((peer: ConfigDocuments) =>
-    compareConfigurations(peer, own, () => null).filter((one) => !isIndividual(one)),
+    compareConfigurations(peer, own, () => null).filter((difference) => !isIndividual(difference)),
   ),
 );
 
@@ -116,7 +116,7 @@ function toSettingDifference(difference: ConfigDifference, node: string): FoundD
   const { node: value, path } = difference;
   const location = formatConfigLocation(difference);
   const what = `only this node ${describeSetting(difference)}`;
-  const names = [path.at(-1), value].flatMap((one) => (typeof one === 'string' && /[./_-]/.test(one) ? one : []));
+  const names = [path.at(-1), value].flatMap((word) => (typeof word === 'string' && /[./_-]/.test(word) ? word : []));
   const wayBack = { next: `Make ${location} the same as on the other nodes, unless it differs on purpose.` };
   return { kind: 'setting', key: what, node, what, at: null, names, wayBack };
 }
@@ -132,11 +132,11 @@ export function listOwnSettings(
     const theirs = getLastValue(peer.getDetail('settings'));
     if (!own || !theirs) return [];
     // Workers and control planes share only the machine's own section.
-    const isComparable = (one: ConfigDifference) =>
-      (getNodeRole(peer.node) === getNodeRole(node) || one.path[0] === 'machine') && location.test(formatFieldKey(one));
+    const isComparable = (difference: ConfigDifference) =>
+      (getNodeRole(peer.node) === getNodeRole(node) || difference.path[0] === 'machine') && location.test(formatFieldKey(difference));
     return [compareSettings(own)(theirs).filter(isComparable)];
   });
-  return keepShared(againstEach, describeSetting).map((one) => toSettingDifference(one, node.address));
+  return keepShared(againstEach, describeSetting).map((difference) => toSettingDifference(difference, node.address));
 }
 
 const maxLogLines = 300;
@@ -162,7 +162,7 @@ export function listOwnErrors(own: DiagnosedNode, peers: readonly DiagnosedNode[
   const peerLogs = peers.map(readCommonLogs);
   const errors = readCommonLogs(own).flatMap((log, index) => {
     const theirs = peerLogs.flatMap((logs) => logs[index] ?? []);
-    return theirs.length === 0 ? [] : [...(log ?? [])].filter(([key]) => !theirs.some((one) => one.has(key)));
+    return theirs.length === 0 ? [] : [...(log ?? [])].filter(([key]) => !theirs.some((map) => map.has(key)));
   });
   const now = own.now + own.node.clockDifferenceMs;
   const countRecent = (times: readonly number[]): number => findRecurrence(times, now, 5 * minuteMs)?.times.length ?? 0;

@@ -59,7 +59,7 @@ function findUnexplainedBoot(
   const at = getBootTime(node);
   if (at === null) return [];
   const isOurs = changes.some(
-    (one) => one.node === node.address && one.restarts && one.at < at && at < (one.endedAt ?? one.at) + bootGraceMs,
+    (change) => change.node === node.address && change.restarts && change.at < at && at < (change.endedAt ?? change.at) + bootGraceMs,
   );
   const boot = isOurs ? [] : [{ kind: 'boot', key: 'boot', at, node: node.address, what: 'booted' } as const];
   const upgrade = getLastUpgrade(node);
@@ -154,18 +154,18 @@ export const listAuditedChanges = (changes: readonly PastChange[]): readonly Fou
       ({ node }) => node,
     ).values(),
   ].flatMap((own) =>
-    own.flatMap((one, at) => (isTrialConfirmation(one, own[at - 1]) ? [] : toDifference(one, own[at + 1]))),
+    own.flatMap((change, at) => (isTrialConfirmation(change, own[at - 1]) ? [] : toDifference(change, own[at + 1]))),
   );
 
 /** The links of pods come and go all the time, and their drivers do not log this. */
 const linkDownPattern = /\blink (?:is |status definitely )?down\b/i;
 
 function listServiceExits(diagnosed: DiagnosedNode) {
-  return listTalosMessages(diagnosed).flatMap((one) => {
-    const event = parseServiceEvent(one);
+  return listTalosMessages(diagnosed).flatMap((message) => {
+    const event = parseServiceEvent(message);
     if (!event || !isUnexpectedExit(event)) return [];
     const reason = shortenQuote(event.message.replace(/^.*?going to restart [^:]*: /, ''));
-    return { service: event.id, at: one.at, text: `lost its service ${event.id}: ${reason}` };
+    return { service: event.id, at: message.at, text: `lost its service ${event.id}: ${reason}` };
   });
 }
 
@@ -185,8 +185,8 @@ function listLoggedEvents(diagnosed: DiagnosedNode): readonly NotedEvent[] {
       text: `had a change in its service ${id}: ${shortenQuote(message)}`,
     }));
   // An exit says more than the recovery that follows it.
-  const services = new Map([...changes, ...listServiceExits(diagnosed)].map((one) => [one.service, one]));
-  return [...links, ...services.values()].flatMap((one) => (one.at > settledAt ? { ...one, kind: 'other' } : []));
+  const services = new Map([...changes, ...listServiceExits(diagnosed)].map((change) => [change.service, change]));
+  return [...links, ...services.values()].flatMap((link) => (link.at > settledAt ? { ...link, kind: 'other' } : []));
 }
 
 /** A service's own failure is no lead to itself. */

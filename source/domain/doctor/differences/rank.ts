@@ -25,7 +25,7 @@ function canExplain({ kind, at, names = [], past, wayBack }: FoundDifference, pr
   if (['event', 'boot', 'log'].includes(kind) || (past && !wayBack) || isBeyondNodes(problem)) return false;
   // An application is compared with how it was before such an upgrade (causes/upgrades.ts).
   if (kind === 'upgraded elsewhere' && (name === 'application' || problem.pods)) return false;
-  if (kind === 'extension' && at === null && names.every((one) => hardwareExtensionPattern.test(one)))
+  if (kind === 'extension' && at === null && names.every((extensionName) => hardwareExtensionPattern.test(extensionName)))
     return hasTrait(name, 'from drivers');
   return !settingKinds.includes(kind) || !hasTrait(name, 'not from settings');
 }
@@ -94,7 +94,7 @@ function rank(difference: FoundDifference, problem: RankedProblem, hasChanged: b
 
 /** Returns those that may matter, the most likely first. */
 export function rankDifferences(all: readonly FoundDifference[], problem: RankedProblem): readonly RankedDifference[] {
-  const hasChanged = all.some((one) => one.kind !== 'event' && isNear(one, problem.since));
+  const hasChanged = all.some((difference) => difference.kind !== 'event' && isNear(difference, problem.since));
   return all
     .flatMap((difference) => rank(difference, problem, hasChanged))
     .sort((a, b) => Number(b.isSuspect) - Number(a.isSuspect) || b.score - a.score || (b.at ?? 0) - (a.at ?? 0));

@@ -85,7 +85,7 @@ function checkQuorumWithLogs(controlPlanes: readonly DiagnosedNode[], etcd: Etcd
   const voters = findVoterIdsInLogs(running);
   const alive = running.filter(({ member }) => voters.has(member?.id ?? '')).length;
   const { needed, held } = computeQuorum(voters.size, alive);
-  const missing = controlPlanes.filter((one) => !running.includes(one));
+  const missing = controlPlanes.filter((diagnosed) => !running.includes(diagnosed));
   const known: FindingDraft = check.findings[0] ?? {
     ...lostQuorumFields,
     ...describeNoQuorum('no member that responds sees a leader'),
@@ -108,7 +108,7 @@ function checkQuorumWithLogs(controlPlanes: readonly DiagnosedNode[], etcd: Etcd
 function findSplitClusters(controlPlanes: readonly DiagnosedNode[], members: readonly EtcdMember[]): Findings {
   const withLeader = controlPlanes.filter(({ node }) => seesLeader(node));
   const groups = Map.groupBy(withLeader, ({ node }) => getFreshEtcdStatus(node)?.leaderId);
-  const isListed = (id: unknown): boolean => members.some((one) => one.id === id);
+  const isListed = (id: unknown): boolean => members.some((member) => member.id === id);
   const leaders = [...groups.keys()];
   if (!leaders.some(isListed) || leaders.every(isListed)) return [];
   const sides = [...groups.values()];
@@ -139,13 +139,13 @@ function findOrphanedMembers(controlPlanes: readonly DiagnosedNode[], members: r
     const own = controlPlanes.find(({ member }) => member?.id === id);
     if (own && !isUnresponsive(own.node)) return [];
     const successor = controlPlanes.find(
-      (one) =>
-        getFreshEtcdStatus(one.node) !== null &&
-        one.member?.id !== id &&
-        (peerHosts.some((host) => listKnownHosts(one).includes(toCanonicalHost(host))) ||
-          getHostname(one.node) === name),
+      (diagnosed) =>
+        getFreshEtcdStatus(diagnosed.node) !== null &&
+        diagnosed.member?.id !== id &&
+        (peerHosts.some((host) => listKnownHosts(diagnosed).includes(toCanonicalHost(host))) ||
+          getHostname(diagnosed.node) === name),
     );
-    const isOnlyInEtcd = knowsKubernetes && !own?.object && own?.node.sources.every((one) => one === 'etcd');
+    const isOnlyInEtcd = knowsKubernetes && !own?.object && own?.node.sources.every((source) => source === 'etcd');
     const hasResponded = own !== undefined && getLastValue(own.node.facts.machineStatus) !== null;
     if (hasResponded || (!successor && !isOnlyInEtcd)) return [];
     const reason = successor

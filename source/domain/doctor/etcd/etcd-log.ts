@@ -129,7 +129,7 @@ function listSlowEntries(diagnosed: DiagnosedNode): readonly EtcdLogEntry[] {
     const { at, message } = entry;
     const took = parseDurationMs(entry.took);
     if (at === null || now - at >= slowThresholds.withinMs || took < slowThresholds.tookMs) return [];
-    const hasWaited = elections.some((one) => one >= at - took - electionGraceMs && one <= at + took);
+    const hasWaited = elections.some((election) => election >= at - took - electionGraceMs && election <= at + took);
     return isSlowWrite(entry) || (message.includes('took too long') && isConnected && !hasWaited) ? [entry] : [];
   });
 }

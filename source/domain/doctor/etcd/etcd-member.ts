@@ -58,7 +58,7 @@ function getPreparingSince({ node }: DiagnosedNode): number | null {
 const etcdStartTimeoutMs = 2 * minuteMs;
 
 const getLatestPreparation = (controlPlanes: readonly DiagnosedNode[]): number =>
-  Math.max(...controlPlanes.map((one) => getPreparingSince(one) ?? 0));
+  Math.max(...controlPlanes.map((diagnosed) => getPreparingSince(diagnosed) ?? 0));
 
 /** Whether every control plane responds, and says that it has no data or has waited for longer than one with data. */
 export const isEtcdOverdueEverywhere = (controlPlanes: readonly DiagnosedNode[]): boolean =>
@@ -87,9 +87,9 @@ export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): Doctor
 /** While etcd cannot start, nothing shows whether it needs a bootstrap, and a second one makes a second cluster. */
 export function withoutUntimelyBootstrap(findings: readonly DoctorFinding[]): readonly DoctorFinding[] {
   const blocked = findings.filter(isEtcdStartBlocker).map(({ node }) => node);
-  return findings.map((one) => {
-    if (one.name !== 'bootstrap' || !one.concerns?.some((address) => blocked.includes(address))) return one;
-    const { steps: _, ...rest } = one;
+  return findings.map((finding) => {
+    if (finding.name !== 'bootstrap' || !finding.concerns?.some((address) => blocked.includes(address))) return finding;
+    const { steps: _, ...rest } = finding;
     const next = 'etcd needs its image and the time first. Once it has both, run the doctor again.';
     return { ...rest, ...withDetails('etcd has not started on any control plane'), next, since: null };
   });
@@ -224,7 +224,7 @@ function findMemberProblems(
       { key, evidence: describeDatabaseUse(node), topic: { kind: 'etcd space', quotaBytes: findEtcdQuota(diagnosed) } },
     );
   });
-  const isListed = etcd.members?.some((one) => one.id === id) ?? true;
+  const isListed = etcd.members?.some((member) => member.id === id) ?? true;
   const foreign = isListed ? null : findForeignEtcdData(diagnosed);
   if (foreign) return [raised, foreign];
   if (role === 'learner' || preparing !== null) return [raised, buildJoinFinding(diagnosed, preparing)];

@@ -38,9 +38,9 @@ function isErrorStillRelevant({ kind, at, error }: EtcdPeerError, to: DiagnosedN
 function listPeerFailures(from: DiagnosedNode, controlPlanes: readonly DiagnosedNode[]): readonly PeerFailure[] {
   const findTarget = ({ peerId, peerHost }: EtcdPeerError): DiagnosedNode | undefined =>
     controlPlanes.find(({ member }) => peerId !== null && member?.id === peerId) ??
-    controlPlanes.find((one) => peerHost !== null && listKnownHosts(one).includes(peerHost));
-  const errors = listCurrentPeerErrors(from).filter((one) => isErrorStillRelevant(one, findTarget(one)));
-  const byPeer = Map.groupBy(errors, (one) => findTarget(one) ?? one.peerHost ?? one.peerId);
+    controlPlanes.find((diagnosed) => peerHost !== null && listKnownHosts(diagnosed).includes(peerHost));
+  const errors = listCurrentPeerErrors(from).filter((error) => isErrorStillRelevant(error, findTarget(error)));
+  const byPeer = Map.groupBy(errors, (error) => findTarget(error) ?? error.peerHost ?? error.peerId);
   return [...byPeer.values()].flatMap((same) => {
     // The most informative error is chosen, as a rejected certificate also logs closed connections, and timeouts may
     // lack an address.
@@ -92,8 +92,8 @@ function buildPeerFinding(
 ): Findings {
   if (failures.length === 0) return [];
   const involved = listInvolved(failures);
-  const unhealthy = involved.filter((one) => !isEtcdHealthy(one));
-  const quoted = [...new Map(failures.map((one) => [one.from, one])).values()].slice(0, maxQuotedMembers);
+  const unhealthy = involved.filter((diagnosed) => !isEtcdHealthy(diagnosed));
+  const quoted = [...new Map(failures.map((failure) => [failure.from, failure])).values()].slice(0, maxQuotedMembers);
   return {
     name: 'etcd-peers',
     key: `etcd:peers:${key}`,
@@ -113,7 +113,7 @@ function buildPeerFinding(
 /** Returns e.g. "cp3 and the other members" if the same member is involved in every failure, and otherwise null. */
 function describeIsolatedMember(failures: readonly PeerFailure[]): string | null {
   const involved = listInvolved(failures);
-  const common = involved.find((one) => failures.every(({ from, to }) => from === one || to === one));
+  const common = involved.find((diagnosed) => failures.every(({ from, to }) => from === diagnosed || to === diagnosed));
   return involved.length > 2 && common ? `${getName(common)} and the other members` : null;
 }
 
@@ -121,16 +121,16 @@ function describeIsolatedMember(failures: readonly PeerFailure[]): string | null
 export function findEtcdPeerProblems(controlPlanes: readonly DiagnosedNode[]): Findings {
   const failures = controlPlanes
     .filter(({ node }) => !isUnresponsive(node))
-    .flatMap((one) => listPeerFailures(one, controlPlanes));
+    .flatMap((diagnosed) => listPeerFailures(diagnosed, controlPlanes));
   const moved = filterStaleAddressFailures(failures, controlPlanes);
   const old = [...new Set(moved.flatMap(({ last }) => last.peerHost ?? []))].toSorted();
   // Anyone can connect with a wrong certificate, so an unknown peer only matters to an unhealthy member.
   const filterByKind = (kind: EtcdPeerError['kind']): readonly PeerFailure[] =>
     failures.filter(
-      (one) =>
-        one.last.kind === kind &&
-        !moved.includes(one) &&
-        (one.to !== undefined || (kind !== 'unreachable' && one.last.peerId !== null && !isEtcdHealthy(one.from))),
+      (failure) =>
+        failure.last.kind === kind &&
+        !moved.includes(failure) &&
+        (failure.to !== undefined || (kind !== 'unreachable' && failure.last.peerId !== null && !isEtcdHealthy(failure.from))),
     );
   const blocked = filterByKind('unreachable');
   // A control plane that is not a member has its own finding.

@@ -86,14 +86,14 @@ export function listEventLogs(
 ): readonly JobLog[] {
   const addresses = new Map(diagnosedNodes.map(({ node }) => [getKubernetesName(node), node.address]));
   const waiting = warnings.filter(({ lastAt, pod }) => lastAt == null && !pod?.isReady && !pod?.running);
-  const statuses = new Map(waiting.map((one) => [getObjectId(one), one]));
-  return warnings.flatMap((one): JobLog[] => {
-    const status = statuses.get(getObjectId(one));
-    if (!status && one.object.startsWith('Pod/')) return [];
-    const text = cleanMessage(one.message);
+  const statuses = new Map(waiting.map((warning) => [getObjectId(warning), warning]));
+  return warnings.flatMap((warning): JobLog[] => {
+    const status = statuses.get(getObjectId(warning));
+    if (!status && warning.object.startsWith('Pod/')) return [];
+    const text = cleanMessage(warning.message);
     // The kubelet soon stops repeating why a pull fails, and then only reports its back-off.
-    const lastAt = /Image/.test(status?.reason ?? '') && /image/.test(text) ? readAt : (one.lastAt ?? readAt);
-    const lines = [one.at ?? lastAt, lastAt].map((at) => ({ at, text }));
+    const lastAt = /Image/.test(status?.reason ?? '') && /image/.test(text) ? readAt : (warning.lastAt ?? readAt);
+    const lines = [warning.at ?? lastAt, lastAt].map((at) => ({ at, text }));
     const node = addresses.get(status?.pod?.node ?? '') ?? null;
     return [
       { component: 'event', node, opens: { tab: 'containers' }, command: 'kubectl get events -A', lines, readAt },

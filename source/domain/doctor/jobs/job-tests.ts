@@ -78,7 +78,7 @@ function describeFailedCalls({ calls }: TestedTarget): NonNullable<DoctorFinding
 }
 
 function findKubeletProblem(tested: TestedTarget, { diagnosedNodes }: TestedCluster): Findings {
-  const own = diagnosedNodes.find((one) => getSteadyName(one) === tested.target.name);
+  const own = diagnosedNodes.find((diagnosed) => getSteadyName(diagnosed) === tested.target.name);
   const evidence = describeFailedCalls(tested);
   if (!own || evidence.length === 0) return null;
   const isSilent = tested.calls.some(({ result }) => result.kind === 'failed' && result.isSilent);
@@ -158,8 +158,8 @@ export function checkJobTests(cluster: TestedCluster, warnings: readonly PodWarn
     return [createCheck(jobTestsCheckName, '', null, { state: 'not read', error: jobTests.error })];
   const { kubelet = [], webhook = [], api = [] } = Object.groupBy(jobTests.targets, ({ target }) => target.kind);
   const findings = [
-    kubelet.map((one) => findKubeletProblem(one, cluster)),
-    listOnePerBackend([...webhook, ...api]).map((one) => findBackendProblem(one, cluster)),
+    kubelet.map((target) => findKubeletProblem(target, cluster)),
+    listOnePerBackend([...webhook, ...api]).map((target) => findBackendProblem(target, cluster)),
     findLoadBalancerProblems(jobTests.loadBalancers, warnings, now),
   ];
   const passed = jobTests.targets.filter(({ calls }) => calls.some(({ result }) => result.kind === 'ok'));
@@ -210,12 +210,12 @@ export function linkJobTests(findings: readonly DoctorFinding[], cluster: Tested
   return findings.flatMap((finding) => {
     const own = getBackend(finding);
     if (own) {
-      const cause = findings.find((one) => isProblemFinding(one) && isAboutBackend(one, own));
+      const cause = findings.find((doctorFinding) => isProblemFinding(doctorFinding) && isAboutBackend(doctorFinding, own));
       if (cause) return { ...finding, causeKey: cause.key, since: null };
       return isOutage ? [] : finding;
     }
     const refusing = backends.get(findFailedWebhook(joinQuotes(finding)) ?? '');
-    const cause = refusing && failed.find((one) => getBackend(one)?.service === refusing.service);
+    const cause = refusing && failed.find((doctorFinding) => getBackend(doctorFinding)?.service === refusing.service);
     return cause ? { ...finding, causeKey: cause.key } : finding;
   });
 }

@@ -47,7 +47,7 @@ const listOwnHosts = (diagnosed: DiagnosedNode): readonly string[] => [
 /** Compares an endpoint that fails with the addresses that the nodes have. */
 function explainEndpoint(finding: DoctorFinding, endpoint: string, nodes: readonly DiagnosedNode[]): DoctorFinding {
   const [, host = '', port = '443'] = /^(.*?)(?::(\d+))?$/.exec(endpoint) ?? [];
-  const owner = nodes.find((one) => listOwnHosts(one).includes(toCanonicalHost(host)));
+  const owner = nodes.find((diagnosed) => listOwnHosts(diagnosed).includes(toCanonicalHost(host)));
   const error = finding.evidence?.[0]?.text ?? '';
   if (/^(?:127\.0\.0\.1|localhost)$/.test(host)) return finding;
   if (owner && getNodeRole(owner.node) === 'worker') {
@@ -78,12 +78,12 @@ function explainEndpoint(finding: DoctorFinding, endpoint: string, nodes: readon
 export const withEndpointCause: FindingPass = (findings, { diagnosedNodes: nodes }) => {
   const logged = findings.find((finding) => hasTopic(finding, 'endpoint'));
   const [configured] = nodes.flatMap(({ getDetail }) => getLastValue(getDetail('clusterEndpoint')) ?? []);
-  return findings.map((one) => {
-    const endpoint = getTopic(one, 'endpoint');
-    if (endpoint) return explainEndpoint(one, endpoint.host, nodes);
-    if (one.name !== 'api-down' || one.severity !== 'warning') return one;
-    if (logged) return { ...one, causeKey: logged.key };
-    return configured?.endsWith(':443') ? { ...one, next: explainEndpoint(one, configured, []).next } : one;
+  return findings.map((finding) => {
+    const endpoint = getTopic(finding, 'endpoint');
+    if (endpoint) return explainEndpoint(finding, endpoint.host, nodes);
+    if (finding.name !== 'api-down' || finding.severity !== 'warning') return finding;
+    if (logged) return { ...finding, causeKey: logged.key };
+    return configured?.endsWith(':443') ? { ...finding, next: explainEndpoint(finding, configured, []).next } : finding;
   });
 };
 
@@ -136,7 +136,7 @@ function findFailingLogs(job: Job, logs: readonly JobLog[]): ReadonlyMap<string,
     .filter(({ component }) => job.from?.test(component) ?? true)
     .flatMap((log) =>
       groupErrorsByTarget(log.lines, job).flatMap(({ target, errors }) =>
-        toFailingLog(log, errors, job).map((one) => ({ ...one, target })),
+        toFailingLog(log, errors, job).map((failingLog) => ({ ...failingLog, target })),
       ),
     );
   return Map.groupBy(failing, ({ target }) => target);
@@ -152,7 +152,7 @@ function describeExtent(failing: readonly JobLog[], all: readonly JobLog[], node
     .filter(([component]) => component !== 'event')
     .map(([component, same]) => {
       const names = listNames(same);
-      const spared = listNames(all.filter((log) => log.component === component)).filter((one) => !names.includes(one));
+      const spared = listNames(all.filter((log) => log.component === component)).filter((name) => !names.includes(name));
       return `${component} on ${formatNameList(names)}${spared.length > 0 ? `, but not on ${formatNameList(spared)}` : ''}`;
     })
     .join('; ');
@@ -216,19 +216,19 @@ function isEffect({ evidence = [] }: DoctorFinding, job: Job, target: string, fa
 
 /** Adds the cause, links the problems that follow from it, and drops the notices that repeat it. */
 function withCause(findings: readonly DoctorFinding[], cause: DoctorFinding, effects: readonly DoctorFinding[]) {
-  const others = findings.filter((one) => !effects.includes(one));
+  const others = findings.filter((finding) => !effects.includes(finding));
   const problems = effects.filter(isProblemFinding);
   const [only] = problems;
   // A single finding of the same kind is the same problem. It keeps its key, so that it stays muted.
   if (problems.length === 1 && only?.name === cause.name && only.node === cause.node) {
     const { text, next, advises, concerns = [], evidence = [] } = cause;
-    const quotes = only.evidence?.some((one) => one.text.includes(evidence[0]?.text.slice(-100) ?? ''))
+    const quotes = only.evidence?.some((item) => item.text.includes(evidence[0]?.text.slice(-100) ?? ''))
       ? []
       : evidence.slice(0, 1);
     const explained = { ...only, text, short: getShortText(cause), next, advises, concerns };
     return [...others, { ...explained, evidence: [...quotes, ...(only.evidence ?? [])] }];
   }
-  return [...others, cause, ...problems.map((one) => ({ causeKey: cause.key, ...one }))];
+  return [...others, cause, ...problems.map((finding) => ({ causeKey: cause.key, ...finding }))];
 }
 
 /** Adds one problem for each job that the cluster fails to do, even if every pod is Ready. */
@@ -253,15 +253,15 @@ export function withFailingJobs(
   for (const job of jobs) {
     for (const [target, failing] of findFailingLogs(job, logs)) {
       const isExplained = findings.some(
-        (one) => isProblemFinding(one) && job.explainedBy?.some((id) => id === one.name || id === one.key),
+        (finding) => isProblemFinding(finding) && job.explainedBy?.some((id) => id === finding.name || id === finding.key),
       );
       if (isExplained || job.hasFailed?.(failing, logs) === false) continue;
       const cause = completeFinding(buildJobFinding(job, target, failing, describeExtent(failing, logs, nodes)));
-      const related = findings.filter((one) => isEffect(one, job, target, failing));
+      const related = findings.filter((finding) => isEffect(finding, job, target, failing));
       const effects = related.filter((finding) => !isAboutJob(finding));
       // An earlier job that quotes the same error is the deeper cause.
       const deeper =
-        related.find((one) => !effects.includes(one))?.key ??
+        related.find((finding) => !effects.includes(finding))?.key ??
         effects.find(({ causeKey }) => causeKey !== undefined)?.causeKey;
       findings = withCause(findings, deeper ? { ...cause, causeKey: deeper } : cause, effects);
     }
@@ -279,7 +279,7 @@ export function listReplicaLogsToRead(nodes: readonly DiagnosedNode[]): readonly
   const replicas = nodes.filter(isPastStartup).flatMap((diagnosed) =>
     listRunningComponents(diagnosed)
       .filter(({ id, part }) => part === 'containerLog' && suspects.has(id))
-      .map((one) => ({ ...one, addresses: [diagnosed.node.address] })),
+      .map((component) => ({ ...component, addresses: [diagnosed.node.address] })),
   );
   return [...Map.groupBy(replicas, ({ id }) => id).values()]
     .slice(0, maxSuspects)

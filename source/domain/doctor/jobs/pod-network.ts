@@ -66,9 +66,9 @@ function getReach(diagnosed: DiagnosedNode, test: PodNetworkTest | undefined): N
 /** The key is the node's address. */
 export const mapPodReach = ({ diagnosedNodes, podNetwork }: TestedCluster): ReadonlyMap<string, PodReach> =>
   new Map(
-    diagnosedNodes.map((one) => {
-      const reach = getReach(one, podNetwork);
-      return [one.node.address, reach?.isReached ? 'reachable' : reach?.lostIn.length ? 'unreachable' : 'not tested'];
+    diagnosedNodes.map((diagnosed) => {
+      const reach = getReach(diagnosed, podNetwork);
+      return [diagnosed.node.address, reach?.isReached ? 'reachable' : reach?.lostIn.length ? 'unreachable' : 'not tested'];
     }),
   );
 
@@ -84,7 +84,7 @@ const joinUnique = (names: readonly (string | null)[], max: number): string =>
 
 function describeLoss(losses: readonly ProvenLoss[]): NonNullable<FindingDraft['evidence']> {
   return (['lost', 'reached'] as const).map((side) => {
-    const calls = losses.map((one) => one[side]);
+    const calls = losses.map((loss) => loss[side]);
     const pods = joinUnique(
       calls.map(({ pod }) => `${pod.name} on ${pod.node}`),
       1,
@@ -125,7 +125,7 @@ export function checkPodNetwork(cluster: TestedCluster): readonly DoctorCheck[] 
   if (test.kind === 'pending') return check({ state: 'reading' });
   if (test.kind === 'untested') return check({ state: 'not read', summary: untestedReasons[test.reason] });
   const all = [...mapPodReach(cluster).values()];
-  const count = (reach: PodReach): number => all.filter((one) => one === reach).length;
+  const count = (reach: PodReach): number => all.filter((otherReach) => otherReach === reach).length;
   if (count('not tested') === all.length)
     return check({ state: 'not read', summary: untestedReasons['no steady nodes'] });
   const rest = count('not tested') > 0 ? `; ${count('not tested')} not tested` : '';

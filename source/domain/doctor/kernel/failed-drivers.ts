@@ -31,7 +31,7 @@ export const hasFailedDriver = (kernelLog: readonly string[]): boolean =>
 function isLeftWithoutDriver(failures: readonly KernelMessage[], { getDetail }: DiagnosedNode): boolean {
   const cards = getLastList(getDetail('cards'));
   const addresses = failures.map(({ text }) => pciDevicePattern.exec(text)?.[2]);
-  return cards.some(({ driver }) => driver) && cards.some((one) => addresses.includes(one.address) && !one.driver);
+  return cards.some(({ driver }) => driver) && cards.some((card) => addresses.includes(card.address) && !card.driver);
 }
 
 const unconfirmedFields = { severity: 'notice', mutedAs: 'warning', topic: { kind: 'unconfirmed log' } } as const;

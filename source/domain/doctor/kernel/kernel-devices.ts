@@ -70,15 +70,15 @@ function findSystemDiskIds(
       place.startsWith('/var') && !isDataMount(place) ? device : [],
     ),
   ].flatMap((device) => (device ? getParentDiskId(device) : []));
-  const above = disks.filter(({ madeOf }) => madeOf.some((one) => ids.includes(getParentDiskId(one))));
+  const above = disks.filter(({ madeOf }) => madeOf.some((disk) => ids.includes(getParentDiskId(disk))));
   return new Set([...ids, ...above.map(({ id }) => id)]);
 }
 
 /** Old Talos versions list no volumes, but log the task that cannot mount it. */
 export function isEphemeralDevice(device: string, { getDetail }: Pick<DiagnosedNode, 'getDetail'>): boolean {
   const paths = [
-    ...getLastList(getDetail('volumes')).flatMap((one) => (one.name === 'EPHEMERAL' ? [one.path, one.device] : [])),
-    ...getLastList(getDetail('mounts')).flatMap((one) => (one.place === '/var' ? one.device : [])),
+    ...getLastList(getDetail('volumes')).flatMap((volume) => (volume.name === 'EPHEMERAL' ? [volume.path, volume.device] : [])),
+    ...getLastList(getDetail('mounts')).flatMap((mount) => (mount.place === '/var' ? mount.device : [])),
   ];
   return paths.length > 0
     ? paths.includes(`/dev/${device}`)
@@ -119,15 +119,15 @@ export function createDiskResolver(
 
   const listVolumes = (id: string): readonly string[] =>
     getLastList(diagnosed.getDetail('volumes'))
-      .filter(({ path, device }) => [path, device].some((one) => one && getParentDiskId(one) === id))
+      .filter(({ path, device }) => [path, device].some((devicePath) => devicePath && getParentDiskId(devicePath) === id))
       .map(({ name }) => name);
 
   /** An encrypted volume is mounted under a mapper name that Talos does not list, so only the sizes connect the two. */
   const isMappedForPod = ({ id, bytes }: Disk): boolean =>
-    disks.some((one) => one.id.startsWith('dm-') && one.madeOf.includes(id)) &&
+    disks.some((disk) => disk.id.startsWith('dm-') && disk.madeOf.includes(id)) &&
     mounts.some(
-      (one) =>
-        /^\/dev\/(?:mapper\/|dm-)/.test(one.device) && isPodMount(one.place) && isAboutSize(one.totalBytes ?? 0, bytes),
+      (mount) =>
+        /^\/dev\/(?:mapper\/|dm-)/.test(mount.device) && isPodMount(mount.place) && isAboutSize(mount.totalBytes ?? 0, bytes),
     );
 
   function isPodVolume(id: string, disk: Disk | undefined): boolean {
@@ -157,11 +157,11 @@ export function createDiskResolver(
 
   return (device) => {
     const id =
-      disks.find((one) => one.id === device)?.id ??
+      disks.find((candidate) => candidate.id === device)?.id ??
       disks.find(({ busPath }) => `${busPath}/`.includes(`/${device}/`))?.id ??
       names.get(device) ??
       getParentDiskId(device.replace(/^nvme\d+$/, '$&n1').replace(/^mmc(\d+)$/, 'mmcblk$1'));
-    const disk = disks.find((one) => one.id === id);
+    const disk = disks.find((candidate) => candidate.id === id);
     return {
       id,
       use: getPurpose(id, disk),

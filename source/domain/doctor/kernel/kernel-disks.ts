@@ -88,7 +88,7 @@ const sameFaultWindowMs = 10 * minuteMs;
 
 /** A file system that has shut down stays mounted, although `mounts` omits it. One whose mount failed never was. */
 function hasDeadMount(all: readonly DiskMessage[]): boolean {
-  const lastByDevice = new Map(filterByEvent(all, 'stopped', 'mounted', 'unmounted').map((one) => [one.device, one]));
+  const lastByDevice = new Map(filterByEvent(all, 'stopped', 'mounted', 'unmounted').map((message) => [message.device, message]));
   return [...lastByDevice.values()].some(({ event, text }) => event === 'stopped' && !text.includes('log mount'));
 }
 
@@ -165,7 +165,7 @@ function assessFileSystem(
     const text = `the file system on ${title} is corrupt${stop ? ' and has shut down' : ''}`;
     const verdict = { name: 'file-system', text, next: diskRemedies.corrupt, proof: [corrupt, ...stopped] } as const;
     // XFS also reports a block that it has read, but found corrupt, as an I/O error.
-    const belowFileSystem = all.filter((one) => !one.text.startsWith('XFS'));
+    const belowFileSystem = all.filter((message) => !message.text.startsWith('XFS'));
     if (assessTransientErrors(disk, belowFileSystem, diagnosed)) return { ...verdict, next: diskRemedies.errors };
     return isEphemeralDevice(corrupt.device, diagnosed) ? { ...verdict, damaged: 'EPHEMERAL' } : verdict;
   }
@@ -230,7 +230,7 @@ export function findKernelDiskProblems(
   const diskMessages = parseDiskMessages(messages);
   if (diskMessages.length === 0) return [];
   const resolveDisk = createDiskResolver(diagnosed, messages);
-  const disks = new Map([...new Set(diskMessages.map(({ device }) => device))].map((one) => [one, resolveDisk(one)]));
+  const disks = new Map([...new Set(diskMessages.map(({ device }) => device))].map((deviceName) => [deviceName, resolveDisk(deviceName)]));
   return [...Map.groupBy(diskMessages, ({ device }) => disks.get(device)?.id).values()]
     .flatMap((all) => {
       const disk = disks.get(all[0]?.device ?? '');

@@ -53,7 +53,7 @@ export const parseKernelMessages = memoizeByLog((lines: readonly string[]): read
   // Once the ring buffer has wrapped around, the boot messages are gone.
   const bootAt = messages.find(({ text }) => text.startsWith('Linux version'))?.at ?? -Infinity;
   return messages
-    .map((one) => ({ ...one, isDuringBoot: one.at >= bootAt && one.at - bootAt < hardwareProbeDurationMs }))
+    .map((message) => ({ ...message, isDuringBoot: message.at >= bootAt && message.at - bootAt < hardwareProbeDurationMs }))
     .toSorted((a, b) => a.at - b.at);
 });
 
@@ -77,7 +77,7 @@ export function listKernelMessagesBefore(
 ): readonly KernelMessage[] {
   const lines = isContainerNode(node) ? null : getLastValue(getDetail('kernelLog'));
   const end = at + node.clockDifferenceMs;
-  return parseKernelMessages(lines ?? []).filter((one) => one.at <= end && end - one.at < withinMs);
+  return parseKernelMessages(lines ?? []).filter((message) => message.at <= end && end - message.at < withinMs);
 }
 
 const episodeGapMs = 6 * hourMs;

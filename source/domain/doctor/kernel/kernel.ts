@@ -302,7 +302,7 @@ function findKernelProblems(lines: readonly string[], diagnosed: DiagnosedNode):
 /** Quotes the kernel's errors just before `at` (by our clock), as they explain a program's bare error number. */
 export function quoteKernelErrorsBefore(at: number, diagnosed: DiagnosedNode): NonNullable<FindingDraft['evidence']> {
   const errors = listKernelMessagesBefore(at, 10_000, diagnosed).filter(
-    (one) => one.level >= error && !isKernelNoise(one),
+    (message) => message.level >= error && !isKernelNoise(message),
   );
   return kernelEvidence(errors.slice(-2), diagnosed).evidence;
 }

@@ -68,7 +68,7 @@ export function checkDrainLeftovers(
     toFinding(
       node,
       own,
-      own.every((one) => mayBeMoving(one, cordoned, now)),
+      own.every((pod) => mayBeMoving(pod, cordoned, now)),
     ),
   );
   const ofNodes: FindingDraft = {

@@ -20,12 +20,12 @@ const lackOfRoomPattern = /untolerated taint|Insufficient |Too many pods|were un
 
 export function isKeptOff(message: string, { taints = [], devices = [] }: KubernetesMachine): boolean {
   const reasons = listSchedulerReasons(message);
-  const tainted = reasons.filter((one) => one.includes('untolerated taint'));
+  const tainted = reasons.filter((reason) => reason.includes('untolerated taint'));
   return (
     // Newer schedulers do not name the taint.
-    tainted.some((one) => !one.includes('{') || taints.some((key) => one.includes(`{${key}:`))) &&
-    reasons.every((one) => lackOfRoomPattern.test(one)) &&
-    listLackingDevices(message).every((one) => devices.includes(one))
+    tainted.some((taintText) => !taintText.includes('{') || taints.some((key) => taintText.includes(`{${key}:`))) &&
+    reasons.every((reason) => lackOfRoomPattern.test(reason)) &&
+    listLackingDevices(message).every((device) => devices.includes(device))
   );
 }
 
@@ -33,7 +33,7 @@ export function isKeptOff(message: string, { taints = [], devices = [] }: Kubern
 const notReadyTaints = ['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable'];
 
 export const waitsForUnreadyNode = (message: string, machines: readonly KubernetesMachine[]): boolean =>
-  machines.some((one) => !one.ready && isKeptOff(message, { ...one, taints: notReadyTaints }));
+  machines.some((machine) => !machine.ready && isKeptOff(message, { ...machine, taints: notReadyTaints }));
 
 function describeStartupTaint(taint: string): Pick<FindingDraft, 'text' | 'next' | 'causedBy'> {
   return taint === cloudTaint
@@ -62,10 +62,10 @@ export function findBlockingTaint(
   if (!object?.ready || isUnresponsive(node) || hasJustBooted(diagnosed)) return null;
   const { name, taints = [], changedAt } = object;
   const common = { name: 'taint', key: `taint:${name}`, node: node.address, command: 'kubectl get nodes' } as const;
-  const startup = taints.find((one) => startupTaintPattern.test(one));
+  const startup = taints.find((candidate) => startupTaintPattern.test(candidate));
   if (startup) return now - (changedAt ?? now) > maxSetupMs ? { ...common, ...describeStartupTaint(startup) } : null;
   const [taint] = taints;
-  if (!taint || !isEmpty || taints.some((one) => expectedTaintPattern.test(one))) return null;
+  if (!taint || !isEmpty || taints.some((candidate) => expectedTaintPattern.test(candidate))) return null;
   if (!waiting.some((message) => isKeptOff(message, object))) return null;
   return {
     ...common,

@@ -31,8 +31,8 @@ export const listUnofferedDevices = (
   machines: readonly KubernetesMachine[],
 ): readonly string[] =>
   [...new Set(waiting.flatMap(listLackingDevices))].filter(
-    (one) =>
-      machines.length > 0 && listDrivers(one).length > 0 && !machines.some(({ devices }) => devices?.includes(one)),
+    (resource) =>
+      machines.length > 0 && listDrivers(resource).length > 0 && !machines.some(({ devices }) => devices?.includes(resource)),
   );
 
 export const getDeviceKey = (resource: string): string => `device:${resource}`;

@@ -46,7 +46,7 @@ function findMentioned(settings: readonly NamedSetting[], errors: string): reado
   const found = settings.filter(({ holds }) => mentions(errors, holds)).sort((a, b) => b.holds.length - a.holds.length);
   const isRelated = (a: NamedSetting, b: NamedSetting): boolean =>
     (isSameDocument(a, b) && a.name !== null) || formatConfigLocation(a).startsWith(formatConfigLocation(b));
-  return found.filter((one, at) => !found.slice(0, at).some((other) => isRelated(other, one))).slice(0, maxSettings);
+  return found.filter((setting, at) => !found.slice(0, at).some((other) => isRelated(other, setting))).slice(0, maxSettings);
 }
 
 function formatSetting(setting: NamedSetting, folder: readonly NamedSetting[]): string {
@@ -54,7 +54,7 @@ function formatSetting(setting: NamedSetting, folder: readonly NamedSetting[]): 
   const text = shortenQuote(typeof value === 'string' ? value : JSON.stringify(value));
   const listKeys = ({ path }: NamedSetting): string => path.filter((step) => typeof step === 'string').join();
   const place = folder.find(
-    (one) => one.holds === holds && isSameDocument(one, setting) && listKeys(one) === listKeys(setting),
+    (namedSetting) => namedSetting.holds === holds && isSameDocument(namedSetting, setting) && listKeys(namedSetting) === listKeys(setting),
   )?.place;
   return `${formatConfigLocation(setting)}: ${text || '""'}${place ? ` (${place.file}:${place.line})` : ''}`;
 }
@@ -125,7 +125,7 @@ function listMissing(finding: DoctorFinding, documents: SettingDocuments, errors
     const name = error.exec(errors)?.[1];
     const setting = getSetting(finding);
     if (name === undefined || !setting || builtIn?.test(name)) return [];
-    if (listValuesOfKey(documents, key).some((one) => covers(String(one), name))) return [];
+    if (listValuesOfKey(documents, key).some((setting) => covers(String(setting), name))) return [];
     const substitute = findSubstitute(setting, documents);
     const place = substitute ? 'the container' : nameUsedPlace(setting, { version: null, documents });
     return [
@@ -150,7 +150,7 @@ export function followErrorToSettings(
   const folder = folderSettings?.get(own.node.address) ?? [];
   const found = findMentioned(documents ? listNamedSettings(documents) : folder, errors);
   return [
-    ...found.map((one) => ({ label: documents ? labels.node : labels.folder, text: formatSetting(one, folder) })),
+    ...found.map((setting) => ({ label: documents ? labels.node : labels.folder, text: formatSetting(setting, folder) })),
     ...(documents ? listMissing(finding, documents, errors) : []),
   ];
 }
@@ -168,7 +168,7 @@ export function withSettingRemedy(finding: DoctorFinding): DoctorFinding {
   const substitute = evidence.find(({ label }) => label === labels.substitute);
   const next =
     substitute?.text ?? 'Add what is missing to the machine config. For a path, a directory above it will do.';
-  return withRemedy({ ...finding, evidence: evidence.filter((one) => one !== substitute) }, { next });
+  return withRemedy({ ...finding, evidence: evidence.filter((item) => item !== substitute) }, { next });
 }
 
 /** The folder is worth reading if it can place a setting, or must stand in for the node's configuration. */

@@ -54,7 +54,7 @@ function listInValue(document: ConfigDocument, value: unknown, path: readonly Ke
     return holds && !localPattern.test(holds) ? [{ ...about, holds }] : [];
   }
   if (Array.isArray(value))
-    return value.flatMap((one, index) => listInValue(document, one, [...path, { label: String(index), index }]));
+    return value.flatMap((item, index) => listInValue(document, item, [...path, { label: String(index), index }]));
   return Object.entries(value ?? {})
     .filter(([own]) => !ignoredKeys.includes(own))
     .flatMap(([own, inner]) => [

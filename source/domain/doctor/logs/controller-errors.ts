@@ -102,11 +102,11 @@ export const errorKeywordPattern = /\b(?:error|fail(?:ed|ure)|cannot|unable|inva
 const isReportedElsewhere = ({ controller, text }: TalosMessage): boolean =>
   /Diagnostics|OOMController/.test(controller ?? '') || text === 'volume status';
 
-const isControllerError = (one: TalosMessage): boolean =>
-  one.controller !== null &&
-  !isReportedElsewhere(one) &&
-  (one.level ?? 3) >= 3 &&
-  (one.error !== '' || errorKeywordPattern.test(one.text));
+const isControllerError = (message: TalosMessage): boolean =>
+  message.controller !== null &&
+  !isReportedElsewhere(message) &&
+  (message.level ?? 3) >= 3 &&
+  (message.error !== '' || errorKeywordPattern.test(message.text));
 
 /** Go includes the URL in an error only if the request got no response. */
 const noResponseUrlPattern = /"https:\/\/([^/"]+)\/(?:apis?|version|healthz|readyz)\b/;
@@ -117,8 +117,8 @@ const dependencyDownPattern =
 const isApiClientController = ({ controller }: TalosMessage): boolean =>
   /^(?:k8s\.(?!ExtraManifest)|etcd\.|kubeaccess\.|cluster\.Kubernetes|network\.Operator)/.test(controller ?? '');
 
-const isApiAccessError = (one: TalosMessage): boolean =>
-  isApiClientController(one) && (noResponseUrlPattern.test(one.error) || dependencyDownPattern.test(one.error));
+const isApiAccessError = (message: TalosMessage): boolean =>
+  isApiClientController(message) && (noResponseUrlPattern.test(message.error) || dependencyDownPattern.test(message.error));
 
 /** Some requests fail forever on healthy machines, e.g. DHCP on a spare port or one of several time servers. */
 const isToleratedError = ({ controller, text }: TalosMessage): boolean =>
@@ -131,8 +131,8 @@ const isEssentialController = ({ controller }: TalosMessage): boolean =>
 /** Checks whether the boot or a service is waiting for something that Talos must provide. */
 function isNodeWaiting({ facts }: NodeRecord): boolean {
   const services = getLastList(facts.services);
-  if (services.some((one) => one.state === 'Waiting' && !hasServiceFailed(one))) return true;
-  const isBusy = services.some((one) => one.state === 'Preparing' || hasServiceFailed(one));
+  if (services.some((service) => service.state === 'Waiting' && !hasServiceFailed(service))) return true;
+  const isBusy = services.some((service) => service.state === 'Preparing' || hasServiceFailed(service));
   return getLastValue(facts.machineStatus)?.stage === 'booting' && !isBusy;
 }
 

@@ -49,7 +49,7 @@ function withLogQuotes(finding: DoctorFinding, diagnosed: NodeContext): DoctorFi
     const errorLines = readErrorLines(log, finding, diagnosed);
     if (errorLines.length === 0) continue;
     const quotes = errorLines
-      .filter((text) => !evidence.some((one) => one.text.includes(text)))
+      .filter((text) => !evidence.some((item) => item.text.includes(text)))
       .map((text) => ({ label: getLogLabel(log), text }));
     // The last words of a program that has exited say why. A running one logs errors about all kinds of things.
     return {
@@ -92,7 +92,7 @@ export function planLogReads(
   diagnosedNodes: readonly NodeContext[],
   round: number,
 ): readonly LogToRead[] {
-  const byAddress = new Map<string | null, NodeContext>(diagnosedNodes.map((one) => [one.node.address, one]));
+  const byAddress = new Map<string | null, NodeContext>(diagnosedNodes.map((diagnosed) => [diagnosed.node.address, diagnosed]));
   const requests = [...Map.groupBy(findings, ({ key, text }) => `${key} ${text}`).values()]
     .flatMap((group) => group.slice(0, maxNodesPerProblem))
     .flatMap((finding) => {
@@ -100,7 +100,7 @@ export function planLogReads(
       if (diagnosed?.node.contact.state !== 'answering') return [];
       const logs = listEvidenceLogs(finding, diagnosed);
       const next = logs[round];
-      const isExplained = logs.slice(0, round).some((one) => readErrorLines(one, finding, diagnosed).length > 0);
+      const isExplained = logs.slice(0, round).some((log) => readErrorLines(log, finding, diagnosed).length > 0);
       return next && !isExplained ? [{ ...next, address: diagnosed.node.address }] : [];
     });
   return [...Map.groupBy(requests, ({ kind, name }) => `${kind} ${name}`).values()]

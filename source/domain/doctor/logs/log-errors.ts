@@ -75,11 +75,11 @@ function parseLogEntries(lines: readonly string[], now: number): readonly LogEnt
 /** Drops usage text, but marks the line before it as fatal, because that line names the wrong flag. */
 function withoutUsageText(entries: readonly LogEntry[]): readonly LogEntry[] {
   let isUsage = false;
-  return entries.flatMap((one, index): readonly LogEntry[] => {
-    isUsage = one.weight === 'usage' || (isUsage && one.weight === 'plain');
-    const isReason = entries[index + 1]?.weight === 'usage' && one.weight !== 'info' && one.text !== '';
-    if (isReason) return [{ ...one, weight: 'fatal' }];
-    return isUsage ? [] : [one];
+  return entries.flatMap((entry, index): readonly LogEntry[] => {
+    isUsage = entry.weight === 'usage' || (isUsage && entry.weight === 'plain');
+    const isReason = entries[index + 1]?.weight === 'usage' && entry.weight !== 'info' && entry.text !== '';
+    if (isReason) return [{ ...entry, weight: 'fatal' }];
+    return isUsage ? [] : [entry];
   });
 }
 
@@ -156,6 +156,6 @@ export function findKeyErrorLines(lines: readonly string[], options: LogSearchOp
 export function findTrailingError(lines: readonly string[], now: number): string | undefined {
   const errors = getRelevantEntries(lines, now)
     .slice(-25)
-    .filter((one) => one.at === null && isError(one));
+    .filter((entry) => entry.at === null && isError(entry));
   return errors.length >= 20 ? rankByFrequency(errors)[0]?.text : undefined;
 }

@@ -19,7 +19,7 @@ function isHoldingUpService(controller: string, services: readonly TalosService[
 
 /** Controllers start before the network does. They run again when an address arrives, and repeat what still fails. */
 const predatesAddress = ({ at }: TalosMessage, messages: readonly TalosMessage[]): boolean =>
-  messages.some((one) => one.at > at && one.text === 'assigned address');
+  messages.some((message) => message.at > at && message.text === 'assigned address');
 
 /** @param messages - all that Talos has logged on this node */
 export const isStillTrue = (error: TalosMessage, messages: readonly TalosMessage[], { facts }: NodeRecord): boolean =>

@@ -134,7 +134,7 @@ function findServicePullFailures(messages: TalosMessages, diagnosed: DiagnosedNo
     const since = messages.filter(({ at }) => at > (changedAt ?? now) - minuteMs);
     // etcd only tries to join once it has its image.
     const pulled = id === 'etcd' ? since.findLastIndex(({ text }) => text.includes('waiting to join')) : -1;
-    const failures = since.slice(pulled + 1).filter((one) => isImageOfService(id, parsePulledImage(one)));
+    const failures = since.slice(pulled + 1).filter((message) => isImageOfService(id, parsePulledImage(message)));
     const retried = failures.findLast(({ text }) => !text.startsWith('level='));
     const last = retried ?? failures.at(-1);
     // A slow download may follow an early failure, e.g. if a mirror lacks the image or the network is late.
@@ -287,10 +287,10 @@ function getEvidenceMatcher({ name, key, since }: DoctorFinding, now: number) {
       controller?.startsWith('block.') === true && text === 'controller failed' && now - at < 3 * minuteMs;
   }
   if (name === 'etcd-join') {
-    return (one: TalosMessage) =>
-      one.at >= (since ?? now - hourMs) - minuteMs &&
-      /^(?:retrying error|failed promoting member)/.test(one.text) &&
-      parsePulledImage(one) === undefined;
+    return (message: TalosMessage) =>
+      message.at >= (since ?? now - hourMs) - minuteMs &&
+      /^(?:retrying error|failed promoting member)/.test(message.text) &&
+      parsePulledImage(message) === undefined;
   }
   if (key !== 'stage' || name !== 'stage') return null;
   return ({ at, text }: TalosMessage) => text.startsWith('task ') && now - at < 2 * minuteMs;

@@ -154,8 +154,8 @@ export function findAccompanyingMessage(
   const candidates = messages.filter(({ controller, at }) => controller !== null && at > (times[0] ?? 0));
   return [...Map.groupBy(candidates, ({ controller, text }) => `${controller} ${text}`).values()]
     .filter(
-      (same) => times.filter((time) => same.some((one) => isNear(one, time))).length >= Math.max(3, times.length / 3),
+      (same) => times.filter((time) => same.some((message) => isNear(message, time))).length >= Math.max(3, times.length / 3),
     )
-    .find((same) => same.filter((one) => times.some((time) => isNear(one, time))).length >= 0.8 * same.length)
+    .find((same) => same.filter((message) => times.some((time) => isNear(message, time))).length >= 0.8 * same.length)
     ?.at(-1);
 }

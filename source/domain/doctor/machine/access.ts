@@ -114,12 +114,12 @@ const silenceKinds: readonly Failure['kind'][] = ['timeout', 'no-route', 'unavai
 function findWorkerEndpoints(endpoints: readonly string[], diagnosedNodes: readonly DiagnosedNode[]): Findings {
   const hosts = endpoints.map(toCanonicalHost);
   const nodes = diagnosedNodes.map(({ node }) => node);
-  const workers = nodes.filter((one) => getNodeRole(one) === 'worker' && hosts.includes(toCanonicalHost(one.address)));
+  const workers = nodes.filter((node) => getNodeRole(node) === 'worker' && hosts.includes(toCanonicalHost(node.address)));
   // A worker does serve requests about itself.
   if (workers.length === 0 || nodes.length === 1) return [];
   const workerHosts = workers.map(({ address }) => toCanonicalHost(address));
   const kept = endpoints.filter((endpoint) => !workerHosts.includes(toCanonicalHost(endpoint)));
-  const controlPlanes = nodes.filter((one) => getNodeRole(one) === 'controlplane').map(({ address }) => address);
+  const controlPlanes = nodes.filter((node) => getNodeRole(node) === 'controlplane').map(({ address }) => address);
   const working = kept.length > 0 ? kept : controlPlanes;
   return {
     name: 'access',

@@ -100,10 +100,10 @@ export function checkBusyProcesses(nodes: readonly DiagnosedNode[]): readonly Do
     return use ? { own, use } : [];
   });
   const findings = measured.map(({ own, use }) => {
-    const peers = measured.filter((one) => one.own !== own && getNodeRole(one.own.node) === getNodeRole(own.node));
+    const peers = measured.filter((peer) => peer.own !== own && getNodeRole(peer.own.node) === getNodeRole(own.node));
     const busy = [...use].filter(([name, cores]) => isBusy(name, cores));
     const listPeerUse = (name: string) =>
-      busy.length > maxBusy ? [] : peers.flatMap((one) => one.use.get(name) ?? []);
+      busy.length > maxBusy ? [] : peers.flatMap((peer) => peer.use.get(name) ?? []);
     return busy.map(([name, cores]) => findBusyProcess(own, name, cores, listPeerUse(name)));
   });
   return measured.length === 0

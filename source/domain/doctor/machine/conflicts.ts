@@ -123,7 +123,7 @@ function findLeftAddresses(
     return isLeft && !responding.flatMap(listKnownHosts).includes(old) ? [{ diagnosed, old, since: change.at }] : [];
   });
   const renewed = endpoints.map(
-    (one) => moves.find(({ old }) => old === toCanonicalHost(one))?.diagnosed.node.address ?? one,
+    (endpoint) => moves.find(({ old }) => old === toCanonicalHost(endpoint))?.diagnosed.node.address ?? endpoint,
   );
   return moves.map(({ diagnosed, old, since }) => ({
     ...getSettingFields(diagnosed, 'old-address', 'config info'),

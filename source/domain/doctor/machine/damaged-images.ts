@@ -50,15 +50,15 @@ interface ImageContext {
 /** Only an image that should run here can be called damaged. */
 function shouldImageRun(finding: DoctorFinding, own: DiagnosedNode, { nodes, findings }: ImageContext): boolean {
   const architecture = getArchitecture(own);
-  const peers = nodes.filter((one) => one !== own && architecture !== null && getArchitecture(one) === architecture);
+  const peers = nodes.filter((diagnosed) => diagnosed !== own && architecture !== null && getArchitecture(diagnosed) === architecture);
   const failing = new Set(findings.filter(({ key }) => key === finding.key).map(({ node }) => node));
   const working = peers.filter(({ node }) => !failing.has(node.address));
-  const running = working.flatMap((one) => listContainers(finding, one).filter(isContainerRunning));
+  const running = working.flatMap((diagnosed) => listContainers(finding, diagnosed).filter(isContainerRunning));
   const images = listContainers(finding, own).map(({ image }) => image);
   const isBadFormat = findQuote(finding, badFormatPattern) !== undefined;
   // A program is also missing if the command is wrong, but Talos writes the commands of the control plane.
   if (!isBadFormat && isAbout(finding, 'pod')) return false;
-  if (images.length > 0 && images.every((image) => running.some((one) => one.image === image))) return true;
+  if (images.length > 0 && images.every((image) => running.some((container) => container.image === image))) return true;
   // The same failure on a second machine points to a mirror or a setting.
   if (working.length < peers.length) return false;
   if (pulledServices.some((id) => isAbout(finding, 'service', id))) return true;
@@ -91,7 +91,7 @@ function buildDamageFinding(
   all: readonly DoctorFinding[],
 ): DoctorFinding {
   const remedy = getDamageRemedy(own, all);
-  const lost = proof.flatMap((one) => findQuote(one, lostLayerPattern) ?? []);
+  const lost = proof.flatMap((finding) => findQuote(finding, lostLayerPattern) ?? []);
   const doubt = lost.length > 0 ? '' : ' A wrong image or mirror gives the same error.';
   return {
     name: 'image-damaged',
@@ -104,7 +104,7 @@ function buildDamageFinding(
     isPerNode: true,
     hasFailed: true,
     since: getEarliestTime(proof.map(({ since }) => since)),
-    evidence: [...lost, ...proof.flatMap((one) => findProgramError(one) ?? [])].slice(0, 2),
+    evidence: [...lost, ...proof.flatMap((finding) => findProgramError(finding) ?? [])].slice(0, 2),
   };
 }
 
@@ -121,17 +121,17 @@ export const withDamagedImages: FindingPass = (findings, { diagnosedNodes: nodes
   const causes = examined.flatMap((own) => {
     const { address } = own.node;
     const local = [address, getKubernetesName(own.node) ?? ''].flatMap((name) => byNode.get(name) ?? []);
-    const proof = local.filter((one) => showsDamage(one, own, { nodes, findings }));
+    const proof = local.filter((finding) => showsDamage(finding, own, { nodes, findings }));
     const isServerDamaged = proof.some(({ key }) => key === apiServerIdentity.key);
-    for (const one of local) {
-      const isBadFormat = findQuote(one, badFormatPattern) !== undefined;
-      const needsServer = isServerDamaged && findSubjectName(one, 'static pod')?.startsWith('kube-');
-      if (proof.includes(one) || needsServer || (isBadFormat && proof.length > 0)) {
-        const effect = withRemedy(one, { next: 'Fix the damaged images on the node first.' });
-        changed.set(one, { ...effect, damaged: 'image', ...(one.node === null && { concerns: [address] }) });
-      } else if (isBadFormat) changed.set(one, withRemedy(one, getArchitectureRemedy(own)));
+    for (const finding of local) {
+      const isBadFormat = findQuote(finding, badFormatPattern) !== undefined;
+      const needsServer = isServerDamaged && findSubjectName(finding, 'static pod')?.startsWith('kube-');
+      if (proof.includes(finding) || needsServer || (isBadFormat && proof.length > 0)) {
+        const effect = withRemedy(finding, { next: 'Fix the damaged images on the node first.' });
+        changed.set(finding, { ...effect, damaged: 'image', ...(finding.node === null && { concerns: [address] }) });
+      } else if (isBadFormat) changed.set(finding, withRemedy(finding, getArchitectureRemedy(own)));
     }
     return proof.length > 0 ? buildDamageFinding(own, proof, findings) : [];
   });
-  return [...causes, ...findings.map((one) => changed.get(one) ?? one)];
+  return [...causes, ...findings.map((finding) => changed.get(finding) ?? finding)];
 };

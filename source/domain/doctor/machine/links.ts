@@ -13,7 +13,7 @@ function findPortProblems(links: readonly NetworkLink[], diagnosed: DiagnosedNod
   const addresses = getLastList(diagnosed.getDetail('addresses')).filter(({ scope }) => scope === 'global');
   return links.filter(isPhysicalPort).map((link): Findings => {
     const { name, duplex, speedMegabits } = link;
-    const own = addresses.find((one) => one.link === name);
+    const own = addresses.find((linkAddress) => linkAddress.link === name);
     if (own && isLinkUp(link) === false) {
       const text = `${name} has the address ${own.address}, but no signal`;
       const next = 'Check the cable and the port at the other end.';

@@ -18,8 +18,8 @@ function findOpenRestart({ node, now }: DiagnosedNode, since: number | null, sou
   const silentAt = since ?? now;
   const stage = isGoingDown(node) && getLastValue(node.facts.machineStatus)?.stage;
   const ours = sources.changes
-    .filter((one) => one.node === node.address && one.restarts && !(one.waits && one.end === 'succeeded'))
-    .map((one) => toLeavingEvent(one.kind === 'upgrade' || isUpgradeReboot(one) ? 'upgrading' : 'rebooting', one.at));
+    .filter((change) => change.node === node.address && change.restarts && !(change.waits && change.end === 'succeeded'))
+    .map((change) => toLeavingEvent(change.kind === 'upgrade' || isUpgradeReboot(change) ? 'upgrading' : 'rebooting', change.at));
   const last = [...ours, ...(sources.machineEvents?.get(node.address) ?? [])]
     .filter(({ kind }) => kind !== 'other')
     .sort((a, b) => a.at - b.at)
@@ -37,7 +37,7 @@ export function withOpenRestart(cause: DoctorFinding, hosts: readonly string[], 
   const { name, severity, since = null, evidence = [] } = cause;
   if (name !== 'not-responding' || severity !== 'bad') return cause;
   const own = sources.diagnosedNodes.filter(({ node }) => hosts.includes(node.address));
-  const [restart, ...others] = own.map((one) => findOpenRestart(one, since, sources));
+  const [restart, ...others] = own.map((diagnosed) => findOpenRestart(diagnosed, since, sources));
   if (!restart || others.includes(null)) return cause;
   const age = formatCoarseDuration((own[0]?.now ?? 0) - restart.at);
   const text = `it ${restart.text} ${age} ago, and has not come back from the reboot`;

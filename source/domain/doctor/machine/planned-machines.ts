@@ -31,7 +31,7 @@ export const findUnreachableGateway = ({ links }: PlannedMachine): UnreachableGa
   links
     .filter(({ hasDhcp }) => !hasDhcp)
     .flatMap(({ addresses, routes }) => {
-      const address = addresses.find((one) => isIPv4(one.split('/')[0] ?? ''));
+      const address = addresses.find((candidate) => isIPv4(candidate.split('/')[0] ?? ''));
       const direct = [
         ...addresses,
         ...routes.flatMap(({ destination, gateway }) => (gateway === null && destination) || []),

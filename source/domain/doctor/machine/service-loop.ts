@@ -176,8 +176,8 @@ export function listServicesToInspect(
     const from = Math.max(now - maxExitGapMs, (getBootTime(node) ?? 0) + bootSettleMs);
     return getLastList(node.facts.services)
       .filter(
-        (one) =>
-          isUnexpectedExit(one) || (one.state === 'Running' && (isServiceDown(one) || (one.changedAt ?? 0) > from)),
+        (service) =>
+          isUnexpectedExit(service) || (service.state === 'Running' && (isServiceDown(service) || (service.changedAt ?? 0) > from)),
       )
       .map((service) => ({ service, address: node.address }));
   });

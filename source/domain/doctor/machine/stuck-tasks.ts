@@ -112,7 +112,7 @@ export function findStuckShutdown(machine: NodeContext): FindingDraft | null {
   const stops = getLastList(node.facts.services).filter(
     ({ state }) => startedAt === 0 || (state !== 'Running' && state !== 'Waiting'),
   );
-  const since = Math.max(startedAt, ...stops.map((one) => one.changedAt ?? 0));
+  const since = Math.max(startedAt, ...stops.map((service) => service.changedAt ?? 0));
   const knownUntil = task ? getReadTime(getDetail('kernelLog'), now) : now;
   const timeoutMs = unmountTaskPattern.test(task?.name ?? '') ? unmountTimeoutMs : shutdownTimeoutMs;
   if (since === 0 || knownUntil - since < timeoutMs) return null;

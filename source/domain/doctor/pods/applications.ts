@@ -19,7 +19,7 @@ function describeShared(apps: readonly Application[]): readonly string[] {
   const pods = apps.flatMap(listFailingPods);
   const starts = apps.map(({ since }) => since);
   const shared = (['node', 'image'] as const).flatMap((field) =>
-    pods[1]?.[field] && pods.every((one) => one[field] === pods[1]?.[field]) ? `the ${field} ${pods[1][field]}` : [],
+    pods[1]?.[field] && pods.every((pod) => pod[field] === pods[1]?.[field]) ? `the ${field} ${pods[1][field]}` : [],
   );
   return apps.length > 1 && Math.max(...starts) - Math.min(...starts) < 2 * minuteMs
     ? [...shared, 'their start, within two minutes']
@@ -78,15 +78,15 @@ export function withKilledPods(
   findings: readonly DoctorFinding[],
   { apps, now }: { readonly apps?: AppRecord | null; readonly now: number },
 ): readonly DoctorFinding[] {
-  return findings.map((one): DoctorFinding => {
-    const killed = getTopic(one, 'kills');
-    if (!apps || !killed?.podUids.length) return one;
+  return findings.map((finding): DoctorFinding => {
+    const killed = getTopic(finding, 'kills');
+    if (!apps || !killed?.podUids.length) return finding;
     const pods = [...apps.values()]
       .flatMap((app) => app.pods)
       .flatMap(({ id, uid }) => (killed.podUids.includes(uid) ? id : []));
-    if (pods.length === 0) return now - killed.lastAt > unknownPodQuietMs ? { ...one, isOver: true } : one;
+    if (pods.length === 0) return now - killed.lastAt > unknownPodQuietMs ? { ...finding, isOver: true } : finding;
     return {
-      ...one,
+      ...finding,
       pods,
       ...withDetails(
         `${joinFirst(pods, 2)} reached ${pods.length === 1 ? 'its' : 'their'} memory limit`,
@@ -104,27 +104,27 @@ export function withApplications(
   facts: AppFacts,
   notReadyNodes: ReadonlySet<string>,
 ): readonly DoctorFinding[] {
-  const missed = apps.filter((app) => !findings.some((one) => isProblemFinding(one) && isFindingAbout(one, app)));
+  const missed = apps.filter((app) => !findings.some((finding) => isProblemFinding(finding) && isFindingAbout(finding, app)));
   const ofApps = completeFindings(findAppProblems(missed, facts, notReadyNodes));
   const all = [...findings, ...ofApps.map((finding) => ({ command: 'kubectl get pods -A', ...finding }))];
   const linked = all.map((finding) => withPressureAsCause(finding, apps, findings));
-  return linked.map((one) => {
-    if (!one.pods && one.podHost === undefined) return one;
-    const own = apps.filter((app) => one.pods && isFindingAbout(one, app));
+  return linked.map((finding) => {
+    if (!finding.pods && finding.podHost === undefined) return finding;
+    const own = apps.filter((app) => finding.pods && isFindingAbout(finding, app));
     const down = own.filter(({ state }) => state === 'down').map(({ key }) => getAppName(key));
-    const isOwn = own.some((app) => getAppFindingKey(app) === one.key);
+    const isOwn = own.some((app) => getAppFindingKey(app) === finding.key);
     const more: readonly FindingEvidenceItem[] = [
       { kind: 'scope', key: isOwn ? 'cause' : undefined, label: 'down', text: joinFirst(down, 5) },
       { kind: 'scope', label: 'they share', text: describeShared(own).join('; ') },
     ];
     // Each condition of a node comes with a taint.
     const hosts = nodes.filter(
-      ({ object }) => object && (one.causedBy ? object.problems : object.name === one.podHost),
+      ({ object }) => object && (finding.causedBy ? object.problems : object.name === finding.podHost),
     );
     return {
-      ...one,
-      concerns: one.concerns ?? hosts.map(({ node }) => node.address),
-      evidence: [...(one.evidence ?? []), ...more.filter(({ text }) => text !== '')],
+      ...finding,
+      concerns: finding.concerns ?? hosts.map(({ node }) => node.address),
+      evidence: [...(finding.evidence ?? []), ...more.filter(({ text }) => text !== '')],
     };
   });
 }

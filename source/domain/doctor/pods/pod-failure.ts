@@ -36,7 +36,7 @@ export function isRestartingOften({ restarts, running, lastExit }: PodFailure, n
 export function countCrashesInLog(id: string, { node, now, getDetail }: NodeContext): number {
   const pod = ` pod=${id.split('/').toReversed().join('_')}(`;
   const log = getDetail('serviceLog', 'kubelet');
-  const line = getLastValue(log)?.findLast((one) => one.includes(pod)) ?? '';
+  const line = getLastValue(log)?.findLast((logLine) => logLine.includes(pod)) ?? '';
   const [, minutes = '0', seconds] = /back-off (?:(\d+)m)?(\d+)s restarting failed container/.exec(line) ?? [];
   const age = getReadTime(log, now) + node.clockDifferenceMs - (parseLogLine(line, now).time ?? 0);
   if (seconds === undefined || age > 3 * minuteMs) return 0;
@@ -49,7 +49,7 @@ const hasContainerExited = ({ status }: Container): boolean => status === 'CONTA
 export function findExitedPods(containers: readonly Container[]): readonly PodFailure[] {
   return [...Map.groupBy(containers, ({ id }) => parseContainerId(id).pod)].flatMap(([id, rows]) => {
     const inPod = rows.filter(({ isInPod }) => isInPod);
-    const isUp = rows.some((one) => !one.isInPod && isContainerRunning(one));
+    const isUp = rows.some((container) => !container.isInPod && isContainerRunning(container));
     return isUp && inPod.length > 0 && inPod.every(hasContainerExited) ? [{ id, restarts: null }] : [];
   });
 }
@@ -57,17 +57,17 @@ export function findExitedPods(containers: readonly Container[]): readonly PodFa
 /** Lists up to two container logs, starting with the container that exited last, and then the kubelet's log. */
 function listPodEvidenceLogs(pod: PodFailure, containers: readonly Container[]): readonly EvidenceLog[] {
   const { id, container, lastExit } = pod;
-  const listed = containers.filter((one) =>
-    one.id.startsWith(container === undefined ? `${id}:` : `${id}:${container}`),
+  const listed = containers.filter((candidate) =>
+    candidate.id.startsWith(container === undefined ? `${id}:` : `${id}:${container}`),
   );
   // The ID has the form "containerd://HASH", and Talos shows the first 12 digits.
   const hash = lastExit?.container.split('//')[1]?.slice(0, 12);
   const ended = [
     ...(hash && container ? [`${id}:${container}:${hash}`] : []),
-    ...listed.filter(hasContainerExited).map((one) => one.id),
+    ...listed.filter(hasContainerExited).map((exited) => exited.id),
   ];
   const others = [
-    ...listed.filter(isContainerRunning).map((one) => one.id),
+    ...listed.filter(isContainerRunning).map((runningContainer) => runningContainer.id),
     ...(container ? [`${id}:${container}`] : []),
   ];
   const isStopped = lastExit !== undefined && pod.running === undefined;

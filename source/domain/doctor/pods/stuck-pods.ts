@@ -92,9 +92,9 @@ function findStuckPods(
       .toSorted((a, b) => (a.lastAt ?? 0) - (b.lastAt ?? 0))
       .at(-1);
     // A pod with init containers also reports PodInitializing while it waits for its sandbox or volumes.
-    const waits = (one: PodWarning): PodWarning =>
-      event && isPlatformFailure(event) && one.reason === 'PodInitializing' ? { ...one, reason: '' } : one;
-    const own = all.find((one) => getStuckState(waits(one), now));
+    const waits = (warning: PodWarning): PodWarning =>
+      event && isPlatformFailure(event) && warning.reason === 'PodInitializing' ? { ...warning, reason: '' } : warning;
+    const own = all.find((warning) => getStuckState(waits(warning), now));
     const state = own && getStuckState(waits(own), now);
     if (!own || !state) return [];
     const { pod, held, at } = own;
@@ -156,16 +156,16 @@ function buildPodGroupFindings(group: readonly StuckPod[], key: string): Finding
   const [first] = pods;
   if (!first) return [];
   const { state, reason, node, id } = first;
-  const nodeText = node !== '' && pods.every((one) => one.node === node) ? ` on ${node}` : '';
+  const nodeText = node !== '' && pods.every((pod) => pod.node === node) ? ` on ${node}` : '';
   const subject = pods.length === 1 ? `pod ${id}${nodeText} is` : `${pods.length} pods${nodeText} are`;
   const quotes = pods.slice(0, 3).map(({ id, message }) => ({ label: 'pod', text: `${id}: ${message}` }));
   return {
     name,
     key: `${name}:${key}`,
-    variant: [...new Set(pods.map((one) => getWorkloadName(one.id)))].toSorted().join(),
+    variant: [...new Set(pods.map((pod) => getWorkloadName(pod.id)))].toSorted().join(),
     text: withDetails(`${subject} ${state}`, reason),
     ...(nodeText !== '' && { podHost: node }),
-    pods: pods.map((one) => one.id),
+    pods: pods.map((pod) => pod.id),
     ...(pods.some(({ message }) => /untolerated taint/.test(message)) && { causedBy: ['node-condition'] }),
     ...getRemedy(first, pods.length),
     ...(!hasStarted(state) && { quotesError: true }),

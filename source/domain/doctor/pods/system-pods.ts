@@ -84,8 +84,8 @@ function toFailingPods(
   const isLoop = isPodCrashLooping(pod);
   const hasCrashed = isBetweenCrashes(pod, now) || (lastExit !== undefined && !running && (isLoop || isLate));
   if (!hasCrashed && !isLate) return [];
-  const isAbout = (one: PodWarning): boolean =>
-    one.lastAt != null && one.object === object && one.namespace === namespace;
+  const isAbout = (warning: PodWarning): boolean =>
+    warning.lastAt != null && warning.object === object && warning.namespace === namespace;
   const event = /^(?:ContainerCreating|PodInitializing)$/.test(reason) ? all.findLast(isAbout) : undefined;
   // Without a sandbox or volume failure, the pod is just waiting for an init container.
   if (reason === 'PodInitializing' && !event?.reason.startsWith('Failed')) return [];
@@ -138,8 +138,8 @@ export function checkSystemPods(
   const byNode = Map.groupBy(all.filter(isAboutSystemPod), ({ pod }) => pod?.node);
   return diagnosedNodes.flatMap((diagnosed) => {
     const { node } = diagnosed;
-    const reported = (byNode.get(getKubernetesName(node) ?? '') ?? []).flatMap((one) =>
-      toFailingPods(one, all, readAt),
+    const reported = (byNode.get(getKubernetesName(node) ?? '') ?? []).flatMap((warning) =>
+      toFailingPods(warning, all, readAt),
     );
     const findings = node.contact.state === 'answering' ? findSystemPodProblems(diagnosed, reported, all) : [];
     return buildCheckIfFound('system pods', 'containers -k', findings);

@@ -52,9 +52,9 @@ function findObstacles(waiting: readonly string[], sources: PodSources) {
   const busy = apps && new Set(placed.filter(({ isStatic }) => !isStatic).map(({ node }) => node));
   const devices = listUnofferedDevices(waiting, getLastList(machines));
   return completeFindings(
-    diagnosedNodes.map((one) => [
-      findBlockingTaint(one, waiting, busy?.has(one.object?.name ?? '') === false),
-      devices.map((resource) => findUnofferedDevice(resource, one)),
+    diagnosedNodes.map((diagnosed) => [
+      findBlockingTaint(diagnosed, waiting, busy?.has(diagnosed.object?.name ?? '') === false),
+      devices.map((resource) => findUnofferedDevice(resource, diagnosed)),
     ]),
   );
 }
@@ -79,7 +79,7 @@ export function withPodObstacles(findings: readonly DoctorFinding[], sources: Po
           [`two-nodes:${hosts.get(pod)}`]
         : [
             ...listLackingDevices(message).map(getDeviceKey),
-            ...tainted.filter((one) => isKeptOff(message, one)).map(({ name }) => `taint:${name}`),
+            ...tainted.filter((machine) => isKeptOff(message, machine)).map(({ name }) => `taint:${name}`),
             ...(waitsForUnreadyNode(message, getLastList(machines)) ? unreadyNodeKeys : []),
             ...(message === '' ? [noSchedulerKey] : []),
           ];

@@ -64,7 +64,7 @@ function findRefusedSetting(component: string, error: string): string | undefine
   // Talos renders all static pods in one controller, whose error names the resource.
   const owner = `${component} ${/for "(\w+)\.kubernetes\.talos\.dev/.exec(error)?.[1] ?? ''}`;
   const [, flags, file] = placesByComponent.find(([pattern]) => pattern.test(owner)) ?? [];
-  const [pattern, cure] = refusals.find(([one]) => one.test(error)) ?? [];
+  const [pattern, cure] = refusals.find(([errorPattern]) => errorPattern.test(error)) ?? [];
   const name = pattern?.exec(error)?.[1];
   return flags && name && cure?.(name, flags, file);
 }

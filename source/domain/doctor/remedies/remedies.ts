@@ -76,7 +76,7 @@ function findKnownRemedy(finding: DoctorFinding, { node }: DiagnosedNode): Remed
 
 /** Replaces general advice if the quoted errors, the release or the node's other findings allow better. */
 export const withSpecificRemedies: FindingPass = (findings, { diagnosedNodes: nodes }) => {
-  const byAddress = new Map<string | null, DiagnosedNode>(nodes.map((one) => [one.node.address, one]));
+  const byAddress = new Map<string | null, DiagnosedNode>(nodes.map((diagnosed) => [diagnosed.node.address, diagnosed]));
   return findings.map((finding): DoctorFinding => {
     const diagnosed = byAddress.get(finding.node);
     if (!diagnosed) return finding;

@@ -16,7 +16,7 @@ function findOwner(finding: DoctorFinding, setting: MachineSetting, nodes: reado
   const own = nodes.find(({ node }) => node.address === getMainNode(finding));
   const isOnEveryNode = getOldPlace(setting).path[0] === 'machine' || workerSettings.includes(setting);
   if (own && getTalosVersion(own.node) && (isOnEveryNode || isControlPlane(own.node))) return own;
-  return nodes.find((one) => isAnswering(one) && isControlPlane(one.node)) ?? own;
+  return nodes.find((diagnosed) => isAnswering(diagnosed) && isControlPlane(diagnosed.node)) ?? own;
 }
 
 /** Lets the remedy name each setting as the node's configuration has it. */
@@ -35,7 +35,7 @@ export const listAdvisedNodes = (
   findings: readonly DoctorFinding[],
   nodes: readonly NodeContext[],
 ): readonly string[] =>
-  [...new Map(findings.toReversed().map((one) => [one.key, one])).values()]
-    .flatMap((one) => listAdvisedSettings(one.next).flatMap((setting) => findOwner(one, setting, nodes) ?? []))
+  [...new Map(findings.toReversed().map((finding) => [finding.key, finding])).values()]
+    .flatMap((finding) => listAdvisedSettings(finding.next).flatMap((setting) => findOwner(finding, setting, nodes) ?? []))
     .filter(isAnswering)
     .map(({ node }) => node.address);

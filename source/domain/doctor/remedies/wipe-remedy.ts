@@ -34,7 +34,7 @@ function findEtcdReasonToWait({ etcd, member, getDetail }: DiagnosedNode): Remed
 /** Offers the reset plan for EPHEMERAL alone, unless the wipe would not last or could cost the cluster. */
 export function getWipeRemedy(diagnosed: DiagnosedNode, findings: readonly DoctorFinding[]): Remedy {
   const { node, member, getDetail } = diagnosed;
-  if (findings.some((one) => isSystemDiskFault(one, diagnosed))) {
+  if (findings.some((finding) => isSystemDiskFault(finding, diagnosed))) {
     return { next: 'The system disk has errors, so a wipe would not last. Back up its data, and fix the disk first.' };
   }
   const isWorker = getNodeRole(node) === 'worker';

@@ -97,7 +97,7 @@ function describePendingReads(
     ({ record }) => !isUnresponsive(record) && getNodeSurvey(survey, record.address).configuration.status === 'loading',
   );
   const unmade = task.kind === 'apply' ? findPendingChangeNode(input, going) : loading;
-  const configurationOf = (one: NodeGoingDown | null | undefined) => (one ? `the configuration of ${one.name}` : null);
+  const configurationOf = (leaving: NodeGoingDown | null | undefined) => (leaving ? `the configuration of ${leaving.name}` : null);
   const unbooted = going.find(
     ({ record }) =>
       !isUnresponsive(record) &&
@@ -132,14 +132,14 @@ function runSharedRules(
   gone: readonly NodeTakenDown[],
 ) {
   const records = going.map(({ record }) => record);
-  const nodes = going.map((one) => ({
-    ...one,
-    address: one.record.address,
-    role: one.loss.role,
-    isLast: isLastControlPlane(input, records, one.record, gone),
+  const nodes = going.map((leaving) => ({
+    ...leaving,
+    address: leaving.record.address,
+    role: leaving.loss.role,
+    isLast: isLastControlPlane(input, records, leaving.record, gone),
     losesMember: isEtcdMemberLost(task),
-    rebootsFailedEtcd: task.kind === 'reboot' && hasEtcdFailedForGood(one.record),
-    staysUp: isRebootFree(input, task, one.record.address),
+    rebootsFailedEtcd: task.kind === 'reboot' && hasEtcdFailedForGood(leaving.record),
+    staysUp: isRebootFree(input, task, leaving.record.address),
   }));
   // Nothing else can report on the etcd of the only control plane, so it stays unknown for as long as that hangs.
   const isAlone = input.nodes.filter((node) => getNodeRole(node) !== 'worker').length === 1;
@@ -171,7 +171,7 @@ export function listPowerChecks(
   const kept = nodes.filter(
     ({ address, confirmation }) => confirmation !== 'cluster' && down.some(({ record }) => record.address === address),
   );
-  const all = <T>(find: (one: NodeGoingDown) => readonly T[]): readonly T[] => going.flatMap(find);
+  const all = <T>(find: (leaving: NodeGoingDown) => readonly T[]): readonly T[] => going.flatMap(find);
   const stopping = listStoppingApiServers(input, task, going, gone);
   const shared = {
     ...runSharedRules(input, task, going, gone),
@@ -185,8 +185,8 @@ export function listPowerChecks(
       ...(addresses.length === 0 ? [makeFinding('blocked', 'no node is marked', 'mark nodes with Space')] : []),
       ...unknown,
       ...shared.nodes.findings,
-      ...down.flatMap((one) => checkContainerSupport(downTask, one)),
-      ...all((one) => checkNodeForTask(input, task, one)),
+      ...down.flatMap((leaving) => checkContainerSupport(downTask, leaving)),
+      ...all((leaving) => checkNodeForTask(input, task, leaving)),
       ...records.flatMap((record) => checkStopAndBoot(input, task, record)),
       ...(down.length === 0
         ? []
@@ -201,8 +201,8 @@ export function listPowerChecks(
     quorum: shared.quorum.findings,
     'api-servers': shared['api-servers'].findings,
     kubernetes: [
-      ...(isTalosctlPending ? [] : down.flatMap((one) => checkPodImpact(input, request, one))),
-      ...all((one) => checkKubeletDrain(input, task, one)),
+      ...(isTalosctlPending ? [] : down.flatMap((leaving) => checkPodImpact(input, request, leaving))),
+      ...all((leaving) => checkKubeletDrain(input, task, leaving)),
       ...checkOutageLosses(input, task, going),
       ...checkDrainDuration(input, task, going),
       ...checkSingleNodePods(input, task, going),
@@ -214,10 +214,10 @@ export function listPowerChecks(
     configuration:
       task.kind === 'apply'
         ? checkConfigChanges(input, addresses, going)
-        : all((one) => (task.kind === 'rollback' ? checkRollbackConfig(input, one) : [])),
+        : all((leaving) => (task.kind === 'rollback' ? checkRollbackConfig(input, leaving) : [])),
     wipe: [
       ...(task.kind === 'reset' ? all(checkTalosIsTested) : []),
-      ...(task.kind === 'reset' ? all((one) => checkWipedDisks(input, task, one)) : []),
+      ...(task.kind === 'reset' ? all((leaving) => checkWipedDisks(input, task, leaving)) : []),
       ...checkWipedReplicas(input, task, going),
       ...checkWipeOptions(task, going),
     ],

@@ -45,13 +45,13 @@ export function listStoppingApiServers(
   going: readonly NodeGoingDown[],
   gone: readonly NodeTakenDown[],
 ): readonly StoppingControlPlane[] {
-  return going.flatMap((one, index) => {
-    if (!isStoppingApiServer(input, task, one) || input.etcd.memberCount === 1) return [];
-    const { unknown, breaks } = findEtcdBlockers(input.etcd, one.loss);
+  return going.flatMap((leaving, index) => {
+    if (!isStoppingApiServer(input, task, leaving) || input.etcd.memberCount === 1) return [];
+    const { unknown, breaks } = findEtcdBlockers(input.etcd, leaving.loss);
     if (unknown !== null || breaks !== null) return [];
     const earlier = isEtcdMemberLost(task) ? going.slice(0, index).map(({ record }) => record) : [];
     const addresses = [...gone, ...earlier].map(({ address }) => address);
-    return [{ address: one.record.address, name: one.name, gone: addresses }];
+    return [{ address: leaving.record.address, name: leaving.name, gone: addresses }];
   });
 }
 
@@ -82,10 +82,10 @@ function checkDrainBlockers(
   { record: { address }, name }: NodeGoingDown,
   own: string,
 ): readonly Finding[] {
-  const first = listRefusedEvictions(report, own).find(({ pod }) => !stoppable.some((one) => one.pod === pod));
+  const first = listRefusedEvictions(report, own).find(({ pod }) => !stoppable.some((stoppablePod) => stoppablePod.pod === pod));
   const reason = `disruption budget ${first?.budget} blocks the eviction of ${first?.pod} from ${name}: ${end}`;
   return [
-    ...stoppable.map((one) => makeStopPodBlocker(one, { name, address })),
+    ...stoppable.map((pod) => makeStopPodBlocker(pod, { name, address })),
     ...(first ? warnAbout(address, `budget/${first.budget}`, reason, first.remedy) : []),
     ...checkUnmovablePods(report, { name, address, kubernetes: own }),
   ];

@@ -51,8 +51,8 @@ export function isBootingDefaultEntry(input: PlanInput, task: PowerTask, address
 
 /** Returns a warning for each service that is not up. */
 const warnUnhealthyServices = (node: NodeRecord, name: string, now: number): readonly Finding[] =>
-  checkServices(toBasicDiagnosedNode(node, now)).findings.map((one) =>
-    makeWarning(listProblemTopics(one), `${name}: ${one.text}`, one.next, { address: node.address }),
+  checkServices(toBasicDiagnosedNode(node, now)).findings.map((finding) =>
+    makeWarning(listProblemTopics(finding), `${name}: ${finding.text}`, finding.next, { address: node.address }),
   );
 
 /** A forced reboot is the cure for a reboot that hangs. One that has only just begun is left to finish. */
@@ -113,7 +113,7 @@ function checkRebootMode(
 ): readonly Finding[] {
   if (task.kind !== 'reboot' || task.mode !== 'force') return [];
   const program = chooseTalosctl(version, survey.cluster.programs);
-  const isKnown = [version, getLastValue(program.version)].every((one) => hasFeature('forcedReboot', one) === true);
+  const isKnown = [version, getLastValue(program.version)].every((version) => hasFeature('forcedReboot', version) === true);
   if (!isKnown) {
     const reason = `${name}: the mode "force" needs Talos and talosctl 1.12 or newer`;
     return [makeFinding('blocked', reason, 'choose another mode', { address })];
@@ -180,7 +180,7 @@ export function checkVirtualIpOutage({ survey }: PlanInput): readonly Finding[] 
   const reason = `the virtual IP ${formatNameList(addresses)} refuses kubectl for about 50 s whenever its holder's API server restarts, up to three times`;
   return [
     makeWarning(
-      addresses.map((one) => `virtual-ip/${one}`),
+      addresses.map((address) => `virtual-ip/${address}`),
       reason,
       'to avoid that, point kubectl at another control plane or a load balancer',
     ),

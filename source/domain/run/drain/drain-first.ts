@@ -125,7 +125,7 @@ function describeMainWait(
     describeMoveWait(run, report, node),
     startWaits,
   ];
-  return all.find((one) => one.length > 0) ?? [];
+  return all.find((waits) => waits.length > 0) ?? [];
 }
 
 /** The pods that the user has confirmed, as long as they may still be stopped. */

@@ -7,14 +7,14 @@ import type { DatabasePrimary, StorageReading } from '../../storage/types.ts';
 export type LeavingPrimary = DatabasePrimary & { readonly system: string };
 
 const listPrimaries = (readings: readonly StorageReading[]): readonly LeavingPrimary[] =>
-  readings.flatMap((one) => ('state' in one ? one.state.primaries.map((own) => ({ ...own, system: one.id })) : []));
+  readings.flatMap((system) => ('state' in system ? system.state.primaries.map((own) => ({ ...own, system: system.id })) : []));
 
 export const hasDatabasePrimaries = (readings: readonly StorageReading[]): boolean =>
   listPrimaries(readings).length > 0;
 
 /** Lists the primaries on a node that an instance elsewhere can replace. `node` is the node's Kubernetes name. */
 export const listLeavingPrimaries = (readings: readonly StorageReading[], node: string): readonly LeavingPrimary[] =>
-  listPrimaries(readings).filter((one) => one.node === node && one.leavesBy !== null);
+  listPrimaries(readings).filter((primary) => primary.node === node && primary.leavesBy !== null);
 
 /** A database that cannot be read is still awaited. One that was deleted is not. */
 function listAwaited(
@@ -26,7 +26,7 @@ function listAwaited(
   return leaving
     .filter((before) => {
       const now = current.find(({ system, subject }) => system === before.system && subject === before.subject);
-      return now ? isAwaited(now, before) : !readings.some((one) => one.id === before.system && 'state' in one);
+      return now ? isAwaited(now, before) : !readings.some((system) => system.id === before.system && 'state' in system);
     })
     .map(({ subject }) => subject);
 }

@@ -45,7 +45,7 @@ export function buildStoragePlan({ survey }: Pick<PlanInput, 'survey'>): Pick<Ru
     storage: {
       systems: readings.map(({ id, title }) => ({ id, title })),
       accepted: blockers.map(({ key, extent }) => ({ key, extent })),
-      budgets: readings.flatMap((one) => ('state' in one ? one.state.liftedBudgets : [])),
+      budgets: readings.flatMap((system) => ('state' in system ? system.state.liftedBudgets : [])),
     },
   };
 }
@@ -65,13 +65,13 @@ function isDrainPlanned({ plan, at, action }: RunState): boolean {
 /** Adds planned storage systems that are no longer listed, as unreadable. A new API server may not serve them yet. */
 function addMissingStorageSystems({ plan }: RunState, readings: readonly StorageReading[]): readonly StorageReading[] {
   const missing = (plan.storage?.systems ?? [])
-    .filter(({ id }) => !readings.some((one) => one.id === id))
+    .filter(({ id }) => !readings.some((system) => system.id === id))
     .map((system) => ({ ...system, problem: 'Kubernetes no longer lists it' }));
   return [...readings, ...missing];
 }
 
 const filterUnaccepted = (run: RunState, blockers: readonly StorageBlocker[]): readonly StorageBlocker[] =>
-  blockers.filter((one) => !isBlockerAccepted(listAcceptedBlockers(run), one));
+  blockers.filter((blocker) => !isBlockerAccepted(listAcceptedBlockers(run), blocker));
 
 function findBlockersInScope(run: RunState, result: StorageReadResult, scope: BlockerScope): readonly StorageBlocker[] {
   return filterUnaccepted(
@@ -83,7 +83,7 @@ function findBlockersInScope(run: RunState, result: StorageReadResult, scope: Bl
 }
 
 const getStorageStates = (result: StorageReadResult): readonly StorageState[] =>
-  'problem' in result ? [] : result.readings.flatMap((one) => ('state' in one ? [one.state] : []));
+  'problem' in result ? [] : result.readings.flatMap((system) => ('state' in system ? [system.state] : []));
 
 /** Shutting machines down degrades the data on purpose, and it cannot heal while they are off. */
 const isDegradedOnPurpose = ({ plan, at, nodes }: RunState): boolean =>
@@ -108,8 +108,8 @@ function withoutOwnDrainDamage(run: RunState, result: StorageReadResult): Storag
   const { node } = result;
   const reduce = (damage: DataDamage): readonly DataDamage[] =>
     drain === 'cordoned' || damage.lostCopyNodes?.includes(node) ? getDamageBeyondDrain(damage, node, []) : [damage];
-  const readings = result.readings.map((one) =>
-    'state' in one ? { ...one, state: { ...one.state, damages: one.state.damages.flatMap(reduce) } } : one,
+  const readings = result.readings.map((system) =>
+    'state' in system ? { ...system, state: { ...system.state, damages: system.state.damages.flatMap(reduce) } } : system,
   );
   return { node, readings };
 }
@@ -158,10 +158,10 @@ export function findLastCopyBlockers(run: RunState, result: StorageReadResult): 
   const { node } = result;
   const hazards = getStorageStates(result)
     .flatMap((state) => state.hazards)
-    .filter((one) => one.node === node && one.when === 'down' && one.status === 'blocked');
+    .filter((hazard) => hazard.node === node && hazard.when === 'down' && hazard.status === 'blocked');
   const wiped = (run.action === 'reset' ? listSoleCopiesOnNode(result) : [])
     .filter((subject) => !getConfirmedSoleCopies(run).includes(subject))
-    .filter((subject) => !hazards.some((one) => one.subject === subject))
+    .filter((subject) => !hazards.some((hazard) => hazard.subject === subject))
     .map((subject) => ({
       key: `only-copy/${subject}`,
       extent: 0,
@@ -182,7 +182,7 @@ function getDamageBeyondDrain(damage: DataDamage, node: string, onlyCopies: read
   if (severity === 'notice' || onlyCopies.includes(subject)) return [];
   if (severity === 'unavailable' || problem !== undefined) return [damage];
   // Longhorn still lists a failed replica after replacing it, so the losses on other nodes are capped by `extent`.
-  const own = lostCopyNodes.filter((one) => one === node).length;
+  const own = lostCopyNodes.filter((candidate) => candidate === node).length;
   const elsewhere = Math.min(lostCopyNodes.length - own, extent === 0 ? 1 : extent - own);
   return elsewhere > 0 ? [{ ...damage, extent: Math.min(extent, elsewhere) }] : [];
 }
@@ -218,15 +218,15 @@ export function findFinalStorageBlockers(run: RunState, result: StorageReadResul
 }
 
 const listDormantKeys = (damages: readonly DataDamage[]): readonly string[] =>
-  damages.flatMap((one) =>
-    one.dormantKey === undefined ? [] : damageToBlocker({ ...one, key: one.dormantKey, severity: 'degraded' }).key,
+  damages.flatMap((damage) =>
+    damage.dormantKey === undefined ? [] : damageToBlocker({ ...damage, key: damage.dormantKey, severity: 'degraded' }).key,
   );
 
 /** Lists the accepted blockers that have gone or shrunk. Those of an unreadable system are left as they are. */
 export function listHealedBlockers(run: RunState, result: StorageReadResult): readonly HealedStorageBlocker[] {
   if ('problem' in result) return [];
   const readings = addMissingStorageSystems(run, result.readings);
-  const unread = readings.filter((one) => getStorageReadProblem(one) !== null).map(({ id }) => id);
+  const unread = readings.filter((system) => getStorageReadProblem(system) !== null).map(({ id }) => id);
   const present = listStorageBlockers(readings, { hazards: () => true, damages: true, absentNodes: true });
   const extents = new Map(present.map(({ key, extent }) => [key, extent]));
   const dormant = listDormantKeys(listDamages(result));
@@ -283,13 +283,13 @@ function downgradeToWarnings(state: StorageState, run: RunState): StorageState {
     ...state,
     damages: damages
       .filter(
-        (one) =>
-          one.severity === 'notice' || isDegradedOnPurpose(run) || isBlockerAccepted(known, damageToBlocker(one)),
+        (damage) =>
+          damage.severity === 'notice' || isDegradedOnPurpose(run) || isBlockerAccepted(known, damageToBlocker(damage)),
       )
-      .map((one) => ({ ...one, severity: 'notice' })),
+      .map((damage) => ({ ...damage, severity: 'notice' })),
     hazards: hazards
-      .filter((one) => one.status === 'warning' || isBlockerAccepted(known, hazardToBlocker(one)))
-      .map((one) => ({ ...one, status: 'warning' })),
+      .filter((hazard) => hazard.status === 'warning' || isBlockerAccepted(known, hazardToBlocker(hazard)))
+      .map((hazard) => ({ ...hazard, status: 'warning' })),
     liftedBudgets: [...liftedBudgets, ...healingBudgets, ...hazards.flatMap(({ budget }) => budget ?? [])],
     healingBudgets: [],
     absentNodes: [],

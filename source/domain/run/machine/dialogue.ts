@@ -30,7 +30,7 @@ export function describeChoiceEffects(choice: RunUserChoice, state: RunState): r
   if (choice === 'accept' || choice === 'accept all')
     return toFactItems(
       isStoppedAsUntried(state) ? 'risk' : 'error',
-      listDecisiveDifferences(comparison).map((one) => formatDifference(one)),
+      listDecisiveDifferences(comparison).map((difference) => formatDifference(difference)),
     );
   if (choice !== 'all workers' || !pending) return [];
   if (state.action === 'apply') return toFactItems('risk', listRowWarnings(pending));
@@ -72,7 +72,7 @@ export const describePlannedSteps = ({ steps, nodes }: UpgradePlan, format: (com
   steps.map(({ title, commands }) => {
     const down = nodes.filter(
       ({ command, meanwhile }) =>
-        command && commands.some((one) => one.command === getCall(command, 'install').command) && meanwhile.length > 0,
+        command && commands.some((plannedCommand) => plannedCommand.command === getCall(command, 'install').command) && meanwhile.length > 0,
     );
     const notes = down.flatMap(({ name, command, meanwhile }) => [
       `while ${name} is down: ${meanwhile.join('; ')}`,

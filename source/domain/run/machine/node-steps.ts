@@ -52,7 +52,7 @@ function isDowntimeExpected({ step, reported }: StepRowContext): boolean {
   if (step.withheldReboot) return false;
   if (reported === null || step.end !== null) return true;
   const hasStarted = (name: ProgressStepName) =>
-    reported.steps.some((one) => one.name === name && one.state !== 'waiting');
+    reported.steps.some((progressStep) => progressStep.name === name && progressStep.state !== 'waiting');
   return hasStarted('reboot') || (reported.generation === 'legacy' && hasStarted('install'));
 }
 

@@ -202,7 +202,7 @@ export function moveToNextStep(state: RunState, patch: Partial<RunNodeState>): R
   const wasTouched = (getCurrentStep(state)?.nodeState.starts ?? 0) > 0;
   // After the rollback of an earlier node, the next ones may have had their turn.
   const open = state.nodes.findIndex(
-    (one, index) => index > state.at && one.state !== 'done' && one.state !== 'skipped',
+    (nodeState, index) => index > state.at && nodeState.state !== 'done' && nodeState.state !== 'skipped',
   );
   const at = open < 0 ? state.nodes.length : open;
   const next: RunState = {

@@ -73,11 +73,11 @@ function getHarm({ outcome, services, isKeptByBudget, startsFirst }: WorkloadFor
 
 /** Keeps the worst that happens to each workload, without its pods. */
 export function mergeForecasts(all: readonly WorkloadForecast[]): DrainForecast {
-  const mildestFirst = all.filter((one) => getHarm(one) > noHarm).sort((a, b) => getHarm(a) - getHarm(b));
+  const mildestFirst = all.filter((workload) => getHarm(workload) > noHarm).sort((a, b) => getHarm(a) - getHarm(b));
   const worst = new Map<string, WorkloadForecast>();
-  for (const one of mildestFirst) {
-    const services = one.services && [...new Set([...(worst.get(one.key)?.services ?? []), ...one.services])];
-    worst.set(one.key, { ...one, ...(services && { services }), pods: [] });
+  for (const workload of mildestFirst) {
+    const services = workload.services && [...new Set([...(worst.get(workload.key)?.services ?? []), ...workload.services])];
+    worst.set(workload.key, { ...workload, ...(services && { services }), pods: [] });
   }
   return [...worst.values()].sort(compareByHarm);
 }
@@ -90,7 +90,7 @@ export const getRowForecast = ({ before, ahead = [] }: PendingConfirmation): Dra
 export function listRowWarnings(question: PendingConfirmation): readonly string[] {
   const { laterWarnings = [] } = question;
   const later = laterWarnings.flatMap(({ keys }) => keys);
-  const own = listKeyedWarnings(question).filter((one) => !isWarningSeen(one, later));
+  const own = listKeyedWarnings(question).filter((warning) => !isWarningSeen(warning, later));
   return [...own, ...laterWarnings].map(({ text }) => text);
 }
 
@@ -103,9 +103,9 @@ function findNewWarning(row: PendingConfirmation, question: PendingConfirmation,
 
 /** Lists the workloads that are harmed more than the user saw, worst first. */
 function listNewOutages(row: PendingConfirmation, question: PendingConfirmation): DrainForecast {
-  const shownHarms = new Map(getRowForecast(row).map((one) => [one.key, getHarm(one)]));
+  const shownHarms = new Map(getRowForecast(row).map((workload) => [workload.key, getHarm(workload)]));
   const outages = mergeForecasts(question.before.forecast ?? []);
-  return outages.filter((one) => getHarm(one) > (shownHarms.get(one.key) ?? noHarm));
+  return outages.filter((workload) => getHarm(workload) > (shownHarms.get(workload.key) ?? noHarm));
 }
 
 const phrasesByOutcome: Readonly<Record<DrainOutcome, string>> = {

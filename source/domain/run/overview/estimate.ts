@@ -149,7 +149,7 @@ function findUsualTimes({ state, turns }: RunTimes) {
     )
     .slice(-estimateWindow);
   if (latest.length === 0) return null;
-  const get = (part: keyof (typeof latest)[number]): number => getMedian(latest.map((one) => one[part])) ?? 0;
+  const get = (part: keyof (typeof latest)[number]): number => getMedian(latest.map((sample) => sample[part])) ?? 0;
   return { stepMs: get('stepMs'), changeMs: get('changeMs'), beforeMs: Math.max(soakMs, get('beforeMs')) };
 }
 
@@ -180,7 +180,7 @@ type UsualTimes = NonNullable<ReturnType<typeof findUsualTimes>>;
 export function estimateTimeLeft(times: RunTimes, now: number): number | null {
   const { state, turns, changedAt, podWatchMs = 0 } = times;
   const usual = findUsualTimes(times);
-  const open = state.nodes.filter((one) => one.state === 'waiting' || one.state === 'working').length;
+  const open = state.nodes.filter((nodeState) => nodeState.state === 'waiting' || nodeState.state === 'working').length;
   if (usual === null || open === 0 || ['failed', 'paused', 'ended'].includes(state.phase) || isMovingBack(state))
     return null;
   if (state.action === 'rollback') return null;

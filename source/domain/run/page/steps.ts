@@ -81,8 +81,8 @@ function listTimedSteps(
   );
   const startedAt = turns[state.at]?.retriedAt ?? turns[state.at]?.startedAt ?? null;
   if (!infoByAction[state.action].takesDown)
-    return steps.map((one) =>
-      one.name === 'verify' && one.state === 'waiting' ? { ...one, state: 'running', startedAt } : one,
+    return steps.map((timedStep) =>
+      timedStep.name === 'verify' && timedStep.state === 'waiting' ? { ...timedStep, state: 'running', startedAt } : timedStep,
     );
   if (!turn.nodeState.before?.isDrainedFirst) return steps;
   const move = podMove?.ticket === state.step?.ticket ? podMove : undefined;
@@ -90,8 +90,8 @@ function listTimedSteps(
   // The last evictions and checks belong to the reboot.
   const isLastDrain = !isMoving && isBeforeReboot(state.step) && state.step?.install?.installed === 'yes';
   const readyAt = Math.max(steps[0]?.endedAt ?? 0, move?.endedAt ?? 0);
-  const withLastDrain = (one: TimedStep): TimedStep =>
-    isLastDrain && one.name === 'reboot' ? { ...one, state: 'running', startedAt: readyAt || null } : one;
+  const withLastDrain = (timedStep: TimedStep): TimedStep =>
+    isLastDrain && timedStep.name === 'reboot' ? { ...timedStep, state: 'running', startedAt: readyAt || null } : timedStep;
   return [
     {
       name: 'move pods',

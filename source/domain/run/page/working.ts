@@ -190,7 +190,7 @@ export function buildWorkingTopic(
   now: number,
 ): PageTopic {
   const { state, reported } = input;
-  const step = steps.find((one) => one.state === 'running');
+  const step = steps.find((pageStep) => pageStep.state === 'running');
   const doubted = nodes.flatMap(({ mark, node }) => (mark === 'doubtful' ? node.name : []));
   const isHeld = doubted.length > 0 && state.step?.isStarted === false;
   const advice = adviseOnSilence(input, now);

@@ -36,7 +36,7 @@ export function getCordonState({ survey }: PlanInput, node: NodeRecord): boolean
   const { kubernetes } = survey.cluster;
   const report = kubernetes.status === 'ok' ? kubernetes.value : null;
   const name = getLastValue(facts.kubernetes)?.name ?? nodeName(node);
-  const listed = report?.nodes.find((one) => one.name === name)?.cordoned;
+  const listed = report?.nodes.find((candidate) => candidate.name === name)?.cordoned;
   const isFresh = facts.kubernetes.status === 'ok' && contact.failures < failureThreshold;
   if (!isFresh) return listed;
   const own = facts.kubernetes.value;
@@ -71,7 +71,7 @@ export function uncordonInReport(
   const name = getLastValue(record.facts.kubernetes)?.name ?? nodeName(record);
   return mapLoaded(kubernetes, (report) => ({
     ...report,
-    nodes: report.nodes.map((one) => (one.name === name ? { ...one, cordoned: false } : one)),
+    nodes: report.nodes.map((node) => (node.name === name ? { ...node, cordoned: false } : node)),
   }));
 }
 

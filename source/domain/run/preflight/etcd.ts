@@ -50,10 +50,10 @@ export function listNodesTakenDown({ plan, nodes, at }: RunState, etcd: EtcdSumm
     const isDown = isEtcdMemberLost(toPowerTask(getTaskAt(plan, index))) && address !== plan.nodes[at]?.address;
     if (!own || !isDown || !hadItsTurn || own.starts === 0 || own.condition === 'untouched') return [];
     const memberId = own.before?.memberId ?? null;
-    const isBack = etcd.members?.some((one) => one.healthy && (one.id === memberId || one.address === address));
+    const isBack = etcd.members?.some((member) => member.healthy && (member.id === memberId || member.address === address));
     return isBack ? [] : [{ address, memberId }];
   });
-  return gone.filter((one, index) => gone.findIndex(({ address }) => address === one.address) === index);
+  return gone.filter((takenDown, index) => gone.findIndex(({ address }) => address === takenDown.address) === index);
 }
 
 /** Matches only the override of an unknown etcd state. After overriding one member, the others are still read. */
@@ -65,11 +65,11 @@ const isEtcdUnknownOverride = ({ check, key = etcdUnknownFindingKey }: PowerOver
  * that the run took down. Without quorum, no member can return the list.
  */
 export function isMemberListRequired(run: RunState, { address }: RunPlanNode, etcd: EtcdSummary): boolean {
-  const gone = listNodesTakenDown(run, etcd).map((one) => one.address);
+  const gone = listNodesTakenDown(run, etcd).map((takenDown) => takenDown.address);
   return !getTaskOverrides(getTaskAt(run.plan, run.at)).some(
-    (one) =>
-      (one.address === address && (one.check === 'quorum' || isEtcdUnknownOverride(one))) ||
-      (one.check === 'quorum' && one.address !== null && gone.includes(one.address)),
+    (override) =>
+      (override.address === address && (override.check === 'quorum' || isEtcdUnknownOverride(override))) ||
+      (override.check === 'quorum' && override.address !== null && gone.includes(override.address)),
   );
 }
 

@@ -13,7 +13,7 @@ const isSameOverride = (a: RunOverride, b: RunOverride): boolean =>
 export function withoutOverrides(plan: RunPlan, ended: readonly RunOverride[]): RunPlan {
   if (ended.length === 0) return plan;
   const retain = <T extends RunOverride>(all: readonly T[]): readonly T[] =>
-    all.filter((one) => !ended.some((other) => isSameOverride(one, other)));
+    all.filter((override) => !ended.some((other) => isSameOverride(override, other)));
   const reduced = (task: RunTask): RunTask =>
     isPowerTask(task) ? { ...task, overrides: retain(task.overrides) } : task;
   return {
@@ -28,9 +28,9 @@ export function withoutOverrides(plan: RunPlan, ended: readonly RunOverride[]): 
 export function withHealedBlockers(state: RunState, reduced: readonly HealedStorageBlocker[]): RunState {
   const extents = new Map(reduced.map(({ key, extent }) => [key, extent]));
   const retain = <T extends AcceptedStorageBlocker>(all: readonly T[]): readonly T[] =>
-    all.flatMap((one) => {
-      const extent = extents.get(one.key);
-      return extent === null ? [] : [{ ...one, extent: Math.min(one.extent, extent ?? one.extent) }];
+    all.flatMap((override) => {
+      const extent = extents.get(override.key);
+      return extent === null ? [] : [{ ...override, extent: Math.min(override.extent, extent ?? override.extent) }];
     });
   const { plan, storage } = state;
   return {

@@ -24,4 +24,4 @@ export const listWarningKeys = (question: QuestionWarnings): readonly WarningKey
   listKeyedWarnings(question).flatMap(({ keys }) => keys);
 
 export const findUnseenWarning = (question: QuestionWarnings, seen: readonly WarningKey[]): KeyedWarning | undefined =>
-  listKeyedWarnings(question).find((one) => !isWarningSeen(one, seen));
+  listKeyedWarnings(question).find((warning) => !isWarningSeen(warning, seen));

@@ -20,7 +20,7 @@ export const isMovingOverride = ({ check, key }: RunOverride): boolean =>
   key !== undefined && (key.startsWith(stopPodKeyPrefix) || (check === 'drain' && key.startsWith('budget/')));
 
 export const moveOverridesTo = <T extends RunOverride>(overrides: readonly T[], address: string): readonly T[] =>
-  overrides.map((one) => (isMovingOverride(one) ? { ...one, address } : one));
+  overrides.map((override) => (isMovingOverride(override) ? { ...override, address } : override));
 
 /** These overrides are implied by a retry. They do not come from the user. */
 export function buildRetryOverrides({ address }: RunPlanNode): readonly UpgradeOverride[] {
@@ -93,6 +93,6 @@ function withoutBootTime(record: NodeRecord): NodeRecord {
   const strip = (status: MachineStatus) => ({ ...status, bootMarker: null });
   const machineStatus = mapLoaded(record.facts.machineStatus, strip);
   // The services' timestamps are cleared too, because they would reveal the boot time.
-  const services = mapLoaded(record.facts.services, (all) => all.map((one) => ({ ...one, changedAt: null })));
+  const services = mapLoaded(record.facts.services, (all) => all.map((service) => ({ ...service, changedAt: null })));
   return { ...record, facts: { ...record.facts, machineStatus, services } };
 }

@@ -87,7 +87,7 @@ export function recheckRestart(context: RecheckContext, action: RestartAction): 
       .filter((finding) => !isWarning(finding))
       .map(formatFindingWithRemedy),
     ...unbootable,
-    ...unreadable.map((one) => formatFindingWithRemedy({ ...one, remedy: one.fix ?? one.remedy })),
+    ...unreadable.map((finding) => formatFindingWithRemedy({ ...finding, remedy: finding.fix ?? finding.remedy })),
     ...withoutNulls(...goingBack.map((step) => findEtcdPinBlocker(input, step, step.node === node))),
     ...(action === 'rollback' ? [...findRollbackBlockers(restart), ...findKubeDowngradeBlockers(restart)] : []),
   ];
@@ -100,14 +100,14 @@ export function recheckRestart(context: RecheckContext, action: RestartAction): 
     found: buildRestartConfirmation(restart, action, etcdWarnings),
     checks: [],
     ...(unbootable.length > 0 && { needsInstall: true }),
-    ...(unreadable.some((one) => one.quotesField) && { quotesField: true }),
+    ...(unreadable.some((finding) => finding.quotesField) && { quotesField: true }),
   };
 }
 
 /** The reboot that finishes an upgrade is no repair, so it waits for other nodes as the upgrade would. */
 function listOtherUpgrades({ run, node, plan }: RecheckContext): readonly Finding[] {
   const { findings = [] } = plan.checks.find(({ id }) => id === 'other-upgrade') ?? {};
-  const others = findings.filter((one) => !isWarning(one) && one.address !== null && one.address !== node.address);
+  const others = findings.filter((finding) => !isWarning(finding) && finding.address !== null && finding.address !== node.address);
   return isFinishingUpgrade(run) ? others : [];
 }
 
@@ -131,7 +131,7 @@ function findNodeBlockers(restart: RebootOrRollbackContext, action: RestartActio
   const { reading } = checkEndpoints(input, [node], repairPolicy);
   return [
     ...checkStageAndEndpoints(restart)
-      .filter((one) => !isWarning(one) && !(action === 'rollback' && one.key === 'stage/booting'))
+      .filter((finding) => !isWarning(finding) && !(action === 'rollback' && finding.key === 'stage/booting'))
       .map(formatFindingWithRemedy),
     ...(reading === null ? [] : [`still reading ${reading}`]),
     ...(getTalosVersion(record) === null ? [`the Talos version of ${node.name} is unknown`] : []),
@@ -160,7 +160,7 @@ function listStepsGoingBack(current: RecheckContext): readonly CurrentStep[] {
 }
 
 function getRunningVersion({ nodes }: PlanInput, address: string): string | null {
-  const record = nodes.find((one) => one.address === address);
+  const record = nodes.find((node) => node.address === address);
   return record ? getTalosVersion(record) : null;
 }
 
@@ -177,7 +177,7 @@ function findConfigBlockers(input: PlanInput, step: CurrentStep, isCurrent: bool
   if (from === null) return [];
   const provenDigest = step.nodeState.before?.configDigest;
   return checkConfigForOlderTalos(input.survey, { name, address, from, to, provenDigest }).filter(
-    (one) => !isWarning(one),
+    (finding) => !isWarning(finding),
   );
 }
 
@@ -255,7 +255,7 @@ function planRepairDrain(restart: RebootOrRollbackContext, action: RestartAction
 }
 
 const toWarnings = (check: RunCheck['id'], findings: readonly Finding[]): readonly KeyedWarning[] =>
-  findings.map((one) => ({ text: one.reason, keys: listFindingKeys(check, one) }));
+  findings.map((finding) => ({ text: finding.reason, keys: listFindingKeys(check, finding) }));
 
 function buildRestartConfirmation(
   restart: RebootOrRollbackContext,

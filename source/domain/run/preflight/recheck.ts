@@ -103,7 +103,7 @@ export function getOverrideObsoleteFlags(run: RunState, input: PlanInput): reado
     const { check, address, key } = override;
     const findings = checks.find(({ id }) => id === check)?.findings ?? [];
     const isStillBlocking = findings.some(
-      (one) => (one.address === address || isMovingOverride(override)) && (key === undefined || key === one.key),
+      (finding) => (finding.address === address || isMovingOverride(override)) && (key === undefined || key === finding.key),
     );
     return isRead && !isStillBlocking && check !== 'storage' && !gone.includes(address ?? '');
   });
@@ -181,7 +181,7 @@ const isAssessedForWholeRun = ({ plan }: RunState, task: RunTask, { id }: PowerC
 const downgradeToWarning = (check: PowerCheck): PowerCheck => ({
   ...check,
   status: check.status === 'blocked' ? 'warning' : check.status,
-  findings: check.findings.map((one) => ({ ...one, status: 'warning' })),
+  findings: check.findings.map((finding) => ({ ...finding, status: 'warning' })),
 });
 
 /** Earlier nodes may be down. Missing Kubernetes data only causes a warning, as it may never arrive. */
@@ -240,10 +240,10 @@ function recheckUpgrade(context: RecheckContext): RecheckResult {
 
 /** Nothing can be overridden during a run, so the remedies do not offer an override. */
 function describeBlockers(findings: readonly Finding[]): readonly string[] {
-  const blocked = findings.filter((one) => !isWarning(one));
+  const blocked = findings.filter((finding) => !isWarning(finding));
   // Two checks may share a rule.
   const sentences = [
-    ...new Set(blocked.map((one) => formatFindingWithRemedy({ ...one, remedy: one.fix ?? one.remedy }))),
+    ...new Set(blocked.map((finding) => formatFindingWithRemedy({ ...finding, remedy: finding.fix ?? finding.remedy }))),
   ];
   const isOverridable = blocked.length > 0 && blocked.every(({ canOverride }) => canOverride);
   return isOverridable ? [...sentences, 'continue once this has cleared, or override it in a new plan'] : sentences;
@@ -254,13 +254,13 @@ function withRetryWaivers({ run, node, plan }: RecheckContext): readonly Check[]
   const repairs = buildRetryOverrides(node);
   const { overrides } = run.plan.choices;
   const has = (among: typeof overrides, check: Check, { address }: Finding): boolean =>
-    among.some((one) => one.check === check.id && one.address === address);
+    among.some((accepted) => accepted.check === check.id && accepted.address === address);
   return plan.checks.map((check) => ({
     ...check,
-    findings: check.findings.map((one) =>
-      one.isOverridden && has(repairs, check, one) && !has(overrides, check, one)
-        ? { ...one, status: 'warning', isOverridden: false }
-        : one,
+    findings: check.findings.map((finding) =>
+      finding.isOverridden && has(repairs, check, finding) && !has(overrides, check, finding)
+        ? { ...finding, status: 'warning', isOverridden: false }
+        : finding,
     ),
   }));
 }

@@ -28,7 +28,7 @@ export function getBootIdToKeep(run: RunState): string | null {
 
 /** The comparison covers the services of extensions. */
 const listServicesAtFault = ({ facts }: NodeRecord) =>
-  getLastList(facts.services).filter((one) => isServiceDown(one) && !one.id.startsWith('ext-'));
+  getLastList(facts.services).filter((service) => isServiceDown(service) && !service.id.startsWith('ext-'));
 
 const isNotReady = ({ facts }: NodeRecord): boolean => getLastValue(facts.kubernetes)?.ready === false;
 
@@ -36,7 +36,7 @@ const getStage = ({ facts }: NodeRecord): string => getLastValue(facts.machineSt
 
 function describeNewFault(checked: NodeRecord, now: NodeRecord): string | null {
   const known = listServicesAtFault(checked).map(({ id }) => id);
-  const service = listServicesAtFault(now).find((one) => !known.includes(one.id) && !isServiceFlapping(one));
+  const service = listServicesAtFault(now).find((talosService) => !known.includes(talosService.id) && !isServiceFlapping(talosService));
   const stage = getStage(now);
   if (stage !== getStage(checked) && isTransitionalStage(stage)) return `stage ${stage}`;
   if (service) return describeServiceProblem(service);

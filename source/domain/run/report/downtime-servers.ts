@@ -13,8 +13,8 @@ const probeLagMs = 10 * secondMs;
 
 /** The workloads and Services that the step was going to interrupt, and that others can depend on. */
 const listServers = (forecast: DrainForecast): readonly string[] =>
-  forecast.flatMap((one) =>
-    isInterruptedByDrain(one) && (one.weight ?? 0) > 0 ? one.key : (one.services ?? []).map(toServiceKey),
+  forecast.flatMap((workload) =>
+    isInterruptedByDrain(workload) && (workload.weight ?? 0) > 0 ? workload.key : (workload.services ?? []).map(toServiceKey),
   );
 
 const isDownWith = (client: Outage, server: Outage): boolean =>
@@ -41,7 +41,7 @@ export function mapServersByClient(
       if (evicted.has(workload) || isOfKind(workload, 'DaemonSet', 'Service')) continue;
       const getDistanceMs = ({ to }: Outage): number => Math.abs(outage.to - to);
       const [server] = servers
-        .filter((one) => isDownWith(outage, one))
+        .filter((candidate) => isDownWith(outage, candidate))
         .sort((a, b) => getDistanceMs(a) - getDistanceMs(b));
       if (server) serversByClient.set(workload, [...new Set(serversByClient.get(workload)).add(server.workload)]);
     }

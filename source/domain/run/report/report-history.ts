@@ -145,8 +145,8 @@ function applyTransition(commands: readonly CommandRecord[], transition: StateTr
   const ticket = 'ticket' in event && 'address' in event ? event.ticket : null;
   const change = getCommandUpdate(transition);
   const all = withRebootRecord(commands, transition);
-  const last = all.findLast((one) => one.ticket === ticket);
-  return all.map((one) => (one === last ? { ...one, ...change } : one));
+  const last = all.findLast((record) => record.ticket === ticket);
+  return all.map((record) => (record === last ? { ...record, ...change } : record));
 }
 
 const isStepOver = (state: string | undefined): boolean =>
@@ -183,7 +183,7 @@ const nameNextCall = ({ step }: RunState): string =>
   step?.install?.end ? 'reboot' : infoByAction[step?.action ?? 'upgrade'].noun;
 
 function describeLateUncordon(before: RunState, address: string): string | null {
-  const node = listStrandedCordons(before).find((one) => one.address === address);
+  const node = listStrandedCordons(before).find((cordon) => cordon.address === address);
   return node ? `${node.name} is uncordoned` : null;
 }
 

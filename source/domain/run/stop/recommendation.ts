@@ -36,16 +36,16 @@ function isBeyondChecks(stop: StateTransition): boolean {
 export function listFailedChoices(transitions: readonly StateTransition[]): readonly OfferedChoice[] {
   const tries: { readonly key: string; readonly choice: OfferedChoice }[] = [];
   let stop: StateTransition | undefined;
-  for (const one of transitions) {
-    const { before, after, event } = one;
+  for (const transition of transitions) {
+    const { before, after, event } = transition;
     const choice = event.type === 'chosen' ? event.choice : event.type === 'continued' && 'continue';
     if (stop && choice && isStopped(before)) tries.push({ key: getStopKey(before, stop), choice });
-    if (isStopped(after) && !isStopped(before)) stop = one;
+    if (isStopped(after) && !isStopped(before)) stop = transition;
   }
   const now = transitions.at(-1)?.after;
   if (!stop || !now || stop.event.type === 'paused') return [];
   const key = getStopKey(now, stop);
-  const failed = tries.flatMap((one) => (one.key === key ? one.choice : []));
+  const failed = tries.flatMap((attempt) => (attempt.key === key ? attempt.choice : []));
   if (isConfigurationCheckBlocked(stop)) return [...failed, 'continue', 'retry'];
   return isBeyondChecks(stop) ? [...failed, 'continue'] : failed;
 }
@@ -99,9 +99,9 @@ export function weighRemedies(
   last: RemedyMemory,
 ): { readonly outlook: Outlook; readonly memory: RemedyMemory } {
   const isBlocked = (choice: OfferedChoice): boolean =>
-    (hasCause && isGoingOn(choice)) || checked.some((one) => one.choice === choice && one.blockers.length > 0);
+    (hasCause && isGoingOn(choice)) || checked.some((checkedRemedy) => checkedRemedy.choice === choice && checkedRemedy.blockers.length > 0);
   const failed = last.failed.filter((choice) => !isBlocked(choice));
-  const usable = checked.find((one) => isUsable(one, last));
+  const usable = checked.find((checkedRemedy) => isUsable(checkedRemedy, last));
   const { choice: remedy = null, blockers = [] } = usable ?? checked[0] ?? {};
   const blocked = [...new Set([...last.blocked, ...checked.map(({ choice }) => choice).filter(isBlocked)])];
   const needsCalm = usable && (isGoingOn(usable.choice) || blocked.includes(usable.choice));

@@ -127,7 +127,7 @@ export function continueGoingBack(state: RunState): RunTransition | null {
   const isStillBroken = getCurrentStep(state)?.nodeState.observation?.workloads?.state === 'broken';
   const at = plan.steps[0] ?? (isStillBroken ? plan.reserve[0] : undefined);
   if (at === undefined) return null;
-  const [steps = [], reserve = []] = [plan.steps, plan.reserve].map((all) => all.filter((one) => one !== at));
+  const [steps = [], reserve = []] = [plan.steps, plan.reserve].map((all) => all.filter((index) => index !== at));
   const done = withNodeState(state, { condition: 'rolled back', reasons: [] });
   return turnToStep(withGoBack(done, { status: 'rolling back', plan: { ...plan, steps, reserve } }), at);
 }
@@ -180,11 +180,11 @@ export function forecastMoveBack(state: RunState): { readonly restores: boolean;
   const open = (state.comparison?.differences ?? []).filter(
     ({ verdict, subject }) => verdict !== 'fine' && subject.kind !== 'unread',
   );
-  const ofNodePods = open.filter((one) => isFaultOfNodePod(one, blamed));
-  const ofApps = open.filter((one) => one.subject.app && one.failsOn && !ofNodePods.includes(one));
+  const ofNodePods = open.filter((difference) => isFaultOfNodePod(difference, blamed));
+  const ofApps = open.filter((difference) => difference.subject.app && difference.failsOn && !ofNodePods.includes(difference));
   // Any other fault is the node's own or a client's, so whatever has to stay on the node is in doubt.
   const affected =
-    ofApps.length < open.length ? tied : tied.filter((app) => ofApps.some((one) => one.subject.app === app));
+    ofApps.length < open.length ? tied : tied.filter((app) => ofApps.some((difference) => difference.subject.app === app));
   return {
     restores: ofApps.length === 0 || ofApps.some(({ subject }) => !tied.includes(subject.app ?? '')),
     leaves: [...new Set([...affected, ...ofNodePods.flatMap(({ subject }) => subject.app ?? [])])],

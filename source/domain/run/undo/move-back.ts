@@ -131,7 +131,7 @@ export function canAnyPodMove(placement: Placement, from: readonly string[], oth
       forecastDrain(
         placement,
         node,
-        [...from, ...others].filter((one) => one !== node),
+        [...from, ...others].filter((nodeName) => nodeName !== node),
       ),
     )
     .flatMap((workload) => workload.pods);

@@ -50,7 +50,7 @@ function describeBreakage(
     cause.nodes.includes(node ?? '') && ['DaemonSet pod', 'static pod'].includes(subject.kind);
   return [
     { text: formatCause(cause), at, differences: [] },
-    ...toBreakages(differences.filter((one) => !isEffect(one))),
+    ...toBreakages(differences.filter((difference) => !isEffect(difference))),
   ];
 }
 
@@ -65,7 +65,7 @@ export function listBreakages(
 ): readonly Breakage[] {
   if (state.outcome !== 'aborted') return [];
   const isBreakage = ({ verdict, key, subject }: Difference): boolean =>
-    verdict !== 'fine' && subject.kind !== 'unread' && !state.acceptedDifferences?.some((one) => one.key === key);
+    verdict !== 'fine' && subject.kind !== 'unread' && !state.acceptedDifferences?.some((difference) => difference.key === key);
   const recent = entries.filter(({ at }) => at > lastSuccessAt);
   const breakages = recent.map((entry) => getComparison(entry)?.differences.filter(isBreakage) ?? []);
   const last = breakages.findLastIndex((all) => all.some(({ verdict }) => verdict === 'worse'));

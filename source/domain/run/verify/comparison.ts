@@ -187,7 +187,7 @@ export function toWorkloadReport(
   missingSteadyMs: number | null,
 ): WorkloadReport {
   const fine = comparison.differences
-    .filter((one) => one.verdict === 'fine' && one.node === node.name)
+    .filter((difference) => difference.verdict === 'fine' && difference.node === node.name)
     .map(({ key }) => key);
   const shared = { comparison, excused: listExcusedItems(baseline, (item) => fine.includes(getItemKey(item))) };
   const verdict = getOverallVerdict(comparison);
@@ -265,7 +265,7 @@ const maxNotes = 3;
 /** What is odd but does no harm, for the question before a node. */
 export const describeNotes = ({ comparison }: RunState): readonly string[] =>
   limitLines(
-    (comparison?.differences ?? []).flatMap((one) => (one.isNote ? `Note: ${formatDifference(one)}` : [])),
+    (comparison?.differences ?? []).flatMap((difference) => (difference.isNote ? `Note: ${formatDifference(difference)}` : [])),
     maxNotes,
   );
 
@@ -273,7 +273,7 @@ export const describeNotes = ({ comparison }: RunState): readonly string[] =>
 export function describeComparison(comparison: ReportComparison | undefined, about: string | null): readonly string[] {
   if (!comparison) return [];
   const { summary, details } = summarizeComparison(comparison);
-  return [summary, ...details.map((one) => `${getPrefix(one)}${formatDifference(one, about)}`)];
+  return [summary, ...details.map((difference) => `${getPrefix(difference)}${formatDifference(difference, about)}`)];
 }
 
 /** A workload's difference has the workload's key. */

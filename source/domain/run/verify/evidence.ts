@@ -32,7 +32,7 @@ export function countApps(apps: readonly Application[], newNodes: ReadonlySet<st
   const countOn = (isNew: boolean): number =>
     movable.filter(({ pods }) => pods.some(({ node, problem }) => problem === null && newNodes.has(node) === isNew))
       .length;
-  const crashing = apps.flatMap(({ pods }) => pods.filter((one) => one.problem && one.crash && newNodes.has(one.node)));
+  const crashing = apps.flatMap(({ pods }) => pods.filter((pod) => pod.problem && pod.crash && newNodes.has(pod.node)));
   return {
     ...(crashing.length > 0 && { crashing: crashing.map(({ id }) => id) }),
     onNew: countOn(true),

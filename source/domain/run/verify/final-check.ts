@@ -74,8 +74,8 @@ function findServiceProblems({ nodes }: PlanInput) {
     .flatMap((node) =>
       getLastList(node.facts.services)
         .filter(
-          (one) =>
-            !one.id.startsWith('ext-') && (hasServiceFailed(one) || (one.state === 'Running' && one.health === 'Fail')),
+          (service) =>
+            !service.id.startsWith('ext-') && (hasServiceFailed(service) || (service.state === 'Running' && service.health === 'Fail')),
         )
         .map((service) => ({ key: `service/${nodeName(node)}/${service.id}`, node, service })),
     );

@@ -40,7 +40,7 @@ function listNodeFlaps(node: NodeRecord): readonly Flap[] {
       .filter(isServiceFlapping)
       .map(({ id }) => toFlap('services', `${id} not healthy`)),
     ...(getLastValue(facts.machineStatus)?.unmetConditions ?? [])
-      .filter((one) => isConditionFlapping(one, node))
+      .filter((condition) => isConditionFlapping(condition, node))
       .map(({ reason }) => toFlap('machineStatus', reason.replaceAll('kube-system/', ''))),
     ...(isEtcdStalling(node) ? [toFlap('etcdStatus', 'etcd is slow to respond')] : []),
   ];
@@ -72,7 +72,7 @@ function listFlaps({ nodes, survey, etcdMembers }: SettlingInput, earlier: reado
 function assumeCleared(input: SettlingInput, flaps: readonly Flap[]): SettlingInput {
   const { survey, now: at } = input;
   const has = (source: Flap['source'], address: string | null): boolean =>
-    flaps.some((one) => one.source === source && one.address === address);
+    flaps.some((flap) => flap.source === source && flap.address === address);
   const list = getLastList(input.etcdMembers);
   const [newest] = input.nodes
     .flatMap(({ facts }) => getLastValue(facts.etcdStatus) ?? [])
@@ -81,12 +81,12 @@ function assumeCleared(input: SettlingInput, flaps: readonly Flap[]): SettlingIn
     const facts = { ...node.facts };
     if (has('services', node.address)) {
       facts.services = mapLoaded(facts.services, (all) =>
-        all.map((one) => (isServiceFlapping(one) ? { ...one, health: 'OK' } : one)),
+        all.map((service) => (isServiceFlapping(service) ? { ...service, health: 'OK' } : service)),
       );
     }
     if (has('machineStatus', node.address)) {
       facts.machineStatus = mapLoaded(facts.machineStatus, (status) => {
-        const unmetConditions = status.unmetConditions.filter((one) => !isConditionFlapping(one, node));
+        const unmetConditions = status.unmetConditions.filter((condition) => !isConditionFlapping(condition, node));
         return { ...status, unmetConditions, ready: unmetConditions.length === 0 };
       });
     }
@@ -95,7 +95,7 @@ function assumeCleared(input: SettlingInput, flaps: readonly Flap[]): SettlingIn
     return { ...node, facts };
   });
   const apiServers = mapLoaded(survey.cluster.apiServers, (all) =>
-    all.map((one) => (has('apiServers', one.address) ? { ...one, state: 'serving' as const, reason: null } : one)),
+    all.map((status) => (has('apiServers', status.address) ? { ...status, state: 'serving' as const, reason: null } : status)),
   );
   return {
     ...input,
@@ -118,7 +118,7 @@ export function listBlockingFlaps(
   const flaps = listFlaps(input, earlier);
   if (flaps.length === 0 || !isBlocked(input) || isBlocked(assumeCleared(input, flaps))) return [];
   const decisive = [...Map.groupBy(flaps, ({ source }) => source)].flatMap(([source, own]) => {
-    const others = flaps.filter((one) => one.source !== source);
+    const others = flaps.filter((flap) => flap.source !== source);
     return isBlocked(assumeCleared(input, others)) ? own : [];
   });
   return decisive.length > 0 ? decisive : flaps;
@@ -141,11 +141,11 @@ export function assessPeers(
   action: RunAction,
   patienceMs = usualPatienceMs,
 ): PeerAssessment {
-  const peers = nodes.filter((one) => one.address !== address && getNodeRole(one) === 'controlplane');
-  const isAnyDown = peers.some((one) => isUnresponsive(one) || isEtcdNotRunning(one) || hasAnythingCrashed(one));
-  const isBusy = patienceMs > usualPatienceMs || peers.some((one) => listNodeFlaps(one).length > 0);
+  const peers = nodes.filter((node) => node.address !== address && getNodeRole(node) === 'controlplane');
+  const isAnyDown = peers.some((node) => isUnresponsive(node) || isEtcdNotRunning(node) || hasAnythingCrashed(node));
+  const isBusy = patienceMs > usualPatienceMs || peers.some((node) => listNodeFlaps(node).length > 0);
   const flapping = peers.find(({ facts }) =>
-    getLastList(facts.services).some((one) => one.id === 'etcd' && hasHealthCheckTimedOut(one)),
+    getLastList(facts.services).some((service) => service.id === 'etcd' && hasHealthCheckTimedOut(service)),
   );
   const isHeld = flapping && action === 'upgrade' && role !== 'worker';
   return {

@@ -54,7 +54,7 @@ export class ObjectField {
   /** Returns `fallback` if the value is missing or empty. */
   oneOf<const T extends string>(known: readonly T[], fallback: T): T {
     const value = this.text() || fallback;
-    const match = known.find((one) => one === value);
+    const match = known.find((item) => item === value);
     if (match === undefined) throw new ObjectShapeError(`${this.#path} has the unknown value "${value}"`);
     return match;
   }

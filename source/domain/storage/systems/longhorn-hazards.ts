@@ -30,7 +30,7 @@ const formatPolicyRemedy = (policy: DrainPolicy): string => `set Longhorn's node
 function canMoveReplica(volume: LonghornVolume, node: string, { targets, sharesNodes }: DrainRules): boolean {
   const { isStrictLocal, softAntiAffinity, replicas } = volume;
   const mayShare = softAntiAffinity === 'enabled' || (softAntiAffinity !== 'disabled' && sharesNodes);
-  const isFree = (target: string) => mayShare || !replicas.some((one) => one.node === target && one.isIntact);
+  const isFree = (target: string) => mayShare || !replicas.some((replica) => replica.node === target && replica.isIntact);
   return !isStrictLocal && targets.some((target) => target !== node && isFree(target));
 }
 
@@ -67,7 +67,7 @@ function findReplicaBlocker(volume: LonghornVolume, node: string, rules: DrainRu
     const remedy = 'salvage the volume in Longhorn, or restore it from a backup and delete it';
     return createDrainBlocker('no-replica', `${refusal}: ${subject} has no good replica`, remedy);
   }
-  const other = goodReplicaNodes.find((one) => one !== node);
+  const other = goodReplicaNodes.find((candidate) => candidate !== node);
   if (other !== undefined) {
     const message = `${refusal}: the other good replicas of ${subject} are on cordoned nodes`;
     return createDrainBlocker('cordoned', message, `uncordon ${other}`);
@@ -105,19 +105,19 @@ function findAttachmentBlocker(volume: LonghornVolume): HazardDetails | null {
 /** In the result, `moves` is true if the policy makes Longhorn copy the replica to another node first. */
 function assessReplica(volume: LonghornVolume, node: string, rules: DrainRules) {
   const { goodReplicaNodes, replicas } = volume;
-  const isLast = goodReplicaNodes.length > 0 && goodReplicaNodes.every((one) => one === node);
+  const isLast = goodReplicaNodes.length > 0 && goodReplicaNodes.every((nodeName) => nodeName === node);
   const last = isLast ? assessLastReplica(volume, node) : null;
   if (last?.status === 'blocked') return { findings: [last], moves: false };
   const isExposed =
-    replicas.some((one) => one.node === node && one.isUsed) &&
-    !goodReplicaNodes.some((one) => one !== node && !rules.cordoned.has(one));
+    replicas.some((replica) => replica.node === node && replica.isUsed) &&
+    !goodReplicaNodes.some((candidate) => candidate !== node && !rules.cordoned.has(candidate));
   const moves =
     goodReplicaNodes.length > 0 &&
     (rules.policy === 'block-for-eviction' ||
       (rules.policy === 'block-for-eviction-if-contains-last-replica' && isExposed));
   const isStuck = isExposed && !(moves && canMoveReplica(volume, node, rules));
   const blocker = isStuck ? findReplicaBlocker(volume, node, rules) : null;
-  return { findings: [blocker, last].filter((one) => one !== null), moves: moves && blocker === null };
+  return { findings: [blocker, last].filter((hazard) => hazard !== null), moves: moves && blocker === null };
 }
 
 function assessReplicaEviction(volumes: readonly LonghornVolume[], node: string, rules: DrainRules): HazardDetails {
@@ -155,7 +155,7 @@ export function findLonghornHazards(volumes: readonly LonghornVolume[], rules: D
       if (moves) moving.push({ node, volume });
     }
   }
-  for (const [node, own] of Map.groupBy(moving, (one) => one.node)) {
+  for (const [node, own] of Map.groupBy(moving, (replica) => replica.node)) {
     add(
       assessReplicaEviction(
         own.map(({ volume }) => volume),

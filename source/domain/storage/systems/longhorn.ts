@@ -93,7 +93,7 @@ function listDataCopies({ subject, replicas, goodReplicaNodes }: LonghornVolume)
   return [...nodes].map((node) => ({
     node,
     subject,
-    elsewhere: new Set(goodReplicaNodes.filter((one) => one !== node)).size,
+    elsewhere: new Set(goodReplicaNodes.filter((candidate) => candidate !== node)).size,
   }));
 }
 

@@ -15,7 +15,7 @@ type AssessedDatabase = PostgresDatabase & { readonly replication: Replication }
 
 /** A replica that does not stream has old data, so it is no substitute for the primary. */
 const listGoodInstances = ({ instances, replication }: AssessedDatabase): readonly PostgresInstance[] =>
-  instances.filter(({ name, isReady }) => isReady && !replication.stalled.some((one) => one.name === name));
+  instances.filter(({ name, isReady }) => isReady && !replication.stalled.some((replica) => replica.name === name));
 
 type DrainBlocker = readonly [kind: string, why: string, remedy: string];
 
@@ -63,8 +63,8 @@ function findPrimaryBlocker(
   if (!database.recreatesInstances && replicas.some(({ dataNode }) => dataNode === node)) {
     return ['same-node', 'has its primary and a replica on local volumes of this node', moveInstanceRemedy];
   }
-  const [other] = replicas.flatMap((one) => one.node ?? []);
-  if (other !== undefined && replicas.every((one) => one.node !== node && cordoned.has(one.node ?? ''))) {
+  const [other] = replicas.flatMap((replica) => replica.node ?? []);
+  if (other !== undefined && replicas.every((replica) => replica.node !== node && cordoned.has(replica.node ?? ''))) {
     return ['cordoned', 'has all its replicas on cordoned nodes', `uncordon ${other}`];
   }
   return null;
@@ -74,10 +74,10 @@ function findPrimaryBlocker(
 function findReplicaBlocker(database: PostgresDatabase, node: string): DrainBlocker | null {
   const { instances, primary, recreatesInstances, wanted } = database;
   const replicas = instances.filter(({ name }) => name !== primary);
-  const staying = replicas.filter((one) => one.isReady && one.node !== node);
+  const staying = replicas.filter((replica) => replica.isReady && replica.node !== node);
   // A fenced replica is the one that the budget can spare.
   const isBudgetSpent = staying.length < wanted - 2 && replicas.some(({ isFenced }) => isFenced);
-  if (isBudgetSpent && replicas.some((one) => one.node === node)) return findFenceBlocker(database);
+  if (isBudgetSpent && replicas.some((replica) => replica.node === node)) return findFenceBlocker(database);
   const tied = replicas.filter(({ dataNode }) => dataNode === node);
   if (tied.length < 2 || recreatesInstances) return null;
   return ['same-node', `has ${tied.length} replicas on local volumes of this node`, moveInstanceRemedy];
@@ -85,7 +85,7 @@ function findReplicaBlocker(database: PostgresDatabase, node: string): DrainBloc
 
 function findDrainHazard(database: PostgresDatabase, node: string, cordoned: ReadonlySet<string>): NodeHazard | null {
   const { id, instances, primary, guardsPrimary, guardsReplicas } = database;
-  const hasPrimary = guardsPrimary && instances.some((one) => one.name === primary && one.node === node);
+  const hasPrimary = guardsPrimary && instances.some((instance) => instance.name === primary && instance.node === node);
   const primaryBlocker = hasPrimary ? findPrimaryBlocker(database, node, cordoned) : null;
   const blocker = primaryBlocker ?? (guardsReplicas ? findReplicaBlocker(database, node) : null);
   if (blocker === null) return null;
@@ -109,9 +109,9 @@ function findDrainHazard(database: PostgresDatabase, node: string, cordoned: Rea
 function findOutageHazard(database: AssessedDatabase, node: string): NodeHazard | null {
   const { id, instances, wanted, replication } = database;
   const ready = listGoodInstances(database);
-  if (ready.length === 0 || ready.some((one) => one.node !== node)) return null;
+  if (ready.length === 0 || ready.some((instance) => instance.node !== node)) return null;
   const about = { subject: id, node, when: 'down', budget: null } as const;
-  if (instances.filter((one) => one.node === node).length >= wanted) {
+  if (instances.filter((instance) => instance.node === node).length >= wanted) {
     const message = `the database ${id} stops with ${node}: it has no instance on another node`;
     return { ...about, key: `postgres/single/${id}/${node}`, status: 'warning', message, remedy: null };
   }
@@ -125,7 +125,7 @@ function findDatabaseHazards(database: AssessedDatabase, cordoned: ReadonlySet<s
   if (database.isHibernated) return [];
   const nodes = new Set(database.instances.flatMap(({ node }) => node ?? []));
   return [...nodes].flatMap((node) =>
-    [findDrainHazard(database, node, cordoned), findOutageHazard(database, node)].filter((one) => one !== null),
+    [findDrainHazard(database, node, cordoned), findOutageHazard(database, node)].filter((hazard) => hazard !== null),
   );
 }
 
@@ -134,7 +134,7 @@ function listDataCopies(database: AssessedDatabase): readonly DataCopy[] {
   return [...new Set(instances.flatMap(({ dataNode }) => dataNode ?? []))].map((node) => ({
     node,
     subject: id,
-    elsewhere: isHibernated ? null : listGoodInstances(database).filter((one) => one.dataNode !== node).length,
+    elsewhere: isHibernated ? null : listGoodInstances(database).filter((instance) => instance.dataNode !== node).length,
   }));
 }
 
@@ -143,12 +143,12 @@ function describePrimary(database: PostgresDatabase, cordoned: ReadonlySet<strin
   const own = instances.find(({ name }) => name === primary);
   const node = own?.node ?? null;
   const state = { subject: id, node, isServing: hasPrimary };
-  const hasSuccessor = instances.some((one) => one.isReady && one.node !== node);
+  const hasSuccessor = instances.some((instance) => instance.isReady && instance.node !== node);
   if (node === null || !hasSuccessor || isPaused || own?.isFenced) return { ...state, leavesBy: null };
   return {
     ...state,
     leavesBy: findPrimaryBlocker(database, node, cordoned) ? 'failover' : 'switchover',
-    ...(instances.some((one) => one !== own && one.node === node) && { isBesideReplica: true }),
+    ...(instances.some((instance) => instance !== own && instance.node === node) && { isBesideReplica: true }),
   };
 }
 
@@ -169,7 +169,7 @@ function assessPostgres(objects: PostgresObjects, core: CoreObjects, responses: 
     copies: databases.flatMap(listDataCopies),
     liftedBudgets: databases.filter(({ guardsPrimary }) => guardsPrimary).map(({ id }) => `${id}-primary`),
     healingBudgets: databases.filter(({ guardsReplicas }) => guardsReplicas).map(({ id }) => id),
-    primaries: databases.filter(({ isHibernated }) => !isHibernated).map((one) => describePrimary(one, cordoned)),
+    primaries: databases.filter(({ isHibernated }) => !isHibernated).map((database) => describePrimary(database, cordoned)),
     quickPods: databases.flatMap(listQuickPods),
     busy: objects.backups
       .filter(({ isRunning }) => isRunning)
@@ -192,6 +192,6 @@ export const postgresSystem: StorageSystem<typeof postgresObjectLists> = {
   detectedBy: ['clusters'],
   pods: 'cnpg.io/cluster',
   listPodRequests: (objects, core) =>
-    buildPostgresDatabases(objects, core).flatMap((one) => buildStatusRequest(one) ?? []),
+    buildPostgresDatabases(objects, core).flatMap((database) => buildStatusRequest(database) ?? []),
   judge: assessPostgres,
 };

@@ -31,7 +31,7 @@ const selfInstallPlatforms: readonly string[] = ['metal', 'equinixMetal'];
 function checkKernelArgsConflict(node: NodePlan, survey: NodeSurvey, input: PlanInput): readonly Finding[] {
   const { name, address, to } = node;
   const { extraKernelArguments = [], grubUsesImageArguments = false } = getLastValue(survey.configuration) ?? {};
-  const record = input.nodes.find((one) => one.address === address);
+  const record = input.nodes.find((candidate) => candidate.address === address);
   const platform = (record && getLastValue(record.facts.version)?.platform) ?? null;
   const isInstalling = platform === null || selfInstallPlatforms.includes(platform);
   if (!grubUsesImageArguments || extraKernelArguments.length === 0 || !isInstalling) return [];
@@ -86,7 +86,7 @@ function checkIpvsModules({ name, address, from, to }: NodePlan, { survey }: Pla
   const isLoaded = getLastValue(getNodeSurvey(survey, address).configuration)?.kernelModules?.includes('ip_vs');
   const isAffected =
     hasFeature('optionalIpvsModules', from) === false && hasFeature('optionalIpvsModules', to) === true;
-  if (!isAffected || isLoaded || !configurations.some((one) => one?.usesIpvs)) return [];
+  if (!isAffected || isLoaded || !configurations.some((summary) => summary?.usesIpvs)) return [];
   const reason = `kube-proxy uses IPVS, but Talos ${to} does not load its kernel modules on ${name}: Services would fail`;
   const remedy = 'first add ip_vs and its schedulers to the kernel modules in the machine configuration';
   return warnAbout(address, 'ipvs', reason, remedy);
@@ -99,9 +99,9 @@ function checkIpvsModules({ name, address, from, to }: NodePlan, { survey }: Pla
 function checkContainerdSettings({ name, address, from, to }: NodePlan, input: PlanInput): readonly Finding[] {
   if (hasFeature('containerdConfigV4', from) !== false || hasFeature('containerdConfigV4', to) !== true) return [];
   const { oldContainerd = [] } = getLastValue(getNodeSurvey(input.survey, address).configuration) ?? {};
-  const record = input.nodes.find((one) => one.address === address);
+  const record = input.nodes.find((node) => node.address === address);
   const extensions = (record && getLastValue(record.facts.extensions)?.list) ?? [];
-  const toolkit = extensions.find((one) => one.name.startsWith('nvidia-container-toolkit'));
+  const toolkit = extensions.find((extension) => extension.name.startsWith('nvidia-container-toolkit'));
   const old = `${name} has settings for containerd that Talos ${to} no longer supports: ${oldContainerd.join(', ')}`;
   const gone = `${name} has ${toolkit?.name}, but Talos ${to} has no runtime "nvidia": pods with that RuntimeClass would fail`;
   return [
@@ -139,7 +139,7 @@ function checkNodeBootSettings(node: NodePlan, input: PlanInput): readonly Findi
 }
 
 function checkDefaultBootEntry({ address, name, to }: NodePlan, input: PlanInput): readonly Finding[] {
-  const record = input.nodes.find((one) => one.address === address);
+  const record = input.nodes.find((node) => node.address === address);
   return record ? checkNextBoot(input, record, name, to) : [];
 }
 

@@ -20,7 +20,7 @@ export type UpgradeRule = (input: PlanInput, draft: PlanDraft) => CheckResult;
 export function listTargetsGoingDown({ nodes, etcd }: PlanInput, draft: PlanDraft): readonly (NodePlan & DownNode)[] {
   return getUpgradeTargets(draft).map((node) => {
     const { name, role, address } = node;
-    const record = role === 'worker' ? undefined : nodes.find((one) => one.address === address);
+    const record = role === 'worker' ? undefined : nodes.find((candidate) => candidate.address === address);
     const memberId = record ? findNodeMemberId(record, etcd) : null;
     return {
       ...node,

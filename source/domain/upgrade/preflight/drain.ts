@@ -123,7 +123,7 @@ function checkBlockedEvictions(
   const end = isByRun ? '' : describeRefusal(node, choices.drainTimeout);
   const stoppable = isRequired || isByRun ? listStoppablePods(report, kubernetes) : [];
   const others = listRefusedEvictions(report, kubernetes).filter(
-    ({ pod }) => !stoppable.some((one) => one.pod === pod),
+    ({ pod }) => !stoppable.some((stoppablePod) => stoppablePod.pod === pod),
   );
   const findings = others.map((eviction) => ({
     ...makeFinding(
@@ -139,7 +139,7 @@ function checkBlockedEvictions(
     ...(isRequired &&
       !eviction.hasStandby && { brief: `disruption budget ${eviction.budget} would block the drain of ${node.name}` }),
   }));
-  return [...stoppable.map((one) => makeStopPodBlocker(one, node)), ...findings];
+  return [...stoppable.map((pod) => makeStopPodBlocker(pod, node)), ...findings];
 }
 
 /** A node that reports no registration in Kubernetes (skipNodeRegistration) gets no pods. */

@@ -31,7 +31,7 @@ function checkAwaitedDocuments(node: NodePlan, configuration: MachineConfigSumma
   const added = listEditedExtensions(getImageEdits(node), true);
   return listExtensionsAfter(node).flatMap((extension) =>
     listAwaitedDocuments(extension, to)
-      .filter((one) => !configuration?.[one.field]?.includes(one.name))
+      .filter((document) => !configuration?.[document.field]?.includes(document.name))
       .flatMap(({ key, text, since }) => {
         const lack = `${extension} waits for ${text}`;
         if (isAtLeastMinor(since, from) === false) {
@@ -78,8 +78,8 @@ function checkExtensionRequirements(
 ): readonly Finding[] {
   const { modules = [], waits, device } = needsByExtension.get(extension) ?? {};
   const { name, address } = node;
-  const loaded = (configuration?.kernelModules ?? []).map((one) => one.replaceAll('-', '_'));
-  const missing = modules.filter((one) => !loaded.includes(one));
+  const loaded = (configuration?.kernelModules ?? []).map((module) => module.replaceAll('-', '_'));
+  const missing = modules.filter((module) => !loaded.includes(module));
   const findings: Finding[] = [];
   if (missing.length > 0) {
     const lack = `${extension} needs the kernel ${missing.length === 1 ? 'module' : 'modules'} ${missing.join(', ')}`;
@@ -88,7 +88,7 @@ function checkExtensionRequirements(
       waits
         ? makeOverridableBlocker(`${extension}/modules`, `${name} would not finish booting: ${lack}`, remedy, node)
         : makeWarning(
-            missing.map((one) => `${extension}/module/${one}`),
+            missing.map((moduleName) => `${extension}/module/${moduleName}`),
             `${name}: ${lack}`,
             remedy,
             { address },
@@ -109,8 +109,8 @@ function checkExtensionDrivers(node: NodePlan): readonly Finding[] {
   const edited = [...listEditedExtensions(edits, true), ...listEditedExtensions(edits, false)];
   return after.flatMap((extension) => {
     const { oneOf } = needsByExtension.get(extension) ?? {};
-    if (!oneOf || oneOf.some((one) => after.includes(one))) return [];
-    if (![extension, ...oneOf].some((one) => edited.includes(one))) return [];
+    if (!oneOf || oneOf.some((extensionName) => after.includes(extensionName))) return [];
+    if (![extension, ...oneOf].some((extensionName) => edited.includes(extensionName))) return [];
     const reason = `${node.name} would not finish booting: ${extension} needs ${oneOf.join(' or ')}`;
     return [makeOverridableBlocker(`${extension}/driver`, reason, 'add or remove them together', node)];
   });

@@ -26,7 +26,7 @@ export const listUnreadConfigs = (input: PlanInput, draft: PlanDraft): readonly 
 
 function checkConfig(node: NodePlan, input: PlanInput): readonly Finding[] {
   const { name, address, from, to, isRollback } = node;
-  const record = input.nodes.find((one) => one.address === address);
+  const record = input.nodes.find((candidate) => candidate.address === address);
   if (!record || !from || !to || isConfigLoading(input, node)) return [];
   const provenDigest = findProvenDigest(input.survey, record, to);
   const change = { name, address, from, to, isInstalled: !isRollback };
@@ -86,7 +86,7 @@ export const tolerateDamage =
   (input, draft): CheckResult => {
     const result = rule(input, draft);
     if (!isDowngrade(draft.step)) return result;
-    const soften = (one: Finding): Finding =>
-      one.canOverride ? { ...one, status: 'warning', canOverride: false, remedy: one.fix ?? one.remedy } : one;
+    const soften = (finding: Finding): Finding =>
+      finding.canOverride ? { ...finding, status: 'warning', canOverride: false, remedy: finding.fix ?? finding.remedy } : finding;
     return { ...result, findings: result.findings.map(soften) };
   };

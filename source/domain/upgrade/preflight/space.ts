@@ -97,7 +97,7 @@ function checkBootVolumeSize(node: NodePlan, volumes: readonly BootVolume[], inp
     return warnAbout(address, 'boot-volume-unknown', reason, null);
   }
   const { extensions = [], edits = [] } = node.image ?? {};
-  const large = applyExtensionEdits(extensions, edits).filter((one) => largeExtensionPattern.test(one));
+  const large = applyExtensionEdits(extensions, edits).filter((extensionAfter) => largeExtensionPattern.test(extensionAfter));
   if (volume.bytes >= (large.length > 0 ? minLargeBootVolumeBytes : minBootVolumeBytes)) return [];
   const what =
     large.length > 0 ? `two installations with ${formatNameList(large)}` : 'kernel and initramfs of two versions';
@@ -114,7 +114,7 @@ export const spaceCheck: UpgradeRule = (input, draft) => {
   const isUnreported = ({ node, value }: (typeof boot.responses)[number]) =>
     value.length === 0 && hasFeature('diskResources', node.from) === false;
   const unreported = boot.responses.filter(isUnreported).map(({ node }) => ({ node, reason: talosTooOldText }));
-  const reported = boot.responses.filter((one) => !isUnreported(one));
+  const reported = boot.responses.filter((response) => !isUnreported(response));
   return {
     passed: 'enough on EPHEMERAL; not measured on the boot volume',
     isNeeded: targets.length > 0,

@@ -45,7 +45,7 @@ export const stagesCheck: UpgradeRule = (input, draft) => {
   const services = groupFact(draft.nodes, input, 'services');
   const targets = withoutSilentNodes(getUpgradeTargets(draft), input);
   const configurations = groupSurvey(targets, input, 'configuration');
-  const records = draft.nodes.flatMap(({ address }) => input.nodes.find((one) => one.address === address) ?? []);
+  const records = draft.nodes.flatMap(({ address }) => input.nodes.find((node) => node.address === address) ?? []);
   const findings = [
     ...records.flatMap((node) => checkStage(node, input.now, upgradePolicy)),
     ...checkKnownProblems(input, {
@@ -93,7 +93,7 @@ function checkRecentReboot(record: NodeRecord, name: string, input: PlanInput): 
 const listOwnVersions = ({ survey }: PlanInput, { step }: PlanDraft): ReadonlySet<string | null | undefined> =>
   new Set([
     step?.from,
-    ...(survey.past?.changes ?? []).flatMap((one) => (one.kind === 'upgrade' ? [one.version, one.fromVersion] : [])),
+    ...(survey.past?.changes ?? []).flatMap((change) => (change.kind === 'upgrade' ? [change.version, change.fromVersion] : [])),
   ]);
 
 /** A newer installer image that none of our runs explains suggests that somebody else is upgrading the node. */

@@ -33,7 +33,7 @@ export class RunImagePuller {
     const report = getLastValue(this.#options.surveyStore.getState().cluster.kubernetes);
     if (!node || !report?.placement || !shouldPullAppImages(run)) return [];
     const { preferred, avoided } = listSteeringNodes(run);
-    const tainted = avoided.map((one) => getNodeObjectName(this.#options, one));
+    const tainted = avoided.map((avoidedNode) => getNodeObjectName(this.#options, avoidedNode));
     return planImagePulls(
       report.placement,
       getNodeObjectName(this.#options, node),
@@ -45,8 +45,8 @@ export class RunImagePuller {
 
   /** Begins the pulls for a later step, as if those before it were done. */
   startEarly(run: RunState, at: number): void {
-    const nodes = run.nodes.map((one, index) =>
-      index === run.at && index < at ? { ...one, state: 'done' as const } : one,
+    const nodes = run.nodes.map((nodeState, index) =>
+      index === run.at && index < at ? { ...nodeState, state: 'done' as const } : nodeState,
     );
     this.#puller.start(this.#plan({ ...run, nodes, at, action: getTaskAt(run.plan, at).kind }));
   }

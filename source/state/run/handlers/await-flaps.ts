@@ -20,7 +20,7 @@ const burstMs = 500;
 async function rereadFlaps(options: HandlerOptions, flaps: readonly Flap[], signal: AbortSignal): Promise<void> {
   const { feed, client, cluster } = options;
   const controlPlanes = selectNodes(cluster.getState().nodes).filter((node) => getNodeRole(node) === 'controlplane');
-  for (const [source, own] of Map.groupBy(flaps, (one) => one.source)) {
+  for (const [source, own] of Map.groupBy(flaps, (flap) => flap.source)) {
     if (signal.aborted) return;
     if (source === 'etcdMembers') await refreshLiveData(options, signal);
     else if (source === 'apiServers') await refreshClusterFacts(options, [source], signal);
@@ -53,7 +53,7 @@ export async function judgeWhenSettled(
     const { nodes, etcdMembers } = cluster.getState();
     const input = { ...getCurrentPlanInput(options, plan.choices), etcdMembers };
     const wasWaiting = flaps.length > 0;
-    flaps = listBlockingFlaps(input, (one) => judge(one).blocked.length > 0, flaps);
+    flaps = listBlockingFlaps(input, (assumed) => judge(assumed).blocked.length > 0, flaps);
     if (flaps.length === 0 || now() >= endAt || signal.aborted) {
       if (wasWaiting) report('finishing the check');
       return judge(input);
@@ -61,7 +61,7 @@ export async function judgeWhenSettled(
     report(describeSettling(flaps.map(({ text }) => text)), endAt);
     const quietMs = Math.min(readAt + flapRereadIntervalMs, endAt) - now();
     if (quietMs > 0) {
-      await runWithTimeout(quietMs, signal, (until) => waitForState(cluster, (one) => one.nodes !== nodes, until));
+      await runWithTimeout(quietMs, signal, (until) => waitForState(cluster, (state) => state.nodes !== nodes, until));
       await abortableDelay(burstMs, signal);
     } else {
       await rereadFlaps(options, flaps, signal);

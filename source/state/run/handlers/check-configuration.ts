@@ -164,7 +164,7 @@ export function createConfigurationChecks(
           command,
           does: [...(newProblems.length > 0 ? [keepWarningText] : []), ...describeEffects(changes)],
           meanwhile: [],
-          warnings: newProblems.map((one) => `since the trial began: ${one}`),
+          warnings: newProblems.map((newProblem) => `since the trial began: ${newProblem}`),
         },
       };
     },
@@ -220,7 +220,7 @@ function getAffectedResourceTypes(
 /** `changes` is null if the states could not be compared. */
 function describeEffects(changes: readonly string[] | null): readonly string[] {
   if (changes === null) return ['Its effects could not be compared with the previous state.'];
-  return changes.length === 0 ? ['Talos reports no resulting change.'] : changes.map((one) => `in effect: ${one}`);
+  return changes.length === 0 ? ['Talos reports no resulting change.'] : changes.map((change) => `in effect: ${change}`);
 }
 
 /** Returns null if the resources cannot be read. */

@@ -129,7 +129,7 @@ export function createClusterChecker(
     const later = listRowWorkers(run).slice(1);
     if (later.length === 0 || isCoveredByRow(planned, found)) return found;
     const placement = getPlacement(options);
-    const ahead = placement && mergeForecasts(later.flatMap((one) => forecastNode(run, placement, one, true)));
+    const ahead = placement && mergeForecasts(later.flatMap((planNode) => forecastNode(run, placement, planNode, true)));
     return {
       ...found,
       ...findLaterWarnings(run, getCurrentPlanInput(options, run.plan.choices)),
@@ -152,7 +152,7 @@ export function createClusterChecker(
         : [];
     // What a failed attempt has evicted still waits for the node.
     const evicted = (run.nodes[run.at]?.starts ? (run.nodes[run.at]?.before?.forecast ?? []) : []).filter(
-      ({ key, outcome }) => ['down', 'unknown'].includes(outcome) && !forecast.some((one) => one.key === key),
+      ({ key, outcome }) => ['down', 'unknown'].includes(outcome) && !forecast.some((workload) => workload.key === key),
     );
     return {
       ...found,

@@ -46,7 +46,7 @@ export class CrashLogs {
       .filter(({ name }) => names.has(name))
       .map((node) => getNodeObjectName(this.#options, node));
     const pod = findCrashedPod(differences, blamed, getCurrentApps(cluster.getState()), since);
-    const node = selectNodes(cluster.getState().nodes).find((one) => getKubernetesName(one) === pod?.node);
+    const node = selectNodes(cluster.getState().nodes).find((record) => getKubernetesName(record) === pod?.node);
     const name = `${pod?.id}:${pod?.crash?.container}`;
     const isNeeded = differences.some(
       ({ subject }) => pod && toSubject(subject.app ?? '') === toSubject(pod.id, pod.node),

@@ -50,7 +50,7 @@ export function createDiagnosisHandlers(
     if (isDue && !signal.aborted) read = { key, at: now() };
     const { groups, unsettled } = selectDiagnosis(cluster.getState(), doctor.store.getState());
     const nodes = selectNodes(cluster.getState().nodes);
-    const controlPlanes = nodes.filter((one) => getNodeRole(one) === 'controlplane').map(nodeName);
+    const controlPlanes = nodes.filter((node) => getNodeRole(node) === 'controlplane').map(nodeName);
     const hasUnreadNode =
       groups.some(({ cause }) => cause.name === 'unknown') ||
       nodes.some((node) => findUnnoticedSilence(node, cluster.getState().kubernetesNodes) !== null);

@@ -26,7 +26,7 @@ interface EndpointReading {
 
 /** A control plane whose own calls hang may still forward the live view's calls to this node. */
 const getForwardingEndpoint = (address: string, { nodes, endpoint }: PlanInput): string | null =>
-  nodes.some((one) => one.address === address && one.contact.failures === 0) ? endpoint : null;
+  nodes.some((node) => node.address === address && node.contact.failures === 0) ? endpoint : null;
 
 /**
  * Reads the machine status through a working endpoint, preferring another control plane to the node itself. Returns
@@ -51,7 +51,7 @@ async function readStatusViaAnyEndpoint(
     // If the endpoint may not be at fault, this result is used unless another endpoint works.
     if (!reading.endpointFailure.certain || reading.endpointFailure.kind === 'certificate-expired')
       fallback ??= { reading, via };
-    endpoints = endpoints.filter((one) => one !== endpoint);
+    endpoints = endpoints.filter((candidate) => candidate !== endpoint);
   }
   return fallback;
 }

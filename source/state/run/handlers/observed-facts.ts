@@ -52,7 +52,7 @@ function isUnchanged(
 ): boolean {
   const { services, kubernetes } = cluster.getState().nodes.byId[address]?.facts ?? {};
   if (services?.status !== 'ok' || kubernetes?.status !== 'ok') return false;
-  const member = selectEtcd(cluster.getState()).members?.find((one) => one.address === address);
+  const member = selectEtcd(cluster.getState()).members?.find((candidate) => candidate.address === address);
   const live = { ...facts, machineStatus, services: services.value, kubernetes: kubernetes.value };
   return member?.healthy !== false && isDeepStrictEqual(buildObservation(live), buildObservation(facts));
 }

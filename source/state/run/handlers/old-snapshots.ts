@@ -37,9 +37,9 @@ export async function removeOldSnapshots(
   if (own === null) return 0;
   // Journals copied from another state directory name files that are not ours.
   const siblings = endedRunSnapshots.filter(
-    (one) => one.path !== newest.path && path.dirname(one.path) === path.dirname(newest.path),
+    (snapshot) => snapshot.path !== newest.path && path.dirname(snapshot.path) === path.dirname(newest.path),
   );
-  const others = (await Promise.all(siblings.map(toDatedSnapshot))).filter((one) => one !== null);
+  const others = (await Promise.all(siblings.map(toDatedSnapshot))).filter((snapshot) => snapshot !== null);
   const removed = await Promise.allSettled(
     findOutdatedSnapshots(others, own, maxRetainedSnapshots).expired.map((file) => rm(file)),
   );

@@ -61,7 +61,7 @@ export async function readPodExits(
     const pod = { id: id.split(':', 1)[0] ?? id };
     if (status !== 'CONTAINER_EXITED' || before.has(id) || !findPartForPod(pod)) continue;
     const log = await readPartList(options, { part: 'containerLogEnd', args: [id] }, address, signal);
-    const code = failed.find((one) => one.id === pod.id)?.lastExit?.code ?? null;
+    const code = failed.find((staticPod) => staticPod.id === pod.id)?.lastExit?.code ?? null;
     exits.set(pod.id, { text: describeExit(getStaticPodName(pod), code, log.at(-1) ?? null), hasLog: log.length > 0 });
   }
   return exits;

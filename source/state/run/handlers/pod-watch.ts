@@ -67,7 +67,7 @@ async function observeImageUpgrade(upgrade: KubernetesUpgrade, context: PodWatch
   const { address, role } = node;
   const [pods, kubelet] = await Promise.all([
     role === 'worker' ? [] : controlPlanes.readPods(address, signal),
-    options.feed.request(address, (one, via) => options.client.read('kubernetesVersion', [one], via)),
+    options.feed.request(address, (target, via) => options.client.read('kubernetesVersion', [target], via)),
   ]);
   // When going back to an older patch, an already broken API server is not awaited, because it is reverted last.
   const isRepairedLater =

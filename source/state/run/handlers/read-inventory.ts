@@ -123,7 +123,7 @@ export async function readMachines(
       .filter(
         ({ baseline }) => baseline?.items.some(({ kind }) => kind === 'static pod' || kind === 'API server') ?? true,
       )
-      .filter((one) => !isWaiting || !areStaticPodsWell(options, one, before)),
+      .filter((target) => !isWaiting || !areStaticPodsWell(options, target, before)),
     sharedAgeMs,
   );
   for (const hosted of hostedKindsByPart) {
@@ -137,24 +137,24 @@ export async function readMachines(
     await read(hardwareParts, targets);
     await read(
       ['kernelModules', 'kernelModuleStatuses'],
-      targets.filter((one) => listConfiguredModules(options, one).length > 0),
+      targets.filter((target) => listConfiguredModules(options, target).length > 0),
     );
     // The mounts tell a machine's own disk from a pod's volume.
-    const withErrors = targets.filter((one) => hasKernelDiskErrors(getLastList(getDetail(one)('kernelLog'))));
+    const withErrors = targets.filter((target) => hasKernelDiskErrors(getLastList(getDetail(target)('kernelLog'))));
     await read(
       ['mounts'],
-      targets.filter((one) => !one.baseline || withErrors.includes(one)),
+      targets.filter((target) => !target.baseline || withErrors.includes(target)),
       sharedAgeMs,
     );
     await read(['systemDisk'], withErrors);
   }
   const servers = targets
     .filter(({ node }) => node.role !== 'worker')
-    .map(async (one) => {
-      const pods = getDetail(one)('staticPods');
+    .map(async (target) => {
+      const pods = getDetail(target)('staticPods');
       return [
-        one.node.address,
-        await planes.readServer(one.node.address, pods.status === 'ok' ? pods.value : undefined, signal),
+        target.node.address,
+        await planes.readServer(target.node.address, pods.status === 'ok' ? pods.value : undefined, signal),
       ] as const;
     });
   return { parts, servers: new Map([...before.servers, ...(await Promise.all(servers))]) };

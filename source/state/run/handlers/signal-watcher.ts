@@ -138,7 +138,7 @@ export class SignalWatcher {
       if (node.contact.state === 'answering') this.#cutOff.delete(node.address);
       if (!last || last === node || name === null || wasCutOff) continue;
       if (hasBegunAskedReboot(last, node)) disruptions.noteAskedBoot(name);
-      for (const one of listNodeSignals(last, node)) signals.add({ ...one, subject: '', node: name }, [[now, 1]]);
+      for (const signal of listNodeSignals(last, node)) signals.add({ ...signal, subject: '', node: name }, [[now, 1]]);
     }
   }
 
@@ -148,8 +148,8 @@ export class SignalWatcher {
       const name = getKubernetesName(node);
       const { services } = node.facts;
       if (name === null || services.status !== 'ok' || isUnresponsive(node)) continue;
-      for (const one of listServiceWarnings(services.value))
-        signals.add({ ...one, subject: '', node: name }, [[now(), 1]]);
+      for (const signal of listServiceWarnings(services.value))
+        signals.add({ ...signal, subject: '', node: name }, [[now(), 1]]);
     }
   }
 
@@ -234,7 +234,7 @@ export class SignalWatcher {
     const suspects = nodes.filter((node) => names.includes(getNewName(node) ?? ''));
     const old = prefer(
       nodes.filter((node) => suspects.length > 0 && getNewName(node) === undefined),
-      (node) => suspects.some((one) => getNodeRole(one) === getNodeRole(node)),
+      (node) => suspects.some((candidate) => getNodeRole(candidate) === getNodeRole(node)),
     );
     const isOlderThan = (ms: number) => (node: NodeRecord) =>
       now() - (record.logsReadAt[getKubernetesName(node) ?? ''] ?? 0) >= stretchInterval(cluster, ms);

@@ -29,7 +29,7 @@ const headlineByOutcome: Readonly<Record<ManifestsOutcome, string>> = {
 /** The question is shown at the top of the details, because the page header has little space. */
 function questionLines({ text, command }: ManifestsQuestion, columns: number): readonly Line[] {
   return [
-    ...text.flatMap((one) => wrapHanging(' ', sanitizeLine(one), columns)),
+    ...text.flatMap((text) => wrapHanging(' ', sanitizeLine(text), columns)),
     ...(command === null ? [] : [blankLine, ...fullCommandLines(command, columns)]),
     blankLine,
   ];

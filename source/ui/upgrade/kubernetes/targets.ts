@@ -19,14 +19,14 @@ export const getUpgradeStages = (screen: Screen, goal: string): readonly Upgrade
   planUpgradeStages(goal, getNodeVersions(screen), screen.upgrade.releases);
 
 const areKubeletsAtVersion = (screen: Screen, goal: string): boolean =>
-  getNodeVersions(screen).kubernetes.every((one) => one !== null && withoutTagVariant(one) === goal);
+  getNodeVersions(screen).kubernetes.every((candidate) => candidate !== null && withoutTagVariant(candidate) === goal);
 
 export function kubernetesTargetCells(screen: Screen, goal: string): readonly [string, string, string] {
   const stages = getUpgradeStages(screen, goal);
   const talos = stages.findLast(({ kind }) => kind === 'talos');
   const steps = stages.at(-1)?.to === goal ? pluralize(stages.length, 'step') : 'no path';
   const isPatch = getNodeVersions(screen).kubernetes.every(
-    (one) => one === null || getMinorVersion(one) === getMinorVersion(goal),
+    (version) => version === null || getMinorVersion(version) === getMinorVersion(goal),
   );
   const note = talos
     ? `needs Talos ${getMinorVersion(talos.to)}`
@@ -49,7 +49,7 @@ function stageText(screen: Screen, { kind, to }: UpgradeStage): string {
 /** Lists the upgrades that lead to this Kubernetes version, and the range that the running Talos supports. */
 export function kubernetesPathLines(screen: Screen, goal: string, columns: number): readonly Line[] {
   const stages = getUpgradeStages(screen, goal);
-  const supported = [...new Set(getNodeVersions(screen).talos.map((one) => getMinorVersion(one ?? '')))].flatMap(
+  const supported = [...new Set(getNodeVersions(screen).talos.map((version) => getMinorVersion(version ?? '')))].flatMap(
     (minor) => {
       const range = minor === null ? null : findRelease(screen.upgrade.releases, `v${minor}.0`)?.kubernetesRange;
       return range ? [`Talos ${minor} supports Kubernetes ${range.oldest} to ${range.newest}.`] : [];
