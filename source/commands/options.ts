@@ -133,7 +133,8 @@ export function normalizeArgv(argv: readonly string[]): readonly string[] {
 /** Suggests "--level" for `-l` or `--levle`. It lists several options if any of them could be meant. */
 function similarOptionHint(name: string, own: OptionSpecs): string {
   const names = Object.keys({ ...own, ...sharedOptions });
-  const suggestions = name.length === 1 ? names.filter((candidate) => candidate.startsWith(name)) : [findSimilarName(name, names)];
+  const suggestions =
+    name.length === 1 ? names.filter((candidate) => candidate.startsWith(name)) : [findSimilarName(name, names)];
   const known = suggestions.flatMap((suggestion) => (suggestion === null ? [] : `--${suggestion}`));
   return known.length === 0 ? '' : `: did you mean ${known.join(' or ')}?`;
 }

@@ -90,7 +90,9 @@ function applyModifiers(typed: string, hasShift: boolean, hasCtrl: boolean): str
 export function parseKeyName(written: string): string | null {
   const text = written.trim();
   const modifiers = /^(?:(?:ctrl|alt|shift)[+-](?=.))*/i.exec(text)?.[0] ?? '';
-  const [hasCtrl, hasAlt, hasShift] = ['ctrl', 'alt', 'shift'].map((modifier) => modifiers.toLowerCase().includes(modifier));
+  const [hasCtrl, hasAlt, hasShift] = ['ctrl', 'alt', 'shift'].map((modifier) =>
+    modifiers.toLowerCase().includes(modifier),
+  );
   const last = text.slice(modifiers.length);
   const isCharacter = /^[\p{L}\p{N}\p{P}\p{S}]\p{M}*$/u.test(last);
   const base = isCharacter

@@ -14,7 +14,8 @@ const createFeatureTest =
   (documents: ConfigDocuments): boolean =>
     getDocumentValue(documents, 'v1alpha1', 'machine', 'features', ...path) !== undefined;
 
-const hasKind = (documents: ConfigDocuments, kind: string): boolean => documents.some((document) => document.kind === kind);
+const hasKind = (documents: ConfigDocuments, kind: string): boolean =>
+  documents.some((document) => document.kind === kind);
 
 /** The release notes invite upgraded clusters to add these settings, so no single one is proof. */
 function hasDefaultsOfMinor15(documents: ConfigDocuments): boolean {

@@ -87,7 +87,9 @@ export function withBundleSecrets(
   const kinds = [...identitySettings.kinds, ...encryptionSettings.kinds];
   return generated
     .filter(({ kind, value }) => !(kinds.includes(kind) && JSON.stringify(value).includes(placeholderSecret)))
-    .map((document) => (document.kind === 'v1alpha1' ? { ...document, value: { ...document.value, cluster } } : document));
+    .map((document) =>
+      document.kind === 'v1alpha1' ? { ...document, value: { ...document.value, cluster } } : document,
+    );
 }
 
 /**

@@ -113,7 +113,8 @@ function parsePatchOperations(text: string): readonly PlainObject[] | null {
   } catch {
     return null;
   }
-  const isPatch = (operation: unknown): boolean => isPlainObject(operation) && 'op' in operation && typeof operation.path === 'string';
+  const isPatch = (operation: unknown): boolean =>
+    isPlainObject(operation) && 'op' in operation && typeof operation.path === 'string';
   return Array.isArray(read) && read.length > 0 && read.every(isPatch) ? (read as readonly PlainObject[]) : null;
 }
 
@@ -146,7 +147,9 @@ export function readJsonPatch(text: string): Pick<ParsedFile, 'documents' | 'lin
     documents: [{ kind: 'v1alpha1', name: null, value }],
     lineOf(_document, steps) {
       const requested = steps.map(String);
-      const at = pointers.findIndex((pointer) => pointer !== undefined && doPathsOverlap(parseJsonPointer(pointer), requested));
+      const at = pointers.findIndex(
+        (pointer) => pointer !== undefined && doPathsOverlap(parseJsonPointer(pointer), requested),
+      );
       return at === -1 ? null : at + 1;
     },
   };
@@ -200,7 +203,9 @@ function findErrorLine(
   unknownField: string | null,
 ): number | null {
   const field = unknownField?.split('.') ?? [];
-  const document = documents.find((configDocument) => getDocumentValue([configDocument], configDocument.kind, ...field) !== undefined);
+  const document = documents.find(
+    (configDocument) => getDocumentValue([configDocument], configDocument.kind, ...field) !== undefined,
+  );
   if (field.length > 0 && document) return find(document, field);
   // The line in brackets is only where the document starts.
   const line = (/\bline (\d+): /.exec(message) ?? /\(line (\d+)\)/.exec(message))?.[1];

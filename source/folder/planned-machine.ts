@@ -21,7 +21,9 @@ const interfaceSchema = z
   })
   .transform(
     (linkDocument): PlannedLink => ({
-      name: ['bond', 'bridge', 'wireguard', 'dummy', 'ignore'].some((key) => linkDocument[key]) ? null : linkDocument.interface,
+      name: ['bond', 'bridge', 'wireguard', 'dummy', 'ignore'].some((key) => linkDocument[key])
+        ? null
+        : linkDocument.interface,
       addresses: linkDocument.addresses,
       routes: linkDocument.routes.map(({ network, gateway }) => ({ destination: network, gateway })),
       hasDhcp: linkDocument.dhcp,

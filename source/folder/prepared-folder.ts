@@ -72,7 +72,9 @@ export async function openCompleteConfigFolder(
     async withConfiguration(machine, tools, use) {
       const { hostname } = machine;
       const config = (await readConfigurations(folder, [machine], tools.signal)).find(
-        (candidate) => isCompleteConfig(candidate) && (candidate.hostname === hostname || candidate.addresses.includes(machine.address)),
+        (candidate) =>
+          isCompleteConfig(candidate) &&
+          (candidate.hostname === hostname || candidate.addresses.includes(machine.address)),
       );
       if (!config) {
         const hint = '`talos-tui drift` says why the folder cannot be read.';

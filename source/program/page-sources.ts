@@ -82,7 +82,7 @@ function openTabsSource(engine: Engine, setup: ClusterSetup): TabsSource {
     subscribe: store.subscribe,
     want(request) {
       want(request);
-      pods.want(request?.parts.some(({ part }) => part === 'podStats') ? request.address : null);
+      pods.want(request?.readings.some(({ reading }) => reading === 'podStats') ? request.address : null);
     },
     again,
     readFile: files.read,

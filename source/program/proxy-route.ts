@@ -11,7 +11,9 @@ const toUrl = (address: string): URL => new URL(`https://${address}`);
 function findProxyInEnvironment(endpoints: readonly string[], environment: NodeJS.ProcessEnv): { route?: Route } {
   const setIn = environment.HTTPS_PROXY ? 'HTTPS_PROXY' : 'https_proxy';
   try {
-    const proxy = endpoints.map((endpoint) => getProxyFromEnvironment(toUrl(toDialAddress(endpoint)), environment)).find(Boolean);
+    const proxy = endpoints
+      .map((endpoint) => getProxyFromEnvironment(toUrl(toDialAddress(endpoint)), environment))
+      .find(Boolean);
     return proxy ? { route: { kind: 'proxy', address: proxy.host, setIn } } : {};
   } catch {
     return { route: { kind: 'proxy', address: 'with an invalid URL', setIn } };

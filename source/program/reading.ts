@@ -14,7 +14,7 @@ import { selectNodes } from '../state/selectors.ts';
 import type { ClusterStore } from '../state/store.ts';
 import { getMaxCpuWaitMs } from '../talosctl/child-process.ts';
 import type { TalosClient } from '../talosctl/client.ts';
-import type { PartRequest } from '../talosctl/readings/table.ts';
+import type { ReadingRequest } from '../talosctl/readings/table.ts';
 import { openReadOnlyClient, type TalosClientHandle } from './client.ts';
 import type { ClusterSetup } from './cluster-setup.ts';
 import { openClusterStore, syncJumpHostState } from './cluster-store.ts';
@@ -35,7 +35,7 @@ export interface ClusterReading extends ListedCluster {
 export interface ReadingOptions extends ClusterSetup {
   readonly needs: Needs;
   /** Names what the command will read of these nodes, besides their facts. */
-  readonly planParts?: (nodes: readonly NodeRecord[]) => Pick<FirstRoundPlan, 'parts' | 'samples'>;
+  readonly planRequests?: (nodes: readonly NodeRecord[]) => Pick<FirstRoundPlan, 'parts' | 'samples'>;
 }
 
 /** An endpoint may be a tunnel or a load balancer, so it stands in for the nodes only if none is remembered. */
@@ -51,10 +51,10 @@ function listNodesToAsk(options: ReadingOptions): readonly NodeRecord[] {
 const canAskBlindly = (fact: FactName): boolean => fact !== 'etcdStatus';
 
 function planFirstRound(options: ReadingOptions): FirstRoundPlan {
-  const { needs, planParts } = options;
+  const { needs, planRequests } = options;
   const nodes = listNodesToAsk(options).filter((node) => isNodeNeeded(needs, node));
-  const { parts = [], samples = [] } = planParts?.(nodes) ?? {};
-  const facts = needs.facts.filter(canAskBlindly).map((part): PartRequest => ({ part, args: [] }));
+  const { parts = [], samples = [] } = planRequests?.(nodes) ?? {};
+  const facts = needs.facts.filter(canAskBlindly).map((reading): ReadingRequest => ({ reading, args: [] }));
   return { nodes, parts: [...facts, ...parts], samples, getStarvedMs: getMaxCpuWaitMs };
 }
 

@@ -6,7 +6,7 @@ import { getMinorVersion, isAtLeastMinor } from '../domain/talos/minor-versions.
 import { isSingleNodeCommand } from '../talosctl/commands.ts';
 import type { NodeFailure, Reading } from '../talosctl/reading.ts';
 import type { TalosVersionRange } from '../talosctl/readings/definition.ts';
-import { getPartCommand, getReadingTerms, type PartRequest } from '../talosctl/readings/table.ts';
+import { getReadingCommand, getReadingTerms, type ReadingRequest } from '../talosctl/readings/table.ts';
 
 /** When the endpoint forwards a call to the nodes, their number is limited only by the command line's length. */
 export const maxNodesPerCall = 1000;
@@ -68,17 +68,17 @@ function groupByTalosMinor(nodes: readonly NodeRecord[]): readonly (readonly str
 const callsPerPart = 3;
 const nodesPerGetLimits = { min: 25, max: 250 };
 
-function getBatchSize(part: PartRequest, nodes: number): number {
-  const command = getPartCommand(part);
-  const { nodesPerCall } = getReadingTerms(part.part);
+function getBatchSize(part: ReadingRequest, nodes: number): number {
+  const command = getReadingCommand(part);
+  const { nodesPerCall } = getReadingTerms(part.reading);
   if (nodesPerCall) return nodesPerCall;
   if (isSingleNodeCommand(command)) return 1;
   if (command[0] !== 'get') return maxNodesPerCall;
   return Math.min(nodesPerGetLimits.max, Math.max(nodesPerGetLimits.min, Math.ceil(nodes / callsPerPart)));
 }
 
-export function planReadBatches(part: PartRequest, nodes: readonly NodeRecord[]): readonly (readonly string[])[] {
-  const [command, type] = getPartCommand(part);
+export function planReadBatches(part: ReadingRequest, nodes: readonly NodeRecord[]): readonly (readonly string[])[] {
+  const [command, type] = getReadingCommand(part);
   // Every Talos has a machine configuration, which the check before each node reads.
   const groups =
     command === 'get' && type !== 'machineconfig' ? groupByTalosMinor(nodes) : [nodes.map(({ address }) => address)];

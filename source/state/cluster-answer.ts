@@ -1,5 +1,5 @@
 import { hasJustRestarted, hasRestarted } from '../domain/apps/restart-loops.ts';
-import { getCurrentApps, isAppMuted, listTroubledApps } from '../domain/apps/summary.ts';
+import { getCurrentApps, isAppMuted, listProblemApps } from '../domain/apps/summary.ts';
 import type { AppRecord } from '../domain/apps/types.ts';
 import { keyLabel } from '../domain/base/custom-keys.ts';
 import { isComputerBusy } from '../domain/base/failure.ts';
@@ -62,7 +62,7 @@ export const selectShownProblems = memoizeStable((state: ClusterState): readonly
 
 /** Planned work must not hide an application that keeps failing. */
 export const selectAppsAnswer = memoizeStable((state: ClusterState) =>
-  answerForApps(listTroubledApps(state).map(toAppPart)),
+  answerForApps(listProblemApps(state).map(toAppPart)),
 );
 
 /** No endpoint can be reached, but the link is not lost yet, or has never worked. */

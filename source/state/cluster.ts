@@ -59,7 +59,7 @@ export const isLoginNeeded = (state: JumpHostConnection['state'] | undefined): b
 
 /** What the doctor has read beyond the feed, as its rules take it. */
 export interface DoctorReadings extends Partial<DiagnosedCluster> {
-  readonly getNodeDetails: (node: NodeRecord) => Partial<DiagnosedNode>;
+  readonly getNodeReadings: (node: NodeRecord) => Partial<DiagnosedNode>;
 }
 
 export interface FailedReading {
@@ -139,7 +139,7 @@ export interface ClusterState {
   readonly mutedKinds?: readonly string[];
   readonly incidents?: IncidentRecord | undefined;
   /** The other contexts of `--context` that have a problem. */
-  readonly troubledContexts?: readonly string[];
+  readonly contextsWithProblems?: readonly string[];
   /** Why `notify.command` failed the last time that it ran, if it did. */
   readonly notifyFailure?: string | undefined;
   /** Undefined until the doctor's first round has read something. */

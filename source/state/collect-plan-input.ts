@@ -1,5 +1,5 @@
 import type { Advise } from '../domain/advice/steps.ts';
-import { listAllTroubledApps } from '../domain/apps/summary.ts';
+import { listAllProblemApps } from '../domain/apps/summary.ts';
 import { getLastList, getLastValue } from '../domain/base/loaded.ts';
 import { keepLastByKey } from '../domain/base/order.ts';
 import { getFindingId } from '../domain/doctor/finding.ts';
@@ -43,7 +43,7 @@ export function collectPlanInput(
       [...listLastingFindings(survey.diagnosed ?? [], state.nodes.byId, now), ...selectFindings(state)],
       getFindingId,
     ),
-    blamedApps: listAllTroubledApps(cluster).filter(({ blame }) => blame?.isProven),
+    blamedApps: listAllProblemApps(cluster).filter(({ blame }) => blame?.isProven),
     advise,
     survey,
     releases,

@@ -89,7 +89,8 @@ async function readStableAddresses(
   signal: AbortSignal,
 ): Promise<readonly string[] | TargetProblem> {
   const via = { endpoint, timeoutMs: callTimeoutMs, signal };
-  const read = <K extends ReadingName>(part: K, args: readonly string[]) => client.read({ part, args }, [node], via);
+  const read = <K extends ReadingName>(reading: K, args: readonly string[]) =>
+    client.read({ reading, args }, [node], via);
   const { values, errors } = await read('addresses', []);
   if (!values.has(node)) {
     return { problem: `cannot read the addresses of ${node}: ${errors.get(node)?.message ?? 'no response'}` };
@@ -154,7 +155,9 @@ export async function resolveTarget<Command extends CommandTarget>(
   const getAddresses = createAddressLookup(nodes, lists);
   const isIntended = (row: NodeRecord): boolean =>
     intended.identity === null || getNodeIdentity(row) === null || getNodeIdentity(row) === intended.identity;
-  const row = nodes.find((record) => toCanonicalHost(record.address) === toCanonicalHost(command.node) && isIntended(record));
+  const row = nodes.find(
+    (record) => toCanonicalHost(record.address) === toCanonicalHost(command.node) && isIntended(record),
+  );
   const own = row ? getAddresses(row).own : command.node;
   const node = own ?? command.node;
   const others = findFallbackEndpoints(command.endpoint, node, { nodes, lists, addressesOf: getAddresses });

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { getCurrentApps, listAllTroubledApps, listAppsWithSurplus } from '../domain/apps/summary.ts';
+import { getCurrentApps, listAllProblemApps, listAppsWithSurplus } from '../domain/apps/summary.ts';
 import { toCanonicalHost } from '../domain/base/address.ts';
 import { getLastList, loadingState } from '../domain/base/loaded.ts';
 import { mapChangesToNodes } from '../domain/cluster/history/history.ts';
@@ -26,7 +26,7 @@ import type { ClusterState, DoctorReadings } from './cluster.ts';
 import { memoize, memoizeStable, selectEtcd, selectMembers, selectNodes } from './selectors.ts';
 
 const listCorePodWarnings = (state: ClusterState): readonly PodWarning[] =>
-  listAllTroubledApps(state).flatMap(({ pods }) => pods.flatMap(({ id, warnings }) => (isCorePod(id) ? warnings : [])));
+  listAllProblemApps(state).flatMap(({ pods }) => pods.flatMap(({ id, warnings }) => (isCorePod(id) ? warnings : [])));
 
 const memoizedLeftPods = memoize(listLeftPods);
 
@@ -35,7 +35,7 @@ export function selectLeftPods(state: ClusterState): readonly LeftPod[] {
   return apps ? memoizedLeftPods(apps) : [];
 }
 
-const getUnreadDetail: DiagnosedNode['getDetail'] = () => loadingState;
+const getUnreadDetail: DiagnosedNode['getReading'] = () => loadingState;
 
 /** Converts the live view's data into the input of the doctor's rules. The doctor adds its own readings later. */
 export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
@@ -57,7 +57,7 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
     return {
       node,
       now: cluster.clock,
-      getDetail: getUnreadDetail,
+      getReading: getUnreadDetail,
       member,
       etcd,
       isAnyNodeReady,
@@ -94,16 +94,16 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
 
 export function toFullDoctorInput(
   cluster: ClusterState,
-  { getNodeDetails, ...read }: DoctorReadings,
+  { getNodeReadings, ...read }: DoctorReadings,
 ): DiagnosedCluster {
   const input = toDoctorInput(cluster);
   return {
     ...input,
     ...read,
-    diagnosedNodes: input.diagnosedNodes.map((diagnosed) => ({ ...diagnosed, ...getNodeDetails(diagnosed.node) })),
+    diagnosedNodes: input.diagnosedNodes.map((diagnosed) => ({ ...diagnosed, ...getNodeReadings(diagnosed.node) })),
     changes: mapChangesToNodes(read.changes ?? [], selectNodes(cluster.nodes)),
     apps: getCurrentApps(cluster),
-    troubledApps: listAllTroubledApps(cluster),
+    problemApps: listAllProblemApps(cluster),
     appsWithSurplus: listAppsWithSurplus(cluster),
   };
 }
@@ -157,13 +157,13 @@ const selectReportedChains = (state: ClusterState) => listProblemChains(selectFe
 export const selectReportedIds = (state: ClusterState): ReadonlySet<string> =>
   new Set(selectReportedChains(state).flatMap(listChainFindings).map(getFindingId));
 
-const selectAllTroubledApps = memoizeStable(listAllTroubledApps);
+const selectAllProblemApps = memoizeStable(listAllProblemApps);
 
 const fullByContext = new Map<string, { readonly from: readonly unknown[]; readonly diagnosis: Diagnosis }>();
 
 /** Runs the rules on all readings, but not again if only the load has changed. */
 export function selectFullDiagnosis(state: ClusterState, readings: DoctorReadings): Diagnosis {
-  const from = [readings, selectFeedEvaluation(state), selectAllTroubledApps(state)];
+  const from = [readings, selectFeedEvaluation(state), selectAllProblemApps(state)];
   const cached = fullByContext.get(state.context);
   if (cached?.from.every((input, index) => input === from[index])) return cached.diagnosis;
   const diagnosis = diagnoseCluster(toFullDoctorInput(state, readings), state.mutedKinds ?? []);

@@ -1,4 +1,4 @@
-import { appToJson, compareByTrouble, getCurrentApps } from '../domain/apps/summary.ts';
+import { appToJson, compareByProblem, getCurrentApps } from '../domain/apps/summary.ts';
 import type { Failure } from '../domain/base/failure.ts';
 import { getLastValue, getLoadError } from '../domain/base/loaded.ts';
 import { keepLastByKey } from '../domain/base/order.ts';
@@ -278,7 +278,7 @@ export function buildJsonSnapshot(state: ClusterState, now: number): JsonSnapsho
     schema: 1,
     cluster: buildClusterSnapshot(state),
     nodes: nodes.map((node) => buildNodeSnapshot(node, state, now)),
-    applications: apps && [...apps.values()].sort(compareByTrouble).map(appToJson),
+    applications: apps && [...apps.values()].sort(compareByProblem).map(appToJson),
     errors: keepLastByKey(errors, ({ node, kind, message }) => `${node} ${kind} ${message}`),
   };
 }

@@ -1,4 +1,4 @@
-import { getCurrentApps, listAllTroubledApps } from '../domain/apps/summary.ts';
+import { getCurrentApps, listAllProblemApps } from '../domain/apps/summary.ts';
 import type { Application, AppRecord } from '../domain/apps/types.ts';
 import { toCanonicalHost } from '../domain/base/address.ts';
 import { getLastList, getLoadError, loadingState } from '../domain/base/loaded.ts';
@@ -49,13 +49,13 @@ function selectUnreadReasons(state: ClusterState): readonly Sentence[] {
 }
 
 const listBrieflyDown = memoize((apps: AppRecord) =>
-  [...apps.values()].filter(({ state, isTroubled, isFiller }) => state === 'down' && !isTroubled && !isFiller),
+  [...apps.values()].filter(({ state, hasProblem, isFiller }) => state === 'down' && !hasProblem && !isFiller),
 );
 
 function selectFailingApps(state: ClusterState): readonly Application[] {
   const apps = getCurrentApps(state);
   const down = apps ? listBrieflyDown(apps) : [];
-  return [...listAllTroubledApps(state), ...down];
+  return [...listAllProblemApps(state), ...down];
 }
 
 function selectRunProblem(state: ClusterState): ClusterProblem | null {

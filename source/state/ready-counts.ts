@@ -1,4 +1,4 @@
-import { listTroubledApps } from '../domain/apps/summary.ts';
+import { listProblemApps } from '../domain/apps/summary.ts';
 import type { Application, AppRecord } from '../domain/apps/types.ts';
 import { formatStaleAge } from '../domain/base/age.ts';
 import { getLastValue } from '../domain/base/loaded.ts';
@@ -40,7 +40,7 @@ const listCountedApps = memoize((record: AppRecord) => {
 /** An application is ready unless it is down or in trouble. A pod that only moves is no trouble. */
 export function listUnreadyApps(state: ClusterState): readonly Application[] {
   if (state.apps?.status !== 'ok') return [];
-  const degraded = listTroubledApps(state).filter((app) => app.state !== 'down' && !app.isFiller);
+  const degraded = listProblemApps(state).filter((app) => app.state !== 'down' && !app.isFiller);
   return [...listCountedApps(state.apps.value).down, ...degraded];
 }
 

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ActionPlan } from '../domain/actions/types.ts';
-import { listTroubledApps } from '../domain/apps/summary.ts';
+import { listProblemApps } from '../domain/apps/summary.ts';
 import type { Application } from '../domain/apps/types.ts';
 import { formatStaleAge } from '../domain/base/age.ts';
 import {
@@ -202,7 +202,7 @@ export const selectMemberLists = ({ members, etcdMembers, kubernetesNodes }: Clu
   kubernetes: getLastValue(kubernetesNodes),
 });
 
-export const selectTroubledApps: (state: ClusterState) => readonly Application[] = memoizeStable(listTroubledApps);
+export const selectProblemApps: (state: ClusterState) => readonly Application[] = memoizeStable(listProblemApps);
 
 /** Whether a run works on this node, and it is going down, away or booting. */
 export function isRebootingInRun({ runNode, nodes }: ClusterState, address: string): boolean {

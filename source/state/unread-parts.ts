@@ -82,7 +82,7 @@ function listKubernetesParts(state: ClusterState): readonly UnreadPart[] {
   ];
 }
 
-function listParts(state: ClusterState, responding: readonly NodeRecord[]): readonly UnreadPart[] {
+function listReadings(state: ClusterState, responding: readonly NodeRecord[]): readonly UnreadPart[] {
   const names = new Map(responding.map((node) => [node.address, nodeName(node)]));
   const hasEtcd = !isClusterWithoutEtcd(selectNodes(state.nodes));
   const parts: UnreadPart[] = [
@@ -105,7 +105,7 @@ function listParts(state: ClusterState, responding: readonly NodeRecord[]): read
 /** A node that does not respond is a problem already, and so are all its readings. */
 function selectParts(state: ClusterState): readonly UnreadPart[] {
   const responding = selectNodes(state.nodes).filter(({ contact }) => contact.state === 'answering');
-  return responding.length === 0 ? [] : listParts(state, responding);
+  return responding.length === 0 ? [] : listReadings(state, responding);
 }
 
 const hasFailed = ({ error }: Pick<UnreadPart, 'error'>): boolean => isUnexpectedFailure(error);

@@ -105,7 +105,10 @@ function getFactComparator<K extends FactName>(fact: K): (a: FactValues[K], b: F
   return (a, b) => {
     const before = a as readonly TalosService[];
     const now = b as readonly TalosService[];
-    return before.length === now.length && before.every((service, index) => isSameService(service, now[index] as TalosService));
+    return (
+      before.length === now.length &&
+      before.every((service, index) => isSameService(service, now[index] as TalosService))
+    );
   };
 }
 

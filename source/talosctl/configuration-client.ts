@@ -60,7 +60,9 @@ export function parseNodeConfigurations(stdout: string): readonly PrintedNodeCon
 }
 
 function splitActiveAndDisk(printed: readonly PrintedNodeConfiguration[]): ActiveAndDiskConfigs {
-  const [active = null, disk = null] = ['v1alpha1', 'persistent'].map((id) => printed.find((configuration) => configuration.id === id));
+  const [active = null, disk = null] = ['v1alpha1', 'persistent'].map((id) =>
+    printed.find((configuration) => configuration.id === id),
+  );
   return { active, disk };
 }
 
@@ -84,7 +86,9 @@ const configurationsReader: Reader<ActiveAndDiskConfigs> = {
 function toPlainText(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(toPlainText);
   if (!isPlainObject(value)) return typeof value === 'string' ? sanitizeMessage(value) : value;
-  return Object.fromEntries(Object.entries(value).map(([key, fieldValue]) => [sanitizeLine(key), toPlainText(fieldValue)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([key, fieldValue]) => [sanitizeLine(key), toPlainText(fieldValue)]),
+  );
 }
 
 /** Reads the active configurations in a form that may be kept and shown. */

@@ -156,7 +156,8 @@ export function createMaintenanceClient(
         unread.push({ part: name, problem: result.problem });
         return null;
       }
-      const part = <T>(definition: { readonly reader: (words: readonly string[]) => Reader<T> }): Reader<T> => definition.reader([]);
+      const part = <T>(definition: { readonly reader: (words: readonly string[]) => Reader<T> }): Reader<T> =>
+        definition.reader([]);
 
       const { stdout } = await start(buildInsecureArguments(address, ['version']), signal);
       const [, talos, architecture] = serverVersionPattern.exec(stdout) ?? [];

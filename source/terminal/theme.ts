@@ -136,7 +136,9 @@ function createTheme(
   const cache = new Map<SgrStyle, SgrStyle>();
   const replaceStyle = (style: SgrStyle): SgrStyle => {
     const parameters = style.split(';');
-    const isSelected = parameters.some((parameter) => parameter === selectedRowCode || parameter in basicStylesByProblemRowCode);
+    const isSelected = parameters.some(
+      (parameter) => parameter === selectedRowCode || parameter in basicStylesByProblemRowCode,
+    );
     const all = parameters.map((parameter) => {
       if (parameter in basicStylesByProblemRowCode) return problems[parameter] ?? selected[selectedRowCode];
       return (isSelected ? selected : normal)[parameter] ?? parameter;

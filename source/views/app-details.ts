@@ -1,4 +1,4 @@
-import { describeAppTrouble, listAppNodes } from '../domain/apps/summary.ts';
+import { describeProblemOfApp, listAppNodes } from '../domain/apps/summary.ts';
 import type { Application, AppPod, AppService } from '../domain/apps/types.ts';
 import { listAppWarnings } from '../domain/apps/warnings.ts';
 import { formatDayAndTime } from '../domain/base/clock-time.ts';
@@ -75,7 +75,7 @@ export function listAppDetails(app: Application, pod: AppPod | undefined, contex
   const { problem, now } = context;
   const pods = pod ? [pod] : app.pods;
   const facts = [
-    ['problem', pod ? pod.problem : app.reason !== '' && !problem?.appCause && describeAppTrouble(app, now)],
+    ['problem', pod ? pod.problem : app.reason !== '' && !problem?.appCause && describeProblemOfApp(app, now)],
     ['nodes', joinFirst(listAppNodes({ pods }), maxNames)],
     ['image', [...new Set(pods.map(({ image }) => image))].join(', ')],
     ['Services', !pod && (joinFirst(app.services.map(describeService), maxNames) || 'none seen')],

@@ -1,14 +1,14 @@
 import {
   appGlyphs,
   appToJson,
-  compareByTrouble,
+  compareByProblem,
   countAppRestarts,
   describeAppState,
-  formatAppTrouble,
+  formatAppProblem,
   getCurrentApps,
   isAppMuted,
   listAppNodes,
-  listTroubledApps,
+  listProblemApps,
   summarizeApps,
 } from '../domain/apps/summary.ts';
 import type { Application, AppPod, AppRecord } from '../domain/apps/types.ts';
@@ -63,7 +63,7 @@ const sortRows = memoize((record: AppRecord) =>
       .map((app) => ({ app, name: getAppName(app.key), value: getSortValue(app, list) }))
       .filter(({ app }) => names.length === 0 || names.some((name) => matchesName(app.key, name)))
       .sort((a, b) =>
-        sort === 'name' ? (a.name < b.name ? -1 : 1) : b.value - a.value || compareByTrouble(a.app, b.app),
+        sort === 'name' ? (a.name < b.name ? -1 : 1) : b.value - a.value || compareByProblem(a.app, b.app),
       )
       .flatMap(({ app }) => [{ app }, ...(app.key === opened ? app.pods.map((pod) => ({ app, pod })) : [])]);
   }),
@@ -87,10 +87,10 @@ const columns: readonly SheetColumn[] = [
 ];
 
 /** On a narrow screen, the reason for trouble matters more than the usage. */
-const columnsForTrouble = columns.map((column) => (column.grows ? { ...column, min: 36 } : column));
+const columnsForProblems = columns.map((column) => (column.grows ? { ...column, min: 36 } : column));
 
-function describeUpStatus({ isTroubled, reason, ready, pods }: Application): readonly [string, Tone] {
-  if (isTroubled) return [`${appGlyphs.up} ${reason}`, 'warning'];
+function describeUpStatus({ hasProblem, reason, ready, pods }: Application): readonly [string, Tone] {
+  if (hasProblem) return [`${appGlyphs.up} ${reason}`, 'warning'];
   // It is being scaled to zero, or is a DaemonSet whose nodes are all down.
   return ready === 0 ? [`– ${pods[0]?.problem ?? 'no pod is wanted'}`, 'dim'] : ['● up', 'passed'];
 }
@@ -100,7 +100,7 @@ function describeStatus({ app, pod }: AppRow, { cluster, now }: Input): readonly
   if (pod) return pod.problem === null ? ['● ready', 'passed'] : [`✖ ${pod.problem}`, 'blocked'];
   if (isAppMuted(app, cluster)) return [`– muted, ${describeAppState(app, now)}`, 'dim'];
   if (app.state === 'up') return describeUpStatus(app);
-  if (!app.isTroubled) return [`… ${app.isRollingOut && !app.isFiller ? 'rolling out' : app.reason}`, 'plain'];
+  if (!app.hasProblem) return [`… ${app.isRollingOut && !app.isFiller ? 'rolling out' : app.reason}`, 'plain'];
   const since = app.blame?.isProven
     ? `since ${app.blame.node} got ${app.blame.change.to}`
     : formatWholeUnit(now - app.since);
@@ -147,7 +147,7 @@ const buildTable = memoize((cluster: ClusterState) =>
     const input = { cluster, viewState, nodes: [], now: cluster.clock };
     return {
       key: 'apps',
-      columns: viewState.sort === 'trouble' && listTroubledApps(cluster).length > 0 ? columnsForTrouble : columns,
+      columns: viewState.sort === 'trouble' && listProblemApps(cluster).length > 0 ? columnsForProblems : columns,
       rows: listRows(input).map((row) => toSheetRow(row, input)),
       none: 'no applications',
     };
@@ -171,7 +171,7 @@ function describeApps(cluster: ClusterState): Answer {
   const record = getCurrentApps(cluster);
   if (!record) return { mood: 'unknown', text: 'The state of the applications is unknown.' };
   if (record.size === 0) return { mood: 'plain', text: 'The cluster has no applications.' };
-  const troubled = listTroubledApps(cluster);
+  const troubled = listProblemApps(cluster);
   const down = troubled.filter(({ state }) => state === 'down').length;
   const degraded = troubled.length - down;
   if (down > 0)
@@ -193,7 +193,7 @@ export const appsView: ViewDefinition<AppRow, AppListState> & CommandReport<AppL
     ...['applications', 'workloads', 'pods', 'pod', 'po', 'deployments', 'deployment', 'deploy', 'dp'],
     ...['statefulsets', 'statefulset', 'sts', 'daemonsets', 'daemonset', 'ds', 'namespaces', 'namespace', 'ns'],
   ],
-  isWanted: (cluster) => listTroubledApps(cluster).length > 0,
+  isWanted: (cluster) => listProblemApps(cluster).length > 0,
   refresh: 'refresh now',
   filter: 'filter by name, namespace, status or node',
   rows: listRows,
@@ -212,7 +212,7 @@ export const appsView: ViewDefinition<AppRow, AppListState> & CommandReport<AppL
   head: ({ cluster, now }) => [
     ...[summarizeApps(cluster)?.text ?? []].flat(),
     ...limitLines(
-      listTroubledApps(cluster).flatMap((app) => (app.blame ? formatAppTrouble(getAppName(app.key), app, now) : [])),
+      listProblemApps(cluster).flatMap((app) => (app.blame ? formatAppProblem(getAppName(app.key), app, now) : [])),
       5,
     ),
   ],
@@ -234,7 +234,7 @@ export const appsView: ViewDefinition<AppRow, AppListState> & CommandReport<AppL
   exitCode(input) {
     if (!getCurrentApps(input.cluster)) return exitCodes.nothingRead;
     if (listUnmatchedNames(input).length > 0) return exitCodes.notHealthy;
-    const troubled = new Set(listTroubledApps(input.cluster));
+    const troubled = new Set(listProblemApps(input.cluster));
     return listRows(input).some(({ app }) => troubled.has(app)) ? exitCodes.notHealthy : exitCodes.healthy;
   },
 };

@@ -43,11 +43,11 @@ export const findingSentence = ({ finding, nodes }: Pick<DoctorRow, 'finding' | 
 
 /** Returns e.g. "2 h ago: ryzen booted" or "2 h ago: ryzen, API server to v1.34.5". */
 function toDifferenceDetail(
-  { at, node, what, kind, past, statesTime }: FoundDifference,
+  { at, node, what, kind, past, hasTimeInText }: FoundDifference,
   input: DoctorInput,
 ): DetailLine {
   if (at === null) return { label: 'differs', text: what };
-  const age = statesTime ? '' : `${formatExactTimeSince(at, input.now)} ago: `;
+  const age = hasTimeInText ? '' : `${formatExactTimeSince(at, input.now)} ago: `;
   const separator = kind === 'boot' || kind === 'event' ? ' ' : ', ';
   const nodePrefix = node === null ? '' : `${selectNodeNameLookup(input.cluster)(node)}${separator}`;
   return { label: 'before', text: `${age}${nodePrefix}${what}${past?.end === 'failed' ? ' (failed)' : ''}` };

@@ -303,7 +303,7 @@ function getPageAnswer(input: DoctorInput): Answer {
   if (listFindingGroups(input).length > 0) {
     // Progress goes into the aside, because a line that appears and disappears would move the rows.
     const aside = pendingCheckDetails(input).length > 0 ? 'still looking …' : '';
-    const unexplained = describeUnreadyApps(listUnreadyApps(input.cluster).filter(({ isTroubled }) => !isTroubled));
+    const unexplained = describeUnreadyApps(listUnreadyApps(input.cluster).filter(({ hasProblem }) => !hasProblem));
     return { mood, text: `The doctor found ${text}${unexplained ? `; ${unexplained} yet` : ''}.`, aside };
   }
   if (!isReadingComplete(input)) return { mood, text: 'The doctor is looking …' };

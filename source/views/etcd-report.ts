@@ -123,7 +123,9 @@ function memberProblemDetails(
 ): readonly DetailLine[] {
   const { health, reason, status, alarms } = view;
   const getAdvice = (alarm: string): string =>
-    alarm === 'CORRUPT' && all.every((member) => member.alarms.includes(alarm)) ? allCorruptRemedy : getAlarmRemedy(alarm);
+    alarm === 'CORRUPT' && all.every((member) => member.alarms.includes(alarm))
+      ? allCorruptRemedy
+      : getAlarmRemedy(alarm);
   const others = status?.errors.filter((error) => error !== reason) ?? [];
   const [, tone] = styleByMemberStatus[health];
   const textDetail = (text: string, lineTone: Tone = 'plain'): DetailLine => ({

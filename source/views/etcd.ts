@@ -189,7 +189,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
 /** This tab shows the etcd members on a node's screen, with that node's member first. */
 export const etcdTab: TabDefinition = {
   everyMs: null,
-  parts: () => [],
+  readings: () => [],
   live: () => [
     ['etcd', 'members'],
     ['etcd', 'status'],

@@ -50,17 +50,21 @@ function listExtensionRows(input: ExtensionsInput): readonly ExtensionRow[] {
     ),
   );
   const byKey = Map.groupBy(installed, getExtensionKey);
-  const listedByKey = new Map((official ?? []).map((extension) => [getExtensionKey({ ...extension, kind: 'extension' }), extension]));
+  const listedByKey = new Map(
+    (official ?? []).map((extension) => [getExtensionKey({ ...extension, kind: 'extension' }), extension]),
+  );
   const own = [...installed, ...edits].toSorted((a, b) => b.kind.localeCompare(a.kind) || a.name.localeCompare(b.name));
   const all = [...own, ...(official ?? []).map(({ name }) => ({ kind: 'extension' as const, name }))];
-  return [...new Map(all.map((extensionEdit) => [getExtensionKey(extensionEdit), extensionEdit]))].map(([key, { kind, name }]) => ({
-    key,
-    kind,
-    name,
-    description: kind === 'argument' ? 'kernel argument' : (listedByKey.get(key)?.description ?? ''),
-    on: (byKey.get(key) ?? []).map(({ node }) => node),
-    edit: edits.find((edit) => getExtensionKey(edit) === key) ?? null,
-  }));
+  return [...new Map(all.map((extensionEdit) => [getExtensionKey(extensionEdit), extensionEdit]))].map(
+    ([key, { kind, name }]) => ({
+      key,
+      kind,
+      name,
+      description: kind === 'argument' ? 'kernel argument' : (listedByKey.get(key)?.description ?? ''),
+      on: (byKey.get(key) ?? []).map(({ node }) => node),
+      edit: edits.find((edit) => getExtensionKey(edit) === key) ?? null,
+    }),
+  );
 }
 
 /** Above this many nodes, nodes with the same schematic share a column. */

@@ -17,4 +17,6 @@ export function getFindingStyle({ name, key, severity }: StyleableFinding): Find
 }
 
 export const getMostSevereStyle = (problems: readonly StyleableFinding[]): FindingStyle =>
-  problems.some((finding) => getFindingStyle(finding) === styleBySeverity.bad) ? styleBySeverity.bad : styleBySeverity.warning;
+  problems.some((finding) => getFindingStyle(finding) === styleBySeverity.bad)
+    ? styleBySeverity.bad
+    : styleBySeverity.warning;

@@ -6,7 +6,7 @@ import { getLastValue, getLoadError, type Loaded } from '../domain/base/loaded.t
 import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
 import { isLinkUp, type NetworkLink } from '../domain/tabs/network.ts';
 import type { ReadingPair } from '../domain/tabs/processes.ts';
-import type { PartReading } from '../state/tabs/tab-store.ts';
+import type { StoredReading } from '../state/tabs/tab-store.ts';
 import type { DetailLine, SheetColumn, SheetRow } from './sheet.ts';
 import type { Tone } from './tone.ts';
 
@@ -102,7 +102,7 @@ export function linkSpeedText({ speedMegabits }: NetworkLink): string {
 export const shortenHashes = (text: string): string => text.replace(/([0-9a-f]{8})[0-9a-f]{56}/g, '$1…');
 
 /** Returns null until the part has been read twice. */
-export function getLastTwoReadings<T>({ loaded, at, previous }: PartReading<T>): ReadingPair<T> | null {
+export function getLastTwoReadings<T>({ loaded, at, previous }: StoredReading<T>): ReadingPair<T> | null {
   const now = getLastValue(loaded);
   if (now === null || at === null || previous === null) return null;
   return { now, at, before: previous.value, beforeAt: previous.at };

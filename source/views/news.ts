@@ -14,7 +14,11 @@ const maxPastLength = 40;
 /** The end of one problem makes its subject healthy only if it has no other. */
 export function getNewsLabel({ kind, problem }: News, problems: readonly ClusterProblem[]) {
   if (kind !== 'end') return problem.severity;
-  const parts = problems.flatMap((clusterProblem) => [clusterProblem, ...clusterProblem.effects, ...clusterProblem.reasons]);
+  const parts = problems.flatMap((clusterProblem) => [
+    clusterProblem,
+    ...clusterProblem.effects,
+    ...clusterProblem.reasons,
+  ]);
   const hasOthers = parts.some((part) => problem.subject.kind === 'cluster' || hasSameSubject(part, problem));
   return hasOthers ? 'resolved' : 'healthy';
 }

@@ -73,7 +73,13 @@ export function listNodeCosts(
     const groups = groupInterruptions(forecast, name, 1);
     const down = groups
       .flatMap(({ isHarmful, workloads }) => (isHarmful ? workloads : []))
-      .flatMap((interruption) => listNames(interruption).map((app) => ({ name: app, kind: getOutageKind(interruption), reason: interruption.reason })));
+      .flatMap((interruption) =>
+        listNames(interruption).map((app) => ({
+          name: app,
+          kind: getOutageKind(interruption),
+          reason: interruption.reason,
+        })),
+      );
     const restarts = groups
       .flatMap(({ isNoticed, workloads }) => (isNoticed ? workloads : []))
       .filter(isBriefInterruption)

@@ -102,7 +102,7 @@ export interface SheetSection {
   readonly title?: string | null;
   readonly columns: readonly SheetColumn[];
   readonly rows: readonly SheetRow[];
-  /** The keys (`getPartKey`) of the parts that supply the data. While data is missing, the section says why. */
+  /** The keys (`getReadingKey`) of the parts that supply the data. While data is missing, the section says why. */
   readonly from?: readonly string[];
   /** This text, e.g. "no static pod", is shown if everything was read but there are no rows. */
   readonly none?: string;

@@ -13,7 +13,7 @@ export const withDetails = (node: NodeRecord, details: Record<string, unknown> =
   ({
     node,
     now,
-    getDetail: (part: string, key = part) => (details[key] ? ok(details[key]) : loadingState),
+    getReading: (part: string, key = part) => (details[key] ? ok(details[key]) : loadingState),
   }) as DiagnosedNode;
 
 export const cardOf = (name: string, more: Partial<NetworkLink> = {}): NetworkLink => ({

@@ -6,7 +6,7 @@ import type { ClusterState } from '../../source/state/cluster.ts';
 import { initialDoctorState } from '../../source/state/doctor/doctor.ts';
 import type { DoctorState } from '../../source/state/doctor/select-diagnosis.ts';
 import type { TabsState } from '../../source/state/tabs/tab-store.ts';
-import { getPartKey } from '../../source/talosctl/readings/table.ts';
+import { getReadingKey } from '../../source/talosctl/readings/table.ts';
 import { clusterOf, homelabNodes } from './cluster.ts';
 import { readAt } from './nodes.ts';
 import { withRealBoot } from './real-boot.ts';
@@ -43,7 +43,7 @@ function readOf(
   const own = exam.kernelLog ?? [];
   const kernelLog = hasOwnBoot ? own : withRealBoot(own, (node && getBootTime(node)) ?? readAt, readAt);
   const entries = Object.entries({ ...healthy, ...exam, kernelLog }).map(([name, value]) => [
-    getPartKey({ part: name.split(' ')[0] as 'links', args: name.split(' ').slice(1) }),
+    getReadingKey({ reading: name.split(' ')[0] as 'links', args: name.split(' ').slice(1) }),
     {
       loaded: unread?.[name as keyof ReadingValues] ?? { status: 'ok', value, at: readAt },
       at: readAt,

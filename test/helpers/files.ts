@@ -1,5 +1,5 @@
-import { getPartCommand, type PartRequest } from '../../source/talosctl/readings/table.ts';
-import { getPartRequestKey } from '../../source/views/tabs/part-requests.ts';
+import { getReadingCommand, type ReadingRequest } from '../../source/talosctl/readings/table.ts';
+import { getReadingRequestKey } from '../../source/views/tabs/reading-requests.ts';
 import { initialTabChoices, type TabChoices } from '../../source/views/tabs/tab.ts';
 import { simulate, start } from './simulate.ts';
 import { partValue, type Readings, reported, ryzen } from './tabs.tsx';
@@ -10,9 +10,9 @@ export const fileChoices = (files: Partial<TabChoices['files']>): Pick<TabChoice
 
 /** The keys of what the files tab reads. */
 export const printed = {
-  list: (path: string) => getPartRequestKey('list', path),
-  usage: (path: string) => getPartRequestKey('usage', path),
-  mounts: getPartRequestKey('mounts'),
+  list: (path: string) => getReadingRequestKey('list', path),
+  usage: (path: string) => getReadingRequestKey('usage', path),
+  mounts: getReadingRequestKey('mounts'),
 };
 
 /** What the practice cluster tells of a folder of ryzen: nothing of it is recorded. */
@@ -22,12 +22,12 @@ export async function fileReadings(
 ): Promise<Readings> {
   const readings = await Promise.all(
     parts.map(async (part) => {
-      const wanted: PartRequest = { part, args: part === 'mounts' ? [] : [path] };
-      const { stdout, exitCode } = await simulate(`${getPartCommand(wanted).join(' ')} -n ${ryzen}`);
+      const wanted: ReadingRequest = { reading: part, args: part === 'mounts' ? [] : [path] };
+      const { stdout, exitCode } = await simulate(`${getReadingCommand(wanted).join(' ')} -n ${ryzen}`);
       const isFile = part === 'usage' && exitCode === 0 && stdout.split('\n').length < 3;
       return isFile
         ? []
-        : [[getPartRequestKey(part, ...wanted.args), reported(partValue(wanted, stdout, start))] as const];
+        : [[getReadingRequestKey(part, ...wanted.args), reported(partValue(wanted, stdout, start))] as const];
     }),
   );
   return Object.fromEntries(readings.flat());

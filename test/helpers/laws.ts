@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { isCalmAnswer } from '../../source/domain/base/frame.ts';
 import { nodeName } from '../../source/domain/cluster/nodes/node.ts';
 import { findingNames } from '../../source/domain/cluster/status/finding-kinds.ts';
-import { listDecidingParts } from '../../source/domain/doctor/deciding-parts.ts';
+import { listDecidingReadings } from '../../source/domain/doctor/deciding-readings.ts';
 import { getSubjectName } from '../../source/domain/incidents/problem-parts.ts';
 import type { ClusterProblem } from '../../source/domain/problems/problems.ts';
 import { homelabApplications } from '../../source/simulator/applications/homelab.ts';
@@ -46,7 +46,7 @@ function listExplainedSubjects(state: ClusterState): ReadonlySet<string> {
 
 const listWithoutReadings = (state: ClusterState): readonly string[] =>
   listAlarms(state)
-    .filter(({ finding }) => finding && !finding.command && listDecidingParts(finding).length === 0)
+    .filter(({ finding }) => finding && !finding.command && listDecidingReadings(finding).length === 0)
     .map(({ short }) => `no reading is named for: ${short}`);
 
 function listContradictions(state: ClusterState, read: DoctorState): readonly string[] {

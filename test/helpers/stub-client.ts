@@ -1,10 +1,10 @@
 import type { TalosClient } from '../../source/talosctl/client.ts';
 import type { Reading, RequestOptions } from '../../source/talosctl/reading.ts';
-import type { PartRequest } from '../../source/talosctl/readings/table.ts';
+import type { ReadingRequest } from '../../source/talosctl/readings/table.ts';
 
-type Read = (request: PartRequest, nodes: readonly string[], via: RequestOptions) => Promise<Reading<unknown>>;
+type Read = (request: ReadingRequest, nodes: readonly string[], via: RequestOptions) => Promise<Reading<unknown>>;
 
 export const stubClient = (read: Read): Pick<TalosClient, 'read'> => ({
   read: (request, nodes, via) =>
-    read(typeof request === 'string' ? { part: request, args: [] } : request, nodes, via) as never,
+    read(typeof request === 'string' ? { reading: request, args: [] } : request, nodes, via) as never,
 });

@@ -2,11 +2,11 @@ import { createStore } from 'zustand/vanilla';
 import type { Failure } from '../../source/domain/base/failure.ts';
 import { getLastValue } from '../../source/domain/base/loaded.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
-import { getPartReading, type PartReading, type TabsState } from '../../source/state/tabs/tab-store.ts';
-import { getPart, type PartRequest } from '../../source/talosctl/readings/table.ts';
+import { getStoredReading, type StoredReading, type TabsState } from '../../source/state/tabs/tab-store.ts';
+import { getReadingDefinition, type ReadingRequest } from '../../source/talosctl/readings/table.ts';
 import type { TabsSource } from '../../source/ui/core/data-sources.ts';
 import type { Sheet, TabName } from '../../source/views/sheet.ts';
-import { getPartRequestKey } from '../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../source/views/tabs/reading-requests.ts';
 import { initialTabChoices, type TabChoices, type TabInput } from '../../source/views/tabs/tab.ts';
 import { tabsByName } from '../../source/views/tabs/tabs.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from './app.tsx';
@@ -17,38 +17,38 @@ import { states } from './states.ts';
 
 export const ryzen = '192.168.1.101';
 
-export type Readings = Record<string, PartReading<unknown>>;
+export type Readings = Record<string, StoredReading<unknown>>;
 
 /** What a part reads out of what talosctl has printed. @throws Error where it reads nothing */
 export function partValue(
-  { part, args }: PartRequest,
+  { reading, args }: ReadingRequest,
   stdout: string,
   now: number = readAt,
   asked: readonly string[] = [ryzen],
 ): unknown {
-  const own = getPart(part);
+  const own = getReadingDefinition(reading);
   if (own.kind === 'stream') return own.take(own.initial, stdout);
   const parsed = own.reader(args).parse(stdout, asked, () => true, now);
   const value = parsed.values.get(ryzen);
-  if (value === undefined) throw new Error(`${part}: ${[...parsed.unreadable.values()].join() || 'nothing'}`);
+  if (value === undefined) throw new Error(`${reading}: ${[...parsed.unreadable.values()].join() || 'nothing'}`);
   return value;
 }
 
-export const reported = (value: unknown, at: number = readAt): PartReading<unknown> => ({
+export const reported = (value: unknown, at: number = readAt): StoredReading<unknown> => ({
   loaded: { status: 'ok', value, at },
   at,
   previous: null,
 });
 
 /** As it is after a first try that has failed. */
-export const notTold = (kind: Failure['kind'], message: string): PartReading<unknown> => ({
+export const notTold = (kind: Failure['kind'], message: string): StoredReading<unknown> => ({
   loaded: { status: 'failed', at: readAt, error: { kind, message, hint: null } },
   at: null,
   previous: null,
 });
 
 /** The reading from now on stale. */
-export function stale({ loaded, ...rest }: PartReading<unknown>, message: string): PartReading<unknown> {
+export function stale({ loaded, ...rest }: StoredReading<unknown>, message: string): StoredReading<unknown> {
   const error = { kind: 'timeout', message, hint: null } as const;
   return { ...rest, loaded: { status: 'stale', value: getLastValue(loaded), at: readAt, error } };
 }
@@ -64,16 +64,16 @@ export function recordedReadings(
 ): Readings {
   const recordings = readRecordings(version, scenario);
   const node = state.nodes.byId[ryzen] ?? null;
-  const wanted = tabsByName[tab].parts(choices, node);
+  const wanted = tabsByName[tab].readings(choices, node);
   return Object.fromEntries(
     wanted.flatMap((one) => {
-      const own = getPart(one.part);
+      const own = getReadingDefinition(one.reading);
       const command = own.kind === 'stream' ? own.command(one.args) : own.reader(one.args).command;
       const words = command.join(' ');
       const found = recordings.find(({ argv }) => withoutNodes(withKubernetesFlag(argv)) === words);
       if (!found) return [];
       const value = partValue(one, found.stdout, readAt, nodesOf(found.argv));
-      return [[getPartRequestKey(one.part, ...one.args), reported(value)]];
+      return [[getReadingRequestKey(one.reading, ...one.args), reported(value)]];
     }),
   );
 }
@@ -101,7 +101,7 @@ export function tabInput(
     node,
     cluster: state,
     choices: { ...initialTabChoices, ...choices },
-    read: (part, words) => getPartReading({ readings }, part, words),
+    read: (reading, words) => getStoredReading({ readings }, reading, words),
     now: readAt,
   };
 }
@@ -132,7 +132,7 @@ export function fakeTabs(readings: Readings) {
     ...fakeSources().tabs,
     getState: store.getState,
     subscribe: store.subscribe,
-    want: (wanted) => asked.push(wanted === null ? 'nothing' : wanted.parts.map(({ part }) => part).join(' ')),
+    want: (wanted) => asked.push(wanted === null ? 'nothing' : wanted.readings.map(({ reading }) => reading).join(' ')),
     again: () => asked.push('again'),
     async readFile(_, path) {
       asked.push(`read ${path}`);

@@ -93,7 +93,7 @@ export const troubledApp = (since: number, pods: readonly AppPod[], more: Partia
   },
   ...{
     node: pods[0]?.node ?? '',
-    isTroubled: true,
+    hasProblem: true,
     isRollingOut: false,
     isFiller: false,
     services: [],

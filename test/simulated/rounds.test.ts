@@ -4,7 +4,7 @@ import { homelabApplications } from '../../source/simulator/applications/homelab
 import { selectClusterAnswer } from '../../source/state/cluster-answer.ts';
 import { selectFindings } from '../../source/state/findings.ts';
 import { selectMeters } from '../../source/state/meters/select-meters.ts';
-import { getPartReading } from '../../source/state/tabs/tab-store.ts';
+import { getStoredReading } from '../../source/state/tabs/tab-store.ts';
 import { listClusterRows } from '../../source/ui/overview/cluster-rows.ts';
 import { noDrift } from '../helpers/sources.ts';
 import { openWatchedCluster } from '../helpers/watched-faults.ts';
@@ -57,7 +57,7 @@ describe('an idle view', () => {
     const { doctor, pass } = await openWatchedCluster(50);
     while (doctor.store.getState().readAt === null) await pass(5000);
     const readings = [...doctor.store.getState().nodes.values()];
-    expect(readings.filter((read) => getPartReading(read, 'kernelLog').at !== null)).toHaveLength(3);
+    expect(readings.filter((read) => getStoredReading(read, 'kernelLog').at !== null)).toHaveLength(3);
   });
 });
 

@@ -198,9 +198,9 @@ describe('the watch', () => {
     await pass(30);
     server.events.onCurrent();
     await pass(1);
-    expect(app()).toMatchObject({ state: 'down', isTroubled: false });
+    expect(app()).toMatchObject({ state: 'down', hasProblem: false });
     await pass(40);
-    expect(app()?.isTroubled).toBe(true);
+    expect(app()?.hasProblem).toBe(true);
   });
 
   it('counts the pods of a rebooted node again once Kubernetes has seen it go and return', async () => {

@@ -23,6 +23,6 @@ it.each([
   };
   const warning = { namespace, object: `Pod/${name}`, reason: 'CrashLoopBackOff', message: '', at: ago(20), pod };
   const pods = [appPod(name, 'intel', { ...crashLoop, id, warnings: [warning as never] })];
-  const app = { key: id, isTroubled: true, reason: '', pods, failures: [], services: [] } as unknown as Application;
+  const app = { key: id, hasProblem: true, reason: '', pods, failures: [], services: [] } as unknown as Application;
   expect(selectClusterVerdict(clusterOf(homelabNodes, { apps: ok(new Map([[id, app]])) })).health).toBe(health);
 });

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { ReadingName, ReadResult } from '../../source/domain/base/freshness.ts';
 import { isDueInRound } from '../../source/state/doctor/due-readings.ts';
-import { emptyTabsState, type TabsState, withPartResult } from '../../source/state/tabs/tab-store.ts';
-import { getPartKey } from '../../source/talosctl/readings/table.ts';
+import { emptyTabsState, type TabsState, withReadResult } from '../../source/state/tabs/tab-store.ts';
+import { getReadingKey } from '../../source/talosctl/readings/table.ts';
 import { homelabNode } from '../helpers/nodes.ts';
 
 const minute = 60_000;
@@ -12,7 +12,7 @@ const forbidden = { problem: { kind: 'permission', message: 'not authorized', hi
 type Results = Partial<Record<ReadingName, ReadResult<unknown>>>;
 
 function isDue(
-  part: ReadingName,
+  reading: ReadingName,
   results: Results,
   { ageMinutes = 5, statusAt = 0, isAdmin = true, later = {} as Results } = {},
 ): boolean {
@@ -21,21 +21,27 @@ function isDue(
     ...healthy,
     facts: { ...healthy.facts, machineStatus: { ...healthy.facts.machineStatus, at: statusAt } },
   };
-  const all: Results = { configurationAt: { value: 0 }, [part]: { value: [] }, ...results };
+  const all: Results = { configurationAt: { value: 0 }, [reading]: { value: [] }, ...results };
   let read: TabsState = { ...emptyTabsState, address: node.address };
   for (const [name, result] of [...Object.entries(all), ...Object.entries(later)])
-    read = withPartResult(read, node.address, getPartKey({ part: name as ReadingName, args: [] }), result, readAt);
-  return isDueInRound(part, node, read, readAt + ageMinutes * minute, isAdmin);
+    read = withReadResult(
+      read,
+      node.address,
+      getReadingKey({ reading: name as ReadingName, args: [] }),
+      result,
+      readAt,
+    );
+  return isDueInRound(reading, node, read, readAt + ageMinutes * minute, isAdmin);
 }
 
 it.each(['wantedLinks', 'sharedAddresses', 'clusterEndpoint', 'volumes', 'kubeSpanPeers', 'addresses'] as const)(
   'reads %s after a new configuration, and otherwise once an hour',
-  (part) => {
-    expect(isDue(part, {})).toBe(false);
-    expect(isDue(part, {}, { ageMinutes: 60 })).toBe(true);
-    expect(isDue(part, { configurationAt: { value: readAt + minute } })).toBe(true);
-    expect(isDue(part, { configurationAt: { value: readAt - minute / 2 } })).toBe(true);
-    expect(isDue(part, { configurationAt: forbidden })).toBe(true);
+  (reading) => {
+    expect(isDue(reading, {})).toBe(false);
+    expect(isDue(reading, {}, { ageMinutes: 60 })).toBe(true);
+    expect(isDue(reading, { configurationAt: { value: readAt + minute } })).toBe(true);
+    expect(isDue(reading, { configurationAt: { value: readAt - minute / 2 } })).toBe(true);
+    expect(isDue(reading, { configurationAt: forbidden })).toBe(true);
   },
 );
 
@@ -47,8 +53,8 @@ it.each<[ReadingName, Results]>([
   ['links', {}],
   ['mounts', {}],
   ['nameServers', {}],
-])('reads %s in every round with %j', (part, results) => {
-  expect(isDue(part, results)).toBe(true);
+])('reads %s in every round with %j', (reading, results) => {
+  expect(isDue(reading, results)).toBe(true);
 });
 
 it('reads a part again if its last read, or that of the configuration’s date, has failed', () => {

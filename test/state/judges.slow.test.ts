@@ -49,7 +49,7 @@ interface Fault {
   readonly facts?: (name: Name) => FactOverrides;
   readonly record?: Partial<NodeRecord>;
   /** Only the doctor reads this. */
-  readonly getDetail?: Partial<ReadingValues>;
+  readonly getReading?: Partial<ReadingValues>;
   /** This is how the machine responds without credentials. */
   readonly insecureResponse?: InsecureProbeResult;
   /** This DaemonSet's pod has exited on the node. */
@@ -82,7 +82,7 @@ const foreignContact = { ...failingContact(3), error: { kind: 'certificate', mes
 const port = { name: 'eth1', index: 2, type: 'ether', kind: '', operationalState: 'down', masterIndex: 3 };
 const exitedPod = (daemonSet: string) => ({
   daemonSet,
-  getDetail: {
+  getReading: {
     pods: [
       { id: `kube-system/${daemonSet}-x7k2p`, isInPod: false, status: 'SANDBOX_READY' },
       { id: `kube-system/${daemonSet}-x7k2p:main:0123456789ab`, isInPod: true, status: 'CONTAINER_EXITED' },
@@ -99,13 +99,13 @@ const faults: readonly Fault[] = [
   {
     kind: 'cni',
     facts: (name) => ({ kubernetes: { name, ready: false, cordoned: false } }),
-    getDetail: { kubeletLog: ['E1123 04:59:00.000000 1 kubelet.go:1] "cni plugin not initialized"'] },
+    getReading: { kubeletLog: ['E1123 04:59:00.000000 1 kubelet.go:1] "cni plugin not initialized"'] },
   },
-  { kind: 'hardware', getDetail: kernel('xhci_hcd 0000:00:14.0: HC died; cleaning up') },
-  { kind: 'link', getDetail: { wantedLinks: [{ name: 'eth0', isPhysical: true, layer: 'configuration' }] } },
+  { kind: 'hardware', getReading: kernel('xhci_hcd 0000:00:14.0: HC died; cleaning up') },
+  { kind: 'link', getReading: { wantedLinks: [{ name: 'eth0', isPhysical: true, layer: 'configuration' }] } },
   {
     kind: 'bond',
-    getDetail: { links: [port, { ...port, name: 'bond0', index: 3, kind: 'bond', masterIndex: null }] as never },
+    getReading: { links: [port, { ...port, name: 'bond0', index: 3, kind: 'bond', masterIndex: null }] as never },
   },
   { kind: 'stuck', facts: status({ stage: 'rebooting', changedAt: ago(60) }) },
   { kind: 'condition', facts: status({ unmetConditions: [{ name: 'time', reason: 'not synced' }] }) },
@@ -129,7 +129,7 @@ const faults: readonly Fault[] = [
   },
   {
     kind: 'driver',
-    getDetail: {
+    getReading: {
       ...kernel('amdgpu 0000:03:00.0: amdgpu: Fatal error during GPU init'),
       cards: [
         { kind: '', vendor: '', product: '', address: '0000:01:00.0', driver: 'nvme' },
@@ -137,17 +137,17 @@ const faults: readonly Fault[] = [
       ],
     },
   },
-  { kind: 'disk', getDetail: kernel('I/O error, dev sda, sector 263176 op 0x1:(WRITE)') },
-  { kind: 'file-system', getDetail: kernel('XFS (sda1): Filesystem has been shut down') },
-  { kind: 'network-card', getDetail: kernel('igc 0000:01:00.0 enp1s0: NIC Link is Down', 4) },
-  { kind: 'kernel', getDetail: kernel('BUG: kernel NULL pointer dereference, address: 08') },
+  { kind: 'disk', getReading: kernel('I/O error, dev sda, sector 263176 op 0x1:(WRITE)') },
+  { kind: 'file-system', getReading: kernel('XFS (sda1): Filesystem has been shut down') },
+  { kind: 'network-card', getReading: kernel('igc 0000:01:00.0 enp1s0: NIC Link is Down', 4) },
+  { kind: 'kernel', getReading: kernel('BUG: kernel NULL pointer dereference, address: 08') },
   {
     kind: 'volume',
-    getDetail: { volumes: [{ name: 'u-data', phase: 'failed', error: 'no disk', changedAt: null }] as never },
+    getReading: { volumes: [{ name: 'u-data', phase: 'failed', error: 'no disk', changedAt: null }] as never },
   },
-  { kind: 'dns', getDetail: { nameServers: [{ address: '192.168.1.1:53', isHealthy: false }] } },
-  { kind: 'diagnostic', getDetail: { diagnostics: [{ id: 'other', message: 'something is odd', details: [] }] } },
-  { kind: null, getDetail: kernel('frob0: queue overrun', 8) },
+  { kind: 'dns', getReading: { nameServers: [{ address: '192.168.1.1:53', isHealthy: false }] } },
+  { kind: 'diagnostic', getReading: { diagnostics: [{ id: 'other', message: 'something is odd', details: [] }] } },
+  { kind: null, getReading: kernel('frob0: queue overrun', 8) },
   { kind: null, facts: (name) => ({ kubernetes: { name, ready: true, cordoned: true } }) },
   { kind: null },
 ];
@@ -155,7 +155,7 @@ const faults: readonly Fault[] = [
 /** The cluster after the doctor has read it, with at most one fault on each node. */
 function examined(faultOf: Partial<Record<Name, Fault>>, state: Partial<ClusterState> = {}) {
   const nodes = names.map((name) => homelabNode(name, faultOf[name]?.facts?.(name), faultOf[name]?.record));
-  const read = Object.fromEntries(names.map((name) => [name, { kernelLog: [], ...faultOf[name]?.getDetail }]));
+  const read = Object.fromEntries(names.map((name) => [name, { kernelLog: [], ...faultOf[name]?.getReading }]));
   const insecureResponses = Object.fromEntries(
     names.flatMap((name) =>
       faultOf[name]?.insecureResponse ? [[addresses[name], faultOf[name].insecureResponse]] : [],
@@ -384,7 +384,7 @@ describe('the header and the exit code of the doctor', () => {
     [97, '▲ 1 degraded', 1],
   ])('agree on /var at %i %%', (usedPercent, ...expected) => {
     const mounts = [{ device: '/dev/sda4', place: '/var', totalBytes: 1e11, availableBytes: 3e9, usedPercent }];
-    const now = examined({ intel: { kind: null, getDetail: { mounts } } });
+    const now = examined({ intel: { kind: null, getReading: { mounts } } });
     expect(verdicts(now)).toEqual(expected);
   });
 });
@@ -410,7 +410,7 @@ it.each(faults.flatMap((fault) => (fault.kind ? [[fault.kind, fault] as const] :
     expect(pausesRun(now)).toBe(row.duringRun === 'pause');
     if (row.beforeDown === 'warn')
       expect(plans(now, 'intel').upgrade.map(({ status }) => status)).not.toContain('blocked');
-    if (fault.getDetail || fault.insecureResponse) return;
+    if (fault.getReading || fault.insecureResponse) return;
     const { cluster } = now;
     const moment = {
       at: readAt,
@@ -449,7 +449,7 @@ it('every check reports random faults unless their rule says "ignore", and heade
 
 it('the header counts what only the doctor’s readings show', () => {
   const { cluster, reported } = examined({
-    intel: { kind: 'disk', getDetail: kernel('I/O error, dev sda, sector 1 op 0x1:(WRITE)') },
+    intel: { kind: 'disk', getReading: kernel('I/O error, dev sda, sector 1 op 0x1:(WRITE)') },
   });
   expect(selectClusterVerdict(cluster)).toEqual({
     health: 'unhealthy',
@@ -467,9 +467,9 @@ it('a second fault on a node never improves the header or unblocks the upgrade',
     ];
   };
   // Nothing is known about the disks of a node that does not respond, and a wrong clock would age these log lines.
-  const seenLive = faults.filter((one) => one.kind && one.kind !== 'clock' && !one.getDetail && !one.record?.contact);
+  const seenLive = faults.filter((one) => one.kind && one.kind !== 'clock' && !one.getReading && !one.record?.contact);
   const seconds = seenLive.map((one) => [one, judge(one)] as const);
-  for (const first of faults.filter((one) => one.getDetail && !one.facts)) {
+  for (const first of faults.filter((one) => one.getReading && !one.facts)) {
     const firstAlone = judge(first);
     for (const [second, secondAlone] of seconds) {
       const both = judge({ ...first, ...second });

@@ -92,8 +92,8 @@ it.each([
   const doctor: DoctorController = {
     store,
     read: () => new Promise(() => store.setState(readingsWith(mounts))),
-    async readParts(requests) {
-      if (requests.some(([part]) => part === 'mounts')) store.setState(readingsWith(secondRead));
+    async readRequested(requests) {
+      if (requests.some(([reading]) => reading === 'mounts')) store.setState(readingsWith(secondRead));
     },
     readWarnings: async () => {},
     readAppEvidence: async () => {},

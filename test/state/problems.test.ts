@@ -42,7 +42,7 @@ const app = (name: string, node: string, more: Partial<Application> = {}) =>
     state: 'down',
     since: 5,
     reason: 'no pod',
-    isTroubled: true,
+    hasProblem: true,
     pods: [],
     failures: [],
     services: [],
@@ -56,7 +56,7 @@ describe('one fault is one problem', () => {
   });
 
   it('puts the etcd member and the applications under their silent node', () => {
-    const apps = [app('db', 'intel', { isTroubled: false }), app('web', 'intel', { state: 'short' })];
+    const apps = [app('db', 'intel', { hasProblem: false }), app('web', 'intel', { state: 'short' })];
     expect(list(silent, { apps })).toMatchObject([
       {
         subject: { kind: 'node', address: intel, name: 'intel' },
@@ -71,7 +71,7 @@ describe('one fault is one problem', () => {
   });
 
   it('lists other applications apart, once they are in trouble', () => {
-    const apps = [app('db', 'ryzen'), app('new', 'ryzen', { isTroubled: false })];
+    const apps = [app('db', 'ryzen'), app('new', 'ryzen', { hasProblem: false })];
     expect(list(silent, { apps }).slice(1)).toMatchObject([
       { since: 5, takesDown: { apps: ['apps/db'] }, excuse: null },
     ]);

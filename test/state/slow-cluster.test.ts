@@ -81,7 +81,7 @@ describe('a command that asks for everything at once', () => {
     await lab.feed.stop();
     const via = { endpoint: addresses[0], timeoutMs: 5000, signal: new AbortController().signal };
     const parts = ['links', 'addresses', 'routes', 'volumes', 'timeStatus'] as const;
-    const reads = parts.flatMap((part) => addresses.map((address) => lab.client.read(part, [address], via)));
+    const reads = parts.flatMap((reading) => addresses.map((address) => lab.client.read(reading, [address], via)));
     most = 0;
     await vi.advanceTimersByTimeAsync(120_000);
     expect((await Promise.all(reads)).map(({ values }) => values.size)).toEqual(Array(15).fill(1));

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { ReadingName } from '../../source/domain/base/freshness.ts';
 import { isAtLeastMinor } from '../../source/domain/talos/minor-versions.ts';
 import { parseErrorReport } from '../../source/talosctl/failures.ts';
-import { getPart, readingsByName } from '../../source/talosctl/readings/table.ts';
+import { getReadingDefinition, readingsByName } from '../../source/talosctl/readings/table.ts';
 import { asksEachNode, questionOf, type Recording, readRecordings, recordedVersions } from '../helpers/recordings.ts';
 
 const argsByReading: Partial<Record<ReadingName, readonly string[]>> = {
@@ -32,7 +32,7 @@ const getKey = (argv: readonly string[]): string =>
 
 function listReaders(version: string, isOfSeveralNodes = false) {
   return (Object.keys(readingsByName) as ReadingName[]).flatMap((name) => {
-    const part = getPart(name);
+    const part = getReadingDefinition(name);
     const since = recordedWithTalosctl115.includes(name) ? '1.15' : part.since;
     const isTooNew = since !== undefined && !isAtLeastMinor(since, version);
     const isGone = part.before !== undefined && isAtLeastMinor(part.before, version);

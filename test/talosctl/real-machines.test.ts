@@ -13,7 +13,7 @@ import {
   parseServices,
 } from '../../source/talosctl/parsers.ts';
 import type { RequestOptions } from '../../source/talosctl/reading.ts';
-import { type PartRequest, readingsByName } from '../../source/talosctl/readings/table.ts';
+import { type ReadingRequest, readingsByName } from '../../source/talosctl/readings/table.ts';
 import type { CallResult } from '../../source/talosctl/runner.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { makeNode } from '../helpers/nodes.ts';
@@ -71,18 +71,18 @@ describe('real machines', () => {
     expect(reading.errors.get(worker)).toMatchObject({ kind: 'unimplemented', connection: false });
   });
 
-  it.each<PartRequest>([
-    { part: 'addresses', args: [] },
-    { part: 'routes', args: [] },
-    { part: 'resolvers', args: [] },
-    { part: 'timeStatus', args: [] },
-    { part: 'volumes', args: [] },
-    { part: 'encryption', args: [] },
-    { part: 'diagnostics', args: [] },
-    { part: 'staticPods', args: [] },
-    { part: 'talosContainers', args: [] },
-    { part: 'serviceEvents', args: ['etcd'] },
-    { part: 'images', args: ['system'] },
+  it.each<ReadingRequest>([
+    { reading: 'addresses', args: [] },
+    { reading: 'routes', args: [] },
+    { reading: 'resolvers', args: [] },
+    { reading: 'timeStatus', args: [] },
+    { reading: 'volumes', args: [] },
+    { reading: 'encryption', args: [] },
+    { reading: 'diagnostics', args: [] },
+    { reading: 'staticPods', args: [] },
+    { reading: 'talosContainers', args: [] },
+    { reading: 'serviceEvents', args: ['etcd'] },
+    { reading: 'images', args: ['system'] },
   ])('fill the tabs: $part $args', async (part) => {
     const reading = await clientOf('real-healthy').read(part, [first], via);
     expect([...reading.errors]).toEqual([]);
@@ -110,7 +110,7 @@ describe('real machines', () => {
   });
 
   it('list their Kubernetes containers and images', async () => {
-    const { values } = await clientOf('real-healthy').read({ part: 'pods', args: [] }, all, via);
+    const { values } = await clientOf('real-healthy').read({ reading: 'pods', args: [] }, all, via);
     const pods = [...values].map(([node, rows]) => [node, (rows as readonly unknown[]).length]);
     expect(pods.toSorted()).toMatchSnapshot();
     const images = readRecordings('v1.13.3', 'real-healthy').find(
@@ -151,7 +151,7 @@ describe('real machines that are starting', () => {
       ready: false,
       unmetConditions: [{ name: 'staticPods' }],
     });
-    const pods = await client.read({ part: 'staticPods', args: [] }, [first], via);
+    const pods = await client.read({ reading: 'staticPods', args: [] }, [first], via);
     expect(pods.values.get(first)).toMatchSnapshot();
   });
 });
@@ -197,9 +197,9 @@ describe('real machines with faults', () => {
     expect(values.get(first)).toMatchObject({ memberId: '47ff0165cf69a92c', alarms });
   });
 
-  it.each<PartRequest>([
-    { part: 'diagnostics', args: [] },
-    { part: 'nameServers', args: [] },
+  it.each<ReadingRequest>([
+    { reading: 'diagnostics', args: [] },
+    { reading: 'nameServers', args: [] },
   ])('report $part', async (part) => {
     const reading = await clientOf('real-troubles').read(part, [worker], via);
     expect([...reading.errors]).toEqual([]);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createTalosClient } from '../../source/talosctl/client.ts';
-import type { PartRequest } from '../../source/talosctl/readings/table.ts';
+import type { ReadingRequest } from '../../source/talosctl/readings/table.ts';
 import { maxOutputChars, outputLimitFailure } from '../../source/talosctl/runner.ts';
 import { answer, expectCalls } from '../helpers/fake-runner.ts';
 
@@ -24,7 +24,7 @@ function openClient(getChars: (node: string) => number, print: (nodes: readonly 
     },
     { programVersion: () => 'v1.13.9' },
   );
-  async function read(request: PartRequest, nodes: readonly string[]) {
+  async function read(request: ReadingRequest, nodes: readonly string[]) {
     const reading = await client.read(request, nodes, via);
     const own = calls.splice(0);
     return { ...reading, calls: own, overflows: own.filter(({ hasOverflowed }) => hasOverflowed) };
@@ -32,15 +32,15 @@ function openClient(getChars: (node: string) => number, print: (nodes: readonly 
   return read;
 }
 
-const mounts: PartRequest = { part: 'mounts', args: [] };
+const mounts: ReadingRequest = { reading: 'mounts', args: [] };
 const printLogs = (nodes: readonly string[]) => nodes.map((node) => `${node}: a line`).join('\n');
 
-it.each<[PartRequest, typeof printLogs?]>([
+it.each<[ReadingRequest, typeof printLogs?]>([
   [mounts],
-  [{ part: 'processes', args: [] }],
-  [{ part: 'pods', args: [] }],
-  [{ part: 'probes', args: [] }],
-  [{ part: 'serviceLog', args: ['kubelet'] }, printLogs],
+  [{ reading: 'processes', args: [] }],
+  [{ reading: 'pods', args: [] }],
+  [{ reading: 'probes', args: [] }],
+  [{ reading: 'serviceLog', args: ['kubelet'] }, printLogs],
 ])('splits %j after one overflow, and does not overflow again', async (request, print = undefined) => {
   const read = openClient(() => mebibyte / 2, print);
   const nodes = listNodes(24);
@@ -63,7 +63,7 @@ it('fails only the node whose response is too large, and reads it alone until th
   const flooded = '10.0.0.13';
   let floodChars = 9 * mebibyte;
   const read = openClient((node) => (node === flooded ? floodChars : 1000), printLogs);
-  const log: PartRequest = { part: 'serviceLog', args: ['kubelet'] };
+  const log: ReadingRequest = { reading: 'serviceLog', args: ['kubelet'] };
   const nodes = listNodes(24);
   const first = await read(log, nodes);
   expect([...first.errors.keys()]).toEqual([flooded]);

@@ -115,7 +115,7 @@ describe('Kubernetes containers', () => {
 
   it('are selected with --namespace cri in client reads with talosctl 1.15', async () => {
     const runner = expectCalls([version('v1.15.0'), [asked('containers --namespace cri'), answer({})]]);
-    await createTalosClient(runner).read({ part: 'pods', args: [] }, [node], call);
+    await createTalosClient(runner).read({ reading: 'pods', args: [] }, [node], call);
     runner.verify();
   });
 

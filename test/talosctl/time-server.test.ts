@@ -14,6 +14,6 @@ it('makes each node ask only the time server that it uses', async () => {
     return { values, errors: new Map(), endpointFailure: null, endpointAnswered: true, durationMs: 0 };
   }
   const via = { endpoint: 'a', timeoutMs: 1000, signal: new AbortController().signal };
-  await readFromTable(read, { part: 'timeCheck', args: [] }, ['a', 'b'], via);
+  await readFromTable(read, { reading: 'timeCheck', args: [] }, ['a', 'b'], via);
   expect(calls).toEqual(['get timeservers -o json -n a,b', 'time --check=10.0.0.1 -n a', 'time -n b']);
 });

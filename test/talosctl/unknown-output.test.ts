@@ -4,7 +4,7 @@ import { createTalosClient, type TalosClient } from '../../source/talosctl/clien
 import { initialWatchParserState, parseWatchChunk } from '../../source/talosctl/parse/any-resource.ts';
 import { initialEventsParserState, parseEventsChunk } from '../../source/talosctl/parse/events.ts';
 import type { Reading } from '../../source/talosctl/reading.ts';
-import { getPart, readingsByName } from '../../source/talosctl/readings/table.ts';
+import { getReadingDefinition, readingsByName } from '../../source/talosctl/readings/table.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 
@@ -26,8 +26,8 @@ const each = <Name extends string>(all: Record<Name, unknown>, read: (name: Name
   (Object.keys(all) as Name[]).map((name) => [name, read(name)] as const);
 
 const reads: readonly (readonly [string, Read])[] = [
-  ...each(readingsByName, (part) => (client) => client.read({ part, args: ['word'] }, [node], via)).filter(
-    ([part]) => getPart(part).kind !== 'stream' && !freeText.includes(part),
+  ...each(readingsByName, (reading) => (client) => client.read({ reading, args: ['word'] }, [node], via)).filter(
+    ([reading]) => getReadingDefinition(reading).kind !== 'stream' && !freeText.includes(reading),
   ),
 
   ['readConfigurations', (client) => client.readConfigurations([node], via)],

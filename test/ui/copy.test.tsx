@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { getPartRequestKey } from '../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../source/views/tabs/reading-requests.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { fileReadings } from '../helpers/files.ts';
@@ -65,7 +65,7 @@ it('copies the whole path of a file, and the name of an image', async () => {
     createdAt: readAt,
     labels: null,
   };
-  const images = await renderTab('images', { [getPartRequestKey('images', 'cri')]: reported([nginx]) });
+  const images = await renderTab('images', { [getReadingRequestKey('images', 'cri')]: reported([nginx]) });
   await images.press('y');
   expect(images.asked.at(-1)).toBe('copy docker.io/library/nginx:1.29');
 });

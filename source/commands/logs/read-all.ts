@@ -135,7 +135,10 @@ export async function readAllLogs(
     const captures = group.map((source) => createLogCapture(source, options));
     const { done, open } = await limit(() => readLogGroup(captures, options));
     if (options.signal.aborted) return done;
-    return [...done, ...(await Promise.all(open.map((capture) => limit(() => readLog(capture.source, options, capture)))))];
+    return [
+      ...done,
+      ...(await Promise.all(open.map((capture) => limit(() => readLog(capture.source, options, capture))))),
+    ];
   }
 
   const readings = (await Promise.all(groupSourcesByProcess(sources).map(readSome))).flat();

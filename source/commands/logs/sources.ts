@@ -100,7 +100,9 @@ function needsKubernetes(
   if (!test) return true;
   return (
     isExited &&
-    lists.some(({ containers }) => containers?.some((container) => test(container.id) && mayBeInitContainer(container, containers)))
+    lists.some(({ containers }) =>
+      containers?.some((container) => test(container.id) && mayBeInitContainer(container, containers)),
+    )
   );
 }
 

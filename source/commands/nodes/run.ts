@@ -1,4 +1,4 @@
-import { appGlyphs, formatAppTrouble, listTroubledApps } from '../../domain/apps/summary.ts';
+import { appGlyphs, formatAppProblem, listProblemApps } from '../../domain/apps/summary.ts';
 import { limitLines } from '../../domain/base/count-text.ts';
 import type { Failure } from '../../domain/base/failure.ts';
 import { describePendingBoot } from '../../domain/cluster/history/pending-boots.ts';
@@ -63,9 +63,7 @@ export function buildNodesTableOutput(
     ...selectReasons(state, 'rule').map((reason) => `▲ ${formatWithSubject(reason)}`),
     ...selectPendingBoots(state).map((boot) => `! ${describePendingBoot(boot)}`),
     ...limitLines(
-      listTroubledApps(state).map(
-        (app) => `${appGlyphs[app.state]} ${formatAppTrouble(getAppName(app.key), app, now)}`,
-      ),
+      listProblemApps(state).map((app) => `${appGlyphs[app.state]} ${formatAppProblem(getAppName(app.key), app, now)}`),
       10,
     ),
     ...listOtherProblems(state).map((problem) => `▲ ${formatWithSubject(problem)}`),

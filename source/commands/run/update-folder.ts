@@ -47,7 +47,9 @@ function listRemainingLines({ nodes, versionLines = [] }: DriftState): readonly 
 
 /** Lists the Kubernetes components whose images are set on the nodes but not in the folder. */
 function listUnsetKubernetesParts({ nodes }: DriftState): readonly string[] {
-  const differences = Object.values(nodes).flatMap((comparison) => (comparison.kind === 'compared' ? comparison.drift.differences : []));
+  const differences = Object.values(nodes).flatMap((comparison) =>
+    comparison.kind === 'compared' ? comparison.drift.differences : [],
+  );
   return findChangedParts(differences.filter(({ folder }) => folder === undefined));
 }
 

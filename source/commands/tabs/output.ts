@@ -3,11 +3,11 @@ import type { Failure } from '../../domain/base/failure.ts';
 import { getLastValue, getLoadError, loadingState } from '../../domain/base/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { getPartReading, type TabsState } from '../../state/tabs/tab-store.ts';
+import { getStoredReading, type TabsState } from '../../state/tabs/tab-store.ts';
 import { formatPlainTable } from '../../text/width.ts';
 import { getFailureAdvice } from '../../views/format.ts';
 import type { Sheet, SheetRow, SheetSection } from '../../views/sheet.ts';
-import { partCommandText } from '../../views/tabs/part-requests.ts';
+import { readingCommandText } from '../../views/tabs/reading-requests.ts';
 import type { TabChoices, TabDefinition, TabInput } from '../../views/tabs/tab.ts';
 import { toIncompleteField } from '../shared/missing-nodes.ts';
 import { type CommandOutput, exitCodeForReadNodes, formatJson } from '../shared/print.ts';
@@ -32,7 +32,7 @@ function toTabInput(
     node,
     cluster,
     choices,
-    read: (part, words) => getPartReading(state, part, words),
+    read: (reading, words) => getStoredReading(state, reading, words),
     now,
   };
 }
@@ -43,7 +43,7 @@ function selectPrintedSections({ sections }: Sheet, { section }: TabRequest): re
 }
 
 /** Returns the keys of the parts that the requested section needs, or null if the whole tab is requested. */
-export function getSectionPartKeys(
+export function getSectionReadingKeys(
   command: LoadedTabRequest,
   node: NodeRecord,
   cluster: ClusterState,
@@ -54,7 +54,7 @@ export function getSectionPartKeys(
   return new Set(selectPrintedSections(sheet, command).flatMap(({ from = [] }) => from));
 }
 
-interface PartFailure extends Failure {
+interface ReadingFailure extends Failure {
   /** The failed request, e.g. "get links" or "read /proc/loadavg". */
   readonly request: string;
   /** The part's key as space-separated words, e.g. "get links". */
@@ -70,12 +70,19 @@ const isNodeRead = ({ state }: NodeTabReadings): boolean => {
 const outdatedTalosctlPattern = /unknown (command|flag|shorthand)/;
 
 /** Lists the parts that failed. Parts that the node's Talos version lacks are included only if all parts are such. */
-function listPartFailures(node: NodeTabReadings): readonly PartFailure[] {
-  const all = Object.entries(node.state.readings).flatMap(([key, { loaded }]): readonly PartFailure[] => {
+function listReadingFailures(node: NodeTabReadings): readonly ReadingFailure[] {
+  const all = Object.entries(node.state.readings).flatMap(([key, { loaded }]): readonly ReadingFailure[] => {
     const error = getLoadError(loaded);
     const words: readonly string[] = JSON.parse(key);
     return error
-      ? [{ part: words.join(' '), request: partCommandText(key), ...error, hint: getFailureAdvice(error, node.node) }]
+      ? [
+          {
+            part: words.join(' '),
+            request: readingCommandText(key),
+            ...error,
+            hint: getFailureAdvice(error, node.node),
+          },
+        ]
       : [];
   });
   const known = all.filter(({ kind, message }) => kind !== 'unimplemented' || outdatedTalosctlPattern.test(message));
@@ -84,7 +91,7 @@ function listPartFailures(node: NodeTabReadings): readonly PartFailure[] {
 
 function getExitCode(nodes: readonly NodeTabReadings[]): number {
   const code = exitCodeForReadNodes(nodes.map((node) => ({ isRead: isNodeRead(node) })));
-  return code === 0 && nodes.some((node) => listPartFailures(node).length > 0) ? 1 : code;
+  return code === 0 && nodes.some((node) => listReadingFailures(node).length > 0) ? 1 : code;
 }
 
 /** Returns true for a section that is plain text rather than a table, such as a configuration or a resource. */
@@ -129,7 +136,7 @@ const isTreeSection = ({ rows }: SheetSection): boolean => rows.some(({ depth = 
 
 /** Each failure reason is listed once, because a node that is down fails for every part. */
 function nodeFailureMessages(node: NodeTabReadings): readonly string[] {
-  const same = Map.groupBy(listPartFailures(node), ({ message }) => message);
+  const same = Map.groupBy(listReadingFailures(node), ({ message }) => message);
   return [...same].map(([message, failures]) => {
     const parts = formatNameList(failures.map(({ request }) => request));
     const hint = failures[0]?.hint ?? null;
@@ -213,7 +220,7 @@ export function buildTabJsonOutput(
     address: node.node.address,
     hostname: getLastValue(node.node.facts.hostname) ?? node.node.announced.hostname,
     told: json ? json(toTabInput(node, cluster, command.choices, now)) : getValuesByPart(node),
-    errors: listPartFailures(node).map(({ part, kind, message, hint }) => ({ part, kind, message, hint })),
+    errors: listReadingFailures(node).map(({ part, kind, message, hint }) => ({ part, kind, message, hint })),
   }));
   return { text: formatJson({ nodes: all, ...toIncompleteField(missing) }), exitCode: getExitCode(nodes) };
 }

@@ -8,8 +8,8 @@ import { everything, type Needs, needFacts } from '../../state/needs.ts';
 import { abortableDelay } from '../../state/pause.ts';
 import { getRateSampleGapMs } from '../../state/tabs/rate-samples.ts';
 import { readTabs } from '../../state/tabs/read-tabs.ts';
-import type { PartReading, TabsState } from '../../state/tabs/tab-store.ts';
-import { getPartKey, getReadingTerms, hasCounters } from '../../talosctl/readings/table.ts';
+import type { StoredReading, TabsState } from '../../state/tabs/tab-store.ts';
+import { getReadingKey, getReadingTerms, hasCounters } from '../../talosctl/readings/table.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { reportMissingNodes, withMissingNodes } from '../shared/missing-nodes.ts';
 import { type CommandOutput, printWarning, runWithCluster } from '../shared/print.ts';
@@ -17,7 +17,7 @@ import { openReading, readNodesByName } from '../shared/read-nodes.ts';
 import {
   buildTabJsonOutput,
   buildTabTextOutput,
-  getSectionPartKeys,
+  getSectionReadingKeys,
   type LoadedTabRequest,
   type NodeTabReadings,
 } from './output.ts';
@@ -32,7 +32,7 @@ export type TabSourceOpener = (setup: ReadingOptions, shutdown: Shutdown) => Pro
 
 export const maxFewNodes = 12;
 
-const leftOutReading: PartReading<never> = {
+const leftOutReading: StoredReading<never> = {
   at: null,
   previous: null,
   loaded: { status: 'failed', at: 0, error: { kind: 'unimplemented', message: 'not read', hint: null } },
@@ -45,17 +45,17 @@ interface TabCommand extends LoadedTabRequest {
 }
 
 /** JSON has every part, but counters instead of rates. @param nodeCount - how many nodes the table has in all */
-function planTabParts(nodes: readonly NodeRecord[], nodeCount: number, command: TabCommand, cluster: ClusterState) {
+function planTabReadings(nodes: readonly NodeRecord[], nodeCount: number, command: TabCommand, cluster: ClusterState) {
   const { definition, choices, isJson } = command;
   const [first = null] = nodes;
   // The parts needed depend on a node's version and role, so all are merged. Each node skips those it lacks.
-  const required = nodes.flatMap((node) => definition.parts(choices, node));
-  const keys = first && getSectionPartKeys(command, first, cluster);
-  const all = [...new Map(required.map((part) => [getPartKey(part), part])).values()].filter(
-    (part) => keys === null || keys.has(getPartKey(part)),
+  const required = nodes.flatMap((node) => definition.readings(choices, node));
+  const keys = first && getSectionReadingKeys(command, first, cluster);
+  const all = [...new Map(required.map((part) => [getReadingKey(part), part])).values()].filter(
+    (part) => keys === null || keys.has(getReadingKey(part)),
   );
   const isFleetTable = !isJson && nodeCount > maxFewNodes;
-  const leftOut = all.filter(({ part }) => isFleetTable && getReadingTerms(part).isForFewNodes);
+  const leftOut = all.filter(({ reading }) => isFleetTable && getReadingTerms(reading).isForFewNodes);
   const wanted = all.filter((part) => !leftOut.includes(part));
   const samples = wanted.filter((part) => !isJson && hasCounters(part));
   return { all, leftOut, samples, parts: wanted.filter((part) => !samples.includes(part)) };
@@ -79,11 +79,11 @@ async function readRates(
 
 async function readTabOnNodes(
   nodes: readonly NodeRecord[],
-  plan: ReturnType<typeof planTabParts>,
+  plan: ReturnType<typeof planTabReadings>,
   source: TabSource & { readonly signal: AbortSignal; readonly startedAt: number },
 ): Promise<readonly NodeTabReadings[]> {
   const options = { ...source, now: () => Date.now() };
-  const unread = Object.fromEntries(plan.leftOut.map((part) => [getPartKey(part), leftOutReading]));
+  const unread = Object.fromEntries(plan.leftOut.map((part) => [getReadingKey(part), leftOutReading]));
   const [counted, read] = await Promise.all([
     readRates((before) => readTabs(nodes, plan.samples, options, before), source.startedAt, source.signal),
     readTabs(nodes, plan.parts, options),
@@ -92,7 +92,7 @@ async function readTabOnNodes(
     const { address } = node;
     const all = { ...unread, ...read.get(address)?.readings, ...counted.get(address)?.readings };
     // The order of the responses must not show in the output.
-    const ordered = plan.all.map(getPartKey).flatMap((key) => (all[key] ? [[key, all[key]] as const] : []));
+    const ordered = plan.all.map(getReadingKey).flatMap((key) => (all[key] ? [[key, all[key]] as const] : []));
     return { node, state: { address, readings: Object.fromEntries(ordered) } };
   });
 }
@@ -117,20 +117,20 @@ async function readTab(
   const asked = new Set<string>();
   let startedAt = 0;
 
-  function planParts(nodes: readonly NodeRecord[]) {
+  function planRequests(nodes: readonly NodeRecord[]) {
     startedAt = Date.now();
-    return planTabParts(nodes, nodes.length, command, clusterStateFromSettings(setup.settings));
+    return planTabReadings(nodes, nodes.length, command, clusterStateFromSettings(setup.settings));
   }
 
   function readUnasked({ opened, nodes }: { readonly opened: TabSource; readonly nodes: readonly NodeRecord[] }): void {
     const others = nodes.filter(({ address }) => !asked.has(address));
     for (const { address } of others) asked.add(address);
-    const plan = planTabParts(others, nodes.length, command, opened.store.getState());
+    const plan = planTabReadings(others, nodes.length, command, opened.store.getState());
     reads.push(readTabOnNodes(others, plan, { ...opened, signal: stopped.signal, startedAt }));
   }
 
   const { opened, nodes } = await readNodesByName(
-    { ...setup, needs: getNeeds(command), planParts },
+    { ...setup, needs: getNeeds(command), planRequests },
     command.nodes,
     (some) => open(some, shutdown),
     { isWhole, onResponding: readUnasked },

@@ -42,7 +42,9 @@ export function findMachineNodeObjects<T extends NodeObjectIdentity>(
   const taken = nodes.filter(({ contact }) => contact.state === 'answering').map(getKubernetesName);
   const free = objects.filter(({ name }) => !taken.includes(name));
   const byName = free.filter(({ name }) => names.some((candidate) => candidate.toLowerCase() === name));
-  const byAddress = free.filter(({ addresses = [] }) => hosts.some((host) => addresses.includes(toCanonicalHost(host))));
+  const byAddress = free.filter(({ addresses = [] }) =>
+    hosts.some((host) => addresses.includes(toCanonicalHost(host))),
+  );
   return [...new Set([...byName, ...byAddress])];
 }
 

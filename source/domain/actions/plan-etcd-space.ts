@@ -103,7 +103,10 @@ function planMemberDefragment(input: PlanInput, address: string): ActionStep {
 export function planDefragment(input: PlanInput, addresses: readonly string[]): readonly ActionStep[] {
   const leader = findLeaderAddress(input.nodes, input.etcd);
   const each = [...new Set(addresses)];
-  const ordered = [...each.filter((nodeAddress) => nodeAddress !== leader), ...each.filter((nodeAddress) => nodeAddress === leader)];
+  const ordered = [
+    ...each.filter((nodeAddress) => nodeAddress !== leader),
+    ...each.filter((nodeAddress) => nodeAddress === leader),
+  ];
   return ordered.map((address) => planMemberDefragment(input, address));
 }
 
@@ -150,7 +153,9 @@ export function planDisarmAlarms(input: PlanInput, address: string): ActionStep 
   return planTalosctlStep(input, 'disarm', 'etcd alarms, through', address, (node) => {
     const { etcd } = input;
     const alarms = etcd.alarms ?? [];
-    const alarmTexts = alarms.map((alarm) => `${alarm.alarm} ${formatAlarmTarget(alarm, getMemberName(etcd, alarm.memberId))}`);
+    const alarmTexts = alarms.map(
+      (alarm) => `${alarm.alarm} ${formatAlarmTarget(alarm, getMemberName(etcd, alarm.memberId))}`,
+    );
     return {
       command: buildNodeCommand(input, node, ['etcd', 'alarm', 'disarm']),
       does: [

@@ -150,7 +150,8 @@ export function planDrain(input: PlanInput, address: string, answers: StopAnswer
     const force = report && listUnmanagedPods(report, name).length > 0 ? ['--force'] : [];
     const stopped = listConfirmedPods(answers, report, name);
     const blocked = findPermissionBlockers(input, 'drain');
-    const isDead = isUnresponsive(node) && report?.nodes.some((candidate) => candidate.name === name && candidate.isSilent);
+    const isDead =
+      isUnresponsive(node) && report?.nodes.some((candidate) => candidate.name === name && candidate.isSilent);
     if (isDead && report?.evictable[name]) {
       const command = input.advise({ action: 'out of service', node: toStepNode(node) });
       const reason = `${name} is down, so its pods cannot stop and a drain would never end; if it is off, move them: ${command}`;

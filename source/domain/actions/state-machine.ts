@@ -80,7 +80,9 @@ export function reduceActionEvent(state: ActionState, event: ActionEvent, now: n
 }
 
 function withProgress(state: ActionState, patch: Partial<ActionStepProgress>): ActionState {
-  const progress = state.progress.map((stepProgress, index) => (index === state.at ? { ...stepProgress, ...patch } : stepProgress));
+  const progress = state.progress.map((stepProgress, index) =>
+    index === state.at ? { ...stepProgress, ...patch } : stepProgress,
+  );
   return { ...state, progress };
 }
 

@@ -75,7 +75,9 @@ export function findNeededUpgrade(
 ): NeededUpgrade | null {
   const found = differences.filter((difference) => isTalosUpgradeDifference(difference) && !isFolderBehind(difference));
   if (found.length === 0) return null;
-  const running = differences.find((difference) => isTalosUpgradeDifference(difference) && isFolderBehind(difference))?.node;
+  const running = differences.find(
+    (difference) => isTalosUpgradeDifference(difference) && isFolderBehind(difference),
+  )?.node;
   const image = typeof running === 'string' ? withImageTag(installerImage, running) : installerImage;
   const changes = found.map(
     ({ path, node, folder }) => `${path[0]} ${abbreviateSchematicId(node)} → ${abbreviateSchematicId(folder)}`,
@@ -132,7 +134,9 @@ export function selectDifferencesToApply(
     applied: differences.filter((difference) => !isSkipped(difference)),
     /** Each note is a sentence about a Kubernetes version that is not applied, and how to get it instead. */
     notes: describeSkippedVersions(
-      differences.filter((difference) => isSkipped(difference) && (!isTalosUpgradeDifference(difference) || isFolderBehind(difference))),
+      differences.filter(
+        (difference) => isSkipped(difference) && (!isTalosUpgradeDifference(difference) || isFolderBehind(difference)),
+      ),
       advise,
     ),
   };

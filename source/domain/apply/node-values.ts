@@ -127,7 +127,9 @@ export function withNodeValues(
     if (Array.isArray(first) && Array.isArray(other))
       return first.length === other.length && first.every((entry, at) => isSame(entry, other[at]));
     if (isPlainObject(first) && isPlainObject(other))
-      return [...new Set([...Object.keys(first), ...Object.keys(other)])].every((key) => isSame(first[key], other[key]));
+      return [...new Set([...Object.keys(first), ...Object.keys(other)])].every((key) =>
+        isSame(first[key], other[key]),
+      );
     return isSameTalosValue(first, other, publicKeyOf);
   }
 

@@ -39,8 +39,8 @@ export function estimateFailingSince({ pods, periods, since }: Application, now:
 }
 
 /** What is only being moved off a node has not failed. */
-const isFailing = ({ state, isTroubled, isRollingOut, isFiller, periods }: Application): boolean =>
-  isTroubled || isRollingOut || (state !== 'up' && !isFiller && !periods.at(-1)?.isDisrupted);
+const isFailing = ({ state, hasProblem, isRollingOut, isFiller, periods }: Application): boolean =>
+  hasProblem || isRollingOut || (state !== 'up' && !isFiller && !periods.at(-1)?.isDisrupted);
 
 /** The first check after an upgrade is kept as it is from this long after it, as the upgrade's result. */
 const resultAfterMs = 5 * minuteMs;
@@ -70,7 +70,7 @@ export function checkApps(
       version: known ? known.version : (versions.get(app.pods.find(({ problem }) => problem)?.node ?? '') ?? null),
       since: known?.since ?? estimateFailingSince(app, now),
       changedAt: known?.changedAt ?? app.changedAt ?? 0,
-      ...(!app.isTroubled && !known && { isBrief: true }),
+      ...(!app.hasProblem && !known && { isBrief: true }),
     };
   });
   if (failing.length > maxFailingApps) return null;

@@ -14,7 +14,7 @@ const graceMs = minuteMs;
 const rolloutGraceMs = 10 * minuteMs;
 /** An exit's time moves a little with our estimate of the cluster's clock. */
 const sameExitMs = 5000;
-const minFailuresOfTrouble = 3;
+const minFailuresOfProblem = 3;
 const nodeDownProblem = 'its node is down';
 
 /** The kubelet reports one exit twice: as the state, and after the restart as the last state. */
@@ -31,7 +31,8 @@ export function noteFailure(
   now: number,
 ): readonly RecordedFailure[] {
   const { id, node, crash, restarts } = pod;
-  const add = (failure: Omit<RecordedFailure, 'pod' | 'node'>) => [...all, { ...failure, pod: id, node }].slice(-maxKeptPerApp);
+  const add = (failure: Omit<RecordedFailure, 'pod' | 'node'>) =>
+    [...all, { ...failure, pod: id, node }].slice(-maxKeptPerApp);
   if (before?.uid !== pod.uid) {
     return crash ? add({ at: crash.at, crash: crash.reason, exitCode: crash.exitCode, readyMs: 0 }) : all;
   }
@@ -63,11 +64,11 @@ const getLastProgressAt = (pods: readonly AppPod[]): number =>
 /** A DaemonSet counts its last pod as updated before that is ready. */
 function isStillRollingOut({ owner }: AppEvidence, state: Application['state'], before?: Application): boolean {
   if (owner?.isRollingOut) return true;
-  return state !== 'up' && before?.isRollingOut === true && !before.isTroubled && !owner?.isPastDeadline;
+  return state !== 'up' && before?.isRollingOut === true && !before.hasProblem && !owner?.isPastDeadline;
 }
 
-function isAppTroubled(
-  app: Omit<Application, 'isTroubled'>,
+function hasAppProblem(
+  app: Omit<Application, 'hasProblem'>,
   evidence: AppEvidence,
   before: Application | undefined,
   now: number,
@@ -78,7 +79,7 @@ function isAppTroubled(
   const keepsFailing =
     pods.some(({ isInCrashLoop }) => isInCrashLoop) ||
     hasPodWithLastingError(evidence, before, now) ||
-    failures.filter(({ at }) => now - at < rolloutGraceMs).length >= minFailuresOfTrouble;
+    failures.filter(({ at }) => now - at < rolloutGraceMs).length >= minFailuresOfProblem;
   if (keepsFailing || evidence.owner?.problem || hasLastingRefusal(evidence, now)) return true;
   return isRollingOut ? now - Math.max(since, getLastProgressAt(pods)) >= rolloutGraceMs : now - since >= graceMs;
 }
@@ -200,29 +201,29 @@ function assessState(evidence: AppEvidence, before: Application | undefined, now
     periods,
     failures,
   } as const;
-  return withTrouble(app, evidence, before, now);
+  return withAppProblem(app, evidence, before, now);
 }
 
 /** Being up between two crashes or evictions is no recovery. */
-function withTrouble(
-  app: Omit<Application, 'isTroubled'>,
+function withAppProblem(
+  app: Omit<Application, 'hasProblem'>,
   evidence: AppEvidence,
   before: Application | undefined,
   now: number,
 ): Application {
   const eviction = findRecurringEviction(evidence.evictions, evidence.owner?.changedAt ?? 0, now);
-  const troubled = { ...app, isTroubled: true, ...(eviction && { eviction: eviction.message }) };
-  if (isAppTroubled(app, evidence, before, now)) return troubled;
+  const troubled = { ...app, hasProblem: true, ...(eviction && { eviction: eviction.message }) };
+  if (hasAppProblem(app, evidence, before, now)) return troubled;
   const exit = findRecurringExit(evidence, before, now);
-  if (!exit && !eviction) return { ...app, isTroubled: false };
+  if (!exit && !eviction) return { ...app, hasProblem: false };
   if (app.state !== 'up') return troubled;
   if (!exit) return { ...troubled, trouble: 'between evictions', reason: 'its pods keep being evicted' };
   return { ...troubled, trouble: 'between crashes', reason: `restarted after ${exit.exit}`, node: exit.node };
 }
 
 /** Whether something is wrong with it, even if that is not worth reporting yet. */
-export const isUnwell = ({ state, isTroubled, pods }: Application): boolean =>
-  state !== 'up' || isTroubled || pods.some(({ problem }) => problem !== null);
+export const isUnwell = ({ state, hasProblem, pods }: Application): boolean =>
+  state !== 'up' || hasProblem || pods.some(({ problem }) => problem !== null);
 
 export function assessApp(evidence: AppEvidence, before: Application | undefined, now: number): Application {
   const app = assessState(evidence, before, now);
@@ -230,7 +231,7 @@ export function assessApp(evidence: AppEvidence, before: Application | undefined
   const events = evidence.listEvents();
   return {
     ...app,
-    ...(app.isTroubled && { troubledSince: before?.troubledSince ?? now }),
+    ...(app.hasProblem && { problemSince: before?.problemSince ?? now }),
     ...(events.length > 0 && { events }),
   };
 }

@@ -46,7 +46,7 @@ export const toRunApplication = (key: string, failure: RunFailure): Application 
   ready: 0,
   wanted: 0,
   node: '',
-  isTroubled: true,
+  hasProblem: true,
   trouble: 'failed run',
   isRollingOut: false,
   isFiller: false,

@@ -59,7 +59,7 @@ export function listAppSubjects(
   { key, pods, app, downNodes }: AppSubjectSources,
   now: number,
 ): readonly EventSubject[] {
-  const isReported = app?.isTroubled ?? false;
+  const isReported = app?.hasProblem ?? false;
   const candidates = pods.filter(({ node, isLeaving }) => !isLeaving && !downNodes.has(node));
   const pod =
     candidates.find((candidate) => isRestartingAgain(candidate, now)) ??

@@ -6,7 +6,7 @@ import { stableRunMs } from './restart-loops.ts';
 
 // The successor of an evicted pod is ready within seconds, so no outage lasts. Evictions count like crashes instead.
 
-const minEvictionsOfTrouble = 3;
+const minEvictionsOfProblem = 3;
 /** Replicas that are evicted together count once. */
 const minGapMs = 15 * secondMs;
 /** A pod's status shows an eviction only after its containers have stopped. */
@@ -45,7 +45,7 @@ function listSuccessive(evictions: readonly Eviction[]): readonly Eviction[] {
 /** Returns the last eviction if another is likely. @param changedAt - when the workload was last edited */
 export function findRecurringEviction(all: readonly Eviction[], changedAt: number, now: number): Eviction | undefined {
   const successive = listSuccessive(all.filter(hasRun));
-  const first = successive.at(-minEvictionsOfTrouble);
+  const first = successive.at(-minEvictionsOfProblem);
   const last = successive.at(-1);
   if (!first || !last || last.at - first.at > stableRunMs || changedAt > last.at) return undefined;
   return now - last.at < Math.max(minRecoveryMs, last.at - first.at) ? last : undefined;

@@ -73,7 +73,7 @@ export class JobRecorder {
     });
   }
 
-  listTroubled(surroundings: JobSurroundings, now: number): readonly Application[] {
+  listProblemJobs(surroundings: JobSurroundings, now: number): readonly Application[] {
     const reported = this.#blocked.flatMap(({ pods }) => pods);
     this.#blocked = this.#listWaiting(now, errorGraceMs).flatMap(
       ({ job, pods }) => findBlockedRun(job, pods, { ...surroundings, reported }, now) ?? [],

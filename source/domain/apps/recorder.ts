@@ -217,9 +217,9 @@ export class AppRecorder {
     const waiting = [...this.#record.values()].filter(dependsOnTime).map(({ key }) => key);
     let next: Map<string, Application> | undefined;
     for (const key of new Set([...this.#changed, ...waiting])) {
-      const app = this.#runs.findTroubled(key) ?? this.#assess(key, now);
+      const app = this.#runs.findProblemApps(key) ?? this.#assess(key, now);
       if (app) this.#planOwnerRead(app, now);
-      if (!this.#changed.has(key) && app?.isTroubled === this.#record.get(key)?.isTroubled) continue;
+      if (!this.#changed.has(key) && app?.hasProblem === this.#record.get(key)?.hasProblem) continue;
       next ??= new Map(this.#record);
       if (app) next.set(key, app);
       else next.delete(key);
@@ -296,5 +296,5 @@ export class AppRecorder {
 }
 
 /** Time alone may begin or end its trouble. */
-const dependsOnTime = ({ state, isTroubled, isRollingOut, trouble }: Application): boolean =>
-  isTroubled ? trouble === 'between crashes' || trouble === 'between evictions' : state !== 'up' || isRollingOut;
+const dependsOnTime = ({ state, hasProblem, isRollingOut, trouble }: Application): boolean =>
+  hasProblem ? trouble === 'between crashes' || trouble === 'between evictions' : state !== 'up' || isRollingOut;

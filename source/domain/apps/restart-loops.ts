@@ -67,7 +67,7 @@ const isKilledAgain = (pod: AppPod, { listEvents }: AppEvidence, now: number): b
 export function findRecurringExit(evidence: AppEvidence, before: Application | undefined, now: number) {
   for (const pod of evidence.pods) {
     if (pod.isLeaving || pod.restarts < 2) continue;
-    const isKnownLoop = before ? before.isTroubled : isInUnwatchedLoop(pod);
+    const isKnownLoop = before ? before.hasProblem : isInUnwatchedLoop(pod);
     if (!isKnownLoop && !isKilledAgain(pod, evidence, now)) continue;
     const exit = findRecordedCrash(pod, evidence, now) ?? findRecentExit(pod, now);
     if (exit !== null) return { exit, node: pod.node };

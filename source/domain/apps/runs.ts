@@ -12,7 +12,7 @@ export class RunRecorder {
   #failedCronJobs: readonly Application[] = [];
   #troubled: AppRecord = new Map();
 
-  findTroubled(key: string): Application | undefined {
+  findProblemApps(key: string): Application | undefined {
     return this.#troubled.get(key);
   }
 
@@ -24,7 +24,7 @@ export class RunRecorder {
   settle(events: EventReading, downNodes: ReadonlySet<string>, now: number): readonly string[] {
     const before = this.#troubled;
     this.#failedCronJobs = this.cronJobs.settle() ?? this.#failedCronJobs;
-    const ofJobs = this.jobs.listTroubled(
+    const ofJobs = this.jobs.listProblemJobs(
       {
         downNodes,
         listEvents: (job, pods) => events.listFor(toWorkloadKey('Job', job), pods),

@@ -140,7 +140,9 @@ export class ServiceRecorder {
       ...(service?.workloads ?? []),
       ...[...all].flatMap((id) => pods.get(id)?.workload ?? []),
     ]);
-    const stillServing = endpoints.flatMap((endpoint) => (endpoint.isStillServing && !downNodes.has(endpoint.node) ? endpoint.pod : []));
+    const stillServing = endpoints.flatMap((endpoint) =>
+      endpoint.isStillServing && !downNodes.has(endpoint.node) ? endpoint.pod : [],
+    );
     const counts = { ready: ready.size, endpoints: all.size };
     return this.#index.put({ name, ...counts, ...(stillServing.length > 0 && { stillServing }) }, workloads);
   }

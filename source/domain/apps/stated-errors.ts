@@ -77,7 +77,7 @@ export function hasLastingError(pod: AppPod, surroundings: PodSurroundings, now:
 /** Whether any of an application's pods has one. Of those that wait, only the ones whose events are read count. */
 export function hasPodWithLastingError(evidence: AppEvidence, before: Application | undefined, now: number): boolean {
   const { pods, downNodes, listEvents } = evidence;
-  const reported = before?.isTroubled ? before.pods : [];
+  const reported = before?.hasProblem ? before.pods : [];
   const started = pods.filter(({ phase, isLeaving }) => phase !== 'Pending' && !isLeaving);
   return [...listWaitingPods(pods, downNodes), ...started].some((pod) => {
     const isReported = reported.some(({ uid }) => uid === pod.uid);

@@ -18,8 +18,8 @@ export const toAppFault = ({ key, state, trouble }: Pick<Application, 'key' | 's
 export const countAppRestarts = ({ pods }: Application): number =>
   pods.reduce((sum, { restarts }) => sum + restarts, 0);
 
-export const compareByTrouble = (a: Application, b: Application): number =>
-  Number(b.isTroubled) - Number(a.isTroubled) ||
+export const compareByProblem = (a: Application, b: Application): number =>
+  Number(b.hasProblem) - Number(a.hasProblem) ||
   appStates.indexOf(b.state) - appStates.indexOf(a.state) ||
   (getAppName(a.key) < getAppName(b.key) ? -1 : 1);
 
@@ -36,13 +36,13 @@ export const isAppMuted = (app: Application, { incidents }: AppSources): boolean
 /** Null while the applications are not seen: what was true before is no news and no proof. */
 export const getCurrentApps = ({ apps }: AppSources): AppRecord | null => (apps?.status === 'ok' ? apps.value : null);
 
-const troubledByRecord = new WeakMap<AppRecord, readonly Application[]>();
+const problemAppsByRecord = new WeakMap<AppRecord, readonly Application[]>();
 
 function listReportedApps(sources: AppSources): readonly Application[] {
   const record = getCurrentApps(sources);
   if (!record) return [];
-  return troubledByRecord.getOrInsertComputed(record, () =>
-    [...record.values()].filter((application) => application.isTroubled).sort(compareByTrouble),
+  return problemAppsByRecord.getOrInsertComputed(record, () =>
+    [...record.values()].filter((application) => application.hasProblem).sort(compareByProblem),
   );
 }
 
@@ -50,12 +50,12 @@ const isCalm = (app: Application, { kubernetesNodes }: AppSources): boolean =>
   kubernetesNodes !== undefined && lacksOnlySurplus(app, getLastList(kubernetesNodes));
 
 /** The worst come first. Those that lack only surplus pods are left out. */
-export const listAllTroubledApps = (sources: AppSources): readonly Application[] =>
+export const listAllProblemApps = (sources: AppSources): readonly Application[] =>
   listReportedApps(sources).filter((app) => !isCalm(app, sources));
 
 /** The same without the muted ones, except in a report. */
-export const listTroubledApps = (sources: AppSources): readonly Application[] =>
-  listAllTroubledApps(sources).filter((app) => sources.isReport || !isAppMuted(app, sources));
+export const listProblemApps = (sources: AppSources): readonly Application[] =>
+  listAllProblemApps(sources).filter((app) => sources.isReport || !isAppMuted(app, sources));
 
 export const listAppsWithSurplus = (sources: AppSources): readonly Application[] =>
   listReportedApps(sources).filter((app) => isCalm(app, sources) && !isAppMuted(app, sources));
@@ -64,7 +64,7 @@ export const listAppsWithSurplus = (sources: AppSources): readonly Application[]
 export const appGlyphs = { up: '▲', short: '▲', down: '✖' } as const;
 
 /** For an application in trouble. */
-export const appTroubleLabels = {
+export const appProblemLabels = {
   up: 'stuck in a rollout',
   short: 'short of replicas',
   down: 'down',
@@ -76,7 +76,7 @@ export const appTroubleLabels = {
 
 /** E.g. "down for 12 min", or "1 of 2 ready" in its first minute. */
 export function describeAppState({ state, ready, wanted, since, trouble }: Application, now: number): string {
-  if (trouble) return appTroubleLabels[trouble];
+  if (trouble) return appProblemLabels[trouble];
   const lasted = state === 'up' || now - since < minuteMs ? '' : ` for ${formatWholeUnit(now - since)}`;
   return `${state === 'short' ? `${ready} of ${wanted} ready` : state}${lasted}`;
 }
@@ -89,7 +89,7 @@ export function describeUpgradeBlame({ node, change, isProven }: UpgradeBlame, n
   return isProven ? `has been failing since ${text}` : `was not seen before ${text}, and fails after that`;
 }
 
-export function describeAppTrouble(app: Application, now: number, count = 1): string {
+export function describeProblemOfApp(app: Application, now: number, count = 1): string {
   if (app.blame) return `${describeUpgradeBlame(app.blame, now, count)}: ${app.reason}`;
   const isPlaced = app.pods.some(({ node, problem }) => problem !== null && node !== '');
   return `${describeAppState(app, now)}${isPlaced ? `, on ${app.node}` : ''}: ${app.reason}`;
@@ -98,18 +98,18 @@ export function describeAppTrouble(app: Application, now: number, count = 1): st
 /** E.g. "21 apps up" or "✖ 1 of 21 apps down". Null if they were never seen, or there are none. */
 export function summarizeApps(
   sources: AppSources,
-): { readonly text: string; readonly short: string; readonly isTrouble: boolean } | null {
-  if (sources.apps?.status === 'stale') return { text: 'apps not seen', short: 'apps not seen', isTrouble: false };
+): { readonly text: string; readonly short: string; readonly isProblem: boolean } | null {
+  if (sources.apps?.status === 'stale') return { text: 'apps not seen', short: 'apps not seen', isProblem: false };
   const record = getCurrentApps(sources);
   if (!record?.size) return null;
-  const troubled = listTroubledApps(sources);
+  const troubled = listProblemApps(sources);
   const [worst] = troubled;
   const counted = [...record.values()].filter(({ isFiller }) => !isFiller);
   const total = pluralize(counted.length, 'app');
   if (!worst) {
     const up = counted.filter(({ state }) => state !== 'down').length;
     const text = `${up < counted.length ? `${up} of ` : ''}${total} up`;
-    return { text, short: text, isTrouble: false };
+    return { text, short: text, isProblem: false };
   }
   const counts = troubled.filter(({ state }) => (state === 'down') === (worst.state === 'down'));
   const glyph = appGlyphs[worst.state];
@@ -121,7 +121,7 @@ export function summarizeApps(
   return {
     text: `${glyph} ${counts.length} of ${total} ${word}${since}${blames[0] ? ` to ${blames[0].change.to}` : ''}`,
     short: `${glyph} ${pluralize(counts.length, 'app')} ${word}${since}`,
-    isTrouble: true,
+    isProblem: true,
   };
 }
 
@@ -148,8 +148,8 @@ export const appToJson = (app: Application) => ({
 });
 
 /** E.g. "apps/web: down for 3 min: CrashLoopBackOff". @param names - of the applications that fail in this way */
-export const formatAppTrouble = (names: string, app: Application, now: number, count = 1): string =>
-  `${names}${app.blame ? '' : ':'} ${describeAppTrouble(app, now, count)}`;
+export const formatAppProblem = (names: string, app: Application, now: number, count = 1): string =>
+  `${names}${app.blame ? '' : ':'} ${describeProblemOfApp(app, now, count)}`;
 
 export const listAppNodes = ({ pods }: Pick<Application, 'pods'>): readonly string[] =>
   [...new Set(pods.map(({ node }) => node))].filter(Boolean).sort();

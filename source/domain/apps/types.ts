@@ -75,7 +75,7 @@ export interface AppPod extends PodReport {
   /** Everything else about it is then only the kubelet's last report. */
   readonly isNodeDown?: true;
   readonly isLeaving: boolean;
-  /** Its kubelet has ended or refused it for lack of resources. A drain does not set this. */
+  /** The kubelet has ended or refused the pod for lack of resources. A drain does not set this. */
   readonly isEvicted?: true;
   /** When its grace period ends. */
   readonly leavesAt?: number;
@@ -84,12 +84,12 @@ export interface AppPod extends PodReport {
   /** Identifies its ReplicaSet among those of its Deployment. */
   readonly templateHash?: string;
   readonly isInCrashLoop: boolean;
-  /** It has a negative priority and waits for room, which it only gets if no other pod needs it. */
+  /** The pod has a negative priority, and waits for room that it gets only if no other pod needs it. */
   readonly isFiller?: true;
   /** Absent for a pod in the host's network. */
   readonly probe?: HttpProbe;
   readonly restarts: number;
-  /** Its latest. A clean exit is none, and neither is the shutdown of its node. */
+  /** The pod’s latest crash. A clean exit is no crash, and neither is the shutdown of its node. */
   readonly crash: PodCrash | null;
   readonly failing?: FailingContainer;
   /** The names of the claims that it mounts, if there are any. */
@@ -127,7 +127,7 @@ export interface CustomOwner {
   readonly isRemoved?: boolean;
   /** With `isRemoved`: no API serves its kind, so that is only certain once its pods are gone. */
   readonly isKindUnknown?: boolean;
-  /** It is paused, stopped or hibernated. */
+  /** The workload is paused, stopped or hibernated. */
   readonly isSuspended?: boolean;
   /** By its own status, as many replicas are ready as it wants. */
   readonly isComplete?: boolean;
@@ -150,7 +150,7 @@ export interface ServiceSlice {
     readonly pod: string;
     readonly node: string;
     readonly isReady: boolean;
-    /** Its pod is terminating, but passes its probe. kube-proxy uses such endpoints if none is ready. */
+    /** The pod is terminating, but passes its probe. kube-proxy uses such endpoints if none is ready. */
     readonly isStillServing?: boolean;
   }[];
   /** The addresses of all its endpoints, if it leads to etcd's client port. */
@@ -163,7 +163,7 @@ export interface AppService {
   readonly name: string;
   readonly ready: number;
   readonly endpoints: number;
-  /** Its terminating pods that still serve, if there are any. */
+  /** The terminating pods that still serve, if there are any. */
   readonly stillServing?: readonly string[];
 }
 
@@ -185,7 +185,7 @@ export const appStates = ['up', 'short', 'down'] as const;
 export interface AppPeriod {
   readonly state: (typeof appStates)[number] | 'not seen';
   readonly since: number;
-  /** Its pods did not fail: they were evicted or replaced, or their node went down. */
+  /** The pods did not fail: they were evicted or replaced, or their node went down. */
   readonly isDisrupted?: boolean;
 }
 
@@ -209,9 +209,9 @@ export interface Application extends Pick<AppOwner, 'changedAt' | 'unavailableSi
   /** Where it fails, or else where it last ran. */
   readonly node: string;
   /** Worth reporting: more than a rollout, a move or a single restart. */
-  readonly isTroubled: boolean;
+  readonly hasProblem: boolean;
   /** When this record began to call it troubled, without a pause since. */
-  readonly troubledSince?: number;
+  readonly problemSince?: number;
   /** Kubernetes' events about it, its pods and their claims. They are kept while it fails, even once they expire. */
   readonly events?: readonly PodWarning[];
   /** Why it is troubled although it is `up`. Without this, its rollout is stuck. */
@@ -239,7 +239,7 @@ export interface Application extends Pick<AppOwner, 'changedAt' | 'unavailableSi
   readonly failedPod?: AppPod;
   /** A pod on a node that is down has that as its problem. */
   readonly pods: readonly AppPod[];
-  /** These two keep the latest, oldest first. */
+  /** This list and the next keep only their latest entries, oldest first. */
   readonly periods: readonly AppPeriod[];
   readonly failures: readonly RecordedFailure[];
 }
@@ -265,7 +265,7 @@ export interface WarningEvent {
 export interface ObjectReference {
   /** "KIND NAMESPACE/NAME" */
   readonly key: string;
-  /** Its API version, if that is known. */
+  /** The API version, if it is known. */
   readonly api: string | undefined;
 }
 

@@ -48,8 +48,8 @@ export function settleEviction(entry: WorkloadEntry, app: Application): Pick<App
 
 export const getSeenImages = (
   { images }: WorkloadEntry,
-  { isTroubled }: Application,
-): Pick<Application, 'seenImages'> => (isTroubled ? { seenImages: images } : {});
+  { hasProblem }: Application,
+): Pick<Application, 'seenImages'> => (hasProblem ? { seenImages: images } : {});
 
 export function getOwnerTimes({ owner, custom }: WorkloadEntry): Pick<Application, 'changedAt' | 'unavailableSince'> {
   const changedAt = (custom?.owner ?? owner)?.changedAt;

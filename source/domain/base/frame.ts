@@ -61,7 +61,7 @@ export interface Fact<Label extends string = FactLabel> {
   readonly items: readonly string[];
   /** The items are names, which share a row. Otherwise each begins its own. */
   readonly isList?: boolean;
-  /** This many of the items are never cut. */
+  /** The first `keep` items are never cut. */
   readonly keep?: number;
   /** An error has its cause at the end, so it is cut before that. */
   readonly keepsEnd?: boolean;

@@ -67,7 +67,9 @@ function findSuspect(app: Application, upgraded: readonly UpgradedNode[], { node
     node === '' && createdAt !== null && createdAt - bootTimeErrorMs < change.at && change.at - createdAt < maxDrainMs;
   // It may also be waiting for a node that is still away.
   for (const node of finding.failsOn || away.length === 0 ? back : []) {
-    const pod = failing.find((appPod) => (finding.failsOn ? appPod.node === node.kubernetesName : hasEvicted(appPod, node)));
+    const pod = failing.find((appPod) =>
+      finding.failsOn ? appPod.node === node.kubernetesName : hasEvicted(appPod, node),
+    );
     if (pod) return { node, pod };
   }
   return null;
@@ -89,7 +91,9 @@ function blameApp(app: Application, upgraded: readonly UpgradedNode[], input: Bl
   if (!suspect) return null;
   const { node, pod } = suspect;
   const { change } = node;
-  const times = upgraded.flatMap((upgradedNode) => (upgradedNode.change.to === change.to ? upgradedNode.change.at : []));
+  const times = upgraded.flatMap((upgradedNode) =>
+    upgradedNode.change.to === change.to ? upgradedNode.change.at : [],
+  );
   const beganAt = Math.min(...times) - maxDrainMs;
   // While there are old nodes, a pod may meet the new version long after its node has.
   const isMixed = nodes.some((record) => getTalosVersion(record) !== change.to);

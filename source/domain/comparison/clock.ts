@@ -68,10 +68,15 @@ export function decide(
     addGap(last?.doubtMs) >= maxDoubtMs && isDoubt(finding) && !last?.seen.has(getId(finding));
   const all = findings.map((finding): RunFinding => (isLate(finding) ? { ...finding, verdict: 'note' } : finding));
   const open = all.filter(({ verdict }) => verdict === 'stop');
-  const seen = new Map([...open.map((finding) => [getId(finding), { atMs: waitedMs, date }] as const), ...(last?.seen ?? [])]);
+  const seen = new Map([
+    ...open.map((finding) => [getId(finding), { atMs: waitedMs, date }] as const),
+    ...(last?.seen ?? []),
+  ]);
   const getAgeMs = (finding: RunFinding): number => waitedMs - (seen.get(getId(finding))?.atMs ?? 0);
 
-  const states = new Map(open.flatMap((finding) => (finding.waitUntil === 'patience' ? [[getId(finding), finding.progress]] : [])));
+  const states = new Map(
+    open.flatMap((finding) => (finding.waitUntil === 'patience' ? [[getId(finding), finding.progress]] : [])),
+  );
   const getState = (id: string) => (states.has(id) ? states.get(id) : 'healed');
   const hasProgress =
     [...(last?.marks ?? [])].some(([id, known]) => !known.has(getState(id))) ||

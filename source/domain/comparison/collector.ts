@@ -214,13 +214,15 @@ export class SignalCollector implements ClusterListener {
 
   onNode(node: NodeConditions, now: number): void {
     const before = this.#nodes.get(node.id);
-    const had = (all: readonly Condition[] = [], { type }: Condition) => all.some((condition) => condition.type === type);
+    const had = (all: readonly Condition[] = [], { type }: Condition) =>
+      all.some((condition) => condition.type === type);
     const turned = node.conditions.filter(
       (condition) => before && isBadCondition(condition) && !had(before.conditions.filter(isBadCondition), condition),
     );
     // An unknown condition that has always been true may be a good one.
     const lasting = node.conditions.filter(
-      (condition) => isBadCondition(condition) && (before ? had(before.bad, condition) : condition.type.endsWith('Pressure')),
+      (condition) =>
+        isBadCondition(condition) && (before ? had(before.bad, condition) : condition.type.endsWith('Pressure')),
     );
     this.#nodes.set(node.id, { ...node, bad: [...lasting, ...turned] });
     const hasBooted = Boolean(before?.bootId) && node.bootId !== before?.bootId;
@@ -229,7 +231,9 @@ export class SignalCollector implements ClusterListener {
       this.#add({ ...texts, source: 'pods', subject: '', node: node.id, signature: 'boot', kind: 'boot' }, [[now, 1]]);
     }
     for (const condition of turned)
-      this.#add({ ...describeCondition(condition, node.id), signature: `condition ${condition.type}`, kind: 'crash' }, [[now, 1]]);
+      this.#add({ ...describeCondition(condition, node.id), signature: `condition ${condition.type}`, kind: 'crash' }, [
+        [now, 1],
+      ]);
   }
 
   onNodeRemoved(name: string): void {
@@ -241,7 +245,8 @@ export class SignalCollector implements ClusterListener {
     this.#repeatedAt = now;
     const repeat = (signal: Omit<Signal, 'kind'>): void => this.#add({ ...signal, kind: 'warning' }, [[now, 1]]);
     for (const { id, bad } of this.#nodes.values())
-      for (const condition of bad) repeat({ ...describeCondition(condition, id), signature: `lasting ${condition.type}` });
+      for (const condition of bad)
+        repeat({ ...describeCondition(condition, id), signature: `lasting ${condition.type}` });
     for (const id of this.#leaving) {
       const pod = this.#findPod(id);
       if (!pod?.isLeaving) this.#leaving.delete(id);

@@ -92,7 +92,11 @@ const findingNamesByKind: Partial<Record<ItemKind, FindingName>> = {
   volume: 'volume',
 };
 
-const asMuted = (finding: NodeFinding): NodeFinding => ({ ...finding, verdict: 'pass', text: `${finding.text} (muted)` });
+const asMuted = (finding: NodeFinding): NodeFinding => ({
+  ...finding,
+  verdict: 'pass',
+  text: `${finding.text} (muted)`,
+});
 
 function listNewFindings({ baseline, now }: ComparedNode): readonly NodeFinding[] {
   const isNew = ({ kind, id, source = '' }: NodeItem): boolean =>

@@ -66,7 +66,9 @@ function findShortfall(key: string, before: number, { pods, wanted, isRemoved }:
   const failing = pods.filter((pod) => !isPodWell(pod) && !isStranded(pod));
   const stranded = pods.length - ready - failing.length;
   // An operator may create no pod at all while its node is away.
-  const foreseen = forecast.flatMap((workload) => (workload.key === key ? workload.pods : [])).filter(({ fate }) => fate !== 'moves');
+  const foreseen = forecast
+    .flatMap((workload) => (workload.key === key ? workload.pods : []))
+    .filter(({ fate }) => fate !== 'moves');
   const absent = Math.max(0, Math.min(expected - pods.length, foreseen.length - stranded));
   return { key, expected, ready, excused: stranded + absent, failing };
 }
@@ -259,7 +261,10 @@ function compareShortfalls(scope: Scope) {
     ready === 0 && expected > 0 && !reading.workloads.get(key)?.oldPodOn;
   const down = shortfalls.find((shortfall) => isDown(shortfall) && shortfall.excused > 0)?.key;
   const findings = shortfalls.map(
-    (shortfall): RunFinding => ({ ...judgeShortfall(shortfall, down, scope), ...(isDown(shortfall) && { isDown: true }) }),
+    (shortfall): RunFinding => ({
+      ...judgeShortfall(shortfall, down, scope),
+      ...(isDown(shortfall) && { isDown: true }),
+    }),
   );
   return { findings, down };
 }

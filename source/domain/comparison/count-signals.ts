@@ -147,7 +147,8 @@ function createSources({ signals, knownUntil, logsReadAt, now }: SignalInput): S
     getReadAt: ({ series: { source, node } }) =>
       ({ pods: knownUntil, event: knownUntil, log: logsReadAt[node ?? ''] ?? 0, talos: now })[source],
     isHeldBack: (occurrence) =>
-      occurrence.series.source === 'event' && isThrottled(occurrence, bySubject.get(getSubjectId(occurrence.series)) ?? []),
+      occurrence.series.source === 'event' &&
+      isThrottled(occurrence, bySubject.get(getSubjectId(occurrence.series)) ?? []),
   };
 }
 

@@ -140,7 +140,9 @@ export class DisruptionLog {
     // Kubernetes may never have heard of the boots before it.
     const isPast = (nodeStep: NodeStep): boolean => own.includes(nodeStep) && nodeStep.ticket <= Number(step?.ticket);
     if (step && !step.isBootReported)
-      this.#steps = this.#steps.map((nodeStep) => (isPast(nodeStep) ? { ...nodeStep, isBootReported: true } : nodeStep));
+      this.#steps = this.#steps.map((nodeStep) =>
+        isPast(nodeStep) ? { ...nodeStep, isBootReported: true } : nodeStep,
+      );
     // Kubernetes may report a step's boot after the request that ends it.
     const isAsked = isChange && this.#askedBoots.get(node) !== bootId && this.#askedBoots.delete(node);
     return step !== undefined || isAsked;

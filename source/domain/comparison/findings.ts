@@ -52,7 +52,7 @@ interface Description {
   readonly cause?: string | undefined;
   /** Only a new pod fails, and the one that it was to replace still runs. */
   readonly isOldPodServing?: boolean | undefined;
-  /** Its pods on those nodes are only starting. */
+  /** The workload’s pods on those nodes are only starting. */
   readonly isStarting?: boolean | undefined;
   /** The workload has no ready pod. */
   readonly isDown?: boolean | undefined;
@@ -102,7 +102,7 @@ export type DifferenceVerdict = (typeof differenceVerdicts)[number];
 export interface Difference extends Description {
   readonly verdict: DifferenceVerdict;
   readonly isNote?: boolean | undefined;
-  /** It has happened, and only time can tell whether it happens again. */
+  /** Something has happened once, and only time can tell whether it happens again. */
   readonly isInDoubt?: boolean | undefined;
 }
 

@@ -7,9 +7,9 @@ import { isLinkUp, isVirtualLink, type NetworkLink } from '../tabs/network.ts';
 import type { NodeItem } from './types.ts';
 
 export function listDiskItems(diagnosed: DiagnosedNode): readonly NodeItem[] {
-  const identify = createDiskResolver(diagnosed, parseKernelMessages(getLastList(diagnosed.getDetail('kernelLog'))));
+  const identify = createDiskResolver(diagnosed, parseKernelMessages(getLastList(diagnosed.getReading('kernelLog'))));
   // The disks under a mapper device stand for it.
-  return getLastList(diagnosed.getDetail('disks'))
+  return getLastList(diagnosed.getReading('disks'))
     .filter(({ id, bytes }) => bytes && !id.startsWith('dm-'))
     .map(({ id, serial, wwid, model, bytes }) => ({
       kind: 'disk',
@@ -22,11 +22,11 @@ export function listDiskItems(diagnosed: DiagnosedNode): readonly NodeItem[] {
 const isVirtualFunction = ({ name, driver, product }: NetworkLink): boolean =>
   /^en.*\dv\d+$/.test(name) || /vf$/.test(driver ?? '') || /Virtual Function/i.test(product ?? '');
 
-export function listLinkItems({ getDetail }: DiagnosedNode): readonly NodeItem[] {
-  const links = getLastList(getDetail('links')).filter((link) => !isVirtualLink(link));
+export function listLinkItems({ getReading }: DiagnosedNode): readonly NodeItem[] {
+  const links = getLastList(getReading('links')).filter((link) => !isVirtualLink(link));
   const ports = links.filter(({ kind }) => kind === '' || kind === 'bond');
   // By default, Talos brings up every physical link.
-  const configured = getLastList(getDetail('wantedLinks')).flatMap(({ name, layer }) =>
+  const configured = getLastList(getReading('wantedLinks')).flatMap(({ name, layer }) =>
     layer === 'default' ? [] : name,
   );
   const isConfigured = ({ name, otherNames = [] }: NetworkLink): boolean =>

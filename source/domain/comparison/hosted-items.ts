@@ -44,8 +44,8 @@ function toMachineItem({ name, power, stage, error }: HostedMachine, isIdle: boo
  * @param idleMachines - those that no boot starts, although somebody may have started them by hand
  */
 export const listHostedItems = (diagnosed: DiagnosedNode, idleMachines: readonly string[]): readonly NodeItem[] => [
-  ...getLastList(diagnosed.getDetail('hostedContainers')).map((container) => toContainerItem(container, diagnosed)),
-  ...getLastList(diagnosed.getDetail('hostedMachines'))
+  ...getLastList(diagnosed.getReading('hostedContainers')).map((container) => toContainerItem(container, diagnosed)),
+  ...getLastList(diagnosed.getReading('hostedMachines'))
     .filter((machine) => !isOffOnPurpose(machine))
     .map((machine) => toMachineItem(machine, idleMachines.includes(machine.name))),
 ];

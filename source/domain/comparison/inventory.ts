@@ -37,8 +37,8 @@ export interface InventorySources {
 }
 
 /** Directories and overlays are left out, because each Talos has other ones. */
-const listVolumes = ({ getDetail }: DiagnosedNode): readonly NodeItem[] =>
-  getLastList(getDetail('volumes'))
+const listVolumes = ({ getReading }: DiagnosedNode): readonly NodeItem[] =>
+  getLastList(getReading('volumes'))
     .filter(({ type }) => type === null || type === 'partition' || type === 'disk')
     .map(({ name, phase, error }) => ({
       kind: 'volume',
@@ -120,7 +120,7 @@ function toFindingItem(finding: DoctorFinding, bootEnd: number | null | undefine
 function readKernelAndFindings({ diagnosed, muted, mutes }: InventorySources) {
   const messages = isContainerNode(diagnosed.node)
     ? []
-    : parseKernelMessages(getLastList(diagnosed.getDetail('kernelLog')));
+    : parseKernelMessages(getLastList(diagnosed.getReading('kernelLog')));
   const bootEnd = toLocalClock(diagnosed.node, messages.findLast(({ isDuringBoot }) => isDuringBoot)?.at);
   const checks = runChecks(diagnosed);
   const findings = checks.flatMap(({ storedName, findings: all }) =>
@@ -159,7 +159,7 @@ const toModuleId = (name: string): string => name.replaceAll('-', '_');
 
 export function buildInventory(sources: InventorySources): CurrentInventory {
   const { diagnosed, kubernetesName, kubernetes, daemons, server, modules, configuredModules } = sources;
-  const { node, getDetail } = diagnosed;
+  const { node, getReading } = diagnosed;
   const object = kubernetes?.nodes.get(kubernetesName ?? '');
   const { findings, ...kernel } = readKernelAndFindings(sources);
   const loaded = getLastList(modules).map(toModuleId);
@@ -170,7 +170,7 @@ export function buildInventory(sources: InventorySources): CurrentInventory {
     kubernetesName,
     kernel: object?.kernel ?? null,
     extensions: getLastValue(node.facts.extensions)?.list.map(({ name }) => name) ?? null,
-    wantedLinks: getLastValue(getDetail('wantedLinks'))?.map(({ name }) => name),
+    wantedLinks: getLastValue(getReading('wantedLinks'))?.map(({ name }) => name),
     items: [
       ...hardware,
       ...listVolumes(diagnosed),
@@ -181,7 +181,7 @@ export function buildInventory(sources: InventorySources): CurrentInventory {
       ...Object.entries(object?.devices ?? {}).map(([id, amount]) => ({ kind: 'device', id, amount }) as const),
       ...listServices(diagnosed),
       ...listHostedItems(diagnosed, sources.idleMachines ?? []),
-      ...getLastList(getDetail('staticPods')).map((pod) => toStaticPodItem(pod, kubernetesName)),
+      ...getLastList(getReading('staticPods')).map((pod) => toStaticPodItem(pod, kubernetesName)),
       ...(server ? [toServerItem(server)] : []),
       // During a rollout a node may have two pods of a DaemonSet, and the ready one counts.
       ...[...new Map(daemons.toSorted(([, a], [, b]) => Number(a.problem === null) - Number(b.problem === null)))].map(
@@ -191,16 +191,16 @@ export function buildInventory(sources: InventorySources): CurrentInventory {
     ],
     unread: {
       ...listUnread({
-        disk: getDetail('disks'),
-        volume: getDetail('volumes'),
-        link: getDetail('links'),
+        disk: getReading('disks'),
+        volume: getReading('volumes'),
+        link: getReading('links'),
         module: modules,
         service: node.facts.services,
-        'static pod': getDetail('staticPods'),
-        container: getDetail('hostedContainers'),
-        'virtual machine': getDetail('hostedMachines'),
-        dmesg: getDetail('kernelLog'),
-        'get smartstatuses': getDetail('diskHealth'),
+        'static pod': getReading('staticPods'),
+        container: getReading('hostedContainers'),
+        'virtual machine': getReading('hostedMachines'),
+        dmesg: getReading('kernelLog'),
+        'get smartstatuses': getReading('diskHealth'),
       }),
       ...(!server && { 'API server': null }),
       // An unreadable Kubernetes is one difference for the whole cluster.

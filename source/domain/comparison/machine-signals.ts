@@ -50,7 +50,9 @@ export const hasBegunAskedReboot = (before: NodeRecord, now: NodeRecord): boolea
 
 /** A service that is down is a warning for as long as that lasts. A health check that times out means a busy machine. */
 export const listServiceWarnings = (services: readonly TalosService[]): readonly NodeSignal[] =>
-  services.filter(isServiceDown).map((service) => describeService(service, hasHealthCheckTimedOut(service) ? 'notice' : 'warning'));
+  services
+    .filter(isServiceDown)
+    .map((service) => describeService(service, hasHealthCheckTimedOut(service) ? 'notice' : 'warning'));
 
 const describeKernelError = (text: string): NodeSignal => ({
   source: 'log',
@@ -69,10 +71,10 @@ function describeTalosError(message: TalosMessage): Pick<Signal, 'signature' | '
 }
 
 /** Returns the errors of the kernel and of Talos in a node's kernel log, with their times by our clock. */
-export function listLogSignals(diagnosed: Pick<DiagnosedNode, 'node' | 'getDetail'>): readonly [NodeSignal, number][] {
-  const { node, getDetail } = diagnosed;
+export function listLogSignals(diagnosed: Pick<DiagnosedNode, 'node' | 'getReading'>): readonly [NodeSignal, number][] {
+  const { node, getReading } = diagnosed;
   // A container shows the kernel log of its host.
-  const kernel = parseKernelMessages(isContainerNode(node) ? [] : getLastList(getDetail('kernelLog')))
+  const kernel = parseKernelMessages(isContainerNode(node) ? [] : getLastList(getReading('kernelLog')))
     .filter(({ level }) => level >= levelNames.indexOf('error'))
     .map(({ at, text }): [NodeSignal, number] => [describeKernelError(text), at - node.clockDifferenceMs]);
   const talos = listTalosMessages(diagnosed).flatMap((message): [NodeSignal, number][] => {

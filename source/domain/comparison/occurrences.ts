@@ -37,7 +37,10 @@ const getEnd = ({ to }: { readonly to: number | null }): number => to ?? Number.
 
 /** Returns the latest end of those that had begun by that time. */
 const findEnd = (periods: readonly Pick<Outage, 'from' | 'to'>[] = [], at: number): number =>
-  periods.reduce((end, outage) => (outage.from - leadMs <= at ? Math.max(end, getEnd(outage)) : end), Number.NEGATIVE_INFINITY);
+  periods.reduce(
+    (end, outage) => (outage.from - leadMs <= at ? Math.max(end, getEnd(outage)) : end),
+    Number.NEGATIVE_INFINITY,
+  );
 
 /** The same, for periods that the thousands of warnings of a storm share. */
 function createEndLookup(periods: readonly Pick<Outage, 'from' | 'to'>[]): (at: number) => number {
@@ -61,7 +64,10 @@ function getGroup({ node, source }: SignalSeries, at: number, steps: readonly No
 
 /** Returns a function that places each occurrence of a series in the run. */
 export function createOccurrenceLister(context: RunContext): (series: SignalSeries) => readonly RunOccurrence[] {
-  const outages = context.outages.map((outage) => ({ ...outage, to: Math.min(getEnd(outage), outage.from + maxOutageMs) }));
+  const outages = context.outages.map((outage) => ({
+    ...outage,
+    to: Math.min(getEnd(outage), outage.from + maxOutageMs),
+  }));
   const absences = context.steps.flatMap((step) => (step.downAt === null ? [] : { ...step, from: step.downAt }));
   const stepsByNode = Map.groupBy(context.steps, ({ node }): string | null => node);
   const outagesByNode = Map.groupBy(outages, ({ node }): string | null | undefined => node);

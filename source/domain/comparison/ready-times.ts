@@ -51,6 +51,8 @@ export function findWatchedSince(
   now: number,
 ): number {
   const names = new Set<string | null>(nodes);
-  const pods = [...reading.workloads.values()].flatMap((workload) => workload.pods).filter(({ node }) => names.has(node));
+  const pods = [...reading.workloads.values()]
+    .flatMap((workload) => workload.pods)
+    .filter(({ node }) => names.has(node));
   return Math.max(notBefore ?? now, findLastReadyAt(pods, reading, now));
 }

@@ -39,7 +39,8 @@ export const sortOccurrences = (all: readonly RunOccurrence[]): readonly RunOccu
 
 export function listBursts(all: readonly RunOccurrence[]): readonly RunOccurrence[] {
   const bursts: RunOccurrence[] = [];
-  for (const occurrence of all) if (occurrence.at - (bursts.at(-1)?.at ?? Number.NEGATIVE_INFINITY) >= sameBurstMs) bursts.push(occurrence);
+  for (const occurrence of all)
+    if (occurrence.at - (bursts.at(-1)?.at ?? Number.NEGATIVE_INFINITY) >= sameBurstMs) bursts.push(occurrence);
   return bursts;
 }
 

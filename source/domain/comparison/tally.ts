@@ -30,5 +30,8 @@ export function tallySignals(all: readonly SignalSeries[], context: RunContext):
     .flatMap(createOccurrenceLister(context))
     .filter(({ excuse }) => excuse === null);
   const isCrash = ({ series }: RunOccurrence): boolean => ['crash', 'failed', 'boot'].includes(series.kind);
-  return { crashes: summarize(counted.filter(isCrash)), warnings: summarize(counted.filter((occurrence) => !isCrash(occurrence))) };
+  return {
+    crashes: summarize(counted.filter(isCrash)),
+    warnings: summarize(counted.filter((occurrence) => !isCrash(occurrence))),
+  };
 }

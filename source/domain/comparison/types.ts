@@ -40,7 +40,7 @@ export interface RecordedItem {
 export interface NodeItem extends RecordedItem {
   /** Waiting will not help: the kernel has logged it, or Talos does not restart it. */
   readonly isFinal?: boolean;
-  /** It may come and go with pods, so no baseline has it. */
+  /** The item may come and go with pods, so no baseline has it. */
   readonly isTransient?: boolean;
   readonly isMuted?: boolean;
   /** A finding that the kernel may log at every boot. */
@@ -91,13 +91,13 @@ export interface WorkloadPod {
   /** How far it has come, e.g. "pulling". There are few stages, so a crash loop cannot look like progress for long. */
   readonly stage: string;
   readonly hasStarted: boolean;
-  /** It is new and not ready yet, and nothing has failed. */
+  /** The pod is new and not ready yet, and nothing has failed. */
   readonly isStarting?: boolean;
   readonly isPulling?: boolean;
   /** The other node to which one of its volumes is still attached. */
   readonly volumeHolder?: string;
   readonly readySince?: number | undefined;
-  /** It keeps crashing, or is new and has crashed already, even if it is ready at this moment. */
+  /** The pod keeps crashing, or is new and has crashed already. It may be ready at this moment. */
   readonly isUnstable?: boolean;
   readonly probe?: HttpProbe;
 }
@@ -120,11 +120,11 @@ export interface Workload {
 
 /** Times are by the cluster's clocks, in ms since the epoch. */
 export interface CronJobState {
-  /** It has succeeded, and none of the runs that Kubernetes keeps has failed lately. */
+  /** A run has succeeded, and none of the runs that Kubernetes keeps has failed lately. */
   readonly isReliable: boolean;
-  /** It has never succeeded, or its last run has failed. */
+  /** No run has ever succeeded, or the last one has failed. */
   readonly isFailing: boolean;
-  /** Its latest run that fails, unless a later one has succeeded. */
+  /** The latest run that fails, unless a later one has succeeded. */
   readonly failure: { readonly startedAt: number; readonly nodes: readonly string[]; readonly reason: string } | null;
 }
 

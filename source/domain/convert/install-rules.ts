@@ -77,7 +77,9 @@ function buildDiskMatch(old: OldFormReader, { earlier, isFirst }: ConversionCont
  */
 function canKeepKernelArguments(old: OldFormReader, { others, bootsWithUki }: ConversionContext): boolean {
   const all = (name: string): readonly unknown[] =>
-    [old.at(installPath).read(name), ...others.values(`${installPath}.${name}`)].filter((setting) => setting !== undefined);
+    [old.at(installPath).read(name), ...others.values(`${installPath}.${name}`)].filter(
+      (setting) => setting !== undefined,
+    );
   const switches = all('grubUseUKICmdline');
   const images = all('image');
   const isTrue = switches.length > 0 && switches.every((setting) => setting === true);

@@ -247,7 +247,11 @@ export const kubernetesSubsystems: readonly Subsystem[] = [
           'cluster.serviceAccount must move with it, or Talos 1.14.0 crashes, but it was not found in these files',
         );
       }
-      if (others.values('cluster.controlPlane').some((controlPlane) => isPlainObject(controlPlane) && Object.keys(controlPlane).length === 0)) {
+      if (
+        others
+          .values('cluster.controlPlane')
+          .some((controlPlane) => isPlainObject(controlPlane) && Object.keys(controlPlane).length === 0)
+      ) {
         old.refuse(
           'another file has an empty cluster.controlPlane, which Talos refuses without the endpoint: remove it first',
         );

@@ -118,7 +118,9 @@ export function conversionPreviewLines(report: ConversionReport): readonly Conve
   const { folder, files, machines, unexamined, guesses } = report;
   const changed = listChangedFiles(report);
   const byHand = files.filter((file) => file.byHand !== null);
-  const checked = machines.filter((validation) => (validation.refused ?? validation.unchecked) === null).map(({ name }) => name);
+  const checked = machines
+    .filter((validation) => (validation.refused ?? validation.unchecked) === null)
+    .map(({ name }) => name);
   const summary = [
     '',
     ...guesses.map((guess) => `assumed: ${guess}`),

@@ -54,7 +54,10 @@ function convertManifestUrls(
     .entries()
     .map((entry) => entry.whole());
   // The old form sends its headers with every download, whichever file sets them.
-  if (urls.length > 0 && others.values(headers).some((headerSet) => isPlainObject(headerSet) && Object.keys(headerSet).length > 0)) {
+  if (
+    urls.length > 0 &&
+    others.values(headers).some((headerSet) => isPlainObject(headerSet) && Object.keys(headerSet).length > 0)
+  ) {
     refuseSplitSetting(old, `${path} with ${headers}`);
   }
   const own = omitIfUnset(old.at(headers).whole());

@@ -172,19 +172,28 @@ function findMissingValueBlocker(
   machineParts: readonly FileSubsystem[],
   all: readonly ConvertibleFile[],
 ): ConversionBlocker | null {
-  const newDocuments = machineParts.filter((subsystem) => !isBlocked(subsystem)).flatMap((subsystem) => subsystem.documents);
+  const newDocuments = machineParts
+    .filter((subsystem) => !isBlocked(subsystem))
+    .flatMap((subsystem) => subsystem.documents);
   for (const { kind } of documents) {
     const missingKind = requiredKindsByKind[kind]?.find(
-      (other) => ![...newDocuments, ...all.flatMap((convertibleFile) => convertibleFile.documents)].some((document) => document.kind === other),
+      (other) =>
+        ![...newDocuments, ...all.flatMap((convertibleFile) => convertibleFile.documents)].some(
+          (document) => document.kind === other,
+        ),
     );
     if (missingKind !== undefined)
       return { file: file.file, reason: `${kind} needs ${missingKind}: write that by hand first` };
     const same = [
       ...newDocuments.filter((document) => document.kind === kind).map(({ content }) => content),
-      ...all.flatMap((convertibleFile) => convertibleFile.documents.filter((document) => document.kind === kind).map(({ value }) => value)),
+      ...all.flatMap((convertibleFile) =>
+        convertibleFile.documents.filter((document) => document.kind === kind).map(({ value }) => value),
+      ),
     ];
     if (same.some((document) => document.enabled === false || document.$patch === 'delete')) continue;
-    const missing = requiredFieldsByKind[kind]?.find((path) => !same.some((document) => hasValueAt(document, path.split('.'))));
+    const missing = requiredFieldsByKind[kind]?.find(
+      (path) => !same.some((document) => hasValueAt(document, path.split('.'))),
+    );
     if (missing !== undefined)
       return {
         file: file.file,
@@ -254,7 +263,8 @@ export function planConversion(
     const own = parts.filter((part) => part.file === file);
     const staying = own.flatMap(({ subsystem: { name }, cause, isReplaced }) => {
       if (cause === null || isReplaced) return [];
-      const isNamed = cause.file !== file.file && !files.find((candidate) => candidate.file === cause.file)?.isGenerated;
+      const isNamed =
+        cause.file !== file.file && !files.find((candidate) => candidate.file === cause.file)?.isGenerated;
       return [{ subsystem: name, reason: isNamed ? `${cause.reason} (${cause.file})` : cause.reason }];
     });
     for (const uncertainty of file.uncertainties ?? []) {

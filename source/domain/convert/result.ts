@@ -24,7 +24,9 @@ function toPlainValue(content: DocumentContent): unknown {
 
 const toPlainFields = (fields: NewDocument['content']): PlainObject =>
   Object.fromEntries(
-    Object.entries(fields).flatMap(([name, document]) => (document === undefined ? [] : [[name, toPlainValue(document)]])),
+    Object.entries(fields).flatMap(([name, document]) =>
+      document === undefined ? [] : [[name, toPlainValue(document)]],
+    ),
   );
 
 /** Removes the field at this path, and any sections that become empty as a result. */
@@ -43,7 +45,9 @@ export function applyConversionPlan(
 ): ConfigDocuments {
   const places = moves.flatMap((move) => move.places.map(parseFieldPath));
   const result = documents.map((document) =>
-    isMainDocument(document) ? { ...document, value: places.reduce<unknown>(withoutPath, document.value) as PlainObject } : document,
+    isMainDocument(document)
+      ? { ...document, value: places.reduce<unknown>(withoutPath, document.value) as PlainObject }
+      : document,
   );
   for (const { kind, name, content } of moves.flatMap((move) => move.documents)) {
     const at = result.findIndex((document) => document.kind === kind && document.name === name);
@@ -112,7 +116,9 @@ export function verifyConversion(
       ? move.places.some((place) => place.startsWith(path.filter((step) => typeof step === 'string').join('.')))
       : move.documents.some((document) => document.kind === kind);
   const wrong = differences.flatMap((difference) =>
-    moves.filter((move) => isCausedBy(move, difference)).map(({ subsystem }) => [subsystem, formatConfigLocation(difference)]),
+    moves
+      .filter((move) => isCausedBy(move, difference))
+      .map(({ subsystem }) => [subsystem, formatConfigLocation(difference)]),
   );
   return { ...configurations, differences, wrong: Object.fromEntries(wrong) };
 }

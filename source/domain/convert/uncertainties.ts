@@ -20,7 +20,9 @@ export function isAffectedBy({ subsystem, documents }: ConversionAttempt, { plac
     ...subsystem.fieldPaths,
     ...documents.flatMap(({ kind }) => [kind, ...(conflictingPathsByKind[kind] ?? [])]),
   ];
-  return needed.some((neededPath) => places.some((place) => isPathWithin(neededPath, place) || isPathWithin(place, neededPath)));
+  return needed.some((neededPath) =>
+    places.some((place) => isPathWithin(neededPath, place) || isPathWithin(place, neededPath)),
+  );
 }
 
 export const listAffectedSubsystems = ({ places, isDeletion }: UnanalysableSettings): readonly string[] =>

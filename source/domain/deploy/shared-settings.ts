@@ -44,7 +44,9 @@ const genConfigDefaults: PlainObject = {
 const pickNonDefaults = (value: unknown): PlainObject =>
   Object.fromEntries(
     Object.entries(isPlainObject(value) ? value : {})
-      .map(([name, fieldValue]): [string, unknown] => (name === 'disabled' ? ['enabled', fieldValue !== true] : [name, fieldValue]))
+      .map(([name, fieldValue]): [string, unknown] =>
+        name === 'disabled' ? ['enabled', fieldValue !== true] : [name, fieldValue],
+      )
       .filter(
         ([name, fieldValue]) =>
           !['apiVersion', 'kind', 'image'].includes(name) &&

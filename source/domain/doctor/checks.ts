@@ -129,7 +129,7 @@ export interface DiagnosedCluster
   /** The live view has no `warnings`, but knows which pods of the pod network and of DNS fail. */
   readonly corePodWarnings?: readonly PodWarning[];
   readonly leftPods?: readonly LeftPod[];
-  readonly troubledApps?: readonly Application[];
+  readonly problemApps?: readonly Application[];
   readonly appsWithSurplus?: readonly Application[];
   readonly etcdMembers: readonly EtcdMember[];
   readonly machines: Loaded<readonly KubernetesMachine[]>;
@@ -198,7 +198,9 @@ function runKubernetesChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] 
       findStuckPodProblems(events, notReady, getReadTime(warnings, now), objects.flatMap(listPressures)),
       findRepeatedWarnings(events, getReadTime(warnings, now)),
       findFailedJobs(events),
-      diagnosedNodes.map((diagnosed) => !isStopping.has(diagnosed.node.address) && findRebootsInEvents(diagnosed, nodeEvents, changes)),
+      diagnosedNodes.map(
+        (diagnosed) => !isStopping.has(diagnosed.node.address) && findRebootsInEvents(diagnosed, nodeEvents, changes),
+      ),
     ]),
     ...stopping,
     ...checkJobTests(cluster, events),
@@ -212,7 +214,7 @@ function checkRespondingNode(
   ownChanges: readonly PastChange[],
 ): readonly DoctorCheck[] {
   // Only KubeSpan's check looks at other nodes.
-  const hasPeers = getLastList(diagnosed.getDetail('kubeSpanPeers')).length > 0;
+  const hasPeers = getLastList(diagnosed.getReading('kubeSpanPeers')).length > 0;
   return keepChecks(diagnosed, [hasPeers && nodes, ...ownChanges], () =>
     runAllNodeChecks(diagnosed, nodes, ownChanges),
   );

@@ -1,7 +1,7 @@
 import { secondMs } from '../base/duration.ts';
 import { isApplicationFinding, isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import { type CauseWithEffects, groupByRootCause, includesProblem } from './causes/causes.ts';
-import { isMachineFault, listDecidingParts } from './deciding-parts.ts';
+import { isMachineFault, listDecidingReadings } from './deciding-readings.ts';
 import { compareBySeverity, type DoctorFinding, getFindingId } from './finding.ts';
 
 // A round's readings are minutes apart, and one may have caught a passing state. So what they show counts only once
@@ -82,7 +82,7 @@ export function trackFindings(before: TrackedFindings, observation: FindingObser
 
 /** Any other finding counts only after an examination of its nodes, which may dismiss it or find its cause. */
 export const isDecidedByReread = ({ finding, isExplanation }: TrackedFinding): boolean =>
-  isMachineFault(finding) || (isExplanation && listDecidingParts(finding).length > 0);
+  isMachineFault(finding) || (isExplanation && listDecidingReadings(finding).length > 0);
 
 /** Applications have their own rules, which see more than one moment. */
 export const isClusterProblem = (finding: DoctorFinding): boolean =>

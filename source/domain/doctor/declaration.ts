@@ -8,12 +8,12 @@ import { completeFindings, createCheck, type DoctorCheck, type Findings } from '
 // A check declares what it reads, from which nodes and when, and its rule. The rounds, the confirming read, the log that
 // the screen opens and the printed command follow from that (docs/dev/recipes.md).
 
-export type ReadingLookup = DiagnosedNode['getDetail'];
+export type ReadingLookup = DiagnosedNode['getReading'];
 
 /** @param context - all nodes, and what has been read from this one */
 export type ReadFilter = (
   node: NodeRecord,
-  context: { readonly all: readonly NodeRecord[]; readonly getDetail: ReadingLookup },
+  context: { readonly all: readonly NodeRecord[]; readonly getReading: ReadingLookup },
 ) => boolean;
 
 /** What can change a reading within a boot. A routine round skips it until then, but for an hour at most. */
@@ -28,11 +28,11 @@ export interface RoundRead {
   /** The second pass knows the results of the first. With `on a problem`, it skips the nodes that have none. */
   readonly when?: 'first pass' | 'second pass' | 'on a problem';
   /** The default is `anything`. */
-  readonly changesWith?: (getDetail: ReadingLookup) => ChangeSource;
+  readonly changesWith?: (getReading: ReadingLookup) => ChangeSource;
   /** If these readings are fresh and pass the test, this one is an empty list, and takes no call. */
   readonly emptyIf?: {
     readonly readings: readonly ReadingName[];
-    readonly test: (getDetail: ReadingLookup) => boolean;
+    readonly test: (getReading: ReadingLookup) => boolean;
   };
 }
 
@@ -97,7 +97,7 @@ export function declareNodeCheck<K extends ReadingName>(spec: NodeCheckSpec<K>):
     reads: [spec, ...alsoReads],
     run(diagnosed, context) {
       if (!appliesTo(diagnosed)) return null;
-      const loaded = diagnosed.getDetail(reading, argument);
+      const loaded = diagnosed.getReading(reading, argument);
       const findings = (value: ReadingValues[K]): Findings => spec.findings(value, diagnosed, context);
       return buildNodeCheck(diagnosed.node, { ...spec, source, loaded, findings });
     },

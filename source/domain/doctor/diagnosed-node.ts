@@ -75,18 +75,18 @@ export interface ServiceHistory {
 export interface DiagnosedNode {
   readonly node: NodeRecord;
   readonly now: number;
-  /** Returns `loadingState` for a detail that has not been requested. */
-  readonly getDetail: <K extends ReadingName>(part: K, argument?: string) => Loaded<ReadingValues[K]>;
+  /** Returns `loadingState` for a reading that has not been requested. */
+  readonly getReading: <K extends ReadingName>(reading: K, argument?: string) => Loaded<ReadingValues[K]>;
   /** The node's etcd member, or undefined for a worker. */
   readonly member: EtcdMemberView | undefined;
   readonly etcd: EtcdSummary;
-  /** From then on, our own reads may have made health checks time out. */
+  /** When a command began its burst of reads, which can make health checks time out. */
   readonly ownLoadSince?: number | undefined;
   /** The Kubernetes Node object, if it exists and has been read. */
   readonly object?: KubernetesMachine;
   /** Kubernetes cannot be read or cannot write, so that object may be outdated. */
   readonly isObjectStale?: boolean;
-  /** That proves that the cluster has a CNI. */
+  /** A Ready node proves that the cluster has a CNI. */
   readonly isAnyNodeReady?: boolean;
   /** The changes that talos-tui made to the node, oldest first, if they have been read. */
   readonly changes?: readonly PastChange[];
@@ -101,15 +101,15 @@ export interface DiagnosedNode {
 /** The rules that only look at one machine need this much. */
 export type NodeContext = Pick<
   DiagnosedNode,
-  'ownLoadSince' | 'node' | 'now' | 'getDetail' | 'object' | 'isObjectStale' | 'isAnyNodeReady' | 'changes'
+  'ownLoadSince' | 'node' | 'now' | 'getReading' | 'object' | 'isObjectStale' | 'isAnyNodeReady' | 'changes'
 >;
 
-/** Returns when a detail was read, or `now` if it has no value. */
+/** Returns when a reading was made, or `now` if it has no value. */
 export const getReadTime = (loaded: Loaded<unknown>, now: number): number =>
   loaded.status === 'ok' || loaded.status === 'stale' ? Math.min(loaded.at, now) : now;
 
 /**
- * Sets the clock back to when a detail was read, because it says nothing about the time since. By the present clock, a
+ * Sets the clock back to when a reading was made, because it says nothing about the time since. By the present clock, a
  * lasting fault would seem to end between two reads, and a passing state would seem to last.
  */
 export const asOfReading = <T extends { readonly now: number }>(context: T, loaded: Loaded<unknown>): T => ({
@@ -117,14 +117,16 @@ export const asOfReading = <T extends { readonly now: number }>(context: T, load
   now: getReadTime(loaded, context.now),
 });
 
-export const listKnownHosts = ({ node, getDetail }: NodeContext): readonly string[] =>
-  [node.address, ...node.announced.addresses, ...getLastList(getDetail('addresses')).map(({ address }) => address)].map(
-    toCanonicalHost,
-  );
+export const listKnownHosts = ({ node, getReading }: NodeContext): readonly string[] =>
+  [
+    node.address,
+    ...node.announced.addresses,
+    ...getLastList(getReading('addresses')).map(({ address }) => address),
+  ].map(toCanonicalHost);
 
 /** Returns the link that has the address at which we contact the node. */
-export const findMainLink = ({ node, getDetail }: NodeContext): string | undefined =>
-  getLastValue(getDetail('addresses'))?.find(
+export const findMainLink = ({ node, getReading }: NodeContext): string | undefined =>
+  getLastValue(getReading('addresses'))?.find(
     ({ address }) => toCanonicalHost(address) === toCanonicalHost(node.address),
   )?.link;
 
@@ -144,11 +146,11 @@ export function getUnresponsiveSince(diagnosed: Pick<DiagnosedNode, 'node' | 'ob
   return getLastValue(facts.machineStatus) === null ? getNotReadySince(diagnosed) : contact.since;
 }
 
-/** Wraps a node from the live view, which has no details. Only the doctor's page reads those. */
+/** Wraps a node from the live view, which lacks the doctor’s readings. */
 export const toBasicDiagnosedNode = (node: NodeRecord, now: number): NodeContext => ({
   node,
   now,
-  getDetail: () => loadingState,
+  getReading: () => loadingState,
 });
 
 /**

@@ -90,14 +90,14 @@ const withSurplusPods: Pass = (findings, { appsWithSurplus = [], machines }) => 
 ];
 
 const withFailingApps: Pass = (findings, cluster) => {
-  const { troubledApps = [], diagnosedNodes } = cluster;
-  return withApplications(findings, troubledApps, diagnosedNodes, toAppFacts(cluster), listNotReadyNodes(cluster));
+  const { problemApps = [], diagnosedNodes } = cluster;
+  return withApplications(findings, problemApps, diagnosedNodes, toAppFacts(cluster), listNotReadyNodes(cluster));
 };
 
 const withBlamedUpgrades: Pass = (findings, cluster) => {
-  const { troubledApps = [] } = cluster;
+  const { problemApps = [] } = cluster;
   return findings.map((finding) => {
-    const apps = troubledApps.filter((app) => isProblemFinding(finding) && isFindingAbout(finding, app));
+    const apps = problemApps.filter((app) => isProblemFinding(finding) && isFindingAbout(finding, app));
     return withUpgradeBlame(finding, apps, cluster);
   });
 };

@@ -10,7 +10,7 @@ interface KeptChecks {
 }
 
 /** The same node is checked with the doctor's readings and without them, so both have a place. */
-const keptByReadings = new WeakMap<DiagnosedNode['getDetail'], WeakMap<NodeRecord, KeptChecks>>();
+const keptByReadings = new WeakMap<DiagnosedNode['getReading'], WeakMap<NodeRecord, KeptChecks>>();
 
 const areSame = (a: readonly unknown[], b: readonly unknown[]): boolean =>
   a.length === b.length && a.every((input, index) => input === b[index]);
@@ -24,8 +24,8 @@ export function keepChecks(
   otherInputs: readonly unknown[],
   run: () => readonly DoctorCheck[],
 ): readonly DoctorCheck[] {
-  const { node, getDetail } = diagnosed;
-  const byNode = keptByReadings.getOrInsertComputed(getDetail, () => new WeakMap<NodeRecord, KeptChecks>());
+  const { node, getReading } = diagnosed;
+  const byNode = keptByReadings.getOrInsertComputed(getReading, () => new WeakMap<NodeRecord, KeptChecks>());
   const inputs = [...Object.entries(diagnosed).flat(), ...otherInputs];
   const kept = byNode.get(node);
   if (kept && areSame(kept.inputs, inputs)) return kept.checks;

@@ -9,10 +9,10 @@ import { isFindingAbout } from './pods/system-pods.ts';
 /** A finding about applications is muted with the last of them. */
 function areItsAppsMuted(
   finding: DoctorFinding,
-  { troubledApps = [] }: DiagnosedCluster,
+  { problemApps = [] }: DiagnosedCluster,
   mutes: readonly Mute[],
 ): boolean {
-  const apps = isApplicationFinding(finding) ? troubledApps.filter((app) => isFindingAbout(finding, app)) : [];
+  const apps = isApplicationFinding(finding) ? problemApps.filter((app) => isFindingAbout(finding, app)) : [];
   return apps.length > 0 && apps.every((app) => isFaultMuted(toAppFault(app), mutes));
 }
 

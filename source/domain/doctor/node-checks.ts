@@ -7,7 +7,7 @@ export interface NodeCheck {
   readonly phase: string;
   /** When it ended, in ms since the epoch. */
   readonly at: number;
-  /** Some parts were left out, because the node struggled. */
+  /** Some readings were left out, because the node struggled. */
   readonly isSpared: boolean;
 }
 

@@ -33,4 +33,4 @@ export const shouldReadKernelLog: ReadFilter = (node, context) =>
   isKeyNode(node, context) ||
   symptomaticNodes.getOrInsertComputed(context.all, findFirstSymptomaticNodes).has(node) ||
   // A log that was read before is refreshed, or it would keep showing a problem that is gone.
-  context.getDetail('kernelLog').status !== 'loading';
+  context.getReading('kernelLog').status !== 'loading';

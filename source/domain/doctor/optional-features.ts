@@ -6,7 +6,7 @@ interface FeatureCheckSpec<K extends ReadingName> extends NodeCheckSpec<K> {
   /** The kinds of the machine config's documents that turn the feature on. */
   readonly documents: readonly string[];
   /** Whether other readings show that the node uses the feature without such a document. */
-  readonly isInUse?: (getDetail: ReadingLookup) => boolean;
+  readonly isInUse?: (getReading: ReadingLookup) => boolean;
 }
 
 const isEmpty = (loaded: Loaded<unknown>): boolean => {
@@ -15,27 +15,27 @@ const isEmpty = (loaded: Loaded<unknown>): boolean => {
 };
 
 /** The role may forbid the machine config, and then only the feature's own resource can tell. */
-function isConfigUnknown(getDetail: ReadingLookup): boolean {
-  const loaded = getDetail('documentKinds');
+function isConfigUnknown(getReading: ReadingLookup): boolean {
+  const loaded = getReading('documentKinds');
   return loaded.status === 'failed' && loaded.error.kind !== 'unimplemented';
 }
 
 /** Declares a check of something that most nodes do not use. On those, it makes no call and is not listed. */
 export function declareFeatureCheck<K extends ReadingName>(spec: FeatureCheckSpec<K>): NodeCheckDeclaration {
   const { reading, documents, isInUse = () => false, alsoReads = [] } = spec;
-  const isConfigured = (getDetail: ReadingLookup): boolean =>
-    getLastList(getDetail('documentKinds')).some((kind) => documents.includes(kind)) || isInUse(getDetail);
+  const isConfigured = (getReading: ReadingLookup): boolean =>
+    getLastList(getReading('documentKinds')).some((kind) => documents.includes(kind)) || isInUse(getReading);
   return declareNodeCheck({
     ...spec,
     isUndated: true,
     when: 'second pass',
-    from: (_, { getDetail }) => isConfigured(getDetail) || isConfigUnknown(getDetail),
-    changesWith: (getDetail) => (isConfigUnknown(getDetail) && isEmpty(getDetail(reading)) ? 'nothing' : 'anything'),
+    from: (_, { getReading }) => isConfigured(getReading) || isConfigUnknown(getReading),
+    changesWith: (getReading) => (isConfigUnknown(getReading) && isEmpty(getReading(reading)) ? 'nothing' : 'anything'),
     alsoReads: [{ reading: 'documentKinds', changesWith: () => 'configuration' }, ...alsoReads],
-    appliesTo({ getDetail }) {
-      const loaded = getDetail(reading);
+    appliesTo({ getReading }) {
+      const loaded = getReading(reading);
       if (getLoadError(loaded)?.kind === 'unimplemented' || isEmpty(loaded)) return false;
-      return loaded.status !== 'loading' || isConfigured(getDetail);
+      return loaded.status !== 'loading' || isConfigured(getReading);
     },
   });
 }

@@ -128,7 +128,9 @@ export function findReasonToStay(reading: MoveReading, old: ReleasedPod): string
   if (own.length < replicas) return 'not created yet';
   if (ready.length < replicas) return own.some(({ node }) => node === null) ? 'not scheduled' : 'not ready';
   for (const [service, some] of Map.groupBy(slices, (slice) => slice.service)) {
-    const serving = new Set(some.flatMap(({ endpoints }) => endpoints.flatMap((endpoint) => (endpoint.isReady ? endpoint.pod : []))));
+    const serving = new Set(
+      some.flatMap(({ endpoints }) => endpoints.flatMap((endpoint) => (endpoint.isReady ? endpoint.pod : []))),
+    );
     const isMissing = serving.has(old.name) && ready.filter((name) => serving.has(name)).length < replicas;
     if (service !== null && isMissing) return `not in the Service ${service} yet`;
   }

@@ -71,7 +71,9 @@ export function reassignPatch(
 ): readonly PatchAssignment[] | { readonly problem: string } {
   const text = typed.trim();
   const namesOf = ({ file }: PatchAssignment) => [file, file.replace(/^.*[\\/]/, '')];
-  const [exact, short] = [0, 1].map((at) => patches.filter((assignment) => text.startsWith(`${namesOf(assignment)[at]} `)));
+  const [exact, short] = [0, 1].map((at) =>
+    patches.filter((assignment) => text.startsWith(`${namesOf(assignment)[at]} `)),
+  );
   const [patch, other] = exact?.length ? exact : (short ?? []);
   if (!patch || other) return { problem: `type yes, or e.g.: ${patches[0]?.file} worker` };
   const name = namesOf(patch).find((prefix) => text.startsWith(prefix)) ?? '';
@@ -84,7 +86,9 @@ export function reassignPatch(
   if (!group && !words.every((word) => nodeNames.includes(word)))
     return { problem: `unknown node: the cluster has ${nodeNames.join(', ')}` };
   const nodes = group === 'none' ? [] : (group ?? words);
-  return patches.map((assignment) => (assignment === patch ? { file: assignment.file, nodes, by: { kind: 'answer' } } : assignment));
+  return patches.map((assignment) =>
+    assignment === patch ? { file: assignment.file, nodes, by: { kind: 'answer' } } : assignment,
+  );
 }
 
 export const assignFileRemedy = 'Name its nodes under configPatches in config.json, or [] for none.';

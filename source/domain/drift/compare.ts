@@ -107,7 +107,9 @@ function isEffectivelyUnset(value: unknown, location: CompareContext, isInFolder
   if (Array.isArray(value)) return value.length === 0 && document.kind === 'v1alpha1';
   if (!isPlainObject(value)) return value === false || value === '' || value === 0;
   if (meaningfulSectionPatterns.some((pattern) => pattern.test(field))) return false;
-  return Object.entries(value).every(([key, fieldValue]) => isEffectivelyUnset(fieldValue, enterField(location, key), isInFolder));
+  return Object.entries(value).every(([key, fieldValue]) =>
+    isEffectivelyUnset(fieldValue, enterField(location, key), isInFolder),
+  );
 }
 
 const hasHiddenValue = (value: unknown): boolean =>

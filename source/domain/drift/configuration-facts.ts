@@ -39,7 +39,9 @@ function listStaticAddresses(documents: readonly ConfigDocument[]): readonly str
         kind.endsWith('LinkConfig') || ['LinkConfig', 'BondConfig', 'VLANConfig', 'BridgeConfig'].includes(kind),
     )
     .flatMap(({ value }) => asArray(value.addresses).map((item) => getField(item, 'address')));
-  return [...written, ...linked].flatMap((listed) => (typeof listed === 'string' ? [listed.replace(/\/\d+$/, '')] : []));
+  return [...written, ...linked].flatMap((listed) =>
+    typeof listed === 'string' ? [listed.replace(/\/\d+$/, '')] : [],
+  );
 }
 
 export function getConfigFacts(documents: readonly ConfigDocument[]): ConfigFacts {

@@ -224,7 +224,9 @@ export function findDifferenceLocation(
 ): FolderLocation | null {
   if (comparison?.kind !== 'compared' || !comparison.places) return null;
   const text = formatConfigLocation(difference);
-  const at = comparison.drift.differences.findIndex((configDifference) => formatConfigLocation(configDifference) === text);
+  const at = comparison.drift.differences.findIndex(
+    (configDifference) => formatConfigLocation(configDifference) === text,
+  );
   return comparison.places[at] ?? null;
 }
 

@@ -295,7 +295,9 @@ export function listDeletions(documents: ConfigDocuments): readonly ConfigDeleti
   function listPaths(value: unknown, path: readonly string[]): readonly (readonly string[])[] {
     if (isDeleteDirective(value)) return [path];
     if (!Array.isArray(value)) {
-      return isPlainObject(value) ? Object.entries(value).flatMap(([key, fieldValue]) => listPaths(fieldValue, [...path, key])) : [];
+      return isPlainObject(value)
+        ? Object.entries(value).flatMap(([key, fieldValue]) => listPaths(fieldValue, [...path, key]))
+        : [];
     }
     return value.filter(isDeleteDirective).map((entry) => [...path, String(getDeleteSelector(entry)[1])]);
   }

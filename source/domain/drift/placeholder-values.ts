@@ -186,7 +186,10 @@ function resolveValue(folder: unknown, node: unknown, path: KeyPath, report: (pa
   if (isPlainObject(folder)) {
     const onNode = isPlainObject(node) ? node : {};
     return Object.fromEntries(
-      Object.entries(folder).map(([key, fieldValue]) => [key, resolveValue(fieldValue, onNode[key], [...path, key], report)]),
+      Object.entries(folder).map(([key, fieldValue]) => [
+        key,
+        resolveValue(fieldValue, onNode[key], [...path, key], report),
+      ]),
     );
   }
   if (!hasPlaceholder(folder)) return folder;
@@ -207,7 +210,9 @@ function withResolvedNames(
   folder: readonly ConfigDocument[],
   node: readonly ConfigDocument[],
 ): readonly ConfigDocument[] {
-  const free = new Set(node.filter(({ kind, name }) => !folder.some((document) => document.kind === kind && document.name === name)));
+  const free = new Set(
+    node.filter(({ kind, name }) => !folder.some((document) => document.kind === kind && document.name === name)),
+  );
   return folder.map((document) => {
     if (!isValuePlaceholder(document.name)) return document;
     const candidates = [...free].filter(({ kind }) => kind === document.kind);

@@ -26,7 +26,9 @@ function listCauses(pod: PlacementPod, before: PlacementNode, now: PlacementNode
   const labels = [...pod.nodeRules, ...pod.volumeRules]
     .filter((terms) => !matchesNodeRules([terms], now))
     .flatMap((terms) => terms.filter((term) => matchesNodeRules([[term]], before)))
-    .flatMap(({ matchExpressions }) => matchExpressions.filter((requirement) => !meetsRequirement(requirement, now.labels)))
+    .flatMap(({ matchExpressions }) =>
+      matchExpressions.filter((requirement) => !meetsRequirement(requirement, now.labels)),
+    )
     .map(({ key }) => key);
   return [
     ...listBlockingTaints(pod, now)

@@ -77,7 +77,9 @@ function forecastWorkloads(scene: DrainScene, node: string, areVictimsKnown: boo
   const decideStart = createStartFirstRule(scene);
   // The second pass finds the pods whose webhook the first has put in doubt.
   for (const pod of [...evicted, ...evicted]) {
-    const doubt = byPod.get(pod)?.fate === 'moves' && findSuccessorDoubt(scene, pod, (placementPod) => byPod.get(placementPod)?.fate);
+    const doubt =
+      byPod.get(pod)?.fate === 'moves' &&
+      findSuccessorDoubt(scene, pod, (placementPod) => byPod.get(placementPod)?.fate);
     if (doubt) byPod.set(pod, unknown(doubt));
   }
   return [...Map.groupBy(byPod, ([{ workload }]) => workload.key)].map(([key, pods]) => {
@@ -134,7 +136,9 @@ function refineForPreemption(
   );
   return [
     ...all.map((workload) =>
-      workload.outcome === 'down' || isInvolved(workload.key) ? workload : (rest.find(({ key }) => key === workload.key) ?? workload),
+      workload.outcome === 'down' || isInvolved(workload.key)
+        ? workload
+        : (rest.find(({ key }) => key === workload.key) ?? workload),
     ),
     ...elsewhere
       .slice(0, maxNamedVictims)

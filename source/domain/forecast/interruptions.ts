@@ -58,7 +58,10 @@ export function listInterruptions(
       if (workload.outcome === 'keeps running') return { ...workload, pods };
       return { ...workload, outcome: 'stops', reason: isLost ? 'may be lost' : null, pods };
     })
-    .map((interruption): Interruption => (interruption.services ? { ...interruption, outcome: 'interrupted briefly' } : interruption));
+    .map(
+      (interruption): Interruption =>
+        interruption.services ? { ...interruption, outcome: 'interrupted briefly' } : interruption,
+    );
   return trimClients(all);
 }
 

@@ -90,9 +90,13 @@ export function listAffinityLimits(scene: DrainScene, pod: PlacementPod): readon
     mayPass: (node) =>
       mayBeFirst ||
       listNeighbours(scene, partners, topologyKey, node).length > 0 ||
-      moving.some((partner) => listDomainNodes(scene, node, topologyKey).some((placementNode) => mayLand(partner, placementNode))),
+      moving.some((partner) =>
+        listDomainNodes(scene, node, topologyKey).some((placementNode) => mayLand(partner, placementNode)),
+      ),
     getSlack: (node) =>
-      isFirst || listNeighbours(scene, partners, topologyKey, node).some((placementPod) => !unsettled.has(placementPod)) ? 0 : -1,
+      isFirst || listNeighbours(scene, partners, topologyKey, node).some((placementPod) => !unsettled.has(placementPod))
+        ? 0
+        : -1,
     getWeight: () => 0,
     // The pod follows a partner that is sure to move, or the first of its own group.
     listAlternatives(isSureToFit) {
@@ -105,7 +109,9 @@ export function listAffinityLimits(scene: DrainScene, pod: PlacementPod): readon
           isSureToFit(placementPod),
       );
       const group = isGroupMoving ? [pod, ...moving] : [];
-      const targets = lookup.nodes.filter((node) => (leader ? [leader] : group).some((placementPod) => mayLand(placementPod, node)));
+      const targets = lookup.nodes.filter((node) =>
+        (leader ? [leader] : group).some((placementPod) => mayLand(placementPod, node)),
+      );
       const domains = new Set(targets.map((node) => listDomainNodes(scene, node, topologyKey)));
       return domains.size > 0 && domains.size <= maxFollowedDomains ? [...domains] : null;
     },

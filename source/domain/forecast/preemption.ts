@@ -17,7 +17,9 @@ function listVictims(scene: DrainScene, changes: SceneChanges, pod: PlacementPod
   for (const node of lookup.getAdmitting(pod)) {
     if (victims.length > maxVictims) break;
     if (!scene.isOpen(pod, node) || node.name === scene.drained) continue;
-    const lower = lookup.listPodsOn(node.name).filter((placementPod) => placementPod.priority < pod.priority && !unsettled.has(placementPod));
+    const lower = lookup
+      .listPodsOn(node.name)
+      .filter((placementPod) => placementPod.priority < pod.priority && !unsettled.has(placementPod));
     if (!limits.every(({ mayPass, getWeight }) => mayPass(node) || lower.some(getWeight))) continue;
     const without = buildDrainScene(lookup, { ...changes, victims: [...(changes.victims ?? []), ...lower] });
     if (passesFilters(listPlacementLimits(without, pod), node)) victims.push(...lower);

@@ -27,10 +27,14 @@ function buildSpreadLimit(scene: DrainScene, pod: PlacementPod, rule: SpreadRule
   const isBesideOldPod = pod.node === scene.drained && !gone.has(pod);
   const listPods = cacheResults((domain: Domain) =>
     (podsByDomain.get(domain) ?? []).filter(
-      (placementPod) => (placementPod !== pod || isBesideOldPod) && !placementPod.isTerminating && counts(lookup.nodesByName.get(placementPod.node)),
+      (placementPod) =>
+        (placementPod !== pod || isBesideOldPod) &&
+        !placementPod.isTerminating &&
+        counts(lookup.nodesByName.get(placementPod.node)),
     ),
   );
-  const countSettled = (domain: Domain): number => listPods(domain).filter((placementPod) => !unsettled.has(placementPod)).length;
+  const countSettled = (domain: Domain): number =>
+    listPods(domain).filter((placementPod) => !unsettled.has(placementPod)).length;
   const countAtPeak = (domain: Domain): number =>
     new Set([
       ...listPods(domain),
@@ -50,7 +54,9 @@ function buildSpreadLimit(scene: DrainScene, pod: PlacementPod, rule: SpreadRule
     topologyKey,
     mayPass: ({ labels }) => countSettled(labels[topologyKey]) <= getMin(countAtPeak) + maxLead,
     getSlack: ({ labels }) =>
-      getMin(countSettled) + maxLead - listPods(labels[topologyKey]).filter((placementPod) => !gone.has(placementPod)).length,
+      getMin(countSettled) +
+      maxLead -
+      listPods(labels[topologyKey]).filter((placementPod) => !gone.has(placementPod)).length,
     getWeight: (rival) => Number(selected.has(rival)),
     // The emptiest domain is always open.
     listAlternatives() {

@@ -16,12 +16,18 @@ export function findSuccessorDoubt(
   const listPods = (workload: string) => lookup.podsByWorkload.get(workload) ?? [];
   // A webhook cannot admit its own successor.
   const willServe = (placementPod: PlacementPod): boolean =>
-    placementPod.isReady && (!down.has(placementPod.node) || (placementPod !== pod && getFate(placementPod) === 'moves'));
+    placementPod.isReady &&
+    (!down.has(placementPod.node) || (placementPod !== pod && getFate(placementPod) === 'moves'));
   const lower =
-    pod.isOrdered && listPods(pod.workload.key).find((placementPod) => getOrdinal(placementPod) < getOrdinal(pod) && !willServe(placementPod));
+    pod.isOrdered &&
+    listPods(pod.workload.key).find(
+      (placementPod) => getOrdinal(placementPod) < getOrdinal(pod) && !willServe(placementPod),
+    );
   if (lower) return `waits for ${lower.name.split('/')[1]}`;
   const isLost = (workload: string): boolean => !listPods(workload).some(willServe);
   const isAnyLost = (): boolean =>
-    lookup.listPodsOn(drained ?? '').some((placementPod) => getFate(placementPod) === 'stays' && isLost(placementPod.workload.key));
+    lookup
+      .listPodsOn(drained ?? '')
+      .some((placementPod) => getFate(placementPod) === 'stays' && isLost(placementPod.workload.key));
   return pod.webhooks?.some((servers) => servers?.every(isLost) ?? isAnyLost()) ? 'its webhook may be down' : null;
 }

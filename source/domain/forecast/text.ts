@@ -79,7 +79,9 @@ export function groupInterruptions(
     label: labels[outcome] ?? outcome,
     isHarmful: harmfulOutcomes.includes(outcome),
     isNoticed: outcome !== 'keeps running',
-    workloads: (all ?? []).filter((interruption) => getShownOutcome(interruption) === outcome && !isDaemon(interruption)),
+    workloads: (all ?? []).filter(
+      (interruption) => getShownOutcome(interruption) === outcome && !isDaemon(interruption),
+    ),
   });
   const daemons = {
     label: 'storage daemons',

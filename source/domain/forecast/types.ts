@@ -63,7 +63,7 @@ export interface WorkloadForecast {
   readonly blocker?: SurgeBlocker | undefined;
   /** The workloads that may go down with it. This is a guess for the user, and no rule depends on it. */
   readonly clients?: readonly string[] | undefined;
-  /** Its pods on the node, named "NAMESPACE/NAME". */
+  /** The workload’s pods on the node, named "NAMESPACE/NAME". */
   readonly pods: readonly { readonly name: string; readonly fate: PodFate }[];
 }
 

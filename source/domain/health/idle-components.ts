@@ -20,7 +20,8 @@ export function listIdleComponents(
   now: number,
 ): readonly IdleComponent[] {
   const listRows = (name: string) => (containers ?? []).filter(({ id }) => id.startsWith(`kube-system/${name}-`));
-  const isRunning = (name: string): boolean => listRows(name).some((container) => container.isInPod && isContainerRunning(container));
+  const isRunning = (name: string): boolean =>
+    listRows(name).some((container) => container.isInPod && isContainerRunning(container));
   if (!isRunning('kube-apiserver') || !isKubeletSteady(node, now)) return [];
   return componentNames.flatMap((name): IdleComponent | [] => {
     if (isRunning(name)) return [];

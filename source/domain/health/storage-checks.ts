@@ -25,7 +25,9 @@ export function describeUnknownStorage(storage: LoadedStorage): readonly string[
 /** Only unavailable data fails the check, because missing replicas are normal after every reboot. */
 export function checkStorageHealth(storage: LoadedStorage): readonly HealthCheck[] {
   const titles = getLastList(storage).map(({ title }) => title);
-  const degraded = listDamages(storage).filter((damage) => damage.severity === 'degraded' && damage.problem === undefined);
+  const degraded = listDamages(storage).filter(
+    (damage) => damage.severity === 'degraded' && damage.problem === undefined,
+  );
   const findings = [
     ...listUnavailableData(storage).map(({ message, remedy }) => healthFinding('failed', message, null, remedy)),
     ...describeUnknownStorage(storage).map((reason) => healthFinding('warning', reason)),

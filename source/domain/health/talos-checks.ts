@@ -32,7 +32,12 @@ function checkTalosconfigCert(view: TalosHealthInput): HealthCheck {
     `run: ${view.advise(lookWithTalosctl(null, 'config', 'info'))}`,
   );
   const findings = checkClientCertificate(view, findIssuerAddress(view.nodes)).findings.map((finding) =>
-    healthFinding(finding.severity === 'bad' ? 'failed' : 'warning', finding.text, null, formatRemedyClause(finding, view.advise)),
+    healthFinding(
+      finding.severity === 'bad' ? 'failed' : 'warning',
+      finding.text,
+      null,
+      formatRemedyClause(finding, view.advise),
+    ),
   );
   return createHealthCheck({
     id: 'certificate',

@@ -2,7 +2,7 @@ import { dayMs, minuteMs, secondMs } from '../base/duration.ts';
 import type { ReadingName } from '../base/freshness.ts';
 import { type Fault, isWorseFault, type Mute } from '../base/mutes.ts';
 import { type FindingName, hasTrait } from '../cluster/status/finding-kinds.ts';
-import { listDecidingParts } from '../doctor/deciding-parts.ts';
+import { listDecidingReadings } from '../doctor/deciding-readings.ts';
 import type { DoctorFinding } from '../doctor/finding.ts';
 import { getFindingId } from '../doctor/finding.ts';
 import type { ClusterProblem, ProblemPart, ProblemSubject } from '../problems/problems.ts';
@@ -152,7 +152,7 @@ function isSameOccurrence(before: RecordedFault, fault: ListedFault, { at, outag
 
 /** A container's log ends with its container, so a later start cannot wait for it. */
 const listLastingReadings = (finding: DoctorFinding): readonly ReadingName[] =>
-  listDecidingParts(finding).flatMap(({ reading, argument }) => (argument === undefined ? reading : []));
+  listDecidingReadings(finding).flatMap(({ reading, argument }) => (argument === undefined ? reading : []));
 
 function markListed(
   before: RecordedFault | undefined,

@@ -118,8 +118,11 @@ function listAffectedContexts(
 ): readonly string[] {
   const isReplaced = ({ change }: PlannedEntry): boolean => change === 'renewed' || change === 'replaced';
   const uses = (kubeconfigContext: KubeconfigContext): boolean =>
-    (isReplaced(cluster) && kubeconfigContext.cluster === cluster.name) || (isReplaced(user) && kubeconfigContext.user === user.name);
-  return contexts.filter((kubeconfigContext) => kubeconfigContext.name !== context.name && uses(kubeconfigContext)).map(({ name }) => name);
+    (isReplaced(cluster) && kubeconfigContext.cluster === cluster.name) ||
+    (isReplaced(user) && kubeconfigContext.user === user.name);
+  return contexts
+    .filter((kubeconfigContext) => kubeconfigContext.name !== context.name && uses(kubeconfigContext))
+    .map(({ name }) => name);
 }
 
 function toEntryPlans({ cluster, user, context }: DraftEntries): KubeconfigPlan['entries'] {
@@ -199,7 +202,8 @@ export function planKubeconfig(
   const contexts = [inFile, ...listed].flatMap((summary) => summary.contexts);
   const sameServer = [inFile, ...listed].flatMap((summary) => listSameServerContexts(summary, offered));
   const freeName = contexts.some((context) => context.name === name) ? findFreeName(name, contexts) : null;
-  const takenIn = listed.find((kubeconfigFile) => kubeconfigFile.contexts.some((context) => context.name === name))?.path ?? null;
+  const takenIn =
+    listed.find((kubeconfigFile) => kubeconfigFile.contexts.some((context) => context.name === name))?.path ?? null;
   const earlier = listed.find(({ isEarlier, current }) => isEarlier && current !== null);
   const isFileTaken = isOwn && file !== null;
   const fileBlocked =

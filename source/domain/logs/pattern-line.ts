@@ -95,7 +95,8 @@ const kindByByte = Uint8Array.from({ length: 256 }, (_, byte) => {
 });
 
 const mixByte = (hash: number, byte: number): number => Math.imul(hash ^ (byte | 0x20), 0x01000193);
-const hashWord = (word: string): number => [...word].reduce((hash, character) => mixByte(hash, character.charCodeAt(0)), 1);
+const hashWord = (word: string): number =>
+  [...word].reduce((hash, character) => mixByte(hash, character.charCodeAt(0)), 1);
 const fixedWordHashes = new Set(fixedWords.map(hashWord));
 const codeWordHashes = new Set(codeWords.map(hashWord));
 const linkWordHashes = new Set(linkWords.map(hashWord));

@@ -10,8 +10,10 @@ export const prefer = <T>(all: readonly T[], ...tests: readonly ((item: T) => bo
 
 /** Takes one of each group in turn, so that a small sample has many groups. */
 export function spread<T>(all: readonly T[], getGroup: (item: T) => string): readonly T[] {
-  const turns = [...Map.groupBy(all, getGroup).values()].flatMap((group) => group.map((one, turn) => ({ one, turn })));
-  return turns.sort((a, b) => a.turn - b.turn).map(({ one }) => one);
+  const turns = [...Map.groupBy(all, getGroup).values()].flatMap((group) =>
+    group.map((item, turn) => ({ item, turn })),
+  );
+  return turns.sort((a, b) => a.turn - b.turn).map(({ item }) => item);
 }
 
 const wasReached = ({ baseline }: PodNetwork, { workload }: ProbedPod): boolean =>

@@ -35,7 +35,9 @@ const maxPods = { first: 2, crossCheck: 5, fromCaller: 3 };
 export function chooseSurveyNodes(pods: readonly ProbedPod[], troubled: readonly string[]): readonly string[] {
   const all = [...new Set(pods.map(({ node }) => node))].sort();
   const sample = all.filter((_, index) => (index * maxNodes.sample) % all.length < maxNodes.sample);
-  const more = all.filter((nodeName) => troubled.includes(nodeName) && !sample.includes(nodeName)).slice(0, maxNodes.troubled);
+  const more = all
+    .filter((nodeName) => troubled.includes(nodeName) && !sample.includes(nodeName))
+    .slice(0, maxNodes.troubled);
   return prefer([...sample, ...more], (nodeName) => troubled.includes(nodeName));
 }
 

@@ -153,7 +153,9 @@ export function checkEndpoints(input: PlanInput, nodes: readonly RoutedNode[], p
 function listNodeHosts({ address, name }: NodeLabel, { nodes, memberAddresses }: PlanInput): ReadonlySet<string> {
   const node = nodes.find((candidate) => candidate.address === address);
   const own = [address, name, ...(node?.announced.addresses ?? [])].map(toCanonicalHost);
-  const machine = memberAddresses.filter((addresses) => addresses.some((candidate) => own.includes(toCanonicalHost(candidate))));
+  const machine = memberAddresses.filter((addresses) =>
+    addresses.some((candidate) => own.includes(toCanonicalHost(candidate))),
+  );
   return new Set([...own, ...machine.flat().map(toCanonicalHost)]);
 }
 

@@ -81,7 +81,8 @@ const hasStandby = (
   !second &&
   budget?.currentHealthy === 1 &&
   (siblings.get(getSiblingKey(pod)) ?? []).some(
-    (candidate) => candidate.isReady && candidate.node !== pod.node && !matchesLabelSelector(budget.selector, candidate.labels),
+    (candidate) =>
+      candidate.isReady && candidate.node !== pod.node && !matchesLabelSelector(budget.selector, candidate.labels),
   );
 
 function wantsAllPods(budget: DisruptionBudget, neighbours: readonly Pod[]): boolean {

@@ -122,8 +122,12 @@ export function buildCheck<Id extends string>(
 
 /** Lists the blockers that can still be overridden. Blockers with the same node and key count as one. */
 export function listOpenBlockers(findings: readonly Finding[]): readonly Finding[] {
-  const open = findings.filter((finding) => finding.status === 'blocked' && finding.canOverride && !finding.isOverridden);
-  return open.filter((finding) => open.find(({ address, key }) => address === finding.address && key === finding.key) === finding);
+  const open = findings.filter(
+    (finding) => finding.status === 'blocked' && finding.canOverride && !finding.isOverridden,
+  );
+  return open.filter(
+    (finding) => open.find(({ address, key }) => address === finding.address && key === finding.key) === finding,
+  );
 }
 
 /**

@@ -179,7 +179,7 @@ export interface NodePlan {
   readonly image: ImageChoice | null;
   /** Null if there is no image or the node is not upgraded. */
   readonly command: PlannedCommand | null;
-  /** It goes back by booting its other installation, so it has no image. */
+  /** The node goes back by booting its other installation, so it needs no image. */
   readonly isRollback?: boolean;
   /** Only for a rollback. */
   readonly isDrainedByRun?: boolean;

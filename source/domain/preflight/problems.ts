@@ -31,7 +31,8 @@ function listNodeProblems(node: NodeRecord, { now, etcd, survey, problems = [] }
   )
     .filter(isProblemFinding)
     .map((finding) => withUsedPlaces(finding, [toBasicDiagnosedNode(node, now)]));
-  const isNew = (finding: DoctorFinding): boolean => finding.node === node.address && !own.some(({ key }) => key === finding.key);
+  const isNew = (finding: DoctorFinding): boolean =>
+    finding.node === node.address && !own.some(({ key }) => key === finding.key);
   // The doctor's reading of a condition is never newer than the node's own status.
   return [...own, ...problems.filter((finding) => isNew(finding) && finding.name !== 'condition')];
 }
@@ -71,7 +72,10 @@ function toFlapFinding(
   const about = { name: nodeName(node), address: node.address };
   // The same failure is a warning once the service list has it, and the two are never read at the same moment.
   const isServiceOnly = condition.name === 'services' && !listConditionSubjects(condition).includes('etcd');
-  const topics = toTopics([key, ...listConditionSubjects(condition).map((conditionSubject) => `${key}/${conditionSubject}`)]);
+  const topics = toTopics([
+    key,
+    ...listConditionSubjects(condition).map((conditionSubject) => `${key}/${conditionSubject}`),
+  ]);
   return canBlock && !isServiceOnly
     ? { ...makeOverridableBlocker(key, reason, flapRemedy, about), topics, isSettling: true }
     : makeWarning(topics, reason, flapRemedy, about);
@@ -116,7 +120,9 @@ export function checkKnownProblems(
       listNodeProblems(node, input)
         .slice(0, 1)
         .map((finding) =>
-          makeWarning(listProblemTopics(finding), `${nodeName(node)}: ${finding.text}`, finding.next, { address: node.address }),
+          makeWarning(listProblemTopics(finding), `${nodeName(node)}: ${finding.text}`, finding.next, {
+            address: node.address,
+          }),
         ),
     );
   return [

@@ -46,7 +46,8 @@ const getConcernKind = ({ key }: StorageConcern): string => key.split('/', 2).jo
 function groupSimilarConcerns(concerns: readonly StorageConcern[]): readonly ConcernGroup[] {
   return [...Map.groupBy(concerns, getConcernKind)].flatMap(([kind, same]) => {
     const [first, ...others] = same;
-    if (!first || same.length <= maxUngroupedConcerns) return same.map((concern) => ({ ...concern, topics: [toTopic(concern)] }));
+    if (!first || same.length <= maxUngroupedConcerns)
+      return same.map((concern) => ({ ...concern, topics: [toTopic(concern)] }));
     const members = same.map(({ key }) => key).toSorted();
     const message = `${first.message}; also ${formatNameList(others.map(({ subject }) => subject))}`;
     return [{ ...first, key: `${kind}/${hashText(members.join()).toString(16)}`, message, topics: same.map(toTopic) }];

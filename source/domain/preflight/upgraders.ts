@@ -52,7 +52,9 @@ export function checkUpgradeControllers(
   const { upgraders = [], unread } = getLastValue(survey.cluster.kubernetes) ?? {};
   const unknown = `unknown whether a controller in the cluster also upgrades ${product}: ${unread?.upgraders}`;
   return [
-    ...upgraders.filter((upgrader) => upgrader.product === product).flatMap((upgrader) => checkUpgrader(upgrader, target, advise)),
+    ...upgraders
+      .filter((upgrader) => upgrader.product === product)
+      .flatMap((upgrader) => checkUpgrader(upgrader, target, advise)),
     ...(unread?.upgraders === undefined ? [] : [makeWarning('upgraders-unknown', unknown, null)]),
   ];
 }

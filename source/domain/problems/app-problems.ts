@@ -1,4 +1,4 @@
-import { appTroubleLabels, toAppFault } from '../apps/summary.ts';
+import { appProblemLabels, toAppFault } from '../apps/summary.ts';
 import type { Application } from '../apps/types.ts';
 import { getLastList } from '../base/loaded.ts';
 import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
@@ -47,9 +47,9 @@ const explainsApp = (finding: DoctorFinding, app: Application, sources: AppProbl
   ((hasTrait(finding.name, 'stops pods') || isKilledForMemory(app, finding)) && isHostOf(app, finding.node, sources));
 
 export const toAppPart = ({ key, state, trouble, reason, blame }: Application): ProblemPart => ({
-  ...createHealthReason(`app ${key}`, appTroubleLabels[trouble ?? state], reason || null),
+  ...createHealthReason(`app ${key}`, appProblemLabels[trouble ?? state], reason || null),
   ...(blame?.isProven && {
-    short: `${appTroubleLabels[trouble ?? state]} since ${blame.node} got ${blame.change.to}`,
+    short: `${appProblemLabels[trouble ?? state]} since ${blame.node} got ${blame.change.to}`,
     isSinceUpgrade: true,
   }),
   subject: { kind: 'app', name: getAppName(key) },
@@ -155,7 +155,7 @@ const compareAppProblems = (a: ClusterProblem, b: ClusterProblem): number =>
 /** Adds the applications to the problems that cause their failures, and returns the others apart. */
 export function assignApps(problems: readonly ClusterProblem[], sources: AppProblemSources) {
   const byCause = Map.groupBy(sources.apps, (app) => findCause(app, problems, sources));
-  const alone = (byCause.get(undefined) ?? []).filter(({ isTroubled }) => isTroubled);
+  const alone = (byCause.get(undefined) ?? []).filter(({ hasProblem }) => hasProblem);
   const volumes = sources.chains.flatMap(listChainFindings).filter(getPodVolume);
   const appFacts = { ...sources.appFacts, fullVolumes: volumes.flatMap((finding) => getPodVolume(finding) ?? []) };
   const otherVolumes = volumes.filter(

@@ -17,9 +17,9 @@ export interface ProblemPart extends HealthReason {
   readonly severity: ProblemSeverity;
   /** What the doctor's rules say about it, if anything. */
   readonly finding?: DoctorFinding;
-  /** It is an application that has provably failed since an upgrade, as `short` says. */
+  /** An application has provably failed since an upgrade, as `short` says. */
   readonly isSinceUpgrade?: true;
-  /** These two are set for an application. It is recurring if it runs only now and then. */
+  /** This field and the next are set for an application. One that runs only now and then is recurring. */
   readonly level?: Fault['level'];
   readonly isRecurring?: true;
 }
@@ -28,7 +28,7 @@ export interface ProblemPart extends HealthReason {
 export interface ProblemReason extends ProblemPart, Pick<StatusReason, 'address' | 'causeLabel'> {
   /** Besides those of a status: a `rule` gives the text of a finding, and what is `unread` may hide a problem. */
   readonly origin: StatusReason['origin'] | 'rule' | 'unread';
-  /** Its place among the reasons of its origin. Those without one come last. */
+  /** The reason’s place among those of its origin. Reasons without a rank come last. */
   readonly rank?: number | undefined;
 }
 

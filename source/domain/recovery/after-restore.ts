@@ -62,7 +62,9 @@ export function nextStepAfterRestore(
       : { kind: 'leaderless', controlPlanes };
   }
   const wasAdvised = ({ address }: NodeRecord, problem?: JoinProblem): boolean =>
-    memory.reportedProblems.some((candidate) => candidate.address === address && candidate.problem === (problem ?? candidate.problem));
+    memory.reportedProblems.some(
+      (candidate) => candidate.address === address && candidate.problem === (problem ?? candidate.problem),
+    );
   for (const controlPlane of missing) {
     const problem = findJoinProblem(controlPlane, waitedMs);
     if (problem !== null && !wasAdvised(controlPlane, problem)) return { kind: 'advise', controlPlane, problem };

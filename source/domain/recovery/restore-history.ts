@@ -18,7 +18,9 @@ export function buildRestoreHistory(
   nodes: readonly NodeRecord[],
 ): RestoreCommandHistory {
   const changes = mapChangesToNodes(history, nodes);
-  const wipes = changes.flatMap((change) => (change.kind === 'reset' && change.wipesEtcd && change.end !== 'failed' ? [change] : []));
+  const wipes = changes.flatMap((change) =>
+    change.kind === 'reset' && change.wipesEtcd && change.end !== 'failed' ? [change] : [],
+  );
   const order = changes.findLast(({ kind }) => kind === 'restore');
   // Only a wipe of the restored node cancels the restore. Other nodes may be wiped later so that they can join.
   const isCurrent = order?.node && order.at > (wipes.findLast(({ node }) => node === order.node)?.at ?? 0);
@@ -28,7 +30,9 @@ export function buildRestoreHistory(
         ? { address: order.node, at: order.at, ...(order.end === 'failed' && { hasFailed: true }) }
         : null,
     removed: changes.flatMap((change) =>
-      change.kind === 'remove member' ? [...(change.name === null ? [] : [change.name]), ...change.hosts.map(toCanonicalHost)] : [],
+      change.kind === 'remove member'
+        ? [...(change.name === null ? [] : [change.name]), ...change.hosts.map(toCanonicalHost)]
+        : [],
     ),
     wipes: new Map(
       wipes

@@ -89,7 +89,9 @@ export function enterRecoveryPhase(session: RecoverySession, phase: RecoveryPhas
 export function withRecoveryNote(session: RecoverySession, note: RecoveryNote): RecoverySession {
   const phases = session.phases.map(
     (phase): SessionPhase =>
-      note.kind === 'failed' && phase.phase === 'save' && phase.state === 'running' ? { ...phase, isIncomplete: true } : phase,
+      note.kind === 'failed' && phase.phase === 'save' && phase.state === 'running'
+        ? { ...phase, isIncomplete: true }
+        : phase,
   );
   return { ...session, phases, notes: [...session.notes, note] };
 }

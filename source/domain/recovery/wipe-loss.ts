@@ -11,16 +11,21 @@ const systemFolderPattern = /^(\.|lib|log|run|cache|tmp|mnt|lib\/(cni|containerd
 
 const minReportedBytes = 1_000_000;
 
+/** Matches "log", "lib/longhorn" and "mnt/data", but not the folders inside those. */
+const topFolderPattern = /^((lib|mnt)\/)?[^/]+$/;
+
+/** Talos mounts the user volume "u-data" at /var/mnt/data. */
+const toMountFolder = (volume: VolumeStatus): string => volume.name.replace(/^[a-z]-/, 'mnt/');
+
 /**
  * Lists what else a wipe of EPHEMERAL deletes, largest first, e.g. "/var/lib/longhorn (80 GB)". `DiskUsageTree` covers /var,
  * where user volumes are mounted too, but those on their own partition are not wiped.
  */
 export function listFoldersLostInWipe({ folders }: DiskUsageTree, volumes: readonly VolumeStatus[]): readonly string[] {
-  const apart = volumes.filter(({ type }) => type !== 'directory').map(({ name }) => name.replace(/^[a-z]-/, 'mnt/'));
+  const foldersOnOtherPartitions = volumes.filter(({ type }) => type !== 'directory').map(toMountFolder);
   return folders
-    .filter(
-      ({ name }) => /^((lib|mnt)\/)?[^/]+$/.test(name) && !systemFolderPattern.test(name) && !apart.includes(name),
-    )
+    .filter(({ name }) => topFolderPattern.test(name) && !systemFolderPattern.test(name))
+    .filter(({ name }) => !foldersOnOtherPartitions.includes(name))
     .filter(({ bytes }) => bytes >= minReportedBytes)
     .toSorted((folder, other) => other.bytes - folder.bytes)
     .map(({ name, bytes }) => `/var/${name} (${formatBytes(bytes)})`);
@@ -33,7 +38,9 @@ const isImageStoreWiped = (observation: RestoreObservation, node: NodeRecord): b
 function listImagePullWarnings(observation: RestoreObservation, planes: readonly NodeRecord[]): readonly string[] {
   const pulling = planes.filter((node) => isImageStoreWiped(observation, node));
   if (pulling.length === 0) return [];
-  const image = pulling.map((node) => getControlPlaneDetails(observation, node).etcdImage).find((image) => image !== null);
+  const image = pulling
+    .map((node) => getControlPlaneDetails(observation, node).etcdImage)
+    .find((image) => image !== null);
   return [
     `A wiped machine must pull the etcd image${image ? ` (${image})` : ''} and the Kubernetes images again. Make sure that its registry, mirror and DNS server work without this cluster, or etcd cannot start.`,
   ];

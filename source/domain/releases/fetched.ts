@@ -19,7 +19,9 @@ const stableVersionPattern = /^v[1-9]\d{0,2}(?:\.(?:0|[1-9]\d{0,3})){2}$/;
 /** The input is untrusted. Anything other than a list of versions gives an empty result. */
 export function listStableVersions(list: unknown): readonly string[] {
   if (!Array.isArray(list)) return [];
-  return [...new Set(list.filter((item): item is string => typeof item === 'string' && stableVersionPattern.test(item)))];
+  return [
+    ...new Set(list.filter((item): item is string => typeof item === 'string' && stableVersionPattern.test(item))),
+  ];
 }
 
 /** Returns the latest stable patch of each minor, oldest first, or nothing if the value is not a version list. */

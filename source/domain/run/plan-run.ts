@@ -146,7 +146,9 @@ function findPreviousPatch(to: string, nodes: readonly NodeRecord[]): string | u
   return running
     .filter(
       (version) =>
-        getMinorVersion(version) !== null && getMinorVersion(version) === getMinorVersion(to) && compareVersions(version, to) < 0,
+        getMinorVersion(version) !== null &&
+        getMinorVersion(version) === getMinorVersion(to) &&
+        compareVersions(version, to) < 0,
     )
     .toSorted(compareVersions)
     .at(-1);

@@ -106,7 +106,7 @@ export interface StepVerdict {
   readonly condition: NodeCondition;
   /** Each sentence says what is missing or wrong. The list is empty for `upgraded`. */
   readonly reasons: readonly string[];
-  /** Those of the reasons that are not the comparison's. It is missing if none is. */
+  /** The reasons that do not come from the comparison. Missing if all do. */
   readonly ownReasons?: readonly string[];
   /** Set if the previous configuration is back but the node has not recovered. */
   readonly needsReboot?: true;
@@ -220,11 +220,11 @@ export interface RunNodeState {
   readonly starts: number;
   /** This counts the node's confirmations. It is never less than `starts`. */
   readonly confirmations: number;
-  /** That of the last action that was confirmed, or else of the plan. */
+  /** The direction of the last action that was confirmed, or else of the plan. */
   readonly direction: Direction;
   readonly condition: NodeCondition;
   readonly reasons: readonly string[];
-  /** These two are copied from the node's last verdict. */
+  /** This field and the next are copied from the node’s last verdict. */
   readonly ownReasons?: readonly string[] | undefined;
   readonly needsReboot?: true | undefined;
   /** The node's state before the current attempt. Its cordon and etcd member date from before the first attempt. */
@@ -237,7 +237,7 @@ export interface RunNodeState {
   readonly isTalosctlLeft: boolean;
   /** The run cordoned the node for a step that did not start. */
   readonly wasDrained?: boolean | undefined;
-  /** That cordon could not be removed. The node's next command takes it over. */
+  /** The run’s cordon could not be removed. The node’s next command takes it over. */
   readonly mayBeCordoned?: boolean | undefined;
 }
 
@@ -302,7 +302,7 @@ export interface RunState {
   readonly pauseWanted: readonly StopReason[] | null;
   /** The reasons for a current or pending pause that the user did not request. */
   readonly disturbances: readonly StopReason[];
-  /** These explain why the run is paused, refused a choice or ended early, and what state that left. */
+  /** Why the run is paused, has refused a choice or has ended early, and what state that has left. */
   readonly reasons: readonly StopReason[];
   /** Missing outside a stop, and until its first result. */
   readonly diagnosis?: StopDiagnosis | undefined;

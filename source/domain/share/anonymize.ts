@@ -53,10 +53,13 @@ function replaceSerials(text: string, known: KnownNames): string {
   );
   // Firmware often has a word in place of a serial number, and a USB controller its PCI address.
   const serials = [...known.serials, ...findSerialsInNames(known.nodes, known.serials), ...found].filter(
-    (serial) => serial.length >= 5 && /[1-9]|^(?!UNKNOWN|DEFAULT|INVALID)[A-Z]{7,}$/.test(serial) && !/^0000:/.test(serial),
+    (serial) =>
+      serial.length >= 5 && /[1-9]|^(?!UNKNOWN|DEFAULT|INVALID)[A-Z]{7,}$/.test(serial) && !/^0000:/.test(serial),
   );
   const getNumber = createNumbering();
-  const replacements = new Map(serials.map((serial) => [serial.toLowerCase(), `SERIAL${getNumber(serial.toLowerCase())}`]));
+  const replacements = new Map(
+    serials.map((serial) => [serial.toLowerCase(), `SERIAL${getNumber(serial.toLowerCase())}`]),
+  );
   return replaceAll(text, replacements, String.raw`[a-wyz\d]`);
 }
 
@@ -76,7 +79,10 @@ function replaceHardwareAddresses(text: string, nodes: readonly string[]): strin
   });
   // Machines that boot from the network are often named after their address.
   const inNames = nodes.flatMap((name) => name.toLowerCase().match(/(?<![\da-z])[\da-f]{12}(?![\da-z])/g) ?? []);
-  return replaceAll(replaced, new Map([...getNumber.values(), ...inNames].map((numberInText) => [numberInText, toStandIn(numberInText)])));
+  return replaceAll(
+    replaced,
+    new Map([...getNumber.values(), ...inNames].map((numberInText) => [numberInText, toStandIn(numberInText)])),
+  );
 }
 
 /** The first group is that of a public or local address, so that the end of a label such as `Src:` is not taken for it. */
@@ -199,7 +205,9 @@ function replaceDomains(text: string, { nodes, hosts }: KnownNames): string {
       [domain, `domain${getDomain(domain)}.example`] as const,
       [domain.replaceAll('.', '-'), `domain${getDomain(domain)}-example`] as const,
     ]),
-    ...own.flatMap((domainName) => listOwnerNames(domainName).map((name) => [name, `domain${getDomain(domainName)}`] as const)),
+    ...own.flatMap((domainName) =>
+      listOwnerNames(domainName).map((name) => [name, `domain${getDomain(domainName)}`] as const),
+    ),
   ]);
   return replaceAll(withoutLabels, replacements);
 }

@@ -65,7 +65,9 @@ export function formatMarkdownReport({ intro, parts, extras }: SharedReport, add
   const names = left.map(({ name, lines }) => `${name} (${lines.length})`).join(', ');
   const all: readonly PlacedPart[] = [
     ...parts,
-    ...extras.flatMap((part) => (left.includes(part) ? [] : { ...part, isFolded: part.lines.length > maxUnfoldedLines })),
+    ...extras.flatMap((part) =>
+      left.includes(part) ? [] : { ...part, isFolded: part.lines.length > maxUnfoldedLines },
+    ),
     { title: 'Left out, with their number of lines', lines: names.match(/\S.{0,98}(?:,|$)|\S[^,]*,?/g) ?? [] },
   ];
   const filled = all.filter(({ lines }) => lines.length > 0);

@@ -171,7 +171,9 @@ export function groupByRemoteAddress(connections: readonly Connection[]): readon
   return [...Map.groupBy(others, ({ remote }) => remote.address)]
     .map(([address, same]) => {
       const ports = new Map(
-        same.map((connection) => findServerPort(connection, listeningPorts)).map((served) => [toServerPortKey(served), served]),
+        same
+          .map((connection) => findServerPort(connection, listeningPorts))
+          .map((served) => [toServerPortKey(served), served]),
       );
       return { ...buildConnectionGroup(address, same), address, ports: [...ports.values()] };
     })

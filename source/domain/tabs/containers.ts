@@ -98,7 +98,9 @@ export const isContainerRunning = ({ status }: Container): boolean => formatCont
  * The sandbox of such a pod is still reported as running.
  */
 export function findSandboxOnlyPods(containers: readonly Container[]): ReadonlySet<string> {
-  const running = containers.filter((container) => container.isInPod && isContainerRunning(container)).map(({ id }) => id.split(':')[0]);
+  const running = containers
+    .filter((container) => container.isInPod && isContainerRunning(container))
+    .map(({ id }) => id.split(':')[0]);
   const inUse = new Set(running);
   return new Set(containers.flatMap(({ id, isInPod }) => (isInPod || inUse.has(id) ? [] : [id])));
 }

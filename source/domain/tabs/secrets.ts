@@ -57,7 +57,9 @@ export function withoutLikelySecrets(value: unknown): unknown {
   if (!isFieldMap(value)) return value;
   return mapFields(value, (key, fieldValue) => {
     if (isEnvVariableList(key, fieldValue)) return fieldValue.map(hideEnvVariableValue);
-    return isSecretFieldName(key) || isNamedSecret(value, key) ? hideAllValues(fieldValue) : withoutLikelySecrets(fieldValue);
+    return isSecretFieldName(key) || isNamedSecret(value, key)
+      ? hideAllValues(fieldValue)
+      : withoutLikelySecrets(fieldValue);
   });
 }
 

@@ -76,7 +76,8 @@ export function listFileSystems(mounts: readonly Mount[]): readonly FileSystem[]
     const mountPoints = sortVarFirst(group.map(({ place }) => place));
     return [{ ...rest, places: mountPoints, fullness: getFullness(first) }];
   });
-  const weight = (fileSystem: FileSystem): number => (getFullnessExemption(fileSystem) === null ? (fileSystem.usedPercent ?? 0) : -1);
+  const weight = (fileSystem: FileSystem): number =>
+    getFullnessExemption(fileSystem) === null ? (fileSystem.usedPercent ?? 0) : -1;
   const rank = (fileSystem: FileSystem): number => {
     if (fileSystem.fullness !== null) return 2;
     return getFullnessExemption(fileSystem) === null && fileSystem.device.startsWith('/dev/') ? 1 : 0;

@@ -58,7 +58,8 @@ export const extensionReplacements = [
 
 /** An extension and its replacement have the same key, so that a downgrade is as planned, too. */
 export const toReplacementKey = (name: string): string =>
-  extensionReplacements.find((replacement) => replacement.name === normalizeExtension(name))?.by ?? normalizeExtension(name);
+  extensionReplacements.find((replacement) => replacement.name === normalizeExtension(name))?.by ??
+  normalizeExtension(name);
 
 /** Returns the extensions that the edits add if `isAdded` is true, and otherwise those that they remove. */
 export const listEditedExtensions = (edits: readonly SchematicEdit[], isAdded: boolean): readonly string[] =>

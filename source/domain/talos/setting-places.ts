@@ -35,7 +35,8 @@ export const listNewPlaces = (setting: MachineSetting): readonly SettingPlace[] 
 
 /** Returns the place in the setting's document if the configuration has one, or else the old one. */
 export const findUsedPlace = (documents: SettingDocuments, setting: MachineSetting): SettingPlace =>
-  listNewPlaces(setting).find(({ kind }) => documents.some((document) => document.kind === kind)) ?? getOldPlace(setting);
+  listNewPlaces(setting).find(({ kind }) => documents.some((document) => document.kind === kind)) ??
+  getOldPlace(setting);
 
 export const readPlace = (documents: SettingDocuments, { kind, path }: SettingPlace): unknown =>
   path.reduce(

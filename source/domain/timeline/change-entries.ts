@@ -28,7 +28,9 @@ const draftChangeEntry = (kind: EntryDraft['kind'], at: number, text: string) =>
 
 /** Returns e.g. ", by you" if one of the commands ran shortly before `at`, or since `notBefore`. */
 function formatRecentAuthor(changes: readonly PastChange[], at: number, notBefore = at): string {
-  const change = changes.findLast((pastChange) => pastChange.end !== 'failed' && pastChange.at <= at && pastChange.at > notBefore - 10 * minuteMs);
+  const change = changes.findLast(
+    (pastChange) => pastChange.end !== 'failed' && pastChange.at <= at && pastChange.at > notBefore - 10 * minuteMs,
+  );
   return change ? formatAuthor(change) : '';
 }
 
@@ -86,7 +88,9 @@ export function draftMachineEntries(own: MachineNotes, { changes, spans }: Timel
   );
   const configured = filterByKind(notes, 'configured')
     .filter(({ at }) => !changes.some((change) => isCauseOfConfigUpdate(change, machine.address, at)))
-    .filter(({ at }) => !filterByKind(notes, 'upgraded').some((note) => at > note.at && at - note.at < tupprImageUpdateMs))
+    .filter(
+      ({ at }) => !filterByKind(notes, 'upgraded').some((note) => at > note.at && at - note.at < tupprImageUpdateMs),
+    )
     .map(
       (note): EntryDraft => ({
         ...draftChangeEntry('configuration', note.at, 'configuration changed outside talos-tui'),
@@ -148,19 +152,25 @@ function describeCommand(change: PastChange): CommandDescription {
     case 'read':
       return change.isSnapshot ? ['snapshot', 'etcd snapshot saved'] : null;
     case 'configure':
-      return ['configuration', `configuration ${change.mode === 'staged' ? 'staged' : 'changed'}${formatAuthor(change)}`];
+      return [
+        'configuration',
+        `configuration ${change.mode === 'staged' ? 'staged' : 'changed'}${formatAuthor(change)}`,
+      ];
     case 'service':
       return ['service', `${change.service} ${change.verb}, by you`];
     case 'restore':
       return ['etcd', 'etcd restored from a snapshot, by you'];
     case 'upgrade':
-      if (!change.restarts) return ['upgrade', `Talos ${change.version ?? 'image'} installed for the next boot, by you`];
+      if (!change.restarts)
+        return ['upgrade', `Talos ${change.version ?? 'image'} installed for the next boot, by you`];
       return ['upgrade', `Talos upgraded${formatVersionSuffix(change.version)}, by you`];
     case 'install':
       // No boot of the installed system is known, so the installation may have failed.
       return ['boot', 'installation started, by you'];
     default:
-      return isDisruptiveChange(change) ? ['boot', `${describeCompletedOperation(change.kind)}${formatAuthor(change)}`] : null;
+      return isDisruptiveChange(change)
+        ? ['boot', `${describeCompletedOperation(change.kind)}${formatAuthor(change)}`]
+        : null;
   }
 }
 

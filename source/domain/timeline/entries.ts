@@ -190,7 +190,9 @@ export function findUnexpectedBoots(input: TimelineInput): ReadonlyMap<string, r
   const { of } = groupByMachine(input.notes, input.nodes);
   const findBoots = (node: NodeRecord): readonly KnownBoot[] =>
     findAbsences({ machine: toMachineSnapshot(node), notes: of(node) }, context).flatMap((absence) =>
-      absence.boot?.cause === 'failed' || (absence.boot?.cause === 'unexpected' && !isPlannedAbsence(absence)) ? [absence.boot] : [],
+      absence.boot?.cause === 'failed' || (absence.boot?.cause === 'unexpected' && !isPlannedAbsence(absence))
+        ? [absence.boot]
+        : [],
     );
   return new Map(input.nodes.map((node) => [node.address, findBoots(node)]));
 }

@@ -59,7 +59,8 @@ export function findNewMemoryKills(
     )
     .filter(({ at }) => context.now - at < maxTimelineAgeMs)
     .filter(
-      ({ at, podUid }) => !noted.some((note) => Math.abs(note.at - at) <= duplicateKillWindowMs && note.podUid === podUid),
+      ({ at, podUid }) =>
+        !noted.some((note) => Math.abs(note.at - at) <= duplicateKillWindowMs && note.podUid === podUid),
     );
 }
 

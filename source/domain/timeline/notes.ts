@@ -150,7 +150,9 @@ export const withoutPartialWatchNotes = (
   notes: readonly TimelineNote[],
   addresses?: readonly string[],
 ): readonly TimelineNote[] =>
-  notes.filter((note) => note.kind !== 'watch' || !note.only || addresses?.every((address) => note.only?.includes(address)));
+  notes.filter(
+    (note) => note.kind !== 'watch' || !note.only || addresses?.every((address) => note.only?.includes(address)),
+  );
 
 export const maxTimelineAgeMs = 30 * dayMs;
 

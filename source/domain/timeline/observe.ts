@@ -123,12 +123,17 @@ const findProblemConditions = (
   causes
     .filter(({ name }) => !hasTrait(name, 'not in timeline'))
     .filter(
-      (cause) => !noted.some((condition) => condition.machine?.address === cause.node && isAbout(cause, 'service', condition.subject)),
+      (cause) =>
+        !noted.some(
+          (condition) => condition.machine?.address === cause.node && isAbout(cause, 'service', condition.subject),
+        ),
     )
     .filter(
       ({ name, node }) =>
         name !== 'etcd-member' ||
-        !noted.some((condition) => condition.what === 'member' && (node === null || condition.machine?.address === node)),
+        !noted.some(
+          (condition) => condition.what === 'member' && (node === null || condition.machine?.address === node),
+        ),
     )
     .map(({ key, node, text }) => {
       const record = nodes.find(({ address }) => address === node);
@@ -221,7 +226,9 @@ export function trackProblemPeriods(
   for (const [key, period] of before?.open ?? []) {
     if (uncertain.includes(getConditionTopic(period))) open.set(key, { ...period, until: at });
   }
-  for (const { since, ...condition } of conditions.filter((observedCondition) => topics.has(getConditionTopic(observedCondition)))) {
+  for (const { since, ...condition } of conditions.filter((observedCondition) =>
+    topics.has(getConditionTopic(observedCondition)),
+  )) {
     const sawStart = before?.known.has(getConditionTopic(condition)) ?? false;
     const start = Math.min(at, Math.max(since ?? at, sawStart ? at - maxWatchGapMs : 0));
     const newPeriod: PeriodNote = { kind: 'spell', ...condition, at: start, until: at, sawStart, sawEnd: false };

@@ -59,7 +59,9 @@ export function noteUpgraders(nodes: readonly NodeRecord[], upgraders: readonly 
   return nodes.flatMap((node): TimelineNote[] => {
     const { at = getBootTime(node), to: version = getTalosVersion(node), by = null } = node.versionChange ?? {};
     if (by !== null || at === null || version === null) return [];
-    const upgrader = upgraders.find((candidate) => namesVersion(candidate, version) && hasUpgraded(candidate, node, at));
+    const upgrader = upgraders.find(
+      (candidate) => namesVersion(candidate, version) && hasUpgraded(candidate, node, at),
+    );
     return upgrader
       ? [{ kind: 'upgraded', machine: toMachineSnapshot(node), at, version, program: upgrader.program }]
       : [];

@@ -199,7 +199,9 @@ export function resolveKubernetesTarget(
 ): { readonly to: string } | { readonly problem: string } {
   const bare = typed?.replace(/^v/, '') ?? null;
   if (bare !== null && isFullVersion(bare)) return { to: `v${bare}` };
-  const known = running.flatMap((version) => (version !== null && isFullVersion(version) ? [withoutTagVariant(version)] : []));
+  const known = running.flatMap((version) =>
+    version !== null && isFullVersion(version) ? [withoutTagVariant(version)] : [],
+  );
   const newest = known.sort(compareVersions).at(-1);
   const minor = bare ?? getMinorVersion(newest ?? '');
   if (minor === null) return { problem: 'no node has reported its Kubernetes version' };

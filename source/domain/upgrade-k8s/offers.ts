@@ -31,7 +31,9 @@ export function planNextKubernetesUpgrade(
   // reason.
   const { to } = stages.find(({ kind }) => kind === 'kubernetes') ?? { to: goal };
   const next = stages[0]?.kind === 'kubernetes' ? listStageCommands(stages.slice(1), goal, advise) : [];
-  const isNewMinor = running.kubernetes.some((version) => version !== null && getMinorVersion(version) !== getMinorVersion(to));
+  const isNewMinor = running.kubernetes.some(
+    (version) => version !== null && getMinorVersion(version) !== getMinorVersion(to),
+  );
   return {
     to,
     ...(isNewMinor && { drain }),

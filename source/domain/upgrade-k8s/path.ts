@@ -195,7 +195,9 @@ interface RunningVersions {
 }
 
 const sortKnownVersions = (versions: readonly (string | null)[]): readonly string[] =>
-  versions.filter((version) => version !== null && getMinorVersion(version) !== null).toSorted(compareNullableVersions) as string[];
+  versions
+    .filter((version) => version !== null && getMinorVersion(version) !== null)
+    .toSorted(compareNullableVersions) as string[];
 
 const compareNullableVersions = (a: string | null, b: string | null): number => compareVersions(a ?? '', b ?? '');
 

@@ -118,7 +118,9 @@ function describeWorkByHand(worked: readonly WorkedNode[], nodes: readonly NodeR
 /** Returns null while nobody else works on the cluster. */
 export function trackOutsideUpgrade(before: OutsideUpgrade | null, input: OutsideUpgradeInput): OutsideUpgrade | null {
   const { nodes, upgraders, now } = input;
-  const upgrader = upgraders.find((candidate) => candidate.progress.phase !== 'idle' && listRemaining(candidate, nodes).length > 0);
+  const upgrader = upgraders.find(
+    (candidate) => candidate.progress.phase !== 'idle' && listRemaining(candidate, nodes).length > 0,
+  );
   const hold = upgrader ? findUpgradeHold(upgrader, nodes, now) : null;
   const current = upgrader?.progress.current ?? [];
   const worked = nodes.flatMap((node) => {

@@ -68,7 +68,10 @@ function getFieldPathsByLine(lines: readonly string[]): readonly (readonly (stri
   return lines.map((line) => {
     if (isBlankOrComment(line)) return [];
     const depth = getIndentDepth(line);
-    above = [...above.filter((parent) => parent.depth < depth), { depth, name: fieldNamePattern.exec(line.trim())?.[1] }];
+    above = [
+      ...above.filter((parent) => parent.depth < depth),
+      { depth, name: fieldNamePattern.exec(line.trim())?.[1] },
+    ];
     return above.map(({ name }) => name);
   });
 }

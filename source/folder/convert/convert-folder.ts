@@ -168,7 +168,9 @@ async function planAndVerify(
 function skipFilesUsedWithJsonPatch({ files, machines }: SourceFolder): readonly SourceFile[] {
   return files.map((file) => {
     const users = machines.filter((machine) => machine.files.includes(file.file));
-    const patch = files.find((sourceFile) => sourceFile.isJsonPatch && users.some((user) => user.files.includes(sourceFile.file)));
+    const patch = files.find(
+      (sourceFile) => sourceFile.isJsonPatch && users.some((user) => user.files.includes(sourceFile.file)),
+    );
     if (!patch || file.isByHand || file.fixed !== undefined) return file;
     const reason = `the JSON patch ${patch.file} would no longer apply: rewrite it first`;
     const all = convertibleSubsystems.map(({ name }) => name);

@@ -122,7 +122,8 @@ async function readFullConfigFolder(
   /** Only the token identifies a complete configuration, because some folders set the machine type in a patch. */
   const isComplete = (file: string): boolean =>
     entries.some(
-      (config) => config.file === file && getDocumentValue(config.documents, 'v1alpha1', 'machine', 'token') !== undefined,
+      (config) =>
+        config.file === file && getDocumentValue(config.documents, 'v1alpha1', 'machine', 'token') !== undefined,
     );
   const machines = nodes.flatMap((node): readonly MachineToConvert[] => {
     const own = matches.entries[node.address]?.file;
@@ -230,7 +231,9 @@ function findFullyEncryptedFiles(files: readonly FileReadResult[], hasOthers: bo
   const isFullyEncrypted = ({ documents }: ParsedFile): boolean =>
     documents.some(({ value }) => Object.keys(value).sort().join() === 'data,sops');
   return files
-    .filter((file) => isParsedFile(file) && isFullyEncrypted(file) && (!hasOthers || guessPatchTarget(file.file) !== null))
+    .filter(
+      (file) => isParsedFile(file) && isFullyEncrypted(file) && (!hasOthers || guessPatchTarget(file.file) !== null),
+    )
     .map(({ file }) => ({
       file,
       line: null,

@@ -52,7 +52,10 @@ function withStandIns(value: unknown, base: unknown, unread: readonly string[], 
   const own = isPlainObject(value) ? value : {};
   const childPath = (key: string): string => (path === '' ? key : `${path}.${key}`);
   const missing = Object.keys(base).filter((key) =>
-    unread.some((invalidPath) => invalidPath !== '' && (isPathWithin(invalidPath, childPath(key)) || isPathWithin(childPath(key), invalidPath))),
+    unread.some(
+      (invalidPath) =>
+        invalidPath !== '' && (isPathWithin(invalidPath, childPath(key)) || isPathWithin(childPath(key), invalidPath)),
+    ),
   );
   const keys = [...new Set([...Object.keys(own), ...missing])];
   return Object.fromEntries(keys.map((key) => [key, withStandIns(own[key], base[key], unread, childPath(key))]));

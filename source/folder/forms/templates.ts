@@ -93,8 +93,11 @@ function findDeclaredRole(all: TemplateSet, file: string): Role | null {
 
 function readNode(all: TemplateSet, file: string, stated = findDeclaredRole(all, file)): ToolFolderNode {
   const { files, forAll, forRoles, unclear } = all;
-  const role = stated ?? (forRoles.some((candidate) => getRoleFromFileName(candidate) === 'worker') ? null : 'controlplane');
-  const names = [...new Set([...forAll, ...forRoles.filter((candidate) => role && getRoleFromFileName(candidate) === role), file])];
+  const role =
+    stated ?? (forRoles.some((candidate) => getRoleFromFileName(candidate) === 'worker') ? null : 'controlplane');
+  const names = [
+    ...new Set([...forAll, ...forRoles.filter((candidate) => role && getRoleFromFileName(candidate) === role), file]),
+  ];
   // Only the last complete configuration is used as the base, because complete ones are not merged with each other.
   const completeFiles = names.filter((name) => isCompleteConfig(files.get(name)));
   const used = [...completeFiles.slice(-1), ...names.filter((name) => !completeFiles.includes(name))];

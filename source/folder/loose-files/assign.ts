@@ -221,7 +221,10 @@ function doubtSharedAddress(
   );
   if (rivals.length === 0) return match;
   if (matchByRunningConfig(patch, evidence)) return createMatch(match.nodes, 'nodes');
-  return createMatch(rivals.some((loosePatch) => matchByRunningConfig(loosePatch, evidence)) ? [] : match.nodes, 'nothing');
+  return createMatch(
+    rivals.some((loosePatch) => matchByRunningConfig(loosePatch, evidence)) ? [] : match.nodes,
+    'nothing',
+  );
 }
 
 /** Decides which nodes get each patch, and returns the assignments in the order in which they are applied. */
@@ -234,12 +237,12 @@ export function assignPatches(
   const ordered = patches.map((patch) => {
     const { file } = patch;
     const own = uses.filter((use) => use.file === file);
-    const one = { file, ...doubtSharedAddress(patch, assignPatch(patch, own, evidence), patches, evidence) };
-    if (one.by.kind === 'config') return { one, stage: -1, at: answered.indexOf(file) };
+    const assignment = { file, ...doubtSharedAddress(patch, assignPatch(patch, own, evidence), patches, evidence) };
+    if (assignment.by.kind === 'config') return { assignment, stage: -1, at: answered.indexOf(file) };
     const [use] = own;
-    if (use) return { one, stage: use.stage, at: uses.indexOf(use) };
-    const stage = typeof one.nodes === 'string' ? Number(one.nodes !== 'all') : 3;
-    return { one, stage, at: uses.length };
+    if (use) return { assignment, stage: use.stage, at: uses.indexOf(use) };
+    const stage = typeof assignment.nodes === 'string' ? Number(assignment.nodes !== 'all') : 3;
+    return { assignment, stage, at: uses.length };
   });
-  return ordered.sort((a, b) => a.stage - b.stage || a.at - b.at).map(({ one }) => one);
+  return ordered.sort((a, b) => a.stage - b.stage || a.at - b.at).map(({ assignment }) => assignment);
 }

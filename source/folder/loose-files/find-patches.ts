@@ -34,7 +34,9 @@ export function isPatchDocument(document: ConfigDocument): boolean {
 export function findPatchFiles(files: readonly FileReadResult[]): readonly FileReadResult[] {
   const whole = findCompleteConfigs(files).entries.filter(({ problem }) => problem === undefined);
   return files
-    .filter((readFile) => !whole.some(({ file }) => file === readFile.file) && readFile !== findUnreadableSecrets(files))
+    .filter(
+      (readFile) => !whole.some(({ file }) => file === readFile.file) && readFile !== findUnreadableSecrets(files),
+    )
     .filter((file) =>
       isParsedFile(file)
         ? file.documents.some(isPatchDocument)

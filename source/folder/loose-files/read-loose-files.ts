@@ -34,7 +34,8 @@ export function widenGuessedAssignment(
   assignment: PatchAssignment,
   patches: readonly Pick<PatchFile, 'file' | 'documents'>[],
 ): PatchAssignment {
-  if (!isGuessedAssignment(assignment) || assignment.by.kind === 'nodes' || assignment.nodes === 'controlplane') return assignment;
+  if (!isGuessedAssignment(assignment) || assignment.by.kind === 'nodes' || assignment.nodes === 'controlplane')
+    return assignment;
   const { role } = getConfigFacts(patches.find(({ file }) => file === assignment.file)?.documents ?? []);
   return { ...assignment, nodes: role ?? 'all', by: { kind: 'nothing' } };
 }

@@ -140,7 +140,9 @@ export async function findScriptPatchCommands(
   }
   const readmeRank = (file: string): number => Number(/\.md$/i.test(file));
   const calls: ScriptPatchCommand[] = [];
-  for (const file of [...new Set(files.map((listedFile) => listedFile.path))].sort((a, b) => readmeRank(a) - readmeRank(b))) {
+  for (const file of [...new Set(files.map((listedFile) => listedFile.path))].sort(
+    (a, b) => readmeRank(a) - readmeRank(b),
+  )) {
     const found = await readTextFile(file);
     if (found && 'text' in found && /patch|talosctl/i.test(found.text))
       calls.push(...parseScriptPatchCommands(sanitizeLine(path.relative(folder, file)), found.text));

@@ -155,7 +155,10 @@ function getRolloutTime({ metadata }: RevisionObject, before: RevisionObject | u
 /** Keeps only how the templates differ, because they may hold secrets. */
 export function toRevisions(all: readonly RevisionObject[], owner: WorkloadObject): readonly Revision[] {
   const own = all
-    .filter((revision) => getNumber(revision) > 0 && revision.metadata.ownerReferences.some(({ uid }) => uid === owner.metadata.uid))
+    .filter(
+      (revision) =>
+        getNumber(revision) > 0 && revision.metadata.ownerReferences.some(({ uid }) => uid === owner.metadata.uid),
+    )
     .toSorted((a, b) => getNumber(a) - getNumber(b));
   const newest = own.map(getTemplate).at(-1);
   return own.map((revision, index) => ({

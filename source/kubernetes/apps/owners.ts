@@ -50,7 +50,8 @@ const suspendedPattern = /(?:^|\/)(?:suspend(?:ed)?|paused?|stop(?:ped)?|shutdow
 
 function isSuspended({ spec, status }: z.output<typeof ownerSchema>): boolean {
   const switches = Object.entries(spec ?? {}).flatMap(([name, value]) => (value === true ? name : []));
-  const conditions = status?.conditions.flatMap((condition) => (condition.status === 'True' ? condition.type : [])) ?? [];
+  const conditions =
+    status?.conditions.flatMap((condition) => (condition.status === 'True' ? condition.type : [])) ?? [];
   return [...switches, ...conditions, status?.phase, status?.state].some((word) => suspendedPattern.test(word ?? ''));
 }
 

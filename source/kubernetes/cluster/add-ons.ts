@@ -65,7 +65,9 @@ async function readVmInstances(read: ResourceReader): Promise<readonly VirtualMa
     uid,
     node: status?.phase === 'Running' ? status.nodeName : '',
     strategy: spec?.evictionStrategy || (kubevirt?.spec?.configuration?.evictionStrategy ?? ''),
-    canMigrate: (status?.conditions ?? []).some((condition) => condition.type === 'LiveMigratable' && condition.status === 'True'),
+    canMigrate: (status?.conditions ?? []).some(
+      (condition) => condition.type === 'LiveMigratable' && condition.status === 'True',
+    ),
   }));
 }
 

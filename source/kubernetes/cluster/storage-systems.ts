@@ -105,7 +105,9 @@ async function readStorageSystem(system: StorageSystem, sources: ObjectReaders):
   const objects = Object.fromEntries([...first, ...rest]);
   const requests = system.listPodRequests?.(objects, core) ?? [];
   const pods = requests.map(({ namespace, name }) => `${namespace}/${name}`);
-  const responses = (await sources.getFromPods(requests)).map((response, index) => [pods[index] ?? '', response] as const);
+  const responses = (await sources.getFromPods(requests)).map(
+    (response, index) => [pods[index] ?? '', response] as const,
+  );
   return evaluateStorageSystem(system, objects, core, new Map(responses));
 }
 

@@ -124,7 +124,10 @@ export function summarizeKubeconfig(text: string, { cluster, user }: ClusterKube
       server: server(namedCluster.cluster),
       isSame: isDeepStrictEqual(namedCluster.cluster, cluster),
     })),
-    users: (file?.users ?? []).map((namedUser) => ({ name: namedUser.name, isSame: isDeepStrictEqual(namedUser.user, user) })),
+    users: (file?.users ?? []).map((namedUser) => ({
+      name: namedUser.name,
+      isSame: isDeepStrictEqual(namedUser.user, user),
+    })),
     contexts: (file?.contexts ?? []).map(({ name, context }) => {
       const { cluster: clusterName, user: userName } = (context ?? {}) as { cluster?: unknown; user?: unknown };
       return { name, cluster: stringOrEmpty(clusterName), user: stringOrEmpty(userName) };

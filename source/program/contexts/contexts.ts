@@ -122,9 +122,9 @@ export function openContextsSource(
   );
   list.subscribe(() => {
     const troubled = (list.getState().entries ?? []).filter((entry) => kept.includes(entry.name) && hasAlarm(entry));
-    const troubledContexts = troubled.map(({ name }) => sanitizeLine(name));
-    if (!isDeepStrictEqual(troubledContexts, store.getState().troubledContexts ?? []))
-      store.setState({ troubledContexts });
+    const contextsWithProblems = troubled.map(({ name }) => sanitizeLine(name));
+    if (!isDeepStrictEqual(contextsWithProblems, store.getState().contextsWithProblems ?? []))
+      store.setState({ contextsWithProblems });
   });
   beforeStop(list.close);
   return { ...list, open: onChosen };

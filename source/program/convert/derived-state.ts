@@ -98,7 +98,7 @@ export async function readDerivedState(
   });
   for (const type of Object.keys(comparedResourceLabels)) {
     if (remaining.length === 0) break;
-    const request = { part: 'derived', args: [type] } as const;
+    const request = { reading: 'derived', args: [type] } as const;
     applyReading(
       await feed.readFromNodes(remaining, (addresses, via) => client.read(request, addresses, via), { signal }),
       (address, value) => {

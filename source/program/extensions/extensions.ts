@@ -46,7 +46,8 @@ export function resolveSchematicEditInput(
   if (known === null)
     return isExtensionName(full) ? { ...typed, name: full } : `${quoted} is not the name of an extension`;
   const short = normalizeExtension(full);
-  const name = known.find((candidate) => candidate === full) ?? known.find((candidate) => normalizeExtension(candidate) === short);
+  const name =
+    known.find((candidate) => candidate === full) ?? known.find((candidate) => normalizeExtension(candidate) === short);
   if (name !== undefined) return { ...typed, name };
   const names = known.map(normalizeExtension);
   const suggestion = findSimilarName(short, names) ?? names.find((candidate) => candidate.includes(short));

@@ -85,10 +85,10 @@ export function openRestoreReader(
   /** These details do not change until the machine restarts. */
   const detailsByBoot = new Map<string, Pick<ControlPlaneDetails, 'isInit' | 'volumes' | 'etcdImage'>>();
 
-  async function read<K extends ReadingName>({ address }: NodeRecord, part: K, ...args: readonly string[]) {
-    const { values } = await feed.readFromNodes([address], (nodes, via) => client.read({ part, args }, nodes, via), {
+  async function read<K extends ReadingName>({ address }: NodeRecord, reading: K, ...args: readonly string[]) {
+    const { values } = await feed.readFromNodes([address], (nodes, via) => client.read({ reading, args }, nodes, via), {
       signal,
-      timeoutMs: part === 'usage' ? readTimeoutsMs.usage : readTimeoutsMs.part,
+      timeoutMs: reading === 'usage' ? readTimeoutsMs.usage : readTimeoutsMs.part,
     });
     return (values.get(address) as ReadingValues[K] | undefined) ?? null;
   }

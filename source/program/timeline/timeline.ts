@@ -1,4 +1,4 @@
-import { listTroubledApps } from '../../domain/apps/summary.ts';
+import { listProblemApps } from '../../domain/apps/summary.ts';
 import type { Timeline } from '../../domain/timeline/types.ts';
 import { getTimelineFolder } from '../../state/timeline/note-files.ts';
 import { readBootHistory } from '../../state/timeline/read-boots.ts';
@@ -39,7 +39,7 @@ export async function readUpgrades(
   timeline = openTimeline(engine, setup),
 ): Promise<void> {
   await engine.upgraders.read();
-  const isTroubled = listTroubledApps(engine.store.getState()).length > 0;
-  await timeline.readVersions(isTroubled, AbortSignal.timeout(versionsTimeoutMs));
+  const hasProblem = listProblemApps(engine.store.getState()).length > 0;
+  await timeline.readVersions(hasProblem, AbortSignal.timeout(versionsTimeoutMs));
   engine.apps.judgeAgain();
 }

@@ -62,7 +62,9 @@ const noRebootFeatures = 'kubernetesTalosAPIAccess kubePrism hostDNS imageCache 
 
 /** Returns a text diff of the changes that need a reboot, or null if there are none. */
 function diffRebootOnlyChanges(active: readonly YamlMapping[], next: readonly YamlMapping[]): string | null {
-  const [before = {}, after = {}] = [active, next].map((all) => all.find((document) => getDocumentKind(document) === ''));
+  const [before = {}, after = {}] = [active, next].map((all) =>
+    all.find((document) => getDocumentKind(document) === ''),
+  );
   const machine = revertImmediateFields(before.machine, after.machine, noRebootFields);
   const old = getNestedValue(before, 'machine', 'features');
   // If there were no features before, every new feature needs a reboot.
@@ -147,7 +149,8 @@ function validateAndApply(call: TalosctlCall, state: NodeState, text: string): A
     call.record({ at: call.readActionLog().now, node: address, keepsTrial: true });
   const documents = parseTalosDocuments(text, parseMinorVersion(state.node.talosVersion));
   if ('problem' in documents) return createInvalidArgumentError(documents.problem);
-  if (!documents.some((document) => getDocumentKind(document) === '')) return createInvalidArgumentError(missingV1alpha1Message);
+  if (!documents.some((document) => getDocumentKind(document) === ''))
+    return createInvalidArgumentError(missingV1alpha1Message);
   // The node is already installed, so its install disk is not checked.
   const problems = [...validateTalosDocuments(documents, 'installed'), ...findKubernetesAgeErrors(world, state)];
   return problems.length > 0

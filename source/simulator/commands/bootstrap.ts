@@ -106,7 +106,9 @@ function recordRestore(call: TalosctlCall, state: NodeState, { data, isValid: is
   call.record({ at, clear: 'cordoned', node: null });
   for (const address of data.cordoned) call.record({ at, fault: 'cordoned', node: address });
   // Nodes that the snapshot lacks are gone again, unless they booted after it and so registered anew.
-  const gone = nodes.filter((nodeState) => data.deleted.includes(nodeState.node.address) && nodeState.bootedAt < data.at);
+  const gone = nodes.filter(
+    (nodeState) => data.deleted.includes(nodeState.node.address) && nodeState.bootedAt < data.at,
+  );
   for (const nodeState of gone) call.record({ at: at + 1, node: nodeState.node.address, nodeDeleted: true });
 }
 

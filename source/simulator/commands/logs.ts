@@ -76,7 +76,11 @@ async function followLogs(
     read: (subscription, world, from, to) => {
       // A stream opened before a reboot does not receive what the machine writes afterwards.
       if (world.byName.get(subscription.target)?.bootedAt !== subscription.bootedAt) return;
-      return print(subscription.target, log(subscription, world)?.between(from, to) ?? [], cut.isDue(world, to) ? cut : null);
+      return print(
+        subscription.target,
+        log(subscription, world)?.between(from, to) ?? [],
+        cut.isDue(world, to) ? cut : null,
+      );
     },
     lost: (error, target) => {
       exitCode = 1;

@@ -19,7 +19,9 @@ const withQuorumLost = (members: readonly EtcdMembership[], at: number): readonl
 
 function withDataRecovered(membership: EtcdMembership): EtcdMembership {
   const [id] = membership.stale;
-  return !membership.isLost || id === undefined ? membership : { address: membership.address, id, state: 'member', stale: [] };
+  return !membership.isLost || id === undefined
+    ? membership
+    : { address: membership.address, id, state: 'member', stale: [] };
 }
 
 /** Returns the same array if nothing changes. @param faults - the faults that are active after the action */
@@ -62,7 +64,12 @@ function removeOldMember(
   members: readonly EtcdMembership[],
   faults: readonly ActiveFault[],
 ): EtcdMembership {
-  if (membership.state !== 'waits' || membership.stale.length === 0 || getReachability(faults, membership.address) !== 'answers') return membership;
+  if (
+    membership.state !== 'waits' ||
+    membership.stale.length === 0 ||
+    getReachability(faults, membership.address) !== 'answers'
+  )
+    return membership;
   if (notRunningFaults.some((name) => isFaultActive(faults, name, membership.address))) return membership;
   return listRunningVoters({ faults, members }) === null ? membership : { ...membership, stale: [] };
 }
@@ -98,7 +105,9 @@ export const getLastRestoreTime = (actions: readonly RecordedAction[], now: numb
 
 function withoutMember(membership: EtcdMembership, id: string): EtcdMembership {
   if (membership.state === 'member' && membership.id === id) return { ...membership, state: 'removed' };
-  return membership.stale.includes(id) ? { ...membership, stale: membership.stale.filter((other) => other !== id) } : membership;
+  return membership.stale.includes(id)
+    ? { ...membership, stale: membership.stale.filter((other) => other !== id) }
+    : membership;
 }
 
 function applyWipe({ address, id, state, stale }: EtcdMembership, at: number): EtcdMembership {
@@ -127,7 +136,10 @@ function acceptsNewMember(
 ): boolean {
   if (nodes.every(({ talosVersion }) => parseMinorVersion(talosVersion) >= 14)) return true;
   const others = members.filter((membership) => membership.address !== address);
-  return others.every((membership) => membership.stale.length === 0 && (!isVoter(membership, faults) || isEtcdRunning(membership, faults)));
+  return others.every(
+    (membership) =>
+      membership.stale.length === 0 && (!isVoter(membership, faults) || isEtcdRunning(membership, faults)),
+  );
 }
 
 /** Talos adds the member once its machine runs, no stale member has its address, and a cluster exists. */
@@ -142,7 +154,9 @@ function joinIfPossible(
     getReachability(faults, membership.address) === 'answers' &&
     !notRunningFaults.some((name) => isFaultActive(faults, name, membership.address));
   const hasOthers = all.some(({ address, state }) => address !== membership.address && state === 'member');
-  return isRunning && hasOthers && acceptsNewMember(period, scenario, membership.address) ? { ...membership, state: 'member' } : membership;
+  return isRunning && hasOthers && acceptsNewMember(period, scenario, membership.address)
+    ? { ...membership, state: 'member' }
+    : membership;
 }
 
 export interface SimulatedRaftState {

@@ -260,7 +260,10 @@ const formatBudgetCause = (name: string, healthy: number, desired: number): stri
 /** The budget counts nodes, so it would otherwise let all replicas go at once if they share one. */
 function isLastStartedReplica({ applicationPods, now, scenario }: World, pod: ApplicationPod | undefined): boolean {
   const others = applicationPods.filter(
-    (applicationPod) => applicationPod.application.id === pod?.application.id && applicationPod.id !== pod.id && isCurrentPod(applicationPod),
+    (applicationPod) =>
+      applicationPod.application.id === pod?.application.id &&
+      applicationPod.id !== pod.id &&
+      isCurrentPod(applicationPod),
   );
   return others.length > 0 && others.every(({ from }) => now < from + podStartMs * scenario.pace);
 }

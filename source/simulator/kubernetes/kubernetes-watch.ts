@@ -13,7 +13,12 @@ const minIntervalMs = 2000;
 const pauseFactor = 100;
 
 const indexByName = (objects: readonly object[]) =>
-  new Map((objects as readonly NamedObject[]).map((object) => [`${object.metadata.namespace}/${object.metadata.name}`, object]));
+  new Map(
+    (objects as readonly NamedObject[]).map((object) => [
+      `${object.metadata.namespace}/${object.metadata.name}`,
+      object,
+    ]),
+  );
 
 /**
  * Streams the changes of a list. A resource version is a time, because the world follows from the time.

@@ -171,7 +171,9 @@ function listOverloadEvents(world: World, state: NodeState): readonly EventWitho
     listTimedOutServices(healthTimeouts, at).length > 0 ||
     etcdUnhealthy.some(({ from, to }) => from <= at && at < to);
   return [
-    ...healthTimeouts.flatMap((action) => listTimeoutEvents(action).map((event) => createServiceEvent(action.timedOut, event))),
+    ...healthTimeouts.flatMap((action) =>
+      listTimeoutEvents(action).map((event) => createServiceEvent(action.timedOut, event)),
+    ),
     ...[...new Set(listHealthChangeTimes(healthTimeouts))]
       .filter((at) => !shutdowns.some((shutdown) => shutdown.at > state.bootedAt && shutdown.at <= at))
       .map((at) =>

@@ -51,7 +51,8 @@ function listBootsDuringScenario({ history, actions }: World, node: SimulatedNod
     );
     const past = history.filter((period) => period.at <= at);
     const isRollback = actions.some(
-      (action) => 'install' in action && action.install === null && action.node === node.address && action.at === after.at,
+      (action) =>
+        'install' in action && action.install === null && action.node === node.address && action.at === after.at,
     );
     return {
       at,

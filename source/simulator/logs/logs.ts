@@ -146,7 +146,9 @@ export function getSimulatedContainerLog(
   id: string,
   openedAt: number,
 ): ServiceLog | null {
-  const container = listSimulatedContainers(world, state).find((simulatedContainer) => simulatedContainer.id === id || simulatedContainer.id.startsWith(`${id}:`));
+  const container = listSimulatedContainers(world, state).find(
+    (simulatedContainer) => simulatedContainer.id === id || simulatedContainer.id.startsWith(`${id}:`),
+  );
   if (!container) return null;
   const rotations = listRotationTimes(world, state, container);
   const createdAt = rotations.findLast((at) => at <= openedAt) ?? 0;

@@ -45,7 +45,9 @@ const scenariosWithTuppr = new WeakMap<Scenario, Scenario>();
 /** A fault of tuppr installs it in a cluster that lacks it. */
 export function withTuppr(scenario: Scenario, actions: readonly RecordedAction[], now: number): Scenario {
   const isInitial = scenario.faults.some(({ name }) => upgradersByFault[name] === 'tuppr');
-  const later = actions.find((action) => 'fault' in action && upgradersByFault[action.fault] === 'tuppr' && action.at <= now);
+  const later = actions.find(
+    (action) => 'fault' in action && upgradersByFault[action.fault] === 'tuppr' && action.at <= now,
+  );
   if ((!isInitial && !later) || hasTuppr(scenario)) return scenario;
   const tuppr = {
     ...createTuppr(scenario.nodes.map(({ hostname }) => hostname)),

@@ -106,7 +106,8 @@ function listDiscoveredVolumes(state: NodeState): readonly SimulatedResource[] {
     };
     return toDiscoveredVolume(state, { id: getPartitionDevice(partition), content, bytes }, rest);
   });
-  if (node.hardware) return [...partitions, ...attached.flatMap((attachedDisk) => listAttachedVolumes(state, attachedDisk))];
+  if (node.hardware)
+    return [...partitions, ...attached.flatMap((attachedDisk) => listAttachedVolumes(state, attachedDisk))];
   const wholeDisks = listUserDisks(state).map(({ id, bytes }) => {
     const path = `/dev/${id}`;
     const content = state.wipes.includes(path)

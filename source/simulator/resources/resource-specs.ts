@@ -244,6 +244,8 @@ export function listHeldVirtualIps(
   { nodes }: World,
 ): readonly string[] {
   if (virtualAddress === null || has('virtual-ip-missing')) return [];
-  const holder = nodes.find((nodeState) => nodeState.installed.virtualAddress === virtualAddress && nodeState.reachability === 'answers');
+  const holder = nodes.find(
+    (nodeState) => nodeState.installed.virtualAddress === virtualAddress && nodeState.reachability === 'answers',
+  );
   return holder?.node.address === node.address ? [virtualAddress] : [];
 }

@@ -150,7 +150,8 @@ export const findTypesByAlias = (name: string): readonly ResourceType[] =>
 export function findTypeByName(name: string): ResourceType | undefined {
   return allResourceTypes.find(
     ({ type, display }) =>
-      [type, display].some((candidate) => candidate.toLowerCase() === name) || type.toLowerCase().startsWith(`${name}.`),
+      [type, display].some((candidate) => candidate.toLowerCase() === name) ||
+      type.toLowerCase().startsWith(`${name}.`),
   );
 }
 

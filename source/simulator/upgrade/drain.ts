@@ -56,7 +56,9 @@ async function waitForEviction(call: TalosctlCall, state: NodeState, pod: string
     return failed(`global timeout reached: ${formatGoDuration(timeoutMs)}`);
   };
   for (let waited = 0; waited < timeoutMs; waited += evictionTimingsMs.retry) {
-    const held = listEvictablePods(withCurrentWorld(call).world, state).some((evictablePod) => evictablePod.name === pod && evictablePod.isHeld);
+    const held = listEvictablePods(withCurrentWorld(call).world, state).some(
+      (evictablePod) => evictablePod.name === pod && evictablePod.isHeld,
+    );
     if (!held) return (await pauseScaled(call, evictionTimingsMs.takes)) || interrupted();
     if (!(await pauseScaled(call, Math.min(evictionTimingsMs.retry, timeoutMs - waited)))) return interrupted();
   }

@@ -39,7 +39,10 @@ export const hasRunningInstaller = (
   { address }: SimulatedNode,
   actions: readonly RecordedAction[],
   now: number,
-): boolean => actions.some((action) => 'startedAt' in action && action.node === address && action.startedAt <= now && now < action.at);
+): boolean =>
+  actions.some(
+    (action) => 'startedAt' in action && action.node === address && action.startedAt <= now && now < action.at,
+  );
 
 /** Returns whether the node's next reboot is its first since an installer ran, and so completes an upgrade. */
 export function hasUnbootedInstallation({ address }: SimulatedNode, actions: readonly RecordedAction[]): boolean {

@@ -43,7 +43,9 @@ export function getConfigDigests(
   replacement?: ConfigReplacement,
 ): NonNullable<NodeObservation['configuration']> {
   const known = replacement && [replacement.from, replacement.to];
-  const [used, kept] = [active, disk].map((configuration) => (configuration?.documents ? computeConfigDigest(configuration.documents, known) : null));
+  const [used, kept] = [active, disk].map((configuration) =>
+    configuration?.documents ? computeConfigDigest(configuration.documents, known) : null,
+  );
   return { active: used ?? null, disk: kept ?? null };
 }
 

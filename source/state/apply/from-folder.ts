@@ -177,7 +177,9 @@ function buildDesiredConfig(input: FolderApplyInput, entry: FolderConfig) {
     missing,
     drift: { ...drift, differences: [...compareConfigurations(documents, kept, publicKeyOf), ...running] },
     stays: own.filter((difference) => difference.node !== undefined).map(describeNodeOnlyValue),
-    unset: own.filter((difference) => difference.node === undefined).map((difference) => sanitizeLine(formatConfigLocation(difference))),
+    unset: own
+      .filter((difference) => difference.node === undefined)
+      .map((difference) => sanitizeLine(formatConfigLocation(difference))),
   };
 }
 
@@ -219,7 +221,9 @@ export function buildConfigFromFolder(input: FolderApplyInput, advise: Advise): 
   if (!drift) return toBlockedStatus('its configuration cannot be read');
   if (!drift.isThisCluster) return explainOtherCluster(entry);
   const { applied, notes } = selectDifferencesToApply(drift.differences, task.kubernetes, advise);
-  const [unassigned] = applied.flatMap((difference) => (difference.folder === undefined && entry.findUnassigned?.(difference)) || []);
+  const [unassigned] = applied.flatMap(
+    (difference) => (difference.folder === undefined && entry.findUnassigned?.(difference)) || [],
+  );
   if (unassigned)
     return toBlockedStatus(
       `this would remove what ${unassigned.file} says, which is assigned to no node`,

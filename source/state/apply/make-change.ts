@@ -79,7 +79,8 @@ export function createConfigValidator({ run, programFor }: ValidatorOptions): Co
   ): Promise<ValidationResult> {
     const { talosVersion = null, platform = null } = getLastValue(node.facts.version) ?? {};
     const { talosctl, version } = programFor(talosVersion);
-    const validate = (configuration: string) => validateConfiguration(configuration, platform, { talosctl, run, signal });
+    const validate = (configuration: string) =>
+      validateConfiguration(configuration, platform, { talosctl, run, signal });
     const errors = await validate(text);
     if ('problem' in errors) return { unchecked: errors.problem };
     // talosctl stops at the first thing that it does not recognise, so one older than the node cannot judge the rest.
@@ -222,7 +223,9 @@ function findConfigBlocker(documents: ConfigDocuments, kept: ConfigDocuments, ta
 
 /** Returns a line such as "settings move to 2 new documents", or no line if no setting moves. */
 function describeMovedSettings(inForm: ConfigDocuments, kept: ConfigDocuments): readonly string[] {
-  const { length } = inForm.filter((document) => !kept.some(({ kind, name }) => kind === document.kind && name === document.name));
+  const { length } = inForm.filter(
+    (document) => !kept.some(({ kind, name }) => kind === document.kind && name === document.name),
+  );
   return length === 0 ? [] : [`settings move to ${pluralize(length, 'new document')}, with the same values`];
 }
 
@@ -271,7 +274,9 @@ export function prepareConfigChange(
   if (blocker) return { kind: 'blocked', ...blocker };
   const all = compareConfigurations(read.documents, kept, publicKeyOf);
   const valueDifferences = inForm === kept ? all : compareConfigurations(read.documents, inForm, publicKeyOf);
-  const [removals, others] = [true, false].map((is) => valueDifferences.filter((difference) => isRemoval(difference) === is));
+  const [removals, others] = [true, false].map((is) =>
+    valueDifferences.filter((difference) => isRemoval(difference) === is),
+  );
   const differences = [...(removals ?? []), ...(others ?? [])];
   if (all.length === 0) {
     return {

@@ -9,7 +9,7 @@ export interface PathReadOptions {
 
 async function listPath({ client, channel }: PathReadOptions, address: string, path: string, signal: AbortSignal) {
   // With a leading slash, talosctl cannot take the path for a flag.
-  const request = { part: 'list', args: [path.replace(/^\/*/, '/')] } as const;
+  const request = { reading: 'list', args: [path.replace(/^\/*/, '/')] } as const;
   const reading = await channel.readFromNodes([address], (nodes, via) => client.read(request, nodes, via), { signal });
   const listing = reading.values.get(address);
   if (listing) return listing;

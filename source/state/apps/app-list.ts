@@ -6,7 +6,7 @@ import { getPodUsages, type PodUsage, type PodWarning } from '../../domain/tabs/
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
-import { getPartReading, type TabsState } from '../tabs/tab-store.ts';
+import { getStoredReading, type TabsState } from '../tabs/tab-store.ts';
 
 /** What the list of applications has beside the record. */
 export interface AppListState {
@@ -32,13 +32,13 @@ export function createUsageReader(
   return async () => {
     readings = await readTabs(
       selectNodes(cluster.getState().nodes),
-      [{ part: 'podStats', args: [] }],
+      [{ reading: 'podStats', args: [] }],
       options,
       readings,
     );
     return new Map(
       [...readings.values()].flatMap((own) => {
-        const { loaded, at, previous } = getPartReading(own, 'podStats');
+        const { loaded, at, previous } = getStoredReading(own, 'podStats');
         if (loaded.status !== 'ok' || at === null) return [];
         const pair = { now: loaded.value, at, before: previous?.value ?? [], beforeAt: previous?.at ?? at };
         return [...getPodUsages(loaded.value, getContainerCpuPercents(pair))];

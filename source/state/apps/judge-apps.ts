@@ -39,7 +39,7 @@ export function createAppJudge(): (record: AppRecord, state: ClusterState, now: 
   function noteExcuses(record: AppRecord, state: ClusterState, now: number): void {
     for (const key of excusedAt.keys()) if ((record.get(key)?.state ?? 'up') === 'up') excusedAt.delete(key);
     if (!state.outsideUpgrade?.nodes.length) return;
-    const apps = [...record.values()].filter(({ key }) => !last?.result.get(key)?.isTroubled);
+    const apps = [...record.values()].filter(({ key }) => !last?.result.get(key)?.hasProblem);
     for (const key of listExcusedApps(apps, listWorkedNames(state), now)) excusedAt.set(key, now);
   }
 
@@ -47,16 +47,16 @@ export function createAppJudge(): (record: AppRecord, state: ClusterState, now: 
     noteExcuses(record, state, now);
     // Nothing says on which node a CronJob's run has failed, so no upgrade is blamed for it.
     const troubled = [...record.values()].filter(
-      ({ isTroubled, trouble }) => isTroubled && trouble !== 'failed run' && trouble !== 'blocked run',
+      ({ hasProblem, trouble }) => hasProblem && trouble !== 'failed run' && trouble !== 'blocked run',
     );
     if (troubled.length === 0) return [];
     const blames = blameUpgrades(troubled, { nodes: selectNodes(state.nodes), checks: state.appChecks ?? [], now });
     return troubled.flatMap((app) => {
       const { trouble, ...rest } = app;
       const wereCrashesExcused = trouble === 'between crashes' && excusedKeys.has(app.key);
-      if (wereCrashesExcused) return { ...rest, reason: '', isTroubled: false };
+      if (wereCrashesExcused) return { ...rest, reason: '', hasProblem: false };
       const at = excusedAt.get(app.key);
-      if (at !== undefined && isRecovering(app, at, now)) return { ...app, isTroubled: false };
+      if (at !== undefined && isRecovering(app, at, now)) return { ...app, hasProblem: false };
       const blame = blames.get(app.key);
       return blame ? { ...app, blame } : [];
     });
@@ -64,7 +64,7 @@ export function createAppJudge(): (record: AppRecord, state: ClusterState, now: 
 
   return (record, state, now) => {
     const changed = listChanged(record, state, now);
-    excusedKeys = new Set(changed.flatMap(({ key, isTroubled }) => (isTroubled ? [] : key)));
+    excusedKeys = new Set(changed.flatMap(({ key, hasProblem }) => (hasProblem ? [] : key)));
     if (last?.record !== record || !isDeepStrictEqual(last.changed, changed)) {
       const entries = changed.map((app) => [app.key, app] as const);
       last = { record, changed, result: changed.length === 0 ? record : new Map([...record, ...entries]) };

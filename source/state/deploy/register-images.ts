@@ -26,7 +26,9 @@ export async function findUnavailableExtensions(
   if (requested.length === 0) return [];
   const response = await fetchFactoryJson(factory, `version/${talos}/extensions/official`);
   const official = extensionListSchema.safeParse('value' in response ? response.value : null).data;
-  return official ? [...new Set(requested)].filter((name) => !official.some((officialExtension) => officialExtension.name === name)) : [];
+  return official
+    ? [...new Set(requested)].filter((name) => !official.some((officialExtension) => officialExtension.name === name))
+    : [];
 }
 
 /**

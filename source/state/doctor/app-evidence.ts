@@ -1,4 +1,4 @@
-import { getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
+import { getCurrentApps, listProblemApps } from '../../domain/apps/summary.ts';
 import type { AppPod, VolumeClaim } from '../../domain/apps/types.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
@@ -15,9 +15,9 @@ import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import { loadHistories, type WorkloadHistoryReader } from './app-histories.ts';
 import { canReadInBackground } from './background-pace.ts';
-import type { PartReader } from './part-reader.ts';
-import { toLogRequest } from './part-requests.ts';
-import { createDetailsLookup, type DoctorStore, selectDiagnosedNodes, selectDiagnosis } from './select-diagnosis.ts';
+import type { DoctorReader } from './doctor-reader.ts';
+import { toLogRequest } from './reading-requests.ts';
+import { createReadingLookup, type DoctorStore, selectDiagnosedNodes, selectDiagnosis } from './select-diagnosis.ts';
 
 /** Resolves to null if the claims cannot be read. */
 export type ClaimReader = (
@@ -28,7 +28,7 @@ export type ClaimReader = (
 interface AppEvidenceSources {
   readonly cluster: ClusterStore;
   readonly store: DoctorStore;
-  readonly parts: PartReader;
+  readonly reader: DoctorReader;
   readonly readClaims: ClaimReader;
   readonly readHistory?: WorkloadHistoryReader | undefined;
   readonly signal: AbortSignal;
@@ -38,7 +38,7 @@ interface AppEvidenceSources {
 const maxExplainedApps = 5;
 
 const listPodsToExplain = (state: ClusterState): readonly AppPod[] =>
-  listTroubledApps(state)
+  listProblemApps(state)
     .flatMap((app) => findFailingPod(app) ?? [])
     .slice(0, maxExplainedApps);
 
@@ -59,16 +59,16 @@ async function loadClaims({ cluster, store, readClaims, signal }: AppEvidenceSou
 }
 
 /** Reads the log once for each crash. Until it shows an error, those of the crash before stand in. */
-async function loadPodErrors(pod: AppPod, { cluster, store, parts, signal }: AppEvidenceSources): Promise<void> {
+async function loadPodErrors(pod: AppPod, { cluster, store, reader, signal }: AppEvidenceSources): Promise<void> {
   const container = pod.crash?.container;
   const id = `${pod.id}:${container}`;
   const host = selectNodes(cluster.getState().nodes).find((node) => getKubernetesName(node) === pod.node);
   if (pod.isLeaving || !container || !host || !hasContainerHash(id) || !isSafeLogName(id)) return;
   if (container === store.getState().crashErrors?.get(pod.id)?.container) return;
-  await parts.read([['containerLog', onlyFrom([host.address]), id]]);
+  await reader.read([['containerLog', onlyFrom([host.address]), id]]);
   // Another load may have stored errors during the read.
   const { nodes, crashErrors } = store.getState();
-  const log = getLastValue(createDetailsLookup(nodes.get(host.address))('containerLog', id));
+  const log = getLastValue(createReadingLookup(nodes.get(host.address))('containerLog', id));
   if (!log || signal.aborted) return;
   const found = findKeyErrorLines(log, { now: cluster.getState().clock, hasExited: true });
   const lines = found.length > 0 ? found : (crashErrors?.get(pod.id)?.lines ?? []);
@@ -78,7 +78,7 @@ async function loadPodErrors(pod: AppPod, { cluster, store, parts, signal }: App
 /** What was read stays while its application fails, even if another pod is examined now. */
 function dropOldCrashErrors({ cluster, store }: AppEvidenceSources): void {
   const state = cluster.getState();
-  const ofApps = listTroubledApps(state).flatMap(({ pods, failedPod }) => (failedPod ? [...pods, failedPod] : pods));
+  const ofApps = listProblemApps(state).flatMap(({ pods, failedPod }) => (failedPod ? [...pods, failedPod] : pods));
   const failing = new Set([...ofApps, ...listCrashedJobPods(state)].map(({ id }) => id));
   const known = [...(store.getState().crashErrors ?? [])];
   const kept = known.filter(([id]) => failing.has(id));
@@ -86,19 +86,19 @@ function dropOldCrashErrors({ cluster, store }: AppEvidenceSources): void {
 }
 
 /** A pod that cannot look up a name has asked CoreDNS, whose log says why. The rounds skip that log soon after a boot. */
-async function loadDnsLogs({ cluster, store, parts }: AppEvidenceSources): Promise<void> {
+async function loadDnsLogs({ cluster, store, reader }: AppEvidenceSources): Promise<void> {
   const errors = [...(store.getState().crashErrors?.values() ?? [])].flatMap(({ lines }) => lines);
   if (!errors.some((error) => failedLookupPattern.test(error))) return;
   const hosts = listDnsHosts(getCurrentApps(cluster.getState()));
   const addresses = selectNodes(cluster.getState().nodes)
     .filter((node) => hosts.includes(getKubernetesName(node) ?? ''))
     .map(({ address }) => address);
-  await parts.read([
+  await reader.read([
     ['pods', onlyFrom(addresses)],
     ['kernelLog', onlyFrom(addresses)],
   ]);
   const diagnosedNodes = selectDiagnosedNodes(cluster.getState(), store.getState());
-  await parts.read(
+  await reader.read(
     listDnsLogs(diagnosedNodes.filter(({ node }) => addresses.includes(node.address))).map(toLogRequest),
   );
 }
@@ -113,7 +113,7 @@ async function loadCrashErrors(sources: AppEvidenceSources): Promise<void> {
 
 /** Reads the claims, crash logs and changes of failing applications. It reads nothing while they all work. */
 export async function loadAppEvidence(sources: AppEvidenceSources): Promise<void> {
-  const apps = listTroubledApps(sources.cluster.getState()).slice(0, maxExplainedApps);
+  const apps = listProblemApps(sources.cluster.getState()).slice(0, maxExplainedApps);
   await Promise.all([
     loadClaims(sources),
     loadCrashErrors(sources),
@@ -127,7 +127,7 @@ export async function loadAppEvidence(sources: AppEvidenceSources): Promise<void
 /** Changes when another application fails, or a pod is replaced or crashes again. */
 const listFailureKeys = (state: ClusterState): readonly string[] => [
   ...listCrashedJobPods(state).map(({ uid, crash }) => `${uid} ${crash?.container}`),
-  ...listTroubledApps(state)
+  ...listProblemApps(state)
     .slice(0, maxExplainedApps)
     .map((app) => {
       const pod = findFailingPod(app);

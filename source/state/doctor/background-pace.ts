@@ -7,7 +7,7 @@ import { hasHealthCheckTimedOut } from '../../domain/cluster/status/flaps.ts';
 import type { ClusterState } from '../cluster.ts';
 import { abortableDelay, waitForState } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';
-import type { BackgroundPace } from './part-reader.ts';
+import type { BackgroundPace } from './doctor-reader.ts';
 
 /** A check that fails for longer than this is a fault, whose cause must be found. */
 const maxSparedMs = 2 * minuteMs;

@@ -20,10 +20,10 @@ import { selectNodes } from '../selectors.ts';
 import { type ClaimReader, loadAppEvidence } from './app-evidence.ts';
 import type { WorkloadHistoryReader } from './app-histories.ts';
 import { loadHistories } from './app-histories.ts';
+import { DoctorReader, type DoctorReadSources, type ReadScope } from './doctor-reader.ts';
 import { planFullRequests } from './full-requests.ts';
-import { PartReader, type PartSources, type ReadScope } from './part-reader.ts';
 import {
-  type DoctorPartRequest,
+  type DoctorReadRequest,
   listUnscannedWorkers,
   planDefaultEntries,
   planDefaultEntriesInTurn,
@@ -31,10 +31,10 @@ import {
   planNetworkComparison,
   planPeerComparison,
   planSecondPass,
-  planWorkerDetails,
+  planWorkerReadings,
   toLogRequest,
-  withoutWorkerDetails,
-} from './part-requests.ts';
+  withoutWorkerReadings,
+} from './reading-requests.ts';
 import {
   type DoctorState,
   type DoctorStore,
@@ -59,7 +59,7 @@ export interface DoctorController {
   readonly store: DoctorStore;
   /** Reads all that the rules need, once. */
   read(signal: AbortSignal, scope?: DoctorReadScope): Promise<void>;
-  readParts(requests: readonly DoctorPartRequest[], signal: AbortSignal, scope?: ReadScope): Promise<void>;
+  readRequested(requests: readonly DoctorReadRequest[], signal: AbortSignal, scope?: ReadScope): Promise<void>;
   /** Reads Kubernetes' events and pods again, which takes no talosctl. */
   readWarnings(signal: AbortSignal): Promise<void>;
   /** Reads what explains the failing applications. */
@@ -70,7 +70,7 @@ export interface DoctorController {
   collect(subject: ShareSubject, readPodSpec: PodSpecReader, signal: AbortSignal): Promise<CollectedReport>;
 }
 
-export interface DoctorOptions extends PartSources, SilentMachineReaders {
+export interface DoctorOptions extends DoctorReadSources, SilentMachineReaders {
   /** @throws AppError if Kubernetes cannot be reached. */
   readonly readWarnings: (signal: AbortSignal) => Promise<readonly PodWarning[]>;
   /** Updates these machines' status in the feed, in case that has missed an event. */
@@ -127,7 +127,7 @@ interface Examination {
   readonly store: DoctorStore;
   readonly signal: AbortSignal;
   readonly scope: DoctorReadScope;
-  readonly parts: PartReader;
+  readonly reader: DoctorReader;
   /** Counts the reads of the whole cluster. */
   readonly turn: number;
 }
@@ -153,13 +153,13 @@ async function loadUnexpectedStops({ options, store, signal }: Examination): Pro
 
 /** The background calls no pod, except to learn when a failure that the user's test has found is over. */
 async function loadPodNetwork(examination: Examination): Promise<void> {
-  const { options, store, signal, scope, parts } = examination;
+  const { options, store, signal, scope, reader } = examination;
   if (isPassive(scope) && !diagnose(examination).problems.some(({ name }) => name === 'pods-unreachable')) return;
   const podNetwork = await options.testPodNetwork?.(store.getState(), signal);
   if (!podNetwork || signal.aborted) return;
   store.setState({ podNetwork });
   const cutOff = diagnose(examination).groups.filter(({ cause }) => cause.name === 'pods-unreachable');
-  await parts.read(planNetworkComparison(cutOff.flatMap(({ compared }) => compared)));
+  await reader.read(planNetworkComparison(cutOff.flatMap(({ compared }) => compared)));
 }
 
 const hasFailedCall = (tests: JobTests | undefined): boolean =>
@@ -174,7 +174,7 @@ async function loadJobTests({ options, store, signal, scope }: Examination): Pro
 async function loadApps({
   options,
   ...rest
-}: Pick<Examination, 'options' | 'store' | 'signal' | 'parts'>): Promise<void> {
+}: Pick<Examination, 'options' | 'store' | 'signal' | 'reader'>): Promise<void> {
   const { cluster, readClaims, readHistory } = options;
   if (readClaims) await loadAppEvidence({ ...rest, cluster, readClaims, readHistory });
 }
@@ -200,14 +200,14 @@ function noteFacts({ options, store, scope }: Examination): void {
 
 /** Leads come from this computer's records, the peers' configurations and the user's folder. */
 async function loadLeads(examination: Examination): Promise<void> {
-  const { options, store, signal, scope, parts } = examination;
+  const { options, store, signal, scope, reader } = examination;
   noteFacts(examination);
   const { groups, starting } = diagnose(examination);
   if (options.readRecords && groups.length + starting.length > 0) store.setState(options.readRecords());
   if (!options.comparesPeers || !options.cluster.getState().allowance.background) return;
   await loadRollouts(examination);
   if (scope.pace && !groups.some(({ cause }) => isClusterProblem(cause))) return;
-  await parts.read(planPeerComparison(diagnose(examination).toCompare));
+  await reader.read(planPeerComparison(diagnose(examination).toCompare));
   const { toLocate } = diagnose(examination);
   if (isRoutine(scope) || signal.aborted || toLocate.length === 0) return;
   const folderSettings = await options.readFolderSettings?.(toLocate, signal);
@@ -231,27 +231,27 @@ async function loadPodWarnings({
 
 /** Logs are large, so a large cluster's workers are read in groups, and only some with a problem keep theirs. */
 async function scanWorkers(examination: Examination): Promise<void> {
-  const { options, store, signal, scope, parts } = examination;
+  const { options, store, signal, scope, reader } = examination;
   const { addresses, scansWorkers } = scope;
-  if (!scansWorkers) return parts.read(addresses ? planWorkerDetails(addresses.slice(0, maxSmallClusterSize)) : []);
+  if (!scansWorkers) return reader.read(addresses ? planWorkerReadings(addresses.slice(0, maxSmallClusterSize)) : []);
   const workers = listUnscannedWorkers(selectNodes(options.cluster.getState().nodes)).filter(
     (address) => addresses?.includes(address) ?? true,
   );
   for (const group of splitIntoChunks(workers, maxSmallClusterSize)) {
-    await parts.read(planWorkerDetails(group));
+    await reader.read(planWorkerReadings(group));
     await prepareDiagnosis(options.cluster.getState(), store.getState());
     if (signal.aborted) return;
     const kept = [...listUnhealthyNodes(examination)].slice(0, 2 * maxSmallClusterSize);
     const nodes = new Map(store.getState().nodes);
     for (const [address, read] of nodes)
-      if (group.includes(address) && !kept.includes(address)) nodes.set(address, withoutWorkerDetails(read));
+      if (group.includes(address) && !kept.includes(address)) nodes.set(address, withoutWorkerReadings(read));
     store.setState({ nodes });
   }
 }
 
 /** The second pass reads what changed before a problem began, and only from the nodes that have a problem. */
 async function readSecondPass(examination: Examination): Promise<void> {
-  const { options, store, signal, scope, parts, turn } = examination;
+  const { options, store, signal, scope, reader, turn } = examination;
   const { checks } = diagnose(examination);
   const unhealthy = listUnhealthyNodes(examination);
   const diagnosedNodes = selectDiagnosedNodes(options.cluster.getState(), store.getState());
@@ -259,7 +259,7 @@ async function readSecondPass(examination: Examination): Promise<void> {
   const defaultEntries = isRoutine(scope)
     ? planDefaultEntriesInTurn(diagnosedNodes, turn)
     : planDefaultEntries(diagnosedNodes, unhealthy);
-  await parts.read([
+  await reader.read([
     ...planSecondPass(diagnosedNodes, unhealthy, lacksDevice),
     ...planFullRequests(diagnosedNodes),
     ...(options.skipsDefaultEntries ? [] : defaultEntries),
@@ -269,13 +269,13 @@ async function readSecondPass(examination: Examination): Promise<void> {
 }
 
 /** A finding's next log is read only if the earlier ones had no error. */
-async function readLogs({ options, store, parts }: Examination): Promise<void> {
+async function readLogs({ options, store, reader }: Examination): Promise<void> {
   for (let attempt = 0; attempt < maxEvidenceLogs; attempt += 1)
-    await parts.read(selectLogsToRead(options.cluster.getState(), store.getState(), attempt).map(toLogRequest));
+    await reader.read(selectLogsToRead(options.cluster.getState(), store.getState(), attempt).map(toLogRequest));
 }
 
 async function examine(examination: Examination): Promise<void> {
-  const { options, store, signal, scope, parts } = examination;
+  const { options, store, signal, scope, reader } = examination;
   const { cluster, now } = options;
   store.setState({ changes: options.readChanges() });
   // The page may open before every machine has responded.
@@ -284,7 +284,7 @@ async function examine(examination: Examination): Promise<void> {
   );
   if (scope.addresses) await options.readStatus?.(scope.addresses, signal);
   if (signal.aborted) return;
-  const first = parts
+  const first = reader
     .read(planFirstPass(selectNodes(cluster.getState().nodes), now()))
     .then(() => store.getState().nodes);
   const known = Promise.all([
@@ -305,9 +305,9 @@ async function examine(examination: Examination): Promise<void> {
   if (!signal.aborted) await loadLeads(examination);
   if (signal.aborted) return;
   const scanned = scope.scansWorkers ? scope.addresses : scope.addresses?.slice(0, maxSmallClusterSize);
-  parts.saveNodeChecks(scanned ?? cluster.getState().nodes.ids);
+  reader.saveNodeChecks(scanned ?? cluster.getState().nodes.ids);
   if (scope.addresses) return;
-  parts.dropUnrequested();
+  reader.dropUnrequested();
   // The read is incomplete while any machine has neither responded nor failed, as it could have any problem.
   if (isClusterFullyRead(cluster.getState())) store.setState({ readAt: now() });
 }
@@ -320,24 +320,24 @@ export function createDoctor(options: DoctorOptions): DoctorController {
     ...(options.testPodNetwork && { podNetwork: { kind: 'pending' } }),
   }));
   let turn = 0;
-  const readParts: DoctorController['readParts'] = (requests, signal, scope) =>
-    new PartReader(options, store, signal, scope).read(requests);
+  const readRequested: DoctorController['readRequested'] = (requests, signal, scope) =>
+    new DoctorReader(options, store, signal, scope).read(requests);
   return {
     store,
     read(signal, scope = {}) {
       if (!scope.addresses) turn += 1;
-      return examine({ options, store, signal, scope, turn, parts: new PartReader(options, store, signal, scope) });
+      return examine({ options, store, signal, scope, turn, reader: new DoctorReader(options, store, signal, scope) });
     },
-    readParts,
+    readRequested,
     readWarnings: (signal) => loadPodWarnings({ options, store, signal }),
     async readAppEvidence(signal, scope) {
-      const parts = new PartReader(options, store, signal, scope);
-      await Promise.all([loadPodWarnings({ options, store, signal }), loadApps({ options, store, signal, parts })]);
+      const reader = new DoctorReader(options, store, signal, scope);
+      await Promise.all([loadPodWarnings({ options, store, signal }), loadApps({ options, store, signal, reader })]);
       await loadRollouts({ options, store, signal });
     },
     followChanges: () =>
       followPastChanges(options.cluster, options.readChanges, (changes) => store.setState({ changes })),
     collect: (subject, readPodSpec, signal) =>
-      collectReport(options.cluster, store, subject, (requests) => readParts(requests, signal), readPodSpec),
+      collectReport(options.cluster, store, subject, (requests) => readRequested(requests, signal), readPodSpec),
   };
 }

@@ -5,8 +5,8 @@ import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { findDeclaredRead } from '../../domain/doctor/checks.ts';
 import type { ChangeSource } from '../../domain/doctor/declaration.ts';
 import { toLocalClock } from '../../domain/doctor/finding.ts';
-import { getPartReading, type TabsState } from '../tabs/tab-store.ts';
-import { createDetailsLookup } from './select-diagnosis.ts';
+import { getStoredReading, type TabsState } from '../tabs/tab-store.ts';
+import { createReadingLookup } from './select-diagnosis.ts';
 
 // Each `get` starts a process and downloads all resource definitions, so a routine round skips what cannot have
 // changed. A boot ends every reading.
@@ -19,23 +19,23 @@ function findLastChange(source: ChangeSource, node: NodeRecord, read: TabsState)
   if (source === 'anything') return null;
   if (source === 'nothing') return 0;
   if (source === 'status event') return node.facts.machineStatus.status === 'ok' ? node.facts.machineStatus.at : null;
-  const { loaded } = getPartReading(read, 'configurationAt');
+  const { loaded } = getStoredReading(read, 'configurationAt');
   return loaded.status === 'ok' ? toLocalClock(node, loaded.value) : null;
 }
 
-/** Whether a routine round must read this part, which takes no argument. What the role allows is read at least once an hour. */
+/** Whether a routine round must read this reading, which takes no argument. What the role allows is read at least once an hour. */
 export function isDueInRound(
-  part: ReadingName,
+  reading: ReadingName,
   node: NodeRecord,
   read: TabsState,
   now: number,
   isAdmin: boolean,
 ): boolean {
-  const { loaded, at } = getPartReading(read, part);
+  const { loaded, at } = getStoredReading(read, reading);
   // Only another talosconfig changes what the role forbids.
   if (isNotAllowed(loaded)) return isAdmin;
   if (loaded.status !== 'ok' || at === null || !isReadWithin(hourMs, at, now)) return true;
-  const source = findDeclaredRead(part)?.changesWith?.(createDetailsLookup(read)) ?? 'anything';
+  const source = findDeclaredRead(reading)?.changesWith?.(createReadingLookup(read)) ?? 'anything';
   const changedAt = findLastChange(source, node, read);
   return changedAt === null || changedAt > at - settleMs;
 }

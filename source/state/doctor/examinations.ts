@@ -4,7 +4,7 @@ import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import { createBackgroundPace, isStruggling, urgentSpacingMs } from './background-pace.ts';
 import type { DoctorController } from './doctor.ts';
-import type { BackgroundPace } from './part-reader.ts';
+import type { BackgroundPace } from './doctor-reader.ts';
 
 /** A node that comes and goes is checked at most this often. */
 const minCheckIntervalMs = 30_000;

@@ -6,7 +6,7 @@ import type { FailedReading } from '../cluster.ts';
 import type { DoctorState } from './select-diagnosis.ts';
 
 /** Rules look for problems in these readings too, but no check reports their errors. */
-const namesByPart: Partial<Record<ReadingName, string>> = {
+const namesByReading: Partial<Record<ReadingName, string>> = {
   pods: 'containers',
   processes: 'processes',
   wantedLinks: 'link settings',
@@ -24,12 +24,12 @@ export function listUnreportedFailures({ nodes }: DoctorState): readonly FailedR
   const failed: FailedReading[] = [];
   for (const [node, { readings }] of nodes) {
     for (const [key, { loaded }] of Object.entries(readings)) {
-      const [part]: [ReadingName] = JSON.parse(key);
-      const name = namesByPart[part];
+      const [reading]: [ReadingName] = JSON.parse(key);
+      const name = namesByReading[reading];
       const error = getLoadError(loaded);
       if (name === undefined || error === null) continue;
-      if (part === 'defaultEntry' && meansNoDefault(error)) continue;
-      if (part === 'containerLog' && meansContainerIsGone(error)) continue;
+      if (reading === 'defaultEntry' && meansNoDefault(error)) continue;
+      if (reading === 'containerLog' && meansContainerIsGone(error)) continue;
       failed.push({ name, node, error });
     }
   }

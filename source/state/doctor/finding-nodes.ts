@@ -3,7 +3,7 @@ import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import { isApplicationFinding } from '../../domain/cluster/status/finding-kinds.ts';
 import type { TrackedFinding } from '../../domain/doctor/confirmation.ts';
-import { isMachineFault, listDecidingParts } from '../../domain/doctor/deciding-parts.ts';
+import { isMachineFault, listDecidingReadings } from '../../domain/doctor/deciding-readings.ts';
 import { hasJustBooted } from '../../domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding, FindingSource } from '../../domain/doctor/finding.ts';
 import { onlyFrom } from '../../domain/doctor/node-filters.ts';
@@ -13,9 +13,9 @@ import { selectPlannedWork } from '../planned-work.ts';
 import { selectNodes } from '../selectors.ts';
 import { forCurrentBoot } from '../tabs/tab-store.ts';
 import { isStruggling } from './background-pace.ts';
-import type { DoctorPartRequest } from './part-requests.ts';
+import type { DoctorReadRequest } from './reading-requests.ts';
 import type { DoctorState } from './select-diagnosis.ts';
-import { createDetailsLookup } from './select-diagnosis.ts';
+import { createReadingLookup } from './select-diagnosis.ts';
 
 /** Returns the addresses to examine. The control planes stand for the cluster, but not for an application. */
 export function selectNodesToExamine(state: ClusterState, finding: DoctorFinding): readonly string[] {
@@ -30,11 +30,11 @@ export function selectNodesToExamine(state: ClusterState, finding: DoctorFinding
 export function planRereads(
   state: ClusterState,
   findings: readonly DoctorFinding[],
-  listParts: (finding: DoctorFinding) => readonly FindingSource[],
-): readonly DoctorPartRequest[] {
+  listReadings: (finding: DoctorFinding) => readonly FindingSource[],
+): readonly DoctorReadRequest[] {
   const reads = new Map<string, { readonly source: FindingSource; readonly addresses: string[] }>();
   for (const finding of findings) {
-    for (const source of listParts(finding)) {
+    for (const source of listReadings(finding)) {
       const read = reads.getOrInsert(`${source.reading} ${source.argument}`, { source, addresses: [] });
       read.addresses.push(...(source.node === undefined ? selectNodesToExamine(state, finding) : [source.node]));
     }
@@ -46,10 +46,10 @@ export function planRereads(
 export function isFindingRead(state: ClusterState, read: DoctorState, finding: DoctorFinding): boolean {
   const node = state.nodes.byId[finding.node ?? ''];
   if (!node) return true;
-  const getDetail = createDetailsLookup(forCurrentBoot(node, read.nodes.get(node.address)));
+  const getReading = createReadingLookup(forCurrentBoot(node, read.nodes.get(node.address)));
   return (
     !isUnresponsive(node) &&
-    listDecidingParts(finding).every(({ reading, argument }) => getDetail(reading, argument).status !== 'loading')
+    listDecidingReadings(finding).every(({ reading, argument }) => getReading(reading, argument).status !== 'loading')
   );
 }
 

@@ -6,11 +6,11 @@ import {
   type TrackedFindings,
   trackFindings,
 } from '../../domain/doctor/confirmation.ts';
-import { listDecidingParts, listFirstParts } from '../../domain/doctor/deciding-parts.ts';
+import { listDecidingReadings, listFirstReadings } from '../../domain/doctor/deciding-readings.ts';
 import { getFindingId } from '../../domain/doctor/finding.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectFullDiagnosis, selectReportedIds } from '../findings.ts';
-import { selectTroubledApps } from '../selectors.ts';
+import { selectProblemApps } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { followAppFailures } from './app-evidence.ts';
 import {
@@ -21,10 +21,10 @@ import {
   urgentSpacingMs,
 } from './background-pace.ts';
 import type { DoctorController } from './doctor.ts';
+import type { BackgroundPace } from './doctor-reader.ts';
 import { Examinations } from './examinations.ts';
 import { canConfirmFinding, isFindingRead, planRereads, selectNodesToExamine } from './finding-nodes.ts';
 import { keepRereading, rereadIntervalMs } from './open-problems.ts';
-import type { BackgroundPace } from './part-reader.ts';
 import { hasSameValues, withRoundResult } from './round-result.ts';
 import { type DoctorState, prepareDiagnosis, toDoctorReadings } from './select-diagnosis.ts';
 
@@ -126,7 +126,7 @@ export class FindingWatch {
     if (!hasSameValues(before.read, read)) return true;
     if (this.#tracked.size > 0) return true;
     if (!canReadAtFirstSign(state)) return false;
-    return selectReportedIds(state).size + selectTroubledApps(state).length > 0 || state.clock !== before.state.clock;
+    return selectReportedIds(state).size + selectProblemApps(state).length > 0 || state.clock !== before.state.clock;
   }
 
   #review(): void {
@@ -225,9 +225,9 @@ export class FindingWatch {
   /** A few reads dismiss most passing states. Only what remains is worth a whole examination. */
   async #reread(entries: readonly TrackedFinding[]): Promise<void> {
     const findings = entries.map(({ finding }) => finding);
-    const requests = planRereads(this.#cluster.getState(), findings, listFirstParts);
+    const requests = planRereads(this.#cluster.getState(), findings, listFirstReadings);
     const left = await this.#runStep('rereading', entries, () =>
-      this.#doctor.readParts(requests, this.#stopped.signal, { pace: this.#firstSignPace, isReread: true }),
+      this.#doctor.readRequested(requests, this.#stopped.signal, { pace: this.#firstSignPace, isReread: true }),
     );
     for (const entry of left) this.#steps.set(getEntryId(entry), 'waiting');
     this.#setDueTime(left.filter(isDecidedByReread), null);
@@ -244,7 +244,7 @@ export class FindingWatch {
 
   #needsExamination(entry: TrackedFinding): boolean {
     const { finding, isExplanation, dueAt } = entry;
-    const isUndecided = dueAt !== null && !isExplanation && listDecidingParts(finding).length === 0;
+    const isUndecided = dueAt !== null && !isExplanation && listDecidingReadings(finding).length === 0;
     if (isUndecided && isClusterProblem(finding)) return true;
     return performance.now() - (this.#examinedAt.get(getProblemKey(entry)) ?? -Infinity) >= minExaminationIntervalMs;
   }

@@ -2,7 +2,7 @@ import { minuteMs } from '../../domain/base/duration.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import { isClusterProblem } from '../../domain/doctor/confirmation.ts';
-import { isMachineFault, listEvidenceParts } from '../../domain/doctor/deciding-parts.ts';
+import { isMachineFault, listEvidenceReadings } from '../../domain/doctor/deciding-readings.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
 import { getFindingId } from '../../domain/doctor/finding.ts';
 import { isGoingDown } from '../../domain/doctor/machine/machine.ts';
@@ -12,9 +12,9 @@ import { abortableDelay } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import type { DoctorController } from './doctor.ts';
+import type { BackgroundPace } from './doctor-reader.ts';
 import { planRereads } from './finding-nodes.ts';
-import type { BackgroundPace } from './part-reader.ts';
-import type { DoctorPartRequest } from './part-requests.ts';
+import type { DoctorReadRequest } from './reading-requests.ts';
 
 export const rereadIntervalMs = minuteMs;
 
@@ -45,13 +45,13 @@ export async function keepRereading({ cluster, doctor, pace, listConfirmed, sign
     const reported = selectReportedIds(state);
     const open = listConfirmed().filter((finding) => isClusterProblem(finding) && !reported.has(getFindingId(finding)));
     // Only the kernel log shows where a shutdown hangs.
-    const due: DoctorPartRequest[] = [['kernelLog', isGoingDown], ...planRereads(state, open, listEvidenceParts)];
+    const due: DoctorReadRequest[] = [['kernelLog', isGoingDown], ...planRereads(state, open, listEvidenceReadings)];
     const before = election;
     election = selectElection(state);
     if (before !== '' && election !== before) due.unshift(['etcdLog', isControlPlane]);
     // They ask for their turns together, so that the round's reads do not come between them.
     await Promise.all([
-      ...due.map((request) => doctor.readParts([request], signal, { pace, isReread: true })),
+      ...due.map((request) => doctor.readRequested([request], signal, { pace, isReread: true })),
       !open.every(isMachineFault) && doctor.readWarnings(signal),
     ]);
   }

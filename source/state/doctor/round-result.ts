@@ -30,11 +30,11 @@ export function hasSameValues(before: DoctorState, after: DoctorState): boolean 
   return oldValues.length === newValues.length && oldValues.every((value, index) => value === newValues[index]);
 }
 
-function withDiskGauges(state: ClusterState, { getNodeDetails }: DoctorReadings): ClusterState {
+function withDiskGauges(state: ClusterState, { getNodeReadings }: DoctorReadings): ClusterState {
   const before = state.meters ?? emptyMeters;
   let meters = before;
   for (const node of selectNodes(state.nodes)) {
-    const mounts = getNodeDetails(node).getDetail?.('mounts');
+    const mounts = getNodeReadings(node).getReading?.('mounts');
     const disk = mounts?.status === 'ok' && !isUnresponsive(node) ? toDiskMeter(mounts.value) : null;
     if (!isDeepStrictEqual(disk, getNodeMeters(meters, node.address).disk))
       meters = withGauges(meters, node.address, { disk });

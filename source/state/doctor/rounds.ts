@@ -13,7 +13,7 @@ const quickSpacingMs = 500;
 const quickDurationMs = 90_000;
 /** From the start of one routine round to the next, so that a cluster with little to read is not read more often. */
 const minRoundIntervalMs = 4 * minuteMs;
-/** The second round takes minutes to reach its last part, so it must follow the quick one soon. */
+/** The second round takes minutes to reach its last reading, so it must follow the quick one soon. */
 const firstRoundIntervalMs = 30_000;
 const hurriedPauseMs = minuteMs;
 /** The first round leaves the start to the first verdict, but does not wait for a node that hangs. */

@@ -26,18 +26,18 @@ import type { ClusterState, DoctorReadings } from '../cluster.ts';
 import { toFullDoctorInput } from '../findings.ts';
 import { selectMutesInForce } from '../problems.ts';
 import { memoize } from '../selectors.ts';
-import { emptyTabsState, forCurrentBoot, getPartReading, type TabsState } from '../tabs/tab-store.ts';
+import { emptyTabsState, forCurrentBoot, getStoredReading, type TabsState } from '../tabs/tab-store.ts';
 
-/** The cast is safe, because a part's name determines its value type. */
-const getDetailsLookup = memoize(
-  (read: TabsState): DiagnosedNode['getDetail'] =>
-    (part, argument) =>
-      getPartReading(read, part, argument === undefined ? [] : [argument]).loaded as Loaded<never>,
+/** The cast is safe, because a reading's name determines its value type. */
+const memoizedReadingLookup = memoize(
+  (read: TabsState): DiagnosedNode['getReading'] =>
+    (reading, argument) =>
+      getStoredReading(read, reading, argument === undefined ? [] : [argument]).loaded as Loaded<never>,
 );
 
 /** Looks up what was read from one machine. The same readings give the same function. */
-export const createDetailsLookup = (read: TabsState = emptyTabsState): DiagnosedNode['getDetail'] =>
-  getDetailsLookup(read);
+export const createReadingLookup = (read: TabsState = emptyTabsState): DiagnosedNode['getReading'] =>
+  memoizedReadingLookup(read);
 
 /** The data that the doctor reads in addition to the live view's. */
 export interface DoctorState extends Partial<Pick<AppFacts, 'claims' | 'crashErrors' | 'histories'>> {
@@ -85,11 +85,11 @@ export const toDoctorReadings = memoize((state: DoctorState): DoctorReadings => 
   } = state;
   return {
     ...read,
-    getNodeDetails(node) {
+    getNodeReadings(node) {
       const insecureResponse = insecureResponses[node.address];
       const own = nodes.get(node.address);
       return {
-        getDetail: createDetailsLookup(own && forCurrentBoot(node, own)),
+        getReading: createReadingLookup(own && forCurrentBoot(node, own)),
         ownLoadSince,
         ...(insecureResponse && { withoutCredentials: insecureResponse }),
       };
@@ -124,7 +124,9 @@ export async function prepareDiagnosis(cluster: ClusterState, read: DoctorState)
 /** Returns the logs that may explain the findings, causes first, and logs that may reveal hidden problems. */
 export function selectLogsToRead(cluster: ClusterState, read: DoctorState, round: number): readonly LogToRead[] {
   const { groups, checks } = selectDiagnosis(cluster, read);
-  const findingByKeyAndNode = new Map(collectFindings(checks).map((finding) => [`${finding.key} ${finding.node}`, finding]));
+  const findingByKeyAndNode = new Map(
+    collectFindings(checks).map((finding) => [`${finding.key} ${finding.node}`, finding]),
+  );
   const shown = [
     ...groups.map(({ cause, addresses }) => ({ finding: cause, addresses })),
     ...groups.flatMap(({ follows }) => follows),
@@ -139,7 +141,7 @@ export function selectLogsToRead(cluster: ClusterState, read: DoctorState, round
   // Without its log, a finding would end although it still holds.
   const sources = shown.flatMap((finding): readonly LogToRead[] => {
     const name = getLoggingContainer(finding);
-    return name && finding.node ? [{ part: 'containerLog', name, addresses: [finding.node] }] : [];
+    return name && finding.node ? [{ reading: 'containerLog', name, addresses: [finding.node] }] : [];
   });
   return [...planLogReads(shown, diagnosedNodes, round), ...running, ...replicas, ...sources];
 }

@@ -1,4 +1,4 @@
-import { getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
+import { getCurrentApps, listProblemApps } from '../../domain/apps/summary.ts';
 import type { AppPod } from '../../domain/apps/types.ts';
 import { getLastList } from '../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
@@ -17,7 +17,7 @@ import type { ClusterState } from '../cluster.ts';
 import { selectNodeVerdict } from '../problems.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
-import type { DoctorPartRequest } from './part-requests.ts';
+import type { DoctorReadRequest } from './reading-requests.ts';
 import type { DoctorStore } from './select-diagnosis.ts';
 import { type DoctorState, selectDiagnosis } from './select-diagnosis.ts';
 
@@ -60,7 +60,7 @@ const listAllPods = (cluster: ClusterState): readonly AppPod[] =>
 function listFindingPods(finding: DoctorFinding, cluster: ClusterState): readonly AppPod[] {
   const { pods: ids } = finding;
   if (ids) return listAllPods(cluster).filter(({ id }) => ids.includes(id));
-  return listTroubledApps(cluster)
+  return listProblemApps(cluster)
     .filter((app) => isFindingAbout(finding, app))
     .flatMap(({ pods }) => pods.filter(({ problem }) => problem !== null));
 }
@@ -188,15 +188,15 @@ const nodeParts = [
   ...(['disks', 'systemDisk', 'partitions', 'volumes', 'mounts'] as const),
 ];
 
-function planShareReads({ nodes, peers, logs }: ShareScope): readonly DoctorPartRequest[] {
+function planShareReads({ nodes, peers, logs }: ShareScope): readonly DoctorReadRequest[] {
   const isOneOf = (some: readonly { readonly address: string }[]) => (node: NodeRecord) =>
     some.some(({ address }) => address === node.address);
   return [
-    ...nodeParts.map((part): DoctorPartRequest => [part, isOneOf(nodes)]),
+    ...nodeParts.map((reading): DoctorReadRequest => [reading, isOneOf(nodes)]),
     // Any node may be named in the report, and only its serial number shows whether the name must be hidden.
     ['systemInformation', (node) => isOneOf(nodes)(node) || mayBeNamedAfterSerial(nodeName(node))],
     ['settings', isOneOf([...nodes, ...peers])],
-    ...logs.map((log): DoctorPartRequest => [sharedLogParts[log.kind], isOneOf([log]), log.name]),
+    ...logs.map((log): DoctorReadRequest => [sharedLogParts[log.kind], isOneOf([log]), log.name]),
   ];
 }
 
@@ -217,13 +217,13 @@ export async function collectReport(
   cluster: ClusterStore,
   doctor: DoctorStore,
   subject: ShareSubject,
-  readParts: (parts: readonly DoctorPartRequest[]) => Promise<void>,
+  readRequested: (requests: readonly DoctorReadRequest[]) => Promise<void>,
   readPodSpec: PodSpecReader,
 ): Promise<CollectedReport> {
   const scope = selectShareScope(cluster.getState(), doctor.getState(), subject);
   const [podSpecs] = await Promise.all([
     Promise.all(scope.pods.map(async (id) => ({ id, spec: await readPodSpec(id) }))),
-    readParts(planShareReads(scope)),
+    readRequested(planShareReads(scope)),
   ]);
   return { scope, read: doctor.getState(), podSpecs };
 }

@@ -1,5 +1,5 @@
 import { isClusterProblem, type TrackedFindings, trackFindings } from '../../domain/doctor/confirmation.ts';
-import { listDecidingParts } from '../../domain/doctor/deciding-parts.ts';
+import { listDecidingReadings } from '../../domain/doctor/deciding-readings.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectFullDiagnosis, selectReportedIds } from '../findings.ts';
 import { stretchDeadline } from '../fully-read.ts';
@@ -34,10 +34,10 @@ async function rereadSuspected(state: ClusterState, doctor: DoctorController, si
   const suspected = [...listFound(state, doctor.store.getState()).values()]
     .filter(({ finding, isExplanation }) => !isExplanation && isClusterProblem(finding))
     .map(({ finding }) => finding);
-  const requests = planRereads(state, suspected, listDecidingParts);
+  const requests = planRereads(state, suspected, listDecidingReadings);
   if (requests.length === 0) return;
   await abortableDelay(secondReadDelayMs, signal);
-  await doctor.readParts(requests, signal, { isReread: true });
+  await doctor.readRequested(requests, signal, { isReread: true });
 }
 
 /** Reads what a round of the live view reads, but all at once. Only a new problem costs a second read. */

@@ -162,7 +162,8 @@ function convertToEntryLayout(
 ): { readonly current: ActiveAndDiskConfigs; readonly oldForm: readonly string[] | null } {
   const { hostname, role, address } = toMatchedNode(node);
   const convert = (configuration: ActiveAndDiskConfigs['disk']) =>
-    configuration?.documents && convertLayout?.(getEntryDocuments(entry), configuration.documents, { name: hostname ?? address, role });
+    configuration?.documents &&
+    convertLayout?.(getEntryDocuments(entry), configuration.documents, { name: hostname ?? address, role });
   const active = convert(current.active);
   const disk = convert(current.disk);
   if (!active && !disk) return { current, oldForm: null };

@@ -33,9 +33,14 @@ export function createVersionTracker(cluster: ClusterStore, store: StoreApi<Drif
       const now = getVersions();
       const changed = listNodesWithOtherVersions(noticed, now);
       if (changed.length === 0) return false;
-      noticed = { ...noticed, ...Object.fromEntries(Object.entries(now).filter(([nodeAddress]) => changed.includes(nodeAddress))) };
+      noticed = {
+        ...noticed,
+        ...Object.fromEntries(Object.entries(now).filter(([nodeAddress]) => changed.includes(nodeAddress))),
+      };
       const { nodes } = store.getState();
-      const dropped = changed.filter((nodeAddress) => nodes[nodeAddress]?.kind === 'compared').map((nodeAddress) => [nodeAddress, { kind: 'reading' }]);
+      const dropped = changed
+        .filter((nodeAddress) => nodes[nodeAddress]?.kind === 'compared')
+        .map((nodeAddress) => [nodeAddress, { kind: 'reading' }]);
       if (dropped.length > 0) store.setState({ nodes: { ...nodes, ...Object.fromEntries(dropped) } });
       return true;
     },

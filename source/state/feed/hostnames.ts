@@ -8,7 +8,7 @@ import type { ClusterStore } from '../store.ts';
 
 /** The node's names in discovery and in Kubernetes, and the date of its configuration. Each is null while unknown. */
 function listSignsOfName({ round }: ClusterState, node: NodeRecord): readonly unknown[] {
-  const configurationAt = round?.readings.getNodeDetails(node).getDetail?.('configurationAt');
+  const configurationAt = round?.readings.getNodeReadings(node).getReading?.('configurationAt');
   return [
     node.announced.hostname,
     getLastValue(node.facts.kubernetes)?.name ?? null,

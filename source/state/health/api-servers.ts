@@ -19,7 +19,7 @@ import { createPoller } from '../poller.ts';
 import { isRebootingInRun, selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
-import { emptyTabsState, getPartReading, type TabsState } from '../tabs/tab-store.ts';
+import { emptyTabsState, getStoredReading, type TabsState } from '../tabs/tab-store.ts';
 import type { ApiServerProber } from './probe-api-servers.ts';
 
 /** The control planes' `pods` and `staticPods` readings, by address. */
@@ -55,9 +55,9 @@ const firstReadTimeoutMs = 60_000;
 /** The first read waits this long for the Node objects before it probes the API servers instead. */
 const nodeListTimeoutMs = 2000;
 
-const podPartRequests = [
-  { part: 'pods', args: [] },
-  { part: 'staticPods', args: [] },
+const podRequests = [
+  { reading: 'pods', args: [] },
+  { reading: 'staticPods', args: [] },
 ] as const;
 
 /** If listing the Node objects fails in one of these ways, the API servers may be the cause. */
@@ -94,9 +94,9 @@ const toUnreadProblem = (error: Failure | null): ApiServerProblem | null =>
 
 /** A failed read keeps a known problem. */
 function judgeApiServer(node: NodeRecord, own = emptyTabsState, response?: ReadyzResult): ApiServerProblem | null {
-  const listed = getPartReading(own, 'pods').loaded;
+  const listed = getStoredReading(own, 'pods').loaded;
   const containers = getLastValue(listed);
-  const pods = getLastValue(getPartReading(own, 'staticPods').loaded);
+  const pods = getLastValue(getStoredReading(own, 'staticPods').loaded);
   const failing = response?.kind === 'failing' ? response.checks : null;
   const unread = containers || pods?.length ? null : toUnreadProblem(getLoadError(listed));
   const known = node.apiServer?.kind === 'unread' ? null : node.apiServer;
@@ -104,9 +104,9 @@ function judgeApiServer(node: NodeRecord, own = emptyTabsState, response?: Ready
 }
 
 function judgeComponents(node: NodeRecord, own = emptyTabsState, configuration = emptyTabsState) {
-  const containers = getLastValue(getPartReading(own, 'pods').loaded);
-  const pods = getLastValue(getPartReading(own, 'staticPods').loaded);
-  const settings = getLastValue(getPartReading(configuration, 'settings').loaded);
+  const containers = getLastValue(getStoredReading(own, 'pods').loaded);
+  const pods = getLastValue(getStoredReading(own, 'staticPods').loaded);
+  const settings = getLastValue(getStoredReading(configuration, 'settings').loaded);
   return containers
     ? listIdleComponents(node, { containers, pods }, settings, Date.now())
     : (node.idleComponents ?? []);
@@ -154,14 +154,14 @@ export function watchApiServers({
       !allowance.early && !isCheckingApi ? { priority: 'health', maxAgeMs: unhealthyPollIntervalMs } : {};
     const options = { client, readFromNodes, signal, now: Date.now, queue };
     const [readings, responses] = await Promise.all([
-      given ?? readTabs(nodes, podPartRequests, options),
+      given ?? readTabs(nodes, podRequests, options),
       probeServers(nodes, isShown),
     ]);
     // Only the machine config tells whether a static pod is missing on purpose.
     const lacking = nodes.filter((node) =>
       judgeComponents(node, readings.get(node.address)).some(({ state }) => state === 'missing'),
     );
-    const settings = lacking.length > 0 ? await readTabs(lacking, [{ part: 'settings', args: [] }], options) : null;
+    const settings = lacking.length > 0 ? await readTabs(lacking, [{ reading: 'settings', args: [] }], options) : null;
     if (signal.aborted) return;
     const problems = nodes.flatMap((node, at) => {
       const current = cluster.getState().nodes.byId[node.address];

@@ -36,7 +36,8 @@ function isRead(state: ClusterState, { key, subject, finding }: RecordedFault): 
   const id = finding?.id;
   if (id && (state.round?.suspected.has(id) || state.round?.confirmed.has(id))) return false;
   // Readings that failed together return one by one.
-  if (finding?.name === 'unknown' && selectProblems(state).some((problem) => problem.finding?.name === 'unknown')) return false;
+  if (finding?.name === 'unknown' && selectProblems(state).some((problem) => problem.finding?.name === 'unknown'))
+    return false;
   if (finding?.name === 'api-down') return state.kubernetesNodes.status === 'ok' || isNotAllowed(state.kubernetesNodes);
   if (subject.kind === 'app') return Boolean(getCurrentApps(state));
   if (subject.kind === 'storage' && finding)
@@ -47,8 +48,8 @@ function isRead(state: ClusterState, { key, subject, finding }: RecordedFault): 
 }
 
 function hasReadingFor({ round }: ClusterState, node: NodeRecord, readings: readonly ReadingName[]): boolean {
-  const getDetail = round?.readings.getNodeDetails(node).getDetail;
-  return !getDetail || readings.length === 0 || readings.some((name) => getDetail(name).status !== 'failed');
+  const getReading = round?.readings.getNodeReadings(node).getReading;
+  return !getReading || readings.length === 0 || readings.some((name) => getReading(name).status !== 'failed');
 }
 
 const isRemoved = ({ nodes }: ClusterState, { subject }: RecordedFault): boolean =>

@@ -59,7 +59,8 @@ function isFailureOfSource({ address }: LogSource, failure: ClassifiedFailure): 
 export function explainLogStreamEnd({ stderr, failure }: StreamResult, source: LogSource): LogInterruption | null {
   if (failure?.kind === 'cancelled') return null;
   const { byNode, unnamed } = parseErrorReport(stderr);
-  const own = byNode.get(source.address) ?? unnamed.find((classifiedFailure) => isFailureOfSource(source, classifiedFailure));
+  const own =
+    byNode.get(source.address) ?? unnamed.find((classifiedFailure) => isFailureOfSource(source, classifiedFailure));
   return toLogInterruption(failure ?? own ?? byNode.values().next().value ?? unnamed[0] ?? null, source);
 }
 

@@ -3,7 +3,7 @@ import { podLogsFolder } from '../../domain/logs/saved-files.ts';
 import type { ContainerListings } from '../../domain/logs/selection-matches.ts';
 import { isSafeLogName } from '../../domain/logs/source.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import type { PartRequest } from '../../talosctl/readings/table.ts';
+import type { ReadingRequest } from '../../talosctl/readings/table.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 
 /** Lists many nodes with one call. A node that could not be read is absent from the result. */
@@ -25,7 +25,7 @@ export function splitIntoListings(addresses: readonly string[]): readonly (reado
 
 export function createNodeLister(channel: Pick<FailoverChannel, 'readFromNodes'>, client: TalosClient): NodeLister {
   async function read<K extends ReadingName>(
-    request: K | PartRequest<K>,
+    request: K | ReadingRequest<K>,
     addresses: readonly string[],
     signal: AbortSignal,
   ) {
@@ -43,7 +43,7 @@ export function createNodeLister(channel: Pick<FailoverChannel, 'readFromNodes'>
   return {
     listContainers: async (addresses, signal) => new Map(await read('containers', addresses, signal)),
     async listFolder(addresses, path, signal) {
-      const folders = await read({ part: 'list', args: [path] }, addresses, signal);
+      const folders = await read({ reading: 'list', args: [path] }, addresses, signal);
       return new Map(
         folders.map(([address, { entries }]) => [address, entries.map(({ name }) => name).filter(isSafeLogName)]),
       );

@@ -13,7 +13,7 @@ import type { ClusterState } from '../cluster.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
-import { type CpuTemperatureSensor, findCpuSensor, type NodePartReader, readCpuTemperature } from './read-sensor.ts';
+import { type CpuTemperatureSensor, findCpuSensor, type NodeTabReader, readCpuTemperature } from './read-sensor.ts';
 import { selectMeters } from './select-meters.ts';
 
 type GaugeName = Exclude<keyof NodeGauges, 'recent' | 'disk'>;
@@ -174,22 +174,22 @@ export class GaugeReader {
   }
 
   /** Resolves to null once the reader has stopped. */
-  async #read<K extends ReadingName>(part: K, args: readonly string[], addresses: readonly string[]) {
+  async #read<K extends ReadingName>(reading: K, args: readonly string[], addresses: readonly string[]) {
     const { client, channel } = this.#options;
     const { signal } = this.#abort;
-    const reading = await channel.readFromNodes(addresses, (nodes, via) => client.read({ part, args }, nodes, via), {
+    const result = await channel.readFromNodes(addresses, (nodes, via) => client.read({ reading, args }, nodes, via), {
       signal,
-      priority: getPollPriority(part),
+      priority: getPollPriority(reading),
     });
-    return signal.aborted ? null : reading;
+    return signal.aborted ? null : result;
   }
 
-  #createNodeReader({ address }: NodeGaugeState): NodePartReader {
-    return async (part, ...words) => {
-      const reading = await this.#read(part, words, [address]);
-      const value = reading?.values.get(address);
+  #createNodeReader({ address }: NodeGaugeState): NodeTabReader {
+    return async (reading, ...words) => {
+      const result = await this.#read(reading, words, [address]);
+      const value = result?.values.get(address);
       if (value !== undefined) return { value };
-      return reading?.errors.get(address)?.isFromNode ? 'refused' : 'failed';
+      return result?.errors.get(address)?.isFromNode ? 'refused' : 'failed';
     };
   }
 

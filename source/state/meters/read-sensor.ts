@@ -8,8 +8,8 @@ import {
 import type { TemperatureMeter } from '../../domain/meters/meters.ts';
 
 /** 'refused' means that the node responded with an error, and 'failed' that a retry may help. */
-export type NodePartReader = <K extends ReadingName>(
-  part: K,
+export type NodeTabReader = <K extends ReadingName>(
+  reading: K,
   ...args: readonly string[]
 ) => Promise<{ readonly value: ReadingValues[K] } | 'refused' | 'failed'>;
 
@@ -23,7 +23,7 @@ export interface CpuTemperatureSensor {
 const hwmonPath = '/sys/class/hwmon';
 
 /** Returns 'none' if the machine has no such sensor, like most virtual ones. This usually takes three calls. */
-export async function findCpuSensor(read: NodePartReader): Promise<CpuTemperatureSensor | 'none' | 'failed'> {
+export async function findCpuSensor(read: NodeTabReader): Promise<CpuTemperatureSensor | 'none' | 'failed'> {
   const folder = await read('list', hwmonPath);
   if (typeof folder === 'string') return folder === 'refused' ? 'none' : folder;
   for (const chip of listLikelyCpuChips(folder.value.entries)) {
@@ -39,7 +39,7 @@ export async function findCpuSensor(read: NodePartReader): Promise<CpuTemperatur
 }
 
 export async function readCpuTemperature(
-  read: NodePartReader,
+  read: NodeTabReader,
   sensor: CpuTemperatureSensor,
 ): Promise<TemperatureMeter | null> {
   const text = await read('sensorFile', sensor.file);

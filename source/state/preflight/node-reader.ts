@@ -123,8 +123,10 @@ function readFact(
       plan(addresses) {
         // The skipped nodes are read once they are back.
         for (const address of addresses.filter(isGone)) bootByAddress.delete(address);
-        const present = addresses.flatMap((address) => (isGone(address) ? [] : (cluster.getState().nodes.byId[address] ?? [])));
-        return planReadBatches({ part: fact, args: [] }, present);
+        const present = addresses.flatMap((address) =>
+          isGone(address) ? [] : (cluster.getState().nodes.byId[address] ?? []),
+        );
+        return planReadBatches({ reading: fact, args: [] }, present);
       },
       async read(batch, until, drop) {
         const checkTimer = setInterval(() => batch.some(isGone) && drop(), lostNodeCheckIntervalMs);

@@ -256,7 +256,8 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
     void Promise.all([members, readList('clusterName', isStart)]).then(afterLists);
     await roles;
     const state = store.getState();
-    const isListKept = state.etcdMembers.status === 'ok' && addresses.every((address) => isExpectedBack(state, address));
+    const isListKept =
+      state.etcdMembers.status === 'ok' && addresses.every((address) => isExpectedBack(state, address));
     // This is not awaited, because without quorum each member takes seconds to reject the request.
     if (!isListKept) void readList('etcdMembers', isStart).then(afterLists);
     // The etcd status is read early, as the cluster's health needs it. The wait is limited in case a member hangs.

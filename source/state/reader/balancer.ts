@@ -43,7 +43,8 @@ export function chooseSharedEndpoint(
   const getAddress = (endpoint: string): string => findEndpointNode(state, endpoint)?.address ?? '';
   // An endpoint among the nodes adds no machine to the call.
   const own = usable.filter((usableEndpoint) => nodes.includes(getAddress(usableEndpoint)));
-  const countCalls = (usableEndpoint: string): number => calls.filter(({ endpoint }) => endpoint === usableEndpoint).length;
+  const countCalls = (usableEndpoint: string): number =>
+    calls.filter(({ endpoint }) => endpoint === usableEndpoint).length;
   const candidates = own.length > 0 && nodes.length === 1 ? own : [...own, ...usable];
   return candidates.toSorted((a, b) => countCalls(a) - countCalls(b))[0];
 }

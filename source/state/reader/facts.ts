@@ -13,7 +13,7 @@ import {
   type NodeFailure,
   type Reading,
 } from '../../talosctl/reading.ts';
-import { getPartCommand } from '../../talosctl/readings/table.ts';
+import { getReadingCommand } from '../../talosctl/readings/table.ts';
 import type { ReadPriority } from '../../talosctl/runner.ts';
 import { type BatchCandidate, type BatchReading, maxNodesPerCall, planBatches, readInBatches } from '../batches.ts';
 import { defaultCallTimeoutMs } from '../call-limits.ts';
@@ -43,7 +43,7 @@ export interface FactReaderOptions extends BlameOptions {
   readonly onBoot: (address: string) => void;
 }
 
-const isReadInTurn = (part: FactName): boolean => getPartCommand({ part, args: [] })[0] === 'get';
+const isReadInTurn = (reading: FactName): boolean => getReadingCommand({ reading, args: [] })[0] === 'get';
 
 /** etcd runs only on control planes, so nodes with an unknown role are skipped. So is one whose etcd does not run. */
 function shouldReadFact(node: NodeRecord, fact: FactName): boolean {

@@ -2,7 +2,12 @@ import { getLastValue } from '../../domain/base/loaded.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { mergeReadings, type NodeFailure, type Reading, type RequestOptions } from '../../talosctl/reading.ts';
-import { getPart, getPartKey, getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
+import {
+  getReadingDefinition,
+  getReadingKey,
+  getReadingTerms,
+  type ReadingRequest,
+} from '../../talosctl/readings/table.ts';
 import { findUnsupportedError, planReadBatches } from '../batches.ts';
 import { everything, isNodeNeeded } from '../needs.ts';
 import { abortableDelay, delayExcludingStalls, raceWithAbort, waitForState } from '../pause.ts';
@@ -20,9 +25,9 @@ import type { RollCall } from './roll-call.ts';
 export interface FirstRoundPlan {
   /** They stand in for the nodes, with their roles and versions of last time. Nothing of them is stored. */
   readonly nodes: readonly NodeRecord[];
-  readonly parts: readonly PartRequest[];
+  readonly parts: readonly ReadingRequest[];
   /** The first samples of rates. They go before all else, because a rate is only as exact as the times of its reads. */
-  readonly samples: readonly PartRequest[];
+  readonly samples: readonly ReadingRequest[];
   /** How long a running talosctl has waited for a local CPU. */
   readonly getStarvedMs: () => number;
 }
@@ -57,9 +62,9 @@ const overdueMs = { base: 500, perNode: 10, max: 2000 };
 const starvedFactor = 3;
 
 /** From talosctl 1.14 on, `version --json` names no node, so nodes that differ would take two more rounds. */
-function planCalls(part: PartRequest, all: readonly NodeRecord[]): readonly (readonly string[])[] {
-  const nodes = all.filter((node) => findUnsupportedError(node, getPart(part.part)) === null);
-  if (part.part !== 'version') return planReadBatches(part, nodes);
+function planCalls(part: ReadingRequest, all: readonly NodeRecord[]): readonly (readonly string[])[] {
+  const nodes = all.filter((node) => findUnsupportedError(node, getReadingDefinition(part.reading)) === null);
+  if (part.reading !== 'version') return planReadBatches(part, nodes);
   const groups = Map.groupBy(nodes, ({ facts }) => JSON.stringify(getLastValue(facts.version)));
   return [...groups.values()].map((group) => group.map(({ address }) => address));
 }
@@ -164,7 +169,7 @@ export class FirstRound {
   readonly read: TalosClient['read'] = async (request, nodes, via) => {
     const { client } = this.#options;
     const calls = this.#callsByPart.get(
-      getPartKey(typeof request === 'string' ? { part: request, args: [] } : request),
+      getReadingKey(typeof request === 'string' ? { reading: request, args: [] } : request),
     );
     if (!calls?.some(({ untaken }) => nodes.some((node) => untaken.has(node)))) return client.read(request, nodes, via);
     via.onStart?.();
@@ -209,12 +214,12 @@ export class FirstRound {
     return call;
   }
 
-  async #askFor(parts: readonly PartRequest[]): Promise<void> {
+  async #askFor(parts: readonly ReadingRequest[]): Promise<void> {
     const calls = parts.flatMap((part) => {
       const read: ReadFromNodes<unknown> = (nodes, via) => this.#options.client.read(part, nodes, via);
-      const { timeoutMs } = getReadingTerms(part.part);
+      const { timeoutMs } = getReadingTerms(part.reading);
       const own = planCalls(part, this.#plan.nodes).map((nodes) => this.#send(nodes, read, { timeoutMs }));
-      this.#callsByPart.set(getPartKey(part), own);
+      this.#callsByPart.set(getReadingKey(part), own);
       return own;
     });
     await Promise.all(calls.map(async ({ response }) => this.#noteAnswers((await response)?.reading)));

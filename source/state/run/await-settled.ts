@@ -208,7 +208,9 @@ export function runFinalCheck(
   }
 
   function record({ differences }: Comparison, isFinal = false): void {
-    const problems = differences.filter(({ verdict }) => verdict !== 'fine').map((difference) => formatDifference(difference));
+    const problems = differences
+      .filter(({ verdict }) => verdict !== 'fine')
+      .map((difference) => formatDifference(difference));
     if (isFinal || !isDeepStrictEqual(problems, state().finalProblems))
       dispatch({ type: 'cluster checked', ticket, problems, isFinal });
   }

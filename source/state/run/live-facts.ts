@@ -1,4 +1,4 @@
-import { getCurrentApps, isAppMuted, listTroubledApps } from '../../domain/apps/summary.ts';
+import { getCurrentApps, isAppMuted, listProblemApps } from '../../domain/apps/summary.ts';
 import type { Application } from '../../domain/apps/types.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
@@ -103,14 +103,14 @@ function listCrashes(cluster: ClusterState, state: RunState): NonNullable<LiveFa
 }
 
 function listLiveApps(apps: readonly Application[], cluster: ClusterState): LiveFacts['apps'] {
-  const troubled = new Set(listTroubledApps(cluster));
+  const troubled = new Set(listProblemApps(cluster));
   const listKeys = (isListed: (app: Application) => boolean) => apps.filter(isListed).map(({ key }) => key);
   const hasUnreadyPod = ({ pods }: Application): boolean => pods.some((pod) => pod.problem !== null && !pod.isLeaving);
   return {
     all: apps.map(({ key }) => key),
     down: listKeys((app) => app.state === 'down'),
     notReady: listKeys((app) => app.state === 'down' || troubled.has(app)),
-    withProblem: listKeys((app) => app.state !== 'up' || app.isTroubled || hasUnreadyPod(app)),
+    withProblem: listKeys((app) => app.state !== 'up' || app.hasProblem || hasUnreadyPod(app)),
   };
 }
 

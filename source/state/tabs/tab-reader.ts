@@ -4,8 +4,14 @@ import type { ReadingName, ReadResult } from '../../domain/base/freshness.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { classifyFailure } from '../../talosctl/failures.ts';
 import type { NodeFailure } from '../../talosctl/reading.ts';
-import type { PerItemPart, StreamPart } from '../../talosctl/readings/definition.ts';
-import { getPart, getPartKey, getReadingTerms, hasCounters, type PartRequest } from '../../talosctl/readings/table.ts';
+import type { PerItemReading, StreamReading } from '../../talosctl/readings/definition.ts';
+import {
+  getReadingDefinition,
+  getReadingKey,
+  getReadingTerms,
+  hasCounters,
+  type ReadingRequest,
+} from '../../talosctl/readings/table.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
 import { findUnsupportedError } from '../batches.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
@@ -17,12 +23,12 @@ import type { ReadTabsOptions } from './read-tabs.ts';
 import {
   createTabStore,
   emptyTabsState,
-  filterDueParts,
+  filterDueReadings,
   forCurrentBoot,
-  getPartReading,
+  getStoredReading,
   type TabsState,
-  withoutParts,
-  withPartResult,
+  withoutReadings,
+  withReadResult,
 } from './tab-store.ts';
 
 /** Items are reported in batches to save redraws. */
@@ -40,25 +46,27 @@ interface ItemReadOptions {
 /** Returns true if the next item would fail in the same way. */
 const isFailureForAllItems = ({ kind, isFromNode }: NodeFailure): boolean => kind === 'permission' || !isFromNode;
 
-/** For each item that another part lists, reads its details if they are missing, a few items at a time. */
+/** For each item that another reading lists, reads its details if they are missing, a few items at a time. */
 async function readMissingItems(
   name: ReadingName,
-  part: PerItemPart<unknown>,
+  definition: PerItemReading<unknown>,
   { state, read, take }: ItemReadOptions,
 ): Promise<void> {
-  const items = getLastValue(getPartReading(state(), part.itemsPart as ReadingName).loaded);
+  const items = getLastValue(getStoredReading(state(), definition.itemsReading as ReadingName).loaded);
   if (items === null) return;
-  const started = part.begin(getLastValue(getPartReading(state(), name).loaded) ?? part.initial, items);
+  const started = definition.begin(getLastValue(getStoredReading(state(), name).loaded) ?? definition.initial, items);
   let { value } = started;
   take({ value });
   for (let at = 0; at < started.missing.length; at += itemBatchSize) {
     const words = started.missing.slice(at, at + itemBatchSize);
     const result = await Promise.all(words.map(read));
-    const failed = result.find((itemResult) => itemResult === null || ('problem' in itemResult && isFailureForAllItems(itemResult.problem)));
+    const failed = result.find(
+      (itemResult) => itemResult === null || ('problem' in itemResult && isFailureForAllItems(itemResult.problem)),
+    );
     if (failed === null) return;
     if (failed && 'problem' in failed) return take({ problem: failed.problem });
     for (const [index, itemResult] of result.entries()) {
-      value = part.put(value, words[index] ?? '', itemResult && 'value' in itemResult ? itemResult.value : null);
+      value = definition.put(value, words[index] ?? '', itemResult && 'value' in itemResult ? itemResult.value : null);
     }
     take({ value });
   }
@@ -79,18 +87,18 @@ const getStreamFailure = ({ failure, exitCode, stderr }: StreamResult): Failure 
   failure ?? (exitCode === 0 ? null : classifyFailure(stderr));
 
 /** Follows a stream until it is cancelled, restarting it from the beginning whenever it ends. */
-async function followStreamPart(
-  part: StreamPart<unknown>,
+async function followStreamReading(
+  definition: StreamReading<unknown>,
   { address, args, follow, signal, take }: StreamOptions,
 ): Promise<void> {
   while (!signal.aborted) {
     const decoder = new TextDecoder();
-    let value = part.initial;
+    let value = definition.initial;
     const end = await follow([address], {
-      command: part.command(args),
+      command: definition.command(args),
       signal,
       onBytes(chunk) {
-        value = part.take(value, decoder.decode(chunk, { stream: true }));
+        value = definition.take(value, decoder.decode(chunk, { stream: true }));
         take({ value });
       },
     });
@@ -106,7 +114,7 @@ const silentNodeIntervalMs = 30_000;
 
 export interface TabReadRequest {
   readonly address: string;
-  readonly parts: readonly PartRequest[];
+  readonly readings: readonly ReadingRequest[];
   /** The delay between reads, or null to read again only on request. */
   readonly everyMs: number | null;
   /** If true, the data is discarded when the tab closes, because it contains secrets. */
@@ -119,20 +127,20 @@ interface TabReaderOptions extends Pick<ReadTabsOptions, 'client' | 'now'> {
 }
 
 /** The second reading is taken early if the tab shows rates. */
-const getEarlyReadDelayMs = ({ parts }: TabReadRequest, isFirst: boolean): number | null =>
-  isFirst && parts.some(hasCounters) ? minRateSampleGapMs : null;
+const getEarlyReadDelayMs = ({ readings }: TabReadRequest, isFirst: boolean): number | null =>
+  isFirst && readings.some(hasCounters) ? minRateSampleGapMs : null;
 
 /** Returns the node's response, or null if the read was cancelled. */
 async function request(
   { client, channel }: TabReaderOptions,
   address: string,
-  part: PartRequest,
+  wanted: ReadingRequest,
   signal: AbortSignal,
   isRefresh = true,
 ) {
-  const { timeoutMs, maxAgeMs } = getReadingTerms(part.part);
-  const options = { signal, timeoutMs, ...(maxAgeMs && !isRefresh && part.args.length === 0 && { maxAgeMs }) };
-  const reading = await channel.readFromNodes([address], (nodes, via) => client.read(part, nodes, via), options);
+  const { timeoutMs, maxAgeMs } = getReadingTerms(wanted.reading);
+  const options = { signal, timeoutMs, ...(maxAgeMs && !isRefresh && wanted.args.length === 0 && { maxAgeMs }) };
+  const reading = await channel.readFromNodes([address], (nodes, via) => client.read(wanted, nodes, via), options);
   if (signal.aborted) return null;
   const error = reading.errors.get(address);
   return error ? { problem: error } : { value: reading.values.get(address), at: reading.keptAt };
@@ -145,13 +153,13 @@ export function createTabReader(options: TabReaderOptions) {
   let current: TabReadRequest | null = null;
   let controller = new AbortController();
 
-  function take(address: string, part: PartRequest, result: ReadResult<unknown>, at = now()): void {
-    updateStore(store, (state) => withPartResult(state, address, getPartKey(part), result, at));
+  function take(address: string, wanted: ReadingRequest, result: ReadResult<unknown>, at = now()): void {
+    updateStore(store, (state) => withReadResult(state, address, getReadingKey(wanted), result, at));
   }
 
-  /** If the node's Talos does not support the part, this stores an error for the tab to show. */
-  function isSupported(address: string, requested: PartRequest): boolean {
-    const error = findUnsupportedError(cluster.getState().nodes.byId[address], getPart(requested.part));
+  /** If the node's Talos does not support the reading, this stores an error for the tab to show. */
+  function isSupported(address: string, requested: ReadingRequest): boolean {
+    const error = findUnsupportedError(cluster.getState().nodes.byId[address], getReadingDefinition(requested.reading));
     if (error !== null) take(address, requested, { problem: error });
     return error === null;
   }
@@ -159,42 +167,45 @@ export function createTabReader(options: TabReaderOptions) {
   /** Returns true if the node responded. */
   async function readOne(
     address: string,
-    part: PartRequest,
+    wanted: ReadingRequest,
     isRefresh: boolean,
     signal: AbortSignal,
   ): Promise<boolean> {
-    const result = await request(options, address, part, signal, isRefresh);
+    const result = await request(options, address, wanted, signal, isRefresh);
     if (result === null) return false;
-    take(address, part, result, result.at);
+    take(address, wanted, result, result.at);
     return !('problem' in result) || result.problem.isFromNode;
   }
 
-  /** Reads the details of the items that another part lists. That part must have been read first. */
-  async function readItems(address: string, requested: PartRequest, signal: AbortSignal): Promise<void> {
-    const part = getPart(requested.part);
-    if (part.kind !== 'each') return;
-    await readMissingItems(requested.part, part, {
+  /** Reads the details of the items that another reading lists. That reading must have been read first. */
+  async function readItems(address: string, requested: ReadingRequest, signal: AbortSignal): Promise<void> {
+    const definition = getReadingDefinition(requested.reading);
+    if (definition.kind !== 'each') return;
+    await readMissingItems(requested.reading, definition, {
       state: store.getState,
-      read: (word) => request(options, address, { part: requested.part, args: [word] }, signal),
+      read: (word) => request(options, address, { reading: requested.reading, args: [word] }, signal),
       take: (result) => take(address, requested, result),
     });
   }
 
-  /** Reads every part once. Returns true if the node responds. */
-  async function readAll({ address, parts }: TabReadRequest, isRefresh: boolean, signal: AbortSignal) {
+  /** Reads every reading once. Returns true if the node responds. */
+  async function readAll({ address, readings }: TabReadRequest, isRefresh: boolean, signal: AbortSignal) {
     const node = cluster.getState().nodes.byId[address];
     if (node) store.setState(forCurrentBoot(node, store.getState()), true);
-    const read = parts.filter((partRequest) => getPart(partRequest.part).kind === 'read' && isSupported(address, partRequest));
-    const due = isRefresh ? read : filterDueParts(read, store.getState(), now());
-    const result = await Promise.all(due.map((part) => readOne(address, part, isRefresh, signal)));
-    if (!signal.aborted) await Promise.all(parts.map((part) => readItems(address, part, signal)));
+    const read = readings.filter(
+      (readingRequest) =>
+        getReadingDefinition(readingRequest.reading).kind === 'read' && isSupported(address, readingRequest),
+    );
+    const due = isRefresh ? read : filterDueReadings(read, store.getState(), now());
+    const result = await Promise.all(due.map((wanted) => readOne(address, wanted, isRefresh, signal)));
+    if (!signal.aborted) await Promise.all(readings.map((wanted) => readItems(address, wanted, signal)));
     return due.length === 0 || result.some(Boolean);
   }
 
-  /** With `isRefresh`, the first round also reads the parts whose values are still fresh. */
+  /** With `isRefresh`, the first round also reads the readings whose values are still fresh. */
   async function poll(requested: TabReadRequest, isRefresh: boolean, signal: AbortSignal): Promise<void> {
-    const { parts, everyMs } = requested;
-    if (!parts.some(({ part }) => getPart(part).kind === 'read')) return;
+    const { readings, everyMs } = requested;
+    if (!readings.some(({ reading }) => getReadingDefinition(reading).kind === 'read')) return;
     for (let isFirst = true; !signal.aborted; isFirst = false) {
       const isResponding = await readAll(requested, isRefresh && isFirst, signal);
       if (everyMs === null || signal.aborted) return;
@@ -203,33 +214,33 @@ export function createTabReader(options: TabReaderOptions) {
     }
   }
 
-  function follow(address: string, requested: PartRequest, signal: AbortSignal): void {
-    const part = getPart(requested.part);
-    if (part.kind !== 'stream' || !isSupported(address, requested)) return;
+  function follow(address: string, requested: ReadingRequest, signal: AbortSignal): void {
+    const definition = getReadingDefinition(requested.reading);
+    if (definition.kind !== 'stream' || !isSupported(address, requested)) return;
     const { args } = requested;
     const report = (result: ReadResult<unknown>): void => {
       if (!signal.aborted) take(address, requested, result);
     };
-    void followStreamPart(part, { address, args, follow: channel.follow, signal, take: report });
+    void followStreamReading(definition, { address, args, follow: channel.follow, signal, take: report });
   }
 
   function start(requested: TabReadRequest, isRefresh = false): void {
     controller = new AbortController();
     const { signal } = controller;
     void poll(requested, isRefresh, signal);
-    for (const part of requested.parts) follow(requested.address, part, signal);
+    for (const wanted of requested.readings) follow(requested.address, wanted, signal);
   }
 
   function end(): void {
     controller.abort();
     if (current?.shouldDiscard) {
-      store.setState(withoutParts(store.getState(), current.parts.map(getPartKey)), true);
+      store.setState(withoutReadings(store.getState(), current.readings.map(getReadingKey)), true);
     }
   }
 
   return {
     store,
-    /** Reads these parts from now on, or nothing if given null. Reads in progress continue. */
+    /** Reads these readings from now on, or nothing if given null. Reads in progress continue. */
     want(requested: TabReadRequest | null): void {
       if (isDeepStrictEqual(requested, current)) return;
       end();

@@ -9,9 +9,9 @@ import {
 } from '../../domain/base/freshness.ts';
 import { getLastValue, type Loaded, loadingState } from '../../domain/base/loaded.ts';
 import { getBootMarker, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
-import { getPartKey, getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
+import { getReadingKey, getReadingTerms, type ReadingRequest } from '../../talosctl/readings/table.ts';
 
-export interface PartReading<T> {
+export interface StoredReading<T> {
   readonly loaded: Loaded<T>;
   /** The time of the last response, in ms since the epoch, or null before the first. */
   readonly at: number | null;
@@ -24,8 +24,8 @@ export interface TabsState {
   readonly address: string | null;
   /** The marker of the boot in which it was read. */
   readonly boot?: string;
-  /** The keys come from `getPartKey`. */
-  readonly readings: Readonly<Record<string, PartReading<unknown>>>;
+  /** The keys come from `getReadingKey`. */
+  readonly readings: Readonly<Record<string, StoredReading<unknown>>>;
 }
 
 export type TabStore = StoreApi<TabsState>;
@@ -34,21 +34,25 @@ export const emptyTabsState: TabsState = { address: null, readings: {} };
 
 export const createTabStore = (): TabStore => createStore<TabsState>()(() => emptyTabsState);
 
-const emptyReading: PartReading<never> = { loaded: loadingState, at: null, previous: null };
+const emptyReading: StoredReading<never> = { loaded: loadingState, at: null, previous: null };
 
-export function getPartReading<K extends ReadingName>(
+export function getStoredReading<K extends ReadingName>(
   { readings }: Pick<TabsState, 'readings'>,
-  part: K,
+  reading: K,
   args: readonly string[] = [],
-): PartReading<ReadingValues[K]> {
-  // The cast is safe, because a value stored under a part's key came from that part.
-  return (readings[getPartKey({ part, args })] as PartReading<ReadingValues[K]> | undefined) ?? emptyReading;
+): StoredReading<ReadingValues[K]> {
+  // The cast is safe, because a value stored under a reading's key came from that reading.
+  return (readings[getReadingKey({ reading, args })] as StoredReading<ReadingValues[K]> | undefined) ?? emptyReading;
 }
 
-/** At most this many parts are cached for a node, and the oldest is dropped first. */
+/** At most this many readings are cached for a node, and the oldest is dropped first. */
 const maxReadings = 40;
 
-function applyPartResult(before: PartReading<unknown>, result: ReadResult<unknown>, at: number): PartReading<unknown> {
+function applyReadResult(
+  before: StoredReading<unknown>,
+  result: ReadResult<unknown>,
+  at: number,
+): StoredReading<unknown> {
   const loaded = withResult(before.loaded, result, at, isDeepStrictEqual);
   if ('problem' in result) return loaded === before.loaded ? before : { ...before, loaded };
   // The previous value is recorded even if it is unchanged, because a rate needs two points in time.
@@ -56,8 +60,8 @@ function applyPartResult(before: PartReading<unknown>, result: ReadResult<unknow
   return { loaded, at, previous };
 }
 
-/** Stores a part's result, unless a different node is open by now. */
-export function withPartResult(
+/** Stores a reading's result, unless a different node is open by now. */
+export function withReadResult(
   state: TabsState,
   address: string,
   key: string,
@@ -66,7 +70,7 @@ export function withPartResult(
 ): TabsState {
   if (state.address !== address) return state;
   const { [key]: before = emptyReading, ...others } = state.readings;
-  const after = applyPartResult(before, result, at);
+  const after = applyReadResult(before, result, at);
   if (after === before) return state;
   const retained = Object.entries(others).slice(-(maxReadings - 1));
   return { ...state, readings: { ...Object.fromEntries(retained), [key]: after } };
@@ -82,20 +86,22 @@ export function forCurrentBoot(
   return { ...state, boot, ...(state.boot !== undefined && { readings: {} }) };
 }
 
-export function withoutParts(state: TabsState, keys: readonly string[]): TabsState {
+export function withoutReadings(state: TabsState, keys: readonly string[]): TabsState {
   const left = Object.entries(state.readings).filter(([key]) => !keys.includes(key));
   if (left.length === Object.keys(state.readings).length) return state;
   return { ...state, readings: Object.fromEntries(left) };
 }
 
-/** Returns the parts whose last value is outdated. `now` is in ms since the epoch. */
-export function filterDueParts(
-  parts: readonly PartRequest[],
+/** Returns the readings whose last value is outdated. `now` is in ms since the epoch. */
+export function filterDueReadings(
+  requests: readonly ReadingRequest[],
   { readings }: TabsState,
   now: number,
-): readonly PartRequest[] {
-  return parts.filter((request) => {
-    const reading = readings[getPartKey(request)];
-    return reading?.loaded.status !== 'ok' || !isReadWithin(getReadingTerms(request.part).maxAgeMs ?? 0, reading.at, now);
+): readonly ReadingRequest[] {
+  return requests.filter((request) => {
+    const reading = readings[getReadingKey(request)];
+    return (
+      reading?.loaded.status !== 'ok' || !isReadWithin(getReadingTerms(request.reading).maxAgeMs ?? 0, reading.at, now)
+    );
   });
 }

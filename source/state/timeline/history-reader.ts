@@ -19,7 +19,7 @@ import { getCurrentBootNote } from '../../domain/timeline/observe.ts';
 import type { MemoryKill } from '../../domain/timeline/types.ts';
 import { noSavedLogProblem, savedKernelLogFile } from '../logs/saved-kernel-log.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
-import { emptyTabsState, getPartReading } from '../tabs/tab-store.ts';
+import { emptyTabsState, getStoredReading } from '../tabs/tab-store.ts';
 import type { NoteStore } from './note-store.ts';
 import { canRetainBootLogs, type readBootHistory } from './read-boots.ts';
 
@@ -65,15 +65,15 @@ interface ReadRoundContext extends ReadTabsOptions {
 
 async function readFromMachines<K extends ReadingName>(
   targets: readonly MachineHistoryContext[],
-  part: K,
+  reading: K,
   args: readonly string[],
   round: ReadRoundContext,
 ) {
   const nodes = targets.map(({ node }) => node);
-  const states = await readTabs(nodes, [{ part, args }], round);
-  return (round.signal.aborted ? [] : targets).map((one) => {
-    const { loaded } = getPartReading(states.get(one.node.address) ?? emptyTabsState, part, args);
-    return { one, value: getLastValue(loaded), error: getLoadError(loaded) };
+  const states = await readTabs(nodes, [{ reading, args }], round);
+  return (round.signal.aborted ? [] : targets).map((target) => {
+    const { loaded } = getStoredReading(states.get(target.node.address) ?? emptyTabsState, reading, args);
+    return { target, value: getLastValue(loaded), error: getLoadError(loaded) };
   });
 }
 
@@ -99,24 +99,24 @@ async function findMachinesWithoutLog(
   const candidates = targets.filter(({ boot }) => canRetainBootLogs(boot.version));
   if (candidates.length < 2) return [];
   return (await readFromMachines(candidates, 'list', [savedKernelLogFile.directory], round)).flatMap(
-    ({ one, value }) =>
+    ({ target, value }) =>
       value && !value.mayBeIncomplete && !value.entries.some(({ name }) => name.startsWith(savedKernelLogFile.name))
-        ? one
+        ? target
         : [],
   );
 }
 
 async function readDmesg(targets: readonly MachineHistoryContext[], round: ReadRoundContext): Promise<void> {
-  for (const { one, value, error } of await readFromMachines(targets, 'kernelLog', [], round)) {
-    if (error) round.problems.dmesg.set(one.node.address, `recent memory kills are unknown: ${error.message}`);
-    else round.problems.dmesg.delete(one.node.address);
+  for (const { target, value, error } of await readFromMachines(targets, 'kernelLog', [], round)) {
+    if (error) round.problems.dmesg.set(target.node.address, `recent memory kills are unknown: ${error.message}`);
+    else round.problems.dmesg.delete(target.node.address);
     const current = parseDmesg(value ?? []);
-    const { machine, at } = one.boot;
+    const { machine, at } = target.boot;
     const reset: readonly TimelineNote[] = current.hardware
       ? [{ kind: 'reset', machine, at, hardware: current.hardware }]
       : [];
     round.noteStore.add(reset);
-    await recordMemoryKills(one, current.memoryKills, round);
+    await recordMemoryKills(target, current.memoryKills, round);
   }
 }
 
@@ -132,22 +132,23 @@ async function readConfigChanges(
     for (const { node } of targets) round.problems.config.set(node.address, `${unknown}: ${refusal}`);
     return;
   }
-  for (const { one, value, error } of await readFromMachines(targets, 'configurationAt', [], round)) {
-    if (error) round.problems.config.set(one.node.address, `${unknown}: ${error.message}`);
-    round.noteStore.add(findNewConfigChange(one, value));
+  for (const { target, value, error } of await readFromMachines(targets, 'configurationAt', [], round)) {
+    if (error) round.problems.config.set(target.node.address, `${unknown}: ${error.message}`);
+    round.noteStore.add(findNewConfigChange(target, value));
   }
 }
 
 async function readServiceFailures(targets: readonly MachineHistoryContext[], round: ReadRoundContext): Promise<void> {
-  const changed = targets.flatMap((one) => listChangedServices(one, round.since).map((id) => ({ one, id })));
+  const changed = targets.flatMap((target) => listChangedServices(target, round.since).map((id) => ({ target, id })));
   for (const [id, some] of [...Map.groupBy(changed, ({ id }) => id)].slice(0, maxServiceHistories)) {
     const histories = await readFromMachines(
-      some.map(({ one }) => one),
+      some.map(({ target }) => target),
       'serviceHistory',
       [id],
       round,
     );
-    for (const { one, value } of histories) round.noteStore.add(findPastServiceFailures(one, id, value?.events ?? []));
+    for (const { target, value } of histories)
+      round.noteStore.add(findPastServiceFailures(target, id, value?.events ?? []));
   }
 }
 
@@ -193,7 +194,8 @@ export function createHistoryReader(noteStore: NoteStore, options: HistoryReader
     listReadable(nodes).filter((machine) => {
       const { count = 0, at = 0 } = tries.get(tryKey(machine)) ?? {};
       const isRead = filterByKind(machine.notes, 'log').some(({ marker }) => marker === machine.boot.marker);
-      const shouldRead = !isContainerNode(machine.node) && (nodes.length <= maxSmallClusterNodes || hasRebooted(machine));
+      const shouldRead =
+        !isContainerNode(machine.node) && (nodes.length <= maxSmallClusterNodes || hasRebooted(machine));
       return (
         shouldRead &&
         !isRead &&

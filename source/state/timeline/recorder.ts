@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import pLimit from 'p-limit';
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import { getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
+import { getCurrentApps, listProblemApps } from '../../domain/apps/summary.ts';
 import { minuteMs } from '../../domain/base/duration.ts';
 import { mapChangesToNodes, type PastChange } from '../../domain/cluster/history/history.ts';
 import type { NodeContext } from '../../domain/doctor/diagnosed-node.ts';
@@ -85,7 +85,7 @@ const toTimelineObservation = (state: ClusterState, at: number): TimelineObserva
   etcd: selectEtcd(state),
   members: state.etcdMembers.status === 'ok' ? state.etcdMembers.value : null,
   problem: state.accessFailure,
-  apps: getCurrentApps(state) && listTroubledApps(state),
+  apps: getCurrentApps(state) && listProblemApps(state),
   problems: selectProblems(state),
 });
 

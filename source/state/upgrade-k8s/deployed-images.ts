@@ -4,25 +4,25 @@ import { getBootstrapImages, listOutdatedImages } from '../../domain/upgrade-k8s
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
-import { getPartReading } from '../tabs/tab-store.ts';
+import { getStoredReading } from '../tabs/tab-store.ts';
 
-const manifestsPartRequest = { part: 'derived', args: ['bootstrapmanifestsconfigs'] } as const;
+const manifestsRequest = { reading: 'derived', args: ['bootstrapmanifestsconfigs'] } as const;
 
 /** Reads which images of Talos's manifests are running. Talos creates missing objects but never updates them. */
 export async function readDeployedImages(cluster: ClusterStore, options: ReadTabsOptions) {
   const nodes = selectNodes(cluster.getState().nodes);
   const planes = nodes.filter((node) => getNodeRole(node) === 'controlplane');
   const [pods, named] = await Promise.all([
-    readTabs(nodes, [{ part: 'pods', args: [] }], options),
-    readTabs(planes, [manifestsPartRequest], options),
+    readTabs(nodes, [{ reading: 'pods', args: [] }], options),
+    readTabs(planes, [manifestsRequest], options),
   ]);
   const running = [...pods].flatMap(([address, read]) =>
-    (getLastValue(getPartReading(read, 'pods').loaded) ?? [])
+    (getLastValue(getStoredReading(read, 'pods').loaded) ?? [])
       .filter(({ isInPod, pid, id }) => isInPod && pid !== null && id.startsWith('kube-system/'))
       .map(({ id, image }) => ({ address, id, image })),
   );
   const specs = [...named.values()].flatMap((read) => {
-    const { loaded } = getPartReading(read, manifestsPartRequest.part, manifestsPartRequest.args);
+    const { loaded } = getStoredReading(read, manifestsRequest.reading, manifestsRequest.args);
     return loaded.status === 'ok' ? [loaded.value?.[0]?.spec] : [];
   });
   return {

@@ -83,7 +83,9 @@ export function applyConfigurationChanges(text: string, changes: readonly ValueC
     return [document.toString(yamlOutputOptions)];
   });
   const added = changes.flatMap((change) =>
-    change.path.length === 0 && change.value !== undefined && !documents.some((document) => isTargetDocument(document, change))
+    change.path.length === 0 &&
+    change.value !== undefined &&
+    !documents.some((document) => isTargetDocument(document, change))
       ? [toYamlText(change.value)]
       : [],
   );

@@ -15,7 +15,8 @@ function hashValues(values: readonly unknown[]): string {
 function withoutEmptyCollections(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutEmptyCollections);
   if (typeof value !== 'object' || value === null) return value;
-  const isEmpty = (member: unknown): boolean => typeof member === 'object' && member !== null && Object.keys(member).length === 0;
+  const isEmpty = (member: unknown): boolean =>
+    typeof member === 'object' && member !== null && Object.keys(member).length === 0;
   const fields = Object.entries(value).map(([key, fieldValue]) => [key, withoutEmptyCollections(fieldValue)]);
   return Object.fromEntries(fields.filter(([, fieldValue]) => !isEmpty(fieldValue)));
 }

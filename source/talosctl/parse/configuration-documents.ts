@@ -59,7 +59,8 @@ function preserveStringValues(document: YAML.Document.Parsed): void {
     Pair(_, { key, value }) {
       if (!YAML.isScalar(key) || !YAML.isMap(value) || !stringMapFieldPattern.test(String(key.value))) return;
       for (const { value: derivedScalar } of value.items) {
-        if (YAML.isScalar(derivedScalar) && typeof derivedScalar.value === 'number') derivedScalar.value = derivedScalar.source;
+        if (YAML.isScalar(derivedScalar) && typeof derivedScalar.value === 'number')
+          derivedScalar.value = derivedScalar.source;
       }
     },
   });

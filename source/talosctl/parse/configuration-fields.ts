@@ -16,7 +16,10 @@ export function getChild(value: unknown, ...path: readonly string[]): unknown {
 /** Without `options`, a key is bound to PCR 7. With them, it is bound to `pcrs`, even if that is missing. */
 function summarizeTpmKeys(documents: readonly Document[]): Pick<MachineConfigSummary, 'tpmKeys'> {
   const keys = documents
-    .flatMap((document) => [document.encryption, ...Object.values(getChild(document, ...getOldPlace('diskEncryption').path) ?? {})])
+    .flatMap((document) => [
+      document.encryption,
+      ...Object.values(getChild(document, ...getOldPlace('diskEncryption').path) ?? {}),
+    ])
     .flatMap((encryption) => getChild(encryption, 'keys') ?? [])
     .flatMap((key) => getChild(key, 'tpm') ?? []);
   const isCustom = (tpm: unknown) => getChild(tpm, 'options') && String(getChild(tpm, 'options', 'pcrs')) !== '7';

@@ -31,7 +31,8 @@ function parseModifiedTime(text: string, now: number): number | null {
   const month = monthNames.indexOf(name);
   if (month === -1) return null;
   const [hours = 0, minutes = 0, seconds = 0] = time.split(':').map(Number);
-  const inYear = (fullYear: number): number => new Date(fullYear, month, Number(day), hours, minutes, seconds).getTime();
+  const inYear = (fullYear: number): number =>
+    new Date(fullYear, month, Number(day), hours, minutes, seconds).getTime();
   if (year !== undefined) return inYear(Number(year));
   const today = new Date(now);
   // A date without a year is within half a year of now, so a December date read in January is from last year.

@@ -91,11 +91,11 @@ export const readTimeStatus: ResourceReader<TimeStatus> = (resources) =>
 
 /** Parses a line such as "0.52 0.58 0.59 2/1213 40112" (see proc(5)). @throws Error for anything else */
 export function parseLoadAverage(line: string): LoadAverage {
-  const [one, five, fifteen] = line.trim().split(/\s+/).map(Number);
-  if (one === undefined || five === undefined || fifteen === undefined || !(one + five + fifteen >= 0)) {
+  const [lastMinute, five, fifteen] = line.trim().split(/\s+/).map(Number);
+  if (lastMinute === undefined || five === undefined || fifteen === undefined || !(lastMinute + five + fifteen >= 0)) {
     throw new Error('no load average');
   }
-  return { one, five, fifteen };
+  return { one: lastMinute, five, fifteen };
 }
 
 const pciDeviceSchema = z.object({

@@ -68,7 +68,9 @@ function listVirtualAddresses(config: SettingDocuments, others: readonly z.infer
   const interfaces = oldInterfacesSchema.parse(readOldSetting(config, 'interfaces')) ?? [];
   const written = interfaces.flatMap(({ vip, vlans }) => [vip?.ip, ...(vlans ?? []).map((vlan) => vlan.vip?.ip)]);
   const named = others.filter(({ kind }) => virtualAddressKinds.includes(kind ?? '')).map(({ name }) => name);
-  const addresses = [...written, ...named].flatMap((givenAddress) => (givenAddress && isIP(givenAddress) !== 0 ? [givenAddress] : []));
+  const addresses = [...written, ...named].flatMap((givenAddress) =>
+    givenAddress && isIP(givenAddress) !== 0 ? [givenAddress] : [],
+  );
   return [...new Set(addresses)];
 }
 

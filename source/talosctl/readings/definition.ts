@@ -2,7 +2,7 @@ import { type Validity, wholeBootMs } from '../../domain/base/freshness.ts';
 import type { ResourceReader } from '../parse/resources.ts';
 import { type ClientOptions, type Reader, type Reading, type RequestOptions, resourceReader } from '../reading.ts';
 
-/** The Talos minor versions, such as "1.8", that support a part. Nodes outside the range are not queried. */
+/** The Talos minor versions, such as "1.8", that support a reading. Nodes outside the range are not queried. */
 export interface TalosVersionRange {
   readonly since?: string;
   readonly before?: string;
@@ -36,8 +36,8 @@ export interface PolledReading<T> extends ReadingTerms<T> {
   readonly reader: (args: readonly string[]) => Reader<T>;
 }
 
-/** A part that streams while it is visible. Its output is folded into one value. */
-export interface StreamPart<T> extends TalosVersionRange {
+/** A reading that streams while it is visible. Its output is folded into one value. */
+export interface StreamReading<T> extends TalosVersionRange {
   readonly kind: 'stream';
   readonly command: (args: readonly string[]) => readonly string[];
   readonly initial: T;
@@ -48,11 +48,11 @@ export interface StreamPart<T> extends TalosVersionRange {
   take(value: T, text: string): T;
 }
 
-/** A part that makes one call per item of another part. Pure functions fold the results into one value. */
-export interface PerItemPart<T> extends TalosVersionRange {
+/** A reading that makes one call per item of another reading. Pure functions fold the results into one value. */
+export interface PerItemReading<T> extends TalosVersionRange {
   readonly kind: 'each';
-  /** The name of the part that provides the items. */
-  readonly itemsPart: string;
+  /** The name of the reading that provides the items. */
+  readonly itemsReading: string;
   readonly initial: T;
   /** Returns the value without the items that are gone, and the IDs of the items that are still to be read. */
   begin(value: T, items: unknown): { readonly value: T; readonly missing: readonly string[] };
@@ -61,7 +61,7 @@ export interface PerItemPart<T> extends TalosVersionRange {
   put(value: T, itemId: string, result: unknown): T;
 }
 
-export type ReadingDefinition<T> = PolledReading<T> | StreamPart<T> | PerItemPart<T>;
+export type ReadingDefinition<T> = PolledReading<T> | StreamReading<T> | PerItemReading<T>;
 
 export function defineReading<T>(
   reader: Reader<T> | ((args: readonly string[]) => Reader<T>),

@@ -26,22 +26,22 @@ declare module '../../domain/base/freshness.ts' {
   interface ReadingValues extends ParsedValues {}
 }
 
-export interface PartRequest<K extends ReadingName = ReadingName> {
-  readonly part: K;
+export interface ReadingRequest<K extends ReadingName = ReadingName> {
+  readonly reading: K;
   readonly args: readonly string[];
 }
 
-export function getPartKey({ part, args }: PartRequest): string {
-  return JSON.stringify([part, ...args]);
+export function getReadingKey({ reading, args }: ReadingRequest): string {
+  return JSON.stringify([reading, ...args]);
 }
 
-export function getPart(name: ReadingName): ReadingDefinition<unknown> {
+export function getReadingDefinition(name: ReadingName): ReadingDefinition<unknown> {
   return readingsByName[name];
 }
 
-/** Returns the part's talosctl command without the target and identity flags. */
-export function getPartCommand({ part, args }: PartRequest): readonly string[] {
-  const definition = getPart(part);
+/** Returns the reading's talosctl command without the target and identity flags. */
+export function getReadingCommand({ reading, args }: ReadingRequest): readonly string[] {
+  const definition = getReadingDefinition(reading);
   return definition.kind === 'stream'
     ? definition.command(args)
     : definition.reader(definition.kind === 'each' ? ['PID'] : args).command;
@@ -49,26 +49,26 @@ export function getPartCommand({ part, args }: PartRequest): readonly string[] {
 
 /** A stream has no terms. */
 export function getReadingTerms(name: ReadingName): Partial<PolledReading<unknown>> {
-  const definition = getPart(name);
+  const definition = getReadingDefinition(name);
   return definition.kind === 'read' ? definition : {};
 }
 
-export const hasCounters = ({ part }: PartRequest): boolean => getReadingTerms(part).hasCounters === true;
+export const hasCounters = ({ reading }: ReadingRequest): boolean => getReadingTerms(reading).hasCounters === true;
 
 export const getPollPriority = (name: ReadingName): 'health' | 'background' =>
   getReadingTerms(name).priority ? 'health' : 'background';
 
 export async function readFromTable<K extends ReadingName>(
   read: ReadFunction,
-  { part, args }: PartRequest<K>,
+  { reading, args }: ReadingRequest<K>,
   nodes: readonly string[],
   via: RequestOptions,
 ): Promise<Reading<ReadingValues[K]>> {
-  const definition = getPart(part);
-  if (definition.kind === 'stream') throw new Error(`${part} is a stream`);
-  const { readInSteps, ifUnsupported } = getReadingTerms(part);
-  const reading = await (readInSteps?.(read, nodes, via) ?? read(definition.reader(args), nodes, via));
-  const tooOld = ifUnsupported === undefined ? [] : listUnsupportedNodes(reading);
-  const assumed = { ...reading, values: new Map(tooOld.map((node) => [node, ifUnsupported])) };
-  return (tooOld.length === 0 ? reading : mergeReadings(reading, assumed)) as Reading<ReadingValues[K]>;
+  const definition = getReadingDefinition(reading);
+  if (definition.kind === 'stream') throw new Error(`${reading} is a stream`);
+  const { readInSteps, ifUnsupported } = getReadingTerms(reading);
+  const result = await (readInSteps?.(read, nodes, via) ?? read(definition.reader(args), nodes, via));
+  const tooOld = ifUnsupported === undefined ? [] : listUnsupportedNodes(result);
+  const assumed = { ...result, values: new Map(tooOld.map((node) => [node, ifUnsupported])) };
+  return (tooOld.length === 0 ? result : mergeReadings(result, assumed)) as Reading<ReadingValues[K]>;
 }

@@ -48,17 +48,17 @@ import { fileReader, mergeReadings, proxiedReader, type RequestOptions, resource
 import {
   defineReading,
   defineResources,
-  type PerItemPart,
+  type PerItemReading,
   type ReadFunction,
-  type StreamPart,
+  type StreamReading,
   sharedOnRequest,
 } from './definition.ts';
 
 /** Disks rarely change, unlike the usage of the file systems on them. */
 const maxDiskAgeMs = 5 * minuteMs;
-const diskPartOptions = { since: firstMinorWith.diskResources, maxAgeMs: maxDiskAgeMs } as const;
+const diskReadingOptions = { since: firstMinorWith.diskResources, maxAgeMs: maxDiskAgeMs } as const;
 
-const eventStreamPart: StreamPart<EventsParserState> = {
+const eventStreamReading: StreamReading<EventsParserState> = {
   kind: 'stream',
   // Talos retains the last 1000 events of a boot, and 100 are enough to show recent activity.
   command: () => ['events', '--tail', '100'],
@@ -81,7 +81,7 @@ const getUsageDepth = (path: string): string => String(path === '/' ? diskUsageD
 const networkConfigOptions = { maxAgeMs: 60_000, endsWith: ['configuration'] } as const;
 
 /** Hardware does not change while the user is viewing it. */
-const hardwarePartOptions = { maxAgeMs: 10 * minuteMs } as const;
+const hardwareReadingOptions = { maxAgeMs: 10 * minuteMs } as const;
 
 const moduleReader = (type: string) =>
   resourceReader(
@@ -112,9 +112,9 @@ async function checkTime(read: ReadFunction, nodes: readonly string[], via: Requ
 const maxParentLookups = 400;
 
 /** talosctl's table lacks the parent, so it is read from /proc, which needs os:admin and a call per process. */
-const processParentsPart: PerItemPart<ProcessParents> = {
+const processParentsReading: PerItemReading<ProcessParents> = {
   kind: 'each',
-  itemsPart: 'processes',
+  itemsReading: 'processes',
   initial: { byPid: {}, all: 0 },
   begin({ byPid }, items) {
     const pids = (items as readonly Process[]).map(({ pid }) => String(pid)).slice(0, maxParentLookups);
@@ -132,7 +132,7 @@ const processParentsPart: PerItemPart<ProcessParents> = {
   }),
 };
 
-const resourceWatchPart: StreamPart<WatchParserState> = {
+const resourceWatchReading: StreamReading<WatchParserState> = {
   kind: 'stream',
   command: (args) => ['get', ...args, '-o', 'json', '--watch'],
   initial: initialWatchParserState,
@@ -148,10 +148,10 @@ const parseServiceEvents: OutputParser<readonly PastServiceEvent[]> = (stdout, r
 };
 
 export const tabReadings = {
-  systemInformation: defineResources('systeminformation', hardware.readSystemInformation, hardwarePartOptions),
+  systemInformation: defineResources('systeminformation', hardware.readSystemInformation, hardwareReadingOptions),
   /** The full name is needed because `cpus` also matches cpustats and is refused as ambiguous. */
-  processors: defineResources('processors.hardware.talos.dev', hardware.readProcessors, hardwarePartOptions),
-  memoryModules: defineResources('memorymodules', hardware.readMemoryModules, hardwarePartOptions),
+  processors: defineResources('processors.hardware.talos.dev', hardware.readProcessors, hardwareReadingOptions),
+  memoryModules: defineResources('memorymodules', hardware.readMemoryModules, hardwareReadingOptions),
   kernelModules: defineReading(moduleReader('loadedkernelmodules'), {
     since: firstMinorWith.loadedKernelModules,
     before: firstMinorWith.kernelModuleStatuses,
@@ -170,9 +170,9 @@ export const tabReadings = {
   loadAverage: defineReading(fileReader('/proc/loadavg', hardware.parseLoadAverage), { isForFewNodes: true }),
 
   mounts: defineReading(proxiedReader(['mounts'], parseMounts), { ...sharedOnRequest, priority: 'health' }),
-  disks: defineResources('disks', readDisks, diskPartOptions),
-  systemDisk: defineResources('systemdisk', readSystemDisk, diskPartOptions),
-  partitions: defineResources('discoveredvolumes', readPartitions, diskPartOptions),
+  disks: defineResources('disks', readDisks, diskReadingOptions),
+  systemDisk: defineResources('systemdisk', readSystemDisk, diskReadingOptions),
+  partitions: defineResources('discoveredvolumes', readPartitions, diskReadingOptions),
   volumes: defineResources('volumestatus', readVolumes, {
     since: firstMinorWith.diskResources,
   }),
@@ -187,7 +187,7 @@ export const tabReadings = {
   }),
 
   processes: defineReading(proxiedReader(['processes'], parseProcesses), { hasCounters: true }),
-  processParents: processParentsPart,
+  processParents: processParentsReading,
 
   talosContainers: defineReading(proxiedReader(['containers'], parseContainerRows)),
   talosStats: defineReading(proxiedReader(['stats'], parseContainerStats), { hasCounters: true }),
@@ -252,9 +252,9 @@ export const tabReadings = {
     parse: createYamlParser(parseResourceText),
   })),
   /** The argument is a resource type. */
-  resourceWatch: resourceWatchPart,
+  resourceWatch: resourceWatchReading,
 
-  events: eventStreamPart,
+  events: eventStreamReading,
 
   securityState: defineReading(resourceReader('securitystate', security.readFullSecurityState)),
   kernelProtection: defineReading(resourceReader('cmdline', security.readKernelProtection), {

@@ -158,7 +158,9 @@ export function machineChoiceRows(choice: MachineChoices, input: ChoicesContext)
   if (!machine) return [];
   const change: ChoicesUpdater = (changed) => ({
     ...choices,
-    machines: choices.machines.map((machineChoices) => (machineChoices === choice ? { ...machineChoices, ...changed } : machineChoices)),
+    machines: choices.machines.map((machineChoices) =>
+      machineChoices === choice ? { ...machineChoices, ...changed } : machineChoices,
+    ),
   });
   const row = (field: string, rest: MachineRowFields): DeployChoiceRow => ({
     key: `${address} ${field}`,

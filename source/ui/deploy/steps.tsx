@@ -8,7 +8,9 @@ import { getDeploySession } from './deploy-view.ts';
 
 /** Shows all pages and marks the current one: " ▸1 machines 2 choices 3 files 4 run". */
 export function DeployBreadcrumbs({ screen }: { readonly screen: Screen }): ReactElement {
-  const open = useView(({ pages }) => pages.findLast((page) => deployPageNames.some((candidate) => candidate === page)));
+  const open = useView(({ pages }) =>
+    pages.findLast((page) => deployPageNames.some((candidate) => candidate === page)),
+  );
   const { isPractice } = getDeploySession(screen).source;
   return (
     <LineText

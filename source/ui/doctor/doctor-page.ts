@@ -1,4 +1,4 @@
-import { getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
+import { getCurrentApps, listProblemApps } from '../../domain/apps/summary.ts';
 import { isApplicationFinding } from '../../domain/cluster/status/finding-kinds.ts';
 import { canBeMuted, type DoctorFinding, getFindingLink, toFindingFault } from '../../domain/doctor/finding.ts';
 import { isFindingAbout } from '../../domain/doctor/pods/system-pods.ts';
@@ -79,7 +79,7 @@ const muteFindingAction = defineKeyAction((screen) => {
   const address = getViewNodeAtCursor(screen, 'doctor');
   const finding = row.group.each.find(({ node }) => node === address) ?? row.finding;
   if (!canBeMuted(finding)) return 'a kernel oops cannot be muted';
-  const apps = isApplicationFinding(finding) ? listTroubledApps(screen.cluster()) : [];
+  const apps = isApplicationFinding(finding) ? listProblemApps(screen.cluster()) : [];
   const targets = apps.filter((app) => isFindingAbout(finding, app)).map(toAppMuteTarget);
   if (targets.length > 0) return planMute(screen, targets);
   const text = finding.node === null ? finding.text : `${screen.nodeName(finding.node)}: ${finding.text}`;

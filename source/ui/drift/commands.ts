@@ -56,7 +56,11 @@ export const copyNodePatchAction = defineKeyAction((screen) => {
   return async () => screen.showNote(await screen.exporter.copy(patch.text));
 });
 
-async function copyFolderPatch(screen: Screen, addresses: readonly string[], difference: ConfigDifference): Promise<void> {
+async function copyFolderPatch(
+  screen: Screen,
+  addresses: readonly string[],
+  difference: ConfigDifference,
+): Promise<void> {
   const patch = await screen.sources.drift.forFolder(addresses, difference);
   if ('problem' in patch) {
     screen.showNote(patch.problem);

@@ -41,7 +41,8 @@ export function summarizeDrift(nodes: readonly NodeComparison[]): string | null 
   const compared = nodes.flatMap((comparison) =>
     comparison.kind === 'compared' ? { ...comparison.drift, count: countDifferences(comparison) } : [],
   );
-  const count = (predicate: (comparison: (typeof compared)[number]) => boolean): number => compared.filter(predicate).length;
+  const count = (predicate: (comparison: (typeof compared)[number]) => boolean): number =>
+    compared.filter(predicate).length;
   const differing = count((node) => node.pending === null && node.count > 0);
   const parts = [
     [differing, differing === 1 ? 'node has config drift' : 'nodes have config drift'],

@@ -155,7 +155,7 @@ export function headerTexts(state: ClusterState): readonly string[] {
   return [...listPlaceParts(state).map(({ text, latency = '' }) => text + latency), ...listHealthTexts(state)];
 }
 
-function otherClusterParts({ troubledContexts: names = [] }: ClusterState): readonly HeaderPart[] {
+function otherClusterParts({ contextsWithProblems: names = [] }: ClusterState): readonly HeaderPart[] {
   if (names.length === 0) return [];
   const key = keyLabel('contexts', 'C');
   const text = `✖ ${joinFirst(names, 2)} (${key})`;

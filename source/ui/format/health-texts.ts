@@ -1,4 +1,4 @@
-import { listTroubledApps, summarizeApps } from '../../domain/apps/summary.ts';
+import { listProblemApps, summarizeApps } from '../../domain/apps/summary.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import { getLoadError } from '../../domain/base/loaded.ts';
 import { describeTooFewRead, type EtcdSummary } from '../../domain/cluster/etcd/etcd.ts';
@@ -65,7 +65,7 @@ function healthTexts(state: ClusterState, health: Health): readonly (string | nu
   if (health === 'healthy' && apiError && apiError.kind !== 'permission') {
     return [`${healthGlyphs.healthy} healthy nodes`, 'Kubernetes not reached'];
   }
-  if (health === 'healthy' && listTroubledApps(state).length > 0) return [`${healthGlyphs.healthy} nodes healthy`];
+  if (health === 'healthy' && listProblemApps(state).length > 0) return [`${healthGlyphs.healthy} nodes healthy`];
   const byHealth = Map.groupBy(selectNodes(state.nodes), ({ address }) => selectNodeVerdict(state, address).health);
   const count = (kind: Health): string =>
     kind !== 'healthy' && byHealth.has(kind)

@@ -84,6 +84,9 @@ export function pickFirstKeys(
 ): readonly KeyBinding[] {
   if (currentFocus === 'table') return sorted.filter((binding) => firstTableKeys.includes(getBindingId(binding)));
   const major = sorted.filter((binding) => !isMinorBinding(binding));
-  const picked = [...major.filter(isAvailable), ...major.filter((binding) => !isAvailable(binding))].slice(0, maxFirstKeys);
+  const picked = [...major.filter(isAvailable), ...major.filter((binding) => !isAvailable(binding))].slice(
+    0,
+    maxFirstKeys,
+  );
   return major.filter((binding) => picked.includes(binding));
 }

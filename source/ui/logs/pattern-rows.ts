@@ -124,7 +124,11 @@ export function layoutPatternRows(options: PatternRowOptions): {
     { title: 'FIRST', width: isWide || order === 'newest' ? 8 : 0, cell: ({ firstAt }) => time(firstAt) },
     { title: 'LAST', width: isWide || order !== 'newest' ? 8 : 0, cell: ({ lastAt }) => time(lastAt) },
     defineNodesColumn(options),
-    { title: '', width: marks.hasEarlierLines ? 3 : 0, cell: (pattern) => span(marks.isNew(pattern) ? 'new' : '', 'bold') },
+    {
+      title: '',
+      width: marks.hasEarlierLines ? 3 : 0,
+      cell: (pattern) => span(marks.isNew(pattern) ? 'new' : '', 'bold'),
+    },
   ];
   const shown = all.filter(({ width }) => width > 0);
   const pad = (text: string, { width, align }: PatternColumn): string =>

@@ -150,7 +150,8 @@ export function createLogReader(options: LogScannerOptions): LogReader {
     if (!cursor) return null;
     const top = getTopLine(view, order, size) ?? cursor;
     const { places } = fillWindowFromTop(order, top, size.rows, size.heightOf);
-    if (places.some((linePosition) => isSameLinePosition(linePosition, cursor))) return pauseWithCursor(view, size, cursor, false);
+    if (places.some((linePosition) => isSameLinePosition(linePosition, cursor)))
+      return pauseWithCursor(view, size, cursor, false);
     // Centre the line the user jumped to, to show what happened around it.
     const middle = findTopLine(order, cursor, Math.ceil(size.rows / 2), size.heightOf) ?? cursor;
     return { top: middle, cursor, lineCounts: getLineCounts(view, order) };

@@ -184,7 +184,9 @@ export function describeSources(sources: readonly LogSource[], nodeNames: (addre
   // The starts of one container are one log.
   const logCount = countDistinct(
     sources.map((source) =>
-      source.kind === 'container' ? `${source.address} ${splitContainerName(source).fullName}` : getLogSourceKey(source),
+      source.kind === 'container'
+        ? `${source.address} ${splitContainerName(source).fullName}`
+        : getLogSourceKey(source),
     ),
   );
   if (logCount === 1) {

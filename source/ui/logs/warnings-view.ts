@@ -19,7 +19,8 @@ export const isLogUntouched = (view: ViewState): boolean => isLogInBackground(vi
 
 /** The log of a broken service is shown unfiltered, because its last lines, such as a panic, may have no log level. */
 export const isServiceBrokenOnNode = (node: NodeRecord | undefined, id: string): boolean =>
-  (node && getLastValue(node.facts.services)?.some((service) => service.id === id && isBrokenService(service))) ?? false;
+  (node && getLastValue(node.facts.services)?.some((service) => service.id === id && isBrokenService(service))) ??
+  false;
 
 /** Says which lines a log in the background shows, unless it shows all. */
 export function formatBackgroundLabel(isAtError: boolean, isWarningsOnly: boolean, isNewOnly: boolean): string | null {

@@ -84,7 +84,9 @@ export function listPlannedOutages(state: ClusterState, ofRun: PlannedOutage | n
   const node = state.nodes.byId[ofRun?.address ?? ''];
   const current = ofRun && !(node && isRebootOverdue(node, state.clock)) ? [ofRun] : [];
   const stopped = listStoppedNodes(state);
-  const outside = listOutsideOutages(state).filter(({ address }) => !stopped.some((outage) => outage.address === address));
+  const outside = listOutsideOutages(state).filter(
+    ({ address }) => !stopped.some((outage) => outage.address === address),
+  );
   const others = [...stopped, ...outside];
   return toStableOutages([...current, ...others.filter((outage) => outage.address !== ofRun?.address)]);
 }

@@ -54,7 +54,8 @@ export function chooseTableCpuTop(
   placed: readonly NodeColumn[],
 ): number {
   const width = placed.find(({ name }) => name === 'cpu')?.width ?? 0;
-  const values = width > percentWidth ? addresses.flatMap((address) => buildSparklineValues(meters, address, width)) : [];
+  const values =
+    width > percentWidth ? addresses.flatMap((address) => buildSparklineValues(meters, address, width)) : [];
   return Math.max(50, chooseGraphMaximum(values));
 }
 

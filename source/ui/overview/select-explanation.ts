@@ -11,7 +11,7 @@ import { type ShownAdvice, selectShownAdvice } from '../../state/advice.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectShownProblems } from '../../state/cluster-answer.ts';
 import { selectConnectionFailure, selectLinkLoss } from '../../state/link-loss.ts';
-import { memoize, memoizeStable, selectEtcd, selectNodes, selectTroubledApps } from '../../state/selectors.ts';
+import { memoize, memoizeStable, selectEtcd, selectNodes, selectProblemApps } from '../../state/selectors.ts';
 import type { ShownExplanation } from '../core/shown-explanation.ts';
 import { describeOnlyPlannedOutages, type PlannedOutage } from './planned-outage.ts';
 
@@ -51,7 +51,7 @@ function selectUnguardedExplanation(
       selected,
       isUserSelection,
       hosts: selectHosts(state.nodes),
-      apps: selectTroubledApps(state),
+      apps: selectProblemApps(state),
       quorum,
       membersLeft,
       headline: getRowTwo(all),

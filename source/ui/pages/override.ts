@@ -41,7 +41,11 @@ export function checkDetailLines(screen: Screen, check: RunCheck, key: string, c
   const lines = findings.flatMap((finding, index) => {
     const remedy = remedies[index] === remedies[index - 1] ? null : (remedies[index] ?? null);
     return [
-      ...findingLines({ ...finding, remedy, canOverride: false }, finding.address && screen.nodeName(finding.address), columns),
+      ...findingLines(
+        { ...finding, remedy, canOverride: false },
+        finding.address && screen.nodeName(finding.address),
+        columns,
+      ),
       ...(finding === offers[0]?.finding
         ? wrapHanging('     ', `to override it, press ${key} and type ${typed}`, columns, 'dim')
         : []),

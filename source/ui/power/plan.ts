@@ -47,7 +47,9 @@ function findDrainBlocker(screen: Screen, nodes: readonly NodeRecord[]): string 
 
 function findForceBlocker(screen: Screen, nodes: readonly NodeRecord[]): string | null {
   const force = firstMinorWith.forcedReboot;
-  const program = nodes.map((node) => getTalosctlVersion(screen, node)).find((version) => isOlderThanMinor(version, force));
+  const program = nodes
+    .map((node) => getTalosctlVersion(screen, node))
+    .find((version) => isOlderThanMinor(version, force));
   if (program != null) return `talosctl ${program} does not support it, ${force} does`;
   const system = nodes.map(getTalosVersion).find((version) => isOlderThanMinor(version, force));
   return system == null ? null : `Talos ${system} does not support it, ${force} does`;

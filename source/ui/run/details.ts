@@ -112,7 +112,9 @@ function listDetails(screen: Screen, run: RunProgress, columns: number): readonl
   const shownNodes = isStop ? [] : page.nodes;
   const checks = shownChecks.flatMap(({ status, title, summary, findings }): readonly Line[] => [
     ...wrapHanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, status),
-    ...findings.flatMap((finding) => findingLines(finding, finding.address && screen.nodeName(finding.address), columns)),
+    ...findings.flatMap((finding) =>
+      findingLines(finding, finding.address && screen.nodeName(finding.address), columns),
+    ),
     ...(findings.length > 0 ? [blankLine] : []),
   ]);
   const files = summarizeRun(run, 1)

@@ -104,9 +104,12 @@ export function fitNodeTable({ nodes: all, steps }: RunPageData, columns: number
   const nodes = withoutRepeatedFaults(all);
   const current = nodes.findIndex(({ isCurrent }) => isCurrent);
   const ranked = nodes
-    .map((one, index) => ({ one, distance: isAtFault(one) && !one.isCurrent ? 0.5 : Math.abs(index - current) }))
+    .map((pageNode, index) => ({
+      pageNode,
+      distance: isAtFault(pageNode) && !pageNode.isCurrent ? 0.5 : Math.abs(index - current),
+    }))
     .sort((a, b) => a.distance - b.distance)
-    .map(({ one }) => one);
+    .map(({ pageNode }) => pageNode);
   const count = nodes.length < rows ? nodes.length : Math.max(1, rows - 2);
   const shown = new Set(ranked.slice(0, count));
   // A node with several steps has several rows with the same name.

@@ -7,7 +7,7 @@ import {
   resolveTypedPath,
   splitParentPath,
 } from '../../domain/tabs/files.ts';
-import { getPartReading } from '../../state/tabs/tab-store.ts';
+import { getStoredReading } from '../../state/tabs/tab-store.ts';
 import { fileNameToRowKey, findOpenBlocker, getEntryRowKey, resolveEntryPath } from '../../views/tabs/file-entries.ts';
 import type { TabChoices } from '../../views/tabs/tab.ts';
 import { bindKeys, defineKeyAction, type Screen } from '../core/screen.ts';
@@ -31,7 +31,7 @@ export function updateFilesChoices(screen: Screen, change: Partial<FilesTabChoic
 function findMeasuredParent(screen: Screen, path: string): string | null {
   const { path: shown, measured } = getFilesChoices(screen);
   const last = measured ?? shown;
-  const hasUsage = getLastValue(getPartReading(screen.sources.tabs.getState(), 'usage', [last]).loaded) !== null;
+  const hasUsage = getLastValue(getStoredReading(screen.sources.tabs.getState(), 'usage', [last]).loaded) !== null;
   return hasUsage && last !== path && isWithinUsageDepth(last, path) ? last : null;
 }
 
@@ -62,7 +62,7 @@ interface SelectedEntry {
 
 function getSelectedEntry(screen: Screen): SelectedEntry | null {
   const { path } = getFilesChoices(screen);
-  const folder = getLastValue(getPartReading(screen.sources.tabs.getState(), 'list', [path]).loaded);
+  const folder = getLastValue(getStoredReading(screen.sources.tabs.getState(), 'list', [path]).loaded);
   const key = getSelectedSheetRow(screen, 'files')?.key;
   const entry = folder?.entries.find((fileEntry) => getEntryRowKey(fileEntry, Number.parseInt(key ?? '', 10)) === key);
   if (!folder || !entry) return null;

@@ -5,11 +5,11 @@ import type { Failure } from '../../domain/base/failure.ts';
 import { getLastValue, loadingState } from '../../domain/base/loaded.ts';
 import { quoteForShell } from '../../domain/base/shell-quote.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
-import type { PartReading } from '../../state/tabs/tab-store.ts';
+import type { StoredReading } from '../../state/tabs/tab-store.ts';
 import { displayWidth, joinToFit } from '../../text/width.ts';
 import { getFailureAdvice } from '../../views/format.ts';
 import type { DetailLine, Sheet, SheetRow, SheetSection, TabName } from '../../views/sheet.ts';
-import { partCommandText } from '../../views/tabs/part-requests.ts';
+import { readingCommandText } from '../../views/tabs/reading-requests.ts';
 import { tabNames, tabsByName } from '../../views/tabs/tabs.ts';
 import { type TabPage, toTabPageName } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
@@ -24,7 +24,7 @@ import { allDetailLines, cursorIndentSpan, getSectionLines, getTableWidth, sheet
 import { tabBarLine } from './tab-bar.ts';
 import { describeStreamStatus, getOpenNode, getTabSheet, headingKeyPrefix, listTabCommands } from './tab-state.ts';
 
-type ReadingsByKey = Readonly<Record<string, PartReading<unknown>>>;
+type ReadingsByKey = Readonly<Record<string, StoredReading<unknown>>>;
 
 /** There is nothing to count while the section is still being read or if reading failed. */
 function canShowRowCount(section: SheetSection, readings: ReadingsByKey, isFiltered: boolean): boolean {
@@ -94,7 +94,7 @@ function staleWarningLines(
   const stale = keys.flatMap((key) => {
     const { loaded, at } = readings[key] ?? {};
     if (loaded?.status !== 'stale' || getLastValue(loaded) === null) return [];
-    return [{ name: partCommandText(key), at: at ?? null, message: loaded.error.message }];
+    return [{ name: readingCommandText(key), at: at ?? null, message: loaded.error.message }];
   });
   return [...Map.groupBy(stale, ({ message }) => message)].flatMap(([message, same]) => {
     const readTimes = same.flatMap(({ at }) => (at === null ? [] : [at]));

@@ -2,9 +2,9 @@ import { getLoadError, isNotAllowed } from '../../domain/base/loaded.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
 import type { TabReadRequest } from '../../state/tabs/tab-reader.ts';
-import { getPartReading } from '../../state/tabs/tab-store.ts';
+import { getStoredReading } from '../../state/tabs/tab-store.ts';
 import { filterSheet, type Sheet, type SheetRow, type TabName } from '../../views/sheet.ts';
-import { getPart, getPartCommand } from '../../views/tabs/part-requests.ts';
+import { getReadingCommand, getReadingDefinition } from '../../views/tabs/reading-requests.ts';
 import type { TabInput } from '../../views/tabs/tab.ts';
 import { tabsByName } from '../../views/tabs/tabs.ts';
 import { createResultCache } from '../core/cache.ts';
@@ -33,7 +33,7 @@ function buildTabInput(screen: Screen): TabInput | null {
     node,
     cluster,
     choices: screen.view.getState().node.choices,
-    read: (part, args) => getPartReading(own, part, args),
+    read: (reading, args) => getStoredReading(own, reading, args),
     now: cluster.clock,
     comparison: getConfigComparison(screen, node.address),
   };
@@ -64,16 +64,16 @@ export function getTabSheet(screen: Screen, tab: TabName): Sheet | null {
 export function listTabCommands(screen: Screen, tab: TabName): readonly (readonly string[])[] {
   const input = buildTabInput(screen);
   if (input === null) return [];
-  const { parts, live } = tabsByName[tab];
-  return [...(live?.(input) ?? []), ...parts(input.choices, input.node).map(getPartCommand)];
+  const { readings, live } = tabsByName[tab];
+  return [...(live?.(input) ?? []), ...readings(input.choices, input.node).map(getReadingCommand)];
 }
 
 /** Returns "live" or "interrupted" for a tab that streams its data, and null for other tabs. */
 export function describeStreamStatus(screen: Screen, tab: TabName): string | null {
-  const parts = tabsByName[tab].parts(screen.view.getState().node.choices, getOpenNode(screen));
-  const stream = parts.find(({ part }) => getPart(part).kind === 'stream');
+  const readings = tabsByName[tab].readings(screen.view.getState().node.choices, getOpenNode(screen));
+  const stream = readings.find(({ reading }) => getReadingDefinition(reading).kind === 'stream');
   if (stream === undefined) return null;
-  const { loaded } = getPartReading(screen.sources.tabs.getState(), stream.part, stream.args);
+  const { loaded } = getStoredReading(screen.sources.tabs.getState(), stream.reading, stream.args);
   return getLoadError(loaded) === null || isNotAllowed(loaded) ? 'live' : 'interrupted';
 }
 
@@ -92,11 +92,11 @@ export function buildTabReadRequest(screen: Screen): TabReadRequest | null {
   const { pages, dialog, node } = screen.view.getState();
   const tab = getTabForPage(pages.at(-1));
   if (tab === null || dialog !== 'none' || node.address === null) return null;
-  const { parts, everyMs, shouldDiscard } = tabsByName[tab];
+  const { readings, everyMs, shouldDiscard } = tabsByName[tab];
   const record = screen.cluster().nodes.byId[node.address] ?? null;
   return {
     address: node.address,
-    parts: parts(node.choices, record),
+    readings: readings(node.choices, record),
     everyMs,
     shouldDiscard: typeof shouldDiscard === 'function' ? shouldDiscard(node.choices) : (shouldDiscard ?? false),
   };

@@ -126,7 +126,9 @@ export function getCheckAtCursor(screen: Screen): RunCheck | undefined {
   const check = getPageViewState(screen, 'preflight').cursor;
   const first = (expected: Check['status']) => checks.find(({ status }) => status === expected);
   if (check === foldedRowKey) return undefined;
-  return checks.find((runCheck) => runCheck.id === check && !isCheckFolded(runCheck)) ?? first('blocked') ?? first('warning');
+  return (
+    checks.find((runCheck) => runCheck.id === check && !isCheckFolded(runCheck)) ?? first('blocked') ?? first('warning')
+  );
 }
 
 export const preflightOverrides = defineOverrides('preflight', getCheckAtCursor);
@@ -146,7 +148,9 @@ export function preflightContent(screen: Screen, columns: number): PageContent {
   const pulls = 'path' in plan ? pullSummaryText(plan, screen.upgrade.survey.getState()) : null;
   const all: readonly RunCheck[] = plan.checks;
   // The details show the selected check in full, so its row does not repeat them.
-  const own = listUnfoldedChecks(all).map((runCheck) => (runCheck.id === check?.id ? { ...runCheck, summary: '' } : runCheck));
+  const own = listUnfoldedChecks(all).map((runCheck) =>
+    runCheck.id === check?.id ? { ...runCheck, summary: '' } : runCheck,
+  );
   const folded = all.filter(isCheckFolded);
   return {
     head: pulls === null ? [] : [toLine(` ${pulls}`)],

@@ -1,4 +1,4 @@
-import { listTroubledApps } from '../../domain/apps/summary.ts';
+import { listProblemApps } from '../../domain/apps/summary.ts';
 import { formatAllCount, pluralize } from '../../domain/base/count-text.ts';
 import { failureThreshold, isUnresponsive, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { getKubernetesVersion, getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
@@ -43,7 +43,7 @@ export interface TargetRow {
 }
 
 const countBlamedApps = (screen: Screen): number =>
-  listTroubledApps(screen.cluster()).filter(({ blame }) => blame?.isProven).length;
+  listProblemApps(screen.cluster()).filter(({ blame }) => blame?.isProven).length;
 
 function isSameTarget(a: UpgradeTarget, b: UpgradeTarget | null): boolean {
   return b !== null && a.version === b.version && a.image === b.image && a.kubernetes === b.kubernetes;
@@ -92,7 +92,9 @@ function listAllTargetRows(screen: Screen): readonly TargetRow[] {
   const back = previous
     ? [{ target: { version: previous.version, image: null }, suggestion: null, upgradedOn: previous.day }]
     : [];
-  const added = back.filter((earlierRelease) => !suggested.some((row) => isSameTarget(earlierRelease.target, row.target)));
+  const added = back.filter(
+    (earlierRelease) => !suggested.some((row) => isSameTarget(earlierRelease.target, row.target)),
+  );
   const offered = countBlamedApps(screen) > 0 ? [...added, ...suggested] : [...suggested, ...added];
   const newest = suggestNewestGoal(getNodeVersions(screen), screen.upgrade.releases);
   const goals = newest?.kubernetes ? [{ target: newest, suggestion: null, isNewest: true as const }] : [];

@@ -194,7 +194,11 @@ const comparedFilesText = ({ nodes }: DriftState, addresses: readonly string[]):
   );
 
 /** Lists where the folder sets the value, if known. Different nodes may get it from different patches. */
-const sourceLocationsText = ({ nodes }: DriftState, addresses: readonly string[], difference: ConfigDifference): string =>
+const sourceLocationsText = (
+  { nodes }: DriftState,
+  addresses: readonly string[],
+  difference: ConfigDifference,
+): string =>
   fileListText(
     addresses.flatMap((address) => {
       const location = findDifferenceLocation(nodes[address], difference);

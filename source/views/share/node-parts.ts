@@ -22,7 +22,7 @@ import { vanillaSchematicId } from '../../domain/talos/image-reference.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectVerdictLookup } from '../../state/problems.ts';
 import { selectNodes } from '../../state/selectors.ts';
-import { getPartReading, type TabsState } from '../../state/tabs/tab-store.ts';
+import { getStoredReading, type TabsState } from '../../state/tabs/tab-store.ts';
 import { formatPlainTable } from '../../text/width.ts';
 import type { SheetSection } from '../sheet.ts';
 import { disksTab } from '../tabs/disks-tab.ts';
@@ -78,8 +78,8 @@ function describeExtensions(node: NodeRecord): readonly string[] {
   ]);
 }
 
-function listAddresses({ getDetail, object }: DiagnosedNode): readonly string[] {
-  const own = getLastList(getDetail('addresses')).filter(({ scope }) => scope === 'global');
+function listAddresses({ getReading, object }: DiagnosedNode): readonly string[] {
+  const own = getLastList(getReading('addresses')).filter(({ scope }) => scope === 'global');
   return [
     ...limitLines(
       own.map(({ link, address }) => `${link} ${address}`),
@@ -90,7 +90,7 @@ function listAddresses({ getDetail, object }: DiagnosedNode): readonly string[] 
 }
 
 export function describeSharedNode(own: DiagnosedNode, peers: readonly DiagnosedNode[]): readonly string[] {
-  const { node, getDetail } = own;
+  const { node, getReading } = own;
   const { facts } = node;
   const bootedAt = getBootTime(node);
   const label = (name: string, texts: readonly string[]) =>
@@ -98,7 +98,7 @@ export function describeSharedNode(own: DiagnosedNode, peers: readonly Diagnosed
   const records = peers.map((diagnosed) => diagnosed.node);
   return [
     ...label(nodeName(node), [
-      ...describeRead(getDetail('systemInformation'), (system) => [
+      ...describeRead(getReading('systemInformation'), (system) => [
         `${system?.manufacturer ?? '?'} ${system?.product ?? ''}`.trim(),
       ]),
       ...describeRead(facts.memory, (usage) => [
@@ -132,16 +132,16 @@ function formatSetting(setting: RelatedSetting, peers: readonly string[]): strin
 }
 
 export function buildSettingsPart(
-  { node, getDetail }: DiagnosedNode,
+  { node, getReading }: DiagnosedNode,
   peers: readonly DiagnosedNode[],
   errors: string,
 ): ReportPart {
   const compared = peers.filter(
-    (peer) => getNodeRole(peer.node) === getNodeRole(node) && getLastValue(peer.getDetail('settings')),
+    (peer) => getNodeRole(peer.node) === getNodeRole(node) && getLastValue(peer.getReading('settings')),
   );
   const names = compared.map((peer) => getShortName(peer.node));
-  const theirs = compared.map((peer) => listChangedSettings(getLastList(peer.getDetail('settings'))));
-  const lines = describeRead(getDetail('settings'), (documents) => {
+  const theirs = compared.map((peer) => listChangedSettings(getLastList(peer.getReading('settings'))));
+  const lines = describeRead(getReading('settings'), (documents) => {
     const changed = listChangedSettings(documents);
     const shown = findRelatedSettings(changed, errors, theirs).slice(0, limits.settings);
     const rest = changed.length - shown.length;
@@ -174,7 +174,7 @@ const shortenCertificate = (_: unknown, value: unknown): unknown =>
   typeof value === 'string' && /^(?:LS0tLS1CRUdJTi|-----BEGIN )/.test(value) ? '(certificate)' : value;
 
 export function buildNodeDetails(
-  { node, getDetail }: DiagnosedNode,
+  { node, getReading }: DiagnosedNode,
   read: TabsState,
   cluster: ClusterState,
 ): readonly ExtraPart[] {
@@ -182,16 +182,16 @@ export function buildNodeDetails(
     node,
     cluster,
     choices: { ...initialTabChoices, network: { ...initialTabChoices.network, isWhole: true } },
-    read: (part, words) => getPartReading(read, part, words),
+    read: (reading, words) => getStoredReading(read, reading, words),
     now: cluster.clock,
   };
-  const drivers = getLastList(getDetail('links')).flatMap(({ name, driver }) =>
+  const drivers = getLastList(getReading('links')).flatMap(({ name, driver }) =>
     driver && driver !== 'veth' ? `${name}: ${driver}` : [],
   );
   const [network = [], disks = []] = [networkTab, disksTab].map((tab) =>
     tab.sheet(input).sections.flatMap(formatSection),
   );
-  const settings = describeRead(getDetail('settings'), (documents) =>
+  const settings = describeRead(getReading('settings'), (documents) =>
     documents
       .map(({ value }) => YAML.stringify(value, shortenCertificate, { lineWidth: 0 }))
       .join('---\n')
@@ -214,20 +214,20 @@ export function buildNodeDetails(
 }
 
 /** These may look random, but are no secret. */
-export const listPublicNames = ({ node, getDetail }: DiagnosedNode): readonly string[] =>
+export const listPublicNames = ({ node, getReading }: DiagnosedNode): readonly string[] =>
   [
     getPublicSchematic(node),
     ...(getLastValue(node.facts.extensions)?.list ?? []).map(({ name }) => name),
-    ...getLastList(getDetail('settings')).map(({ kind }) => kind),
-    getLastValue(getDetail('systemInformation'))?.product,
-    ...getLastList(getDetail('disks')).map(({ model }) => model),
-    ...getLastList(getDetail('links')).map(({ driver }) => driver),
+    ...getLastList(getReading('settings')).map(({ kind }) => kind),
+    getLastValue(getReading('systemInformation'))?.product,
+    ...getLastList(getReading('disks')).map(({ model }) => model),
+    ...getLastList(getReading('links')).map(({ driver }) => driver),
   ].filter((name) => name != null);
 
-export const listSerials = ({ getDetail }: DiagnosedNode): readonly string[] =>
+export const listSerials = ({ getReading }: DiagnosedNode): readonly string[] =>
   [
-    getLastValue(getDetail('systemInformation'))?.serial,
-    ...getLastList(getDetail('disks')).map(({ serial }) => serial),
+    getLastValue(getReading('systemInformation'))?.serial,
+    ...getLastList(getReading('disks')).map(({ serial }) => serial),
   ].filter((serial) => serial != null);
 
 function listHostSettings(value: unknown, isHost = false): readonly string[] {
@@ -237,7 +237,7 @@ function listHostSettings(value: unknown, isHost = false): readonly string[] {
   );
 }
 
-export const listOwnHosts = ({ getDetail }: DiagnosedNode): readonly string[] => [
-  ...listHostSettings(getLastList(getDetail('settings')).map(({ value }) => value)),
-  ...(getLastValue(getDetail('resolvers'))?.searchDomains ?? []),
+export const listOwnHosts = ({ getReading }: DiagnosedNode): readonly string[] => [
+  ...listHostSettings(getLastList(getReading('settings')).map(({ value }) => value)),
+  ...(getLastValue(getReading('resolvers'))?.searchDomains ?? []),
 ];

@@ -1,4 +1,4 @@
-import { listTroubledApps } from '../../domain/apps/summary.ts';
+import { listProblemApps } from '../../domain/apps/summary.ts';
 import { limitLines } from '../../domain/base/count-text.ts';
 import { getWorkloadName, isFindingAbout } from '../../domain/doctor/pods/system-pods.ts';
 import type { ExtraPart } from '../../domain/share/markdown.ts';
@@ -35,7 +35,7 @@ const describeSpec = ({ nodeSelector, isOnHostNetwork, runtimeClass, containers 
 /** Returns the deciding lines of failed runs, which were kept because a Job's pod may be gone by now. */
 export function listFailedRunErrors({ cluster, read, scope }: SharedReportInput): readonly string[] {
   const ofOthers = scope.others.flatMap(listGroupFindings);
-  return listTroubledApps(cluster)
+  return listProblemApps(cluster)
     .filter((app) => !ofOthers.some((finding) => isFindingAbout(finding, app)))
     .flatMap(({ failedPod }) => failedPod?.id ?? [])
     .flatMap((id) => read.crashErrors?.get(id)?.lines.map((line) => `${id}: ${line}`) ?? []);

@@ -1,4 +1,4 @@
-import { formatAppTrouble, listTroubledApps } from '../../domain/apps/summary.ts';
+import { formatAppProblem, listProblemApps } from '../../domain/apps/summary.ts';
 import { formatUtcDateTime } from '../../domain/base/age.ts';
 import { formatNameList, limitLines } from '../../domain/base/count-text.ts';
 import { dayMs, minuteMs } from '../../domain/base/duration.ts';
@@ -84,10 +84,10 @@ export function describeSharedProblems(
   const shown = scope.groups.slice(0, limits.problems);
   const rest = [...scope.groups.slice(limits.problems), ...scope.others];
   const ofOthers = scope.others.flatMap(listGroupFindings);
-  const apps = listTroubledApps(cluster)
+  const apps = listProblemApps(cluster)
     .filter((app) => !ofOthers.some((finding) => isFindingAbout(finding, app)))
     .filter((app) => !shown.some(({ cause }) => isApplicationFinding(cause) && isFindingAbout(cause, app)))
-    .map((app) => `application ${formatAppTrouble(getAppName(app.key), app, now)}`);
+    .map((app) => `application ${formatAppProblem(getAppName(app.key), app, now)}`);
   return [
     ...(shown.length === 0 ? ['The doctor found no problem.'] : shown.flatMap((group) => describeGroup(group, limits))),
     ...limitLines(apps, limits.apps),

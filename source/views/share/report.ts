@@ -37,7 +37,7 @@ import {
 
 const limits = { changes: 5, kernelLines: 60, logLines: 40, lineLength: 600 };
 
-function buildLogPart({ node, getDetail }: DiagnosedNode, log: SharedLog | null, input: SharedReportInput): ExtraPart {
+function buildLogPart({ node, getReading }: DiagnosedNode, log: SharedLog | null, input: SharedReportInput): ExtraPart {
   const findings = input.scope.groups
     .flatMap(listGroupFindings)
     .filter((finding) => [null, node.address].includes(finding.node));
@@ -50,7 +50,7 @@ function buildLogPart({ node, getDetail }: DiagnosedNode, log: SharedLog | null,
     maxLines: log ? limits.logLines : limits.kernelLines,
   };
   const name = log?.name ?? 'kernel';
-  const loaded = log ? getDetail(sharedLogParts[log.kind], name) : getDetail('kernelLog');
+  const loaded = log ? getReading(sharedLogParts[log.kind], name) : getReading('kernelLog');
   return {
     // A container is named as "namespace/pod:container".
     name: `${getShortName(node)}/${name.split(':')[1] ?? name}`,
@@ -63,7 +63,7 @@ function buildLogPart({ node, getDetail }: DiagnosedNode, log: SharedLog | null,
 const logOrder = ['suspect kernel', 'suspect program', 'kernel with errors', 'program with errors', 'quiet'] as const;
 
 function classifyLog(
-  { getDetail }: DiagnosedNode,
+  { getReading }: DiagnosedNode,
   log: SharedLog | null,
   { lines }: ExtraPart,
   { scope }: SharedReportInput,
@@ -73,7 +73,7 @@ function classifyLog(
     if (opens && 'log' in opens && opens.log === 'kernel') return 'suspect kernel';
     return mentionsFailure(lines) ? 'kernel with errors' : 'quiet';
   }
-  if (getLastList(getDetail(sharedLogParts[log.kind], log.name)).length === 0) return 'quiet';
+  if (getLastList(getReading(sharedLogParts[log.kind], log.name)).length === 0) return 'quiet';
   // A pod that has not started has no log, and the kubelet says why.
   if (!log.isRoutine || (pods && log.name === 'kubelet')) return 'suspect program';
   return mentionsFailure(lines) ? 'program with errors' : 'quiet';
@@ -120,7 +120,10 @@ function listReportParts(input: SharedReportInput, diagnosed: readonly Diagnosed
       { title: 'Why the run has stopped', lines: stop },
       { title: 'What fails', lines: failures },
       { title: 'From the log of the failed run', lines: listFailedRunErrors(input) },
-      { title: 'Nodes', lines: [...table, ...nodes.flatMap((diagnosedNode) => describeSharedNode(diagnosedNode, peers))] },
+      {
+        title: 'Nodes',
+        lines: [...table, ...nodes.flatMap((diagnosedNode) => describeSharedNode(diagnosedNode, peers))],
+      },
       { title: 'What happened before', lines: changes },
       ...responding.slice(0, 1).map((diagnosedNode) => buildSettingsPart(diagnosedNode, peers, errors)),
     ],

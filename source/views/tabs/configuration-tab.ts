@@ -10,7 +10,7 @@ import { memoize } from '../../state/selectors.ts';
 import { createLineFinder } from '../../talosctl/parse/configuration-documents.ts';
 import type { DetailLine, SheetRow } from '../sheet.ts';
 import { configValueText, shortenValuePair } from '../value-lines.ts';
-import { getPartRequestKey, partRequest } from './part-requests.ts';
+import { getReadingRequestKey, readingRequest } from './reading-requests.ts';
 import { secretsVisibleNote } from './resource-table.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 import { yamlRows } from './yaml-rows.ts';
@@ -139,7 +139,7 @@ export const configurationTab: TabDefinition = {
   everyMs: 120_000,
   shouldDiscard: true,
   facts: [],
-  parts: () => [partRequest('machineConfiguration')],
+  readings: () => [readingRequest('machineConfiguration')],
   sheet(input) {
     const { choices, read, node, comparison } = input;
     const lines = getVisibleLines(input);
@@ -158,7 +158,7 @@ export const configurationTab: TabDefinition = {
           columns: [{ title: '', grows: true }, ...(marks.size === 0 ? [] : [{ title: '' }])],
           rows:
             marks.size === 0 ? rows : rows.map((row, at) => withDifferenceMark(row, marks.get(at + 1) ?? [], version)),
-          from: [getPartRequestKey('machineConfiguration')],
+          from: [getReadingRequestKey('machineConfiguration')],
           none: 'hidden, because its secrets cannot be found',
         },
       ],

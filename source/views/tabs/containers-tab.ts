@@ -24,11 +24,11 @@ import {
   sumContainerReports,
 } from '../../domain/tabs/pods.ts';
 import { hasFeature } from '../../domain/talos/talos-features.ts';
-import type { PartReading } from '../../state/tabs/tab-store.ts';
+import type { StoredReading } from '../../state/tabs/tab-store.ts';
 import { cpuColumn, getLastTwoReadings, unknownText } from '../format.ts';
 import type { SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
 import { listHostedSections, summarizeHosted } from './hosted-sections.ts';
-import { getPartRequestKey, partRequest } from './part-requests.ts';
+import { getReadingRequestKey, readingRequest } from './reading-requests.ts';
 import type { TabDefinition } from './tab.ts';
 
 const buildContainerColumns = (first: string, more: readonly SheetColumn[] = []): readonly SheetColumn[] => [
@@ -54,7 +54,7 @@ interface UsageIndex {
   readonly shares: ReadonlyMap<string, number>;
 }
 
-function buildUsageIndex(reading: PartReading<readonly ContainerUsage[]>): UsageIndex {
+function buildUsageIndex(reading: StoredReading<readonly ContainerUsage[]>): UsageIndex {
   const samples = getLastTwoReadings(reading);
   return {
     byId: new Map(getLastList(reading.loaded).map((use) => [use.id, use])),
@@ -193,18 +193,18 @@ function summaryText(pods: readonly NodePod[] | null, own: readonly Container[] 
   return phrases.filter(Boolean).join(', ') || 'containers';
 }
 
-const hostedParts = [partRequest('hostedContainers'), partRequest('hostedMachines')];
+const hostedReadings = [readingRequest('hostedContainers'), readingRequest('hostedMachines')];
 
 export const containersTab: TabDefinition = {
   everyMs: 10_000,
   facts: ['kubernetes', 'version'],
-  parts: (_, node) => [
-    partRequest('pods'),
-    partRequest('podStats'),
-    partRequest('staticPods'),
-    partRequest('talosContainers'),
-    partRequest('talosStats'),
-    ...(hasFeature('hostedStatuses', node ? getTalosVersion(node) : null) ? hostedParts : []),
+  readings: (_, node) => [
+    readingRequest('pods'),
+    readingRequest('podStats'),
+    readingRequest('staticPods'),
+    readingRequest('talosContainers'),
+    readingRequest('talosStats'),
+    ...(hasFeature('hostedStatuses', node ? getTalosVersion(node) : null) ? hostedReadings : []),
   ],
   sheet({ read, node, cluster, choices }) {
     const reportedPods = getLastValue(read('pods').loaded);
@@ -229,7 +229,7 @@ export const containersTab: TabDefinition = {
         title: 'Pods',
         columns: [...buildContainerColumns('POD', hasReports ? kubernetesColumns : []), imageColumn],
         rows: all.flatMap((pod) => podRows(pod, usage, hasReports)),
-        from: [getPartRequestKey('pods'), getPartRequestKey('podStats')],
+        from: [getReadingRequestKey('pods'), getReadingRequestKey('podStats')],
         none: 'no pods run here',
       },
       {
@@ -237,7 +237,7 @@ export const containersTab: TabDefinition = {
         title: 'Static pods',
         columns: staticPodColumns,
         rows: staticPods.map(staticPodRow),
-        from: [getPartRequestKey('staticPods')],
+        from: [getReadingRequestKey('staticPods')],
         none: noStaticPodsTextByRole[getNodeRole(node) ?? 'unknown'],
       },
       {
@@ -245,7 +245,7 @@ export const containersTab: TabDefinition = {
         title: 'Talos containers',
         columns: [...buildContainerColumns('CONTAINER'), { ...imageColumn, title: hasImages ? 'IMAGE' : '' }],
         rows: own.map((container) => containerRow(container, 'talos', getUsageFigures(container.id, talosUsage))),
-        from: [getPartRequestKey('talosContainers'), getPartRequestKey('talosStats')],
+        from: [getReadingRequestKey('talosContainers'), getReadingRequestKey('talosStats')],
         none: 'no Talos containers',
       },
     ];

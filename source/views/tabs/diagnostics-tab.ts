@@ -22,17 +22,17 @@ import { selectEtcd, selectMembers } from '../../state/selectors.ts';
 import { statusGlyphs } from '../check-text.ts';
 import { getFindingStyle, getMostSevereStyle } from '../finding-styles.ts';
 import type { DetailLine, LinkTarget, SheetRow } from '../sheet.ts';
-import { getPartRequestKey, partRequest } from './part-requests.ts';
+import { getReadingRequestKey, readingRequest } from './reading-requests.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 
-const diagnosticPartNames = ['diagnostics', 'mounts', 'volumes', 'links', 'timeStatus', 'timeCheck'] as const;
+const diagnosticReadingNames = ['diagnostics', 'mounts', 'volumes', 'links', 'timeStatus', 'timeCheck'] as const;
 
 const listNodeChecks = ({ node, cluster, now, read }: TabInput): readonly DoctorCheck[] => [
   ...runBasicNodeChecks({
     node,
     now,
     // The cast is safe, because each part holds the value that the checks expect under the same name.
-    getDetail: (part) => read(part).loaded as never,
+    getReading: (reading) => read(reading).loaded as never,
     member: selectMembers(cluster).find(({ address }) => address === node.address),
     etcd: selectEtcd(cluster),
   }),
@@ -174,7 +174,7 @@ function summaryText(checks: readonly DoctorCheck[], found: readonly DoctorFindi
 /** This tab shows the machine's problems from every source, and the checks behind them. */
 export const diagnosticsTab: TabDefinition = {
   everyMs: 30_000,
-  parts: () => diagnosticPartNames.map((part) => partRequest(part)),
+  readings: () => diagnosticReadingNames.map((reading) => readingRequest(reading)),
   live: () => [['get', 'machinestatus'], ['service'], ['get', 'nodestatus'], ['etcd', 'status'], ['memory']],
   sheet(input) {
     const checks = listAllChecks(input);
@@ -204,7 +204,7 @@ export const diagnosticsTab: TabDefinition = {
             { title: 'READ FROM', dropOrder: 1, isLabel: true },
           ],
           rows: checks.map((check) => checkRow(check, input)),
-          from: diagnosticPartNames.map((part) => getPartRequestKey(part)),
+          from: diagnosticReadingNames.map((reading) => getReadingRequestKey(reading)),
           none: '',
         },
       ],

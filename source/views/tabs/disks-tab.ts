@@ -30,7 +30,7 @@ import {
   volumeProblemTone,
   volumeRows,
 } from './disk-rows.ts';
-import { getPartRequestKey, type PartRequest, partRequest } from './part-requests.ts';
+import { getReadingRequestKey, type ReadingRequest, readingRequest } from './reading-requests.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 
 const mountColumns: readonly SheetColumn[] = [
@@ -98,21 +98,21 @@ function getStorageData({ read, node }: TabInput): StorageData {
   };
 }
 
-const diskResourceParts = [
-  partRequest('disks'),
-  partRequest('systemDisk'),
-  partRequest('partitions'),
-  partRequest('volumes'),
+const diskResourceReadings = [
+  readingRequest('disks'),
+  readingRequest('systemDisk'),
+  readingRequest('partitions'),
+  readingRequest('volumes'),
 ];
-const legacyDiskTableParts = [partRequest('diskTable')];
+const legacyDiskTableReadings = [readingRequest('diskTable')];
 
 /** Talos before 1.8 only has a simple table of disks. If the version is unknown, request both. */
-function selectDiskParts(node: NodeRecord | null): readonly PartRequest[] {
+function selectDiskReadings(node: NodeRecord | null): readonly ReadingRequest[] {
   const version = node ? getTalosVersion(node) : null;
   const hasResources = hasFeature('diskResources', version);
-  if (hasResources === null) return [...diskResourceParts, ...legacyDiskTableParts];
-  if (hasFeature('diskHealth', version)) return [...diskResourceParts, partRequest('diskHealth')];
-  return hasResources ? diskResourceParts : legacyDiskTableParts;
+  if (hasResources === null) return [...diskResourceReadings, ...legacyDiskTableReadings];
+  if (hasFeature('diskHealth', version)) return [...diskResourceReadings, readingRequest('diskHealth')];
+  return hasResources ? diskResourceReadings : legacyDiskTableReadings;
 }
 
 /** Returns e.g. "1 disk, 1 TB · /var 50 % used, 500 GB of 998 GB free". */
@@ -170,7 +170,7 @@ const volumeSection = (volumes: readonly VolumeStatus[]): SheetSection => ({
   title: 'Talos volumes',
   columns: volumeColumns,
   rows: volumeRows(volumes),
-  from: [getPartRequestKey('volumes')],
+  from: [getReadingRequestKey('volumes')],
   none: 'no volumes',
 });
 
@@ -178,9 +178,9 @@ function buildSections(
   { disks, volumes, fileSystems }: StorageData,
   { node, read }: TabInput,
 ): readonly SheetSection[] {
-  const parts = selectDiskParts(node);
+  const parts = selectDiskReadings(node);
   const noVolumesReason =
-    parts === legacyDiskTableParts
+    parts === legacyDiskTableReadings
       ? 'not reported before Talos 1.8; see the mounts below'
       : explainMissingValue(read('partitions').loaded, node).text;
   return [
@@ -189,7 +189,7 @@ function buildSections(
       title: 'Disks',
       columns: diskColumns,
       rows: diskRows(disks ?? [], noVolumesReason),
-      from: parts.map(({ part }) => getPartRequestKey(part)),
+      from: parts.map(({ reading }) => getReadingRequestKey(reading)),
       none: 'no disks',
     },
     {
@@ -197,10 +197,10 @@ function buildSections(
       title: 'Mounts',
       columns: mountColumns,
       rows: mountRows(fileSystems ?? []),
-      from: [getPartRequestKey('mounts')],
+      from: [getReadingRequestKey('mounts')],
       none: 'nothing is mounted',
     },
-    ...(parts === legacyDiskTableParts ? [] : [volumeSection(volumes ?? [])]),
+    ...(parts === legacyDiskTableReadings ? [] : [volumeSection(volumes ?? [])]),
   ];
 }
 
@@ -208,7 +208,7 @@ function buildSections(
 export const disksTab: TabDefinition = {
   everyMs: 30_000,
   facts: ['version'],
-  parts: (_, node) => [partRequest('mounts'), ...selectDiskParts(node)],
+  readings: (_, node) => [readingRequest('mounts'), ...selectDiskReadings(node)],
   sheet(input) {
     const storage = getStorageData(input);
     return {
@@ -219,6 +219,6 @@ export const disksTab: TabDefinition = {
   },
   json(input) {
     const { disks, volumes, fileSystems } = getStorageData(input);
-    return { disks, troubledVolumes: volumes?.filter(hasVolumeProblem) ?? null, volumes, mounts: fileSystems };
+    return { disks, failingVolumes: volumes?.filter(hasVolumeProblem) ?? null, volumes, mounts: fileSystems };
   },
 };

@@ -2,7 +2,7 @@ import { getLastValue, getLoadError, isNotAllowed } from '../../domain/base/load
 import { formatEventKind, getEventSeverity, type MachineEvent } from '../../domain/tabs/events.ts';
 import { formatLocalTimestamp } from '../format.ts';
 import type { SheetColumn, SheetRow } from '../sheet.ts';
-import { getPartRequestKey, partRequest } from './part-requests.ts';
+import { getReadingRequestKey, readingRequest } from './reading-requests.ts';
 import type { TabDefinition } from './tab.ts';
 
 const eventColumns: readonly SheetColumn[] = [
@@ -33,7 +33,7 @@ function eventRow(event: MachineEvent, now: number): SheetRow {
 /** This tab shows the node's last hundred events, plus new ones while it is open. */
 export const eventsTab: TabDefinition = {
   everyMs: null,
-  parts: () => [partRequest('events')],
+  readings: () => [readingRequest('events')],
   sheet({ read, now }) {
     const { loaded } = read('events');
     const reported = getLastValue(loaded);
@@ -47,7 +47,7 @@ export const eventsTab: TabDefinition = {
           key: 'events',
           columns: eventColumns,
           rows: events.map((event) => eventRow(event, now)).toReversed(),
-          from: [getPartRequestKey('events')],
+          from: [getReadingRequestKey('events')],
           none: reported?.notUnderstood
             ? `talosctl printed unreadable output: ${reported.notUnderstood}`
             : 'no events since boot',

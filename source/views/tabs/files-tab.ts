@@ -21,7 +21,7 @@ import {
   listSizedEntries,
   modifiedTimeText,
 } from './file-entries.ts';
-import { getPartRequestKey, type PartRequest, partRequest } from './part-requests.ts';
+import { getReadingRequestKey, type ReadingRequest, readingRequest } from './reading-requests.ts';
 import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
 
 function entryToJson({ entry, bytes }: SizedEntry): unknown {
@@ -102,7 +102,7 @@ function folderSheet(input: TabInput): Sheet {
         key: 'folder',
         columns: folderColumns,
         rows: listSizedEntries(input).map((entry, at) => fileEntryRow(getEntryPath(entry.entry), entry, at)),
-        from: [getPartRequestKey('list', path)],
+        from: [getReadingRequestKey('list', path)],
         none: 'the directory is empty',
       },
     ],
@@ -210,7 +210,7 @@ function usageSheet(input: TabInput): Sheet {
         key: 'usage',
         columns: usageColumns,
         rows: listSizedEntries(input).map((entry, at) => usageRow(input, entry, at, { usage, mount })),
-        from: [getPartRequestKey('list', path), getPartRequestKey('usage', measured ?? path)],
+        from: [getReadingRequestKey('list', path), getReadingRequestKey('usage', measured ?? path)],
         none: 'the directory is empty',
       },
     ],
@@ -224,9 +224,9 @@ const secretFileWarningNote = (path: string): DetailLine => ({
   tone: 'warning',
 });
 
-function listRequiredParts({ files: { path, mode, measured } }: TabChoices): readonly PartRequest[] {
-  if (mode === 'list') return [partRequest('list', path)];
-  return [partRequest('usage', measured ?? path), partRequest('list', path), partRequest('mounts')];
+function listRequiredReadings({ files: { path, mode, measured } }: TabChoices): readonly ReadingRequest[] {
+  if (mode === 'list') return [readingRequest('list', path)];
+  return [readingRequest('usage', measured ?? path), readingRequest('list', path), readingRequest('mounts')];
 }
 
 function buildSheet(input: TabInput): Sheet {
@@ -241,8 +241,14 @@ let sheetCache: { readonly inputs: readonly unknown[]; readonly sheet: Sheet } |
 /** A directory may have 20,000 entries, so the sheet is rebuilt only if its own data changes. */
 function getCachedSheet(input: TabInput): Sheet {
   const { choices, read } = input;
-  const inputs = [choices.files, ...listRequiredParts(choices).map(({ part, args }) => read(part, args).loaded)];
-  if (sheetCache?.inputs.length !== inputs.length || !sheetCache.inputs.every((cachedInput, at) => cachedInput === inputs[at])) {
+  const inputs = [
+    choices.files,
+    ...listRequiredReadings(choices).map(({ reading, args }) => read(reading, args).loaded),
+  ];
+  if (
+    sheetCache?.inputs.length !== inputs.length ||
+    !sheetCache.inputs.every((cachedInput, at) => cachedInput === inputs[at])
+  ) {
     sheetCache = { inputs, sheet: buildSheet(input) };
   }
   return sheetCache.sheet;
@@ -252,7 +258,7 @@ export const filesTab: TabDefinition = {
   // The tab does not poll, because navigating reads again anyway and calculating disk usage is expensive.
   everyMs: null,
   facts: [],
-  parts: listRequiredParts,
+  readings: listRequiredReadings,
   sheet: getCachedSheet,
   json: filesToJson,
 };

@@ -3,7 +3,7 @@ import { getLastList, getLoadError } from '../../domain/base/loaded.ts';
 import type { HostedContainer, HostedMachine } from '../../domain/cluster/nodes/hosted.ts';
 import { unknownText } from '../format.ts';
 import type { SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
-import { getPartRequestKey } from './part-requests.ts';
+import { getReadingRequestKey } from './reading-requests.ts';
 import type { TabInput } from './tab.ts';
 
 // The containers and virtual machines that Talos runs itself, from ContainerConfig and VirtualMachineConfig.
@@ -82,7 +82,7 @@ export function listHostedSections({ read }: Pick<TabInput, 'read'>): readonly S
       title: 'Configured containers',
       columns: containerColumns,
       rows: getLastList(containers).map(containerRow),
-      from: [getPartRequestKey('hostedContainers')],
+      from: [getReadingRequestKey('hostedContainers')],
     });
   }
   if (getLastList(machines).length > 0 || getLoadError(machines)) {
@@ -91,7 +91,7 @@ export function listHostedSections({ read }: Pick<TabInput, 'read'>): readonly S
       title: 'Virtual machines',
       columns: machineColumns,
       rows: getLastList(machines).map(machineRow),
-      from: [getPartRequestKey('hostedMachines')],
+      from: [getReadingRequestKey('hostedMachines')],
     });
   }
   return sections;

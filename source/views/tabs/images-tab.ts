@@ -10,7 +10,7 @@ import {
 } from '../../domain/tabs/containers.ts';
 import { formatLocalDate, shortenHashes, unknownText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow } from '../sheet.ts';
-import { getPartRequestKey, partRequest } from './part-requests.ts';
+import { getReadingRequestKey, readingRequest } from './reading-requests.ts';
 import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
 
 const imageColumns: readonly SheetColumn[] = [
@@ -72,9 +72,9 @@ function summaryText(images: readonly ContainerImage[] | null, { namespace, sort
 export const imagesTab: TabDefinition = {
   everyMs: 30_000,
   facts: [],
-  parts: ({ images: { namespace } }) => [
-    partRequest('images', namespace),
-    partRequest(infoByImageNamespace[namespace].containers),
+  readings: ({ images: { namespace } }) => [
+    readingRequest('images', namespace),
+    readingRequest(infoByImageNamespace[namespace].containers),
   ],
   sheet(input) {
     const { images: chosen } = input.choices;
@@ -83,7 +83,7 @@ export const imagesTab: TabDefinition = {
       key: 'images',
       columns: imageColumns,
       rows: (sortedImages ?? []).map(imageRow),
-      from: [getPartRequestKey('images', chosen.namespace)],
+      from: [getReadingRequestKey('images', chosen.namespace)],
       none: 'no images',
     };
     return { summary: summaryText(sortedImages, chosen), sections: [section], notes: [] };

@@ -19,7 +19,7 @@ import {
 import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { unknownText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
-import { getPartRequestKey, type PartRequest, partRequest } from './part-requests.ts';
+import { getReadingRequestKey, type ReadingRequest, readingRequest } from './reading-requests.ts';
 import type { TabChoices, TabInput } from './tab.ts';
 
 /** Returns e.g. "88 ESTABLISHED, 12 LISTEN". */
@@ -137,7 +137,12 @@ function peerDetails(connection: Connection, resolveName: NameResolver): readonl
   return isListening(connection) || name === connection.remote.address ? [] : [{ label: 'with', text: name }];
 }
 
-function connectionRow(connection: Connection, key: string, { purpose }: ServerPort, resolveName: NameResolver): SheetRow {
+function connectionRow(
+  connection: Connection,
+  key: string,
+  { purpose }: ServerPort,
+  resolveName: NameResolver,
+): SheetRow {
   const { protocol, local, remote, state, receiveQueue, sendQueue, program } = connection;
   return {
     key,
@@ -176,9 +181,9 @@ const getNetstatArgs = ({ hasPrograms }: NetworkChoices): readonly string[] => (
  * If programs are wanted, connections are also read without them, because `netstat --programs` may crash if a node does
  * not name a process (cmd/talosctl/cmd/talos/netstat.go).
  */
-export const listConnectionParts = (choice: NetworkChoices): readonly PartRequest[] => [
-  partRequest('connections'),
-  ...(choice.hasPrograms ? [partRequest('connections', ...getNetstatArgs(choice))] : []),
+export const listConnectionReadings = (choice: NetworkChoices): readonly ReadingRequest[] => [
+  readingRequest('connections'),
+  ...(choice.hasPrograms ? [readingRequest('connections', ...getNetstatArgs(choice))] : []),
 ];
 
 /** Returns the connections without their programs until the programs are known. */
@@ -243,7 +248,7 @@ export function connectionsSection(input: TabInput): SheetSection {
     title: titleByGrouping[network.connections],
     columns: visibleColumns,
     rows: sectionRows(input).map((row) => ({ ...row, cells: row.cells.slice(0, visibleColumns.length) })),
-    from: listConnectionParts(network).map(({ part, args }) => getPartRequestKey(part, ...args)),
+    from: listConnectionReadings(network).map(({ reading, args }) => getReadingRequestKey(reading, ...args)),
     none: 'no connections',
   };
 }

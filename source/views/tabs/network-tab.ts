@@ -21,16 +21,16 @@ import {
   sortRoutes,
 } from '../../domain/tabs/network.ts';
 import { hasFeature } from '../../domain/talos/talos-features.ts';
-import type { PartReading } from '../../state/tabs/tab-store.ts';
+import type { StoredReading } from '../../state/tabs/tab-store.ts';
 import { byteRateText, explainMissingValue, linkSpeedText, linkStateText, unknownText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
 import {
   connectionStatesText,
   connectionsSection,
   getConnections,
-  listConnectionParts,
+  listConnectionReadings,
 } from './network-connections.ts';
-import { getPartRequestKey, partRequest } from './part-requests.ts';
+import { getReadingRequestKey, readingRequest } from './reading-requests.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 
 const linkColumns: readonly SheetColumn[] = [
@@ -108,7 +108,7 @@ function linkRow({ link, depth }: LinkTreeRow, activity: LinkActivity): SheetRow
   };
 }
 
-function getDeviceRates({ loaded, at, previous }: PartReading<readonly DeviceCounters[]>) {
+function getDeviceRates({ loaded, at, previous }: StoredReading<readonly DeviceCounters[]>) {
   const value = getLastValue(loaded);
   return value === null || at === null ? new Map<string, DeviceRate>() : computeDeviceRates({ value, at }, previous);
 }
@@ -131,7 +131,7 @@ function linksSection({ read }: TabInput, visible: readonly NetworkLink[]): Shee
         neighbors: neighbors.filter(({ link }) => link === name),
       });
     }),
-    from: [getPartRequestKey('links'), getPartRequestKey('deviceCounters')],
+    from: [getReadingRequestKey('links'), getReadingRequestKey('deviceCounters')],
     none: 'no links',
   };
 }
@@ -155,7 +155,7 @@ function addressesSection({ read }: TabInput, isShown: (link: string) => boolean
       { title: 'FLAGS', grows: true, dropOrder: 2 },
     ],
     rows: sortAddresses(addresses.filter(({ link }) => isShown(link))).map(addressRow),
-    from: [getPartRequestKey('addresses')],
+    from: [getReadingRequestKey('addresses')],
     none: 'no addresses',
   };
 }
@@ -196,7 +196,7 @@ function routesSection({ read }: TabInput, isShown: (route: NetworkRoute) => boo
       { title: 'PROTOCOL', dropOrder: 4 },
     ],
     rows: sortRoutes(routes.filter(isShown)).map(routeRow),
-    from: [getPartRequestKey('routes')],
+    from: [getReadingRequestKey('routes')],
     none: 'no routes',
   };
 }
@@ -218,7 +218,7 @@ function resolversSection({ read }: TabInput): SheetSection {
       ...searchDomains.map((domain) => row('search domain', domain)),
       ...timeServers.map((server) => row('time server (NTP)', server)),
     ],
-    from: [getPartRequestKey('resolvers'), getPartRequestKey('timeServers')],
+    from: [getReadingRequestKey('resolvers'), getReadingRequestKey('timeServers')],
     none: 'no servers',
   };
 }
@@ -283,15 +283,15 @@ function summaryText(input: TabInput, { links }: VisibleLinks): string {
 export const networkTab: TabDefinition = {
   everyMs: 10_000,
   facts: ['version'],
-  parts: ({ network }, node) => [
-    partRequest('links'),
-    partRequest('deviceCounters'),
-    ...(hasFeature('lldpNeighbors', node ? getTalosVersion(node) : null) ? [partRequest('neighbors')] : []),
-    partRequest('addresses'),
-    partRequest('routes'),
-    partRequest('resolvers'),
-    partRequest('timeServers'),
-    ...listConnectionParts(network),
+  readings: ({ network }, node) => [
+    readingRequest('links'),
+    readingRequest('deviceCounters'),
+    ...(hasFeature('lldpNeighbors', node ? getTalosVersion(node) : null) ? [readingRequest('neighbors')] : []),
+    readingRequest('addresses'),
+    readingRequest('routes'),
+    readingRequest('resolvers'),
+    readingRequest('timeServers'),
+    ...listConnectionReadings(network),
   ],
   sheet(input) {
     const visible = getVisibleLinks(input);

@@ -14,7 +14,7 @@ import {
   type TimeStatus,
 } from '../../domain/tabs/overview.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
-import type { PartReading } from '../../state/tabs/tab-store.ts';
+import type { StoredReading } from '../../state/tabs/tab-store.ts';
 import { drawGraph, valuesPerCell } from '../../text/graph.ts';
 import {
   describeLoadedValue,
@@ -26,7 +26,7 @@ import {
 } from '../format.ts';
 import type { SheetRow, SheetSection } from '../sheet.ts';
 import type { Tone } from '../tone.ts';
-import { getPartRequestKey } from './part-requests.ts';
+import { getReadingRequestKey } from './reading-requests.ts';
 import type { TabInput } from './tab.ts';
 
 const percentText = (value: number): string => `${Math.round(value)} %`;
@@ -88,8 +88,8 @@ function getCpuUsage(input: TabInput): ResourceUsage {
   return { label: 'CPU', now, graph: getLastHourGraph(input, 'cpu') };
 }
 
-const loadAveragesText = ({ one, five, fifteen }: LoadAverage): string =>
-  [one, five, fifteen].map((value) => value.toFixed(2)).join(' · ');
+const loadAveragesText = (load: LoadAverage): string =>
+  [load.one, load.five, load.fifteen].map((value) => value.toFixed(2)).join(' · ');
 
 /** Shows the load average with the number of CPU threads, or the reason that it could not be read. */
 function loadAverageRow({ read, node }: TabInput): SheetRow {
@@ -126,7 +126,7 @@ export function loadSection(input: TabInput): SheetSection {
       { title: '', grows: true },
     ],
     rows: [usageRow(getCpuUsage(input)), usageRow(getMemoryUsage(input)), loadAverageRow(input)],
-    from: [getPartRequestKey('loadAverage')],
+    from: [getReadingRequestKey('loadAverage')],
   };
 }
 
@@ -157,7 +157,7 @@ interface HardwareItem {
 function groupedHardwareRows<T>(
   node: NodeRecord,
   label: string,
-  { loaded }: PartReading<readonly T[]>,
+  { loaded }: StoredReading<readonly T[]>,
   toItem: (item: T) => HardwareItem,
 ): readonly SheetRow[] {
   const all = getLastValue(loaded);
@@ -212,11 +212,11 @@ export function hardwareSection({ read, node }: TabInput): SheetSection {
       ...(clock === null ? [] : [labelValueRow('clock', describeLoadedValue(clock, node, describeClockCheck))]),
     ],
     from: [
-      getPartRequestKey('systemInformation'),
-      getPartRequestKey('processors'),
-      getPartRequestKey('memoryModules'),
-      getPartRequestKey('timeStatus'),
-      getPartRequestKey('timeCheck'),
+      getReadingRequestKey('systemInformation'),
+      getReadingRequestKey('processors'),
+      getReadingRequestKey('memoryModules'),
+      getReadingRequestKey('timeStatus'),
+      getReadingRequestKey('timeCheck'),
     ],
   };
 }

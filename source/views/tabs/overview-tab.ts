@@ -33,7 +33,7 @@ import {
 } from '../format.ts';
 import type { DetailLine, SheetRow, SheetSection } from '../sheet.ts';
 import { hardwareSection, loadSection } from './overview-load.ts';
-import { getPartRequestKey, partRequest } from './part-requests.ts';
+import { getReadingRequestKey, readingRequest } from './reading-requests.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 
 const nodeSourceLabels: Readonly<Record<NodeSource, string>> = {
@@ -282,7 +282,7 @@ function linksSection({ read, node }: TabInput): SheetSection {
     rows: own.map((link) =>
       linkRow({ link, addresses: listLinkAddresses(link, sorted), rate: rates?.get(link.name), noRateReason }),
     ),
-    from: [getPartRequestKey('links'), getPartRequestKey('addresses'), getPartRequestKey('deviceCounters')],
+    from: [getReadingRequestKey('links'), getReadingRequestKey('addresses'), getReadingRequestKey('deviceCounters')],
     none: 'no physical links',
   };
 }
@@ -296,16 +296,16 @@ const stateSection = ({ node, cluster }: TabInput): SheetSection => ({
 
 export const overviewTab: TabDefinition = {
   everyMs: 15_000,
-  parts: () => [
-    partRequest('systemInformation'),
-    partRequest('processors'),
-    partRequest('memoryModules'),
-    partRequest('timeStatus'),
-    partRequest('timeCheck'),
-    partRequest('loadAverage'),
-    partRequest('links'),
-    partRequest('addresses'),
-    partRequest('deviceCounters'),
+  readings: () => [
+    readingRequest('systemInformation'),
+    readingRequest('processors'),
+    readingRequest('memoryModules'),
+    readingRequest('timeStatus'),
+    readingRequest('timeCheck'),
+    readingRequest('loadAverage'),
+    readingRequest('links'),
+    readingRequest('addresses'),
+    readingRequest('deviceCounters'),
   ],
   live: () => [
     ['version'],

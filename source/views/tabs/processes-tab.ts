@@ -9,10 +9,10 @@ import {
   type ProcessTreeRow,
   sortProcesses,
 } from '../../domain/tabs/processes.ts';
-import type { PartReading } from '../../state/tabs/tab-store.ts';
+import type { StoredReading } from '../../state/tabs/tab-store.ts';
 import { cpuColumn, getLastTwoReadings, unknownText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow } from '../sheet.ts';
-import { getPartRequestKey, partRequest } from './part-requests.ts';
+import { getReadingRequestKey, readingRequest } from './reading-requests.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 
 const buildColumns = (hasLabels: boolean): readonly SheetColumn[] => [
@@ -109,7 +109,7 @@ function arrangeProcesses(sorted: readonly Process[], { choices, read }: TabInpu
   return parents === null ? sorted.map((process) => ({ process, depth: 0 })) : buildProcessTree(sorted, parents);
 }
 
-function getCpuShares(reading: PartReading<readonly Process[]>): ReadonlyMap<number, number> {
+function getCpuShares(reading: StoredReading<readonly Process[]>): ReadonlyMap<number, number> {
   const samples = getLastTwoReadings(reading);
   return samples === null ? new Map() : getProcessCpuPercents(samples);
 }
@@ -117,7 +117,10 @@ function getCpuShares(reading: PartReading<readonly Process[]>): ReadonlyMap<num
 export const processesTab: TabDefinition = {
   everyMs: 5000,
   facts: ['memory'],
-  parts: ({ processes }) => [partRequest('processes'), ...(processes.isTree ? [partRequest('processParents')] : [])],
+  readings: ({ processes }) => [
+    readingRequest('processes'),
+    ...(processes.isTree ? [readingRequest('processParents')] : []),
+  ],
   sheet(input) {
     const { read, choices, node } = input;
     const reading = read('processes');
@@ -136,7 +139,7 @@ export const processesTab: TabDefinition = {
       rows: arrangeProcesses(sortProcesses(processes, sort, shares), input).map((placed) =>
         processRow(placed, context),
       ),
-      from: [getPartRequestKey('processes')],
+      from: [getReadingRequestKey('processes')],
       none: 'no processes',
     };
     const phrases = [

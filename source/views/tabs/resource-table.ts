@@ -10,7 +10,7 @@ import {
 } from '../../domain/tabs/resources.ts';
 import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
 import type { DetailLine, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
-import { getPartRequestKey } from './part-requests.ts';
+import { getReadingRequestKey } from './reading-requests.ts';
 import type { TabInput } from './tab.ts';
 
 /** Returns the definition of the resource type being shown, or null if only the type's name is known. */
@@ -124,7 +124,7 @@ export function resourceTableSheet(input: TabInput, type: string): Sheet {
             cells: moveIdFirst(cells, id),
           }),
         ),
-        from: [getPartRequestKey('resourceTable', type)],
+        from: [getReadingRequestKey('resourceTable', type)],
         none: `this node has no ${type}`,
       },
     ],

@@ -15,7 +15,7 @@ import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
 import { formatLocalTimestamp } from '../format.ts';
 import type { DetailLine, Sheet, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
 import type { Tone } from '../tone.ts';
-import { getPartRequestKey } from './part-requests.ts';
+import { getReadingRequestKey } from './reading-requests.ts';
 import {
   findShownTypeDefinition,
   isShownTypeSensitive,
@@ -154,7 +154,7 @@ export function resourceWatchSheet(input: TabInput, type: string): Sheet {
   const changes = listNewChanges(watch, known);
   const own = findShownTypeDefinition(input)?.columns ?? [];
   const hasSecrets = [...watch.resources.values()].some(({ fields }) => fields.some(isHidden));
-  const from = [getPartRequestKey('resourceWatch', type)];
+  const from = [getReadingRequestKey('resourceWatch', type)];
   const section = (
     key: string,
     title: string,

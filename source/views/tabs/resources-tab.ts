@@ -13,7 +13,7 @@ import {
 } from '../../domain/tabs/resources.ts';
 import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
 import type { Sheet, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
-import { getPartRequestKey, type PartRequest, partRequest } from './part-requests.ts';
+import { getReadingRequestKey, type ReadingRequest, readingRequest } from './reading-requests.ts';
 import {
   isShownTypeSensitive,
   maskTableSecrets,
@@ -76,7 +76,7 @@ function resourceTypesSheet({ read }: TabInput): Sheet {
     title,
     columns: typeColumns,
     rows: rows.map(resourceTypeRow),
-    from: [getPartRequestKey('resourceTypes')],
+    from: [getReadingRequestKey('resourceTypes')],
     none: 'no types',
   });
   return {
@@ -126,7 +126,9 @@ function findRangesToHide(text: string, shouldHide: HidePredicate): readonly Tex
     Scalar(role, node: Scalar, path) {
       if (node.comment || node.commentBefore || node.anchor) isCertain = false;
       if (role === 'key' || node.value === null || node.value === '' || !node.range) return;
-      const keys = path.flatMap((ancestor) => (isPair(ancestor) && isScalar(ancestor.key) ? [String(ancestor.key.value)] : []));
+      const keys = path.flatMap((ancestor) =>
+        isPair(ancestor) && isScalar(ancestor.key) ? [String(ancestor.key.value)] : [],
+      );
       if (shouldHide(keys, node.value) || isAfterSecretFlag(role, path.at(-1)))
         ranges.push({ from: node.range[0], to: node.range[1] });
     },
@@ -221,7 +223,7 @@ function resourceYamlSheet(input: TabInput, type: string, id: string): Sheet {
         key: 'lines',
         columns: [{ title: '', grows: true }],
         rows: yamlRows(lines),
-        from: [getPartRequestKey('resource', type, id)],
+        from: [getReadingRequestKey('resource', type, id)],
         none: 'nothing',
       },
     ],
@@ -242,15 +244,15 @@ const invalidNameSheet: Sheet = {
   notes: [{ label: null, text: '✖ this is not a valid name', tone: 'blocked' }],
 };
 
-function listRequiredParts({ resources }: TabChoices): readonly PartRequest[] {
+function listRequiredReadings({ resources }: TabChoices): readonly ReadingRequest[] {
   const { type, id, isWatched } = resources;
   if (hasInvalidName(resources)) return [];
-  if (type === null) return [partRequest('resourceTypes')];
-  if (id !== null) return [partRequest('resource', type, id)];
+  if (type === null) return [readingRequest('resourceTypes')];
+  if (id !== null) return [readingRequest('resource', type, id)];
   // Watching reads JSON, which has no column titles, so get them from the type's definition.
   return isWatched
-    ? [partRequest('resourceWatch', type), partRequest('resourceTypes')]
-    : [partRequest('resourceTable', type)];
+    ? [readingRequest('resourceWatch', type), readingRequest('resourceTypes')]
+    : [readingRequest('resourceTable', type)];
 }
 
 function buildSheet(input: TabInput): Sheet {
@@ -282,7 +284,7 @@ export const resourcesTab: TabDefinition = {
   shouldDiscard: ({ resources: { type, id, isWatched } }) =>
     type !== null && (id !== null || isWatched || isSensitiveTypeName(type)),
   facts: ['version'],
-  parts: listRequiredParts,
+  readings: listRequiredReadings,
   sheet: buildSheet,
   json: buildJson,
 };

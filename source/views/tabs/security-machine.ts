@@ -15,7 +15,7 @@ import { isAtLeastMinor } from '../../domain/talos/minor-versions.ts';
 import { selectAdvise } from '../../state/advice.ts';
 import { describeLoadedValue, explainMissingValue, type TonedText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
-import { getPartRequestKey, type PartRequest, partRequest } from './part-requests.ts';
+import { getReadingRequestKey, type ReadingRequest, readingRequest } from './reading-requests.ts';
 import type { TabInput } from './tab.ts';
 
 export const securityColumns: readonly SheetColumn[] = [
@@ -216,10 +216,10 @@ function kernelArgumentsItem(loaded: Loaded<KernelSecurityArgs>, node: NodeRecor
 }
 
 /** `part` names the reading that holds the kernel arguments, which depends on the Talos version. */
-export function bootAndKernelSection(input: TabInput, { part }: PartRequest): SecuritySection {
+export function bootAndKernelSection(input: TabInput, { reading }: ReadingRequest): SecuritySection {
   const { read, node } = input;
   const state = getSecurityState(input);
-  const isFile = part === 'kernelProtectionFile';
+  const isFile = reading === 'kernelProtectionFile';
   const kernel = isFile ? read('kernelProtectionFile') : read('kernelProtection');
   return {
     key: 'machine',
@@ -238,12 +238,12 @@ export function bootAndKernelSection(input: TabInput, { part }: PartRequest): Se
         : securityStateItems({ state, talosVersion: getTalosVersion(node) })),
       kernelArgumentsItem(kernel.loaded, node, isFile ? 'read /proc/cmdline' : 'get cmdline'),
     ].map((line) => securityItemRow(line, node, selectAdvise(input.cluster))),
-    from: [getPartRequestKey('securityState'), getPartRequestKey(part)],
+    from: [getReadingRequestKey('securityState'), getReadingRequestKey(reading)],
   };
 }
 
-export const kernelArgsResourcePart = partRequest('kernelProtection');
-export const kernelArgsFilePart = partRequest('kernelProtectionFile');
+export const kernelArgsResourceReading = readingRequest('kernelProtection');
+export const kernelArgsFileReading = readingRequest('kernelProtectionFile');
 
 /** These descriptions follow "Disk Encryption" in the Talos documentation. */
 const descriptionByVolume: Readonly<Record<string, string>> = {
@@ -295,8 +295,8 @@ export const getVolumeEncryptions = ({ read }: TabInput): readonly VolumeEncrypt
   getLastValue(read('encryption').loaded) ?? getLastValue(read('mountEncryption').loaded);
 
 /** `part` names the reading that holds the volumes, which depends on the Talos version. */
-export function diskEncryptionSection(input: TabInput, { part }: PartRequest): SecuritySection {
-  const from = part === 'encryption' ? 'get volumestatus' : 'get mounts';
+export function diskEncryptionSection(input: TabInput, { reading }: ReadingRequest): SecuritySection {
+  const from = reading === 'encryption' ? 'get volumestatus' : 'get mounts';
   const volumes = (getVolumeEncryptions(input) ?? []).toSorted((a, b) => getVolumeSortRank(a) - getVolumeSortRank(b));
   return {
     key: 'encryption',
@@ -305,10 +305,10 @@ export function diskEncryptionSection(input: TabInput, { part }: PartRequest): S
     rows: volumes.map((volume) =>
       securityItemRow(volumeEncryptionItem(volume, from), input.node, selectAdvise(input.cluster)),
     ),
-    from: [getPartRequestKey(part)],
+    from: [getReadingRequestKey(reading)],
     none: 'this node has no volumes that can be encrypted',
   };
 }
 
-export const volumeEncryptionPart = partRequest('encryption');
-export const mountEncryptionPart = partRequest('mountEncryption');
+export const volumeEncryptionReading = readingRequest('encryption');
+export const mountEncryptionReading = readingRequest('mountEncryption');

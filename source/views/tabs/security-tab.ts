@@ -10,34 +10,34 @@ import { selectAdvise } from '../../state/advice.ts';
 import { getNodeReleaseNotices } from '../../state/release-notices.ts';
 import { upgradeCommandText, upgradeKeyHint } from '../releases.ts';
 import type { SheetSection } from '../sheet.ts';
-import { type PartRequest, partRequest } from './part-requests.ts';
+import { type ReadingRequest, readingRequest } from './reading-requests.ts';
 import { accessSection, getPermissionsByCommand, rolesSection } from './security-access.ts';
 import {
   bootAndKernelSection,
   diskEncryptionSection,
   getSecurityState,
   getVolumeEncryptions,
-  kernelArgsFilePart,
-  kernelArgsResourcePart,
-  mountEncryptionPart,
+  kernelArgsFileReading,
+  kernelArgsResourceReading,
+  mountEncryptionReading,
   remedyDetail,
   type SecurityItem,
   securityColumns,
   securityItemRow,
-  volumeEncryptionPart,
+  volumeEncryptionReading,
   warningStatusText,
 } from './security-machine.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 
 /** Older Talos versions report the same data through different commands. */
-function selectPartsForVersion(node: NodeRecord | null): {
-  readonly kernel: PartRequest;
-  readonly volumes: PartRequest;
+function selectReadingsForVersion(node: NodeRecord | null): {
+  readonly kernel: ReadingRequest;
+  readonly volumes: ReadingRequest;
 } {
   const version = node ? getTalosVersion(node) : null;
   return {
-    kernel: hasFeature('cmdlineResource', version) === false ? kernelArgsFilePart : kernelArgsResourcePart,
-    volumes: hasFeature('diskResources', version) === false ? mountEncryptionPart : volumeEncryptionPart,
+    kernel: hasFeature('cmdlineResource', version) === false ? kernelArgsFileReading : kernelArgsResourceReading,
+    volumes: hasFeature('diskResources', version) === false ? mountEncryptionReading : volumeEncryptionReading,
   };
 }
 
@@ -79,12 +79,12 @@ export const securityTab: TabDefinition = {
   everyMs: 60_000,
   live: () => [['config', 'info']],
   facts: ['version', 'kubernetesVersion'],
-  parts(_, node) {
-    const { kernel, volumes } = selectPartsForVersion(node);
-    return [partRequest('securityState'), kernel, volumes];
+  readings(_, node) {
+    const { kernel, volumes } = selectReadingsForVersion(node);
+    return [readingRequest('securityState'), kernel, volumes];
   },
   sheet(input) {
-    const { kernel, volumes } = selectPartsForVersion(input.node);
+    const { kernel, volumes } = selectReadingsForVersion(input.node);
     const statusSections = [
       accessSection(input),
       bootAndKernelSection(input, kernel),
@@ -99,9 +99,9 @@ export const securityTab: TabDefinition = {
   },
   json(input) {
     const { roles, certificateNotAfter } = input.cluster;
-    const { kernel } = selectPartsForVersion(input.node);
+    const { kernel } = selectReadingsForVersion(input.node);
     const protection =
-      kernel === kernelArgsFilePart ? input.read('kernelProtectionFile') : input.read('kernelProtection');
+      kernel === kernelArgsFileReading ? input.read('kernelProtectionFile') : input.read('kernelProtection');
     return {
       talosconfig: {
         roles,

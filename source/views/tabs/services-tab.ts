@@ -10,7 +10,7 @@ import { contactProblemText, explainMissingValue, formatLocalTimestamp, getUnres
 import type { DetailLine, SheetColumn, SheetRow } from '../sheet.ts';
 import type { Tone } from '../tone.ts';
 import type { CommandReport, ViewInput } from '../view.ts';
-import { partRequest } from './part-requests.ts';
+import { readingRequest } from './reading-requests.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 
 const serviceColumns: readonly SheetColumn[] = [
@@ -144,7 +144,7 @@ export const servicesReport: CommandReport = {
 /** This tab lists the node's services, problems first. It shares its actions with the services pane. */
 export const servicesTab: TabDefinition = {
   everyMs: 10_000,
-  parts: ({ services: { opened } }) => (opened === null ? [] : [partRequest('serviceEvents', opened)]),
+  readings: ({ services: { opened } }) => (opened === null ? [] : [readingRequest('serviceEvents', opened)]),
   live: () => [['service']],
   sheet(input) {
     const { node } = input;

@@ -5,8 +5,8 @@ import type { ImageSortKey } from '../../domain/tabs/containers.ts';
 import type { FileSortKey } from '../../domain/tabs/files.ts';
 import type { PodSortKey } from '../../domain/tabs/pods.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import type { PartReading } from '../../state/tabs/tab-store.ts';
-import type { PartRequest } from '../../talosctl/readings/table.ts';
+import type { StoredReading } from '../../state/tabs/tab-store.ts';
+import type { ReadingRequest } from '../../talosctl/readings/table.ts';
 import type { Sheet } from '../sheet.ts';
 
 export interface TabChoices {
@@ -72,7 +72,7 @@ export interface TabInput {
   /** The state of the live view. Tabs reuse its data instead of reading it again. */
   readonly cluster: ClusterState;
   readonly choices: TabChoices;
-  read<K extends ReadingName>(part: K, words?: readonly string[]): PartReading<ReadingValues[K]>;
+  read<K extends ReadingName>(reading: K, words?: readonly string[]): StoredReading<ReadingValues[K]>;
   /** This compares the node with the configuration folder. It is missing if the folder has not been read. */
   readonly comparison?: NodeComparison | undefined;
   /** The time is in ms since the epoch. It comes from the coarse clock, so that the screen does not change every second. */
@@ -89,12 +89,12 @@ export interface TabDefinition {
   readonly shouldDiscard?: true | ((choices: TabChoices) => boolean);
   /** The facts of the live view that the tab shows or depends on. The default is all of them. */
   readonly facts?: readonly FactName[];
-  /** Returns the parts to read in addition to the live view. `node` is null while the node is unknown. */
-  parts(choices: TabChoices, node: NodeRecord | null): readonly PartRequest[];
+  /** Returns what to read in addition to the live view. `node` is null while the node is unknown. */
+  readings(choices: TabChoices, node: NodeRecord | null): readonly ReadingRequest[];
   /** Lists the live view's commands whose data the tab shows, e.g. `['service']`. The tab does not run them. */
   live?(input: TabInput): readonly (readonly string[])[];
   /** This must be pure, so that the same input gives the same sheet. */
   sheet(input: TabInput): Sheet;
-  /** Returns the data for `--json`, without hidden secrets. The default is each part's value by name. */
+  /** Returns the data for `--json`, without hidden secrets. The default is each reading's value by name. */
   json?(input: TabInput): unknown;
 }

@@ -7,7 +7,7 @@ import {
 } from '../../../source/commands/tabs/output.ts';
 import type { Mount } from '../../../source/domain/talos/file-systems.ts';
 import type { TabName } from '../../../source/views/sheet.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
 import { tabsByName } from '../../../source/views/tabs/tabs.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -34,17 +34,20 @@ const of = (node: NodeTabReadings['node'], readings: Readings): NodeTabReadings 
   state: { address: node.address, readings },
 });
 const whole = of(makeNode('10.0.0.1', { hostname: '节点一号' }), {
-  [getPartRequestKey('mounts')]: reported([ephemeral]),
-  [getPartRequestKey('disks')]: reported([]),
-  [getPartRequestKey('volumes')]: reported([]),
-  [getPartRequestKey('diskTable')]: old,
+  [getReadingRequestKey('mounts')]: reported([ephemeral]),
+  [getReadingRequestKey('disks')]: reported([]),
+  [getReadingRequestKey('volumes')]: reported([]),
+  [getReadingRequestKey('diskTable')]: old,
 });
 const inPart = of(homelabNode('intel'), {
-  [getPartRequestKey('mounts')]: reported([ephemeral]),
-  [getPartRequestKey('disks')]: notTold('permission', 'not authorized'),
-  [getPartRequestKey('volumes')]: notTold('permission', 'not authorized'),
+  [getReadingRequestKey('mounts')]: reported([ephemeral]),
+  [getReadingRequestKey('disks')]: notTold('permission', 'not authorized'),
+  [getReadingRequestKey('volumes')]: notTold('permission', 'not authorized'),
 });
-const silent = of(homelabNode('m1mac'), { [getPartRequestKey('mounts')]: away, [getPartRequestKey('disks')]: away });
+const silent = of(homelabNode('m1mac'), {
+  [getReadingRequestKey('mounts')]: away,
+  [getReadingRequestKey('disks')]: away,
+});
 
 describe('the output of a tab command', () => {
   it('has one table per section, with each read error listed once below', () => {
@@ -83,7 +86,7 @@ describe('the output of a tab command', () => {
           told: { disks: [], mounts: [{ places: ['/var'], fullness: 'full' }] },
           errors: [],
         },
-        { hostname: 'intel', told: { disks: null, volumes: null }, errors: [{ part: 'disks' }, {}] },
+        { hostname: 'intel', told: { disks: null, volumes: null }, errors: [{ reading: 'disks' }, {}] },
         { hostname: 'm1mac', told: { mounts: null }, errors: [{ kind: 'no-route' }, {}] },
       ],
     });
@@ -93,8 +96,8 @@ describe('the output of a tab command', () => {
     const plain = { protocol: 'tcp', program: null };
     const named = { protocol: 'tcp', program: { pid: 7, name: 'etcd' } };
     const late = notTold('timeout', 'timed out');
-    const without = getPartRequestKey('connections');
-    const withPrograms = getPartRequestKey('connections', '--programs');
+    const without = getReadingRequestKey('connections');
+    const withPrograms = getReadingRequestKey('connections', '--programs');
 
     it.each([
       ['with programs last', { [without]: reported([plain]), [withPrograms]: reported([named]) }, [named]],
@@ -126,7 +129,7 @@ describe('the output of a tab command', () => {
     };
     const reason = 'resource "nosuch" is not registered';
     const asked = of(homelabNode('ryzen'), {
-      [getPartRequestKey('resourceTable', 'nosuch')]: notTold('unimplemented', reason),
+      [getReadingRequestKey('resourceTable', 'nosuch')]: notTold('unimplemented', reason),
     });
     const { text, exitCode } = buildTabTextOutput([asked], get, cluster, readAt);
     expect(text).toBe(`ryzen: could not be read: ${reason}\n`);
@@ -137,9 +140,9 @@ describe('the output of a tab command', () => {
   });
 
   it('lists a node that does not respond as a problem in diagnostics', () => {
-    const intel = of(homelabNode('intel'), { [getPartRequestKey('mounts')]: reported([]) });
+    const intel = of(homelabNode('intel'), { [getReadingRequestKey('mounts')]: reported([]) });
     const dead = of(homelabNode('m1mac', {}, { contact: failingContact(3) }), {
-      [getPartRequestKey('mounts')]: away,
+      [getReadingRequestKey('mounts')]: away,
     });
     const { text, exitCode } = buildTabTextOutput(
       [intel, dead],
@@ -156,10 +159,10 @@ describe('the output of a tab command', () => {
     const intel = homelabNode('intel');
     const ryzen = homelabNode('ryzen');
     const nodes = [
-      of(intel, { [getPartRequestKey('mounts')]: reported([]) }),
+      of(intel, { [getReadingRequestKey('mounts')]: reported([]) }),
       of(ryzen, {
-        [getPartRequestKey('mounts')]: reported([]),
-        [getPartRequestKey('links')]: notTold('timeout', 'late'),
+        [getReadingRequestKey('mounts')]: reported([]),
+        [getReadingRequestKey('links')]: notTold('timeout', 'late'),
       }),
     ];
     const { text } = buildTabTextOutput(nodes, { ...command, ...forTab('diagnostics') }, cluster, readAt);
@@ -169,7 +172,7 @@ describe('the output of a tab command', () => {
 
   it('says that a configuration is hidden if its secrets cannot be masked', () => {
     const config: LoadedTabRequest = { ...command, ...forTab('configuration') };
-    const unreadable = { [getPartRequestKey('machineConfiguration')]: reported({ whole: ['a: [b'], hidden: null }) };
+    const unreadable = { [getReadingRequestKey('machineConfiguration')]: reported({ whole: ['a: [b'], hidden: null }) };
     const nodes = [of(homelabNode('ryzen'), unreadable)];
     expect(buildTabTextOutput(nodes, config, cluster, readAt).text).toMatch(/^hidden, because its secrets /);
     expect(buildTabJsonOutput(nodes, config, cluster, readAt).text).toContain('"machineConfiguration": null');
@@ -177,13 +180,13 @@ describe('the output of a tab command', () => {
 
   it('has one YAML document per node for configurations', () => {
     const config: LoadedTabRequest = { ...command, ...forTab('configuration') };
-    const shown = { [getPartRequestKey('machineConfiguration')]: reported({ whole: ['a: 1'], hidden: ['a: 1'] }) };
+    const shown = { [getReadingRequestKey('machineConfiguration')]: reported({ whole: ['a: 1'], hidden: ['a: 1'] }) };
     const nodes = (['ryzen', 'intel'] as const).map((name) => of(homelabNode(name), shown));
     expect(buildTabTextOutput(nodes, config, cluster, readAt).text).toBe('# ryzen\na: 1\n---\n# intel\na: 1\n');
   });
 
   it('groups nodes that failed for the same reason', () => {
-    const denied = { [getPartRequestKey('mounts')]: notTold('permission', 'not authorized') };
+    const denied = { [getReadingRequestKey('mounts')]: notTold('permission', 'not authorized') };
     const textOf = (count: number) =>
       buildTabTextOutput(
         Array.from({ length: count }, (_, at) => of(makeNode(`10.0.0.${at}`, { hostname: `n${at}` }), denied)),
@@ -197,8 +200,8 @@ describe('the output of a tab command', () => {
 
   it('reports a flag unknown to talosctl as a failure, not as an empty result', () => {
     const readings = {
-      [getPartRequestKey('images', 'cri')]: notTold('unimplemented', 'unknown flag: --namespace'),
-      [getPartRequestKey('pods')]: reported([]),
+      [getReadingRequestKey('images', 'cri')]: notTold('unimplemented', 'unknown flag: --namespace'),
+      [getReadingRequestKey('pods')]: reported([]),
     };
     const { text, exitCode } = buildTabTextOutput(
       [of(homelabNode('ryzen'), readings)],

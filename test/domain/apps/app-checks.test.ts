@@ -16,12 +16,12 @@ it('notes what fails, where and since when, and keeps that while it goes on fail
   expect(first.failing).toEqual([
     { key: zigbee.key, version: oldTalos, since: minute(1), changedAt: zigbee.changedAt },
   ]);
-  const restarted = troubledApp(8, [crashingPod('ryzen', 8)], { changedAt: minute(8), isTroubled: false });
+  const restarted = troubledApp(8, [crashingPod('ryzen', 8)], { changedAt: minute(8), hasProblem: false });
   expect(check([first], [restarted], 9)).toEqual({ ...first, until: minute(9) });
 });
 
 it('takes a rollout or a first crash for no proof that it works, but leaves out what is only being moved', () => {
-  const calm = { ...zigbee, isTroubled: false };
+  const calm = { ...zigbee, hasProblem: false };
   const listBrief = (app: Application) => check([], [app], 2).failing.map(({ isBrief }) => isBrief);
   expect(listBrief(calm)).toEqual([true]);
   expect(listBrief({ ...calm, state: 'up', isRollingOut: true })).toEqual([true]);
@@ -68,6 +68,6 @@ it('dates a failure by the pods that fail, and not before the last long run', ()
 
 it('gives an application no date of another, or of its own rollout', () => {
   const other = { ...zigbee, key: appKey('other') };
-  const earlier = check([], [other, { ...zigbee, isTroubled: false }], 5);
+  const earlier = check([], [other, { ...zigbee, hasProblem: false }], 5);
   expect(check([earlier], [troubledApp(8, [crashingPod('intel', 8)])], 9).failing[0]?.since).toBe(minute(8));
 });

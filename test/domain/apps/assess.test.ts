@@ -91,22 +91,22 @@ describe('trouble', () => {
     [3, 10 * minuteMs - 1, true],
     [2, 0, false],
     [3, 10 * minuteMs, false],
-  ])('after %i failures %i ms ago, begins at once: %s', (length, ageMs, isTroubled) => {
+  ])('after %i failures %i ms ago, begins at once: %s', (length, ageMs, hasProblem) => {
     const failures = Array.from({ length }, () => failure({ at: now - ageMs }));
-    expect(assess([unready()], { failures }).isTroubled).toBe(isTroubled);
+    expect(assess([unready()], { failures }).hasProblem).toBe(hasProblem);
   });
 
   it('begins at once if one of several pods is in a crash loop', () => {
-    expect(assess([web(), unready(crashLoop)]).isTroubled).toBe(true);
+    expect(assess([web(), unready(crashLoop)]).hasProblem).toBe(true);
   });
 
   it.each<[Partial<AppPod>, boolean]>([
     [{ changedAt: now - 10 * minuteMs }, true],
     [{ changedAt: now - 9 * minuteMs, createdAt: 1 }, false],
     [{ changedAt: null, createdAt: now - 10 * minuteMs }, true],
-  ])('is a rollout whose new pod has %j: %s', (times, isTroubled) => {
+  ])('is a rollout whose new pod has %j: %s', (times, hasProblem) => {
     const owner = { id: appKey('web'), wanted: 1, isRollingOut: true, problem: null };
-    expect(assess([web(), unready(times)], { owner, wanted: 1 }).isTroubled).toBe(isTroubled);
+    expect(assess([web(), unready(times)], { owner, wanted: 1 }).hasProblem).toBe(hasProblem);
   });
 
   it('is not excused by a filler pod if another pod fails or is missing', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildReportText } from '../../../source/commands/views/output.ts';
 import { AppRecorder } from '../../../source/domain/apps/recorder.ts';
-import { listTroubledApps } from '../../../source/domain/apps/summary.ts';
+import { listProblemApps } from '../../../source/domain/apps/summary.ts';
 import { withError } from '../../../source/domain/base/loaded.ts';
 import { buildTimelineEntries } from '../../../source/domain/timeline/entries.ts';
 import { trackProblemPeriods } from '../../../source/domain/timeline/observe.ts';
@@ -42,11 +42,11 @@ it.each([
   ['a crash loop', crashLoop, {}, 1, true],
   ['a slow rollout', {}, { isRollingOut: true }, 500, false],
   ['a stuck rollout', {}, { isRollingOut: true }, 700, true],
-])('tells trouble from routine: %s', (_, pod, owner, seconds, isTroubled) => {
+])('tells trouble from routine: %s', (_, pod, owner, seconds, hasProblem) => {
   const { own, change, app } = openRecorder(web);
   own('web', owner);
   change(0, 'web-1', { problem: 'starting', ...pod });
-  expect(app('web', seconds)).toMatchObject({ state: 'down', isTroubled });
+  expect(app('web', seconds)).toMatchObject({ state: 'down', hasProblem });
 });
 
 it('does not believe a pod on a node that is down, and wants no daemon there', () => {
@@ -134,7 +134,7 @@ describe('an application that is down', () => {
   });
 
   it('enters the timeline', () => {
-    const apps = listTroubledApps(cluster).map((one) => ({ ...one, since: readAt - 300_000 }));
+    const apps = listProblemApps(cluster).map((one) => ({ ...one, since: readAt - 300_000 }));
     const { watching } = trackProblemPeriods(null, {
       at: readAt,
       nodes: homelabNodes,
@@ -198,7 +198,7 @@ describe('a rollout behind a ready old pod', () => {
     own('web', { isRollingOut: true, ...owner });
     if (pod) recorder.putPod(appPod('web-2', 'ryzen', pod), 0);
     app('web', 0);
-    expect(app('web', seconds)).toMatchObject({ state: 'up', reason, isTroubled: reason !== '' });
+    expect(app('web', seconds)).toMatchObject({ state: 'up', reason, hasProblem: reason !== '' });
   });
 
   it('is in the header and the list', () => {
@@ -230,16 +230,16 @@ it('fails the command if a name matches no application', () => {
 it('keeps an application in trouble between its crashes, until it has run twice as long', () => {
   const { stumble, app } = openRecorder(web);
   for (const seconds of [100, 152, 204]) stumble(seconds, 'web-1');
-  expect(app('web', 300)).toMatchObject({ state: 'up', isTroubled: true, trouble: 'between crashes' });
-  expect(app('web', 310)).toMatchObject({ isTroubled: false, reason: '' });
+  expect(app('web', 300)).toMatchObject({ state: 'up', hasProblem: true, trouble: 'between crashes' });
+  expect(app('web', 310)).toMatchObject({ hasProblem: false, reason: '' });
 });
 
 it('ends the trouble of a single crash as soon as the pod is ready', () => {
   const { change, app } = openRecorder(web);
   change(100, 'web-1', { problem: 'not ready', crash: crashLoop.crash });
-  expect(app('web', 170)?.isTroubled).toBe(true);
+  expect(app('web', 170)?.hasProblem).toBe(true);
   change(180, 'web-1', { problem: null, restarts: 1 });
-  expect(app('web', 180)?.isTroubled).toBe(false);
+  expect(app('web', 180)?.hasProblem).toBe(false);
 });
 
 it('times a rollout from its last progress, also while its last pod starts', () => {
@@ -248,8 +248,8 @@ it('times a rollout from its last progress, also while its last pod starts', () 
   own('web', { wanted: 3, isRollingOut: true });
   change(500, 'web-2', { problem: null });
   own('web', { wanted: 3 });
-  expect(app('web', 1000)?.isTroubled).toBe(false);
-  expect(app('web', 1100)?.isTroubled).toBe(true);
+  expect(app('web', 1000)?.hasProblem).toBe(false);
+  expect(app('web', 1100)?.hasProblem).toBe(true);
 });
 
 it('stays in trouble if the restarted pod shows no crash, because its sandbox was killed too', () => {

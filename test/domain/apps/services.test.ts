@@ -23,9 +23,9 @@ describe('a Service that loses its last ready endpoint', () => {
       ready: 2,
       emptyServices: ['apps/db-rw'],
       reason: 'Service db-rw has no ready endpoint',
-      isTroubled: false,
+      hasProblem: false,
     });
-    expect(app('db', 70)?.isTroubled).toBe(true);
+    expect(app('db', 70)?.hasProblem).toBe(true);
     recorder.putSlice(serviceSlice('db-rw', follower));
     expect(app('db', 80)).toMatchObject({ state: 'up', emptyServices: [] });
     recorder.putSlice(serviceSlice('db-rw'));

@@ -49,7 +49,7 @@ describe('a rollout whose new pod does not start', () => {
     own('web', { isRollingOut: true });
     recorder.setEvents(events);
     recorder.setDownNodes(new Set(downNodes));
-    return [1, 2, 3, 5, 9, 10].find((minute) => app('web', minute * 60)?.isTroubled);
+    return [1, 2, 3, 5, 9, 10].find((minute) => app('web', minute * 60)?.hasProblem);
   }
 
   it.each<[string, Partial<AppPod>, PodWarning[]]>([
@@ -85,7 +85,7 @@ describe('a rollout whose new pod does not start', () => {
       for (const seconds of [60, 75, 90, 105])
         for (const key of recorder.takeEventsToRead(seconds * 1000))
           recorder.setObjectEvents(key, progress ? [event(key.replace(' apps', ''), progress, '', 40)] : []);
-      return app('web', 180)?.isTroubled;
+      return app('web', 180)?.hasProblem;
     }
 
     it.each([2, 40])('raises no alarm while %i pods pull their image after a late Secret', (count) => {
@@ -111,10 +111,10 @@ describe('a rollout whose new pod does not start', () => {
     const pod = appPod('web-2', 'a', { ...pending, ...unscheduled(`2 ${mismatch}`) });
     const { recorder, own, app } = openRecorder(appPod('web-1', 'a'), pod);
     own('web', { isRollingOut: true });
-    expect(app('web', 120)?.isTroubled).toBe(true);
+    expect(app('web', 120)?.hasProblem).toBe(true);
     recorder.setDownNodes(new Set(['b']));
     recorder.putPod({ ...pod, ...unscheduled(`1 ${mismatch}, 1 node(s) had untolerated taint(s)`) }, 180_000);
-    expect(app('web', 180)?.isTroubled).toBe(true);
+    expect(app('web', 180)?.hasProblem).toBe(true);
   });
 
   it('has the events of that pod and its claim read after a minute, and none once it is ready', () => {
@@ -190,14 +190,14 @@ describe('evictions of pods that are replaced at once', () => {
   it('raise an alarm at the third, which ends within three minutes of the last', () => {
     const app = record(60, 120, 180);
     expect(app('web', 181)?.trouble).toBe('between evictions');
-    expect(app('web', 360)?.isTroubled).toBe(false);
+    expect(app('web', 360)?.hasProblem).toBe(false);
   });
 
   it.each([
     ['two', [120, 180]],
     ['three replicas at the same moment', [178, 179, 180]],
   ])('raise none for %s', (_, times) => {
-    expect(record(...times)('web', 181)?.isTroubled).toBe(false);
+    expect(record(...times)('web', 181)?.hasProblem).toBe(false);
   });
 });
 
@@ -226,7 +226,7 @@ describe('a container that runs again after an exit', () => {
   });
 
   it('raises no alarm after a single kill', () => {
-    expect(assess({ failing: restarted(0) }, [kill(199, 199)], 210).isTroubled).toBe(false);
+    expect(assess({ failing: restarted(0) }, [kill(199, 199)], 210).hasProblem).toBe(false);
   });
 
   it('keeps row 2 from calling it healthy for two minutes after a single kill', () => {
@@ -240,7 +240,7 @@ describe('a container that runs again after an exit', () => {
 
   it('is not blamed on a probe that has failed long before a panic', () => {
     const failure = event('Pod/web-1', 'Unhealthy', 'Liveness probe failed: connection refused', 10, 110);
-    expect(assess({ failing: restarted(2) }, [failure], 210).isTroubled).toBe(false);
+    expect(assess({ failing: restarted(2) }, [failure], 210).hasProblem).toBe(false);
   });
 
   it.each([

@@ -113,7 +113,7 @@ describe('a DaemonSet with a dead node and a failing pod elsewhere', () => {
     const { recorder, change, at } = openRecorder(...pods);
     recorder.setOwner(id, { id, isRollingOut: false, problem: null, ...status });
     recorder.setDownNodes(new Set(['m1mac']));
-    expect(at(1).get(id)).toMatchObject({ state: 'up', ready: 2, wanted: 2, isTroubled: false });
+    expect(at(1).get(id)).toMatchObject({ state: 'up', ready: 2, wanted: 2, hasProblem: false });
     change(5, 'agent-intel', { problem: 'not ready' });
     expect(at(5).get(id)).toMatchObject({ state: 'short', ready: 1, wanted: 2 });
     recorder.removePod('apps/agent-intel');

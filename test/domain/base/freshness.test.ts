@@ -9,7 +9,7 @@ import { dateFinding, listLastingFindings } from '../../../source/domain/preflig
 import { getNodeSurvey, type PlanSurvey } from '../../../source/domain/preflight/survey.ts';
 import { createSurveyStore, withCurrentBoots, withNodeFact } from '../../../source/state/preflight/survey-store.ts';
 import { selectEtcd } from '../../../source/state/selectors.ts';
-import { forCurrentBoot, withPartResult } from '../../../source/state/tabs/tab-store.ts';
+import { forCurrentBoot, withReadResult } from '../../../source/state/tabs/tab-store.ts';
 import { applyContactStatuses, applyTakenDown } from '../../../source/state/updates.ts';
 import { getReadingTerms, readingsByName } from '../../../source/talosctl/readings/table.ts';
 import { cancelledFailure } from '../../../source/talosctl/runner.ts';
@@ -52,7 +52,7 @@ it("keeps a tab's values and errors for exactly one boot", async () => {
   await fc.assert(
     fc.property(results, (all) => {
       const state = all.reduce(
-        (known, one, at) => withPartResult(known, address, 'links', one, at),
+        (known, one, at) => withReadResult(known, address, 'links', one, at),
         forCurrentBoot(ryzen),
       );
       expect(forCurrentBoot(ryzen, state)).toBe(state);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { AppCheck, FailingApp } from '../../../source/domain/apps/app-checks.ts';
-import { formatAppTrouble, summarizeApps } from '../../../source/domain/apps/summary.ts';
+import { formatAppProblem, summarizeApps } from '../../../source/domain/apps/summary.ts';
 import type { Application } from '../../../source/domain/apps/types.ts';
 import { type BlameInput, blameUpgrades } from '../../../source/domain/comparison/blame-upgrade.ts';
 import { appKey, appPod } from '../../helpers/apps.ts';
@@ -27,14 +27,14 @@ it.each([
   [[], /^zigbee and 4 more were not seen before .*, and fail after that/],
 ])('speaks of several applications in the plural (%#)', (checks, pattern) => {
   const app = { ...zigbee, blame: blame(zigbee, { checks }) ?? expect.unreachable() };
-  expect(formatAppTrouble('zigbee and 4 more', app, minute(300), 5)).toMatch(pattern);
+  expect(formatAppProblem('zigbee and 4 more', app, minute(300), 5)).toMatch(pattern);
 });
 
 describe('an application that ran before', () => {
   it('is tied to the upgrade of the node that it fails on, in its line and in the header', () => {
     const found = blame(zigbee) ?? expect.unreachable();
     const app = { ...zigbee, blame: found };
-    expect(formatAppTrouble('apps/zigbee', app, minute(300))).toMatch(
+    expect(formatAppProblem('apps/zigbee', app, minute(300))).toMatch(
       /^apps\/zigbee has been failing since intel went from v1.13.3 to v1.13.9 \(by tuppr, .*\d\d:\d\d\): CrashLoopBackOff$/,
     );
     expect(summarizeApps({ apps: ok(new Map([[app.key, app]])) })?.text).toBe(
@@ -135,7 +135,7 @@ describe('an application that nobody saw before', () => {
   ])('is named with the upgrade, but without a claim, if it was checked %s', (_, checks) => {
     expect(judged(zigbee, { checks })).toBe('intel?');
     const app = { ...zigbee, blame: blame(zigbee, { checks }) ?? expect.unreachable() };
-    expect(formatAppTrouble('zigbee', app, minute(300))).toContain('zigbee was not seen before intel went from');
+    expect(formatAppProblem('zigbee', app, minute(300))).toContain('zigbee was not seen before intel went from');
     expect(summarizeApps({ apps: ok(new Map([[app.key, app]])) })?.text).toBe('✖ 1 of 1 app down');
   });
 

@@ -59,7 +59,7 @@ describe('the kernel log', () => {
     const { diagnosed } = ryzen();
     const unread = inventorySources({
       ...diagnosed,
-      getDetail: (part) => (part === 'kernelLog' ? failed : diagnosed.getDetail(part)),
+      getReading: (part) => (part === 'kernelLog' ? failed : diagnosed.getReading(part)),
     });
     expect(differences(ryzen(), unread)).toEqual(['settling: talosctl dmesg failed: timed out']);
     expect(problems(unread, logged(line(1, gaveUp)))).toEqual([]);

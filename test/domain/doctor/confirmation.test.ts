@@ -6,7 +6,7 @@ import {
   type TrackedFindings,
   trackFindings,
 } from '../../../source/domain/doctor/confirmation.ts';
-import { isMachineFault } from '../../../source/domain/doctor/deciding-parts.ts';
+import { isMachineFault } from '../../../source/domain/doctor/deciding-readings.ts';
 import { completeFinding, type DoctorFinding, getFindingId } from '../../../source/domain/doctor/finding.ts';
 
 const findingOf = (name: DoctorFinding['name'], more: Partial<DoctorFinding> = {}) =>

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
-import { getPartCommand } from '../../../source/talosctl/readings/table.ts';
+import { getReadingCommand } from '../../../source/talosctl/readings/table.ts';
 import { doctorInput } from '../../helpers/doctor.ts';
 
 it('prints for each check the command of the reading that it declares', () => {
@@ -17,7 +17,9 @@ it('prints for each check the command of the reading that it declares', () => {
   );
   expect(new Set(checks.map(({ source }) => source.reading)).size).toBeGreaterThanOrEqual(20);
   for (const { command, source } of checks) {
-    const whole = getPartCommand({ part: source.reading, args: source.argument ? [source.argument] : [] }).join(' ');
+    const whole = getReadingCommand({ reading: source.reading, args: source.argument ? [source.argument] : [] }).join(
+      ' ',
+    );
     expect(whole.replace(/ (?:-o json|--tail \d+)$/, '')).toBe(command);
   }
 });

@@ -23,7 +23,7 @@ const processOf = (command: string, residentBytes = 1e8): Process => ({
 
 function listRequests(wanted: Case): readonly string[] {
   const { cluster, viewState } = doctorInput(wanted);
-  return planFullRequests(selectDiagnosedNodes(cluster, viewState)).map(([part, , path]) => path ?? part);
+  return planFullRequests(selectDiagnosedNodes(cluster, viewState)).map(([reading, , path]) => path ?? reading);
 }
 
 it('nothing more is read while nothing is full', () => {

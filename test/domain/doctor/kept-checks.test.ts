@@ -24,7 +24,7 @@ it('does not check a node again while nothing about it has changed', () => {
 
 it.each<[string, (diagnosed: DiagnosedNode) => Partial<DiagnosedNode>]>([
   ['its record', ({ node }) => ({ node: { ...node } })],
-  ['its readings', () => ({ getDetail: () => loadingState })],
+  ['its readings', () => ({ getReading: () => loadingState })],
   ['the time', ({ now }) => ({ now: now + 60_000 })],
   ['a field that it did not have', () => ({ isGivenUp: true })],
 ])('checks a node again after a change of %s', (_, change) => {

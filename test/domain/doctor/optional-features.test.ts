@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
 import { type Loaded, loadingState } from '../../../source/domain/base/loaded.ts';
 import { declaredReads } from '../../../source/domain/doctor/checks.ts';
-import { listDecidingParts } from '../../../source/domain/doctor/deciding-parts.ts';
+import { listDecidingReadings } from '../../../source/domain/doctor/deciding-readings.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { readVolumes } from '../../../source/talosctl/parse/disks.ts';
 import { readHostedContainers, readHostedMachines } from '../../../source/talosctl/parse/hosted.ts';
@@ -41,7 +41,7 @@ describe('the containers that Talos runs itself', () => {
     const [cause = expect.unreachable()] = findOnIntel({ hostedContainers: recorded });
     expect(JSON.stringify(cause)).not.toContain('app.db');
     expect(cause.command).toBe('get containerstatuses');
-    expect(listDecidingParts(cause)).toMatchObject([{ reading: 'hostedContainers' }]);
+    expect(listDecidingReadings(cause)).toMatchObject([{ reading: 'hostedContainers' }]);
   });
 
   it.each([
@@ -189,10 +189,10 @@ describe('a volume that has failed', () => {
 describe('what the rounds read for these features', () => {
   const features = ['raidArrays', 'logicalVolumes', 'bgpPeers', 'hostedContainers', 'hostedMachines'];
   function listRead(known: Partial<Record<string, Loaded<unknown>>>): readonly string[] {
-    const getDetail = (name: string) => (known[name] ?? loadingState) as Loaded<never>;
+    const getReading = (name: string) => (known[name] ?? loadingState) as Loaded<never>;
     const node = homelabNode('intel');
     return declaredReads
-      .filter(({ reading, from }) => features.includes(reading) && from?.(node, { all: [node], getDetail }))
+      .filter(({ reading, from }) => features.includes(reading) && from?.(node, { all: [node], getReading }))
       .map(({ reading }) => reading)
       .toSorted();
   }

@@ -166,7 +166,9 @@ describe('a running system pod', () => {
 
   const podLogs = (wanted: Case, round: number) => {
     const { cluster, viewState: known } = doctorInput(wanted);
-    return selectLogsToRead(cluster, known, round).flatMap(({ part, name }) => (part === 'containerLog' ? name : []));
+    return selectLogsToRead(cluster, known, round).flatMap(({ reading, name }) =>
+      reading === 'containerLog' ? name : [],
+    );
   };
 
   it('has its log read, unlike an application', () => {

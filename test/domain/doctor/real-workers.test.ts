@@ -5,7 +5,7 @@ import { minuteMs } from '../../../source/domain/base/duration.ts';
 import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
 import type { NetworkRoute } from '../../../source/domain/tabs/network.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
-import { getPart } from '../../../source/talosctl/readings/table.ts';
+import { getReadingDefinition } from '../../../source/talosctl/readings/table.ts';
 import { appKey, appPod } from '../../helpers/apps.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { type Case, doctorInput } from '../../helpers/doctor.ts';
@@ -17,7 +17,7 @@ function readRecorded<Name extends keyof ReadingValues>(
   node: string,
   edit = (text: string) => text,
 ) {
-  const part = getPart(name);
+  const part = getReadingDefinition(name);
   const { command, parse } = 'reader' in part ? part.reader([]) : expect.unreachable();
   const file = `${command.slice(0, 2).join('-')}-n-${node}${command[0] === 'get' ? '-o-json' : ''}.json`;
   const { stdout } = JSON.parse(

@@ -5,7 +5,7 @@ import { initialDoctorState } from '../../../source/state/doctor/doctor.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { parseEtcdMembers } from '../../../source/talosctl/parsers.ts';
-import { getPartKey } from '../../../source/talosctl/readings/table.ts';
+import { getReadingKey } from '../../../source/talosctl/readings/table.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 import { makeNode, ok } from '../../helpers/nodes.ts';
@@ -59,11 +59,11 @@ async function diagnosisAt(time: string, scenarios: readonly string[], ageMs = 0
     }),
   );
   const readings = await Promise.all(
-    parts.map(async (part) => {
-      const { values } = await client.read({ part, args: [] }, [first], via);
+    parts.map(async (reading) => {
+      const { values } = await client.read({ reading, args: [] }, [first], via);
       expect(values.has(first)).toBe(true);
       return [
-        getPartKey({ part, args: [] }),
+        getReadingKey({ reading, args: [] }),
         { loaded: { ...ok(values.get(first)), at: clock }, at: clock, previous: null },
       ];
     }),

@@ -39,7 +39,7 @@ function compare(app: Application) {
     problem,
     [null],
     nodes.map((node) => withDetails(node, {}, now)),
-    { now, troubledApps: [app] },
+    { now, problemApps: [app] },
   );
 }
 

@@ -19,7 +19,7 @@ async function recordedPods(): Promise<readonly StaticPod[]> {
     stop: async () => {},
   });
   const via = { endpoint: '10.77.0.11', timeoutMs: 1000, signal: new AbortController().signal };
-  const { values } = await client.read({ part: 'staticPods', args: [] }, ['10.77.0.11'], via);
+  const { values } = await client.read({ reading: 'staticPods', args: [] }, ['10.77.0.11'], via);
   return values.get('10.77.0.11') as readonly StaticPod[];
 }
 

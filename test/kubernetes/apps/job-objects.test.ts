@@ -30,7 +30,7 @@ it('lists a CronJob from its failed run until the next one has succeeded', () =>
   const recorder = new AppRecorder();
   const record = deliver(recorder, {}, job(2, 'Failed'), job(1, 'Complete'));
   expect(record.get('CronJob apps/backup')).toMatchObject({
-    isTroubled: true,
+    hasProblem: true,
     reason: 'its last run failed: BackoffLimitExceeded (Job backup-2)',
   });
   expect(deliver(recorder, {}, job(3))).toBe(record);
@@ -53,7 +53,7 @@ it('lists a CronJob whose failed Job was removed, until a later run has succeede
   const recorder = new AppRecorder();
   const record = deliver(recorder, { status }, job(1, 'Complete'));
   expect(record.get('CronJob apps/backup')).toMatchObject({
-    isTroubled: true,
+    hasProblem: true,
     since: Date.parse(time(2)),
     reason: 'its last run did not succeed, and its Job was removed',
   });

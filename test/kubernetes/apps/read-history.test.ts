@@ -49,7 +49,7 @@ async function explain({ items, at }: Recording, forbidden = '') {
     if (pod) recorder.putPod(pod, at * 1000);
   }
   const apps = [...recorder.settle(at * 1000).values()];
-  const app = apps.find(({ isTroubled }) => isTroubled) ?? apps[0] ?? expect.unreachable();
+  const app = apps.find(({ hasProblem }) => hasProblem) ?? apps[0] ?? expect.unreachable();
   const limits = { signal: new AbortController().signal, timeoutMs: 60_000 };
   const history = await readWorkloadHistory(
     toAccess(kubeconfigOf({ server: `https://127.0.0.1:${port}` }), limits),

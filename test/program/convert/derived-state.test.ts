@@ -78,13 +78,13 @@ it('verifies a conversion only after the node is known to have rebooted', async 
 
 it('skips resources that an older Talos lacks, but reports other read errors', async () => {
   const engine = engineWith('kubelet:v1');
-  const { read: readPart } = engine.client;
+  const { read: readRequest } = engine.client;
   const failing = (kind: string) => {
     const failure = { values: new Map(), errors: new Map([[node.address, { kind, message: 'no' }]]) };
     const own = {
       ...engine.client,
       read: async (part: { readonly args: readonly string[] }) =>
-        part.args[0] === 'staticpods' ? failure : readPart(part as never, [], {} as never),
+        part.args[0] === 'staticpods' ? failure : readRequest(part as never, [], {} as never),
     };
     return { ...engine, client: own } as unknown as typeof engine;
   };

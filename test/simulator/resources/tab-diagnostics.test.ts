@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { createAgedScenario } from '../../../source/simulator/cluster/clusters.ts';
 import { createHomelabScenario } from '../../../source/simulator/cluster/scenario.ts';
-import { getPart } from '../../../source/talosctl/readings/table.ts';
+import { getReadingDefinition } from '../../../source/talosctl/readings/table.ts';
 import { simulate, start } from '../../helpers/simulate.ts';
 
 async function diagnosticsOf(node: string, broken: string): Promise<unknown> {
-  const part = getPart('diagnostics');
+  const part = getReadingDefinition('diagnostics');
   if (part.kind !== 'read') throw new Error('it is not read');
   const { command, parse } = part.reader([]);
   const scenario = { ...createHomelabScenario(start), faults: [{ name: 'request-pending', node: broken } as const] };

@@ -5,7 +5,7 @@ import { type Connection, isListening } from '../../../source/domain/tabs/connec
 import type { DeviceCounters, NetworkLink, NetworkRoute } from '../../../source/domain/tabs/network.ts';
 import { createAgedScenario, createFleetWithFaults } from '../../../source/simulator/cluster/clusters.ts';
 import { createHomelabScenario, type Scenario } from '../../../source/simulator/cluster/scenario.ts';
-import { getPart } from '../../../source/talosctl/readings/table.ts';
+import { getReadingDefinition } from '../../../source/talosctl/readings/table.ts';
 import { simulate, start } from '../../helpers/simulate.ts';
 
 const scenarios: Readonly<Record<string, Scenario>> = {
@@ -22,7 +22,7 @@ async function read<T>(
   after = 0,
   words: string[] = [],
 ): Promise<T> {
-  const part = getPart(name);
+  const part = getReadingDefinition(name);
   if (part.kind !== 'read') throw new Error(`${name} is not read`);
   const { command, parse } = part.reader(words);
   const { stdout } = await simulate(`${command.join(' ')} -n ${node}`, { scenario, now: start + after });

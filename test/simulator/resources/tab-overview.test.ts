@@ -3,7 +3,7 @@ import type { ReadingName } from '../../../source/domain/base/freshness.ts';
 import type { ClockOffset } from '../../../source/domain/tabs/overview.ts';
 import { createAgedScenario, createFleetWithFaults } from '../../../source/simulator/cluster/clusters.ts';
 import { createHomelabScenario, type Scenario } from '../../../source/simulator/cluster/scenario.ts';
-import { getPart } from '../../../source/talosctl/readings/table.ts';
+import { getReadingDefinition } from '../../../source/talosctl/readings/table.ts';
 import { simulate, start } from '../../helpers/simulate.ts';
 
 const scenarios: Readonly<Record<string, Scenario>> = {
@@ -14,7 +14,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
 
 /** What talos-tui reads out of what the practice cluster says of one node. */
 async function read(name: ReadingName, node: string, scenario: Scenario, now: number): Promise<unknown> {
-  const part = getPart(name);
+  const part = getReadingDefinition(name);
   if (part.kind !== 'read') throw new Error(`${name} is not read`);
   const { command, parse } = part.reader([]);
   const { stdout } = await simulate(`${command.join(' ')} -n ${node}`, { scenario, now });

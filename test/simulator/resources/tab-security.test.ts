@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { ReadingName } from '../../../source/domain/base/freshness.ts';
 import { createAgedScenario } from '../../../source/simulator/cluster/clusters.ts';
 import { createHomelabScenario, type Scenario } from '../../../source/simulator/cluster/scenario.ts';
-import { getPart } from '../../../source/talosctl/readings/table.ts';
+import { getReadingDefinition } from '../../../source/talosctl/readings/table.ts';
 import { simulate, start } from '../../helpers/simulate.ts';
 
 const lived: Scenario = { ...createHomelabScenario(start), hasVaryingLoad: true };
@@ -10,7 +10,7 @@ const aged: Scenario = { ...createAgedScenario(start), hasVaryingLoad: true };
 
 /** What talos-tui reads out of what the practice cluster says of one node. */
 async function read(name: ReadingName, node: string, scenario: Scenario): Promise<unknown> {
-  const part = getPart(name);
+  const part = getReadingDefinition(name);
   if (part.kind !== 'read') throw new Error(`${name} is not read`);
   const { command, parse } = part.reader([]);
   const { stdout } = await simulate(`${command.join(' ')} -n ${node}`, { scenario, now: start });

@@ -3,12 +3,12 @@ import { createStore } from 'zustand/vanilla';
 import { AppRecorder } from '../../../source/domain/apps/recorder.ts';
 import { loadAppEvidence } from '../../../source/state/doctor/app-evidence.ts';
 import { initialDoctorState } from '../../../source/state/doctor/doctor.ts';
-import type { PartReader } from '../../../source/state/doctor/part-reader.ts';
+import type { DoctorReader } from '../../../source/state/doctor/doctor-reader.ts';
 import { type DoctorState, selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { collectReport } from '../../../source/state/doctor/share-reads.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { emptyTabsState } from '../../../source/state/tabs/tab-store.ts';
-import { getPartKey } from '../../../source/talosctl/readings/table.ts';
+import { getReadingKey } from '../../../source/talosctl/readings/table.ts';
 import { buildSharedReport } from '../../../source/views/share/report.ts';
 import { appPod } from '../../helpers/apps.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -22,13 +22,19 @@ it('keeps the deciding line of a Job for the report, and for no finding, when it
   const crash = { at: readAt, reason: 'exit code 1', container: 'main:0123456789ab' };
   const readLog = async (): Promise<void> => {
     const reading = { loaded: ok(['Fatal: unable to open repository']), at: readAt, previous: null };
-    const key = getPartKey({ part: 'containerLog', args: [`apps/sync-1:${crash.container}`] });
+    const key = getReadingKey({ reading: 'containerLog', args: [`apps/sync-1:${crash.container}`] });
     store.setState({ nodes: new Map([[node.address, { ...emptyTabsState, readings: { [key]: reading } }]]) });
   };
   async function load(): Promise<void> {
     cluster.setState({ apps: ok(recorder.settle(readAt)), crashedJobPods: recorder.cronJobs.listRestartingPods() });
-    const parts = { read: readLog } as unknown as PartReader;
-    await loadAppEvidence({ cluster, store, parts, readClaims: async () => [], signal: new AbortController().signal });
+    const parts = { read: readLog } as unknown as DoctorReader;
+    await loadAppEvidence({
+      cluster,
+      store,
+      reader: parts,
+      readClaims: async () => [],
+      signal: new AbortController().signal,
+    });
     store.setState({ nodes: new Map() });
   }
 
@@ -65,18 +71,18 @@ describe('the errors that were read from Jobs', () => {
     const crash = { at: readAt, reason: 'exit code 1', container };
     function load(read: () => Promise<void>): Promise<void> {
       cluster.setState({ apps: ok(recorder.settle(readAt)), crashedJobPods: recorder.cronJobs.listRestartingPods() });
-      const parts = { read } as unknown as PartReader;
+      const parts = { read } as unknown as DoctorReader;
       return loadAppEvidence({
         cluster,
         store,
-        parts,
+        reader: parts,
         readClaims: async () => [],
         signal: new AbortController().signal,
       });
     }
     const respondFor = (job: string) => async () => {
       const reading = { loaded: ok([`Fatal: ${job} failed`]), at: readAt, previous: null };
-      const key = getPartKey({ part: 'containerLog', args: [`apps/${job}-1:${container}`] });
+      const key = getReadingKey({ reading: 'containerLog', args: [`apps/${job}-1:${container}`] });
       store.setState({ nodes: new Map([[node.address, { ...emptyTabsState, readings: { [key]: reading } }]]) });
     };
     return {

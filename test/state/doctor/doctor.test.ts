@@ -5,7 +5,7 @@ import { startRounds } from '../../../source/state/doctor/rounds.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../../../source/state/problems.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
-import { getPartReading } from '../../../source/state/tabs/tab-store.ts';
+import { getStoredReading } from '../../../source/state/tabs/tab-store.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { pastChange, succeeded } from '../../helpers/history.ts';
 import { failingContact, homelabNode, ok, readAt } from '../../helpers/nodes.ts';
@@ -93,7 +93,9 @@ it.each([
     index === 3 ? { ...node, facts: { ...node.facts, machineStatus } } : node,
   );
   const read = await readOnce(clusterOf(nodes, { members: ok([]) }));
-  const asked = [...read.nodes.values()].filter((one) => getPartReading(one, 'kernelLog').loaded.status !== 'loading');
+  const asked = [...read.nodes.values()].filter(
+    (one) => getStoredReading(one, 'kernelLog').loaded.status !== 'loading',
+  );
   expect(asked).toHaveLength(wanted);
 });
 
@@ -107,7 +109,7 @@ it('reads the machined log of a container node only while it boots', async () =>
   ];
   const read = await readOnce(clusterOf(nodes, { members: ok([]) }));
   const asked = [...read.nodes.values()].filter(
-    (one) => getPartReading(one, 'serviceLog', ['machined']).loaded.status !== 'loading',
+    (one) => getStoredReading(one, 'serviceLog', ['machined']).loaded.status !== 'loading',
   );
   expect(asked.map(({ address }) => address)).toEqual([nodes[0]?.address]);
 });

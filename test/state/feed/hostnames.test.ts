@@ -12,7 +12,7 @@ const announcedAs = (hostname: string | null): NodeRecord => ({
   announced: { ...intel.announced, hostname },
 });
 const configuredAt = (at: number) =>
-  ({ readings: { getNodeDetails: () => ({ getDetail: () => ok(at) }) } }) as unknown as RoundResult;
+  ({ readings: { getNodeReadings: () => ({ getReading: () => ok(at) }) } }) as unknown as RoundResult;
 
 it.each([
   ['reads a host name again when its member is renamed', { nodes: clusterOf([announcedAs('new')]).nodes }, 1],

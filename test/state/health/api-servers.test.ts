@@ -35,12 +35,12 @@ async function watched(options: Watched = {}) {
   const lab = startLab();
   lab.store.setState({ roles });
   const client = createTalosClient(lab.runner);
-  const readPart = vi.fn(client.read);
+  const readRequest = vi.fn(client.read);
   const server = { readyz };
   const probeApiServers = vi.fn(async (addresses: readonly string[]) => addresses.map(() => server.readyz));
   const watch = watchApiServers({
     cluster: lab.store,
-    client: { read: readPart as TalosClient['read'] },
+    client: { read: readRequest as TalosClient['read'] },
     readFromNodes: lab.feed.readFromNodes,
     probeApiServers,
     fixedNodes,
@@ -55,14 +55,14 @@ async function watched(options: Watched = {}) {
     );
   }
   await vi.advanceTimersByTimeAsync(10_000);
-  return { seen, lab, server, readPart, probeApiServers, health };
+  return { seen, lab, server, readRequest, probeApiServers, health };
 }
 
 describe('the API servers', () => {
   it('of an idle cluster cost two calls in ten minutes, and no request to Kubernetes', async () => {
-    const { readPart, probeApiServers, health } = await watched();
+    const { readRequest, probeApiServers, health } = await watched();
     await vi.advanceTimersByTimeAsync(11 * minute);
-    expect(readPart).toHaveBeenCalledTimes(4);
+    expect(readRequest).toHaveBeenCalledTimes(4);
     expect(probeApiServers).not.toHaveBeenCalled();
     expect(health()).toBe('healthy');
   });

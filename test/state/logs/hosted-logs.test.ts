@@ -11,8 +11,8 @@ const address = '10.0.0.1';
 async function read(talosVersion: string) {
   const node = makeNode(address, { hostname: 'a', version: { talosVersion } as never });
   const names = { hostedContainers: ['web'], hostedMachines: ['router', '-x'] };
-  const request = vi.fn(async (_: string, part: keyof typeof names) => ({
-    values: new Map([[address, names[part].map((name) => ({ name }))]]),
+  const request = vi.fn(async (_: string, reading: keyof typeof names) => ({
+    values: new Map([[address, names[reading].map((name) => ({ name }))]]),
   }));
   const options = { store: { getState: () => clusterOf([node]) }, feed: { request }, client: { readOne: String } };
   return { node, request, logs: await readHostedLogs(options as never, address) };

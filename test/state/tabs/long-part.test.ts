@@ -2,15 +2,15 @@ import { expect, it } from 'vitest';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { createTabReader } from '../../../source/state/tabs/tab-reader.ts';
 import type { Reading } from '../../../source/talosctl/reading.ts';
-import { getPartCommand } from '../../../source/talosctl/readings/table.ts';
+import { getReadingCommand } from '../../../source/talosctl/readings/table.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { stubClient } from '../../helpers/stub-client.ts';
 
 const ryzen = '192.168.1.101';
 
 it('adjusts the depth of talosctl usage so that every path shows the same number of levels', () => {
-  expect(getPartCommand({ part: 'usage', args: ['/var'] })).toEqual(['usage', '-d', '4', '/var']);
-  expect(getPartCommand({ part: 'usage', args: ['/'] })).toEqual(['usage', '-d', '3', '/']);
+  expect(getReadingCommand({ reading: 'usage', args: ['/var'] })).toEqual(['usage', '-d', '4', '/var']);
+  expect(getReadingCommand({ reading: 'usage', args: ['/'] })).toEqual(['usage', '-d', '3', '/']);
 });
 
 it('a slow read has its own timeout, and is not repeated when its tab is reopened', async () => {
@@ -24,8 +24,8 @@ it('a slow read has its own timeout, and is not repeated when its tab is reopene
   };
   const reader = createTabReader({
     cluster: createClusterStore(clusterOf(homelabNodes)),
-    client: stubClient(async ({ part }, _, { timeoutMs }) => {
-      asked.push(`${part} ${timeoutMs}`);
+    client: stubClient(async ({ reading }, _, { timeoutMs }) => {
+      asked.push(`${reading} ${timeoutMs}`);
       return answer;
     }),
     channel: {
@@ -35,9 +35,9 @@ it('a slow read has its own timeout, and is not repeated when its tab is reopene
     },
     now: () => 0,
   });
-  const parts = (['usage', 'list'] as const).map((part) => ({ part, args: ['/var'] }));
+  const parts = (['usage', 'list'] as const).map((reading) => ({ reading, args: ['/var'] }));
   const look = async (): Promise<void> => {
-    reader.want({ address: ryzen, parts, everyMs: null, shouldDiscard: false });
+    reader.want({ address: ryzen, readings: parts, everyMs: null, shouldDiscard: false });
     await new Promise((resolve) => setImmediate(resolve));
     await new Promise((resolve) => setImmediate(resolve));
   };

@@ -3,9 +3,9 @@ import type { Failure } from '../../../source/domain/base/failure.ts';
 import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { createTabReader, type TabReadRequest } from '../../../source/state/tabs/tab-reader.ts';
-import { getPartReading } from '../../../source/state/tabs/tab-store.ts';
+import { getStoredReading } from '../../../source/state/tabs/tab-store.ts';
 import type { NodeFailure, Reading } from '../../../source/talosctl/reading.ts';
-import type { PartRequest } from '../../../source/talosctl/readings/table.ts';
+import type { ReadingRequest } from '../../../source/talosctl/readings/table.ts';
 import type { StreamResult } from '../../../source/talosctl/runner.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { stubClient } from '../../helpers/stub-client.ts';
@@ -41,14 +41,14 @@ const silent: NodeFailure = {
 };
 
 /** A reader of which each call is answered as the test says. */
-function lab(answer: (part: PartRequest, call: number) => Told | Promise<Told>) {
+function lab(answer: (part: ReadingRequest, call: number) => Told | Promise<Told>) {
   const calls: string[] = [];
   const follows: string[] = [];
   const streams: { readonly notify: (text: string) => void; readonly end: (end: StreamResult) => void }[] = [];
   const reader = createTabReader({
     cluster: createClusterStore(clusterOf(homelabNodes)),
     client: stubClient(async (part, [node = ''], { signal }) => {
-      calls.push([node, part.part, ...part.args].join(' '));
+      calls.push([node, part.reading, ...part.args].join(' '));
       const reported = await answer(part, calls.length);
       const cancelled: Failure = { kind: 'cancelled', message: '', hint: null };
       const isOver = signal?.aborted === true;
@@ -66,13 +66,13 @@ function lab(answer: (part: PartRequest, call: number) => Told | Promise<Told>) 
     },
     now: () => Date.now(),
   });
-  const value = () => getLastValue(getPartReading(reader.store.getState(), 'links').loaded);
+  const value = () => getLastValue(getStoredReading(reader.store.getState(), 'links').loaded);
   return { reader, calls, follows, streams, value };
 }
 
 const links = (address: string = ryzen, everyMs: number | null = 5000): TabReadRequest => ({
   address,
-  parts: [{ part: 'links', args: [] }],
+  readings: [{ reading: 'links', args: [] }],
   everyMs,
   shouldDiscard: false,
 });
@@ -92,7 +92,7 @@ describe("a tab's data", () => {
 
   it('is read a second time within seconds if it has rates, which need two readings', async () => {
     const { reader, calls } = lab(() => ({ value: [] }));
-    reader.want({ ...links(ryzen, 15_000), parts: [{ part: 'processes', args: [] }] });
+    reader.want({ ...links(ryzen, 15_000), readings: [{ reading: 'processes', args: [] }] });
     await pass(2000);
     expect(calls).toHaveLength(2);
     await pass(14_999);
@@ -148,7 +148,7 @@ describe("a tab's data", () => {
     const { reader, calls, value } = lab((_, call) => (call === 1 ? { value: ['one'] } : { error: silent }));
     reader.want(links());
     await pass(5000);
-    const { loaded, at } = getPartReading(reader.store.getState(), 'links');
+    const { loaded, at } = getStoredReading(reader.store.getState(), 'links');
     expect(loaded).toMatchObject({ status: 'stale', error: { kind: 'timeout' } });
     expect([value(), at]).toEqual([['one'], Date.now() - 5000]);
     await pass(29_999);
@@ -162,30 +162,30 @@ describe("a tab's data", () => {
     const { reader } = lab((_, call) => ({ value: [`answer ${call}`] }));
     reader.want(links());
     await pass(0);
-    expect(getPartReading(reader.store.getState(), 'links').previous).toBeNull();
+    expect(getStoredReading(reader.store.getState(), 'links').previous).toBeNull();
     await pass(5000);
-    const { loaded, previous, at } = getPartReading(reader.store.getState(), 'links');
+    const { loaded, previous, at } = getStoredReading(reader.store.getState(), 'links');
     expect(getLastValue(loaded)).toEqual(['answer 2']);
     expect(previous).toEqual({ value: ['answer 1'], at: (at ?? 0) - 5000 });
     reader.stop();
   });
 
   it('is not reread while still fresh, except manually or after an error', async () => {
-    const parts: readonly PartRequest[] = [
-      { part: 'links', args: [] },
-      { part: 'timeStatus', args: [] },
+    const parts: readonly ReadingRequest[] = [
+      { reading: 'links', args: [] },
+      { reading: 'timeStatus', args: [] },
     ];
     let isBroken = false;
-    const { reader, calls } = lab(({ part }) =>
-      isBroken && part === 'timeStatus' ? { error: { ...silent, isFromNode: true } } : { value: [part] },
+    const { reader, calls } = lab(({ reading }) =>
+      isBroken && reading === 'timeStatus' ? { error: { ...silent, isFromNode: true } } : { value: [reading] },
     );
     const asked = () => calls.filter((call) => call.endsWith('timeStatus')).length;
-    reader.want({ ...links(), parts });
+    reader.want({ ...links(), readings: parts });
     await pass(59_999);
     expect([calls.length, asked()]).toEqual([13, 1]);
     // Whoever comes back to the tab meanwhile has it still.
     reader.want(null);
-    reader.want({ ...links(), parts });
+    reader.want({ ...links(), readings: parts });
     await pass(0);
     expect(asked()).toBe(1);
     isBroken = true;
@@ -211,12 +211,12 @@ describe("a tab's data", () => {
     for (let at = 0; at < 1000; at += 100) {
       const parts = Array.from(
         { length: 100 },
-        (_, index): PartRequest => ({
-          part: 'links',
+        (_, index): ReadingRequest => ({
+          reading: 'links',
           args: [String(at + index)],
         }),
       );
-      reader.want({ ...links(), parts });
+      reader.want({ ...links(), readings: parts });
       await pass(0);
       await pass(0);
     }

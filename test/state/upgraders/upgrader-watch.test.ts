@@ -33,7 +33,7 @@ async function watchCluster(app: string, changes: readonly PastChange[] = []) {
   onTestFinished(watch.stop);
   const key = appKey(app);
   cluster.setState({
-    apps: ok(new Map([[key, troubledApp(0, [appPod('a-1', 'ryzen')], { key, isTroubled: false })]])),
+    apps: ok(new Map([[key, troubledApp(0, [appPod('a-1', 'ryzen')], { key, hasProblem: false })]])),
   });
   await vi.advanceTimersByTimeAsync(0);
   async function show(...parts: readonly NodeParts[]) {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findCpuSensor, type NodePartReader } from '../../../source/state/meters/read-sensor.ts';
+import { findCpuSensor, type NodeTabReader } from '../../../source/state/meters/read-sensor.ts';
 import { parseProcStatCpu } from '../../../source/talosctl/readings/meters.ts';
 
 /** The beginning of what `talosctl read /proc/stat` printed for a kernel with two cores. */
@@ -20,6 +20,6 @@ it.each([
   ['refused', 'none'],
   ['failed', 'failed'],
 ] as const)('if listing the sensors gives "%s", findCpuSensor returns "%s"', async (answer, result) => {
-  const read: NodePartReader = async () => answer;
+  const read: NodeTabReader = async () => answer;
   expect(await findCpuSensor(read)).toBe(result);
 });

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { ReadingName } from '../../../source/domain/base/freshness.ts';
-import { getPart, readingsByName } from '../../../source/talosctl/readings/table.ts';
+import { getReadingDefinition, readingsByName } from '../../../source/talosctl/readings/table.ts';
 import { readRecordings, recordedValues, recordedVersions } from '../../helpers/recordings.ts';
 
 const ryzen = '192.168.1.101';
 const three = [ryzen, '192.168.1.102', '192.168.1.103'];
 
 function read(name: ReadingName, stdout: string, asked: readonly string[] = [ryzen]) {
-  const part = getPart(name);
+  const part = getReadingDefinition(name);
   if (part.kind !== 'read') throw new Error(`${name} is not read`);
   return part.reader([]).parse(stdout, asked, () => true, 0);
 }

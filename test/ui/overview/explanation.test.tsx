@@ -150,7 +150,7 @@ it('counts the rest of a cut fact once, and keeps a long label apart from its va
 
 it.each(['f', 'm'])('%s does not deny a problem that was seen once', async (key) => {
   const { finding = expect.unreachable() } = problem;
-  const readings = { getNodeDetails: () => ({}) };
+  const readings = { getNodeReadings: () => ({}) };
   const round = { readings, confirmed: new Set<string>(), endedAt: null, fullCheck: null, failedChecks: [] };
   const suspected = new Map([['seen once', finding]]);
   const app = await renderApp({ ...withIntel(), round: { ...round, nodeChecks: new Map(), suspected } }, small);

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { fakeDrift } from '../../helpers/drift.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
@@ -7,7 +7,7 @@ import { notTold, recordedReadings, renderTab, reported, ryzen, stale } from '..
 
 afterEach(unmountAllFrames);
 
-const key = getPartRequestKey('machineConfiguration');
+const key = getReadingRequestKey('machineConfiguration');
 const readings = recordedReadings('v1.13.3', 'configuration');
 const secret = 'nrflhz.c2xarb1yyb5cdc9w';
 

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { notTold, recordedReadings, renderTab, stale } from '../../helpers/tabs.tsx';
@@ -15,10 +15,10 @@ it('containers fit at every size', async () => {
 it('shows for each section why its data is missing or stale', async () => {
   const app = await renderTab('containers', {
     ...readings,
-    [getPartRequestKey('pods')]: notTold('permission', 'not authorized'),
-    [getPartRequestKey('staticPods')]: notTold('unavailable', 'connection refused'),
-    [getPartRequestKey('talosStats')]: stale(
-      readings[getPartRequestKey('talosStats')] ?? notTold('other', ''),
+    [getReadingRequestKey('pods')]: notTold('permission', 'not authorized'),
+    [getReadingRequestKey('staticPods')]: notTold('unavailable', 'connection refused'),
+    [getReadingRequestKey('talosStats')]: stale(
+      readings[getReadingRequestKey('talosStats')] ?? notTold('other', ''),
       'no response',
     ),
   });

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
@@ -12,14 +12,14 @@ afterEach(unmountAllFrames);
 const mount = { device: '/dev/sda6', place: '/var', totalBytes: 100e9, availableBytes: 3e9, usedPercent: 97 };
 
 const readings: Readings = {
-  [getPartRequestKey('diagnostics')]: reported([
+  [getReadingRequestKey('diagnostics')]: reported([
     { id: 'some-new', message: '証明書の要求が承認されていません', details: ['pending CSRs: csr-1'] },
   ]),
-  [getPartRequestKey('mounts')]: reported([mount]),
-  [getPartRequestKey('volumes')]: notTold('unimplemented', 'Talos v1.6.4 does not have this: it was added in 1.8'),
-  [getPartRequestKey('links')]: reported([]),
-  [getPartRequestKey('timeStatus')]: reported({ synced: true, syncDisabled: false }),
-  [getPartRequestKey('timeCheck')]: reported({ server: 'a.server', aheadMs: 3 }),
+  [getReadingRequestKey('mounts')]: reported([mount]),
+  [getReadingRequestKey('volumes')]: notTold('unimplemented', 'Talos v1.6.4 does not have this: it was added in 1.8'),
+  [getReadingRequestKey('links')]: reported([]),
+  [getReadingRequestKey('timeStatus')]: reported({ synced: true, syncDisabled: false }),
+  [getReadingRequestKey('timeCheck')]: reported({ server: 'a.server', aheadMs: 3 }),
 };
 
 const state = clusterOf([homelabNode('ryzen', failedKubelet), homelabNode('intel'), homelabNode('m1mac')]);
@@ -64,13 +64,13 @@ describe('with incomplete data', () => {
 
   it('shows which checks are still running or not allowed', async () => {
     expect(await frameOf({})).toMatch(/no problems found in the available data; \d of 12 checks still running/);
-    const denied = { ...readings, [getPartRequestKey('mounts')]: notTold('permission', 'not authorized') };
+    const denied = { ...readings, [getReadingRequestKey('mounts')]: notTold('permission', 'not authorized') };
     expect(await frameOf(denied)).toMatch(/file systems +– not allowed: not authorized/);
   });
 
   it('keeps the previous data, marked as stale', async () => {
-    const mounts = stale(readings[getPartRequestKey('mounts')] ?? notTold('other', ''), 'no response within 25 s');
-    const frame = await frameOf({ ...readings, [getPartRequestKey('mounts')]: mounts });
+    const mounts = stale(readings[getReadingRequestKey('mounts')] ?? notTold('other', ''), 'no response within 25 s');
+    const frame = await frameOf({ ...readings, [getReadingRequestKey('mounts')]: mounts });
     expect(frame).toMatch(/▲ stale, as of .*: mounts: no response within 25 s/);
     expect(frame).toContain('▲ /var is nearly full');
   });

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Mount } from '../../../source/domain/talos/file-systems.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { inSource } from '../../helpers/in-source.ts';
 import { failingContact, homelabNode } from '../../helpers/nodes.ts';
@@ -11,7 +11,7 @@ import { notTold, recordedReadings, renderTab, reported, stale } from '../../hel
 afterEach(unmountAllFrames);
 
 const readings = recordedReadings('v1.13.3', 'disks');
-const mounts = getPartRequestKey('mounts');
+const mounts = getReadingRequestKey('mounts');
 
 it('disks fit at every size', async () => {
   await expectAtEverySize(async (size) => (await renderTab('disks', readings, size)).lastFrame());
@@ -35,7 +35,7 @@ describe('unavailable data', () => {
     const frame = await shown({
       ...readings,
       [mounts]: notTold('permission', 'not authorized'),
-      [getPartRequestKey('volumes')]: notTold('timeout', 'no response within 25 s'),
+      [getReadingRequestKey('volumes')]: notTold('timeout', 'no response within 25 s'),
     });
     expect(frame).toContain('└─ nvme0n1p4');
     expect(frame).toContain('– not allowed: not authorized');

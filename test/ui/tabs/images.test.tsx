@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import type { ImageListRow } from '../../../source/domain/tabs/containers.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
@@ -8,7 +8,7 @@ import { notTold, recordedReadings, renderTab, reported, stale } from '../../hel
 
 afterEach(unmountAllFrames);
 
-const key = getPartRequestKey('images', 'cri');
+const key = getReadingRequestKey('images', 'cri');
 const image = (name: string, digit: string, bytes: number): ImageListRow => ({
   ...{ name, digest: `sha256:${digit.repeat(64)}`, bytes, createdAt: readAt, labels: null },
 });

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Connection } from '../../../source/domain/tabs/connections.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
@@ -39,12 +39,12 @@ const moved = (bytes: number, errors: number) => [
 
 const readings: Readings = {
   ...recordedReadings('v1.13.3', 'network'),
-  [getPartRequestKey('timeServers')]: reported(['time.cloudflare.com']),
-  [getPartRequestKey('deviceCounters')]: {
+  [getReadingRequestKey('timeServers')]: reported(['time.cloudflare.com']),
+  [getReadingRequestKey('deviceCounters')]: {
     ...reported(moved(12_000_000, 5), readAt + 10_000),
     previous: { value: moved(0, 2), at: readAt },
   },
-  [getPartRequestKey('connections')]: reported(many),
+  [getReadingRequestKey('connections')]: reported(many),
 };
 
 it('the network fits at every size', async () => {
@@ -58,10 +58,10 @@ describe('when data is unavailable', () => {
     expect(await frameOf({})).toMatchSnapshot();
     const frame = await frameOf({
       ...readings,
-      [getPartRequestKey('routes')]: notTold('timeout', 'no response within 25 s'),
-      [getPartRequestKey('addresses')]: notTold('permission', 'not authorized'),
-      [getPartRequestKey('resolvers')]: stale(
-        readings[getPartRequestKey('resolvers')] ?? notTold('other', ''),
+      [getReadingRequestKey('routes')]: notTold('timeout', 'no response within 25 s'),
+      [getReadingRequestKey('addresses')]: notTold('permission', 'not authorized'),
+      [getReadingRequestKey('resolvers')]: stale(
+        readings[getReadingRequestKey('resolvers')] ?? notTold('other', ''),
         'no route to host',
       ),
     });
@@ -118,7 +118,7 @@ it('names in wide characters stay in their columns', async () => {
 
 it('reports that no links match the filter, not a denial, when only the rates are denied', async () => {
   const counters = notTold('permission', 'not authorized');
-  const readings = { ...recordedReadings('v1.13.3', 'network'), [getPartRequestKey('deviceCounters')]: counters };
+  const readings = { ...recordedReadings('v1.13.3', 'network'), [getReadingRequestKey('deviceCounters')]: counters };
   const app = await renderTab('network', readings);
   await app.press('/');
   await app.press('zzz');

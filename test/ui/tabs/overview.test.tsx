@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { metersEnding } from '../../helpers/meters.ts';
 import { failingContact, homelabNode, readAt } from '../../helpers/nodes.ts';
@@ -35,7 +35,7 @@ const counters = (bytes: number) => {
 /** What was recorded, and what else a machine tells. */
 const readings: Readings = {
   ...recordedReadings('v1.13.3', 'overview'),
-  [getPartRequestKey('processors')]: reported([
+  [getReadingRequestKey('processors')]: reported([
     {
       socket: 'CPU-0',
       product: 'AMD Ryzen 9 5950X 16-Core Processor',
@@ -44,13 +44,13 @@ const readings: Readings = {
       maxMegahertz: 4900,
     },
   ]),
-  [getPartRequestKey('timeCheck')]: reported({ server: 'time.cloudflare.com', aheadMs: 3.2 }),
-  [getPartRequestKey('links')]: reported([link]),
-  [getPartRequestKey('addresses')]: reported([
+  [getReadingRequestKey('timeCheck')]: reported({ server: 'time.cloudflare.com', aheadMs: 3.2 }),
+  [getReadingRequestKey('links')]: reported([link]),
+  [getReadingRequestKey('addresses')]: reported([
     { address: '192.168.1.101/24', link: 'eth0', family: 'inet4', scope: 'global', flags: [] },
     { address: 'fd00::101/64', link: 'eth0', family: 'inet6', scope: 'global', flags: [] },
   ]),
-  [getPartRequestKey('deviceCounters')]: {
+  [getReadingRequestKey('deviceCounters')]: {
     ...reported(counters(2_000_000), readAt + 10_000),
     previous: { value: counters(0), at: readAt },
   },
@@ -104,9 +104,9 @@ it('shows the last known data of an unresponsive node', async () => {
 it('shows for each section why its data is missing or stale', async () => {
   const app = await renderTab('overview', {
     ...readings,
-    [getPartRequestKey('links')]: notTold('timeout', 'no response within 25 s'),
-    [getPartRequestKey('timeStatus')]: stale(
-      readings[getPartRequestKey('timeStatus')] ?? notTold('other', ''),
+    [getReadingRequestKey('links')]: notTold('timeout', 'no response within 25 s'),
+    [getReadingRequestKey('timeStatus')]: stale(
+      readings[getReadingRequestKey('timeStatus')] ?? notTold('other', ''),
       'no response',
     ),
   });

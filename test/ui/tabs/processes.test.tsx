@@ -1,12 +1,12 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { notTold, recordedReadings, renderTab, stale } from '../../helpers/tabs.tsx';
 
 afterEach(unmountAllFrames);
 
-const key = getPartRequestKey('processes');
+const key = getReadingRequestKey('processes');
 const readings = recordedReadings('v1.13.3', 'processes');
 
 it('processes fit at every size', async () => {

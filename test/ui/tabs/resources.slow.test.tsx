@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
@@ -18,20 +18,20 @@ const types = recordedReadings('v1.13.3', 'resources');
 const members = 'members.cluster.talos.dev';
 const memberTable = recordedReadings('v1.13.3', 'resources', {
   choices: { ...initialTabChoices, resources: { ...initialTabChoices.resources, type: 'members' } },
-})[getPartRequestKey('resourceTable', 'members')];
+})[getReadingRequestKey('resourceTable', 'members')];
 const ryzenText =
   'node: 192.168.1.101\nmetadata:\n    namespace: cluster\n    type: Members.cluster.talos.dev\n    id: intel\nspec:\n    hostname: intel\n    addresses:\n        - 192.168.1.102\n    joinToken: s3cret\n';
-const yaml = (text: string) => reported(partValue({ part: 'resource', args: [members, 'intel'] }, text));
+const yaml = (text: string) => reported(partValue({ reading: 'resource', args: [members, 'intel'] }, text));
 
 const whole: Readings = {
   ...types,
-  ...(memberTable ? { [getPartRequestKey('resourceTable', members)]: memberTable } : {}),
-  [getPartRequestKey('resource', members, 'intel')]: yaml(ryzenText),
+  ...(memberTable ? { [getReadingRequestKey('resourceTable', members)]: memberTable } : {}),
+  [getReadingRequestKey('resource', members, 'intel')]: yaml(ryzenText),
 };
 
 const watchOf = (stdout: string): Readings => ({
-  [getPartRequestKey('resourceWatch', members)]: reported(
-    partValue({ part: 'resourceWatch', args: [members] }, stdout),
+  [getReadingRequestKey('resourceWatch', members)]: reported(
+    partValue({ reading: 'resourceWatch', args: [members] }, stdout),
   ),
 });
 
@@ -62,10 +62,10 @@ describe('resource types', () => {
   it('show loading, failed and denied states', async () => {
     const app = await renderTab('resources', {}, { columns: 80, rows: 16 });
     expect(app.lastFrame()).toContain('loading');
-    app.tabs.notify({ [getPartRequestKey('resourceTypes')]: notTold('no-route', 'no route to 192.168.1.101') });
+    app.tabs.notify({ [getReadingRequestKey('resourceTypes')]: notTold('no-route', 'no route to 192.168.1.101') });
     await app.waitFor('could not be read');
     expect(app.lastFrame()).toMatchSnapshot('could not be read');
-    app.tabs.notify({ [getPartRequestKey('resourceTypes')]: notTold('permission', 'os:reader may not') });
+    app.tabs.notify({ [getReadingRequestKey('resourceTypes')]: notTold('permission', 'os:reader may not') });
     await app.waitFor('not allowed');
     expect(app.lastFrame()).toContain('not allowed: os:reader may not');
   });
@@ -83,11 +83,11 @@ describe('a resource table', () => {
   it('reports denied access, and keeps its rows when stale', async () => {
     const app = await renderTab('resources', types, { columns: 100, rows: 20 });
     await press(app, toMembers);
-    app.tabs.notify({ [getPartRequestKey('resourceTable', members)]: notTold('permission', 'not authorized') });
+    app.tabs.notify({ [getReadingRequestKey('resourceTable', members)]: notTold('permission', 'not authorized') });
     await app.waitFor('not allowed');
     expect(app.lastFrame()).toMatchSnapshot('not allowed');
     if (memberTable) {
-      app.tabs.notify({ [getPartRequestKey('resourceTable', members)]: stale(memberTable, 'timed out') });
+      app.tabs.notify({ [getReadingRequestKey('resourceTable', members)]: stale(memberTable, 'timed out') });
     }
     await app.waitFor('stale');
     expect(app.lastFrame()).toMatchSnapshot('stale');
@@ -101,7 +101,7 @@ describe('a resource table', () => {
     const app = await renderTab('resources', types, { columns: 100, rows: 20 });
     await press(app, toMembers);
     app.tabs.notify({
-      [getPartRequestKey('resourceTable', members)]: notTold('other', 'resource "nosuch" is not registered'),
+      [getReadingRequestKey('resourceTable', members)]: notTold('other', 'resource "nosuch" is not registered'),
     });
     await app.waitFor('not registered');
     expect(app.lastFrame()).toContain('could not be read: resource "nosuch" is not registered');
@@ -115,7 +115,7 @@ describe('a resource table', () => {
     ];
     const app = await renderTab(
       'resources',
-      { ...types, [getPartRequestKey('resourceTable', members)]: reported({ columns, rows }) },
+      { ...types, [getReadingRequestKey('resourceTable', members)]: reported({ columns, rows }) },
       { columns: 80, rows: 16 },
     );
     await press(app, toMembers);
@@ -181,7 +181,7 @@ describe('watching a resource type', () => {
     await press(app, [...toMembers, 'w']);
     const [reading] = Object.values(watchOf(event('created', 'intel', 1, { hostname: 'intel' })));
     if (reading)
-      app.tabs.notify({ [getPartRequestKey('resourceWatch', members)]: stale(reading, 'the node went away') });
+      app.tabs.notify({ [getReadingRequestKey('resourceWatch', members)]: stale(reading, 'the node went away') });
     await app.waitFor('stale');
     expect(app.lastFrame()).toMatchSnapshot();
   });

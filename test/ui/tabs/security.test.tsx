@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
@@ -35,18 +35,18 @@ describe('when some data is unavailable', () => {
     expect(await frame({})).toMatch(/security state +… loading/);
     const denied = await frame({
       ...readings,
-      [getPartRequestKey('encryption')]: notTold('permission', 'not authorized'),
+      [getReadingRequestKey('encryption')]: notTold('permission', 'not authorized'),
     });
     expect(denied).toContain('– not allowed: not authorized');
     expect(denied).toMatch(/secure boot +✔ on/);
     const failed = notTold('timeout', 'no response within 25 s');
-    expect(await frame({ ...readings, [getPartRequestKey('securityState')]: failed })).toMatch(
+    expect(await frame({ ...readings, [getReadingRequestKey('securityState')]: failed })).toMatch(
       /security state +✖ could not be read: no response within 25 s/,
     );
   });
 
   it('keeps the previous data, marked as stale', async () => {
-    const key = getPartRequestKey('securityState');
+    const key = getReadingRequestKey('securityState');
     const old = stale(readings[key] ?? notTold('other', ''), 'no response');
     const text = await frame({ ...readings, [key]: old });
     expect(text).toMatch(/▲ stale, as of \d\d:\d\d: get securitystate: no response/);
@@ -62,7 +62,7 @@ it('keeps its columns with wide characters', async () => {
   ]);
   const app = await renderTab(
     'security',
-    { ...readings, [getPartRequestKey('encryption')]: wide },
+    { ...readings, [getReadingRequestKey('encryption')]: wide },
     { columns: 80, rows: 40 },
   );
   expect(app.lastFrame()).toMatchSnapshot();

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { inSource } from '../../helpers/in-source.ts';
 import { denied, failingContact, homelabNode } from '../../helpers/nodes.ts';
@@ -42,8 +42,8 @@ describe('unavailable service data', () => {
 
 describe('events of a service', () => {
   const recording = readRecordings('v1.13.3', 'healthy').find(({ argv }) => argv.join(' ').startsWith('service etcd'));
-  const key = getPartRequestKey('serviceEvents', 'kubelet');
-  const events = reported(partValue({ part: 'serviceEvents', args: ['etcd'] }, recording?.stdout ?? ''));
+  const key = getReadingRequestKey('serviceEvents', 'kubelet');
+  const events = reported(partValue({ reading: 'serviceEvents', args: ['etcd'] }, recording?.stdout ?? ''));
 
   it('are loaded on demand with Enter', async () => {
     const app = await renderTab('services', {}, { state: degraded });

@@ -9,7 +9,7 @@ import { initialDoctorState } from '../../../source/state/doctor/doctor.ts';
 import type { DoctorState } from '../../../source/state/doctor/select-diagnosis.ts';
 import { collectReport } from '../../../source/state/doctor/share-reads.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
-import { getPartKey } from '../../../source/talosctl/readings/table.ts';
+import { getReadingKey } from '../../../source/talosctl/readings/table.ts';
 import { buildSettingsPart, getPublicSchematic } from '../../../source/views/share/node-parts.ts';
 import { buildSharedReport } from '../../../source/views/share/report.ts';
 import { appPod } from '../../helpers/apps.ts';
@@ -75,7 +75,7 @@ async function buildReport(
     workload: 'DaemonSet kube-system/cilium',
     containers,
   });
-  const cni = troubledApp(-5, [cilium], { key: 'DaemonSet kube-system/cilium', state: 'up', isTroubled: false });
+  const cni = troubledApp(-5, [cilium], { key: 'DaemonSet kube-system/cilium', state: 'up', hasProblem: false });
   const cluster = createClusterStore(
     clusterOf([homelabNode('ryzen', { hostname: bystander }), intel, homelabNode('m1mac')], {
       apps: ok(new Map([zigbee, cni].map((app) => [app.key, app]))),
@@ -106,13 +106,13 @@ async function buildReport(
       const all = Object.values(cluster.getState().nodes.byId);
       const nodes = all.map((node) => {
         const own = requests.filter(
-          ([part, isRead]) => values[part] && isRead?.(node, { all, getDetail: () => ({ status: 'loading' }) }),
+          ([reading, isRead]) => values[reading] && isRead?.(node, { all, getReading: () => ({ status: 'loading' }) }),
         );
         const system = { systemInformation: { serial: '7XK2M93' } };
         const source: typeof values = node.address === homelabNode('ryzen').address ? { ...values, ...system } : values;
-        const readings = own.map(([part, , name]) => [
-          getPartKey({ part, args: name ? [name] : [] }),
-          { loaded: ok(source[name ?? ''] ?? source[part]), previous: null },
+        const readings = own.map(([reading, , name]) => [
+          getReadingKey({ reading, args: name ? [name] : [] }),
+          { loaded: ok(source[name ?? ''] ?? source[reading]), previous: null },
         ]);
         return [
           node.address,
@@ -165,7 +165,7 @@ it('names the nodes that a setting was compared with', () => {
   const withSysctls = (name: 'intel' | 'm1mac', sysctls: object) =>
     ({
       node: homelabNode(name),
-      getDetail: () => ok([{ kind: 'v1alpha1', name: null, value: { machine: { sysctls } } }]),
+      getReading: () => ok([{ kind: 'v1alpha1', name: null, value: { machine: { sysctls } } }]),
     }) as never;
   const { lines } = buildSettingsPart(
     withSysctls('intel', { own: 1, same: 1 }),

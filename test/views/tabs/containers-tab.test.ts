@@ -4,7 +4,7 @@ import type { Container, ContainerUsage } from '../../../source/domain/tabs/cont
 import { parseAppPod } from '../../../source/kubernetes/apps/app-objects.ts';
 import { readHostedContainers, readHostedMachines } from '../../../source/talosctl/parse/hosted.ts';
 import { containersTab } from '../../../source/views/tabs/containers-tab.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
 import { readHostedRecording } from '../../helpers/changing-talos.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -19,7 +19,7 @@ describe.each(recordedVersions())('containers with talosctl %s', (version) => {
 
   it('show their current CPU usage', () => {
     const readings = recordedReadings(version, 'containers');
-    const key = getPartRequestKey('podStats');
+    const key = getReadingRequestKey('podStats');
     const before = (readings[key] && (getLastValue(readings[key].loaded) as readonly ContainerUsage[])) ?? [];
     const now = before.map((use) => ({ ...use, cpuSeconds: use.cpuSeconds + 2.5 }));
     const at = readings[key]?.at ?? 0;
@@ -39,8 +39,8 @@ describe('the pods of a node', () => {
   const mib = 2 ** 20;
   const uses = { 'a/db': 0, 'a/db:db:1': 100, 'a/web': 0, 'a/web:web:1': 200, 'a/web:proxy:2': 56 };
   const readings = {
-    [getPartRequestKey('pods')]: reported(Object.keys(uses).map(row)),
-    [getPartRequestKey('podStats')]: reported(
+    [getReadingRequestKey('pods')]: reported(Object.keys(uses).map(row)),
+    [getReadingRequestKey('podStats')]: reported(
       Object.entries(uses).map(([id, size]) => ({ id, memoryBytes: size * mib, cpuSeconds: 1 })),
     ),
   };
@@ -94,7 +94,7 @@ describe('a container', () => {
       isInPod: false,
       status: 'SANDBOX_NOTREADY',
     };
-    const sheet = sheetOf('containers', { [getPartRequestKey('pods')]: reported([pod, container]) });
+    const sheet = sheetOf('containers', { [getReadingRequestKey('pods')]: reported([pod, container]) });
     // Those of Talos were not told: there are not none of them.
     expect(sheet.summary).toBe('1 pod, 1 container, 1 not running');
     expect(sheet.sections[0]?.rows.map(({ cells, tone }) => [cells[0], cells[1], tone])).toEqual([
@@ -107,7 +107,7 @@ describe('a container', () => {
     const pod = (name: string) => ({ ...container, id: name, name, isInPod: false, status: 'SANDBOX_READY' });
     const running = { ...container, id: 'a/b:b:1', name: 'a/b:b:1', status: 'CONTAINER_RUNNING' };
     const pods = [pod('a/b'), running, pod('default/web'), container, pod('kube-system/kube-apiserver-ryzen')];
-    const rows = sheetOf('containers', { [getPartRequestKey('pods')]: reported(pods) }).sections[0]?.rows ?? [];
+    const rows = sheetOf('containers', { [getReadingRequestKey('pods')]: reported(pods) }).sections[0]?.rows ?? [];
     expect(rows.filter(({ depth }) => depth === 0).map(({ cells }) => cells.slice(0, 2))).toEqual([
       ['a/b', 'running'],
       ['default/web', '▲ no container is running'],
@@ -119,7 +119,7 @@ describe('a container', () => {
     const none = (role: 'controlplane' | 'worker') => {
       const node = { ...homelabNode('ryzen'), address: ryzen };
       const state = clusterOf([{ ...node, facts: { ...node.facts, machineType: ok(role) } }]);
-      return sheetOf('containers', { [getPartRequestKey('staticPods')]: reported([]) }, { state }).sections[1]?.none;
+      return sheetOf('containers', { [getReadingRequestKey('staticPods')]: reported([]) }, { state }).sections[1]?.none;
     };
     expect(none('controlplane')).toContain('has not reported any static pods');
     expect(none('worker')).toBe('no static pods');
@@ -135,7 +135,8 @@ describe('a container', () => {
       restarts: 3,
       images: [],
     };
-    const rows = sheetOf('containers', { [getPartRequestKey('staticPods')]: reported([staticPod]) }).sections[1]?.rows;
+    const rows = sheetOf('containers', { [getReadingRequestKey('staticPods')]: reported([staticPod]) }).sections[1]
+      ?.rows;
     expect(rows?.[0]?.cells).toEqual([
       'kube-system/etcd',
       'Running',
@@ -151,8 +152,8 @@ describe('the containers and virtual machines that Talos runs itself', () => {
   const machines = reported(readHostedMachines(readHostedRecording('virtualmachinestatus')));
   const sheetWith = (hostedContainers: Readings[string], hostedMachines: Readings[string]) =>
     sheetOf('containers', {
-      [getPartRequestKey('hostedContainers')]: hostedContainers,
-      [getPartRequestKey('hostedMachines')]: hostedMachines,
+      [getReadingRequestKey('hostedContainers')]: hostedContainers,
+      [getReadingRequestKey('hostedMachines')]: hostedMachines,
     });
 
   it.each([
@@ -160,8 +161,8 @@ describe('the containers and virtual machines that Talos runs itself', () => {
     ['v1.15.0', true],
   ])('are read on Talos %s: %s', (talosVersion, isRead) => {
     const node = homelabNode('ryzen', { version: { talosVersion } as never });
-    const parts = containersTab.parts(initialTabChoices, node).map(({ part }) => part);
-    expect(parts.filter((part) => part.startsWith('hosted'))).toEqual(
+    const parts = containersTab.readings(initialTabChoices, node).map(({ reading }) => reading);
+    expect(parts.filter((reading) => reading.startsWith('hosted'))).toEqual(
       isRead ? ['hostedContainers', 'hostedMachines'] : [],
     );
   });

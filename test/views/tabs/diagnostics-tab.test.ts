@@ -3,7 +3,7 @@ import { lookWithTalosctl } from '../../../source/domain/advice/steps.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { createNodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { doctorFindingDetails } from '../../../source/views/tabs/diagnostics-tab.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { tabsByName } from '../../../source/views/tabs/tabs.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { denied, etcdStatusOf, failingContact, homelabNode, memberId, ok } from '../../helpers/nodes.ts';
@@ -31,12 +31,12 @@ const mount = {
 
 /** Everything was read, and no problems found. */
 const fine: Readings = {
-  [getPartRequestKey('diagnostics')]: reported([]),
-  [getPartRequestKey('mounts')]: reported([mount]),
-  [getPartRequestKey('volumes')]: reported([]),
-  [getPartRequestKey('links')]: reported([]),
-  [getPartRequestKey('timeStatus')]: reported({ synced: true, syncDisabled: false }),
-  [getPartRequestKey('timeCheck')]: reported({ server: 'a.server', aheadMs: 3 }),
+  [getReadingRequestKey('diagnostics')]: reported([]),
+  [getReadingRequestKey('mounts')]: reported([mount]),
+  [getReadingRequestKey('volumes')]: reported([]),
+  [getReadingRequestKey('links')]: reported([]),
+  [getReadingRequestKey('timeStatus')]: reported({ synced: true, syncDisabled: false }),
+  [getReadingRequestKey('timeCheck')]: reported({ server: 'a.server', aheadMs: 3 }),
 };
 
 const others = [homelabNode('intel'), homelabNode('m1mac')];
@@ -92,15 +92,15 @@ describe('when no problems are found', () => {
   it('notes any checks that could not run or are still running', () => {
     const some = {
       ...fine,
-      [getPartRequestKey('diagnostics')]: notTold(
+      [getReadingRequestKey('diagnostics')]: notTold(
         'unimplemented',
         'Talos v1.6.4 does not have this: it was added in 1.8',
       ),
-      [getPartRequestKey('mounts')]: notTold('permission', 'not authorized'),
+      [getReadingRequestKey('mounts')]: notTold('permission', 'not authorized'),
     };
     const { summary } = sheetOf('diagnostics', some, withNode(homelabNode('ryzen')));
     expect(summary).toBe('no problems found in the available data; 2 of 12 checks could not run');
-    const { [getPartRequestKey('links')]: _, ...reading } = fine;
+    const { [getReadingRequestKey('links')]: _, ...reading } = fine;
     expect(sheetOf('diagnostics', reading, withNode(homelabNode('ryzen'))).summary).toBe(
       'no problems found in the available data; 1 of 12 checks still running',
     );
@@ -114,7 +114,7 @@ describe('a problem', () => {
       { id: 'some-new', message: 'something new', details: [] },
       { id: '../bad id', message: 'hostile', details: [] },
     ];
-    const readings = { ...fine, [getPartRequestKey('diagnostics')]: reported(found) };
+    const readings = { ...fine, [getReadingRequestKey('diagnostics')]: reported(found) };
     expect(problemsOf(readings)).toEqual([
       '▲ CSR is not approved | kubelet log',
       '▲ something new | the resource',
@@ -145,7 +145,10 @@ describe('a problem', () => {
       machineStatus,
       kubernetes: { name: 'ryzen', ready: false, cordoned: true },
     });
-    const readings = { ...fine, [getPartRequestKey('timeStatus')]: reported({ synced: false, syncDisabled: false }) };
+    const readings = {
+      ...fine,
+      [getReadingRequestKey('timeStatus')]: reported({ synced: false, syncDisabled: false }),
+    };
     expect(problemsOf(readings, node)).toEqual([
       '▲ stage booting | events',
       '▲ waiting for network: waiting on: address | network',
@@ -173,11 +176,11 @@ describe('a problem', () => {
     });
     const readings = {
       ...fine,
-      [getPartRequestKey('mounts')]: reported([
+      [getReadingRequestKey('mounts')]: reported([
         { ...mount, usedPercent: 97, availableBytes: 3e9 },
         { ...mount, device: '/dev/sdb1', place: '/var/mnt/data', usedPercent: 88, availableBytes: 12e9 },
       ]),
-      [getPartRequestKey('timeCheck')]: reported({ server: 'a.server', aheadMs: -61_000 }),
+      [getReadingRequestKey('timeCheck')]: reported({ server: 'a.server', aheadMs: -61_000 }),
     };
     expect(problemsOf(readings, node)).toEqual([
       '▲ etcd alarm NOSPACE | etcd',
@@ -204,7 +207,7 @@ describe('a problem', () => {
       { ...link, ...rest, name: 'eth1', index: 2, masterIndex: null },
       { ...link, ...rest, name: 'bond0', index: 9, masterIndex: null, kind: 'bond', operationalState: 'up' },
     ];
-    expect(problemsOf({ ...fine, [getPartRequestKey('links')]: reported(links) })).toEqual([
+    expect(problemsOf({ ...fine, [getReadingRequestKey('links')]: reported(links) })).toEqual([
       '▲ eth0 is down; bond0 runs without it | network',
     ]);
   });
@@ -241,7 +244,7 @@ describe('a node that', () => {
   });
 
   it('fails to refresh a reading shows it as the last known state', () => {
-    const readings = { ...fine, [getPartRequestKey('mounts')]: stale(reported([mount]), 'no response within 25 s') };
+    const readings = { ...fine, [getReadingRequestKey('mounts')]: stale(reported([mount]), 'no response within 25 s') };
     const text = sheetText(sheetOf('diagnostics', readings, withNode(homelabNode('ryzen'))));
     expect(text).toContain('1 file system with free space, last known state: no response within 25 s');
     expect(text).toMatch(/^no problems found in the available data; 1 of 12/);
@@ -275,8 +278,8 @@ it('the JSON output contains the problems and the checks', () => {
 it('an unreachable time server is not a failure when time sync is disabled', () => {
   const readings = {
     ...fine,
-    [getPartRequestKey('timeStatus')]: reported({ synced: true, syncDisabled: true }),
-    [getPartRequestKey('timeCheck')]: notTold(
+    [getReadingRequestKey('timeStatus')]: reported({ synced: true, syncDisabled: true }),
+    [getReadingRequestKey('timeCheck')]: notTold(
       'timeout',
       'error querying NTP server "time.cloudflare.com": i/o timeout',
     ),

@@ -3,7 +3,7 @@ import type { VolumeStatus } from '../../../source/domain/cluster/nodes/disks.ts
 import type { Mount } from '../../../source/domain/talos/file-systems.ts';
 import { readDiskHealth } from '../../../source/talosctl/parse/disks.ts';
 import { disksTab } from '../../../source/views/tabs/disks-tab.ts';
-import { getPartRequestKey, partRequest } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey, readingRequest } from '../../../source/views/tabs/reading-requests.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
@@ -35,7 +35,7 @@ describe.each(recordedVersions())('disks with talosctl %s', (version) => {
     const isOld = version === 'v1.6.4';
     expect(json).toMatchObject({
       disks: [{ id: 'nvme0n1', isSystem: true, volumes: isOld ? null : [{}, {}, {}, { name: 'EPHEMERAL' }] }],
-      troubledVolumes: isOld ? null : [],
+      failingVolumes: isOld ? null : [],
       mounts: [{ device: expect.any(String), places: ['/var'], fullness: null }, {}, {}, {}],
     });
   });
@@ -44,13 +44,13 @@ describe.each(recordedVersions())('disks with talosctl %s', (version) => {
 describe('the requested disk data', () => {
   const partsOf = (talosVersion: string) =>
     disksTab
-      .parts(tabInput({}).choices, stateOf(talosVersion).nodes.byId['192.168.1.101'] ?? null)
-      .map(({ part }) => part);
+      .readings(tabInput({}).choices, stateOf(talosVersion).nodes.byId['192.168.1.101'] ?? null)
+      .map(({ reading }) => reading);
 
   it('depends on the Talos version, and covers both variants if the version is unknown', () => {
     expect(partsOf('v1.7.9')).toEqual(['mounts', 'diskTable']);
     expect(partsOf('v1.8.0')).toEqual(['mounts', 'disks', 'systemDisk', 'partitions', 'volumes']);
-    expect(disksTab.parts(tabInput({}).choices, null)).toHaveLength(6);
+    expect(disksTab.readings(tabInput({}).choices, null)).toHaveLength(6);
   });
 });
 
@@ -66,8 +66,8 @@ describe('disk problems', () => {
     { ...volume, name: 'u-more', phase: 'waiting', error: null },
   ];
   const sheet = sheetOf('disks', {
-    [getPartRequestKey('mounts')]: reported(mounts),
-    [getPartRequestKey('volumes')]: reported(volumes),
+    [getReadingRequestKey('mounts')]: reported(mounts),
+    [getReadingRequestKey('volumes')]: reported(volumes),
   });
 
   it('are shown at the top: full file systems, then volumes, each worst first', () => {
@@ -93,7 +93,7 @@ describe('disk problems', () => {
 it('shows disk health from Talos 1.15 on, with a failing disk flagged at the top', () => {
   const state = stateOf('v1.15.0');
   const [node = null] = Object.values(state.nodes.byId);
-  expect(disksTab.parts(tabInput({}).choices, node)).toContainEqual(partRequest('diskHealth'));
+  expect(disksTab.readings(tabInput({}).choices, node)).toContainEqual(readingRequest('diskHealth'));
   const disk = {
     path: '/dev/sda',
     model: 'SSD',
@@ -122,7 +122,7 @@ it('shows disk health from Talos 1.15 on, with a failing disk flagged at the top
   ];
   const sheet = sheetOf(
     'disks',
-    { [getPartRequestKey('disks')]: reported(disks), [getPartRequestKey('diskHealth')]: reported(health) },
+    { [getReadingRequestKey('disks')]: reported(disks), [getReadingRequestKey('diskHealth')]: reported(health) },
     { state },
   );
   expect(sheet.notes.map(({ text }) => text)).toEqual([
@@ -137,7 +137,7 @@ it('shows disk health from Talos 1.15 on, with a failing disk flagged at the top
 });
 
 it('shows no counts or notes when the disks cannot be read', () => {
-  const sheet = sheetOf('disks', { [getPartRequestKey('disks')]: notTold('permission', 'not authorized') });
+  const sheet = sheetOf('disks', { [getReadingRequestKey('disks')]: notTold('permission', 'not authorized') });
   expect(sheet).toMatchObject({ summary: 'disks', notes: [] });
 });
 
@@ -145,12 +145,12 @@ it('distinguishes disk contents that are loading, denied, or unsupported by an o
   const onDisk = (talosVersion: string, more: Readings = {}) => {
     const spec = { dev_path: '/dev/sda', size: 5 };
     const disk = JSON.stringify({ node: '192.168.1.101', metadata: { id: 'sda', version: 1 }, spec });
-    const disks = partValue(partRequest('disks'), disk);
-    const readings = { [getPartRequestKey('disks')]: reported(disks), ...more };
+    const disks = partValue(readingRequest('disks'), disk);
+    const readings = { [getReadingRequestKey('disks')]: reported(disks), ...more };
     const [row] = sheetOf('disks', readings, { state: stateOf(talosVersion) }).sections[0]?.rows ?? [];
     return row?.details?.().find(({ label }) => label === 'on it')?.text;
   };
-  const refused = { [getPartRequestKey('partitions')]: notTold('permission', 'not authorized') };
+  const refused = { [getReadingRequestKey('partitions')]: notTold('permission', 'not authorized') };
   expect(onDisk('v1.13.1')).toBe('… loading');
   expect(onDisk('v1.13.1', refused)).toBe('– not allowed: not authorized');
   expect(onDisk('v1.7.9')).toContain('before Talos 1.8');
@@ -162,9 +162,9 @@ it('sanitizes hostile text to a single line', () => {
     metadata: { id: 'sd\u0007b', version: 1 },
     spec: { dev_path: '/dev/sdb', model: 'a\u001b[31m\nb', size: 5, rotational: true },
   });
-  expect(partValue(partRequest('disks'), stdout)).toMatchObject([{ id: 'sdb', model: 'a b', rotational: true }]);
+  expect(partValue(readingRequest('disks'), stdout)).toMatchObject([{ id: 'sdb', model: 'a b', rotational: true }]);
   const table = 'NODE   FILESYSTEM   SIZE(GB)   MOUNTED ON\nx      \u001b[1mtmpfs   many       /a\u0007b\n';
-  expect(partValue(partRequest('mounts'), table)).toMatchObject([{ totalBytes: null, usedPercent: null }]);
+  expect(partValue(readingRequest('mounts'), table)).toMatchObject([{ totalBytes: null, usedPercent: null }]);
 });
 
 it('excludes a RAID device from the total size, as its member disks are already counted', () => {
@@ -178,7 +178,7 @@ it('excludes a RAID device from the total size, as its member disks are already 
     disk('md0', { transport: null, rotational: false, madeOf: ['sda', 'sdb'] }),
     disk('sr0', { bytes: 0 }),
   ];
-  const sheet = sheetOf('disks', { [getPartRequestKey('disks')]: reported(disks) });
+  const sheet = sheetOf('disks', { [getReadingRequestKey('disks')]: reported(disks) });
   expect(sheet.summary).toBe('2 disks, 8.0 TB');
   expect(sheetText(sheet)).toContain('md0 | 4.0 TB |  | of sda and 1 more | –');
 });
@@ -186,10 +186,10 @@ it('excludes a RAID device from the total size, as its member disks are already 
 it('gives no size of 0 for a file system that talosctl rounds away', () => {
   const { stdout = '' } = readRecordings('v1.15.0', 'real-readings').find(({ argv }) => argv[0] === 'mounts') ?? {};
   const mounts = partValue(
-    { part: 'mounts', args: [] },
+    { reading: 'mounts', args: [] },
     stdout.replaceAll('10.77.0.2', ryzen).replace('NODE', 'NODE    '),
   );
-  const rows = sheetOf('disks', { [getPartRequestKey('mounts')]: reported(mounts) }).sections.flatMap(
+  const rows = sheetOf('disks', { [getReadingRequestKey('mounts')]: reported(mounts) }).sections.flatMap(
     ({ rows }) => rows,
   );
   expect(rows.find(({ cells }) => cells.includes('efivarfs'))?.cells.slice(1, 4)).toEqual(['12 %', '<5 MB', '<5 MB']);

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 import { notTold, partValue, reported, sheetOf, sheetText, stale } from '../../helpers/tabs.tsx';
 
-const read = (stdout: string) => reported(partValue({ part: 'events', args: [] }, stdout));
+const read = (stdout: string) => reported(partValue({ reading: 'events', args: [] }, stdout));
 
 /** What ryzen alone would have told. */
 function recorded(version: string): string {
@@ -15,7 +15,9 @@ function recorded(version: string): string {
 
 describe.each(recordedVersions())('events with talosctl %s', (version) => {
   it('are listed newest first', () => {
-    expect(sheetText(sheetOf('events', { [getPartRequestKey('events')]: read(recorded(version)) }))).toMatchSnapshot();
+    expect(
+      sheetText(sheetOf('events', { [getReadingRequestKey('events')]: read(recorded(version)) })),
+    ).toMatchSnapshot();
   });
 });
 
@@ -23,7 +25,7 @@ it('includes the year in the timestamp of an old event', () => {
   const id = `${(Date.parse('2025-03-04T12:00:00Z') / 1000).toString(2).padStart(32, '0')}${'0'.repeat(68)}`;
   const letters = (id.match(/.{5}/g) ?? []).map((bits) => Number.parseInt(bits, 2).toString(32)).join('');
   const stdout = `192.168.1.101   ${letters}   talos/runtime/machine.SequenceEvent\n                boot                   START\n`;
-  const [section] = sheetOf('events', { [getPartRequestKey('events')]: read(stdout) }).sections;
+  const [section] = sheetOf('events', { [getReadingRequestKey('events')]: read(stdout) }).sections;
   expect(section?.rows[0]?.cells[0]).toMatch(/^2025-03-04 \d\d:00$/);
 });
 
@@ -36,7 +38,7 @@ describe('error and warning events', () => {
     event('s2', 'ConfigValidationErrorEvent', 'error                  machine.type: unknown');
 
   it('are marked with a severity symbol', () => {
-    const [section] = sheetOf('events', { [getPartRequestKey('events')]: read(stdout) }).sections;
+    const [section] = sheetOf('events', { [getReadingRequestKey('events')]: read(stdout) }).sections;
     expect(section?.rows.map(({ cells, tone }) => `${tone} ${cells[1]}: ${cells[3]}`)).toEqual([
       'blocked config error: ✖ machine.type: unknown',
       'warning machine: ▲ ready: false, unmet conditions: [services]',
@@ -45,9 +47,9 @@ describe('error and warning events', () => {
   });
 
   it('are kept when the stream ends, with a note that it is being retried', () => {
-    const sheet = sheetOf('events', { [getPartRequestKey('events')]: stale(read(stdout), 'the node went away') });
+    const sheet = sheetOf('events', { [getReadingRequestKey('events')]: stale(read(stdout), 'the node went away') });
     expect(sheet.notes.map(({ text }) => text)).toEqual(['▲ the event stream has ended; retrying every few seconds']);
     expect(sheet.sections[0]?.rows).toHaveLength(3);
-    expect(sheetOf('events', { [getPartRequestKey('events')]: notTold('no-route', 'x') }).notes).toHaveLength(1);
+    expect(sheetOf('events', { [getReadingRequestKey('events')]: notTold('no-route', 'x') }).notes).toHaveLength(1);
   });
 });

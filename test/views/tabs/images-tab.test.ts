@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { imagesTab } from '../../../source/views/tabs/images-tab.ts';
-import { getPartRequestKey, partRequest } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey, readingRequest } from '../../../source/views/tabs/reading-requests.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 import {
   partValue,
@@ -15,8 +15,8 @@ import {
 /** Recorded without the namespace, which is then that of Kubernetes. */
 function imagesOf(version: string): Readings {
   const found = readRecordings(version, 'healthy').find(({ argv }) => argv[0] === 'image');
-  const value = partValue(partRequest('images', 'cri'), found?.stdout ?? '');
-  return { ...recordedReadings(version, 'images'), [getPartRequestKey('images', 'cri')]: reported(value) };
+  const value = partValue(readingRequest('images', 'cri'), found?.stdout ?? '');
+  return { ...recordedReadings(version, 'images'), [getReadingRequestKey('images', 'cri')]: reported(value) };
 }
 
 describe.each(recordedVersions())('images with talosctl %s', (version) => {
@@ -33,7 +33,10 @@ describe.each(recordedVersions())('images with talosctl %s', (version) => {
 it('requests the Talos containers along with the images of the system namespace', () => {
   const images = { namespace: 'system', sort: 'name' } as const;
   const { choices } = tabInput({}, { choices: { images } });
-  expect(imagesTab.parts(choices, null)).toEqual([partRequest('images', 'system'), partRequest('talosContainers')]);
+  expect(imagesTab.readings(choices, null)).toEqual([
+    readingRequest('images', 'system'),
+    readingRequest('talosContainers'),
+  ]);
   expect(sheetOf('images', imagesOf('v1.13.3'), { choices: { images } }).summary).toBe('images of Talos, by name');
 });
 
@@ -44,9 +47,9 @@ it('parses output with labels, and shortens a long schematic ID except in the de
     line('NODE', 'IMAGE', 'DIGEST', 'SIZE', 'LABELS', 'CREATED'),
     line('x', `factory.talos.dev/installer/${hash}:v1.13.1`, `sha256:${hash}`, '1.2 GB', 'a=b\u0007', 'never'),
   ].join('\n');
-  const value = partValue(partRequest('images', 'cri'), `${stdout}\n`);
+  const value = partValue(readingRequest('images', 'cri'), `${stdout}\n`);
   expect(value).toMatchObject([{ bytes: 1.2e9, labels: 'a=b', createdAt: null }]);
-  const [row] = sheetOf('images', { [getPartRequestKey('images', 'cri')]: reported(value) }).sections[0]?.rows ?? [];
+  const [row] = sheetOf('images', { [getReadingRequestKey('images', 'cri')]: reported(value) }).sections[0]?.rows ?? [];
   expect(row?.cells[0]).toBe('factory.talos.dev/installer/b8e8fbbe…:v1.13.1');
   expect(row?.details?.()[0]?.text).toContain(hash);
 });

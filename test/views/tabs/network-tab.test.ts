@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Connection } from '../../../source/domain/tabs/connections.ts';
 import type { DeviceCounters, NetworkLink } from '../../../source/domain/tabs/network.ts';
 import { readNeighbors } from '../../../source/talosctl/parse/network.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { initialTabChoices, type TabChoices } from '../../../source/views/tabs/tab.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
@@ -25,7 +25,7 @@ const textOf = (readings: Readings, network: Partial<TabChoices['network']> = {}
 /** Recorded without `--all`, which changes nothing of the table. */
 function recordedConnections(version: string): Readings {
   const stdout = readRecordings(version, 'healthy').find(({ argv }) => argv[0] === 'netstat')?.stdout ?? '';
-  return { [getPartRequestKey('connections')]: reported(partValue({ part: 'connections', args: [] }, stdout)) };
+  return { [getReadingRequestKey('connections')]: reported(partValue({ reading: 'connections', args: [] }, stdout)) };
 }
 
 describe.each(recordedVersions())('the network with talosctl %s', (version) => {
@@ -67,13 +67,13 @@ const counters = (device: string, bytes: number, errors: number, drops: number):
 });
 
 const links = {
-  [getPartRequestKey('links')]: reported([
+  [getReadingRequestKey('links')]: reported([
     port('eno1', 2),
     port('eno2', 3, { operationalState: 'lowerLayerDown', hasCarrier: false, speedMegabits: null }),
     port('bond0', 4, { kind: 'bond', speedMegabits: null, driver: null, masterIndex: null }),
     port('cni0', 5, { kind: 'bridge', masterIndex: null }),
   ]),
-  [getPartRequestKey('deviceCounters')]: {
+  [getReadingRequestKey('deviceCounters')]: {
     ...reported([counters('eno1', 3_000_000, 7, 2), counters('bond0', 3_000_000, 0, 0)], readAt + 10_000),
     previous: { value: [counters('eno1', 1_000_000, 4, 2), counters('bond0', 1_000_000, 0, 0)], at: readAt },
   },
@@ -103,7 +103,7 @@ describe('links', () => {
       ],
     };
     const neighbors = readNeighbors([{ metadata: { id: 'eno1', version: 1 }, spec }]);
-    const { sections } = sheetOf('network', { ...links, [getPartRequestKey('neighbors')]: reported(neighbors) });
+    const { sections } = sheetOf('network', { ...links, [getReadingRequestKey('neighbors')]: reported(neighbors) });
     const row = sections[0]?.rows.find(({ key }) => key === 'link:eno1');
     expect(row?.details?.()).toContainEqual({ label: 'switch', text: 'sw-1, port Ethernet12, VLANs 30, 40' });
   });
@@ -117,10 +117,13 @@ describe('links', () => {
   });
 
   it('are listed without rates, and with the reason, if the counters cannot be read', () => {
-    const text = textOf({ ...links, [getPartRequestKey('deviceCounters')]: notTold('permission', 'not authorized') });
+    const text = textOf({
+      ...links,
+      [getReadingRequestKey('deviceCounters')]: notTold('permission', 'not authorized'),
+    });
     expect(text).toContain('! rates – need the role os:admin');
     expect(text).toContain('bond0 | ✔ up | – | – | – | – | –');
-    const away = textOf({ ...links, [getPartRequestKey('deviceCounters')]: notTold('timeout', 'no response') });
+    const away = textOf({ ...links, [getReadingRequestKey('deviceCounters')]: notTold('timeout', 'no response') });
     expect(away).toContain('! rates ✖ could not be read: no response');
   });
 });
@@ -147,7 +150,7 @@ const sockets: readonly Connection[] = [
   })),
   { ...api, local: end('192.168.1.101', 40_003), remote: end('10.9.9.9', 443), state: 'SYN_SENT' },
 ];
-const connections = { [getPartRequestKey('connections')]: reported(sockets) };
+const connections = { [getReadingRequestKey('connections')]: reported(sockets) };
 
 describe('connections', () => {
   it('are grouped by port, with node names', () => {
@@ -175,16 +178,16 @@ describe('connections', () => {
   it('are listed without program names until those have loaded', () => {
     const asked = { connections: 'each', hasPrograms: true } as const;
     expect(textOf(connections, asked)).toContain(':::6443 | :::* | LISTEN | Kubernetes API | –');
-    const named = { [getPartRequestKey('connections', '--programs')]: reported([{ ...api, program }]) };
+    const named = { [getReadingRequestKey('connections', '--programs')]: reported([{ ...api, program }]) };
     expect(textOf({ ...connections, ...named }, asked)).toContain('| Kubernetes API | 31/kube-apiserver');
-    const refused = { [getPartRequestKey('connections', '--programs')]: notTold('other', 'unknown flag') };
+    const refused = { [getReadingRequestKey('connections', '--programs')]: notTold('other', 'unknown flag') };
     const nameless = textOf({ ...connections, ...refused }, asked);
     expect(nameless).toContain(':::6443 | :::* | LISTEN | Kubernetes API | –');
     expect(nameless).toContain('! programs ✖ could not be read: unknown flag');
   });
 
   it('have unique row keys, even if two sockets listen on the same address', () => {
-    const twice = { [getPartRequestKey('connections')]: reported([api, api, ...sockets]) };
+    const twice = { [getReadingRequestKey('connections')]: reported([api, api, ...sockets]) };
     for (const kind of ['each', 'port', 'machine'] as const) {
       const rows = sheetOf('network', twice, chosen({ connections: kind })).sections.flatMap(({ rows: own }) => own);
       expect(new Set(rows.map(({ key }) => key)).size).toBe(rows.length);

@@ -3,7 +3,7 @@ import { createNodeRecord, type NodeRecord } from '../../../source/domain/cluste
 import { outageMark } from '../../../source/domain/meters/series.ts';
 import type { DeviceCounters, NetworkLink } from '../../../source/domain/tabs/network.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { inSource } from '../../helpers/in-source.ts';
 import { metersEnding } from '../../helpers/meters.ts';
@@ -25,14 +25,14 @@ import {
 function recordedClock(version: string) {
   const stdout = readRecordings(version, 'healthy').find(({ argv }) => argv[0] === 'time')?.stdout ?? '';
   const own = stdout.split('\n').filter((line) => !/^192\.168\.1\.10[23]/.test(line));
-  return reported(partValue({ part: 'timeCheck', args: [] }, own.join('\n')));
+  return reported(partValue({ reading: 'timeCheck', args: [] }, own.join('\n')));
 }
 
 describe.each(recordedVersions())('the overview with talosctl %s', (version) => {
   it('has the machine, its load, its links and its state', () => {
     const readings = {
       ...recordedReadings(version, 'overview'),
-      [getPartRequestKey('timeCheck')]: recordedClock(version),
+      [getReadingRequestKey('timeCheck')]: recordedClock(version),
     };
     expect(sheetText(sheetOf('overview', readings))).toMatchSnapshot();
   });
@@ -150,8 +150,8 @@ describe('the load in the overview', () => {
   it('shows the total CPU thread count next to the load average', () => {
     const one = { socket: 'CPU-0', product: 'a processor', cores: 4, threads: 8, maxMegahertz: 3600 };
     const readings = {
-      [getPartRequestKey('loadAverage')]: reported({ one: 1.5, five: 2, fifteen: 0.25 }),
-      [getPartRequestKey('processors')]: reported([one, { ...one, socket: 'CPU-1' }]),
+      [getReadingRequestKey('loadAverage')]: reported({ one: 1.5, five: 2, fifteen: 0.25 }),
+      [getReadingRequestKey('processors')]: reported([one, { ...one, socket: 'CPU-1' }]),
     };
     const text = textOf(readings);
     expect(text).toContain('load | 1.50 · 2.00 · 0.25 | 1, 5, 15 min | on 16 threads');
@@ -164,7 +164,7 @@ describe('the load in the overview', () => {
     ['timeout', 'no response', '✖ could not be read: no response |  |    [blocked]'],
     ['unimplemented', 'came with 1.8', '– came with 1.8 |  |    [dim]'],
   ] as const)('explains a read failure of kind %s', (kind, message, words) => {
-    expect(textOf({ [getPartRequestKey('loadAverage')]: notTold(kind, message) })).toContain(`load | ${words}`);
+    expect(textOf({ [getReadingRequestKey('loadAverage')]: notTold(kind, message) })).toContain(`load | ${words}`);
   });
 });
 
@@ -202,19 +202,19 @@ const counters = (received: number, sent: number): readonly DeviceCounters[] => 
 
 describe('the links in the overview', () => {
   const readings: Readings = {
-    [getPartRequestKey('links')]: reported([
+    [getReadingRequestKey('links')]: reported([
       { ...eth, name: 'cni0', kind: 'bridge' },
       { ...eth, name: 'eth1', operationalState: 'lowerLayerDown' },
       { ...eth, name: 'lo', type: 'loopback' },
       eth,
     ]),
-    [getPartRequestKey('addresses')]: reported([
+    [getReadingRequestKey('addresses')]: reported([
       address('fe80::1/64', 'eth0', 'link'),
       address('fd00::1/64', 'eth0'),
       address('192.168.1.101/24', 'eth0'),
       address('10.244.0.1/24', 'cni0'),
     ]),
-    [getPartRequestKey('deviceCounters')]: {
+    [getReadingRequestKey('deviceCounters')]: {
       ...reported(counters(3_000_000, 50_000), readAt + 10_000),
       previous: { value: counters(1_000_000, 0), at: readAt },
     },
@@ -236,20 +236,22 @@ describe('the links in the overview', () => {
   });
 
   it('explain why rates are missing: access denied, or only one reading so far', () => {
-    const denied = { ...readings, [getPartRequestKey('deviceCounters')]: notTold('permission', 'not authorized') };
+    const denied = { ...readings, [getReadingRequestKey('deviceCounters')]: notTold('permission', 'not authorized') };
     expect(textOf(denied)).toContain('eth0 | ✔ up | – | – |');
     expect(detailsOf(denied, 'link:eth0')).toContain('rates: – not allowed: not authorized');
-    const first = { ...readings, [getPartRequestKey('deviceCounters')]: reported(counters(1, 1)) };
+    const first = { ...readings, [getReadingRequestKey('deviceCounters')]: reported(counters(1, 1)) };
     expect(detailsOf(first, 'link:eth0')).toContain('rates: known after the next refresh');
   });
 });
 
 describe('the hardware and time section of the overview', () => {
-  const check = (aheadMs: number) => ({ [getPartRequestKey('timeCheck')]: reported({ server: 'a.server', aheadMs }) });
+  const check = (aheadMs: number) => ({
+    [getReadingRequestKey('timeCheck')]: reported({ server: 'a.server', aheadMs }),
+  });
 
   it('warns of a clock that is not synchronised or has a large offset', () => {
     const sync = (synced: boolean, syncDisabled: boolean) =>
-      textOf({ [getPartRequestKey('timeStatus')]: reported({ synced, syncDisabled }) });
+      textOf({ [getReadingRequestKey('timeStatus')]: reported({ synced, syncDisabled }) });
     expect(sync(false, false)).toContain('time | ▲ not synchronised   [warning]');
     expect(sync(true, true)).toContain('time | – disabled in the machine configuration');
     expect(sync(true, false)).toContain('time | ✔ synchronised');
@@ -262,16 +264,16 @@ describe('the hardware and time section of the overview', () => {
     const dimm = { bytes: 16 * 1024 ** 3, product: 'A', manufacturer: 'B', megatransfers: 4800 };
     const empty = { bytes: null, product: null, manufacturer: null, megatransfers: null };
     const modules = ['A1', 'A2', 'B1', 'B2'].map((slot, at) => ({ slot, ...(at % 2 === 0 ? dimm : empty) }));
-    const readings = { [getPartRequestKey('memoryModules')]: reported(modules) };
+    const readings = { [getReadingRequestKey('memoryModules')]: reported(modules) };
     expect(textOf(readings)).toContain('memory | 2 × 16 GiB · B · A · 4800 MT/s\n | 2 × empty');
     expect(detailsOf(readings, 'fact:memory:empty')).toContain('in: A2, B2');
   });
 
   it('shows when hardware information is not reported or cannot be read', () => {
     const readings = {
-      [getPartRequestKey('systemInformation')]: reported(null),
-      [getPartRequestKey('processors')]: reported([]),
-      [getPartRequestKey('memoryModules')]: notTold('timeout', 'no response'),
+      [getReadingRequestKey('systemInformation')]: reported(null),
+      [getReadingRequestKey('processors')]: reported([]),
+      [getReadingRequestKey('memoryModules')]: notTold('timeout', 'no response'),
     };
     const text = textOf(readings);
     expect(text).toContain('machine | –');

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import type { Process } from '../../../source/domain/tabs/processes.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { recordedVersions } from '../../helpers/recordings.ts';
 import { notTold, type Readings, recordedReadings, reported, sheetOf, sheetText } from '../../helpers/tabs.tsx';
 
 const list = { processes: { sort: 'pid', isTree: false } } as const;
 const tree = { processes: { sort: 'pid', isTree: true } } as const;
-const key = getPartRequestKey('processes');
+const key = getReadingRequestKey('processes');
 
 /** The recorded processes, and again two seconds later, when the etcd has worked for one of them. */
 function twice(version: string): Readings {
@@ -41,10 +41,10 @@ describe('the process tree', () => {
   it('shows how many processes have a known parent', () => {
     expect(summary({})).toBe('13 processes, by PID, tree: parents known for 0 of –');
     const some = reported({ byPid: { 1: null, 432: 1 }, all: 13 });
-    expect(summary({ [getPartRequestKey('processParents')]: some })).toContain('tree: parents known for 2 of 13');
+    expect(summary({ [getReadingRequestKey('processParents')]: some })).toContain('tree: parents known for 2 of 13');
     const { sections } = sheetOf(
       'processes',
-      { ...readings, [getPartRequestKey('processParents')]: some },
+      { ...readings, [getReadingRequestKey('processParents')]: some },
       { choices: tree },
     );
     expect(sections[0]?.rows.slice(0, 2).map(({ cells, depth }) => [cells.at(-1), depth])).toEqual([
@@ -55,7 +55,7 @@ describe('the process tree', () => {
 
   it('names the required role when access is denied', () => {
     const denied = notTold('permission', 'not authorized');
-    expect(summary({ [getPartRequestKey('processParents')]: denied })).toContain('the tree needs the role os:admin');
+    expect(summary({ [getReadingRequestKey('processParents')]: denied })).toContain('the tree needs the role os:admin');
   });
 });
 

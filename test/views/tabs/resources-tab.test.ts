@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { getPartCommand, getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
+import { getReadingCommand, getReadingRequestKey } from '../../../source/views/tabs/reading-requests.ts';
 import { resourcesTab } from '../../../source/views/tabs/resources-tab.ts';
 import { initialTabChoices, type TabChoices } from '../../../source/views/tabs/tab.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
@@ -27,7 +27,7 @@ const recorded = (version: string, choice: Partial<Choice>): Readings =>
 const textOf = (readings: Readings, choice: Partial<Choice>): string =>
   sheetText(sheetOf('resources', readings, { choices: choose(choice) }));
 
-const yaml = (text: string): unknown => partValue({ part: 'resource', args: ['x', 'y'] }, text);
+const yaml = (text: string): unknown => partValue({ reading: 'resource', args: ['x', 'y'] }, text);
 
 describe.each(recordedVersions())('resources with talosctl %s', (version) => {
   it('lists all types', () => {
@@ -59,7 +59,7 @@ spec:
         privateKey: REDACTED
         proxy: https://user:REDACTED@proxy:3128
 `;
-  const shown = textOf({ [getPartRequestKey('resource', choice.type, choice.id)]: reported(yaml(text)) }, choice);
+  const shown = textOf({ [getReadingRequestKey('resource', choice.type, choice.id)]: reported(yaml(text)) }, choice);
   expect(shown).toContain('mtu: 1420');
   expect(shown).toContain('privateKey: ●●● hidden');
   expect(shown).toContain('they need the role os:admin');
@@ -70,7 +70,7 @@ describe('a resource as YAML', () => {
   const text =
     'node: 192.168.1.101\nmetadata:\n    type: Members.cluster.talos.dev\n    id: ryzen\nspec:\n    hostname: ryzen\n    addresses:\n        - 192.168.1.101\n';
   const choice = { type: 'members.cluster.talos.dev', id: 'ryzen' };
-  const readings = { [getPartRequestKey('resource', choice.type, choice.id)]: reported(yaml(text)) };
+  const readings = { [getReadingRequestKey('resource', choice.type, choice.id)]: reported(yaml(text)) };
 
   it('has one row per line, nested by indentation', () => {
     const [section] = sheetOf('resources', readings, { choices: choose(choice) }).sections;
@@ -89,7 +89,7 @@ describe('a resource as YAML', () => {
   it('hides the values of a sensitive type, even when requested by an alias', () => {
     const secret = 'metadata:\n    type: OSRootSecrets.secrets.talos.dev\nspec:\n    issuingCA: s3cret\n';
     const asked = { type: 'osroot', id: 'os' };
-    const own = { [getPartRequestKey('resource', 'osroot', 'os')]: reported(yaml(secret)) };
+    const own = { [getReadingRequestKey('resource', 'osroot', 'os')]: reported(yaml(secret)) };
     expect(textOf(own, asked)).not.toContain('s3cret');
     expect(textOf(own, asked)).toContain('secrets are hidden');
     expect(textOf(own, { ...asked, showsSecrets: true })).toContain('s3cret');
@@ -126,7 +126,7 @@ describe('a resource as YAML', () => {
     const choice = { type: 'machineconfig', id: 'v1alpha1' };
     for (const text of [spec, spec.slice(0, 7), [...spec, '# s3cret-4']]) {
       const printed = `metadata:\n    type: MachineConfigs.config.talos.dev\nspec: ${JSON.stringify(text.join('\n'))}\n`;
-      const readings = { [getPartRequestKey('resource', choice.type, choice.id)]: reported(yaml(printed)) };
+      const readings = { [getReadingRequestKey('resource', choice.type, choice.id)]: reported(yaml(printed)) };
       expect(textOf(readings, choice)).not.toContain('s3cret');
       expect(textOf(readings, choice)).toContain('type: worker');
     }
@@ -144,7 +144,7 @@ describe('a resource as YAML', () => {
   ])('hides possible secrets in %s, although Talos does not mark them sensitive', (type, spec) => {
     const asked = { type, id: 'x' };
     const own = {
-      [getPartRequestKey('resource', type, 'x')]: reported(yaml(`metadata:\n    id: x\nspec:\n    ${spec}\n`)),
+      [getReadingRequestKey('resource', type, 'x')]: reported(yaml(`metadata:\n    id: x\nspec:\n    ${spec}\n`)),
     };
     expect(textOf(own, asked)).not.toContain('s3cret');
     expect(textOf(own, { ...asked, showsSecrets: true })).toContain('s3cret');
@@ -160,7 +160,7 @@ describe('a table with secrets', () => {
 
   it('hides columns whose names suggest a secret', () => {
     const readings = {
-      [getPartRequestKey('resourceTable', 'things')]: table(['NAME', 'JOIN TOKEN'], ['open', 's3cret']),
+      [getReadingRequestKey('resourceTable', 'things')]: table(['NAME', 'JOIN TOKEN'], ['open', 's3cret']),
     };
     const text = textOf(readings, { type: 'things' });
     expect(text).toContain('open');
@@ -172,7 +172,7 @@ describe('a table with secrets', () => {
 
   it('hides a cell that looks like a secret', () => {
     const cmdline = 'talos.platform=metal siderolink.api=grpc://a.b?jointoken=s3cret';
-    const readings = { [getPartRequestKey('resourceTable', 'cmdline')]: table(['CMDLINE'], [cmdline]) };
+    const readings = { [getReadingRequestKey('resourceTable', 'cmdline')]: table(['CMDLINE'], [cmdline]) };
     expect(textOf(readings, { type: 'cmdline' })).not.toContain('s3cret');
     expect(textOf(readings, { type: 'cmdline' })).toContain('secrets are hidden');
     expect(textOf(readings, { type: 'cmdline', showsSecrets: true })).toContain('s3cret');
@@ -180,7 +180,7 @@ describe('a table with secrets', () => {
 
   it('hides META values under every alias of the type', () => {
     for (const type of ['meta', 'mk', 'metakeys.runtime.talos.dev']) {
-      const readings = { [getPartRequestKey('resourceTable', type)]: table(['VALUE'], ['s3cret']) };
+      const readings = { [getReadingRequestKey('resourceTable', type)]: table(['VALUE'], ['s3cret']) };
       expect(textOf(readings, { type })).not.toContain('s3cret');
     }
   });
@@ -195,8 +195,8 @@ describe('a table with secrets', () => {
       columns: [],
     };
     const readings = {
-      [getPartRequestKey('resourceTypes')]: reported([type]),
-      [getPartRequestKey('resourceTable', 'things')]: table(['NAME'], ['s3cret']),
+      [getReadingRequestKey('resourceTypes')]: reported([type]),
+      [getReadingRequestKey('resourceTable', 'things')]: table(['NAME'], ['s3cret']),
     };
     expect(textOf(readings, { type: 'things' })).not.toContain('s3cret');
   });
@@ -206,8 +206,8 @@ describe('a resource watch', () => {
   const piece = (event: string, id: string, spec: unknown) =>
     `${JSON.stringify({ event, metadata: { id, version: 2, updated: '2026-11-23T05:00:00Z' }, spec }, null, 4)}\n`;
   const watched = (stdout: string): Readings => ({
-    [getPartRequestKey('resourceWatch', 'things')]: reported(
-      partValue({ part: 'resourceWatch', args: ['things'] }, stdout),
+    [getReadingRequestKey('resourceWatch', 'things')]: reported(
+      partValue({ reading: 'resourceWatch', args: ['things'] }, stdout),
     ),
   });
   const choice = { type: 'things', isWatched: true };
@@ -249,7 +249,7 @@ describe('a resource watch', () => {
 
 describe('a resource request', () => {
   const commands = (choice: Partial<Choice>) =>
-    resourcesTab.parts(choose(choice), null).map((part) => getPartCommand(part).join(' '));
+    resourcesTab.readings(choose(choice), null).map((part) => getReadingCommand(part).join(' '));
 
   it('passes the type and ID to talosctl get, rejecting flag-like or invalid names', () => {
     expect(commands({})).toEqual(['get rd -o json']);
@@ -287,8 +287,10 @@ describe('a Secret in a manifest, which Talos does not mark as sensitive', () =>
     const resource = { metadata: { type: `${title}.kubernetes.talos.dev`, id: 'a', version: 1 }, spec };
     const event = `${JSON.stringify({ event: 'created', ...resource }, null, 4)}\n`;
     const readings = {
-      [getPartRequestKey('resource', type, 'a')]: reported(yaml(stringify(resource))),
-      [getPartRequestKey('resourceWatch', type)]: reported(partValue({ part: 'resourceWatch', args: [type] }, event)),
+      [getReadingRequestKey('resource', type, 'a')]: reported(yaml(stringify(resource))),
+      [getReadingRequestKey('resourceWatch', type)]: reported(
+        partValue({ reading: 'resourceWatch', args: [type] }, event),
+      ),
     };
 
     it.each([false, true])('is in the YAML, the watch and the JSON only if revealed: %s', (showsSecrets) => {

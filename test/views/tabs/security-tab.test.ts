@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { buildTabTextOutput } from '../../../source/commands/tabs/output.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import {
-  getPartCommand,
-  getPartRequestKey,
-  type PartRequest,
-  partRequest,
-} from '../../../source/views/tabs/part-requests.ts';
+  getReadingCommand,
+  getReadingRequestKey,
+  type ReadingRequest,
+  readingRequest,
+} from '../../../source/views/tabs/reading-requests.ts';
 import { securityTab } from '../../../source/views/tabs/security-tab.ts';
 import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -35,11 +35,11 @@ const resources = (...list: readonly Listed[]): string =>
     .map(([id, spec]) => `${JSON.stringify({ metadata: { id, version: 1 }, node: ryzen, spec }, null, 4)}\n`)
     .join('');
 
-const read = (part: PartRequest, stdout: string): Readings => ({
-  [getPartRequestKey(part.part)]: reported(partValue(part, stdout)),
+const read = (part: ReadingRequest, stdout: string): Readings => ({
+  [getReadingRequestKey(part.reading)]: reported(partValue(part, stdout)),
 });
 const stateOf = (spec: object): Readings =>
-  read(partRequest('securityState'), resources(['securitystate', { secureBoot: false, ...spec }]));
+  read(readingRequest('securityState'), resources(['securitystate', { secureBoot: false, ...spec }]));
 
 /** The line of this name, as "glyph and words [tone]". */
 function lineOf(what: string, readings: Readings, state: ClusterState = onTalos('v1.13.1')): string {
@@ -100,7 +100,7 @@ describe('the boot security state', () => {
   });
 
   it('shows “not allowed” and no values when access is denied', () => {
-    const denied = { [getPartRequestKey('securityState')]: notTold('permission', 'not authorized') };
+    const denied = { [getReadingRequestKey('securityState')]: notTold('permission', 'not authorized') };
     expect(lineOf('security state', denied)).toBe('– not allowed: not authorized [dim]');
     expect(lineOf('secure boot', denied)).toBe('none');
     expect(sheetOf('security', denied).summary).toBe('as os:admin');
@@ -109,7 +109,7 @@ describe('the boot security state', () => {
 
 describe('kernel arguments', () => {
   const cmdline = (text: string): Readings =>
-    read(partRequest('kernelProtection'), resources(['cmdline', { cmdline: text }]));
+    read(readingRequest('kernelProtection'), resources(['cmdline', { cmdline: text }]));
 
   it('are flagged if they weaken security, with the last duplicate taking effect', () => {
     const weak = cmdline('pti=on mitigations=off nokaslr module.sig_enforce=0 module.sig_enforce=1');
@@ -135,21 +135,21 @@ describe('kernel arguments', () => {
     const state = onTalos('v1.10.9');
     const commands = (node: ClusterState) =>
       securityTab
-        .parts(initialTabChoices, node.nodes.byId[ryzen] ?? null)
-        .map((part) => getPartCommand(part).join(' '));
+        .readings(initialTabChoices, node.nodes.byId[ryzen] ?? null)
+        .map((part) => getReadingCommand(part).join(' '));
     expect(commands(state)).toContain('read /proc/cmdline');
     expect(commands(onTalos('v1.11.0'))).toContain('get cmdline -o json');
-    expect(lineOf('kernel arguments', read(partRequest('kernelProtectionFile'), 'nopti\n'), state)).toContain(
+    expect(lineOf('kernel arguments', read(readingRequest('kernelProtectionFile'), 'nopti\n'), state)).toContain(
       '▲ nopti',
     );
-    const denied = { [getPartRequestKey('kernelProtectionFile')]: notTold('permission', 'not authorized') };
+    const denied = { [getReadingRequestKey('kernelProtectionFile')]: notTold('permission', 'not authorized') };
     expect(lineOf('kernel arguments', denied, state)).toBe('– not allowed: not authorized [dim]');
   });
 });
 
 describe('disk encryption', () => {
   const volume = (spec: object) => ({ type: 'partition', phase: 'ready', ...spec });
-  const volumes = (...list: readonly Listed[]): Readings => read(partRequest('encryption'), resources(...list));
+  const volumes = (...list: readonly Listed[]): Readings => read(readingRequest('encryption'), resources(...list));
 
   it('is shown per volume, STATE first, omitting volumes that are never encrypted', () => {
     const readings = volumes(
@@ -182,7 +182,7 @@ describe('disk encryption', () => {
   it('is read from the mounts before Talos 1.8', () => {
     const mount = { source: '/dev/dm-1', target: '/var', filesystemType: 'xfs', options: [] };
     const readings = read(
-      partRequest('mountEncryption'),
+      readingRequest('mountEncryption'),
       resources(
         ['EPHEMERAL', { ...mount, encrypted: true, encryptionProviders: ['luks2'] }],
         ['STATE', { ...mount, encrypted: false }],

@@ -126,7 +126,9 @@ async function planWhenSettled(
   choices: UpgradeChoices,
 ): Promise<UpgradePlan> {
   function listFlapReasons(): readonly string[] {
-    const blockers = upgrade.plan(choices).checks.flatMap(({ findings }) => findings.filter((finding) => !isWarning(finding)));
+    const blockers = upgrade
+      .plan(choices)
+      .checks.flatMap(({ findings }) => findings.filter((finding) => !isWarning(finding)));
     return blockers.every(({ isSettling }) => isSettling) ? blockers.map(({ reason }) => reason) : [];
   }
   const reasons = listFlapReasons();

@@ -24,7 +24,9 @@ function describeProblem(problem: ClusterProblem, isShort: boolean): string {
   const repeatsEtcd = own.some(({ origin }) => origin === 'member');
   const texts = [
     ...(own.length > 0 ? own : [problem]).map(({ text }) => text),
-    ...reasons.filter((reason) => !own.includes(reason) && !(repeatsEtcd && reason.origin === 'etcd')).map(formatWithSubject),
+    ...reasons
+      .filter((reason) => !own.includes(reason) && !(repeatsEtcd && reason.origin === 'etcd'))
+      .map(formatWithSubject),
   ];
   const down = subject.kind === 'app' ? '' : joinFirst(takesDown.apps, maxReasonsPerLine);
   return `${joinFirst([...new Set(texts)], maxReasonsPerLine)}${down && `; down: ${down}`}`;
@@ -73,7 +75,9 @@ export function nodeChangeLines(changes: readonly NodeChange[], at: number): rea
     changes.map((change) => ({
       name: change.name,
       text:
-        change.kind === 'version' ? `Talos ${change.to} ${since}, was ${change.from}` : `${nodeChangeLabels[change.kind]} ${since}`,
+        change.kind === 'version'
+          ? `Talos ${change.to} ${since}, was ${change.from}`
+          : `${nodeChangeLabels[change.kind]} ${since}`,
     })),
   );
 }

@@ -280,7 +280,9 @@ export const mergeUpgradeReboots = (changes: readonly PastChange[]): readonly Pa
   changes
     .filter((change) => !isUpgradeReboot(change))
     .map((change) =>
-      change.kind === 'upgrade' && change.reboot ? { ...change, ...change.reboot, restarts: true, waits: true } : change,
+      change.kind === 'upgrade' && change.reboot
+        ? { ...change, ...change.reboot, restarts: true, waits: true }
+        : change,
     );
 
 /** Returns the changes of one cluster with their outcomes, oldest first. */
@@ -304,7 +306,9 @@ export function listPastChanges(lines: readonly AuditLine[], cluster: ClusterSel
 
 /** Returns a function that finds a machine by its listed address or by any other address that it has. */
 export function createMachineFinder(nodes: readonly NodeRecord[]): (address: string) => NodeRecord | undefined {
-  const others = nodes.flatMap((node) => node.announced.addresses.map((address) => [toCanonicalHost(address), node] as const));
+  const others = nodes.flatMap((node) =>
+    node.announced.addresses.map((address) => [toCanonicalHost(address), node] as const),
+  );
   const byOther = new Map(others);
   const byListed = new Map(nodes.map((node) => [node.address, node]));
   return (address) => byListed.get(address) ?? byOther.get(toCanonicalHost(address));

@@ -77,7 +77,8 @@ function findSharedHosts({ members, etcdMembers }: MembershipLists): ReadonlySet
     if ((seen.get(host) ?? machine) !== machine) shared.add(host);
     seen.set(host, machine);
   };
-  for (const { addresses, nodeId } of members ?? []) for (const address of addresses) note(toCanonicalHost(address), nodeId);
+  for (const { addresses, nodeId } of members ?? [])
+    for (const address of addresses) note(toCanonicalHost(address), nodeId);
   seen.clear();
   for (const { hosts, id } of etcdMembers ?? []) for (const host of hosts) note(toCanonicalHost(host), id);
   return shared;

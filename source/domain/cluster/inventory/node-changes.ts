@@ -43,5 +43,8 @@ export function compareNodes(
   const removed = [...old].flatMap(([address, { name }]) =>
     listed.has(address) ? [] : ({ name, kind: 'removed' } as const),
   );
-  return { known, changes: [...known.flatMap((knownNode) => listChanges(old.get(knownNode.address), knownNode)), ...removed] };
+  return {
+    known,
+    changes: [...known.flatMap((knownNode) => listChanges(old.get(knownNode.address), knownNode)), ...removed],
+  };
 }

@@ -42,7 +42,8 @@ export function findStableAddresses(
   kubeletAddresses: readonly string[],
   platform: string | null = null,
 ): readonly string[] {
-  const hasNetwork = (otherAddress: string): boolean => !otherAddress.endsWith(otherAddress.includes(':') ? '/128' : '/32');
+  const hasNetwork = (otherAddress: string): boolean =>
+    !otherAddress.endsWith(otherAddress.includes(':') ? '/128' : '/32');
   const isStable = listed.some(
     ({ address, link }) =>
       toCanonicalHost(address) === host &&
@@ -101,7 +102,8 @@ export function createAddressLookup(
     const current = peers.filter((peer) => listed.length === 0 || listed.includes(peer));
     // Talos never announces a virtual IP as the address of an etcd member.
     const isVirtual = (host: string): boolean =>
-      hints.shared.has(host) || (!peers.includes(host) && current.some((peer) => getAddressProximity(peer, host) === 2));
+      hints.shared.has(host) ||
+      (!peers.includes(host) && current.some((peer) => getAddressProximity(peer, host) === 2));
     const isElsewhere = known.length > 0 && !known.includes(host);
     const isDoubtful = isIpAddress(host) && (isVirtual(host) || isElsewhere);
     const others = rankAddresses(

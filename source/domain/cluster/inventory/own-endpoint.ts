@@ -47,7 +47,9 @@ export function findFallbackEndpoints(
 ): readonly string[] {
   const host = toCanonicalHost(endpoint);
   if (!isIpAddress(host) || loopbackPattern.test(host) || !lists.etcdMembers) return [];
-  const isMember = lists.etcdMembers.some(({ hosts }) => hosts.some((candidate) => toCanonicalHost(candidate) === host));
+  const isMember = lists.etcdMembers.some(({ hosts }) =>
+    hosts.some((candidate) => toCanonicalHost(candidate) === host),
+  );
   if (isMember) return [];
   const responding = nodes.filter((node) => node.contact.state === 'answering' && getNodeRole(node) === 'controlplane');
   const isNodeAddress = nodes.some((node) => toCanonicalHost(node.address) === host && !addressesOf(node).isVirtual);

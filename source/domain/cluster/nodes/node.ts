@@ -192,7 +192,7 @@ export interface IdleComponent {
 }
 
 export interface NodeRecord {
-  /** It refuses the talosconfig, but responds without one. */
+  /** The machine refuses the talosconfig, but responds without one. */
   readonly isInMaintenance?: boolean;
   /** The address as passed to `-n`. It is the node's key everywhere. */
   readonly address: string;
@@ -216,7 +216,7 @@ export interface NodeRecord {
   /** The displayed values, or null if unknown. They only change after a large enough difference (smoothing.ts). */
   readonly shown: { readonly cpuPercent: number | null; readonly memory: MemoryUsage | null };
   readonly remembered?: CachedNodeInfo;
-  /** Those of its Node object, as last seen. Undefined while they are unknown. */
+  /** The labels of the Node object, as last seen. Undefined while they are unknown. */
   readonly labels?: Labels;
   /** Set on a worker if a label splits the workers into pools (see pools.ts). */
   readonly pool?: string;
@@ -228,7 +228,7 @@ export interface NodeRecord {
   readonly idleComponents?: readonly IdleComponent[];
   /** Our own talosctl has told it to go down, which may be newer than anything read from it. */
   readonly isTakenDown?: boolean;
-  /** Its latest, from the timeline. */
+  /** The latest change of the Talos version, from the timeline. */
   readonly versionChange?: VersionChange | undefined;
   readonly factChanges?: readonly FactChange[] | undefined;
 }

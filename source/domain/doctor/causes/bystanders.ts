@@ -39,7 +39,9 @@ function isCarrying(link: NetworkLink, used: readonly string[], links: readonly 
 function listActiveRoutes(routes: readonly NetworkRoute[]): readonly NetworkRoute[] {
   const main = routes.filter(({ table }) => table === 'main');
   const isOutranked = ({ family, metric }: NetworkRoute): boolean =>
-    main.some((route) => route.destination === null && route.family === family && Number(route.metric) < Number(metric));
+    main.some(
+      (route) => route.destination === null && route.family === family && Number(route.metric) < Number(metric),
+    );
   return main.filter((route) => route.destination !== null || !isOutranked(route));
 }
 
@@ -52,26 +54,32 @@ function findSpareSubnets(
   linkName: string,
   diagnosed: DiagnosedNode,
 ): readonly string[] | null {
-  const { node, getDetail } = diagnosed;
-  const links = getLastList(getDetail('links'));
+  const { node, getReading } = diagnosed;
+  const links = getLastList(getReading('links'));
   const link = links.find((networkLink) => networkLink.name === linkName);
-  const routes = listActiveRoutes(getLastList(getDetail('routes')));
+  const routes = listActiveRoutes(getLastList(getReading('routes')));
   const ownFamily = node.address.includes(':') ? 'inet6' : 'inet4';
   const defaults = routes.filter(({ destination, family }) => destination === null && family === ownFamily);
   // The node responds, so a missing link did not have its address. But it may have had the default route.
-  const lacksDefault = getLastValue(getDetail('routes')) !== null && defaults.length === 0;
+  const lacksDefault = getLastValue(getReading('routes')) !== null && defaults.length === 0;
   if (finding.name === 'link') return lacksDefault ? null : [];
   const main = findMainLink(diagnosed);
   // The kernel's log may use a name that the link no longer has.
   if (!link || main === undefined) return null;
   const used = [main, ...defaults.flatMap((route) => route.link ?? [])];
   // Talos shortens the name of a VLAN on a link with a long name, so its parent is not always known.
-  const isVlanPlaced = (vlan: NetworkLink): boolean => links.some((networkLink) => vlan.name.startsWith(`${networkLink.name}.`));
-  if (links.some((networkLink) => networkLink.kind === 'vlan' && used.includes(networkLink.name) && !isVlanPlaced(networkLink))) return null;
+  const isVlanPlaced = (vlan: NetworkLink): boolean =>
+    links.some((networkLink) => vlan.name.startsWith(`${networkLink.name}.`));
+  if (
+    links.some(
+      (networkLink) => networkLink.kind === 'vlan' && used.includes(networkLink.name) && !isVlanPlaced(networkLink),
+    )
+  )
+    return null;
   if (isCarrying(link, used, links)) return null;
   const isOnLink = (linked: { readonly link: string | null }): boolean =>
     linked.link !== null && isCarrying(link, [linked.link], links);
-  const addresses = getLastList(getDetail('addresses')).filter(isOnLink);
+  const addresses = getLastList(getReading('addresses')).filter(isOnLink);
   const subnets = [...addresses.map(({ address }) => address), ...routes.filter(isOnLink).map(getDestination)];
   // Two cards may be in one subnet.
   return subnets.filter((subnet) => !isInSubnet(node.address, subnet));

@@ -23,11 +23,13 @@ import {
 import { beganBefore, dependsOn, fitsInTime, maxReportDelayMs } from './dependence.ts';
 
 /** Logs lose their oldest lines, and start anew with each boot. */
-function isAtStartOfLog(since: number, { node, getDetail }: DiagnosedNode): boolean {
-  return [getDetail('kernelLog'), getDetail('serviceLog', 'controller-runtime'), getDetail('etcdLog')].some((log) => {
-    const start = parseTimeAndLevel(getLastList(log)[0] ?? '', 0).time;
-    return start !== null && Math.abs(since + node.clockDifferenceMs - start) < maxReportDelayMs;
-  });
+function isAtStartOfLog(since: number, { node, getReading }: DiagnosedNode): boolean {
+  return [getReading('kernelLog'), getReading('serviceLog', 'controller-runtime'), getReading('etcdLog')].some(
+    (log) => {
+      const start = parseTimeAndLevel(getLastList(log)[0] ?? '', 0).time;
+      return start !== null && Math.abs(since + node.clockDifferenceMs - start) < maxReportDelayMs;
+    },
+  );
 }
 
 /** Talos and the kubelet keep only the last restarts, and the last update of a diagnostic. */
@@ -36,7 +38,9 @@ const isDatedByLastAttempt = (finding: DoctorFinding): boolean =>
 
 /** Marks the findings whose real start may be out of sight, unless their check knows. */
 export const markUnseenStarts: FindingPass = (findings, { diagnosedNodes: nodes }) => {
-  const byAddress = new Map<string | null, DiagnosedNode>(nodes.map((diagnosed) => [diagnosed.node.address, diagnosed]));
+  const byAddress = new Map<string | null, DiagnosedNode>(
+    nodes.map((diagnosed) => [diagnosed.node.address, diagnosed]),
+  );
   return findings.map((finding) => {
     const { name, since, node } = finding;
     const diagnosed = byAddress.get(node);
@@ -121,7 +125,9 @@ export function groupByRootCause(findings: readonly DoctorFinding[]): readonly C
   const findRoot = (finding: DoctorFinding, visited: readonly DoctorFinding[] = []): DoctorFinding => {
     // A link without a time must not lead to a root that began too late. An application never splits a node's chain.
     const isEarlier = (doctorFinding: DoctorFinding): boolean =>
-      visited.every((effect) => effect.pods || !beganBefore(effect, doctorFinding) || fitsInTime(effect, doctorFinding));
+      visited.every(
+        (effect) => effect.pods || !beganBefore(effect, doctorFinding) || fitsInTime(effect, doctorFinding),
+      );
     const named = finding.causeKey === undefined ? [] : findings.filter(({ key }) => key === finding.causeKey);
     const timely = named.filter((doctorFinding) => doctorFinding.mayBeOlder || !beganBefore(finding, doctorFinding));
     const cause = isQuorumFinding(finding)

@@ -189,12 +189,12 @@ function describeBootDefault(
  * Reports a boot loader whose default is not the running image. Returns null if the default is unknown, which is
  * normal with GRUB, an old Talos, or a role that cannot read files.
  */
-function checkBootDefault({ node, getDetail }: DiagnosedNode, nodeChanges: readonly PastChange[]): DoctorCheck | null {
-  const loaded = getDetail('defaultEntry');
+function checkBootDefault({ node, getReading }: DiagnosedNode, nodeChanges: readonly PastChange[]): DoctorCheck | null {
+  const loaded = getReading('defaultEntry');
   const running = getTalosVersion(node);
   const at = getBootTime(node);
   if (loaded.status !== 'ok' || running === null || at === null || loaded.at < at) return null;
-  const booted = getLastValue(getDetail('bootedEntry'));
+  const booted = getLastValue(getReading('bootedEntry'));
   const schematic = getLastValue(node.facts.extensions)?.schematic;
   const installations = inferInstallations(nodeChanges, [], { at, version: running, schematic });
   const next = predictNextBoot(running, identifyDefaultEntry(loaded.value, booted), installations);

@@ -31,19 +31,19 @@ function isAway(diagnosed: DiagnosedNode): boolean {
 
 interface AnnouncedCluster {
   readonly diagnosedNodes: readonly DiagnosedNode[];
-  readonly troubledApps?: readonly Application[];
+  readonly problemApps?: readonly Application[];
   readonly lastRun?: LastRun | undefined;
 }
 
 /** An outage that the run has forecast has a known cause, for as long as its node is away. */
 export function withAnnouncedOutages(
   findings: readonly DoctorFinding[],
-  { diagnosedNodes, troubledApps = [], lastRun }: AnnouncedCluster,
+  { diagnosedNodes, problemApps = [], lastRun }: AnnouncedCluster,
 ): readonly DoctorFinding[] {
   return findings.map((finding) => {
     const app =
       finding.name === 'application' &&
-      troubledApps.find(
+      problemApps.find(
         (troubled) =>
           finding.key === getAppFindingKey(troubled) ||
           (finding.pods?.length && finding.pods.every((id) => troubled.pods.some((pod) => pod.id === id))),

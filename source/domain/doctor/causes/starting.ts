@@ -57,8 +57,8 @@ function haveServicesRunFor({ facts }: NodeRecord, ms: number, now: number): boo
 /** A few restarts are normal while the parts of a control plane wait for each other. */
 const maxNormalRestarts = 4;
 
-function hasPodFailed(name: string, { node, now, getDetail }: DiagnosedNode, transition: NodeTransition): boolean {
-  const pod = getLastValue(getDetail('staticPods'))?.find(({ id }) => id.includes(`/${name}`));
+function hasPodFailed(name: string, { node, now, getReading }: DiagnosedNode, transition: NodeTransition): boolean {
+  const pod = getLastValue(getReading('staticPods'))?.find(({ id }) => id.includes(`/${name}`));
   const { code = 0, ranMs = 0 } = pod?.lastExit ?? {};
   if (code !== 0 && ranMs < maxComponentRestartMs && (pod?.restarts ?? 0) > maxNormalRestarts) return true;
   const server = name === 'kube-apiserver' ? getApiServerProblem(node) : null;
@@ -78,11 +78,11 @@ function isExpectedFinding(finding: DoctorFinding, diagnosed: DiagnosedNode, tra
 
 /** An upgrade of Kubernetes restarts the kubelet and the static pods, and nothing else. */
 function isJustReconfigured(diagnosed: DiagnosedNode, own: readonly DoctorFinding[], changes: readonly PastChange[]) {
-  const { node, now, getDetail } = diagnosed;
+  const { node, now, getReading } = diagnosed;
   const ours = changes.findLast(
     ({ node: of, kind, end }) => of === node.address && kind === 'configure' && end !== 'failed',
   );
-  const at = Math.max(ours?.at ?? 0, toLocalClock(node, getLastValue(getDetail('configurationAt'))) ?? 0);
+  const at = Math.max(ours?.at ?? 0, toLocalClock(node, getLastValue(getReading('configurationAt'))) ?? 0);
   const restarted = own.filter(({ name }) => isNormalDuring(name, 'reconfigured'));
   const isCausedByChange = (finding: DoctorFinding): boolean =>
     isExpectedFinding(finding, diagnosed, 'reconfigured') &&
@@ -133,7 +133,10 @@ function detectTransition(
   if (isInTime && !own.some(hangs)) return 'going down';
   if (isGoingDown(node)) return null;
   const joins = (finding: DoctorFinding): boolean =>
-    finding.name === 'etcd-join' && finding.since != null && !isPermanentFailure(finding) && isWithinJoinTimeout(finding, now);
+    finding.name === 'etcd-join' &&
+    finding.since != null &&
+    !isPermanentFailure(finding) &&
+    isWithinJoinTimeout(finding, now);
   if (own.some(joins)) return 'joining';
   return isJustReconfigured(diagnosed, own, changes) ? 'reconfigured' : null;
 }
@@ -153,7 +156,7 @@ function wasNormalWhenRead(
   const { source } = finding;
   const diagnosed = nodes.get(finding.node);
   if (!source?.isUndated || !diagnosed || diagnosed.isGivenUp) return false;
-  const then = asOfReading(diagnosed, diagnosed.getDetail(source.reading));
+  const then = asOfReading(diagnosed, diagnosed.getReading(source.reading));
   if (isEarlyWait(finding)) return isRecent(getBootTime(then.node), earlyBootMs, then.now);
   if (then.now === diagnosed.now) return false;
   const peers = (finding.concerns ?? []).flatMap((address) => nodes.get(address) ?? []);
@@ -196,7 +199,8 @@ function listWaitingForSoleControlPlane(
     restarts &&
     end !== 'failed' &&
     (endedAt === null ? isRecent(at, maxStepDurationMs, now) : isRecent(endedAt, maxBootDurationMs, now));
-  const isPlanned = changes.some(isOurs) || diagnosedNodes.some((diagnosed) => diagnosed.node === sole && diagnosed.isTakenDownByOther);
+  const isPlanned =
+    changes.some(isOurs) || diagnosedNodes.some((diagnosed) => diagnosed.node === sole && diagnosed.isTakenDownByOther);
   if (!sole || !isTransitioning(sole.address) || !isPlanned) return new Set();
   const waiting = nodes.filter((node) => node !== sole && isOnlyMissingControlPlane(node, nodes));
   return new Set(waiting.map(({ address }) => address));
@@ -234,7 +238,10 @@ export function withoutTransientFindings(
   function isExplained(finding: DoctorFinding): boolean {
     const { name, node, severity, concerns = [] } = finding;
     // The endpoint may be the machine that restarts.
-    if (name === 'access') return silent.length > 0 && silent.every((nodeAddress) => isTransitioning(nodeAddress) || waiting.has(nodeAddress));
+    if (name === 'access')
+      return (
+        silent.length > 0 && silent.every((nodeAddress) => isTransitioning(nodeAddress) || waiting.has(nodeAddress))
+      );
     const own = node === null ? undefined : transitioning.get(node);
     if (own && isExpectedFinding(finding, own.diagnosedNode, own.transition)) return true;
     if (!hasTrait(name, 'indirect') || concerns.length === 0 || isPermanentFailure(finding)) return false;
@@ -251,7 +258,9 @@ export function withoutTransientFindings(
       !(waiting.has(finding.node) && isEffectOfAbsentControlPlane(finding)),
   );
   const endsGrace = (finding: DoctorFinding): boolean =>
-    finding.name === 'task' || (finding.name === 'controller' && isProblemFinding(finding)) || isPermanentFailure(finding);
+    finding.name === 'task' ||
+    (finding.name === 'controller' && isProblemFinding(finding)) ||
+    isPermanentFailure(finding);
   const failed = new Set(left.filter(endsGrace).map(({ node }) => node));
   const starting = [...transitioning.values()]
     .map(({ diagnosedNode }) => diagnosedNode.node)

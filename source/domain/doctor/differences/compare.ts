@@ -35,7 +35,9 @@ export function choosePeers(
   hosts: readonly DiagnosedNode[],
   healthy: readonly DiagnosedNode[],
 ): readonly DiagnosedNode[] {
-  const others = healthy.filter((diagnosed) => diagnosed.node.contact.state === 'answering' && !hosts.includes(diagnosed));
+  const others = healthy.filter(
+    (diagnosed) => diagnosed.node.contact.state === 'answering' && !hosts.includes(diagnosed),
+  );
   const alike = others.filter(({ node }) => hosts.some((host) => getNodeRole(host.node) === getNodeRole(node)));
   return (alike.length > 0 ? alike : others).slice(0, maxPeers);
 }
@@ -68,7 +70,10 @@ function listChanges(nodes: readonly DiagnosedNode[], sources: ComparisonSources
   return [
     ...listAuditedChanges(changes),
     ...listRollouts(nodes, sources),
-    ...nodes.flatMap((diagnosed) => [...listFactChanges(diagnosed), ...listOutsideChanges(diagnosed, changes, sources)]),
+    ...nodes.flatMap((diagnosed) => [
+      ...listFactChanges(diagnosed),
+      ...listOutsideChanges(diagnosed, changes, sources),
+    ]),
   ];
 }
 
@@ -90,7 +95,10 @@ function isToldByChange(
   cause: DoctorFinding,
 ): boolean {
   if (kind === 'Talos')
-    return cause.isSinceUpgrade ?? all.some((difference) => difference.kind === 'upgrade' || difference.kind === 'upgraded elsewhere');
+    return (
+      cause.isSinceUpgrade ??
+      all.some((difference) => difference.kind === 'upgrade' || difference.kind === 'upgraded elsewhere')
+    );
   const isChangeOfIt = (difference: FoundDifference) =>
     difference.kind === kind && difference.at !== null && difference.names?.includes(names[0] ?? '');
   return at === null && all.some(isChangeOfIt);
@@ -101,7 +109,7 @@ const maxDifferences = 6;
 export function findDifferences(problem: ComparedProblem, sources: ComparisonSources): readonly RankedDifference[] {
   const { cause, effects, hosts, peers } = problem;
   const nodes = hosts.length > 0 ? hosts : sources.diagnosedNodes;
-  const ownApps = (sources.troubledApps ?? []).filter((app) => isFindingAbout(cause, app));
+  const ownApps = (sources.problemApps ?? []).filter((app) => isFindingAbout(cause, app));
   const changes = listChanges(nodes, sources).filter(
     ({ kind, key }) =>
       !(cause.isSinceUpgrade && kind === 'upgraded elsewhere') && !ownApps.some((app) => app.key === key),
@@ -161,10 +169,10 @@ function chooseWayBack(
       };
 }
 
-const toEvidence = ({ kind, what, at, statesTime }: FoundDifference): FindingEvidenceItem => ({
+const toEvidence = ({ kind, what, at, hasTimeInText }: FoundDifference): FindingEvidenceItem => ({
   kind: at === null ? 'difference' : 'change',
   label: at === null ? 'differs' : 'changed',
-  text: at === null || statesTime ? what : `${what} (${formatClockTime(at)})`,
+  text: at === null || hasTimeInText ? what : `${what} (${formatClockTime(at)})`,
   ...(kind === 'setting' && { hasSettings: true }),
 });
 

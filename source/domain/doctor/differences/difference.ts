@@ -17,7 +17,7 @@ export type DifferenceKind =
 /** Something that sets a failing subject apart from how it was, or from its healthy peers. It claims no cause. */
 export interface FoundDifference {
   readonly kind: DifferenceKind;
-  /** It is the same on every node that has this difference. */
+  /** The key is the same on every node that has this difference. */
   readonly key: string;
   /** The node's address, or null if it concerns several or none. */
   readonly node: string | null;
@@ -25,14 +25,14 @@ export interface FoundDifference {
   readonly what: string;
   /** When it was there at the latest. It is null if only the peers show it. */
   readonly at: number | null;
-  /** It may have been there since then. */
+  /** The last reading without the difference. The change happened between this time and `at`. */
   readonly after?: number;
-  /** Its words give its time. */
-  readonly statesTime?: true;
+  /** `what` already names the time, so do not append it. */
+  readonly hasTimeInText?: true;
   /** The words by which an error can name it. */
   readonly names?: readonly string[];
-  /** It comes with the make of a card, so the node has always had it. */
-  readonly isOfMake?: boolean;
+  /** The peers have another network card (driver or offloads), so this is no recent change. */
+  readonly isCardModelDifference?: boolean;
   /** Something is gone, or down. */
   readonly isLoss?: boolean;
   readonly wayBack?: Remedy | undefined;
@@ -44,7 +44,7 @@ export interface FoundDifference {
 export interface RankedDifference extends FoundDifference {
   /** The error names the thing itself, or only uses words that go with its kind. */
   readonly mention: 'name' | 'words' | null;
-  /** It can cause this problem, and its time, the error or the peers point to it. */
+  /** The difference can cause this problem, and its time, the error or the peers point to it. */
   readonly isSuspect: boolean;
   readonly score: number;
 }

@@ -28,10 +28,13 @@ const named = (names: readonly string[] | undefined): readonly Entry[] | undefin
 const tunnelKinds = ['vxlan', 'geneve', 'wireguard'];
 
 /** A virtual IP moves between the nodes, and a temporary address changes by itself. */
-function listOwnAddresses(link: string, { getDetail }: NodeContext): string | undefined {
-  const shared = getLastList(getDetail('sharedAddresses')).map(({ address }) => toCanonicalHost(address));
-  return getLastValue(getDetail('addresses'))
-    ?.filter((linkAddress) => linkAddress.link === link && linkAddress.scope === 'global' && !linkAddress.flags.includes('temporary'))
+function listOwnAddresses(link: string, { getReading }: NodeContext): string | undefined {
+  const shared = getLastList(getReading('sharedAddresses')).map(({ address }) => toCanonicalHost(address));
+  return getLastValue(getReading('addresses'))
+    ?.filter(
+      (linkAddress) =>
+        linkAddress.link === link && linkAddress.scope === 'global' && !linkAddress.flags.includes('temporary'),
+    )
     .map(({ address }) => toCanonicalHost(address))
     .filter((host) => !shared.includes(host))
     .sort()
@@ -44,7 +47,7 @@ const getLinkId = ({ name, kind, mac }: NetworkLink, all: readonly NetworkLink[]
 
 /** Cards have other names on other machines, so peers know the one with the node's address by its `role`. */
 function readLinks(source: NodeContext): readonly Entry[] | undefined {
-  const links = getLastValue(source.getDetail('links'));
+  const links = getLastValue(source.getReading('links'));
   const main = findMainLink(source);
   const card = links?.find((link) => link.kind === '' && !isVirtualLink(link) && isLinkUp(link));
   return links
@@ -68,7 +71,7 @@ function readLinks(source: NodeContext): readonly Entry[] | undefined {
 
 function readOffloads(source: NodeContext): readonly Entry[] | undefined {
   const roles = new Map(readLinks(source)?.map(([, { name, role }]) => [name, role ?? name]));
-  return getLastValue(source.getDetail('linkFeatures'))?.flatMap(({ link, features }) =>
+  return getLastValue(source.getReading('linkFeatures'))?.flatMap(({ link, features }) =>
     Object.entries(features)
       .filter(([feature]) => roles.has(link) && /checksum|segmentation|gro|lro/.test(feature))
       .map(
@@ -113,12 +116,12 @@ const factRows = {
   firewall: {
     noun: 'the firewall rule',
     baselines: ['peers'],
-    read: ({ getDetail }) => named(getLastValue(getDetail('firewallRules'))?.map((rule) => `"${rule}"`)),
+    read: ({ getReading }) => named(getLastValue(getReading('firewallRules'))?.map((rule) => `"${rule}"`)),
   },
   route: {
     baselines: ['peers'],
-    read: ({ getDetail }) =>
-      getLastValue(getDetail('routes'))
+    read: ({ getReading }) =>
+      getLastValue(getReading('routes'))
         ?.filter(({ table, protocol, gateway }) => table === 'main' && protocol === 'static' && gateway !== null)
         .map(({ destination, family, gateway }) => [
           destination ?? family,
@@ -128,17 +131,17 @@ const factRows = {
   'name server': {
     noun: 'the name server',
     baselines: ['past', 'peers'],
-    read: ({ getDetail }) => named(getLastValue(getDetail('nameServers'))?.map(({ address }) => address)),
+    read: ({ getReading }) => named(getLastValue(getReading('nameServers'))?.map(({ address }) => address)),
   },
   endpoint: {
     baselines: ['past'],
-    read: ({ getDetail }) => single('its cluster endpoint', getLastValue(getDetail('clusterEndpoint'))),
+    read: ({ getReading }) => single('its cluster endpoint', getLastValue(getReading('clusterEndpoint'))),
   },
   volume: {
     noun: 'the volume',
     baselines: ['past'],
-    read: ({ getDetail }) =>
-      getLastValue(getDetail('volumes'))
+    read: ({ getReading }) =>
+      getLastValue(getReading('volumes'))
         ?.filter(({ type, name }) => (type === 'partition' || type === 'disk') && !['META', 'STATE'].includes(name))
         .map(({ name, path }) => [name, { name, path }]),
   },

@@ -74,11 +74,11 @@ export const needsMention = (kind: DifferenceKind): boolean => kind in effectsBy
 
 /** @param errors - what programs have stated. A finding's own text may name anything, such as an application. */
 export function findMention(
-  { kind, what, names = [], isOfMake }: FoundDifference,
+  { kind, what, names = [], isCardModelDifference }: FoundDifference,
   errors: readonly string[],
   { name, text }: Pick<DoctorFinding, 'name' | 'text'>,
 ): RankedDifference['mention'] {
-  if (isOfMake) return name === 'pods-unreachable' || name === 'network-card' ? 'words' : null;
+  if (isCardModelDifference) return name === 'pods-unreachable' || name === 'network-card' ? 'words' : null;
   const isNamedBy = kind === 'extension' ? namesExtension : mentions;
   if (errors.some((error) => names.some((word) => isNamedBy(error, word)))) return 'name';
   const all = [text, ...errors].join('\n');

@@ -83,7 +83,7 @@ function listNames(kind: FactKind, { from, to }: FactDifference, names: readonly
   return name.includes(' ') ? words : [name, ...words];
 }
 
-const isOfMake = (difference: FactDifference): boolean =>
+const isCardModelDifference = (difference: FactDifference): boolean =>
   !('at' in difference) && (difference.kind === 'offload' || difference.from?.driver !== undefined);
 
 const isLoss = ({ from, to }: FactDifference): boolean =>
@@ -97,10 +97,12 @@ export function toFactDifferences<T extends FactDifference>(
     difference: T,
     subject: string,
     isPlural: boolean,
-  ) => Pick<FoundDifference, 'what' | 'at' | 'after' | 'statesTime'>,
+  ) => Pick<FoundDifference, 'what' | 'at' | 'after' | 'hasTimeInText'>,
 ): readonly FoundDifference[] {
   const getGroup = (change: T): string =>
-    change.kind === 'extension' && 'at' in change ? `${change.to === null} ${change.at}` : `${change.kind} ${change.id}`;
+    change.kind === 'extension' && 'at' in change
+      ? `${change.to === null} ${change.at}`
+      : `${change.kind} ${change.id}`;
   return [...Map.groupBy(all, getGroup).values()].flatMap((group) => {
     const [first] = group;
     if (!first || !isFactKind(first.kind)) return [];
@@ -120,7 +122,7 @@ export function toFactDifferences<T extends FactDifference>(
       ...describe(first, subject, names.length > 1),
       names: listNames(kind, first, names),
       isLoss: isLoss(first),
-      isOfMake: isOfMake(first),
+      isCardModelDifference: isCardModelDifference(first),
       wayBack: waysBack[kind]?.({ ...first, node, names }),
     };
   });
@@ -148,5 +150,5 @@ export const listFactChanges = ({ node, now }: Pick<NodeContext, 'node' | 'now'>
     what: describeChange(change, subject, isPlural, now),
     at: change.at,
     after: change.after,
-    statesTime: true,
+    hasTimeInText: true,
   }));

@@ -123,17 +123,18 @@ function toSettingDifference(difference: ConfigDifference, node: string): FoundD
 
 /** Configurations have several forms and spellings, so they are compared as `drift` does it. */
 export function listOwnSettings(
-  { node, getDetail }: DiagnosedNode,
+  { node, getReading }: DiagnosedNode,
   peers: readonly DiagnosedNode[],
   location = /^/,
 ): readonly FoundDifference[] {
-  const own = getLastValue(getDetail('settings'));
+  const own = getLastValue(getReading('settings'));
   const againstEach = peers.flatMap((peer) => {
-    const theirs = getLastValue(peer.getDetail('settings'));
+    const theirs = getLastValue(peer.getReading('settings'));
     if (!own || !theirs) return [];
     // Workers and control planes share only the machine's own section.
     const isComparable = (difference: ConfigDifference) =>
-      (getNodeRole(peer.node) === getNodeRole(node) || difference.path[0] === 'machine') && location.test(formatFieldKey(difference));
+      (getNodeRole(peer.node) === getNodeRole(node) || difference.path[0] === 'machine') &&
+      location.test(formatFieldKey(difference));
     return [compareSettings(own)(theirs).filter(isComparable)];
   });
   return keepShared(againstEach, describeSetting).map((difference) => toSettingDifference(difference, node.address));
@@ -151,8 +152,8 @@ const groupErrorsByPattern = memoizeByLog((lines: readonly string[]) => {
 });
 
 /** The doctor reads these from healthy nodes too. */
-const readCommonLogs = ({ getDetail }: DiagnosedNode) =>
-  [getDetail('kernelLog'), getDetail('serviceLog', 'kubelet'), getDetail('serviceLog', 'cri')].map((log) => {
+const readCommonLogs = ({ getReading }: DiagnosedNode) =>
+  [getReading('kernelLog'), getReading('serviceLog', 'kubelet'), getReading('serviceLog', 'cri')].map((log) => {
     const lines = getLastValue(log);
     return lines && groupErrorsByPattern(lines);
   });

@@ -33,10 +33,10 @@ const bootGraceMs = 2 * minuteMs;
 
 /** A machine keeps no earlier configuration, so restarted services are the only clue to what changed. */
 function findExternalChange(
-  { node, getDetail }: DiagnosedNode,
+  { node, getReading }: DiagnosedNode,
   changes: readonly PastChange[],
 ): readonly FoundDifference[] {
-  const at = toLocalClock(node, getLastValue(getDetail('configurationAt')));
+  const at = toLocalClock(node, getLastValue(getReading('configurationAt')));
   if (at === null || at - (getBootTime(node) ?? 0) < bootGraceMs) return [];
   if (node.versionChange?.by === 'tuppr' && at - node.versionChange.at < tupprImageUpdateMs) return [];
   if (changes.some((change) => isCauseOfConfigUpdate(change, node.address, at))) return [];
@@ -59,7 +59,11 @@ function findUnexplainedBoot(
   const at = getBootTime(node);
   if (at === null) return [];
   const isOurs = changes.some(
-    (change) => change.node === node.address && change.restarts && change.at < at && at < (change.endedAt ?? change.at) + bootGraceMs,
+    (change) =>
+      change.node === node.address &&
+      change.restarts &&
+      change.at < at &&
+      at < (change.endedAt ?? change.at) + bootGraceMs,
   );
   const boot = isOurs ? [] : [{ kind: 'boot', key: 'boot', at, node: node.address, what: 'booted' } as const];
   const upgrade = getLastUpgrade(node);
@@ -171,9 +175,9 @@ function listServiceExits(diagnosed: DiagnosedNode) {
 
 /** What the machine itself remembers of this boot. Everything changes its state while it boots. */
 function listLoggedEvents(diagnosed: DiagnosedNode): readonly NotedEvent[] {
-  const { node, getDetail } = diagnosed;
+  const { node, getReading } = diagnosed;
   const settledAt = (getBootTime(node) ?? 0) + maxBootDurationMs;
-  const links = parseKernelMessages(getLastList(getDetail('kernelLog')))
+  const links = parseKernelMessages(getLastList(getReading('kernelLog')))
     .filter(({ text }) => linkDownPattern.test(text))
     .map(({ at, text }) => ({ at: at - node.clockDifferenceMs, text: `lost a link: ${shortenQuote(text)}` }));
   // A service that is still down is a problem of its own.

@@ -205,7 +205,7 @@ export function withWhatChanged(cause: AppCause, app: Application, facts: AppFac
 
 export interface WorkloadSources extends Partial<Pick<AppFacts, 'crashErrors' | 'histories'>> {
   readonly apps?: AppRecord | null;
-  readonly troubledApps?: readonly Application[];
+  readonly problemApps?: readonly Application[];
 }
 
 const noCause = { brief: null, remedy: { next: '' } };
@@ -218,7 +218,7 @@ function toWayBack(change: Change | undefined, app: Application, { histories }: 
 export function listWorkloadChanges(finding: DoctorFinding, sources: WorkloadSources): readonly FoundDifference[] {
   const facts = toAppFacts(sources);
   const shown = finding.evidence?.some(({ kind }) => kind === 'change') ? maxShownDifferences : 0;
-  return (sources.troubledApps ?? [])
+  return (sources.problemApps ?? [])
     .filter((app) => isFindingAbout(finding, app))
     .flatMap((app) =>
       listChanges(app, facts)

@@ -25,7 +25,11 @@ function canExplain({ kind, at, names = [], past, wayBack }: FoundDifference, pr
   if (['event', 'boot', 'log'].includes(kind) || (past && !wayBack) || isBeyondNodes(problem)) return false;
   // An application is compared with how it was before such an upgrade (causes/upgrades.ts).
   if (kind === 'upgraded elsewhere' && (name === 'application' || problem.pods)) return false;
-  if (kind === 'extension' && at === null && names.every((extensionName) => hardwareExtensionPattern.test(extensionName)))
+  if (
+    kind === 'extension' &&
+    at === null &&
+    names.every((extensionName) => hardwareExtensionPattern.test(extensionName))
+  )
     return hasTrait(name, 'from drivers');
   return !settingKinds.includes(kind) || !hasTrait(name, 'not from settings');
 }

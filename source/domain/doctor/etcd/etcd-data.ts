@@ -13,11 +13,11 @@ import { type EtcdLogEntry, getEtcdLogEntries } from './etcd-log.ts';
 export const foreignEtcdDataKey = 'etcd:other-data';
 
 /** Returns the step that deletes the node's etcd data, and a description of what it wipes. */
-export function getWipeInstructions({ node, getDetail }: DiagnosedNode): {
+export function getWipeInstructions({ node, getReading }: DiagnosedNode): {
   readonly what: string;
   readonly steps: readonly AdviceStep[];
 } {
-  const hasOwnPartition = hasEtcdPartition(getLastList(getDetail('volumes')));
+  const hasOwnPartition = hasEtcdPartition(getLastList(getReading('volumes')));
   const partition = hasOwnPartition ? 'ETCD' : 'EPHEMERAL';
   return {
     what: hasOwnPartition ? 'its ETCD partition' : 'its EPHEMERAL partition (this deletes its local volumes)',

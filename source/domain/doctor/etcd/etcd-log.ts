@@ -56,9 +56,9 @@ const parseEtcdLog = memoizeByLog((lines: readonly string[]) => lines.map(parseE
 /** Returns the end of the node's etcd log, oldest first, or an empty list if it was not read. */
 export function getEtcdLogEntries({
   node,
-  getDetail,
-}: Pick<DiagnosedNode, 'node' | 'getDetail'>): readonly EtcdLogEntry[] {
-  const lines = getLastValue(getDetail('etcdLog'));
+  getReading,
+}: Pick<DiagnosedNode, 'node' | 'getReading'>): readonly EtcdLogEntry[] {
+  const lines = getLastValue(getReading('etcdLog'));
   if (lines === null) return [];
   const entries = parseEtcdLog(lines);
   return node.clockDifferenceMs === 0
@@ -66,7 +66,7 @@ export function getEtcdLogEntries({
     : entries.map((entry) => ({ ...entry, at: toLocalClock(node, entry.at) }));
 }
 
-export const getEtcdLogTime = ({ now, getDetail }: DiagnosedNode): number => getReadTime(getDetail('etcdLog'), now);
+export const getEtcdLogTime = ({ now, getReading }: DiagnosedNode): number => getReadTime(getReading('etcdLog'), now);
 
 export interface EtcdPeerError extends EtcdLogEntry {
   readonly kind: 'unreachable' | 'certificate' | 'other cluster';
@@ -180,6 +180,6 @@ export const etcdSpeedCheck = declareNodeCheck({
   reading: 'etcdLog',
   from: isControlPlane,
   appliesTo: ({ member }) => member !== undefined,
-  findings: (_, diagnosed) => findSlownessProblems(asOfReading(diagnosed, diagnosed.getDetail('etcdLog'))),
+  findings: (_, diagnosed) => findSlownessProblems(asOfReading(diagnosed, diagnosed.getReading('etcdLog'))),
   summary: () => 'fast enough',
 });

@@ -77,7 +77,7 @@ function filterStaleAddressFailures(
   const haveAllMoved =
     byCaller.length > 1 &&
     byCaller.every((own) => own.length < all.size && !own.some(({ from }) => isEtcdHealthy(from)));
-  return misdirected.filter(({ to }) => (to ? to.getDetail('addresses').status === 'ok' : haveAllMoved));
+  return misdirected.filter(({ to }) => (to ? to.getReading('addresses').status === 'ok' : haveAllMoved));
 }
 
 const getName = ({ node }: DiagnosedNode): string => nodeName(node);
@@ -130,7 +130,8 @@ export function findEtcdPeerProblems(controlPlanes: readonly DiagnosedNode[]): F
       (failure) =>
         failure.last.kind === kind &&
         !moved.includes(failure) &&
-        (failure.to !== undefined || (kind !== 'unreachable' && failure.last.peerId !== null && !isEtcdHealthy(failure.from))),
+        (failure.to !== undefined ||
+          (kind !== 'unreachable' && failure.last.peerId !== null && !isEtcdHealthy(failure.from))),
     );
   const blocked = filterByKind('unreachable');
   // A control plane that is not a member has its own finding.

@@ -18,8 +18,8 @@ const maxCredibleShare = 1.05;
  * Reads the quota from the command line of the running etcd, because a changed machine config only applies once etcd
  * restarts. Returns null if it is unknown.
  */
-export function findEtcdQuota({ getDetail }: DiagnosedNode): number | null {
-  const candidates = getLastList(getDetail('processes')).filter(({ command }) =>
+export function findEtcdQuota({ getReading }: DiagnosedNode): number | null {
+  const candidates = getLastList(getReading('processes')).filter(({ command }) =>
     command.startsWith('/usr/local/bin/etcd '),
   );
   // A pod may run an etcd too, but not with Talos' certificates.

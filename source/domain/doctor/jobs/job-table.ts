@@ -53,7 +53,7 @@ const formatTalosLines = memoizeByLog((messages: readonly TalosMessage[]): reado
 );
 
 function listNodeLogs(diagnosed: DiagnosedNode): readonly JobLog[] {
-  const { node, getDetail } = diagnosed;
+  const { node, getReading } = diagnosed;
   const talos: JobLog = {
     component: 'Talos',
     node: node.address,
@@ -62,8 +62,8 @@ function listNodeLogs(diagnosed: DiagnosedNode): readonly JobLog[] {
     readAt: getTalosLogTime(diagnosed),
   };
   const others = [...coreServices, ...listRunningComponents(diagnosed)].flatMap((component): JobLog[] => {
-    const { id, part, name } = component;
-    const loaded = getDetail(part, name);
+    const { id, reading, name } = component;
+    const loaded = getReading(reading, name);
     const log = getLastValue(loaded);
     if (!log) return [];
     const lines = parseLines(log, node.clockDifferenceMs);

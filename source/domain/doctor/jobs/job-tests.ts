@@ -210,7 +210,9 @@ export function linkJobTests(findings: readonly DoctorFinding[], cluster: Tested
   return findings.flatMap((finding) => {
     const own = getBackend(finding);
     if (own) {
-      const cause = findings.find((doctorFinding) => isProblemFinding(doctorFinding) && isAboutBackend(doctorFinding, own));
+      const cause = findings.find(
+        (doctorFinding) => isProblemFinding(doctorFinding) && isAboutBackend(doctorFinding, own),
+      );
       if (cause) return { ...finding, causeKey: cause.key, since: null };
       return isOutage ? [] : finding;
     }

@@ -41,7 +41,7 @@ import {
 
 const listOwnHosts = (diagnosed: DiagnosedNode): readonly string[] => [
   ...listKnownHosts(diagnosed),
-  ...getLastList(diagnosed.getDetail('sharedAddresses')).map(({ address }) => toCanonicalHost(address)),
+  ...getLastList(diagnosed.getReading('sharedAddresses')).map(({ address }) => toCanonicalHost(address)),
 ];
 
 /** Compares an endpoint that fails with the addresses that the nodes have. */
@@ -77,7 +77,7 @@ function explainEndpoint(finding: DoctorFinding, endpoint: string, nodes: readon
 /** Names why the cluster endpoint fails. If the nodes cannot use it, the same failure on this computer is an effect. */
 export const withEndpointCause: FindingPass = (findings, { diagnosedNodes: nodes }) => {
   const logged = findings.find((finding) => hasTopic(finding, 'endpoint'));
-  const [configured] = nodes.flatMap(({ getDetail }) => getLastValue(getDetail('clusterEndpoint')) ?? []);
+  const [configured] = nodes.flatMap(({ getReading }) => getLastValue(getReading('clusterEndpoint')) ?? []);
   return findings.map((finding) => {
     const endpoint = getTopic(finding, 'endpoint');
     if (endpoint) return explainEndpoint(finding, endpoint.host, nodes);
@@ -152,7 +152,9 @@ function describeExtent(failing: readonly JobLog[], all: readonly JobLog[], node
     .filter(([component]) => component !== 'event')
     .map(([component, same]) => {
       const names = listNames(same);
-      const spared = listNames(all.filter((log) => log.component === component)).filter((name) => !names.includes(name));
+      const spared = listNames(all.filter((log) => log.component === component)).filter(
+        (name) => !names.includes(name),
+      );
       return `${component} on ${formatNameList(names)}${spared.length > 0 ? `, but not on ${formatNameList(spared)}` : ''}`;
     })
     .join('; ');
@@ -253,7 +255,8 @@ export function withFailingJobs(
   for (const job of jobs) {
     for (const [target, failing] of findFailingLogs(job, logs)) {
       const isExplained = findings.some(
-        (finding) => isProblemFinding(finding) && job.explainedBy?.some((id) => id === finding.name || id === finding.key),
+        (finding) =>
+          isProblemFinding(finding) && job.explainedBy?.some((id) => id === finding.name || id === finding.key),
       );
       if (isExplained || job.hasFailed?.(failing, logs) === false) continue;
       const cause = completeFinding(buildJobFinding(job, target, failing, describeExtent(failing, logs, nodes)));
@@ -278,7 +281,7 @@ export function listReplicaLogsToRead(nodes: readonly DiagnosedNode[]): readonly
   const suspects = new Set(failing.map(({ component }) => component));
   const replicas = nodes.filter(isPastStartup).flatMap((diagnosed) =>
     listRunningComponents(diagnosed)
-      .filter(({ id, part }) => part === 'containerLog' && suspects.has(id))
+      .filter(({ id, reading }) => reading === 'containerLog' && suspects.has(id))
       .map((component) => ({ ...component, addresses: [diagnosed.node.address] })),
   );
   return [...Map.groupBy(replicas, ({ id }) => id).values()]

@@ -68,7 +68,10 @@ export const mapPodReach = ({ diagnosedNodes, podNetwork }: TestedCluster): Read
   new Map(
     diagnosedNodes.map((diagnosed) => {
       const reach = getReach(diagnosed, podNetwork);
-      return [diagnosed.node.address, reach?.isReached ? 'reachable' : reach?.lostIn.length ? 'unreachable' : 'not tested'];
+      return [
+        diagnosed.node.address,
+        reach?.isReached ? 'reachable' : reach?.lostIn.length ? 'unreachable' : 'not tested',
+      ];
     }),
   );
 

@@ -28,8 +28,8 @@ export const hasFailedDriver = (kernelLog: readonly string[]): boolean =>
   groupFailuresByDriver(parseKernelMessages(kernelLog)).length > 0;
 
 /** A driver may succeed at a second try, or another may take the device. Talos names drivers only since 1.11. */
-function isLeftWithoutDriver(failures: readonly KernelMessage[], { getDetail }: DiagnosedNode): boolean {
-  const cards = getLastList(getDetail('cards'));
+function isLeftWithoutDriver(failures: readonly KernelMessage[], { getReading }: DiagnosedNode): boolean {
+  const cards = getLastList(getReading('cards'));
   const addresses = failures.map(({ text }) => pciDevicePattern.exec(text)?.[2]);
   return cards.some(({ driver }) => driver) && cards.some((card) => addresses.includes(card.address) && !card.driver);
 }

@@ -58,15 +58,15 @@ const parseDeviceAttachments = memoizeByLog((messages: readonly KernelMessage[])
 
 /** Finds the disks that Talos runs from, including encrypted or RAID devices that are built on them. */
 function findSystemDiskIds(
-  { getDetail }: Pick<DiagnosedNode, 'getDetail'>,
+  { getReading }: Pick<DiagnosedNode, 'getReading'>,
   disks: readonly Disk[],
 ): ReadonlySet<string> {
   const ids = [
-    getLastValue(getDetail('systemDisk')),
-    ...getLastList(getDetail('volumes')).flatMap(({ name, path, device }) =>
+    getLastValue(getReading('systemDisk')),
+    ...getLastList(getReading('volumes')).flatMap(({ name, path, device }) =>
       systemVolumeNames.includes(name) ? [path, device] : [],
     ),
-    ...getLastList(getDetail('mounts')).flatMap(({ place, device }) =>
+    ...getLastList(getReading('mounts')).flatMap(({ place, device }) =>
       place.startsWith('/var') && !isDataMount(place) ? device : [],
     ),
   ].flatMap((device) => (device ? getParentDiskId(device) : []));
@@ -75,14 +75,16 @@ function findSystemDiskIds(
 }
 
 /** Old Talos versions list no volumes, but log the task that cannot mount it. */
-export function isEphemeralDevice(device: string, { getDetail }: Pick<DiagnosedNode, 'getDetail'>): boolean {
+export function isEphemeralDevice(device: string, { getReading }: Pick<DiagnosedNode, 'getReading'>): boolean {
   const paths = [
-    ...getLastList(getDetail('volumes')).flatMap((volume) => (volume.name === 'EPHEMERAL' ? [volume.path, volume.device] : [])),
-    ...getLastList(getDetail('mounts')).flatMap((mount) => (mount.place === '/var' ? mount.device : [])),
+    ...getLastList(getReading('volumes')).flatMap((volume) =>
+      volume.name === 'EPHEMERAL' ? [volume.path, volume.device] : [],
+    ),
+    ...getLastList(getReading('mounts')).flatMap((mount) => (mount.place === '/var' ? mount.device : [])),
   ];
   return paths.length > 0
     ? paths.includes(`/dev/${device}`)
-    : getLastList(getDetail('kernelLog')).some((line) => /mountEphemeralPartition \S+ failed/.test(line));
+    : getLastList(getReading('kernelLog')).some((line) => /mountEphemeralPartition \S+ failed/.test(line));
 }
 
 const isNetworkDisk = ({ transport, model, busPath }: Disk): boolean =>
@@ -102,11 +104,11 @@ const isAboutSize = (size: number, diskBytes: number | null): boolean =>
 
 /** The resolver accepts a partition, a controller ("nvme0", "mmc0"), a port ("ata3", "2-1") or a SCSI address. */
 export function createDiskResolver(
-  diagnosed: Pick<DiagnosedNode, 'getDetail'>,
+  diagnosed: Pick<DiagnosedNode, 'getReading'>,
   messages: readonly KernelMessage[],
 ): (device: string) => IdentifiedDisk {
-  const disks = getLastList(diagnosed.getDetail('disks'));
-  const mounts = getLastList(diagnosed.getDetail('mounts'));
+  const disks = getLastList(diagnosed.getReading('disks'));
+  const mounts = getLastList(diagnosed.getReading('mounts'));
   const system = findSystemDiskIds(diagnosed, disks);
   const { names, remote, hasLostIscsi } = parseDeviceAttachments(messages);
 
@@ -118,8 +120,10 @@ export function createDiskResolver(
     remote.has(id) || (hasLostIscsi && id.startsWith('sd') && ![...names.values()].includes(id));
 
   const listVolumes = (id: string): readonly string[] =>
-    getLastList(diagnosed.getDetail('volumes'))
-      .filter(({ path, device }) => [path, device].some((devicePath) => devicePath && getParentDiskId(devicePath) === id))
+    getLastList(diagnosed.getReading('volumes'))
+      .filter(({ path, device }) =>
+        [path, device].some((devicePath) => devicePath && getParentDiskId(devicePath) === id),
+      )
       .map(({ name }) => name);
 
   /** An encrypted volume is mounted under a mapper name that Talos does not list, so only the sizes connect the two. */
@@ -127,7 +131,9 @@ export function createDiskResolver(
     disks.some((disk) => disk.id.startsWith('dm-') && disk.madeOf.includes(id)) &&
     mounts.some(
       (mount) =>
-        /^\/dev\/(?:mapper\/|dm-)/.test(mount.device) && isPodMount(mount.place) && isAboutSize(mount.totalBytes ?? 0, bytes),
+        /^\/dev\/(?:mapper\/|dm-)/.test(mount.device) &&
+        isPodMount(mount.place) &&
+        isAboutSize(mount.totalBytes ?? 0, bytes),
     );
 
   function isPodVolume(id: string, disk: Disk | undefined): boolean {

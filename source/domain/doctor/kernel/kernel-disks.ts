@@ -88,7 +88,9 @@ const sameFaultWindowMs = 10 * minuteMs;
 
 /** A file system that has shut down stays mounted, although `mounts` omits it. One whose mount failed never was. */
 function hasDeadMount(all: readonly DiskMessage[]): boolean {
-  const lastByDevice = new Map(filterByEvent(all, 'stopped', 'mounted', 'unmounted').map((message) => [message.device, message]));
+  const lastByDevice = new Map(
+    filterByEvent(all, 'stopped', 'mounted', 'unmounted').map((message) => [message.device, message]),
+  );
   return [...lastByDevice.values()].some(({ event, text }) => event === 'stopped' && !text.includes('log mount'));
 }
 
@@ -96,8 +98,8 @@ const isInUse = ({ use, isMounted, volumes }: IdentifiedDisk, all: readonly Disk
   use === 'system' || isMounted || volumes.length > 0 || hasDeadMount(all);
 
 /** Only a list of disks that is newer than the shutdown shows whether the disk is there. */
-function isGone({ id, disk }: IdentifiedDisk, stop: DiskMessage, { node, now, getDetail }: DiagnosedNode): boolean {
-  const disks = getDetail('disks');
+function isGone({ id, disk }: IdentifiedDisk, stop: DiskMessage, { node, now, getReading }: DiagnosedNode): boolean {
+  const disks = getReading('disks');
   const isListNewer = getLastList(disks).length > 0 && getReadTime(disks, now) + node.clockDifferenceMs >= stop.at;
   if (isListNewer && /^(?:[hsv]d|xvd|nvme|mmcblk)/.test(id)) return disk === undefined;
   return stop.text.includes('Block device removal');
@@ -198,7 +200,7 @@ function assessTransientErrors(
 const isOutOfUse = (disk: IdentifiedDisk, all: readonly DiskMessage[], diagnosed: DiagnosedNode): boolean =>
   !isInUse(disk, all) &&
   (all.at(-1)?.event === 'unmounted' || filterLastMinutes(all, maxErrorAgeMinutes, diagnosed).length === 0) &&
-  getLastList(diagnosed.getDetail('mounts')).some(({ place }) => place === '/var');
+  getLastList(diagnosed.getReading('mounts')).some(({ place }) => place === '/var');
 
 function findLocalDiskProblem(
   disk: IdentifiedDisk,
@@ -230,7 +232,9 @@ export function findKernelDiskProblems(
   const diskMessages = parseDiskMessages(messages);
   if (diskMessages.length === 0) return [];
   const resolveDisk = createDiskResolver(diagnosed, messages);
-  const disks = new Map([...new Set(diskMessages.map(({ device }) => device))].map((deviceName) => [deviceName, resolveDisk(deviceName)]));
+  const disks = new Map(
+    [...new Set(diskMessages.map(({ device }) => device))].map((deviceName) => [deviceName, resolveDisk(deviceName)]),
+  );
   return [...Map.groupBy(diskMessages, ({ device }) => disks.get(device)?.id).values()]
     .flatMap((all) => {
       const disk = disks.get(all[0]?.device ?? '');

@@ -53,7 +53,10 @@ export const parseKernelMessages = memoizeByLog((lines: readonly string[]): read
   // Once the ring buffer has wrapped around, the boot messages are gone.
   const bootAt = messages.find(({ text }) => text.startsWith('Linux version'))?.at ?? -Infinity;
   return messages
-    .map((message) => ({ ...message, isDuringBoot: message.at >= bootAt && message.at - bootAt < hardwareProbeDurationMs }))
+    .map((message) => ({
+      ...message,
+      isDuringBoot: message.at >= bootAt && message.at - bootAt < hardwareProbeDurationMs,
+    }))
     .toSorted((a, b) => a.at - b.at);
 });
 
@@ -73,9 +76,9 @@ export function filterLastMinutes<T extends KernelMessage>(
 export function listKernelMessagesBefore(
   at: number,
   withinMs: number,
-  { node, getDetail }: DiagnosedNode,
+  { node, getReading }: DiagnosedNode,
 ): readonly KernelMessage[] {
-  const lines = isContainerNode(node) ? null : getLastValue(getDetail('kernelLog'));
+  const lines = isContainerNode(node) ? null : getLastValue(getReading('kernelLog'));
   const end = at + node.clockDifferenceMs;
   return parseKernelMessages(lines ?? []).filter((message) => message.at <= end && end - message.at < withinMs);
 }

@@ -317,11 +317,11 @@ export const kernelLogCheck = declareNodeCheck({
     {
       reading: 'cards',
       when: 'second pass',
-      from: (_, { getDetail }) => hasFailedDriver(getLastList(getDetail('kernelLog'))),
+      from: (_, { getReading }) => hasFailedDriver(getLastList(getReading('kernelLog'))),
     },
   ],
   // A container's kernel log belongs to its host.
   appliesTo: ({ node }) => !isContainerNode(node),
-  findings: (lines, diagnosed) => findKernelProblems(lines, asOfReading(diagnosed, diagnosed.getDetail('kernelLog'))),
+  findings: (lines, diagnosed) => findKernelProblems(lines, asOfReading(diagnosed, diagnosed.getReading('kernelLog'))),
   summary: () => 'no errors',
 });

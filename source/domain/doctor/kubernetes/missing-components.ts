@@ -24,7 +24,9 @@ export const noSchedulerKey = 'no-component:kube-scheduler';
 /** A machine that is starting, or whose API server fails, has a finding that says more. */
 function getIdleState(node: NodeRecord, name: ComponentName): IdleComponent['state'] | undefined {
   const isUp = !isUnresponsive(node) && getLastValue(node.facts.machineStatus)?.stage === 'running';
-  return isUp && !getApiServerProblem(node) ? node.idleComponents?.find((component) => component.name === name)?.state : undefined;
+  return isUp && !getApiServerProblem(node)
+    ? node.idleComponents?.find((component) => component.name === name)?.state
+    : undefined;
 }
 
 function getRemedy(name: ComponentName): Remedy {

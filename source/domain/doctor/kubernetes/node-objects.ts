@@ -29,7 +29,7 @@ function describePressure(object: KubernetesMachine | undefined, type: string): 
 }
 
 /** A node can be Ready and still evict or refuse pods. */
-export const findNodeConditionProblems = ({ node, object, getDetail }: DiagnosedNode): Findings =>
+export const findNodeConditionProblems = ({ node, object, getReading }: DiagnosedNode): Findings =>
   (isUnresponsive(node) ? [] : (object?.problems ?? [])).map(({ type, message, since }) => ({
     name: 'node-condition',
     key: `node-condition:${type}`,
@@ -42,7 +42,7 @@ export const findNodeConditionProblems = ({ node, object, getDetail }: Diagnosed
     ...describePressure(object, type),
     causedBy: findingNames.filter((name) => findingRulesByName[name].nodeCondition === type),
     evidence: message === '' ? [] : [{ label: type, text: message }],
-    ...(type === 'MemoryPressure' && explainFullMemory(getLastList(getDetail('processes')))),
+    ...(type === 'MemoryPressure' && explainFullMemory(getLastList(getReading('processes')))),
   }));
 
 /** Uses the key under which Talos' own NotReady is reported, so it stays one problem if the machine confirms it. */

@@ -32,15 +32,17 @@ export const listUnofferedDevices = (
 ): readonly string[] =>
   [...new Set(waiting.flatMap(listLackingDevices))].filter(
     (resource) =>
-      machines.length > 0 && listDrivers(resource).length > 0 && !machines.some(({ devices }) => devices?.includes(resource)),
+      machines.length > 0 &&
+      listDrivers(resource).length > 0 &&
+      !machines.some(({ devices }) => devices?.includes(resource)),
   );
 
 export const getDeviceKey = (resource: string): string => `device:${resource}`;
 
 /** Reports a node that has the hardware for this resource. */
-export function findUnofferedDevice(resource: string, { node, getDetail }: DiagnosedNode): FindingDraft | null {
+export function findUnofferedDevice(resource: string, { node, getReading }: DiagnosedNode): FindingDraft | null {
   const drivers = listDrivers(resource);
-  const card = getLastList(getDetail('cards')).find(({ kind, vendor, product }) =>
+  const card = getLastList(getReading('cards')).find(({ kind, vendor, product }) =>
     drivers.some(([, { cards }]) => cards?.test(`${kind} ${vendor} ${product}`)),
   );
   if (!card) return null;

@@ -46,7 +46,9 @@ function findMentioned(settings: readonly NamedSetting[], errors: string): reado
   const found = settings.filter(({ holds }) => mentions(errors, holds)).sort((a, b) => b.holds.length - a.holds.length);
   const isRelated = (a: NamedSetting, b: NamedSetting): boolean =>
     (isSameDocument(a, b) && a.name !== null) || formatConfigLocation(a).startsWith(formatConfigLocation(b));
-  return found.filter((setting, at) => !found.slice(0, at).some((other) => isRelated(other, setting))).slice(0, maxSettings);
+  return found
+    .filter((setting, at) => !found.slice(0, at).some((other) => isRelated(other, setting)))
+    .slice(0, maxSettings);
 }
 
 function formatSetting(setting: NamedSetting, folder: readonly NamedSetting[]): string {
@@ -54,7 +56,10 @@ function formatSetting(setting: NamedSetting, folder: readonly NamedSetting[]): 
   const text = shortenQuote(typeof value === 'string' ? value : JSON.stringify(value));
   const listKeys = ({ path }: NamedSetting): string => path.filter((step) => typeof step === 'string').join();
   const place = folder.find(
-    (namedSetting) => namedSetting.holds === holds && isSameDocument(namedSetting, setting) && listKeys(namedSetting) === listKeys(setting),
+    (namedSetting) =>
+      namedSetting.holds === holds &&
+      isSameDocument(namedSetting, setting) &&
+      listKeys(namedSetting) === listKeys(setting),
   )?.place;
   return `${formatConfigLocation(setting)}: ${text || '""'}${place ? ` (${place.file}:${place.line})` : ''}`;
 }
@@ -146,11 +151,14 @@ export function followErrorToSettings(
   const own = findConfiguredNode(finding, diagnosedNodes);
   if (!own) return [];
   const errors = joinErrors(finding);
-  const documents = getLastValue(own.getDetail('settings'));
+  const documents = getLastValue(own.getReading('settings'));
   const folder = folderSettings?.get(own.node.address) ?? [];
   const found = findMentioned(documents ? listNamedSettings(documents) : folder, errors);
   return [
-    ...found.map((setting) => ({ label: documents ? labels.node : labels.folder, text: formatSetting(setting, folder) })),
+    ...found.map((setting) => ({
+      label: documents ? labels.node : labels.folder,
+      text: formatSetting(setting, folder),
+    })),
     ...(documents ? listMissing(finding, documents, errors) : []),
   ];
 }
@@ -178,7 +186,7 @@ export function listNodesToLocate(
 ): readonly string[] {
   return causes.flatMap((cause) => {
     const own = findConfiguredNode(cause, nodes);
-    const isUnread = own?.getDetail('settings').status === 'failed';
+    const isUnread = own?.getReading('settings').status === 'failed';
     return own && (isUnread || followErrorToSettings(cause, { diagnosedNodes: nodes }).length > 0)
       ? own.node.address
       : [];

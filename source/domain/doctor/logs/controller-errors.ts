@@ -118,7 +118,8 @@ const isApiClientController = ({ controller }: TalosMessage): boolean =>
   /^(?:k8s\.(?!ExtraManifest)|etcd\.|kubeaccess\.|cluster\.Kubernetes|network\.Operator)/.test(controller ?? '');
 
 const isApiAccessError = (message: TalosMessage): boolean =>
-  isApiClientController(message) && (noResponseUrlPattern.test(message.error) || dependencyDownPattern.test(message.error));
+  isApiClientController(message) &&
+  (noResponseUrlPattern.test(message.error) || dependencyDownPattern.test(message.error));
 
 /** Some requests fail forever on healthy machines, e.g. DHCP on a spare port or one of several time servers. */
 const isToleratedError = ({ controller, text }: TalosMessage): boolean =>
@@ -232,10 +233,10 @@ function findFailingControllers(messages: readonly TalosMessage[], diagnosed: Di
 }
 
 /** Finds failing time servers in the log, because Talos keeps reporting the clock as synchronised once one responded. */
-function findTimeServerProblems(messages: readonly TalosMessage[], { getDetail, now }: DiagnosedNode): Findings {
+function findTimeServerProblems(messages: readonly TalosMessage[], { getReading, now }: DiagnosedNode): Findings {
   const errors = messages.filter(({ controller, error }) => controller === 'time.SyncController' && error !== '');
   const streak = findCurrentStreak(errors, now, 5, 5 * minuteMs);
-  if (!streak || getLastValue(getDetail('timeStatus'))?.synced === false) return [];
+  if (!streak || getLastValue(getReading('timeStatus'))?.synced === false) return [];
   return {
     name: 'clock',
     key: 'clock:servers',

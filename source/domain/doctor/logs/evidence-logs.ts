@@ -5,7 +5,7 @@ import { getReadTime, type NodeContext } from '../diagnosed-node.ts';
 import { type DoctorFinding, type EvidenceLog, forEachNodeFinding } from '../finding.ts';
 import { findKeyErrorLines } from './log-errors.ts';
 
-const logPartByKind = { service: 'serviceLog', container: 'containerLog' } as const;
+const logReadingByKind = { service: 'serviceLog', container: 'containerLog' } as const;
 
 /** Returns the logs that may explain a finding, the most promising first. */
 function listEvidenceLogs(
@@ -26,9 +26,9 @@ function listEvidenceLogs(
 function readErrorLines(
   log: EvidenceLog,
   { since }: DoctorFinding,
-  { node, now, getDetail }: NodeContext,
+  { node, now, getReading }: NodeContext,
 ): readonly string[] {
-  const loaded = getDetail(logPartByKind[log.kind], log.name);
+  const loaded = getReading(logReadingByKind[log.kind], log.name);
   const lines = getLastValue(loaded);
   const clockOffsetMs = node.clockDifferenceMs;
   return lines
@@ -59,7 +59,7 @@ function withLogQuotes(finding: DoctorFinding, diagnosed: NodeContext): DoctorFi
     };
   }
   const read = logs.find(
-    ({ kind, name, about }) => !about && diagnosed.getDetail(logPartByKind[kind], name).status === 'ok',
+    ({ kind, name, about }) => !about && diagnosed.getReading(logReadingByKind[kind], name).status === 'ok',
   );
   return read ? { ...finding, cleanLog: getLogLabel(read) } : finding;
 }
@@ -71,7 +71,7 @@ export const withLogEvidence = forEachNodeFinding((finding, diagnosed) =>
 
 /** A log that is read from all of these nodes in one call. */
 export interface LogToRead {
-  readonly part: (typeof logPartByKind)[EvidenceLog['kind']];
+  readonly reading: (typeof logReadingByKind)[EvidenceLog['kind']];
   readonly name: string;
   readonly addresses: readonly string[];
 }
@@ -92,7 +92,9 @@ export function planLogReads(
   diagnosedNodes: readonly NodeContext[],
   round: number,
 ): readonly LogToRead[] {
-  const byAddress = new Map<string | null, NodeContext>(diagnosedNodes.map((diagnosed) => [diagnosed.node.address, diagnosed]));
+  const byAddress = new Map<string | null, NodeContext>(
+    diagnosedNodes.map((diagnosed) => [diagnosed.node.address, diagnosed]),
+  );
   const requests = [...Map.groupBy(findings, ({ key, text }) => `${key} ${text}`).values()]
     .flatMap((group) => group.slice(0, maxNodesPerProblem))
     .flatMap((finding) => {
@@ -106,7 +108,7 @@ export function planLogReads(
   return [...Map.groupBy(requests, ({ kind, name }) => `${kind} ${name}`).values()]
     .flatMap((group) => {
       const addresses = [...new Set(group.map(({ address }) => address))];
-      return group.slice(0, 1).map(({ kind, name }) => ({ part: logPartByKind[kind], name, addresses }));
+      return group.slice(0, 1).map(({ kind, name }) => ({ reading: logReadingByKind[kind], name, addresses }));
     })
     .slice(0, maxLogsPerRound);
 }

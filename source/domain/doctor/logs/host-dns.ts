@@ -24,12 +24,12 @@ const maxRefusalAgeMs = 6 * minuteMs;
  * node without IPv6 logs that error too, so it counts only if this node's CoreDNS is refused at the same address.
  */
 export function findDeafHostDns(messages: readonly TalosMessage[], diagnosed: DiagnosedNode): Findings {
-  const { node, getDetail } = diagnosed;
+  const { node, getReading } = diagnosed;
   const failure = messages.findLast(({ error }) => error !== '' && bindErrorPattern.test(error));
   const address = failure && bindErrorPattern.exec(failure.error)?.[1];
   if (!failure || !address) return null;
-  const component = listRunningComponents(diagnosed).find(({ id, part, name }) => {
-    const log = getDetail(part, name);
+  const component = listRunningComponents(diagnosed).find(({ id, reading, name }) => {
+    const log = getReading(reading, name);
     const refusal =
       id === 'coredns' && getLastList(log).findLast((line) => line.includes(`->${address}: read: connection refused`));
     const refusedAt = refusal ? toLocalClock(node, parseEvidenceLine(refusal, 0).time) : null;
@@ -70,5 +70,5 @@ export const listDnsLogs = (diagnosedNodes: readonly DiagnosedNode[]): readonly 
   diagnosedNodes.flatMap((diagnosed) =>
     listRunningComponents(diagnosed)
       .filter(({ id }) => id === 'coredns')
-      .map(({ part, name }) => ({ part, name, addresses: [diagnosed.node.address] })),
+      .map(({ reading, name }) => ({ reading, name, addresses: [diagnosed.node.address] })),
   );

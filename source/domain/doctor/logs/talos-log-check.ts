@@ -228,7 +228,7 @@ const listMachinedMessages = memoizeByLog((all: TalosMessages) => all.filter(({ 
 
 export function checkTalosLog(current: DiagnosedNode): DoctorCheck {
   const diagnosed = { ...current, now: getTalosLogTime(current) };
-  const { node, getDetail } = diagnosed;
+  const { node, getReading } = diagnosed;
   const all = listTalosMessages(diagnosed);
   const machinedMessages = listMachinedMessages(all);
   const check = buildNodeCheck(node, {
@@ -236,7 +236,7 @@ export function checkTalosLog(current: DiagnosedNode): DoctorCheck {
     ...(isContainerNode(node)
       ? { command: 'logs controller-runtime', source: { reading: 'serviceLog', argument: 'controller-runtime' } }
       : { command: 'dmesg', source: { reading: 'kernelLog' }, area: 'kernel log' }),
-    loaded: isContainerNode(node) ? getDetail('serviceLog', 'controller-runtime') : getDetail('kernelLog'),
+    loaded: isContainerNode(node) ? getReading('serviceLog', 'controller-runtime') : getReading('kernelLog'),
     findings: () => [],
     summary: () => 'no persistent errors',
   });
@@ -255,10 +255,10 @@ export function checkTalosLog(current: DiagnosedNode): DoctorCheck {
 }
 
 /** A container has no kernel log of its own, so only machined's log shows why its boot hangs. */
-const shouldReadBootLog: ReadFilter = (node, { getDetail }) =>
+const shouldReadBootLog: ReadFilter = (node, { getReading }) =>
   isContainerNode(node) &&
   (getLastValue(node.facts.machineStatus)?.stage === 'booting' ||
-    getDetail('serviceLog', 'machined').status !== 'loading');
+    getReading('serviceLog', 'machined').status !== 'loading');
 
 const controllerLog = { reading: 'serviceLog', argument: 'controller-runtime' } as const;
 

@@ -77,13 +77,13 @@ export function parseServiceEvent({ text }: TalosMessage): { readonly id: string
   return id === undefined ? null : { id, message };
 }
 
-type LoggingNode = Pick<DiagnosedNode, 'node' | 'getDetail'>;
+type LoggingNode = Pick<DiagnosedNode, 'node' | 'getReading'>;
 
-const listTalosLogs = ({ node, getDetail }: LoggingNode): readonly Loaded<readonly string[]>[] => [
+const listTalosLogs = ({ node, getReading }: LoggingNode): readonly Loaded<readonly string[]>[] => [
   // A container shows the kernel log of its host.
-  isContainerNode(node) ? loadingState : getDetail('kernelLog'),
-  getDetail('serviceLog', 'machined'),
-  getDetail('serviceLog', 'controller-runtime'),
+  isContainerNode(node) ? loadingState : getReading('kernelLog'),
+  getReading('serviceLog', 'machined'),
+  getReading('serviceLog', 'controller-runtime'),
 ];
 
 /** Returns when the newest of the logs was read, as they repeat each other. */
@@ -154,7 +154,8 @@ export function findAccompanyingMessage(
   const candidates = messages.filter(({ controller, at }) => controller !== null && at > (times[0] ?? 0));
   return [...Map.groupBy(candidates, ({ controller, text }) => `${controller} ${text}`).values()]
     .filter(
-      (same) => times.filter((time) => same.some((message) => isNear(message, time))).length >= Math.max(3, times.length / 3),
+      (same) =>
+        times.filter((time) => same.some((message) => isNear(message, time))).length >= Math.max(3, times.length / 3),
     )
     .find((same) => same.filter((message) => times.some((time) => isNear(message, time))).length >= 0.8 * same.length)
     ?.at(-1);

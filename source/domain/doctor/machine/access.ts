@@ -114,7 +114,9 @@ const silenceKinds: readonly Failure['kind'][] = ['timeout', 'no-route', 'unavai
 function findWorkerEndpoints(endpoints: readonly string[], diagnosedNodes: readonly DiagnosedNode[]): Findings {
   const hosts = endpoints.map(toCanonicalHost);
   const nodes = diagnosedNodes.map(({ node }) => node);
-  const workers = nodes.filter((node) => getNodeRole(node) === 'worker' && hosts.includes(toCanonicalHost(node.address)));
+  const workers = nodes.filter(
+    (node) => getNodeRole(node) === 'worker' && hosts.includes(toCanonicalHost(node.address)),
+  );
   // A worker does serve requests about itself.
   if (workers.length === 0 || nodes.length === 1) return [];
   const workerHosts = workers.map(({ address }) => toCanonicalHost(address));

@@ -41,9 +41,9 @@ function getOwnName({ pid, command }: Process): string | undefined {
 }
 
 /** The cores that each of Talos' own processes has used, or null if that is unknown. */
-function measureUse({ node, now, getDetail }: DiagnosedNode): ReadonlyMap<string, number> | null {
-  const processes = getLastValue(getDetail('processes'));
-  const uptimeMs = getReadTime(getDetail('processes'), now) - (getBootTime(node) ?? now);
+function measureUse({ node, now, getReading }: DiagnosedNode): ReadonlyMap<string, number> | null {
+  const processes = getLastValue(getReading('processes'));
+  const uptimeMs = getReadTime(getReading('processes'), now) - (getBootTime(node) ?? now);
   if (!processes || uptimeMs < minUptimeMs) return null;
   const use = new Map<string, number>();
   for (const process of processes) {

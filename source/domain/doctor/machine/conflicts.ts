@@ -17,7 +17,7 @@ import type { ClusterAccessState } from './access.ts';
 /** Lists the machines whose cluster endpoint differs from the majority. If only two exist and differ, both are listed. */
 function listDifferingEndpoints(diagnosedNodes: readonly DiagnosedNode[]) {
   const entries = diagnosedNodes.flatMap((diagnosed) => {
-    const own = isUnresponsive(diagnosed.node) ? null : getLastValue(diagnosed.getDetail('clusterEndpoint'));
+    const own = isUnresponsive(diagnosed.node) ? null : getLastValue(diagnosed.getReading('clusterEndpoint'));
     return own ? [{ diagnosedNode: diagnosed, own }] : [];
   });
   const groups = [...Map.groupBy(entries, ({ own }) => own)].sort((a, b) => b[1].length - a[1].length);
@@ -36,9 +36,12 @@ const maxFailureAgeMs = 3 * minuteMs;
 
 /** Returns the node's latest log line about a recent failed request to this endpoint. */
 function findFailedRequestLine(diagnosed: DiagnosedNode, endpoint: string): string | undefined {
-  const { node, now, getDetail } = diagnosed;
+  const { node, now, getReading } = diagnosed;
   const readAt = getTalosLogTime(diagnosed);
-  const lines = [...getLastList(getDetail('kernelLog')), ...getLastList(getDetail('serviceLog', 'controller-runtime'))];
+  const lines = [
+    ...getLastList(getReading('kernelLog')),
+    ...getLastList(getReading('serviceLog', 'controller-runtime')),
+  ];
   const urls = [`//${endpoint}/`, `//${endpoint.replace(/:443$/, '')}/`];
   return lines.findLast((line) => {
     if (!line.includes('error') || !urls.some((url) => line.includes(url))) return false;
@@ -90,11 +93,11 @@ const findDuplicateNodeNames = (diagnosedNodes: readonly DiagnosedNode[]): Findi
 /** Only addresses used to contact nodes are compared. Pod networks, virtual IPs and load balancers share theirs. */
 function findDuplicateAddresses(diagnosedNodes: readonly DiagnosedNode[]): Findings {
   const virtual = diagnosedNodes
-    .flatMap(({ getDetail }) => getLastList(getDetail('sharedAddresses')))
+    .flatMap(({ getReading }) => getLastList(getReading('sharedAddresses')))
     .map(({ address }) => toCanonicalHost(address));
   const contactHosts = new Set(diagnosedNodes.map(({ node }) => toCanonicalHost(node.address)));
   const listOwnHosts = (diagnosed: DiagnosedNode): readonly string[] =>
-    getLastList(diagnosed.getDetail('addresses'))
+    getLastList(diagnosed.getReading('addresses'))
       .filter(({ link, address }) => link === findMainLink(diagnosed) && !/\/(32|128)$/.test(address))
       .map(({ address }) => toCanonicalHost(address))
       .filter((host) => contactHosts.has(host) && !virtual.includes(host));

@@ -34,8 +34,8 @@ const pulledServices = ['kubelet', 'etcd'];
 const getArchitecture = ({ node }: DiagnosedNode): string | null =>
   getLastValue(node.facts.version)?.architecture ?? null;
 
-const listContainers = (finding: DoctorFinding, { getDetail }: DiagnosedNode): readonly Container[] =>
-  getLastList(getDetail('pods')).filter(
+const listContainers = (finding: DoctorFinding, { getReading }: DiagnosedNode): readonly Container[] =>
+  getLastList(getReading('pods')).filter(
     ({ id, isInPod }) =>
       isInPod &&
       (isAbout(finding, 'static pod', getControlPlaneComponent(id) ?? null) ||
@@ -50,7 +50,9 @@ interface ImageContext {
 /** Only an image that should run here can be called damaged. */
 function shouldImageRun(finding: DoctorFinding, own: DiagnosedNode, { nodes, findings }: ImageContext): boolean {
   const architecture = getArchitecture(own);
-  const peers = nodes.filter((diagnosed) => diagnosed !== own && architecture !== null && getArchitecture(diagnosed) === architecture);
+  const peers = nodes.filter(
+    (diagnosed) => diagnosed !== own && architecture !== null && getArchitecture(diagnosed) === architecture,
+  );
   const failing = new Set(findings.filter(({ key }) => key === finding.key).map(({ node }) => node));
   const working = peers.filter(({ node }) => !failing.has(node.address));
   const running = working.flatMap((diagnosed) => listContainers(finding, diagnosed).filter(isContainerRunning));
@@ -78,7 +80,7 @@ function getDamageRemedy(own: DiagnosedNode, findings: readonly DoctorFinding[])
   if (findings.some(({ name, node, isAlone }) => name === 'file-system' && node === own.node.address && !isAlone)) {
     return { next: 'Fix the node’s file system first.' };
   }
-  return getLastList(own.getDetail('volumes')).some(({ name, path }) => name === 'CRI' && path !== null)
+  return getLastList(own.getReading('volumes')).some(({ name, path }) => name === 'CRI' && path !== null)
     ? {
         next: 'The node’s images are on the CRI volume, so wiping EPHEMERAL would not help. Check that disk, then wipe only that volume.',
       }
@@ -117,7 +119,7 @@ export const withDamagedImages: FindingPass = (findings, { diagnosedNodes: nodes
   const byNode = Map.groupBy(findings, ({ node, podHost }) => node ?? podHost);
   const changed = new Map<DoctorFinding, DoctorFinding>();
   // The cure may be a wipe, and only the volumes show whether that is the right one.
-  const examined = nodes.filter(({ getDetail }) => getDetail('volumes').status !== 'loading');
+  const examined = nodes.filter(({ getReading }) => getReading('volumes').status !== 'loading');
   const causes = examined.flatMap((own) => {
     const { address } = own.node;
     const local = [address, getKubernetesName(own.node) ?? ''].flatMap((name) => byNode.get(name) ?? []);

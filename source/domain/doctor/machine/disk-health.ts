@@ -61,8 +61,8 @@ function findLogicalVolumeProblem({ name, health }: ReadingValues['logicalVolume
 }
 
 /** An array or a volume group that was made by another program has no document. */
-const hasVolumeOn = (devicePrefix: string) => (getDetail: ReadingLookup) =>
-  getLastList(getDetail('volumes')).some(({ path }) => path?.startsWith(devicePrefix));
+const hasVolumeOn = (devicePrefix: string) => (getReading: ReadingLookup) =>
+  getLastList(getReading('volumes')).some(({ path }) => path?.startsWith(devicePrefix));
 
 export const diskHealthChecks: readonly NodeCheckDeclaration[] = [
   declareNodeCheck({
@@ -70,7 +70,7 @@ export const diskHealthChecks: readonly NodeCheckDeclaration[] = [
     command: 'get smartstatuses',
     reading: 'diskHealth',
     // Talos reports no SMART status before version 1.15.
-    appliesTo: ({ getDetail }) => getLoadError(getDetail('diskHealth'))?.kind !== 'unimplemented',
+    appliesTo: ({ getReading }) => getLoadError(getReading('diskHealth'))?.kind !== 'unimplemented',
     findings: (disks, diagnosed) => disks.map((disk) => !disk.isHealthy && buildSmartFinding(disk, diagnosed)),
     summary: (disks) => `${pluralize(disks.length, 'disk')} healthy`,
   }),

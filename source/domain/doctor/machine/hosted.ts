@@ -69,7 +69,7 @@ export const hostedChecks: readonly NodeCheckDeclaration[] = [
     reading: 'hostedContainers',
     documents: ['ContainerConfig'],
     findings(containers, diagnosed) {
-      const then = asOfReading(diagnosed, diagnosed.getDetail('hostedContainers'));
+      const then = asOfReading(diagnosed, diagnosed.getReading('hostedContainers'));
       return containers.map((container) => findContainerProblem(container, then));
     },
     summary: (containers) => `${pluralize(containers.length, 'container')} without a failure`,
@@ -80,7 +80,7 @@ export const hostedChecks: readonly NodeCheckDeclaration[] = [
     reading: 'hostedMachines',
     documents: ['VirtualMachineConfig'],
     findings(machines, diagnosed) {
-      const then = asOfReading(diagnosed, diagnosed.getDetail('hostedMachines'));
+      const then = asOfReading(diagnosed, diagnosed.getReading('hostedMachines'));
       return machines.map((machine) => findMachineProblem(machine, then));
     },
     summary: (machines) =>

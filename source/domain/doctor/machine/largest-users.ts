@@ -68,11 +68,11 @@ function narrowDown(folder: NamedSize, all: readonly NamedSize[]): readonly Name
 
 const sumBytes = (sizes: readonly NamedSize[]): number => sizes.reduce((sum, { bytes }) => sum + bytes, 0);
 
-export function explainFullVar(getDetail: DiagnosedNode['getDetail']): Explanation {
-  const mounts = getLastList(getDetail('mounts'));
+export function explainFullVar(getReading: DiagnosedNode['getReading']): Explanation {
+  const mounts = getLastList(getReading('mounts'));
   const paths = listFoldersToMeasure(mounts);
   const sizes = paths.flatMap((path) => {
-    const usage = getDetail('briefUsage', path);
+    const usage = getReading('briefUsage', path);
     if (usage.status !== 'ok') return [];
     const all = usage.value.folders.map(({ name, bytes }) => ({
       name: name === '.' ? path : `${path}/${name}`,

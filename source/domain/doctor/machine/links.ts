@@ -10,7 +10,7 @@ const isPhysicalPort = (link: NetworkLink): boolean => !isVirtualLink(link) && l
 
 /** Finds ports that have an address but no signal, and ports at half duplex (a sign of failed auto-negotiation). */
 function findPortProblems(links: readonly NetworkLink[], diagnosed: DiagnosedNode): Findings {
-  const addresses = getLastList(diagnosed.getDetail('addresses')).filter(({ scope }) => scope === 'global');
+  const addresses = getLastList(diagnosed.getReading('addresses')).filter(({ scope }) => scope === 'global');
   return links.filter(isPhysicalPort).map((link): Findings => {
     const { name, duplex, speedMegabits } = link;
     const own = addresses.find((linkAddress) => linkAddress.link === name);
@@ -96,7 +96,7 @@ export const linksCheck = declareNodeCheck({
   reading: 'links',
   alsoReads: [{ reading: 'wantedLinks', changesWith: () => 'configuration' }],
   findings: (links, diagnosed) => [
-    findMissingLinks(links, getLastList(diagnosed.getDetail('wantedLinks'))),
+    findMissingLinks(links, getLastList(diagnosed.getReading('wantedLinks'))),
     findDownBondMembers(links),
     findPortProblems(links, diagnosed),
     findMtuMismatch(links),

@@ -18,8 +18,12 @@ function findOpenRestart({ node, now }: DiagnosedNode, since: number | null, sou
   const silentAt = since ?? now;
   const stage = isGoingDown(node) && getLastValue(node.facts.machineStatus)?.stage;
   const ours = sources.changes
-    .filter((change) => change.node === node.address && change.restarts && !(change.waits && change.end === 'succeeded'))
-    .map((change) => toLeavingEvent(change.kind === 'upgrade' || isUpgradeReboot(change) ? 'upgrading' : 'rebooting', change.at));
+    .filter(
+      (change) => change.node === node.address && change.restarts && !(change.waits && change.end === 'succeeded'),
+    )
+    .map((change) =>
+      toLeavingEvent(change.kind === 'upgrade' || isUpgradeReboot(change) ? 'upgrading' : 'rebooting', change.at),
+    );
   const last = [...ours, ...(sources.machineEvents?.get(node.address) ?? [])]
     .filter(({ kind }) => kind !== 'other')
     .sort((a, b) => a.at - b.at)

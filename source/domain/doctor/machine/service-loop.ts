@@ -78,13 +78,13 @@ const parseKernelServiceEvents = memoizeByLog((lines: readonly string[]) => {
 });
 
 /** Only the doctor reads events, and in a large cluster only from a few nodes. */
-export const hasServiceEvents = ({ id }: TalosService, { getDetail }: NodeContext): boolean =>
-  getLastValue(getDetail('kernelLog')) !== null || getLastValue(getDetail('serviceHistory', id)) !== null;
+export const hasServiceEvents = ({ id }: TalosService, { getReading }: NodeContext): boolean =>
+  getLastValue(getReading('kernelLog')) !== null || getLastValue(getReading('serviceHistory', id)) !== null;
 
 /** Looks for a loop in the service's events and in the kernel log, even if the service is running now. */
-export function findRestartLoop(service: TalosService, { node, now, getDetail }: NodeContext): RestartLoop | null {
-  const own = getDetail('serviceHistory', service.id);
-  const log = getDetail('kernelLog');
+export function findRestartLoop(service: TalosService, { node, now, getReading }: NodeContext): RestartLoop | null {
+  const own = getReading('serviceHistory', service.id);
+  const log = getReading('kernelLog');
   const logged = (parseKernelServiceEvents(getLastList(log)).get(service.id) ?? []).map((event) => ({
     ...event,
     at: event.at - node.clockDifferenceMs,
@@ -107,7 +107,7 @@ export interface RepeatedEvent extends Recurrence {
 
 function findRepeatedEvent(
   { id, changedAt }: TalosService,
-  { node, now, getDetail, ownLoadSince = Number.POSITIVE_INFINITY }: NodeContext,
+  { node, now, getReading, ownLoadSince = Number.POSITIVE_INFINITY }: NodeContext,
   minCount: number,
   isMatch: (event: ServiceEvents[number], before: ServiceEvents[number] | undefined) => boolean,
 ): RepeatedEvent | null {
@@ -121,8 +121,8 @@ function findRepeatedEvent(
     const series = findRecurrence(times, knownUntil, maxExitGapMs);
     return series && matching[0] ? [{ ...series, message: matching[0].message }] : [];
   };
-  const log = getDetail('kernelLog');
-  const history = getDetail('serviceHistory', id);
+  const log = getReading('kernelLog');
+  const history = getReading('serviceHistory', id);
   const all = [
     ...findSeries(
       parseKernelServiceEvents(getLastList(log)).get(id) ?? [],
@@ -141,8 +141,8 @@ const userRequestPattern = /apply config request|MachineService\/Service(?:Resta
 export function findStopStartLoop(service: TalosService, machine: NodeContext): RepeatedEvent | null {
   const loop = findRepeatedEvent(service, machine, minLoopStops, ({ state }) => state === 'Finished');
   if (!loop) return null;
-  const { node, now, getDetail, changes = [] } = machine;
-  const logged = [...getLastList(getDetail('kernelLog')), ...getLastList(getDetail('serviceLog', 'machined'))]
+  const { node, now, getReading, changes = [] } = machine;
+  const logged = [...getLastList(getReading('kernelLog')), ...getLastList(getReading('serviceLog', 'machined'))]
     .filter((line) => userRequestPattern.test(line))
     .map((line) => (parseLogLine(line, now).time ?? 0) - node.clockDifferenceMs);
   const requests = [...logged, ...changes.filter(({ kind }) => kind !== 'read').map(({ at }) => at)];
@@ -177,7 +177,8 @@ export function listServicesToInspect(
     return getLastList(node.facts.services)
       .filter(
         (service) =>
-          isUnexpectedExit(service) || (service.state === 'Running' && (isServiceDown(service) || (service.changedAt ?? 0) > from)),
+          isUnexpectedExit(service) ||
+          (service.state === 'Running' && (isServiceDown(service) || (service.changedAt ?? 0) > from)),
       )
       .map((service) => ({ service, address: node.address }));
   });

@@ -21,7 +21,8 @@ function getMissingFileRemedy(path: string, node: StepNode): Remedy {
 }
 
 function getDependencyRemedy(id: string, services: readonly TalosService[], node: StepNode): Remedy {
-  if (services.some((service) => service.id === id)) return { next: `The service starts once ${id} is up. Check ${id} first.` };
+  if (services.some((service) => service.id === id))
+    return { next: `The service starts once ${id} is up. Check ${id} first.` };
   return id.startsWith('ext-')
     ? {
         next: `The machine has no service ${id}. Upgrade to an image with that extension.`,

@@ -67,7 +67,9 @@ function findMissingLink(machine: BareMachine, planned: PlannedMachine): Explana
 /** If it is not known which file is the machine's, none of them may fit. */
 function findMisfit(machine: BareMachine, candidates: readonly PlannedMachine[]): Explanation | undefined {
   if (candidates.length === 0) return findMissingDisk(machine, undefined);
-  const misfits = candidates.map((plannedMachine) => findMissingDisk(machine, plannedMachine) ?? findMissingLink(machine, plannedMachine));
+  const misfits = candidates.map(
+    (plannedMachine) => findMissingDisk(machine, plannedMachine) ?? findMissingLink(machine, plannedMachine),
+  );
   return misfits.includes(undefined) ? undefined : misfits[0];
 }
 

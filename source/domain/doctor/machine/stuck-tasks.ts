@@ -41,12 +41,12 @@ function getLastPhaseTime(log: readonly string[]): number | null {
 
 function collectEvidence(
   task: OpenTask | null,
-  { node, getDetail }: NodeContext,
+  { node, getReading }: NodeContext,
 ): NonNullable<FindingDraft['evidence']> {
-  const log = getLastList(getDetail('kernelLog'));
+  const log = getLastList(getReading('kernelLog'));
   const from = toLocalClock(node, task?.startedAt) ?? Number.POSITIVE_INFINITY;
   // The task waits for work that a volume controller does, so that controller's error is relevant.
-  const failure = listTalosMessages({ node, getDetail }).findLast(
+  const failure = listTalosMessages({ node, getReading }).findLast(
     ({ at, controller, error }) => at >= from && error !== '' && controller?.startsWith('block.'),
   );
   const blocked = log.findLast((line) => line.includes('blocked for more than'));
@@ -100,9 +100,9 @@ const unmountTaskPattern = /^(?:unmount|teardown)/;
 
 /** Reports a shutdown that has stopped making progress, usually because a volume cannot be unmounted. */
 export function findStuckShutdown(machine: NodeContext): FindingDraft | null {
-  const { node, now, getDetail } = machine;
+  const { node, now, getReading } = machine;
   const { stage = '', changedAt } = getLastValue(node.facts.machineStatus) ?? {};
-  const log = getLastList(getDetail('kernelLog'));
+  const log = getLastList(getReading('kernelLog'));
   const open = findOpenTask(log).task;
   // An open "start…" task is left over from the boot, and means that the log predates the current stage.
   const task = open?.name.startsWith('start') ? null : open;
@@ -113,7 +113,7 @@ export function findStuckShutdown(machine: NodeContext): FindingDraft | null {
     ({ state }) => startedAt === 0 || (state !== 'Running' && state !== 'Waiting'),
   );
   const since = Math.max(startedAt, ...stops.map((service) => service.changedAt ?? 0));
-  const knownUntil = task ? getReadTime(getDetail('kernelLog'), now) : now;
+  const knownUntil = task ? getReadTime(getReading('kernelLog'), now) : now;
   const timeoutMs = unmountTaskPattern.test(task?.name ?? '') ? unmountTimeoutMs : shutdownTimeoutMs;
   if (since === 0 || knownUntil - since < timeoutMs) return null;
   return {
@@ -132,9 +132,9 @@ export function findStuckShutdown(machine: NodeContext): FindingDraft | null {
 
 /** Reports a boot that is stuck at one task. The cause usually has a finding of its own. */
 export function findStuckBoot(machine: NodeContext): FindingDraft | null {
-  const { node, now, getDetail } = asOfReading(machine, machine.getDetail('kernelLog'));
+  const { node, now, getReading } = asOfReading(machine, machine.getReading('kernelLog'));
   if (getLastValue(node.facts.machineStatus)?.stage !== 'booting') return null;
-  const log = getLastList(getDetail('kernelLog'));
+  const log = getLastList(getReading('kernelLog'));
   const { task } = findOpenTask(log);
   const since = toLocalClock(node, task?.startedAt);
   if (task === null || (since !== null && now - since < maxBootDurationMs)) return null;

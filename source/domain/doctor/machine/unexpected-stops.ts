@@ -122,7 +122,9 @@ export function findRebootsInEvents(
   // The message contains the boot ID, so it identifies the boot.
   const boots = new Map(events.map(({ message, at }) => [message, at ?? 0]));
   const times = [...boots.values()].filter((at) => now - at < hourMs);
-  const ours = changes.filter((change) => change.node === node.address && now - change.at < hourMs && !isInstallationOnly(change));
+  const ours = changes.filter(
+    (change) => change.node === node.address && now - change.at < hourMs && !isInstallationOnly(change),
+  );
   const others = times.length - ours.length;
   const last = Math.max(...times);
   const base = { ...rebootFindingFields, node: node.address, since: Math.min(...times) };

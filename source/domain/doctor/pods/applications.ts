@@ -104,7 +104,9 @@ export function withApplications(
   facts: AppFacts,
   notReadyNodes: ReadonlySet<string>,
 ): readonly DoctorFinding[] {
-  const missed = apps.filter((app) => !findings.some((finding) => isProblemFinding(finding) && isFindingAbout(finding, app)));
+  const missed = apps.filter(
+    (app) => !findings.some((finding) => isProblemFinding(finding) && isFindingAbout(finding, app)),
+  );
   const ofApps = completeFindings(findAppProblems(missed, facts, notReadyNodes));
   const all = [...findings, ...ofApps.map((finding) => ({ command: 'kubectl get pods -A', ...finding }))];
   const linked = all.map((finding) => withPressureAsCause(finding, apps, findings));

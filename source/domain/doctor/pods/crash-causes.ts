@@ -47,7 +47,7 @@ export function explainMemoryKill(podCase: PodCase): AppCause | null {
 export function explainProbeKill(podCase: PodCase): AppCause | null {
   const { app, pod } = podCase;
   const { failing } = pod;
-  const kill = findProbeKill(pod, app.events ?? [], app.troubledSince);
+  const kill = findProbeKill(pod, app.events ?? [], app.problemSince);
   if (!failing || !kill) return null;
   const isStartup = kill.probe === 'startup';
   const slowStart = isStartup ? 'raise its failureThreshold' : 'raise its timeoutSeconds or failureThreshold';

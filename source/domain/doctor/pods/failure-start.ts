@@ -34,7 +34,7 @@ export function estimateFailureStart(app: Application): FailureStart {
   const pods = [...listFailingPods(app), findFailingPod(app) ?? []].flat();
   let latest = Math.min(
     app.unavailableSince ?? Infinity,
-    app.troubledSince ?? Infinity,
+    app.problemSince ?? Infinity,
     app.state === 'up' ? Infinity : app.since,
     ...pods.map(
       ({ problem, changedAt, createdAt }) => (problem === null ? null : (changedAt ?? createdAt)) ?? Infinity,

@@ -33,9 +33,9 @@ export function isRestartingOften({ restarts, running, lastExit }: PodFailure, n
  * Counts a pod's consecutive crashes from the kubelet's back-off delay, which doubles from 10 s. The delay is read from
  * the kubelet log, which is available even while Kubernetes is down.
  */
-export function countCrashesInLog(id: string, { node, now, getDetail }: NodeContext): number {
+export function countCrashesInLog(id: string, { node, now, getReading }: NodeContext): number {
   const pod = ` pod=${id.split('/').toReversed().join('_')}(`;
-  const log = getDetail('serviceLog', 'kubelet');
+  const log = getReading('serviceLog', 'kubelet');
   const line = getLastValue(log)?.findLast((logLine) => logLine.includes(pod)) ?? '';
   const [, minutes = '0', seconds] = /back-off (?:(\d+)m)?(\d+)s restarting failed container/.exec(line) ?? [];
   const age = getReadTime(log, now) + node.clockDifferenceMs - (parseLogLine(line, now).time ?? 0);

@@ -104,8 +104,8 @@ function findSystemPodProblems(
   reported: readonly FailingPod[],
   warnings: readonly PodWarning[],
 ): Findings {
-  const { node, getDetail } = diagnosed;
-  const containers = getLastList(getDetail('pods'));
+  const { node, getReading } = diagnosed;
+  const containers = getLastList(getReading('pods'));
   // A node lists containers even while Kubernetes is down. After a drain, they may be stopped on purpose.
   const exited = findExitedPods(getLastValue(node.facts.kubernetes)?.cordoned ? [] : containers)
     .filter((pod) => isSystemPod(pod.id) && !isStatedOtherwise(pod, warnings, diagnosed))

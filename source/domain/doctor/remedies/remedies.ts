@@ -76,7 +76,9 @@ function findKnownRemedy(finding: DoctorFinding, { node }: DiagnosedNode): Remed
 
 /** Replaces general advice if the quoted errors, the release or the node's other findings allow better. */
 export const withSpecificRemedies: FindingPass = (findings, { diagnosedNodes: nodes }) => {
-  const byAddress = new Map<string | null, DiagnosedNode>(nodes.map((diagnosed) => [diagnosed.node.address, diagnosed]));
+  const byAddress = new Map<string | null, DiagnosedNode>(
+    nodes.map((diagnosed) => [diagnosed.node.address, diagnosed]),
+  );
   return findings.map((finding): DoctorFinding => {
     const diagnosed = byAddress.get(finding.node);
     if (!diagnosed) return finding;
@@ -87,7 +89,7 @@ export const withSpecificRemedies: FindingPass = (findings, { diagnosedNodes: no
     }
     const wipe = getWipeRemedy(diagnosed, findings);
     // If it is not mounted, Talos has already tried what it can.
-    const isMounted = getLastList(diagnosed.getDetail('mounts')).some(({ place }) => place === '/var');
+    const isMounted = getLastList(diagnosed.getReading('mounts')).some(({ place }) => place === '/var');
     const restart =
       wipe.steps?.some(({ action }) => action === 'wipe') &&
       isMounted &&
@@ -112,7 +114,7 @@ export const withFittingRemedies: FindingPass = (findings, { diagnosedNodes: nod
     const own = finding.advises && nodes.find(({ node }) => node.address === getMainNode(finding));
     if (!own || !finding.advises) return finding;
     const [setting, controllers] = advisedSettings[finding.advises];
-    if (!setting.test(JSON.stringify(getLastValue(own.getDetail('settings'))))) return finding;
+    if (!setting.test(JSON.stringify(getLastValue(own.getReading('settings'))))) return finding;
     const failing = findings.find(
       ({ name, subject, node }) =>
         name === 'controller' && node === own.node.address && controllers.test(subject?.name ?? ''),

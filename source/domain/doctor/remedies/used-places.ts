@@ -24,7 +24,7 @@ export function withUsedPlaces(finding: DoctorFinding, nodes: readonly NodeConte
   const next = fitAdvice(finding.next, (setting) => {
     const owner = findOwner(finding, setting, nodes);
     return owner
-      ? { version: getTalosVersion(owner.node), documents: getLastValue(owner.getDetail('settings')) }
+      ? { version: getTalosVersion(owner.node), documents: getLastValue(owner.getReading('settings')) }
       : { version: null, documents: null };
   });
   return next === finding.next ? finding : { ...finding, next };
@@ -36,6 +36,8 @@ export const listAdvisedNodes = (
   nodes: readonly NodeContext[],
 ): readonly string[] =>
   [...new Map(findings.toReversed().map((finding) => [finding.key, finding])).values()]
-    .flatMap((finding) => listAdvisedSettings(finding.next).flatMap((setting) => findOwner(finding, setting, nodes) ?? []))
+    .flatMap((finding) =>
+      listAdvisedSettings(finding.next).flatMap((setting) => findOwner(finding, setting, nodes) ?? []),
+    )
     .filter(isAnswering)
     .map(({ node }) => node.address);

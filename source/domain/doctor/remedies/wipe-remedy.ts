@@ -15,14 +15,14 @@ const isSystemDiskFault = (
   (!isAlone || (subject?.kind === 'disk' && createDiskResolver(diagnosed, [])(subject.name).use === 'system'));
 
 /** Returns null if the other members are known to keep etcd's data and its quorum. */
-function findEtcdReasonToWait({ etcd, member, getDetail }: DiagnosedNode): Remedy | null {
+function findEtcdReasonToWait({ etcd, member, getReading }: DiagnosedNode): Remedy | null {
   const isListed = etcd.list === 'read' && etcd.memberCount !== null;
   const voters = (etcd.memberCount ?? 0) - (etcd.learners ?? 0);
   const isHealthyVoter = member?.health === 'healthy' && member.role !== 'learner';
   // A node whose member is unknown may be one of the healthy voters.
   const others = (etcd.healthyVoters ?? 0) - Number(isHealthyVoter || member === undefined);
   if (isListed && others > voters / 2) return null;
-  const isApart = hasEtcdPartition(getLastList(getDetail('volumes')));
+  const isApart = hasEtcdPartition(getLastList(getReading('volumes')));
   const risk = isApart ? 'etcd may need this member' : 'it may hold the only usable copy of etcd';
   const next =
     isListed && voters > 1
@@ -33,21 +33,21 @@ function findEtcdReasonToWait({ etcd, member, getDetail }: DiagnosedNode): Remed
 
 /** Offers the reset plan for EPHEMERAL alone, unless the wipe would not last or could cost the cluster. */
 export function getWipeRemedy(diagnosed: DiagnosedNode, findings: readonly DoctorFinding[]): Remedy {
-  const { node, member, getDetail } = diagnosed;
+  const { node, member, getReading } = diagnosed;
   if (findings.some((finding) => isSystemDiskFault(finding, diagnosed))) {
     return { next: 'The system disk has errors, so a wipe would not last. Back up its data, and fix the disk first.' };
   }
   const isWorker = getNodeRole(node) === 'worker';
   const wait = isWorker ? null : findEtcdReasonToWait(diagnosed);
   if (wait) return wait;
-  if (getLastValue(getDetail('kernelLog')) === null) {
+  if (getLastValue(getReading('kernelLog')) === null) {
     return { next: 'Do not wipe EPHEMERAL yet: the state of its disk is unknown. Run the doctor again.' };
   }
   // A graceful reset fails if the node cannot leave etcd, and a drain needs the kubelet.
   const isGraceful = isWorker
     ? getLastList(node.facts.services).some(({ id, state }) => id === 'kubelet' && state === 'Running')
     : member?.health === 'healthy';
-  const losesEtcd = !isWorker && (isGraceful || !hasEtcdPartition(getLastList(getDetail('volumes'))));
+  const losesEtcd = !isWorker && (isGraceful || !hasEtcdPartition(getLastList(getReading('volumes'))));
   return {
     next: `Wipe the node’s EPHEMERAL partition. That deletes the images, logs and local volumes on it${losesEtcd ? ', and its copy of etcd' : ''}; the machine config stays.`,
     steps: [{ action: 'wipe', node: toStepNode(node), partition: 'EPHEMERAL', isGraceful }],

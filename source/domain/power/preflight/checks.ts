@@ -97,7 +97,8 @@ function describePendingReads(
     ({ record }) => !isUnresponsive(record) && getNodeSurvey(survey, record.address).configuration.status === 'loading',
   );
   const unmade = task.kind === 'apply' ? findPendingChangeNode(input, going) : loading;
-  const configurationOf = (leaving: NodeGoingDown | null | undefined) => (leaving ? `the configuration of ${leaving.name}` : null);
+  const configurationOf = (leaving: NodeGoingDown | null | undefined) =>
+    leaving ? `the configuration of ${leaving.name}` : null;
   const unbooted = going.find(
     ({ record }) =>
       !isUnresponsive(record) &&

@@ -82,7 +82,9 @@ function checkDrainBlockers(
   { record: { address }, name }: NodeGoingDown,
   own: string,
 ): readonly Finding[] {
-  const first = listRefusedEvictions(report, own).find(({ pod }) => !stoppable.some((stoppablePod) => stoppablePod.pod === pod));
+  const first = listRefusedEvictions(report, own).find(
+    ({ pod }) => !stoppable.some((stoppablePod) => stoppablePod.pod === pod),
+  );
   const reason = `disruption budget ${first?.budget} blocks the eviction of ${first?.pod} from ${name}: ${end}`;
   return [
     ...stoppable.map((pod) => makeStopPodBlocker(pod, { name, address })),

@@ -113,7 +113,9 @@ function checkRebootMode(
 ): readonly Finding[] {
   if (task.kind !== 'reboot' || task.mode !== 'force') return [];
   const program = chooseTalosctl(version, survey.cluster.programs);
-  const isKnown = [version, getLastValue(program.version)].every((version) => hasFeature('forcedReboot', version) === true);
+  const isKnown = [version, getLastValue(program.version)].every(
+    (version) => hasFeature('forcedReboot', version) === true,
+  );
   if (!isKnown) {
     const reason = `${name}: the mode "force" needs Talos and talosctl 1.12 or newer`;
     return [makeFinding('blocked', reason, 'choose another mode', { address })];

@@ -17,7 +17,9 @@ export function answerForApps(apps: readonly ProblemPart[]): Answer | null {
 
 /** A sentence about a node does not name the upgrade that has broken an application, which matters more than the time. */
 function describeStart(worst: ClusterProblem, problems: readonly ClusterProblem[], now: number): string | null {
-  const blamed = problems.flatMap((problem) => [problem, ...problem.effects]).filter(({ isSinceUpgrade }) => isSinceUpgrade);
+  const blamed = problems
+    .flatMap((problem) => [problem, ...problem.effects])
+    .filter(({ isSinceUpgrade }) => isSinceUpgrade);
   if (blamed[0] && problems.some(({ subject }) => subject.kind !== 'app'))
     return describeFailingApps(blamed[0], blamed);
   const since = worst.knownSince ?? worst.since;

@@ -234,7 +234,11 @@ export function buildExplanation(sources: ExplanationSources): Explanation | nul
   const run = problems.map(({ subject }) => subject).find((subject) => subject.kind === 'run');
   const facts: readonly Fact<string>[] = [
     ...(alsoSilent.length > 0
-      ? listSilenceFacts(problems.filter((clusterProblem) => clusterProblem.key === problem.key || alsoSilent.includes(clusterProblem)))
+      ? listSilenceFacts(
+          problems.filter(
+            (clusterProblem) => clusterProblem.key === problem.key || alsoSilent.includes(clusterProblem),
+          ),
+        )
       : describeProblem(problem, isOnly, sources)),
     { label: 'down', mood: 'failure', items: listUnnamedDownApps(problems, headline), isList: true },
     { label: 'risk', mood: 'warning', items: listRisks(problems, quorum) },

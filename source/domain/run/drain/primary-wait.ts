@@ -7,7 +7,9 @@ import type { DatabasePrimary, StorageReading } from '../../storage/types.ts';
 export type LeavingPrimary = DatabasePrimary & { readonly system: string };
 
 const listPrimaries = (readings: readonly StorageReading[]): readonly LeavingPrimary[] =>
-  readings.flatMap((system) => ('state' in system ? system.state.primaries.map((own) => ({ ...own, system: system.id })) : []));
+  readings.flatMap((system) =>
+    'state' in system ? system.state.primaries.map((own) => ({ ...own, system: system.id })) : [],
+  );
 
 export const hasDatabasePrimaries = (readings: readonly StorageReading[]): boolean =>
   listPrimaries(readings).length > 0;
@@ -26,7 +28,9 @@ function listAwaited(
   return leaving
     .filter((before) => {
       const now = current.find(({ system, subject }) => system === before.system && subject === before.subject);
-      return now ? isAwaited(now, before) : !readings.some((system) => system.id === before.system && 'state' in system);
+      return now
+        ? isAwaited(now, before)
+        : !readings.some((system) => system.id === before.system && 'state' in system);
     })
     .map(({ subject }) => subject);
 }

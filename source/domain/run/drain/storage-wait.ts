@@ -109,7 +109,9 @@ function withoutOwnDrainDamage(run: RunState, result: StorageReadResult): Storag
   const reduce = (damage: DataDamage): readonly DataDamage[] =>
     drain === 'cordoned' || damage.lostCopyNodes?.includes(node) ? getDamageBeyondDrain(damage, node, []) : [damage];
   const readings = result.readings.map((system) =>
-    'state' in system ? { ...system, state: { ...system.state, damages: system.state.damages.flatMap(reduce) } } : system,
+    'state' in system
+      ? { ...system, state: { ...system.state, damages: system.state.damages.flatMap(reduce) } }
+      : system,
   );
   return { node, readings };
 }
@@ -219,7 +221,9 @@ export function findFinalStorageBlockers(run: RunState, result: StorageReadResul
 
 const listDormantKeys = (damages: readonly DataDamage[]): readonly string[] =>
   damages.flatMap((damage) =>
-    damage.dormantKey === undefined ? [] : damageToBlocker({ ...damage, key: damage.dormantKey, severity: 'degraded' }).key,
+    damage.dormantKey === undefined
+      ? []
+      : damageToBlocker({ ...damage, key: damage.dormantKey, severity: 'degraded' }).key,
   );
 
 /** Lists the accepted blockers that have gone or shrunk. Those of an unreadable system are left as they are. */

@@ -72,7 +72,9 @@ export const describePlannedSteps = ({ steps, nodes }: UpgradePlan, format: (com
   steps.map(({ title, commands }) => {
     const down = nodes.filter(
       ({ command, meanwhile }) =>
-        command && commands.some((plannedCommand) => plannedCommand.command === getCall(command, 'install').command) && meanwhile.length > 0,
+        command &&
+        commands.some((plannedCommand) => plannedCommand.command === getCall(command, 'install').command) &&
+        meanwhile.length > 0,
     );
     const notes = down.flatMap(({ name, command, meanwhile }) => [
       `while ${name} is down: ${meanwhile.join('; ')}`,

@@ -76,7 +76,9 @@ export function mergeForecasts(all: readonly WorkloadForecast[]): DrainForecast 
   const mildestFirst = all.filter((workload) => getHarm(workload) > noHarm).sort((a, b) => getHarm(a) - getHarm(b));
   const worst = new Map<string, WorkloadForecast>();
   for (const workload of mildestFirst) {
-    const services = workload.services && [...new Set([...(worst.get(workload.key)?.services ?? []), ...workload.services])];
+    const services = workload.services && [
+      ...new Set([...(worst.get(workload.key)?.services ?? []), ...workload.services]),
+    ];
     worst.set(workload.key, { ...workload, ...(services && { services }), pods: [] });
   }
   return [...worst.values()].sort(compareByHarm);

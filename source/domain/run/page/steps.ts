@@ -82,7 +82,9 @@ function listTimedSteps(
   const startedAt = turns[state.at]?.retriedAt ?? turns[state.at]?.startedAt ?? null;
   if (!infoByAction[state.action].takesDown)
     return steps.map((timedStep) =>
-      timedStep.name === 'verify' && timedStep.state === 'waiting' ? { ...timedStep, state: 'running', startedAt } : timedStep,
+      timedStep.name === 'verify' && timedStep.state === 'waiting'
+        ? { ...timedStep, state: 'running', startedAt }
+        : timedStep,
     );
   if (!turn.nodeState.before?.isDrainedFirst) return steps;
   const move = podMove?.ticket === state.step?.ticket ? podMove : undefined;
@@ -91,7 +93,9 @@ function listTimedSteps(
   const isLastDrain = !isMoving && isBeforeReboot(state.step) && state.step?.install?.installed === 'yes';
   const readyAt = Math.max(steps[0]?.endedAt ?? 0, move?.endedAt ?? 0);
   const withLastDrain = (timedStep: TimedStep): TimedStep =>
-    isLastDrain && timedStep.name === 'reboot' ? { ...timedStep, state: 'running', startedAt: readyAt || null } : timedStep;
+    isLastDrain && timedStep.name === 'reboot'
+      ? { ...timedStep, state: 'running', startedAt: readyAt || null }
+      : timedStep;
   return [
     {
       name: 'move pods',

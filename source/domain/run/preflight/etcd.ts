@@ -50,7 +50,9 @@ export function listNodesTakenDown({ plan, nodes, at }: RunState, etcd: EtcdSumm
     const isDown = isEtcdMemberLost(toPowerTask(getTaskAt(plan, index))) && address !== plan.nodes[at]?.address;
     if (!own || !isDown || !hadItsTurn || own.starts === 0 || own.condition === 'untouched') return [];
     const memberId = own.before?.memberId ?? null;
-    const isBack = etcd.members?.some((member) => member.healthy && (member.id === memberId || member.address === address));
+    const isBack = etcd.members?.some(
+      (member) => member.healthy && (member.id === memberId || member.address === address),
+    );
     return isBack ? [] : [{ address, memberId }];
   });
   return gone.filter((takenDown, index) => gone.findIndex(({ address }) => address === takenDown.address) === index);

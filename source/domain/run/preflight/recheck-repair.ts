@@ -107,7 +107,9 @@ export function recheckRestart(context: RecheckContext, action: RestartAction): 
 /** The reboot that finishes an upgrade is no repair, so it waits for other nodes as the upgrade would. */
 function listOtherUpgrades({ run, node, plan }: RecheckContext): readonly Finding[] {
   const { findings = [] } = plan.checks.find(({ id }) => id === 'other-upgrade') ?? {};
-  const others = findings.filter((finding) => !isWarning(finding) && finding.address !== null && finding.address !== node.address);
+  const others = findings.filter(
+    (finding) => !isWarning(finding) && finding.address !== null && finding.address !== node.address,
+  );
   return isFinishingUpgrade(run) ? others : [];
 }
 

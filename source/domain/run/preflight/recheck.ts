@@ -103,7 +103,8 @@ export function getOverrideObsoleteFlags(run: RunState, input: PlanInput): reado
     const { check, address, key } = override;
     const findings = checks.find(({ id }) => id === check)?.findings ?? [];
     const isStillBlocking = findings.some(
-      (finding) => (finding.address === address || isMovingOverride(override)) && (key === undefined || key === finding.key),
+      (finding) =>
+        (finding.address === address || isMovingOverride(override)) && (key === undefined || key === finding.key),
     );
     return isRead && !isStillBlocking && check !== 'storage' && !gone.includes(address ?? '');
   });
@@ -243,7 +244,9 @@ function describeBlockers(findings: readonly Finding[]): readonly string[] {
   const blocked = findings.filter((finding) => !isWarning(finding));
   // Two checks may share a rule.
   const sentences = [
-    ...new Set(blocked.map((finding) => formatFindingWithRemedy({ ...finding, remedy: finding.fix ?? finding.remedy }))),
+    ...new Set(
+      blocked.map((finding) => formatFindingWithRemedy({ ...finding, remedy: finding.fix ?? finding.remedy })),
+    ),
   ];
   const isOverridable = blocked.length > 0 && blocked.every(({ canOverride }) => canOverride);
   return isOverridable ? [...sentences, 'continue once this has cleared, or override it in a new plan'] : sentences;

@@ -36,7 +36,9 @@ const getStage = ({ facts }: NodeRecord): string => getLastValue(facts.machineSt
 
 function describeNewFault(checked: NodeRecord, now: NodeRecord): string | null {
   const known = listServicesAtFault(checked).map(({ id }) => id);
-  const service = listServicesAtFault(now).find((talosService) => !known.includes(talosService.id) && !isServiceFlapping(talosService));
+  const service = listServicesAtFault(now).find(
+    (talosService) => !known.includes(talosService.id) && !isServiceFlapping(talosService),
+  );
   const stage = getStage(now);
   if (stage !== getStage(checked) && isTransitionalStage(stage)) return `stage ${stage}`;
   if (service) return describeServiceProblem(service);

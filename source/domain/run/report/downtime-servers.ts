@@ -14,7 +14,9 @@ const probeLagMs = 10 * secondMs;
 /** The workloads and Services that the step was going to interrupt, and that others can depend on. */
 const listServers = (forecast: DrainForecast): readonly string[] =>
   forecast.flatMap((workload) =>
-    isInterruptedByDrain(workload) && (workload.weight ?? 0) > 0 ? workload.key : (workload.services ?? []).map(toServiceKey),
+    isInterruptedByDrain(workload) && (workload.weight ?? 0) > 0
+      ? workload.key
+      : (workload.services ?? []).map(toServiceKey),
   );
 
 const isDownWith = (client: Outage, server: Outage): boolean =>

@@ -345,7 +345,8 @@ export function listRunBreakages({ state, entries }: Pick<ReportInput, 'state' |
   if (state.outcome !== 'aborted') return [];
   const { turns } = buildRunHistory(state.plan, entries);
   const verified = state.nodes.map(
-    (nodeState, index) => (nodeState.state === 'done' && nodeState.condition !== 'rolled back' && turns[index]?.endedAt) || 0,
+    (nodeState, index) =>
+      (nodeState.state === 'done' && nodeState.condition !== 'rolled back' && turns[index]?.endedAt) || 0,
   );
   return listBreakages(state, entries, Math.max(0, ...verified));
 }

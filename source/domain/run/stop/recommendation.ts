@@ -99,7 +99,8 @@ export function weighRemedies(
   last: RemedyMemory,
 ): { readonly outlook: Outlook; readonly memory: RemedyMemory } {
   const isBlocked = (choice: OfferedChoice): boolean =>
-    (hasCause && isGoingOn(choice)) || checked.some((checkedRemedy) => checkedRemedy.choice === choice && checkedRemedy.blockers.length > 0);
+    (hasCause && isGoingOn(choice)) ||
+    checked.some((checkedRemedy) => checkedRemedy.choice === choice && checkedRemedy.blockers.length > 0);
   const failed = last.failed.filter((choice) => !isBlocked(choice));
   const usable = checked.find((checkedRemedy) => isUsable(checkedRemedy, last));
   const { choice: remedy = null, blockers = [] } = usable ?? checked[0] ?? {};

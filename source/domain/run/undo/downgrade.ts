@@ -15,9 +15,11 @@ const isAboutOtherNodes = ({ verdict, subject, node, failsOn, isOldPodServing }:
 /** Before the final check of a downgrade, only faults on the nodes that have gone back hold the run. */
 export function withoutOldDamage(assessment: Assessment, { plan, finalProblems }: RunState): Assessment {
   if (!isDowngrade(plan.step) || finalProblems !== undefined) return assessment;
-  const isKnown = (finding: RunFinding): boolean => isAboutOtherNodes(finding) || plan.failing?.includes(finding.key) === true;
+  const isKnown = (finding: RunFinding): boolean =>
+    isAboutOtherNodes(finding) || plan.failing?.includes(finding.key) === true;
   const findings = assessment.findings.map(
-    (finding): RunFinding => (finding.verdict === 'stop' && isKnown(finding) ? { ...finding, verdict: 'note' } : finding),
+    (finding): RunFinding =>
+      finding.verdict === 'stop' && isKnown(finding) ? { ...finding, verdict: 'note' } : finding,
   );
   return { ...assessment, findings };
 }

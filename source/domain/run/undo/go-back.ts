@@ -181,10 +181,14 @@ export function forecastMoveBack(state: RunState): { readonly restores: boolean;
     ({ verdict, subject }) => verdict !== 'fine' && subject.kind !== 'unread',
   );
   const ofNodePods = open.filter((difference) => isFaultOfNodePod(difference, blamed));
-  const ofApps = open.filter((difference) => difference.subject.app && difference.failsOn && !ofNodePods.includes(difference));
+  const ofApps = open.filter(
+    (difference) => difference.subject.app && difference.failsOn && !ofNodePods.includes(difference),
+  );
   // Any other fault is the node's own or a client's, so whatever has to stay on the node is in doubt.
   const affected =
-    ofApps.length < open.length ? tied : tied.filter((app) => ofApps.some((difference) => difference.subject.app === app));
+    ofApps.length < open.length
+      ? tied
+      : tied.filter((app) => ofApps.some((difference) => difference.subject.app === app));
   return {
     restores: ofApps.length === 0 || ofApps.some(({ subject }) => !tied.includes(subject.app ?? '')),
     leaves: [...new Set([...affected, ...ofNodePods.flatMap(({ subject }) => subject.app ?? [])])],

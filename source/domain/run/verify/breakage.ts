@@ -65,7 +65,9 @@ export function listBreakages(
 ): readonly Breakage[] {
   if (state.outcome !== 'aborted') return [];
   const isBreakage = ({ verdict, key, subject }: Difference): boolean =>
-    verdict !== 'fine' && subject.kind !== 'unread' && !state.acceptedDifferences?.some((difference) => difference.key === key);
+    verdict !== 'fine' &&
+    subject.kind !== 'unread' &&
+    !state.acceptedDifferences?.some((difference) => difference.key === key);
   const recent = entries.filter(({ at }) => at > lastSuccessAt);
   const breakages = recent.map((entry) => getComparison(entry)?.differences.filter(isBreakage) ?? []);
   const last = breakages.findLastIndex((all) => all.some(({ verdict }) => verdict === 'worse'));

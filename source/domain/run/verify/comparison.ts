@@ -265,7 +265,9 @@ const maxNotes = 3;
 /** What is odd but does no harm, for the question before a node. */
 export const describeNotes = ({ comparison }: RunState): readonly string[] =>
   limitLines(
-    (comparison?.differences ?? []).flatMap((difference) => (difference.isNote ? `Note: ${formatDifference(difference)}` : [])),
+    (comparison?.differences ?? []).flatMap((difference) =>
+      difference.isNote ? `Note: ${formatDifference(difference)}` : [],
+    ),
     maxNotes,
   );
 

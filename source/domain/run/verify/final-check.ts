@@ -75,7 +75,8 @@ function findServiceProblems({ nodes }: PlanInput) {
       getLastList(node.facts.services)
         .filter(
           (service) =>
-            !service.id.startsWith('ext-') && (hasServiceFailed(service) || (service.state === 'Running' && service.health === 'Fail')),
+            !service.id.startsWith('ext-') &&
+            (hasServiceFailed(service) || (service.state === 'Running' && service.health === 'Fail')),
         )
         .map((service) => ({ key: `service/${nodeName(node)}/${service.id}`, node, service })),
     );

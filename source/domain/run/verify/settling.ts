@@ -95,7 +95,9 @@ function assumeCleared(input: SettlingInput, flaps: readonly Flap[]): SettlingIn
     return { ...node, facts };
   });
   const apiServers = mapLoaded(survey.cluster.apiServers, (all) =>
-    all.map((status) => (has('apiServers', status.address) ? { ...status, state: 'serving' as const, reason: null } : status)),
+    all.map((status) =>
+      has('apiServers', status.address) ? { ...status, state: 'serving' as const, reason: null } : status,
+    ),
   );
   return {
     ...input,

@@ -70,7 +70,9 @@ function assessCeph(objects: ParsedObjects<typeof cephResourceParsers>, core: Co
     const isOwn = ({ namespace }: { readonly namespace: string }) => namespace === cluster.namespace;
     const daemons = (app: string) =>
       core.pods.filter((pod) => isOwn(pod) && pod.labels.app === app && pod.labels.mon_canary !== 'true');
-    const budgets = core.budgets.filter((budget) => isOwn(budget) && /^rook-ceph-(osd|mon|mgr|mds|rgw)\b/.test(budget.name));
+    const budgets = core.budgets.filter(
+      (budget) => isOwn(budget) && /^rook-ceph-(osd|mon|mgr|mds|rgw)\b/.test(budget.name),
+    );
     const pools = allPools.filter(isOwn);
     const osds = daemons('rook-ceph-osd');
     const damages = findCephDamages({ cluster, title, isOnlyCluster, osds, budgets }, core.now);

@@ -30,7 +30,8 @@ const formatPolicyRemedy = (policy: DrainPolicy): string => `set Longhorn's node
 function canMoveReplica(volume: LonghornVolume, node: string, { targets, sharesNodes }: DrainRules): boolean {
   const { isStrictLocal, softAntiAffinity, replicas } = volume;
   const mayShare = softAntiAffinity === 'enabled' || (softAntiAffinity !== 'disabled' && sharesNodes);
-  const isFree = (target: string) => mayShare || !replicas.some((replica) => replica.node === target && replica.isIntact);
+  const isFree = (target: string) =>
+    mayShare || !replicas.some((replica) => replica.node === target && replica.isIntact);
   return !isStrictLocal && targets.some((target) => target !== node && isFree(target));
 }
 

@@ -137,7 +137,9 @@ function findMissingNodeOrDisk(
 export function buildLonghornVolumes(objects: LonghornObjects, { nodes }: CoreObjects) {
   const replicasByVolume = Map.groupBy(objects.replicas, ({ volume }) => volume);
   const enginesByVolume = Map.groupBy(objects.engines, ({ volume }) => volume);
-  const manual = new Set(objects.volumeattachments.filter((attachment) => attachment.isManual).map((attachment) => attachment.volume));
+  const manual = new Set(
+    objects.volumeattachments.filter((attachment) => attachment.isManual).map((attachment) => attachment.volume),
+  );
   const ready = new Set(nodes.filter((node) => node.ready).map(({ name }) => name));
   const longhornNodes = new Map(objects.nodes.map((node) => [node.name, node]));
   return objects.volumes

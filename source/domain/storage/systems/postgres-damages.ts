@@ -52,7 +52,8 @@ function findPrimaryDamage(database: PostgresDatabase): DataDamage | null {
     return buildDamage(database, 'switchover', 'degraded', 'is switching to another primary');
   }
   // Until the operator has chosen an instance, its target is "pending".
-  const isChosen = phase === failoverPhase && instances.some((instance) => instance.name === nextPrimary && instance.isReady);
+  const isChosen =
+    phase === failoverPhase && instances.some((instance) => instance.name === nextPrimary && instance.isReady);
   const reason = isChosen ? `it is failing over to ${nextPrimary}` : `${primary} is not ready`;
   return buildDamage(database, 'no-primary', 'unavailable', 'has no primary', reason);
 }

@@ -79,7 +79,9 @@ export function buildPostgresDatabases({ clusters, persistentvolumes }: Postgres
     pods.filter(({ labels }) => labels['cnpg.io/podRole'] === 'instance' || 'cnpg.io/instanceRole' in labels),
     ({ namespace, labels }) => `${namespace}/${labels['cnpg.io/cluster']}`,
   );
-  const volumes = new Map(persistentvolumes.filter((volume) => !volume.isReleased).map((volume) => [volume.claim, volume]));
+  const volumes = new Map(
+    persistentvolumes.filter((volume) => !volume.isReleased).map((volume) => [volume.claim, volume]),
+  );
   return clusters.map((cluster) => {
     const own = new Map((podsByCluster.get(cluster.id) ?? []).map((pod) => [pod.name, pod]));
     const instances = [...new Set([...cluster.names, ...own.keys()])].map((name) => {

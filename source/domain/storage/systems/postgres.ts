@@ -134,7 +134,9 @@ function listDataCopies(database: AssessedDatabase): readonly DataCopy[] {
   return [...new Set(instances.flatMap(({ dataNode }) => dataNode ?? []))].map((node) => ({
     node,
     subject: id,
-    elsewhere: isHibernated ? null : listGoodInstances(database).filter((instance) => instance.dataNode !== node).length,
+    elsewhere: isHibernated
+      ? null
+      : listGoodInstances(database).filter((instance) => instance.dataNode !== node).length,
   }));
 }
 
@@ -169,7 +171,9 @@ function assessPostgres(objects: PostgresObjects, core: CoreObjects, responses: 
     copies: databases.flatMap(listDataCopies),
     liftedBudgets: databases.filter(({ guardsPrimary }) => guardsPrimary).map(({ id }) => `${id}-primary`),
     healingBudgets: databases.filter(({ guardsReplicas }) => guardsReplicas).map(({ id }) => id),
-    primaries: databases.filter(({ isHibernated }) => !isHibernated).map((database) => describePrimary(database, cordoned)),
+    primaries: databases
+      .filter(({ isHibernated }) => !isHibernated)
+      .map((database) => describePrimary(database, cordoned)),
     quickPods: databases.flatMap(listQuickPods),
     busy: objects.backups
       .filter(({ isRunning }) => isRunning)

@@ -87,6 +87,8 @@ export const tolerateDamage =
     const result = rule(input, draft);
     if (!isDowngrade(draft.step)) return result;
     const soften = (finding: Finding): Finding =>
-      finding.canOverride ? { ...finding, status: 'warning', canOverride: false, remedy: finding.fix ?? finding.remedy } : finding;
+      finding.canOverride
+        ? { ...finding, status: 'warning', canOverride: false, remedy: finding.fix ?? finding.remedy }
+        : finding;
     return { ...result, findings: result.findings.map(soften) };
   };

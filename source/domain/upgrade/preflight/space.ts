@@ -97,7 +97,9 @@ function checkBootVolumeSize(node: NodePlan, volumes: readonly BootVolume[], inp
     return warnAbout(address, 'boot-volume-unknown', reason, null);
   }
   const { extensions = [], edits = [] } = node.image ?? {};
-  const large = applyExtensionEdits(extensions, edits).filter((extensionAfter) => largeExtensionPattern.test(extensionAfter));
+  const large = applyExtensionEdits(extensions, edits).filter((extensionAfter) =>
+    largeExtensionPattern.test(extensionAfter),
+  );
   if (volume.bytes >= (large.length > 0 ? minLargeBootVolumeBytes : minBootVolumeBytes)) return [];
   const what =
     large.length > 0 ? `two installations with ${formatNameList(large)}` : 'kernel and initramfs of two versions';

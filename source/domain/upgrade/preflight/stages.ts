@@ -93,7 +93,9 @@ function checkRecentReboot(record: NodeRecord, name: string, input: PlanInput): 
 const listOwnVersions = ({ survey }: PlanInput, { step }: PlanDraft): ReadonlySet<string | null | undefined> =>
   new Set([
     step?.from,
-    ...(survey.past?.changes ?? []).flatMap((change) => (change.kind === 'upgrade' ? [change.version, change.fromVersion] : [])),
+    ...(survey.past?.changes ?? []).flatMap((change) =>
+      change.kind === 'upgrade' ? [change.version, change.fromVersion] : [],
+    ),
   ]);
 
 /** A newer installer image that none of our runs explains suggests that somebody else is upgrading the node. */

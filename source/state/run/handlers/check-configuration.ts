@@ -220,7 +220,9 @@ function getAffectedResourceTypes(
 /** `changes` is null if the states could not be compared. */
 function describeEffects(changes: readonly string[] | null): readonly string[] {
   if (changes === null) return ['Its effects could not be compared with the previous state.'];
-  return changes.length === 0 ? ['Talos reports no resulting change.'] : changes.map((change) => `in effect: ${change}`);
+  return changes.length === 0
+    ? ['Talos reports no resulting change.']
+    : changes.map((change) => `in effect: ${change}`);
 }
 
 /** Returns null if the resources cannot be read. */

@@ -129,7 +129,8 @@ export function createClusterChecker(
     const later = listRowWorkers(run).slice(1);
     if (later.length === 0 || isCoveredByRow(planned, found)) return found;
     const placement = getPlacement(options);
-    const ahead = placement && mergeForecasts(later.flatMap((planNode) => forecastNode(run, placement, planNode, true)));
+    const ahead =
+      placement && mergeForecasts(later.flatMap((planNode) => forecastNode(run, placement, planNode, true)));
     return {
       ...found,
       ...findLaterWarnings(run, getCurrentPlanInput(options, run.plan.choices)),

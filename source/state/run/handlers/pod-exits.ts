@@ -1,7 +1,7 @@
 import type { ReadingValues } from '../../../domain/base/freshness.ts';
 import type { StaticPod } from '../../../domain/tabs/containers.ts';
 import { describeExit, findPartForPod, getStaticPodName } from '../../../domain/upgrade-k8s/serving.ts';
-import type { PartRequest } from '../../../talosctl/readings/table.ts';
+import type { ReadingRequest } from '../../../talosctl/readings/table.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 
 const readTimeoutMs = 10_000;
@@ -9,9 +9,9 @@ const readTimeoutMs = 10_000;
 type PodReadOptions = Pick<HandlerOptions, 'client' | 'feed'>;
 
 /** Returns an empty list on error, because the data only serves to explain a failure. */
-async function readPartList<K extends 'pods' | 'containerLogEnd' | 'kubeletLog'>(
+async function readRequestList<K extends 'pods' | 'containerLogEnd' | 'kubeletLog'>(
   { client, feed }: PodReadOptions,
-  request: PartRequest<K>,
+  request: ReadingRequest<K>,
   address: string,
   signal: AbortSignal,
 ): Promise<ReadingValues[K]> {
@@ -23,7 +23,7 @@ async function readPartList<K extends 'pods' | 'containerLogEnd' | 'kubeletLog'>
 }
 
 const readContainers = (options: PodReadOptions, address: string, signal: AbortSignal) =>
-  readPartList(options, { part: 'pods', args: [] }, address, signal);
+  readRequestList(options, { reading: 'pods', args: [] }, address, signal);
 
 /** Lists the containers that exist before a step, so that their exits are not blamed on the step. */
 export async function listExistingContainers(
@@ -60,7 +60,7 @@ export async function readPodExits(
   for (const { id, status } of await readContainers(options, address, signal)) {
     const pod = { id: id.split(':', 1)[0] ?? id };
     if (status !== 'CONTAINER_EXITED' || before.has(id) || !findPartForPod(pod)) continue;
-    const log = await readPartList(options, { part: 'containerLogEnd', args: [id] }, address, signal);
+    const log = await readRequestList(options, { reading: 'containerLogEnd', args: [id] }, address, signal);
     const code = failed.find((staticPod) => staticPod.id === pod.id)?.lastExit?.code ?? null;
     exits.set(pod.id, { text: describeExit(getStaticPodName(pod), code, log.at(-1) ?? null), hasLog: log.length > 0 });
   }
@@ -73,6 +73,6 @@ export async function readKubeletFailure(
   address: string,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const line = (await readPartList(options, { part: 'kubeletLog', args: [] }, address, signal)).at(-1);
+  const line = (await readRequestList(options, { reading: 'kubeletLog', args: [] }, address, signal)).at(-1);
   return line === undefined ? null : describeExit('kubelet', null, line);
 }

@@ -128,14 +128,21 @@ export class PodNetworkTester {
     }
     const isAccepted = ({ node }: ReturnedNode): boolean =>
       (run.acceptedDifferences ?? []).some(
-        (difference) => difference.subject.kind === 'pod network' && (difference.extent === null || difference.node === node.name),
+        (difference) =>
+          difference.subject.kind === 'pod network' && (difference.extent === null || difference.node === node.name),
       );
-    const due = listDuePaths(known, nodes.filter((returned) => !isAccepted(returned)).map(getReturnedName), this.#records);
+    const due = listDuePaths(
+      known,
+      nodes.filter((returned) => !isAccepted(returned)).map(getReturnedName),
+      this.#records,
+    );
     if (due.length > 0)
       await this.#testPaths({ ...known, servers: await this.#caller.findServers(signal) }, due, signal);
     const byNode = Map.groupBy(this.#records.values(), ({ node }) => node);
     return {
-      findings: nodes.flatMap((returned) => toNetworkFindings(returned.node.name, byNode.get(getReturnedName(returned)) ?? [])),
+      findings: nodes.flatMap((returned) =>
+        toNetworkFindings(returned.node.name, byNode.get(getReturnedName(returned)) ?? []),
+      ),
       counts: countTestedNodes([...this.#records.values()], this.#oldNodes),
     };
   }

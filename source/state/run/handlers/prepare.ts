@@ -101,7 +101,9 @@ function listNodesToUpgrade({ plan, nodes }: RunState): readonly RunPlanNode[] {
     const state = nodes[index]?.state;
     return image !== null && state !== 'done' && state !== 'skipped';
   });
-  return remaining.filter((planNode, index) => remaining.findIndex(({ address }) => address === planNode.address) === index);
+  return remaining.filter(
+    (planNode, index) => remaining.findIndex(({ address }) => address === planNode.address) === index,
+  );
 }
 
 /** Prepares the run before its first node. This takes nothing down. `onPull` is called before the images are pulled. */

@@ -9,10 +9,10 @@ import { isFactConfigured } from '../../../domain/preflight/configured-facts.ts'
 import { getNodeSurvey } from '../../../domain/preflight/survey.ts';
 import type { RunNodeRef } from '../../../domain/run/types.ts';
 import type { ApiServerState } from '../../../domain/upgrade-k8s/serving.ts';
-import { createDetailsLookup } from '../../doctor/select-diagnosis.ts';
+import { createReadingLookup } from '../../doctor/select-diagnosis.ts';
 import { selectEtcd } from '../../selectors.ts';
 import { readTabs } from '../../tabs/read-tabs.ts';
-import { emptyTabsState, getPartReading, type TabsState } from '../../tabs/tab-store.ts';
+import { emptyTabsState, getStoredReading, type TabsState } from '../../tabs/tab-store.ts';
 import type { ControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 import { findKubernetesNodeName } from './cordon.ts';
@@ -33,7 +33,14 @@ export const noMachineReadings: MachineReadings = { parts: new Map(), servers: n
 
 const maxInterimAgeMs = 15_000;
 
-const hardwareParts: readonly ReadingName[] = ['kernelLog', 'disks', 'volumes', 'links', 'wantedLinks', 'diskHealth'];
+const hardwareReadings: readonly ReadingName[] = [
+  'kernelLog',
+  'disks',
+  'volumes',
+  'links',
+  'wantedLinks',
+  'diskHealth',
+];
 
 const listConfiguredModules = (
   { surveyStore }: HandlerOptions,
@@ -43,7 +50,7 @@ const listConfiguredModules = (
   getLastValue(getNodeSurvey(surveyStore.getState(), node.address).configuration)?.kernelModules ??
   [];
 
-const hostedKindsByPart = [
+const hostedKindsByReading = [
   ['hostedContainers', 'container'],
   ['hostedMachines', 'virtual machine'],
 ] as const;
@@ -51,11 +58,11 @@ const hostedKindsByPart = [
 function hasHosted(
   { cluster, surveyStore }: HandlerOptions,
   { node, baseline }: InventoryTarget,
-  [part, kind]: (typeof hostedKindsByPart)[number],
+  [reading, kind]: (typeof hostedKindsByReading)[number],
 ): boolean {
   if (baseline) return baseline.items.some((item) => item.kind === kind);
   const record = cluster.getState().nodes.byId[node.address];
-  return record !== undefined && isFactConfigured(part, surveyStore.getState(), record);
+  return record !== undefined && isFactConfigured(reading, surveyStore.getState(), record);
 }
 
 function listIdleMachines({ surveyStore }: HandlerOptions, { node }: InventoryTarget): readonly string[] {
@@ -76,7 +83,7 @@ function areStaticPodsWell(
   { parts }: MachineReadings,
 ): boolean {
   const status = cluster.getState().nodes.byId[node.address]?.facts.machineStatus;
-  const pods = createDetailsLookup(parts.get(node.address))('staticPods');
+  const pods = createReadingLookup(parts.get(node.address))('staticPods');
   return (
     status?.status === 'ok' && status.value.ready && pods.status === 'ok' && pods.value.every((pod) => pod.isReady)
   );
@@ -105,7 +112,7 @@ export async function readMachines(
     const records = from
       .flatMap(({ node }) => cluster.getState().nodes.byId[node.address] ?? [])
       .map((record): NodeRecord => ({ ...record, contact: { ...record.contact, state: 'answering' } }));
-    const requests = names.map((part) => ({ part, args: [] }));
+    const requests = names.map((reading) => ({ reading, args: [] }));
     parts = new Map([
       ...parts,
       ...(await readTabs(
@@ -116,7 +123,7 @@ export async function readMachines(
       )),
     ]);
   }
-  const getDetail = ({ node }: InventoryTarget) => createDetailsLookup(parts.get(node.address));
+  const getReading = ({ node }: InventoryTarget) => createReadingLookup(parts.get(node.address));
   await read(
     ['staticPods'],
     targets
@@ -126,7 +133,7 @@ export async function readMachines(
       .filter((target) => !isWaiting || !areStaticPodsWell(options, target, before)),
     sharedAgeMs,
   );
-  for (const hosted of hostedKindsByPart) {
+  for (const hosted of hostedKindsByReading) {
     await read(
       [hosted[0]],
       targets.filter((target) => hasHosted(options, target, hosted)),
@@ -134,13 +141,13 @@ export async function readMachines(
     );
   }
   if (isFull) {
-    await read(hardwareParts, targets);
+    await read(hardwareReadings, targets);
     await read(
       ['kernelModules', 'kernelModuleStatuses'],
       targets.filter((target) => listConfiguredModules(options, target).length > 0),
     );
     // The mounts tell a machine's own disk from a pod's volume.
-    const withErrors = targets.filter((target) => hasKernelDiskErrors(getLastList(getDetail(target)('kernelLog'))));
+    const withErrors = targets.filter((target) => hasKernelDiskErrors(getLastList(getReading(target)('kernelLog'))));
     await read(
       ['mounts'],
       targets.filter((target) => !target.baseline || withErrors.includes(target)),
@@ -151,7 +158,7 @@ export async function readMachines(
   const servers = targets
     .filter(({ node }) => node.role !== 'worker')
     .map(async (target) => {
-      const pods = getDetail(target)('staticPods');
+      const pods = getReading(target)('staticPods');
       return [
         target.node.address,
         await planes.readServer(target.node.address, pods.status === 'ok' ? pods.value : undefined, signal),
@@ -162,8 +169,8 @@ export async function readMachines(
 
 /** Each Talos is asked for only one of the two lists. */
 function getModules(parts: TabsState): InventorySources['modules'] {
-  const { loaded } = getPartReading(parts, 'kernelModuleStatuses');
-  return getLoadError(loaded)?.kind === 'unimplemented' ? getPartReading(parts, 'kernelModules').loaded : loaded;
+  const { loaded } = getStoredReading(parts, 'kernelModuleStatuses');
+  return getLoadError(loaded)?.kind === 'unimplemented' ? getStoredReading(parts, 'kernelModules').loaded : loaded;
 }
 
 /** Returns what gathers a node's part of the readings. That gives null for a node that has left the cluster. */
@@ -189,7 +196,7 @@ export function createSourcesLookup(
       diagnosed: {
         node,
         now: options.now(),
-        getDetail: createDetailsLookup(parts.get(address)),
+        getReading: createReadingLookup(parts.get(address)),
         member: undefined,
         etcd: selectEtcd(state),
       },

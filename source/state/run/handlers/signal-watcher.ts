@@ -31,7 +31,7 @@ import {
 import { countApps, findLatestNetworkTest, type RunEvidence } from '../../../domain/run/verify/evidence.ts';
 import { hasRebooted } from '../../../domain/run/verify/health.ts';
 import type { ClusterState } from '../../cluster.ts';
-import { createDetailsLookup } from '../../doctor/select-diagnosis.ts';
+import { createReadingLookup } from '../../doctor/select-diagnosis.ts';
 import { stretchInterval } from '../../fully-read.ts';
 import { selectNodes } from '../../selectors.ts';
 import { readTabs } from '../../tabs/read-tabs.ts';
@@ -154,11 +154,11 @@ export class SignalWatcher {
   }
 
   /** Takes the errors from a node's kernel log. The log from before its step shows which are usual. */
-  noteLog(diagnosed: Pick<DiagnosedNode, 'node' | 'getDetail'>): void {
+  noteLog(diagnosed: Pick<DiagnosedNode, 'node' | 'getReading'>): void {
     const { address, clockDifferenceMs } = diagnosed.node;
     const record = this.#watched?.record;
     const node = getKubernetesName(diagnosed.node);
-    const log = diagnosed.getDetail('kernelLog');
+    const log = diagnosed.getReading('kernelLog');
     const readAt = record?.logsReadAt[node ?? ''] ?? 0;
     if (!record || node === null || log.status !== 'ok' || log.at <= readAt) return;
     // An error's time by our clock moves a little with each estimate of the difference, and a lot if the node's is set.
@@ -262,8 +262,8 @@ export class SignalWatcher {
     const lost = () => (run.workloadBaseline ? this.#findLostWatch(watched.record) : []);
     if (due.length === 0) return [...found, ...lost()];
     const options = { client, readFromNodes: feed.readFromNodes, signal, now, queue: { maxAgeMs: 0 } };
-    const parts = await readTabs(due, [{ part: 'kernelLog', args: [] }], options);
-    for (const node of due) this.noteLog({ node, getDetail: createDetailsLookup(parts.get(node.address)) });
+    const parts = await readTabs(due, [{ reading: 'kernelLog', args: [] }], options);
+    for (const node of due) this.noteLog({ node, getReading: createReadingLookup(parts.get(node.address)) });
     return [...this.#count(run, watched, newNodes), ...lost()];
   }
 }

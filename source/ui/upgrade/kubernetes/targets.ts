@@ -49,12 +49,12 @@ function stageText(screen: Screen, { kind, to }: UpgradeStage): string {
 /** Lists the upgrades that lead to this Kubernetes version, and the range that the running Talos supports. */
 export function kubernetesPathLines(screen: Screen, goal: string, columns: number): readonly Line[] {
   const stages = getUpgradeStages(screen, goal);
-  const supported = [...new Set(getNodeVersions(screen).talos.map((version) => getMinorVersion(version ?? '')))].flatMap(
-    (minor) => {
-      const range = minor === null ? null : findRelease(screen.upgrade.releases, `v${minor}.0`)?.kubernetesRange;
-      return range ? [`Talos ${minor} supports Kubernetes ${range.oldest} to ${range.newest}.`] : [];
-    },
-  );
+  const supported = [
+    ...new Set(getNodeVersions(screen).talos.map((version) => getMinorVersion(version ?? ''))),
+  ].flatMap((minor) => {
+    const range = minor === null ? null : findRelease(screen.upgrade.releases, `v${minor}.0`)?.kubernetesRange;
+    return range ? [`Talos ${minor} supports Kubernetes ${range.oldest} to ${range.newest}.`] : [];
+  });
   const notes = [
     ...supported,
     `After the upgrade, ${keyLabel('manifests', 'm')} updates the manifests of kube-proxy, CoreDNS and the network.`,

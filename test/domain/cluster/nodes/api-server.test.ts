@@ -16,7 +16,7 @@ const first = '10.77.0.11';
 async function recorded<T>(part: 'pods' | 'staticPods', file: string): Promise<readonly T[]> {
   const { stdout } = JSON.parse(readFileSync(`test/fixtures/talosctl/v1.13.3/${file}.json`, 'utf8'));
   const client = createTalosClient({ ...expectCalls([]), run: async () => answer({ stdout }) });
-  const { values } = await client.read({ part, args: [] }, [first], { endpoint: first, timeoutMs: 1 });
+  const { values } = await client.read({ reading: part, args: [] }, [first], { endpoint: first, timeoutMs: 1 });
   expect(values.has(first)).toBe(true);
   return values.get(first) as readonly T[];
 }

@@ -26,7 +26,7 @@ const found = (
 });
 
 function group(findings: readonly DoctorFinding[], logMinutes = 1000): readonly string[] {
-  const diagnosed = { node, getDetail: () => ok([talos(logMinutes, 'first line')]) } as unknown as DiagnosedNode;
+  const diagnosed = { node, getReading: () => ok([talos(logMinutes, 'first line')]) } as unknown as DiagnosedNode;
   return groupByRootCause(markUnseenStarts(findings, { diagnosedNodes: [diagnosed] }))
     .map(({ cause, follows }) => [cause, ...follows].map(({ name }) => name).join(' > '))
     .sort();

@@ -94,7 +94,7 @@ it('reports an application that is down without any event, and what its pods sha
     since: readAt,
     reason: 'not ready',
     node: 'intel',
-    isTroubled: true,
+    hasProblem: true,
     pods,
     failures: [],
     services: [],

@@ -36,14 +36,14 @@ describe('a node that a run has given up on', () => {
 });
 
 describe('an application that is down', () => {
-  const troubledApps = [{ key: appKey('tv'), pods: [appPod('tv-1', 'intel')] }] as unknown as Application[];
+  const problemApps = [{ key: appKey('tv'), pods: [appPod('tv-1', 'intel')] }] as unknown as Application[];
 
   function adviceOn(node: NodeRecord, more: Partial<DoctorFinding>, reason: string | null = 'it needs a GPU') {
     const { cluster, viewState } = doctorInput({ cluster: clusterOf(homelabNodes.with(1, node)) });
     const lastRun = { givenUp: [], announced: [{ workload: appKey('tv'), address: intel, reason }] };
     const finding = { name: 'application', key: 'other', next: 'Look.', ...more } as DoctorFinding;
     const diagnosedNodes = selectDiagnosedNodes(cluster, viewState);
-    return withAnnouncedOutages([finding], { diagnosedNodes, troubledApps, lastRun })[0]?.next;
+    return withAnnouncedOutages([finding], { diagnosedNodes, problemApps, lastRun })[0]?.next;
   }
 
   const own = { key: `application:${appKey('tv')}` };

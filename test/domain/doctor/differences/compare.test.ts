@@ -216,7 +216,7 @@ it('gives a crashing system pod the policy that has just selected it', () => {
   const related = [{ kind: 'NetworkPolicy', name: 'deny', createdAt: minute(-6), changedAt: minute(-6) }] as const;
   const histories = new Map([[app.key, { revisions: [], related, manager: null }]]);
   const problem = { ...unknown, name: 'system-pod', apps: [app.key] } as const;
-  const group = compareProblem(problem, [intel], nodesWith({ intel: innocent }), { troubledApps: [app], histories });
+  const group = compareProblem(problem, [intel], nodesWith({ intel: innocent }), { problemApps: [app], histories });
   expect([listShown(group)[0], group.cause.next]).toEqual([
     expect.stringMatching(/^NetworkPolicy deny created/),
     'Allow its traffic in NetworkPolicy deny.',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { loadingState, withError } from '../../../../source/domain/base/loaded.ts';
-import { listDecidingParts } from '../../../../source/domain/doctor/deciding-parts.ts';
+import { listDecidingReadings } from '../../../../source/domain/doctor/deciding-readings.ts';
 import { toFindingFault } from '../../../../source/domain/doctor/finding.ts';
 import { selectLogsToRead } from '../../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
@@ -100,7 +100,7 @@ describe('the other replicas', () => {
     const [cause] = causesOf({ read: { ryzen: logging(lines, every(0.05, 120, 0)), intel: logging(lines, []) } });
     expect(cause?.evidence?.map(({ text }) => text)).toContain('coredns on ryzen, but not on intel');
     expect(cause?.source).toEqual({ reading: 'containerLog', argument: 'kube-system/coredns-c5twl:coredns:0a1b' });
-    expect(cause && listDecidingParts(cause)).toEqual([cause?.source]);
+    expect(cause && listDecidingReadings(cause)).toEqual([cause?.source]);
   });
 
   it.each([

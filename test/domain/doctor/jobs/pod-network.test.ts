@@ -92,7 +92,7 @@ it.each([
       node,
     },
     ...{
-      isTroubled: true,
+      hasProblem: true,
       isRollingOut: false,
       isFiller: false,
       services: [],

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { PciCard } from '../../../../source/domain/deploy/machine.ts';
-import { planSecondPass } from '../../../../source/state/doctor/part-requests.ts';
-import { createDetailsLookup, selectDiagnosis } from '../../../../source/state/doctor/select-diagnosis.ts';
+import { planSecondPass } from '../../../../source/state/doctor/reading-requests.ts';
+import { createReadingLookup, selectDiagnosis } from '../../../../source/state/doctor/select-diagnosis.ts';
 import { selectNodes } from '../../../../source/state/selectors.ts';
 import { doctorInput } from '../../../helpers/doctor.ts';
 import { causesOf, iso, noticesOf } from '../../../helpers/doctor-findings.ts';
@@ -64,10 +64,10 @@ it('one mute covers the problem and the notice, as a run reads no devices', () =
 
 it('reads the devices only of a node whose driver gave up', () => {
   const { cluster, viewState } = doctorInput({ read: { ryzen: { kernelLog: logFailure('amdgpu') } } });
-  const [, shouldRead] = planSecondPass([], new Set(), false).find(([part]) => part === 'cards') ?? [];
+  const [, shouldRead] = planSecondPass([], new Set(), false).find(([reading]) => reading === 'cards') ?? [];
   const all = selectNodes(cluster.nodes);
   const asked = all.filter((node) =>
-    shouldRead?.(node, { all, getDetail: createDetailsLookup(viewState.nodes.get(node.address)) }),
+    shouldRead?.(node, { all, getReading: createReadingLookup(viewState.nodes.get(node.address)) }),
   );
   expect(asked.map((node) => node.address)).toEqual(['192.168.1.101']);
 });

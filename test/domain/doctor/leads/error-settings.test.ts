@@ -22,7 +22,7 @@ function read(config: object, ...documents: readonly object[]) {
 }
 
 const nodeWith = (settings: Loaded<unknown>, node = homelabNode('intel')) =>
-  ({ node, now: readAt, getDetail: () => settings }) as unknown as DiagnosedNode;
+  ({ node, now: readAt, getReading: () => settings }) as unknown as DiagnosedNode;
 
 const failing = (error: string, more: Partial<DoctorFinding> = {}) =>
   ({ name: 'service', key: '', node: intel, text: 'fails', evidence: [{ text: error }], ...more }) as DoctorFinding;

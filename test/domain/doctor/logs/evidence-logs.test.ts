@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import type { Container, StaticPod } from '../../../../source/domain/tabs/containers.ts';
 import type { PodWarning } from '../../../../source/domain/tabs/pods.ts';
 import { selectDiagnosis, selectLogsToRead } from '../../../../source/state/doctor/select-diagnosis.ts';
-import { emptyTabsState, withPartResult } from '../../../../source/state/tabs/tab-store.ts';
+import { emptyTabsState, withReadResult } from '../../../../source/state/tabs/tab-store.ts';
 import { parseContainerRows } from '../../../../source/talosctl/parsers.ts';
-import { getPartKey } from '../../../../source/talosctl/readings/table.ts';
+import { getReadingKey } from '../../../../source/talosctl/readings/table.ts';
 import { actionsOf } from '../../../helpers/advice.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../../helpers/doctor.ts';
@@ -19,8 +19,8 @@ function examine(wanted: Case, logs: Readonly<Record<string, readonly string[]>>
   const { cluster, viewState } = doctorInput(wanted);
   let read = viewState.nodes.get(addresses.ryzen) ?? emptyTabsState;
   for (const [name, value] of Object.entries(logs)) {
-    const key = getPartKey({ part: name.includes('/') ? 'containerLog' : 'serviceLog', args: [name] });
-    read = withPartResult(read, addresses.ryzen, key, { value }, readAt);
+    const key = getReadingKey({ reading: name.includes('/') ? 'containerLog' : 'serviceLog', args: [name] });
+    read = withReadResult(read, addresses.ryzen, key, { value }, readAt);
   }
   const state = { ...viewState, nodes: new Map([...viewState.nodes, [addresses.ryzen, read]]) };
   const { groups } = selectDiagnosis(cluster, state);

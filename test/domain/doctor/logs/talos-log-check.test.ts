@@ -173,7 +173,7 @@ it('finds nothing at any moment of the recorded start of a healthy control plane
   const patientAt = (now: number, isShown: (line: string) => boolean): DiagnosedNode => ({
     ...(selectDiagnosedNodes(cluster, viewState)[0] as DiagnosedNode),
     now,
-    getDetail: (_, word = '') =>
+    getReading: (_, word = '') =>
       word === '' ? loadingState : { status: 'ok', at: now, value: logs.get(word)?.filter(isShown) as never },
   });
   const all = listTalosMessages(patientAt(0, () => true));

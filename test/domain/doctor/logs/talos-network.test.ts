@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { listDecidingParts } from '../../../../source/domain/doctor/deciding-parts.ts';
+import { listDecidingReadings } from '../../../../source/domain/doctor/deciding-readings.ts';
 import { causesOf, every, iso, talos } from '../../../helpers/doctor-findings.ts';
 
 const say = (minutes: number, text: string, fields: object): string =>
@@ -66,7 +66,7 @@ describe('Talos’ DNS', () => {
     expect(others).toEqual([]);
     expect(cause.text).toBe('Talos’ DNS does not listen for pods: they resolve no outside name');
     expect(cause.steps).toMatchObject([{ action: 'reboot', node: { name: 'intel' } }]);
-    expect(listDecidingParts(cause)).toEqual([{ reading: 'containerLog', argument: id }]);
+    expect(listDecidingReadings(cause)).toEqual([{ reading: 'containerLog', argument: id }]);
   });
 
   it.each([

@@ -26,7 +26,7 @@ function using(use: Record<string, number>, { minutes = 60, role, log, isSilent 
   return {
     node: homelabNode('intel', facts, isSilent && { contact: failingContact(3) }),
     now: readAt,
-    getDetail: (part: string) => (details[part] ? ok(details[part]) : loadingState),
+    getReading: (part: string) => (details[part] ? ok(details[part]) : loadingState),
   } as DiagnosedNode;
 }
 

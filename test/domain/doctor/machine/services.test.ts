@@ -19,9 +19,9 @@ const talos = (seconds: number, text: string): string =>
 
 function machine(node: NodeRecord, read: Partial<ReadingValues> = {}, now = readAt) {
   const all = { ...read, kernelLog: withRealBoot(read.kernelLog ?? [], getBootTime(node) ?? readAt, readAt) };
-  const exam = (part: keyof ReadingValues) =>
-    all[part] ? { status: 'ok', value: all[part], at: readAt } : loadingState;
-  return { node, now, getDetail: exam as DiagnosedNode['getDetail'] };
+  const exam = (reading: keyof ReadingValues) =>
+    all[reading] ? { status: 'ok', value: all[reading], at: readAt } : loadingState;
+  return { node, now, getReading: exam as DiagnosedNode['getReading'] };
 }
 
 const id = 'ext-tailscale';

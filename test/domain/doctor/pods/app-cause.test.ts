@@ -99,7 +99,7 @@ function explain(
 ) {
   recorder.setEvents(events);
   const app = [...recorder.settle(minutes(60)).values()].find(
-    ({ isTroubled, state }) => isTroubled || state === 'down',
+    ({ hasProblem, state }) => hasProblem || state === 'down',
   );
   const { brief, evidence, remedy } = explainApp(app ?? expect.unreachable(), { ...toAppFacts({}), ...facts });
   return { brief, ...remedy, rows: evidence.map(({ label, text }) => `${label}: ${text}`) };
@@ -168,7 +168,7 @@ describe('a container that its probe kills again and again', () => {
     status: { conditions: [{ type: 'Ready', status: 'True', lastTransitionTime: stamp(60) }] },
   });
   const isTroubledAt = (recorder: AppRecorder, minute: number) =>
-    recorder.settle(minutes(minute)).get('Deployment apps/web')?.isTroubled;
+    recorder.settle(minutes(minute)).get('Deployment apps/web')?.hasProblem;
 
   it('keeps its cause while it exits with 0, and while it is ready again', () => {
     const recorder = record([]);
@@ -720,5 +720,5 @@ it.each([
   [58, true],
 ])('a rollout whose pod has been refused since minute %i is stuck at minute 60: %s', (createdAt, isStuck) => {
   const refused = { name: 'web-2', createdAt, container: waiting('CreateContainerConfigError', 'has runAsNonRoot') };
-  expect(record([{}, refused]).settle(minutes(60)).get('Deployment apps/web')?.isTroubled).toBe(isStuck);
+  expect(record([{}, refused]).settle(minutes(60)).get('Deployment apps/web')?.hasProblem).toBe(isStuck);
 });

@@ -23,7 +23,7 @@ describe('the start of a failure', () => {
   it('is the first of the times that the pod, its owner and the record give', () => {
     expect(estimate({})).toEqual({ earliest: 100, latest: 100 });
     expect(estimate({}, { unavailableSince: toMs(90) }).latest).toBe(90);
-    expect(estimate({}, { troubledSince: toMs(80) }).latest).toBe(80);
+    expect(estimate({}, { problemSince: toMs(80) }).latest).toBe(80);
     expect(estimate({}, { since: toMs(70) }).latest).toBe(70);
   });
 
@@ -32,7 +32,7 @@ describe('the start of a failure', () => {
   });
 
   it('is not the time since which the application or its pod is up between crashes', () => {
-    const up = { state: 'up', since: toMs(10), trouble: 'between crashes', troubledSince: toMs(105) } as const;
+    const up = { state: 'up', since: toMs(10), trouble: 'between crashes', problemSince: toMs(105) } as const;
     expect(estimate({ problem: null }, up).latest).toBe(105);
   });
 

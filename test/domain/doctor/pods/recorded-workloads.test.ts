@@ -58,7 +58,7 @@ function replay({ items, at }: Recording, laterSeconds = 0): readonly Applicatio
     );
   }
   recorder.setEvents(events.filter(({ isWarning }) => isWarning).map(({ event }) => event));
-  return [...recorder.settle(now).values()].filter(({ isTroubled }) => isTroubled);
+  return [...recorder.settle(now).values()].filter(({ hasProblem }) => hasProblem);
 }
 
 function explain(app: Application, { logs, at }: Recording) {

@@ -15,8 +15,8 @@ it.each([
   [true, 0],
   [false, 1],
 ])('believes a ready pod over its exited container only if its node is Ready: %s', (ready, count) => {
-  const getDetail = (part: string) => (part === 'pods' ? containers : loadingState);
-  const diagnosed = { node: homelabNodes[0], now: readAt, object: { ready }, getDetail } as unknown as DiagnosedNode;
+  const getReading = (part: string) => (part === 'pods' ? containers : loadingState);
+  const diagnosed = { node: homelabNodes[0], now: readAt, object: { ready }, getReading } as unknown as DiagnosedNode;
   const pod = { id, container: 'agent', node: 'ryzen', isReady: true, restarts: 5 };
   const warning = { namespace: 'kube-system', object: 'Pod/cilium-x2k4q', reason: '', message: '', at: null, pod };
   expect(checkSystemPods([warning], [diagnosed], readAt)).toHaveLength(count);
@@ -26,9 +26,9 @@ it.each([
   ['ImagePullBackOff: not found', 0],
   [undefined, 1],
 ])('takes an exited container for a crash only if the kubelet states no other error: %s', (waiting, count) => {
-  const getDetail = (part: string) => (part === 'pods' ? containers : loadingState);
+  const getReading = (part: string) => (part === 'pods' ? containers : loadingState);
   const object = { ready: true };
-  const diagnosed = { node: homelabNodes[0], now: readAt, object, getDetail } as unknown as DiagnosedNode;
+  const diagnosed = { node: homelabNodes[0], now: readAt, object, getReading } as unknown as DiagnosedNode;
   const pod = { id, container: 'driver', node: 'ryzen', isReady: false, restarts: 0, ...(waiting && { waiting }) };
   const warning = { namespace: 'kube-system', object: 'Pod/cilium-x2k4q', reason: 'ImagePullBackOff', message: '' };
   expect(checkSystemPods([{ ...warning, at: null, pod }], [diagnosed], readAt)).toHaveLength(count);

@@ -8,8 +8,8 @@ import { homelabNode, ok } from '../../../helpers/nodes.ts';
 
 const { ryzen, intel } = addresses;
 const nodes = [
-  { node: homelabNode('ryzen'), getDetail: () => ok([{ kind: 'ResolverConfig', value: {} }]) },
-  { node: homelabNode('intel'), getDetail: () => ok([]) },
+  { node: homelabNode('ryzen'), getReading: () => ok([{ kind: 'ResolverConfig', value: {} }]) },
+  { node: homelabNode('intel'), getReading: () => ok([]) },
 ] as unknown as NodeContext[];
 
 it.each([

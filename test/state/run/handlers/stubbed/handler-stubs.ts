@@ -15,7 +15,7 @@ import { createClusterStore } from '../../../../../source/state/store.ts';
 import { createControlPlaneReader } from '../../../../../source/state/upgrade-k8s/control-plane-reader.ts';
 import type { TalosClient } from '../../../../../source/talosctl/client.ts';
 import type { NodeFailure, RequestOptions } from '../../../../../source/talosctl/reading.ts';
-import type { PartRequest } from '../../../../../source/talosctl/readings/table.ts';
+import type { ReadingRequest } from '../../../../../source/talosctl/readings/table.ts';
 import { runNode, runPlan } from '../../../../domain/run/run-lab.ts';
 import { runWith } from '../../../../domain/run/state-lab.ts';
 import { clusterOf, homelabNodes } from '../../../../helpers/cluster.ts';
@@ -100,8 +100,8 @@ function createClient(getUsual: (name: string, address: string) => unknown) {
   const readOne = (name: string) => (node: string, via: RequestOptions) => read(name, [node], via);
   const client = {
     pace: { patienceMs: vi.fn(() => 0) },
-    read: (request: string | PartRequest, nodes: string[], via: RequestOptions) =>
-      typeof request === 'string' ? read(request, nodes, via) : read(request.part, nodes, via, request.args),
+    read: (request: string | ReadingRequest, nodes: string[], via: RequestOptions) =>
+      typeof request === 'string' ? read(request, nodes, via) : read(request.reading, nodes, via, request.args),
     readOne,
     pullImage: (node: string, image: string, via: RequestOptions, namespace: string) =>
       read('pull', [node], via, [image, namespace]),

@@ -252,7 +252,7 @@ describe('an error in the kernel log', () => {
     const note = (node: NodeRecord, lines: readonly string[]) =>
       lab.watcher.noteLog({
         node,
-        getDetail: (part) => (part === 'kernelLog' ? { ...ok(lines), at: Date.now() } : loadingState) as never,
+        getReading: (reading) => (reading === 'kernelLog' ? { ...ok(lines), at: Date.now() } : loadingState) as never,
       });
     if (nodes[0]) lab.setNode(nodes[0]);
     note(nodes[0] ?? intel, past);
@@ -280,8 +280,8 @@ describe('an error in the kernel log', () => {
     for (const clockDifferenceMs of [3_600_000, 0]) {
       vi.advanceTimersByTime(60_000);
       const log = { ...ok([hang(Date.now() + clockDifferenceMs)]), at: Date.now() };
-      const getDetail = (part: string) => (part === 'kernelLog' ? log : loadingState) as never;
-      watcher.noteLog({ node: { ...intel, clockDifferenceMs }, getDetail });
+      const getReading = (part: string) => (part === 'kernelLog' ? log : loadingState) as never;
+      watcher.noteLog({ node: { ...intel, clockDifferenceMs }, getReading });
     }
     expect(await judge()).toEqual([expect.stringContaining('repeatedly on intel')]);
   });

@@ -13,7 +13,7 @@ const listKindReadings = (name: FindingName): readonly FindingSource[] =>
   toSources(...(findingRulesByName[name].readings ?? []));
 
 /** The readings that show whether a finding still holds. Without any, it needs a whole examination. */
-export function listDecidingParts(finding: DoctorFinding): readonly FindingSource[] {
+export function listDecidingReadings(finding: DoctorFinding): readonly FindingSource[] {
   const { name, source, restsOn } = finding;
   if (restsOn) return restsOn;
   const logs = listSourceLogs(finding);
@@ -23,13 +23,13 @@ export function listDecidingParts(finding: DoctorFinding): readonly FindingSourc
 }
 
 /** What to read at the first sign: the finding's own readings, and those of the causes that it names. */
-export const listFirstParts = (finding: DoctorFinding): readonly FindingSource[] => [
-  ...listDecidingParts(finding),
+export const listFirstReadings = (finding: DoctorFinding): readonly FindingSource[] => [
+  ...listDecidingReadings(finding),
   ...(finding.causedBy ?? []).flatMap(listKindReadings),
 ];
 
 /** What shows the end of an open problem. One log cannot confirm a finding, but it does show that its errors have stopped. */
-export function listEvidenceParts(finding: DoctorFinding): readonly FindingSource[] {
-  const deciding = listDecidingParts(finding);
+export function listEvidenceReadings(finding: DoctorFinding): readonly FindingSource[] {
+  const deciding = listDecidingReadings(finding);
   return deciding.length > 0 ? deciding : listSourceLogs(finding);
 }

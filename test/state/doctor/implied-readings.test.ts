@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { ReadResult } from '../../../source/domain/base/freshness.ts';
-import { findImpliedResult } from '../../../source/state/doctor/implied-parts.ts';
-import { withPartResult } from '../../../source/state/tabs/tab-store.ts';
-import { getPartKey } from '../../../source/talosctl/readings/table.ts';
+import { findImpliedResult } from '../../../source/state/doctor/implied-readings.ts';
+import { withReadResult } from '../../../source/state/tabs/tab-store.ts';
+import { getReadingKey } from '../../../source/talosctl/readings/table.ts';
 
 const address = '10.0.0.5';
 const readAt = 1000;
@@ -11,9 +11,9 @@ const withKubeSpan = { value: [{ name: 'eth0' }, { name: 'kubespan' }] };
 const failed = { problem: { kind: 'timeout', message: 'timed out', hint: null } } as const;
 
 function findPeers(links: ReadResult<unknown>, wantedLinks: ReadResult<unknown>, since = readAt) {
-  const key = (part: 'links' | 'wantedLinks'): string => getPartKey({ part, args: [] });
-  const first = withPartResult({ address, readings: {} }, address, key('links'), links, readAt);
-  const both = withPartResult(first, address, key('wantedLinks'), wantedLinks, readAt);
+  const key = (reading: 'links' | 'wantedLinks'): string => getReadingKey({ reading, args: [] });
+  const first = withReadResult({ address, readings: {} }, address, key('links'), links, readAt);
+  const both = withReadResult(first, address, key('wantedLinks'), wantedLinks, readAt);
   return findImpliedResult('kubeSpanPeers', both, since);
 }
 

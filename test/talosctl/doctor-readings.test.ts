@@ -7,8 +7,8 @@ import { readRecordings } from '../helpers/recordings.ts';
 const node = '192.168.1.101';
 
 /** What talosctl 1.13.3 printed of simulated machines that were given these resources. */
-function readFrom(part: keyof typeof doctorReadings): unknown {
-  const { command, parse } = doctorReadings[part].reader([]);
+function readFrom(reading: keyof typeof doctorReadings): unknown {
+  const { command, parse } = doctorReadings[reading].reader([]);
   const file = join(import.meta.dirname, '../fixtures/doctor', `get-${command[1]}-n-${node}-o-json.json`);
   const { stdout } = JSON.parse(readFileSync(file, 'utf8')) as { readonly stdout: string };
   return parse(stdout, [node], () => true, 0).values.get(node);

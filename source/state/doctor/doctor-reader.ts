@@ -3,26 +3,26 @@ import type { ReadingName } from '../../domain/base/freshness.ts';
 import { getLoadError } from '../../domain/base/loaded.ts';
 import { getBootMarker, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { findCurrentCheck, getBootPhase } from '../../domain/doctor/node-checks.ts';
-import { getPartKey, getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
+import { getReadingKey, getReadingTerms, type ReadingRequest } from '../../talosctl/readings/table.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
 import {
   emptyTabsState,
-  filterDueParts,
+  filterDueReadings,
   forCurrentBoot,
-  getPartReading,
+  getStoredReading,
   type TabsState,
-  withoutParts,
-  withPartResult,
+  withoutReadings,
+  withReadResult,
 } from '../tabs/tab-store.ts';
 import { isDueInRound } from './due-readings.ts';
-import { findImpliedResult, listImplyingParts } from './implied-parts.ts';
-import { type DoctorPartRequest, toPartRequest } from './part-requests.ts';
+import { findImpliedResult, listImplyingReadings } from './implied-readings.ts';
+import { type DoctorReadRequest, toReadingRequest } from './reading-requests.ts';
 import type { DoctorStore } from './select-diagnosis.ts';
-import { createDetailsLookup } from './select-diagnosis.ts';
+import { createReadingLookup } from './select-diagnosis.ts';
 
-export interface PartSources extends Pick<ReadTabsOptions, 'client' | 'readFromNodes' | 'now'> {
+export interface DoctorReadSources extends Pick<ReadTabsOptions, 'client' | 'readFromNodes' | 'now'> {
   readonly cluster: ClusterStore;
 }
 
@@ -47,7 +47,7 @@ export interface ReadScope {
   readonly isReread?: boolean;
 }
 
-/** Other parts are read at the same time, so only this one is taken from the result. It is dated by this read. */
+/** Other readings are read at the same time, so only this one is taken from the result. It is dated by this read. */
 function withReading(known: TabsState, result: TabsState, key: string): TabsState {
   const reading = result.readings[key];
   if (!reading) return known;
@@ -57,31 +57,36 @@ function withReading(known: TabsState, result: TabsState, key: string): TabsStat
 }
 
 /** In the background, what cannot have changed is skipped: a value that lasts, or one that this Talos lacks. */
-function isWorthReading(request: PartRequest, read: TabsState, now: number, { isReread = false }: ReadScope): boolean {
-  const { loaded } = getPartReading(read, request.part, request.args);
+function isWorthReading(
+  request: ReadingRequest,
+  read: TabsState,
+  now: number,
+  { isReread = false }: ReadScope,
+): boolean {
+  const { loaded } = getStoredReading(read, request.reading, request.args);
   if (getLoadError(loaded)?.kind === 'unimplemented') return false;
-  return isReread || filterDueParts([request], read, now).length > 0;
+  return isReread || filterDueReadings([request], read, now).length > 0;
 }
 
 /** These cost too much to be read in every round. */
 const isKeptBetweenRounds = (key: string): boolean => ['defaultEntry', 'briefUsage'].includes(JSON.parse(key)[0]);
 
-/** Reads parts into the doctor's store for one examination, each at most once from a node. */
-export class PartReader {
-  readonly #sources: PartSources;
+/** Reads readings into the doctor's store for one examination, each at most once from a node. */
+export class DoctorReader {
+  readonly #sources: DoctorReadSources;
   readonly #store: DoctorStore;
   readonly #signal: AbortSignal;
   readonly #scope: ReadScope;
   readonly #startedAt: number;
   readonly #inTurn = pLimit(1);
-  /** Each entry is an address, a space and a part's key. */
+  /** Each entry is an address, a space and a reading's key. */
   readonly #requested = new Set<string>();
   /** The addresses of the nodes that were spared a read. */
   readonly #spared = new Set<string>();
-  /** Each node's boot phase at the first part, by address. It is null if the node has missed a part. */
+  /** Each node's boot phase at the first reading, by address. It is null if the node has missed a reading. */
   readonly #phases = new Map<string, string | null>();
 
-  constructor(sources: PartSources, store: DoctorStore, signal: AbortSignal, scope: ReadScope = {}) {
+  constructor(sources: DoctorReadSources, store: DoctorStore, signal: AbortSignal, scope: ReadScope = {}) {
     this.#sources = sources;
     this.#store = store;
     this.#signal = signal;
@@ -89,21 +94,21 @@ export class PartReader {
     this.#startedAt = sources.now();
   }
 
-  readonly read = async (requests: readonly DoctorPartRequest[]): Promise<void> => {
+  readonly read = async (requests: readonly DoctorReadRequest[]): Promise<void> => {
     const { pace } = this.#scope;
-    const readInTurn = (request: DoctorPartRequest) =>
+    const readInTurn = (request: DoctorReadRequest) =>
       this.#inTurn(async () => {
         await pace?.awaitCalm(this.#signal);
-        await this.#readPart(request);
+        await this.#readRequest(request);
       });
     const reads = new Map<ReadingName, Promise<void>>();
-    const readAtOnce = (request: DoctorPartRequest): Promise<void> => {
-      const [part] = request;
-      const earlier = listImplyingParts(part).flatMap((other) => reads.get(other) ?? []);
-      const reading =
-        earlier.length === 0 ? this.#readPart(request) : Promise.all(earlier).then(() => this.#readPart(request));
-      reads.set(part, reading);
-      return reading;
+    const readAtOnce = (request: DoctorReadRequest): Promise<void> => {
+      const [reading] = request;
+      const earlier = listImplyingReadings(reading).flatMap((other) => reads.get(other) ?? []);
+      const finished =
+        earlier.length === 0 ? this.#readRequest(request) : Promise.all(earlier).then(() => this.#readRequest(request));
+      reads.set(reading, finished);
+      return finished;
     };
     await Promise.all(requests.map(pace ? readInTurn : readAtOnce));
   };
@@ -119,12 +124,12 @@ export class PartReader {
         !isKeptBetweenRounds(key) &&
         !this.#requested.has(`${address} ${key}`) &&
         (read.readings[key]?.at ?? 0) < this.#startedAt;
-      nodes.set(address, withoutParts(read, Object.keys(read.readings).filter(isOutdated)));
+      nodes.set(address, withoutReadings(read, Object.keys(read.readings).filter(isOutdated)));
     }
     this.#store.setState({ nodes });
   }
 
-  /** After all parts were requested, notes which of these nodes have got them all in one boot. */
+  /** After all readings were requested, notes which of these nodes have got them all in one boot. */
   saveNodeChecks(addresses: readonly string[]): void {
     const { byId } = this.#sources.cluster.getState().nodes;
     const nodeChecks = new Map([...this.#store.getState().nodeChecks].filter(([address]) => address in byId));
@@ -140,14 +145,14 @@ export class PartReader {
     this.#store.setState({ nodeChecks });
   }
 
-  #isUnchanged({ part, args }: PartRequest, node: NodeRecord, read: TabsState): boolean {
+  #isUnchanged({ reading, args }: ReadingRequest, node: NodeRecord, read: TabsState): boolean {
     if (!this.#scope.skipsUnchanged || args.length > 0) return false;
     const { cluster, now } = this.#sources;
-    return !isDueInRound(part, node, read, now(), cluster.getState().roles?.includes('os:admin') ?? true);
+    return !isDueInRound(reading, node, read, now(), cluster.getState().roles?.includes('os:admin') ?? true);
   }
 
-  /** Returns whether to read this part, and notes if the node misses it. */
-  #admit(node: NodeRecord, request: PartRequest, read: TabsState): boolean {
+  /** Returns whether to read this reading, and notes if the node misses it. */
+  #admit(node: NodeRecord, request: ReadingRequest, read: TabsState): boolean {
     const { pace } = this.#scope;
     if (node.contact.state !== 'answering') {
       this.#phases.set(node.address, null);
@@ -161,50 +166,50 @@ export class PartReader {
     return !pace || isWorthReading(request, read, this.#sources.now(), this.#scope);
   }
 
-  #takeNodes(wanted: DoctorPartRequest): readonly NodeRecord[] {
+  #takeNodes(wanted: DoctorReadRequest): readonly NodeRecord[] {
     const { addresses } = this.#scope;
     const [, shouldRead = () => true] = wanted;
-    const request = toPartRequest(wanted);
+    const request = toReadingRequest(wanted);
     const all = selectNodes(this.#sources.cluster.getState().nodes);
     const nodes: NodeRecord[] = [];
     if (this.#phases.size === 0) for (const node of all) this.#phases.set(node.address, getBootPhase(node));
     for (const node of all.filter(({ address }) => addresses?.includes(address) ?? true)) {
       const read = forCurrentBoot(node, this.#store.getState().nodes.get(node.address) ?? emptyTabsState);
-      const id = `${node.address} ${getPartKey(request)}`;
-      if (this.#requested.has(id) || !shouldRead(node, { all, getDetail: createDetailsLookup(read) })) continue;
+      const id = `${node.address} ${getReadingKey(request)}`;
+      if (this.#requested.has(id) || !shouldRead(node, { all, getReading: createReadingLookup(read) })) continue;
       this.#requested.add(id);
       if (this.#admit(node, request, read)) nodes.push(node);
     }
     return nodes;
   }
 
-  /** Stores the part where this examination's other readings imply it, and returns the nodes that must be asked. */
-  #saveImplied(request: PartRequest, nodes: readonly NodeRecord[]): readonly NodeRecord[] {
-    const key = getPartKey(request);
+  /** Stores the reading where this examination's other readings imply it, and returns the nodes that must be asked. */
+  #saveImplied(request: ReadingRequest, nodes: readonly NodeRecord[]): readonly NodeRecord[] {
+    const key = getReadingKey(request);
     const results = new Map<string, TabsState>();
     for (const node of nodes) {
       const read = forCurrentBoot(node, this.#store.getState().nodes.get(node.address));
-      const result = findImpliedResult(request.part, read, this.#startedAt);
-      if (result) results.set(node.address, withPartResult(read, node.address, key, result, this.#sources.now()));
+      const result = findImpliedResult(request.reading, read, this.#startedAt);
+      if (result) results.set(node.address, withReadResult(read, node.address, key, result, this.#sources.now()));
     }
     if (results.size > 0) this.#save(results, key);
     return nodes.filter(({ address }) => !results.has(address));
   }
 
-  async #readPart(request: DoctorPartRequest): Promise<void> {
+  async #readRequest(request: DoctorReadRequest): Promise<void> {
     const { cluster, client, now } = this.#sources;
     const signal = this.#signal;
-    const { part, args } = toPartRequest(request);
-    const nodes = signal.aborted ? [] : this.#saveImplied({ part, args }, this.#takeNodes(request));
+    const { reading, args } = toReadingRequest(request);
+    const nodes = signal.aborted ? [] : this.#saveImplied({ reading, args }, this.#takeNodes(request));
     if (nodes.length === 0) return;
-    const isShared = getReadingTerms(part).maxAgeMs === 0 && !this.#scope.isReread;
+    const isShared = getReadingTerms(reading).maxAgeMs === 0 && !this.#scope.isReread;
     const queue = isShared ? { maxAgeMs: cluster.getState().allowance.sharedAgeMs } : {};
     const options = { client, readFromNodes: this.#readFromNodes, signal, now, queue };
-    const results = await readTabs(nodes, [{ part, args }], options, this.#store.getState().nodes);
-    if (!signal.aborted) this.#save(results, getPartKey({ part, args }));
+    const results = await readTabs(nodes, [{ reading, args }], options, this.#store.getState().nodes);
+    if (!signal.aborted) this.#save(results, getReadingKey({ reading, args }));
   }
 
-  readonly #readFromNodes: PartSources['readFromNodes'] = async (nodes, read, options) => {
+  readonly #readFromNodes: DoctorReadSources['readFromNodes'] = async (nodes, read, options) => {
     const { pace } = this.#scope;
     if (!pace) return this.#sources.readFromNodes(nodes, read, options);
     await pace.awaitTurn(this.#signal);

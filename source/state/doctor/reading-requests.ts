@@ -8,24 +8,24 @@ import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import type { LogToRead } from '../../domain/doctor/logs/evidence-logs.ts';
 import { listServicesToInspect } from '../../domain/doctor/machine/service-loop.ts';
 import { maxSmallClusterSize, onlyFrom, shouldCompareNode } from '../../domain/doctor/node-filters.ts';
-import type { PartRequest } from '../../talosctl/readings/table.ts';
-import { getPartKey } from '../../talosctl/readings/table.ts';
-import { type TabsState, withoutParts } from '../tabs/tab-store.ts';
+import type { ReadingRequest } from '../../talosctl/readings/table.ts';
+import { getReadingKey } from '../../talosctl/readings/table.ts';
+import { type TabsState, withoutReadings } from '../tabs/tab-store.ts';
 
-/** A part to read, a filter for the nodes to read it from (all by default), and the part's argument. */
-export type DoctorPartRequest = readonly [part: ReadingName, filter?: ReadFilter, argument?: string | undefined];
+/** A reading to read, a filter for the nodes to read it from (all by default), and the reading's argument. */
+export type DoctorReadRequest = readonly [reading: ReadingName, filter?: ReadFilter, argument?: string | undefined];
 
-export const toPartRequest = ([part, , argument]: DoctorPartRequest): PartRequest => ({
-  part,
+export const toReadingRequest = ([reading, , argument]: DoctorReadRequest): ReadingRequest => ({
+  reading,
   args: argument === undefined ? [] : [argument],
 });
 
-const toRequest = ({ reading, from = () => true, argument }: RoundRead): DoctorPartRequest => [reading, from, argument];
+const toRequest = ({ reading, from = () => true, argument }: RoundRead): DoctorReadRequest => [reading, from, argument];
 
 /** Its date says whether the readings that change with the configuration are due again (due-readings.ts). */
 const configurationDateRead: RoundRead = {
   reading: 'configurationAt',
-  from: (_, { getDetail }) => getDetail('volumes').status !== 'loading',
+  from: (_, { getReading }) => getReading('volumes').status !== 'loading',
 };
 
 /**
@@ -58,8 +58,8 @@ const firstPassRequests = [configurationDateRead, ...listReadsFor('first pass')]
   .toSorted((a, b) => getRank(a) - getRank(b))
   .map(toRequest);
 
-/** The first pass leaves these large parts out for the workers of a large cluster. */
-export const planWorkerDetails = (addresses: readonly string[]): readonly DoctorPartRequest[] => [
+/** The first pass leaves these large readings out for the workers of a large cluster. */
+export const planWorkerReadings = (addresses: readonly string[]): readonly DoctorReadRequest[] => [
   ['kernelLog', onlyFrom(addresses)],
   ['pods', onlyFrom(addresses)],
   ['serviceLog', onlyFrom(addresses), 'kubelet'],
@@ -71,9 +71,9 @@ export const listUnscannedWorkers = (all: readonly NodeRecord[]): readonly strin
   all.length <= maxSmallClusterSize ? [] : all.filter((node) => !isControlPlane(node)).map(({ address }) => address);
 
 /** Failed readings stay, so that the check is not called complete. */
-export function withoutWorkerDetails(read: TabsState): TabsState {
-  const keys = planWorkerDetails([]).map(toPartRequest).map(getPartKey);
-  return withoutParts(
+export function withoutWorkerReadings(read: TabsState): TabsState {
+  const keys = planWorkerReadings([]).map(toReadingRequest).map(getReadingKey);
+  return withoutReadings(
     read,
     keys.filter((key) => read.readings[key]?.loaded.status === 'ok'),
   );
@@ -83,32 +83,32 @@ export function withoutWorkerDetails(read: TabsState): TabsState {
 export const planDefaultEntries = (
   diagnosedNodes: readonly DiagnosedNode[],
   unhealthy: ReadonlySet<string>,
-): readonly DoctorPartRequest[] =>
+): readonly DoctorReadRequest[] =>
   diagnosedNodes
-    .filter(({ getDetail }) => getLastValue(getDetail('bootedEntry')))
+    .filter(({ getReading }) => getLastValue(getReading('bootedEntry')))
     .filter(({ node }) => diagnosedNodes.length <= maxSmallClusterSize || unhealthy.has(node.address))
     .slice(0, maxSmallClusterSize)
-    .map(({ node }): DoctorPartRequest => ['defaultEntry', onlyFrom([node.address])]);
+    .map(({ node }): DoctorReadRequest => ['defaultEntry', onlyFrom([node.address])]);
 
 /** Only an installer changes the entry without a boot. So a routine round reads it once per boot, and from one more node. */
 export function planDefaultEntriesInTurn(
   diagnosedNodes: readonly DiagnosedNode[],
   turn: number,
-): readonly DoctorPartRequest[] {
-  const withEntry = diagnosedNodes.filter(({ getDetail }) => getLastValue(getDetail('bootedEntry')));
+): readonly DoctorReadRequest[] {
+  const withEntry = diagnosedNodes.filter(({ getReading }) => getLastValue(getReading('bootedEntry')));
   return withEntry
     .filter(
-      ({ getDetail }, index) => index === turn % withEntry.length || getDetail('defaultEntry').status === 'loading',
+      ({ getReading }, index) => index === turn % withEntry.length || getReading('defaultEntry').status === 'loading',
     )
     .slice(0, maxSmallClusterSize)
-    .map(({ node }): DoctorPartRequest => ['defaultEntry', onlyFrom([node.address])]);
+    .map(({ node }): DoctorReadRequest => ['defaultEntry', onlyFrom([node.address])]);
 }
 
 /** The first pass includes the events of services that may be in a restart loop. */
-export const planFirstPass = (nodes: readonly NodeRecord[], now: number): readonly DoctorPartRequest[] => [
+export const planFirstPass = (nodes: readonly NodeRecord[], now: number): readonly DoctorReadRequest[] => [
   ...firstPassRequests,
   ...listServicesToInspect(nodes, now).map(
-    ({ id, addresses }): DoctorPartRequest => ['serviceHistory', onlyFrom(addresses), id],
+    ({ id, addresses }): DoctorReadRequest => ['serviceHistory', onlyFrom(addresses), id],
   ),
 ];
 
@@ -117,7 +117,7 @@ export function planSecondPass(
   diagnosedNodes: readonly DiagnosedNode[],
   unhealthy: ReadonlySet<string>,
   lacksDevice: boolean,
-): readonly DoctorPartRequest[] {
+): readonly DoctorReadRequest[] {
   const onlyIfUnhealthy = ({ from = () => true, ...read }: RoundRead): RoundRead => ({
     ...read,
     from: (node, context) => unhealthy.has(node.address) && from(node, context),
@@ -132,20 +132,20 @@ export function planSecondPass(
   return reads.map(toRequest);
 }
 
-export const planPeerComparison = (addresses: readonly string[]): readonly DoctorPartRequest[] => [
+export const planPeerComparison = (addresses: readonly string[]): readonly DoctorReadRequest[] => [
   ['settings', onlyFrom(addresses)],
   ['routes', onlyFrom(addresses)],
   ['configurationAt', onlyFrom(addresses)],
 ];
 
-export const planNetworkComparison = (addresses: readonly string[]): readonly DoctorPartRequest[] => [
+export const planNetworkComparison = (addresses: readonly string[]): readonly DoctorReadRequest[] => [
   ['addresses', (node, context) => addresses.includes(node.address) && !shouldCompareNode(node, context)],
   ['linkFeatures', onlyFrom(addresses)],
   ['firewallRules', onlyFrom(addresses)],
 ];
 
-export const toLogRequest = ({ part, name, addresses }: LogToRead): DoctorPartRequest => [
-  part,
+export const toLogRequest = ({ reading, name, addresses }: LogToRead): DoctorReadRequest => [
+  reading,
   onlyFrom(addresses),
   name,
 ];
