@@ -82,6 +82,8 @@ export async function commands(): Promise<readonly Figure[]> {
       const measureOurs = (...flags: string[]) =>
         measureMs(() => run(process.execPath, programFile, ...splitLine(line), ...flags), 1);
       const byHandMs = row.byHand.reduce((sum, line) => sum + measureMs(() => runByHand(line), 0), 0);
+      // The first run after a build has no compiled code.
+      run(process.execPath, programFile, ...splitLine(line));
       const textMs = measureOurs();
       const hasJson = !isBrief && !/--print|^support/.test(line);
       const json = hasJson ? `, JSON ${Math.round(measureOurs('--json'))} ms` : '';
