@@ -1,4 +1,4 @@
-/** Writes the fields in docs/json.md from what the built program prints on the practice clusters. */
+/** Writes the fields in docs/json-fields.md from what the built program prints on the practice clusters. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,8 +14,8 @@ try {
     if (stdout === '') throw new Error(`talos-tui ${command} printed nothing: ${stderr}`);
     return jsonSection(command, JSON.parse(stdout));
   });
-  const page = readFileSync('docs/json.md', 'utf8');
-  writeFileSync('docs/json.md', withGenerated(page, 'docs:json', sections.join('\n\n')));
+  const page = readFileSync('docs/json-fields.md', 'utf8');
+  writeFileSync('docs/json-fields.md', withGenerated(page, 'docs:json', sections.join('\n\n')));
 } finally {
   rmSync(cwd, { recursive: true });
 }

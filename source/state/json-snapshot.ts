@@ -28,7 +28,7 @@ import {
 } from './selectors.ts';
 import { hasOnlyNamedWorkers, listForbiddenParts } from './unread-parts.ts';
 
-/** The output of `--json`, documented in docs/dev/json.md. Unknown values are null, never guessed. */
+/** The output of `--json`, documented in docs/json-fields.md. Unknown values are null, never guessed. */
 export interface JsonSnapshot {
   readonly schema: 1;
   readonly cluster: ClusterSnapshot;

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 
-/** What `--json` prints, strictly: nothing more, nothing less, and null for what is not known (docs/dev/json.md). */
+/** What `--json` prints, strictly: nothing more, nothing less, and null for what is not known (docs/json-fields.md). */
 
 const address = z.string().regex(/^[\w.:-]+$/);
 const version = z.string().regex(/^v\d+\.\d+\.\d+/);

@@ -160,7 +160,7 @@ export function previewLines(
   ];
 }
 
-/** Formats the preview as one JSON object, whose fields are listed in docs/dev/json.md. */
+/** Formats the preview as one JSON object, whose fields are listed in docs/json-fields.md. */
 export function previewJson(change: RequestedChange, { name, address }: NodeLabel, preview: ChangePreview): string {
   const { verdict, command, does, findings, forecast, costs } = preview;
   return formatJson({

@@ -2,7 +2,7 @@ import type { ConversionReport } from '../../domain/convert/conversion.ts';
 import { findIncompatibleMinor } from '../../domain/convert/lines.ts';
 import { formatJson } from '../shared/print.ts';
 
-/** The fields are listed in docs/dev/json.md. */
+/** The fields are listed in docs/json-fields.md. */
 export function formatConversionJson(shown: ConversionReport): string {
   const { folder, files, machines, fileErrors, unexamined, guesses, unread, others } = shown;
   return formatJson({

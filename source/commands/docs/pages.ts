@@ -6,7 +6,7 @@ export const manualSections = {
   Logs: ['logs'],
   'Other work': ['maintain', 'backup', 'machine-config', 'deploy'],
   Connect: ['jump-host', 'assistants', 'privacy'],
-  Reference: ['commands', 'keys', 'configuration', 'json', 'problems', 'limits', 'practice'],
+  Reference: ['commands', 'keys', 'configuration', 'json', 'json-fields', 'problems', 'limits', 'practice'],
 } as const;
 
 export const manualPages = Object.values(manualSections).flat();

@@ -108,7 +108,7 @@ export function healthSummary({ talos, talosctl }: HealthOutcome): string {
   ].join(', ');
 }
 
-/** The fields are listed in docs/dev/json.md. */
+/** The fields are listed in docs/json-fields.md. */
 export function formatHealthJson(outcome: HealthOutcome): string {
   const { cluster, context, notChecked, talos, talosctl } = outcome;
   return formatJson({

@@ -31,7 +31,7 @@ function getExitCode(state: ClusterState, now: number): number {
   return snapshot.cluster.health === 'healthy' ? exitCodes.healthy : exitCodes.notHealthy;
 }
 
-/** Builds the object for `--json`, which is documented in docs/dev/json.md. */
+/** Builds the object for `--json`, which is documented in docs/json-fields.md. */
 export function buildNodesJsonOutput(state: ClusterState, now: number): CommandOutput {
   return {
     text: `${JSON.stringify(buildJsonSnapshot(state, now), null, 2)}\n`,

@@ -28,7 +28,7 @@ interface PreviewedStep extends Pick<ChangePreview, 'command' | 'does'> {
   readonly action: 'snapshot' | RemovalRequest['kind'];
 }
 
-/** Describes what `replace` would do. The fields are listed in docs/dev/json.md. */
+/** Describes what `replace` would do. The fields are listed in docs/json-fields.md. */
 interface ReplacementPreview extends Pick<ChangePreview, 'verdict' | 'findings' | 'costs'> {
   readonly node: NodeLabel;
   readonly steps: readonly PreviewedStep[];

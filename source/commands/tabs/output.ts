@@ -207,7 +207,7 @@ function getValuesByPart({ state }: NodeTabReadings): Readonly<Record<string, un
   return Object.fromEntries(bestLast.map(({ part, value }) => [part, value]));
 }
 
-/** The fields are listed in docs/dev/json.md. */
+/** The fields are listed in docs/json-fields.md. */
 export function buildTabJsonOutput(
   nodes: readonly NodeTabReadings[],
   command: LoadedTabRequest,

@@ -71,7 +71,7 @@ function planToJson({ plan, isAnswered }: DryRunOutcome, heading: PlanClusterInf
   };
 }
 
-/** The fields are listed in docs/dev/json.md. */
+/** The fields are listed in docs/json-fields.md. */
 export function buildUpgradePlanJson(
   outcome: DryRunOutcome,
   heading: PlanClusterInfo,

@@ -62,7 +62,7 @@ export function buildReportText<Own>(report: CommandReport<Own>, input: ViewInpu
   return { text, exitCode };
 }
 
-/** The fields are listed in docs/dev/json.md. */
+/** The fields are listed in docs/json-fields.md. */
 export const buildReportJson = <Own>(
   report: CommandReport<Own>,
   input: ViewInput<Own>,

@@ -125,7 +125,7 @@ export function summarizeApps(
   };
 }
 
-/** The fields are listed in docs/dev/json.md. */
+/** The fields are listed in docs/json-fields.md. */
 export const appToJson = (app: Application) => ({
   kind: parseWorkloadKey(app.key).kind,
   name: getAppName(app.key),

@@ -27,7 +27,7 @@ function objectFor(options: InputOptions = {}, isAnswered = true) {
 describe('the plan as JSON', () => {
   it('has the documented fields, and no others', () => {
     const { object } = objectFor({ choices: { leftOut: ['192.168.1.102'] } });
-    const documentation = readFileSync('docs/dev/json.md', 'utf8');
+    const documentation = readFileSync('docs/json-fields.md', 'utf8');
     const section = documentation.slice(documentation.indexOf('## `talos-tui upgrade'));
     const names = (value: unknown): readonly string[] => {
       if (Array.isArray(value)) return value.flatMap(names);

@@ -41,7 +41,7 @@ describe('the commands of the manual work on a practice cluster', () => {
 });
 
 describe('the manual lists every JSON field (otherwise: npm run docs:json)', () => {
-  const sections = readFileSync('docs/json.md', 'utf8').split(/^### /m);
+  const sections = readFileSync('docs/json-fields.md', 'utf8').split(/^### /m);
   it.each(Object.entries(jsonSamples))('%s', async (command, rest) => {
     const { stdout } = await runProgram(openSandbox(), `${command} ${rest} --json`.split(' '));
     const listed = sections.find((section) => section.startsWith(`${command}\n`))?.split(/\W+/) ?? [];
