@@ -88,7 +88,7 @@ describe('the maintenance mode client', () => {
     ['a timeout', () => ({ failure: { kind: 'timeout', message: 'no response', hint: null } }), 'no response'],
   ])('does not take %s for a machine without disks', async (_, change, problem) => {
     const { unread } = await readWith(/^disks/, change);
-    expect(unread).toEqual([{ reading: 'disks', problem: expect.stringContaining(problem) }]);
+    expect(unread).toEqual([{ part: 'disks', problem: expect.stringContaining(problem) }]);
   });
 
   it('reports the contents of a disk as unknown if its partitions cannot be read', async () => {

@@ -111,7 +111,7 @@ const reportsByName = {
     read: async (engine: Engine, setup: ClusterSetup, { apps }: ReportRequest) => ({
       ...initialAppList,
       ...apps,
-      usages: await readAppUsages(engine).finally(() => readUpgrades(engine, setup)),
+      usages: await readAppUsages(engine, () => readUpgrades(engine, setup)),
     }),
   },
   etcd: { report: etcdView, isWhole: true, needs: needEtcd, read: async () => null },

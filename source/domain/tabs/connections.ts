@@ -41,12 +41,14 @@ export function countSocketStates(connections: readonly Connection[]): readonly 
 
 /** Puts listening sockets first, sorted by port, followed by the rest, sorted by remote address. */
 export function sortConnections(connections: readonly Connection[]): readonly Connection[] {
-  const port = ({ port: port }: SocketEndpoint): number => port ?? 0;
+  const getPort = ({ port }: SocketEndpoint): number => port ?? 0;
   const listeners = connections.filter(isListening);
   const others = connections.filter((connection) => !isListening(connection));
   return [
-    ...listeners.toSorted((a, b) => port(a.local) - port(b.local) || compareStrings(a.protocol, b.protocol)),
-    ...others.toSorted((a, b) => compareStrings(a.remote.address, b.remote.address) || port(a.remote) - port(b.remote)),
+    ...listeners.toSorted((a, b) => getPort(a.local) - getPort(b.local) || compareStrings(a.protocol, b.protocol)),
+    ...others.toSorted(
+      (a, b) => compareStrings(a.remote.address, b.remote.address) || getPort(a.remote) - getPort(b.remote),
+    ),
   ];
 }
 

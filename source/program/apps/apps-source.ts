@@ -29,12 +29,15 @@ function areUnreadyNodesJudged({ nodes, kubernetesNodes }: ClusterState): boolea
     .every((node) => node.contact.state === 'answering' || isUnresponsive(node));
 }
 
-/** Reads the record and the usage once, for the command. */
-export async function readAppUsages(engine: Engine): Promise<AppListState['usages']> {
+/**
+ * Reads the record and the usage once, for the command.
+ * @param readMore - runs after the record, while the usage waits for its second sample.
+ */
+export async function readAppUsages(engine: Engine, readMore: () => Promise<void>): Promise<AppListState['usages']> {
   const read = openUsageReader(engine, new AbortController().signal);
   const readApps = async () => {
     await waitUntilFullyRead(engine.store, clusterReadTimeoutMs, areUnreadyNodesJudged);
-    return engine.apps.read();
+    return engine.apps.read().finally(readMore);
   };
   const startedAt = performance.now();
   const waitForSecondRead = () => abortableDelay(getRateSampleGapMs(performance.now() - startedAt));

@@ -257,9 +257,7 @@ export async function openDeployment(
     throw new AppError('other', lock.text, 'Continue there, or quit it first.');
   }
   const unfinished = records.unfinished();
-  const isNamed = addresses.every((givenAddress) =>
-    unfinished?.machines.some(({ address }) => address === givenAddress),
-  );
+  const isNamed = addresses.every((given) => unfinished?.machines.some(({ address }) => address === given));
   const deployment = createDeployment(tools, isNamed ? unfinished : null);
   if (addresses.length > 0) deployment.add(addresses);
   return {

@@ -86,7 +86,7 @@ describe('the output of a tab command', () => {
           told: { disks: [], mounts: [{ places: ['/var'], fullness: 'full' }] },
           errors: [],
         },
-        { hostname: 'intel', told: { disks: null, volumes: null }, errors: [{ reading: 'disks' }, {}] },
+        { hostname: 'intel', told: { disks: null, volumes: null }, errors: [{ part: 'disks' }, {}] },
         { hostname: 'm1mac', told: { mounts: null }, errors: [{ kind: 'no-route' }, {}] },
       ],
     });

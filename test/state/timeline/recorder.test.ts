@@ -53,7 +53,7 @@ function open(
     cluster,
     folder,
     client: {
-      read: (async ({ part }: { part: string }, asked: readonly string[]) => {
+      read: (async ({ reading: part }: { reading: string }, asked: readonly string[]) => {
         calls.push(part);
         return { values: new Map(asked.map((node) => [node, parts[part] ?? null])), errors: new Map() };
       }) as never,

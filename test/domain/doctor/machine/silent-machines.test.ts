@@ -124,7 +124,7 @@ describe('a machine in maintenance mode', () => {
 
   it('has no disk, unless its disks could not be read', () => {
     expect(explain({ disks: [] })).toContain('no built-in disk');
-    expect(explain({ disks: [], unread: [{ reading: 'disks', problem: 'timed out' }] })).toBe('waits');
+    expect(explain({ disks: [], unread: [{ part: 'disks', problem: 'timed out' }] })).toBe('waits');
   });
 
   it('lacks a link that the folder names, unless Talos creates it', () => {
