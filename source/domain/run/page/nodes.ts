@@ -178,13 +178,16 @@ function getMainStepState(steps: readonly PageStep[], name: PageStep['name']): P
   return getState('start') === 'waiting' ? 'running' : getState('start');
 }
 
-function listStepStates({ state, steps }: RowContext, step: PlacedStep): PageNode['stepStates'] {
+/** The run keeps judging a node that is done. */
+const verifyStatesByMark: Partial<Record<NodeMark, PageStep['state']>> = { faulty: 'failed', doubtful: 'running' };
+
+function listStepStates({ state, steps }: RowContext, step: PlacedStep, mark: NodeMark): PageNode['stepStates'] {
   const { task, node, nodeState } = step;
   if (task.kind !== 'upgrade' || nodeState.state === 'skipped' || isRollingBack(state)) return [];
   if (nodeState.starts === 0) return mainUpgradeSteps.map(() => 'waiting');
   if (nodeState.state === 'done') {
     const isDrained = nodeState.before?.isDrainedFirst || getUpgradeDrainMode(node.command.command) !== 'nobody';
-    return mainUpgradeSteps.map((name) => (name === 'move pods' && !isDrained ? 'not seen' : 'done'));
+    return [isDrained ? 'done' : 'not seen', 'done', 'done', verifyStatesByMark[mark] ?? 'done'];
   }
   const isInProgress = step.at === state.at && steps.length > 0;
   return isInProgress ? mainUpgradeSteps.map((name) => getMainStepState(steps, name)) : [];
@@ -202,7 +205,7 @@ function toRow(context: RowContext, step: PlacedStep): PageNode {
     isCurrent: at === state.at && state.phase !== 'ended',
     versions: listVersions(state, step),
     tookMs: mark === 'done' ? getWorkMs(input.turns[at]) : null,
-    stepStates: listStepStates(context, step),
+    stepStates: listStepStates(context, step, mark),
   };
 }
 

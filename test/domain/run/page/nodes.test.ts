@@ -24,6 +24,20 @@ function failFirstNode(seen = silent): Drive {
   });
 }
 
+describe('the steps of a node', () => {
+  const listLastSteps = (run: Drive) => buildPage(run.state()).nodes.map(({ stepStates }) => stepStates.at(-1));
+
+  it('end with a verification that has failed, once pods fail there', () => {
+    expect(listLastSteps(afterFirstNode())).toEqual(['done', 'waiting', 'waiting']);
+    expect(listLastSteps(stopAtGate(afterFirstNode(), failingOn('m1mac')))).toEqual(['failed', 'waiting', 'waiting']);
+  });
+
+  it('stay done if the difference is about no node', () => {
+    const run = stopAtGate(afterFirstNode(), failingOn('m1mac', { failsOn: undefined }));
+    expect(listLastSteps(run)).toEqual(['done', 'waiting', 'waiting']);
+  });
+});
+
 describe('the mark of a node', () => {
   it('follows its step while all goes well', () => {
     const run = afterFirstNode();
