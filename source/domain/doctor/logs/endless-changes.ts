@@ -1,4 +1,3 @@
-import { secondMs } from '../../base/duration.ts';
 import { withDetails } from '../../base/sentence.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { type Findings, toSources } from '../finding.ts';
@@ -10,7 +9,6 @@ const changePattern = /^(?:(assigned|created)|removed|deleted) (address|route|li
 
 /** A new configuration or a lease changes an object once or twice. */
 const minCycles = 10;
-const minDurationMs = 30 * secondMs;
 
 const groupChanges = memoizeByLog((messages: readonly TalosMessage[]) => {
   const changes = messages.flatMap((message) => {
@@ -28,10 +26,12 @@ export function findEndlessChanges(messages: readonly TalosMessage[], { now }: D
         changes.filter((change) => change.isAdded === isAdded),
         now,
         minCycles,
-        minDurationMs,
       ),
     );
     if (!removing || !adding) return null;
+    // A short burst must still go on, both now and at the read that confirms it.
+    const lastAt = removing.last.at;
+    if (now - lastAt > (lastAt - removing.since) / 3) return null;
     return {
       name: 'setting',
       key: `endless:${name}`,

@@ -30,9 +30,13 @@ describe('what Talos does and undoes', () => {
     ]);
   });
 
+  it('is noticed in its first half minute, because the next round comes minutes later', () => {
+    expect(listTexts(every(0.02, 20, 0), both)).toHaveLength(1);
+  });
+
   it.each([
     ['it has happened a few times', every(0.1, 9, 0), both],
-    ['it was a burst of a few seconds', every(0.02, 20, 0), both],
+    ['a burst of a few seconds is over at the confirming read', every(0.02, 20, 10 / 60), both],
     ['it has stopped', every(0.1, 50, 4), both],
     ['a lease is renewed every hour', every(60, 20, 0), both],
     ['nothing is undone', every(0.1, 50, 0), ['assigned address']],
