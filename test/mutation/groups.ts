@@ -88,6 +88,11 @@ export const mutationGroups = [
     ['domain/logs/{cri,entry}', 'commands/logs/entries'],
     85,
   ),
+  glue(
+    'declared checks',
+    ['domain/doctor/{optional-features,machine/{hosted,disk-health},logs/{endless-changes,host-dns}}'],
+    ['domain/doctor/{optional-features,declarations,logs/talos-network}'],
+  ),
   group('crash lines', ['domain/logs/crash-lines'], ['domain/logs/crash-lines'], 75),
   group('log cursor', ['domain/logs/cursor'], ['domain/logs/cursor', 'state/logs/catch-up'], 75),
   group(

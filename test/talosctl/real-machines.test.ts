@@ -83,8 +83,8 @@ describe('real machines', () => {
     { reading: 'talosContainers', args: [] },
     { reading: 'serviceEvents', args: ['etcd'] },
     { reading: 'images', args: ['system'] },
-  ])('fill the tabs: $part $args', async (part) => {
-    const reading = await clientOf('real-healthy').read(part, [first], via);
+  ])('fill the tabs: $reading $args', async (request) => {
+    const reading = await clientOf('real-healthy').read(request, [first], via);
     expect([...reading.errors]).toEqual([]);
     expect(reading.values.get(first)).toMatchSnapshot();
   });
@@ -200,8 +200,8 @@ describe('real machines with faults', () => {
   it.each<ReadingRequest>([
     { reading: 'diagnostics', args: [] },
     { reading: 'nameServers', args: [] },
-  ])('report $part', async (part) => {
-    const reading = await clientOf('real-troubles').read(part, [worker], via);
+  ])('report $reading', async (request) => {
+    const reading = await clientOf('real-troubles').read(request, [worker], via);
     expect([...reading.errors]).toEqual([]);
     expect(reading.values.get(worker)).toMatchSnapshot();
   });

@@ -44,6 +44,14 @@ describe('the containers that Talos runs itself', () => {
     expect(listDecidingReadings(cause)).toMatchObject([{ reading: 'hostedContainers' }]);
   });
 
+  it('count as failed, and need a change to start again, only if Talos has given up', () => {
+    const [givenUp, retried] = findOnIntel({ hostedContainers: recorded });
+    const restart = expect.stringContaining('only after a change');
+    expect(givenUp).toMatchObject({ hasFailed: true, mayBeOlder: false, next: restart });
+    expect(retried).toMatchObject({ mayBeOlder: true, next: expect.not.stringContaining('only after a change') });
+    expect(retried?.hasFailed).toBeFalsy();
+  });
+
   it.each([
     ['fails its health check', { health: 'degraded' }],
     ['keeps failing: exit code 2', { state: 'starting', health: 'pulling', error: 'exit code 2' }],
@@ -57,6 +65,9 @@ describe('the containers that Talos runs itself', () => {
     ['runs again after a failure', { error: 'exit code 2', restarts: 1 }],
     ['has done its work', { state: 'succeeded' }],
     ['has exited without an error, and restarts', { state: 'backoff', health: 'degraded' }],
+    ['has done its work after a failure', { state: 'succeeded', error: 'exit code 2' }],
+    ['is pending, and waits for nothing', { state: 'pending', health: 'pending', changedAt: ago(30) }],
+    ['is past its wait', { state: 'pulling', health: 'pulling', waitingFor: ['mounts'], changedAt: ago(30) }],
     ['pulls its image', { state: 'pulling', health: 'pulling', changedAt: ago(30) }],
     ['has just begun to wait', { state: 'pending', health: 'pending', waitingFor: ['mounts'], changedAt: ago(9) }],
   ])('are fine if one %s', (_, changes) => {
@@ -113,6 +124,11 @@ describe('a RAID array', () => {
     ]);
   });
 
+  it('names the disks that must stay, if there are any', () => {
+    expect(findWith({ inSyncMembers: ['/dev/sda'] })[0]?.evidence).toEqual([{ label: 'in sync', text: '/dev/sda' }]);
+    expect(findWith({ inSyncMembers: [], members: [] })[0]?.evidence).toEqual([]);
+  });
+
   it('does not work while it lacks its disks', () => {
     const waiting = { raidDevices: 0, members: [], inSyncMembers: undefined, status: 'waiting' };
     expect(findWith(waiting)).toMatchObject([{ text: 'the RAID array data does not work: its status is "waiting"' }]);
@@ -125,6 +141,19 @@ describe('a RAID array', () => {
   ])('is fine if %s', (_, changes) => {
     expect(findWith(changes)).toEqual([]);
   });
+});
+
+it('reports only the disk that says that it is failing', () => {
+  const toDisk = (id: string, isHealthy: boolean) => ({
+    id,
+    isHealthy,
+    message: null,
+    temperature: 40,
+    wornPercent: 1,
+  });
+  expect(findOnIntel({ diskHealth: [toDisk('sda', true), toDisk('sdb', false)] })).toMatchObject([
+    { subject: { kind: 'disk', name: 'sdb' }, isAlone: true },
+  ]);
 });
 
 it.each([
@@ -203,11 +232,23 @@ describe('what the rounds read for these features', () => {
     expect(listRead({ documentKinds: tooOld })).toEqual([]);
   });
 
-  it('is only what the machine config turns on', () => {
-    expect(listRead({ documentKinds: ok(['BGPInstanceConfig', 'ContainerConfig']) })).toEqual([
-      'bgpPeers',
-      'hostedContainers',
-    ]);
+  it.each([
+    ['BGPInstanceConfig', 'bgpPeers'],
+    ['ContainerConfig', 'hostedContainers'],
+    ['VirtualMachineConfig', 'hostedMachines'],
+    ['RAIDArrayConfig', 'raidArrays'],
+    ['LVMLogicalVolumeConfig', 'logicalVolumes'],
+  ])('is only what the machine config turns on, with %s', (kind, reading) => {
+    expect(listRead({ documentKinds: ok([kind]) })).toEqual([reading]);
+  });
+
+  it.each([
+    ['nothing', denied, []],
+    ['anything', denied, [{ peer: '10.0.0.1' }]],
+    ['anything', ok(['BGPInstanceConfig']), []],
+  ])('is changed by %s if the kinds are %j and the sessions %j', (source, documentKinds, peers) => {
+    const getReading = (name: string) => (name === 'documentKinds' ? documentKinds : ok(peers)) as Loaded<never>;
+    expect(declaredReads.find(({ reading }) => reading === 'bgpPeers')?.changesWith?.(getReading)).toBe(source);
   });
 
   it('includes an array that Talos is installed on, which has no document', () => {

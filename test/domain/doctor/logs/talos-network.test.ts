@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { listDecidingReadings } from '../../../../source/domain/doctor/deciding-readings.ts';
+import { listDnsHosts } from '../../../../source/domain/doctor/logs/host-dns.ts';
 import { causesOf, every, iso, talos } from '../../../helpers/doctor-findings.ts';
 
 const say = (minutes: number, text: string, fields: object): string =>
@@ -56,19 +57,25 @@ describe('Talos’ DNS', () => {
   const host = '[fd54:616c:6f73:0:204f:5320:444e:531]:53';
   const id = 'kube-system/coredns-c5twl:coredns:0a1b';
   const pods = [{ id, isInPod: true, status: 'CONTAINER_RUNNING', namespace: 'k8s.io', name: '', image: '', pid: 1 }];
-  const bindError = say(20, 'ignoring ipv6 dns runner error', {
-    controller: 'dns-resolve-cache',
-    error: `error creating "udp6" packet conn: listen udp6 ${host}: bind: cannot assign requested address`,
-  });
+  const failToBind = (minutes: number): string =>
+    say(minutes, 'ignoring ipv6 dns runner error', {
+      controller: 'dns-resolve-cache',
+      error: `error creating "udp6" packet conn: listen udp6 ${host}: bind: cannot assign requested address`,
+    });
+  const bindError = failToBind(20);
   const refuse = (minutes: number, upstream = host): string =>
     `${iso(minutes)} stdout F [ERROR] plugin/errors: 2 example.net. A: read udp [fd00::5]:40100->${upstream}: read: connection refused`;
   const diagnose = (kernelLog: readonly string[], coreDnsLog: readonly string[]) =>
     causesOf({ read: { intel: { pods, kernelLog, ...{ [`containerLog ${id}`]: coreDnsLog } } } });
 
   it('does not listen if it could not bind the address at which CoreDNS is refused', () => {
-    const [cause = expect.unreachable(), ...others] = diagnose([bindError], [refuse(1)]);
+    const [cause = expect.unreachable(), ...others] = diagnose(
+      [bindError, say(10, 'request failed', { error: 'timeout' })],
+      [refuse(1)],
+    );
     expect(others).toEqual([]);
     expect(cause.text).toBe('Talos’ DNS does not listen for pods: they resolve no outside name');
+    expect(cause).toMatchObject({ hasFailed: true, evidence: [{ text: expect.stringContaining('bind') }] });
     expect(cause.steps).toMatchObject([{ action: 'reboot', node: { name: 'intel' } }]);
     expect(listDecidingReadings(cause)).toEqual([{ reading: 'containerLog', argument: id }]);
   });
@@ -77,8 +84,16 @@ describe('Talos’ DNS', () => {
     ['no pod uses IPv6', [bindError], []],
     ['another name server refuses CoreDNS', [bindError], [refuse(1, '10.0.0.1:53')]],
     ['the refusals have stopped', [bindError], [refuse(7)]],
+    ['the refusals came before it', [failToBind(2)], [refuse(3)]],
     ['it has never failed to listen', [], [refuse(1)]],
   ])('is not blamed if %s', (_, kernelLog, coreDnsLog) => {
     expect(diagnose(kernelLog, coreDnsLog)).toEqual([]);
+  });
+
+  it('is looked for on the first three nodes that run CoreDNS', () => {
+    const toApp = (key: string, ...nodes: string[]) => [key, { key, pods: nodes.map((node) => ({ node })) }] as const;
+    const apps = new Map([toApp('Deployment home/web', 'e'), toApp('Deployment kube-system/coredns', ...'abcd')]);
+    expect(listDnsHosts(apps as never)).toEqual(['a', 'b', 'c']);
+    expect(listDnsHosts(null)).toEqual([]);
   });
 });
