@@ -51,7 +51,7 @@ const toQuestion = (line = ''): Page['question'] => {
 const lookMs = 300;
 
 /** The heading of the run's nodes. The live view and the plan have other columns. */
-const runTitlePattern = /^ +NODE +STATE( +TALOS)?( +ADDRESS +TOOK)?$/;
+const runTitlePattern = /^ +NODE +STATE( +TALOS)?( +DRAIN +INSTALL +REBOOT +VERIFY)?( +ADDRESS +TOOK)?$/;
 
 function listChoiceRows(lines: readonly string[]): readonly string[] {
   const below = lines.slice(lines.findIndex((line) => line.startsWith('─ what now ')) + 1 || lines.length, -1);

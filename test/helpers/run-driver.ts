@@ -62,7 +62,7 @@ export function driveWizard(terminal: Terminal): WizardDriver {
     await sees((shown) => shown.text().includes(label) && !isRefused(shown));
     terminal.write('R');
     await sees(
-      (shown) => isRefused(shown) || /NODE +STATE( +TALOS)?( +ADDRESS +TOOK)? *$|^ +\$ talosctl /m.test(shown.text()),
+      (shown) => isRefused(shown) || /NODE +STATE( +TALOS\b.*| +ADDRESS +TOOK)? *$|^ +\$ talosctl /m.test(shown.text()),
     );
     if (isRefused(terminal)) await start(label);
   }

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { createActionReader } from '../../../source/simulator/practice/practice-folder.ts';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
 import { eventually, until } from '../../helpers/computer.ts';
 import { closeJumpLabs, openJumpLab, passphrase, secondPromptPattern, typePassphrase } from '../../helpers/jump-lab.ts';
@@ -95,7 +94,7 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('a change through a jump ho
     process.kill(-run.terminal.pid, 'SIGHUP');
     goOn();
     expect(await run.terminal.waitForExit()).toEqual({ exitCode: 129, signal: 0 });
-    expect(createActionReader(lab.practice.directory)().slice(-2)).toMatchObject([
+    expect(listChanges(lab.practice.directory).slice(-2)).toMatchObject([
       { node: intel, reboot: 'well' },
       { node: intel, clear: 'cordoned' },
     ]);
@@ -122,7 +121,7 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('a change through a jump ho
     await run.terminal.waitFor('Press Ctrl+C to leave now.');
     goOn();
     expect(await run.terminal.waitForExit()).toEqual({ exitCode: 130, signal: 0 });
-    expect(createActionReader(lab.practice.directory)().slice(-2)).toMatchObject([
+    expect(listChanges(lab.practice.directory).slice(-2)).toMatchObject([
       { node: intel, reboot: 'well' },
       { node: intel, clear: 'cordoned' },
     ]);

@@ -10,7 +10,7 @@ it('the disks tab reports a full disk, and leads to its usage and the image list
   await terminal.waitFor('▸1 overview');
   terminal.write('3');
   await terminal.waitFor('✖ /var is full: 100 % used, 310 MB of 998 GB free');
-  await terminal.waitFor(/└─ nvme0n1p4 +998 GB +✖ 100 % +xfs +EPHEMERAL +\/var/);
+  await terminal.waitFor(/└─ nvme0n1p4 +998 GB +✖ 100 % ■+ +xfs +EPHEMERAL +\/var/);
   terminal.write('\r');
   await terminal.waitFor('▸9 files');
   await terminal.waitFor(/lib\/ .* GB/);
