@@ -150,6 +150,7 @@ it('reports only the disk that says that it is failing', () => {
     message: null,
     temperature: 40,
     wornPercent: 1,
+    hoursOn: 100,
   });
   expect(findOnIntel({ diskHealth: [toDisk('sda', true), toDisk('sdb', false)] })).toMatchObject([
     { subject: { kind: 'disk', name: 'sdb' }, isAlone: true },

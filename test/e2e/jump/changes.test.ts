@@ -11,6 +11,9 @@ afterAll(closeJumpLabs);
 const intel = '192.168.1.102';
 const upgrade = ['upgrade', '--to', 'v1.13.3', '--nodes', 'intel'];
 
+/** The note for colleagues does not delay a change, so it may come before or after it. */
+const listChanges = (directory: string) => createActionReader(directory)().filter((action) => !('workNotes' in action));
+
 describe.skipIf(whyNoJumpServer !== null).concurrent('a change through a jump host', () => {
   it('is stopped once the link is back, and an upgrade goes on while the link is down', async () => {
     const { jump, lab, open } = await openJumpLab();
