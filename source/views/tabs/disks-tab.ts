@@ -219,6 +219,6 @@ export const disksTab: TabDefinition = {
   },
   json(input) {
     const { disks, volumes, fileSystems } = getStorageData(input);
-    return { disks, failingVolumes: volumes?.filter(hasVolumeProblem) ?? null, volumes, mounts: fileSystems };
+    return { disks, troubledVolumes: volumes?.filter(hasVolumeProblem) ?? null, volumes, mounts: fileSystems };
   },
 };

@@ -35,7 +35,7 @@ describe.each(recordedVersions())('disks with talosctl %s', (version) => {
     const isOld = version === 'v1.6.4';
     expect(json).toMatchObject({
       disks: [{ id: 'nvme0n1', isSystem: true, volumes: isOld ? null : [{}, {}, {}, { name: 'EPHEMERAL' }] }],
-      failingVolumes: isOld ? null : [],
+      troubledVolumes: isOld ? null : [],
       mounts: [{ device: expect.any(String), places: ['/var'], fullness: null }, {}, {}, {}],
     });
   });
