@@ -1,4 +1,5 @@
 import { findingRulesByName } from '../domain/cluster/status/finding-kinds.ts';
+import { isAbout } from '../domain/cluster/status/finding-subject.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 
 const styleBySeverity = {
@@ -8,11 +9,11 @@ const styleBySeverity = {
 } as const;
 
 type FindingStyle = (typeof styleBySeverity)[keyof typeof styleBySeverity];
-type StyleableFinding = Pick<DoctorFinding, 'name' | 'key' | 'severity'>;
+type StyleableFinding = Pick<DoctorFinding, 'name' | 'subject' | 'severity'>;
 
 /** A finding that only degrades health is styled as a warning, as in the live view, even if the doctor ranks it as bad. */
-export function getFindingStyle({ name, key, severity }: StyleableFinding): FindingStyle {
-  const isDegrading = key.startsWith('service:') || findingRulesByName[name].health === 'degraded';
+export function getFindingStyle({ name, subject, severity }: StyleableFinding): FindingStyle {
+  const isDegrading = isAbout({ subject }, 'service') || findingRulesByName[name].health === 'degraded';
   return styleBySeverity[severity === 'bad' && isDegrading ? 'warning' : severity];
 }
 

@@ -93,7 +93,7 @@ it.each([
     store,
     read: () => new Promise(() => store.setState(readingsWith(mounts))),
     async readRequested(requests) {
-      if (requests.some(([reading]) => reading === 'mounts')) store.setState(readingsWith(secondRead));
+      if (requests.some(({ reading }) => reading === 'mounts')) store.setState(readingsWith(secondRead));
     },
     readWarnings: async () => {},
     readAppEvidence: async () => {},

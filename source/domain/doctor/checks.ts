@@ -1,7 +1,6 @@
 import { listPressures } from '../apps/pressure.ts';
 import type { Application, AppRecord } from '../apps/types.ts';
 import { withoutAppWarnings } from '../apps/warnings.ts';
-import type { ReadingName } from '../base/freshness.ts';
 import { getLastList, getLastValue, type Loaded, mapLoaded } from '../base/loaded.ts';
 import type { EtcdMember, EtcdSummary } from '../cluster/etcd/etcd.ts';
 import type { PastChange } from '../cluster/history/history.ts';
@@ -14,9 +13,9 @@ import { bootCheck, checkRemovedNode, explainChosenStop } from './causes/history
 import type { LastRun } from './causes/last-run.ts';
 import type { UpgradeSources } from './causes/upgrades.ts';
 import { checkOutsideUpgrade } from './causes/upgrades.ts';
-import type { CheckDeclaration, NodeCheckDeclaration, RoundRead } from './declaration.ts';
+import type { CheckDeclaration, NodeCheckDeclaration } from './declaration.ts';
 import { type DiagnosedNode, getReadTime } from './diagnosed-node.ts';
-import { runEtcdClusterChecks } from './etcd/etcd-cluster.ts';
+import { etcdClusterCheck } from './etcd/etcd-cluster.ts';
 import { etcdSpeedCheck } from './etcd/etcd-log.ts';
 import { checkBootstrap, checkEtcdMember } from './etcd/etcd-member.ts';
 import { collectFindings, type DoctorCheck, type DoctorFinding } from './finding.ts';
@@ -38,8 +37,9 @@ import { checkMissingComponents } from './kubernetes/missing-components.ts';
 import { findLostNodes, findNodeConditionProblems, findSilentKubelets } from './kubernetes/node-objects.ts';
 import { adviseOutOfService, findReturnedNode } from './kubernetes/out-of-service.ts';
 import { staticPodsCheck } from './kubernetes/static-pods.ts';
+import { planCardReads } from './kubernetes/unoffered-devices.ts';
 import type { SettingSources } from './leads/error-settings.ts';
-import { findLogStorms, logStormReads } from './logs/log-storm.ts';
+import { findLogStorms } from './logs/log-storm.ts';
 import { talosLogCheck } from './logs/talos-log-check.ts';
 import {
   type ClusterAccessState,
@@ -55,14 +55,14 @@ import { linksCheck } from './machine/links.ts';
 import {
   adviseReplacement,
   checkMachineStage,
-  checkMemoryUsage,
   checkTalosApiContact,
   clockCheck,
+  memoryCheck,
   outOfMemoryCheck,
 } from './machine/machine.ts';
 import { networkChecks, virtualIpCheck } from './machine/network.ts';
 import type { EventSources } from './machine/open-restart.ts';
-import { checkServices } from './machine/services.ts';
+import { servicesCheck } from './machine/services.ts';
 import type { SilentMachineSources } from './machine/silent-machines.ts';
 import { checkStorageData, fileSystemsCheck, volumesCheck } from './machine/storage.ts';
 import { checkUnexpectedStops, findRebootsInEvents } from './machine/unexpected-stops.ts';
@@ -70,6 +70,7 @@ import type { AppFacts } from './pods/app-facts.ts';
 import { findFailedJobs, findRepeatedWarnings, findStuckPodProblems } from './pods/stuck-pods.ts';
 import { checkSystemPods } from './pods/system-pods.ts';
 
+/** Declares a check that needs only what the feed or other checks read. */
 const withoutReads = <Inputs extends readonly unknown[]>(
   run: CheckDeclaration<Inputs>['run'],
 ): CheckDeclaration<Inputs> => ({ reads: [], run });
@@ -78,10 +79,10 @@ const withoutReads = <Inputs extends readonly unknown[]>(
 const basicNodeChecks: readonly NodeCheckDeclaration[] = [
   withoutReads((diagnosed) => checkTalosApiContact(diagnosed)),
   withoutReads(checkMachineStage),
-  withoutReads(checkServices),
+  servicesCheck,
   kubernetesNodeCheck,
   withoutReads(checkEtcdMember),
-  withoutReads(checkMemoryUsage),
+  memoryCheck,
   talosDiagnosticsCheck,
   fileSystemsCheck,
   volumesCheck,
@@ -260,13 +261,13 @@ const clusterChecks: readonly CheckDeclaration<[DiagnosedCluster]>[] = [
   withoutReads((cluster) =>
     checkClientCertificate(cluster, findIssuerAddress(cluster.diagnosedNodes.map(({ node }) => node))),
   ),
-  { reads: [...basicNodeChecks, ...furtherNodeChecks].flatMap(({ reads }) => reads), run: checkNodes },
+  withoutReads(checkNodes),
   withoutReads(({ diagnosedNodes }) => checkBootstrap(diagnosedNodes)),
-  withoutReads(({ diagnosedNodes, etcd, etcdMembers }) => runEtcdClusterChecks(diagnosedNodes, etcd, etcdMembers)),
+  etcdClusterCheck,
   conflictsCheck,
   virtualIpCheck,
   withoutReads(({ diagnosedNodes }) => checkMissingComponents(diagnosedNodes)),
-  withoutReads(runKubernetesChecks),
+  { reads: [], planSecondPass: planCardReads, run: runKubernetesChecks },
   withoutReads(checkOutsideUpgrade),
   withoutReads(checkPodNetwork),
   busyProcessesCheck,
@@ -279,12 +280,4 @@ const clusterChecks: readonly CheckDeclaration<[DiagnosedCluster]>[] = [
 export const runClusterChecks = (cluster: DiagnosedCluster): readonly DoctorCheck[] =>
   runChecks(clusterChecks, cluster);
 
-/** All that the checks declare. */
-export const declaredReads: readonly RoundRead[] = [...clusterChecks.flatMap(({ reads }) => reads), ...logStormReads];
-
-export const planFurtherReads = (diagnosedNodes: readonly DiagnosedNode[]): readonly RoundRead[] =>
-  clusterChecks.flatMap(({ planReads }) => planReads?.(diagnosedNodes) ?? []);
-
-/** Returns the declaration of a reading that takes no argument. */
-export const findDeclaredRead = (name: ReadingName): RoundRead | undefined =>
-  declaredReads.find(({ reading, argument }) => reading === name && argument === undefined);
+export const declaredChecks = [...basicNodeChecks, ...furtherNodeChecks, ...clusterChecks];

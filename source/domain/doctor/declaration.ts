@@ -1,7 +1,9 @@
 import type { ReadingName, ReadingValues } from '../base/freshness.ts';
 import { getLoadError, type Loaded } from '../base/loaded.ts';
 import type { PastChange } from '../cluster/history/history.ts';
+import type { KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts';
 import { isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
+import type { PodWarning } from '../tabs/pods.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { completeFindings, createCheck, type DoctorCheck, type Findings } from './finding.ts';
 
@@ -19,12 +21,18 @@ export type ReadFilter = (
 /** What can change a reading within a boot. A routine round skips it until then, but for an hour at most. */
 export type ChangeSource = 'anything' | 'status event' | 'configuration' | 'nothing';
 
-/** One reading that the doctor's rounds make. */
-export interface RoundRead {
+/** A reading, and the nodes to read it from. */
+export interface DoctorRead {
   readonly reading: ReadingName;
-  readonly argument?: string;
+  readonly argument?: string | undefined;
   /** The default is every node. */
   readonly from?: ReadFilter;
+}
+
+/** One reading that the doctor's rounds make. */
+export interface RoundRead extends DoctorRead {
+  /** It is large, so `from` leaves out a large cluster's workers. They are read afterwards, in groups. */
+  readonly scansWorkers?: true;
   /** The second pass knows the results of the first. With `on a problem`, it skips the nodes that have none. */
   readonly when?: 'first pass' | 'second pass' | 'on a problem';
   /** The default is `anything`. */
@@ -42,11 +50,23 @@ export interface NodeCheckContext {
   readonly ownChanges: readonly PastChange[];
 }
 
+/** What the first pass has shown. */
+export interface FirstPassResult {
+  readonly diagnosedNodes: readonly DiagnosedNode[];
+  /** The addresses of the nodes that have a problem. */
+  readonly unhealthy: ReadonlySet<string>;
+  readonly machines: Loaded<readonly KubernetesMachine[]>;
+  readonly warnings: Loaded<readonly PodWarning[]>;
+  /** Counts the live view's routine rounds. It is null in any other. */
+  readonly routineTurn: number | null;
+}
+
 export interface CheckDeclaration<Inputs extends readonly unknown[]> {
   /** What the live view's feed reads anyway is not listed. */
   readonly reads: readonly RoundRead[];
-  /** Further reads for the second pass, which depend on several nodes. */
-  readonly planReads?: (diagnosedNodes: readonly DiagnosedNode[]) => readonly RoundRead[];
+  /** These two plan the reads whose nodes or arguments depend on the whole cluster. */
+  readonly planFirstPass?: (nodes: readonly NodeRecord[], now: number) => readonly DoctorRead[];
+  readonly planSecondPass?: (result: FirstPassResult) => readonly DoctorRead[];
   readonly run: (...inputs: Inputs) => DoctorCheck | readonly DoctorCheck[] | null;
 }
 
@@ -78,6 +98,7 @@ export function buildNodeCheck<T>(node: NodeRecord, input: NodeCheckInput<T>): D
 
 export interface NodeCheckSpec<K extends ReadingName>
   extends Pick<DoctorCheck, 'name' | 'command' | 'area'>,
+    Pick<NodeCheckDeclaration, 'planSecondPass'>,
     RoundRead {
   readonly reading: K;
   /** The reading shows a state, without saying how long that has lasted. */
@@ -91,10 +112,11 @@ export interface NodeCheckSpec<K extends ReadingName>
 
 /** Declares a check that runs one rule on one main reading of each node. */
 export function declareNodeCheck<K extends ReadingName>(spec: NodeCheckSpec<K>): NodeCheckDeclaration {
-  const { reading, argument, isUndated, alsoReads = [], appliesTo = () => true } = spec;
+  const { reading, argument, isUndated, planSecondPass, alsoReads = [], appliesTo = () => true } = spec;
   const source = { reading, ...(argument && { argument }), ...(isUndated && { isUndated }) };
   return {
     reads: [spec, ...alsoReads],
+    ...(planSecondPass && { planSecondPass }),
     run(diagnosed, context) {
       if (!appliesTo(diagnosed)) return null;
       const loaded = diagnosed.getReading(reading, argument);

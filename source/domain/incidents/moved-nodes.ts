@@ -2,7 +2,7 @@ import type { Fault } from '../base/mutes.ts';
 import type { ProblemSubject } from '../problems/problems.ts';
 import { type IncidentRecord, listRecordedFaults, type RecordedFault } from './incidents.ts';
 
-// A node's faults and mutes have its address in their keys. When the address changes, they follow the node.
+// A node's faults and mutes have its address in their keys. When the address changes, the stored keys are rewritten.
 
 export interface NodeListing {
   /** The host name of each listed node, by address. It is null if it is unknown, or if two nodes share it. */

@@ -104,10 +104,11 @@ export interface NodeVerdict extends HealthVerdict {
 export const toNodeVerdict = (reasons: readonly ProblemReason[]): NodeVerdict => ({
   health: getWorstSeverity(reasons),
   reasons: reasons.map(({ text }) => text),
-  details: reasons.map(({ key, short, clause, compact, text }) => ({
+  details: reasons.map(({ key, symptom, short, clause, compact, text }) => ({
     key,
     short,
     text,
+    ...(symptom && { symptom }),
     ...(clause && { clause }),
     ...(compact && { compact }),
   })),

@@ -3,6 +3,7 @@ import type { AppPod, VolumeClaim } from '../../domain/apps/types.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { collectFindings, getPodVolume } from '../../domain/doctor/finding.ts';
+import { toLogRead } from '../../domain/doctor/logs/evidence-logs.ts';
 import { failedLookupPattern, listDnsHosts, listDnsLogs } from '../../domain/doctor/logs/host-dns.ts';
 import { findKeyErrorLines } from '../../domain/doctor/logs/log-errors.ts';
 import { onlyFrom } from '../../domain/doctor/node-filters.ts';
@@ -16,7 +17,6 @@ import type { ClusterStore } from '../store.ts';
 import { loadHistories, type WorkloadHistoryReader } from './app-histories.ts';
 import { canReadInBackground } from './background-pace.ts';
 import type { DoctorReader } from './doctor-reader.ts';
-import { toLogRequest } from './reading-requests.ts';
 import { createReadingLookup, type DoctorStore, selectDiagnosedNodes, selectDiagnosis } from './select-diagnosis.ts';
 
 /** Resolves to null if the claims cannot be read. */
@@ -65,7 +65,7 @@ async function loadPodErrors(pod: AppPod, { cluster, store, reader, signal }: Ap
   const host = selectNodes(cluster.getState().nodes).find((node) => getKubernetesName(node) === pod.node);
   if (pod.isLeaving || !container || !host || !hasContainerHash(id) || !isSafeLogName(id)) return;
   if (container === store.getState().crashErrors?.get(pod.id)?.container) return;
-  await reader.read([['containerLog', onlyFrom([host.address]), id]]);
+  await reader.read([{ reading: 'containerLog', argument: id, from: onlyFrom([host.address]) }]);
   // Another load may have stored errors during the read.
   const { nodes, crashErrors } = store.getState();
   const log = getLastValue(createReadingLookup(nodes.get(host.address))('containerLog', id));
@@ -94,13 +94,11 @@ async function loadDnsLogs({ cluster, store, reader }: AppEvidenceSources): Prom
     .filter((node) => hosts.includes(getKubernetesName(node) ?? ''))
     .map(({ address }) => address);
   await reader.read([
-    ['pods', onlyFrom(addresses)],
-    ['kernelLog', onlyFrom(addresses)],
+    { reading: 'pods', from: onlyFrom(addresses) },
+    { reading: 'kernelLog', from: onlyFrom(addresses) },
   ]);
   const diagnosedNodes = selectDiagnosedNodes(cluster.getState(), store.getState());
-  await reader.read(
-    listDnsLogs(diagnosedNodes.filter(({ node }) => addresses.includes(node.address))).map(toLogRequest),
-  );
+  await reader.read(listDnsLogs(diagnosedNodes.filter(({ node }) => addresses.includes(node.address))).map(toLogRead));
 }
 
 async function loadCrashErrors(sources: AppEvidenceSources): Promise<void> {

@@ -2,7 +2,9 @@ import pLimit from 'p-limit';
 import type { ReadingName } from '../../domain/base/freshness.ts';
 import { getLoadError } from '../../domain/base/loaded.ts';
 import { getBootMarker, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import type { DoctorRead } from '../../domain/doctor/declaration.ts';
 import { findCurrentCheck, getBootPhase } from '../../domain/doctor/node-checks.ts';
+import { planWorkerScan } from '../../domain/doctor/read-plan.ts';
 import { getReadingKey, getReadingTerms, type ReadingRequest } from '../../talosctl/readings/table.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
@@ -18,12 +20,25 @@ import {
 } from '../tabs/tab-store.ts';
 import { isDueInRound } from './due-readings.ts';
 import { findImpliedResult, listImplyingReadings } from './implied-readings.ts';
-import { type DoctorReadRequest, toReadingRequest } from './reading-requests.ts';
 import type { DoctorStore } from './select-diagnosis.ts';
 import { createReadingLookup } from './select-diagnosis.ts';
 
 export interface DoctorReadSources extends Pick<ReadTabsOptions, 'client' | 'readFromNodes' | 'now'> {
   readonly cluster: ClusterStore;
+}
+
+const toReadingRequest = ({ reading, argument }: DoctorRead): ReadingRequest => ({
+  reading,
+  args: argument === undefined ? [] : [argument],
+});
+
+/** Failed readings stay, so that the check is not called complete. */
+export function withoutWorkerReadings(read: TabsState): TabsState {
+  const keys = planWorkerScan([]).map(toReadingRequest).map(getReadingKey);
+  return withoutReadings(
+    read,
+    keys.filter((key) => read.readings[key]?.loaded.status === 'ok'),
+  );
 }
 
 /** Holds back reads that nobody waits for. */
@@ -94,16 +109,16 @@ export class DoctorReader {
     this.#startedAt = sources.now();
   }
 
-  readonly read = async (requests: readonly DoctorReadRequest[]): Promise<void> => {
+  readonly read = async (requests: readonly DoctorRead[]): Promise<void> => {
     const { pace } = this.#scope;
-    const readInTurn = (request: DoctorReadRequest) =>
+    const readInTurn = (request: DoctorRead) =>
       this.#inTurn(async () => {
         await pace?.awaitCalm(this.#signal);
         await this.#readRequest(request);
       });
     const reads = new Map<ReadingName, Promise<void>>();
-    const readAtOnce = (request: DoctorReadRequest): Promise<void> => {
-      const [reading] = request;
+    const readAtOnce = (request: DoctorRead): Promise<void> => {
+      const { reading } = request;
       const earlier = listImplyingReadings(reading).flatMap((other) => reads.get(other) ?? []);
       const finished =
         earlier.length === 0 ? this.#readRequest(request) : Promise.all(earlier).then(() => this.#readRequest(request));
@@ -166,9 +181,9 @@ export class DoctorReader {
     return !pace || isWorthReading(request, read, this.#sources.now(), this.#scope);
   }
 
-  #takeNodes(wanted: DoctorReadRequest): readonly NodeRecord[] {
+  #takeNodes(wanted: DoctorRead): readonly NodeRecord[] {
     const { addresses } = this.#scope;
-    const [, shouldRead = () => true] = wanted;
+    const { from: shouldRead = () => true } = wanted;
     const request = toReadingRequest(wanted);
     const all = selectNodes(this.#sources.cluster.getState().nodes);
     const nodes: NodeRecord[] = [];
@@ -196,7 +211,7 @@ export class DoctorReader {
     return nodes.filter(({ address }) => !results.has(address));
   }
 
-  async #readRequest(request: DoctorReadRequest): Promise<void> {
+  async #readRequest(request: DoctorRead): Promise<void> {
     const { cluster, client, now } = this.#sources;
     const signal = this.#signal;
     const { reading, args } = toReadingRequest(request);

@@ -3,14 +3,17 @@ import { loadingState, withError } from '../../domain/base/loaded.ts';
 import type { PastChange } from '../../domain/cluster/history/history.ts';
 import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import { isClusterProblem } from '../../domain/doctor/confirmation.ts';
+import type { DoctorRead } from '../../domain/doctor/declaration.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
+import { planNetworkComparison, planPeerComparison } from '../../domain/doctor/differences/of-peers.ts';
 import { collectFindings } from '../../domain/doctor/finding.ts';
 import type { JobTests } from '../../domain/doctor/jobs/job-tests.ts';
 import type { PodNetworkTest } from '../../domain/doctor/jobs/pod-network.ts';
 import { isComponentFinding, type KubernetesRollback } from '../../domain/doctor/kubernetes/kubernetes.ts';
-import { maxEvidenceLogs } from '../../domain/doctor/logs/evidence-logs.ts';
+import { maxEvidenceLogs, toLogRead } from '../../domain/doctor/logs/evidence-logs.ts';
 import { maxStopAgeMs } from '../../domain/doctor/machine/unexpected-stops.ts';
 import { maxSmallClusterSize } from '../../domain/doctor/node-filters.ts';
+import { listUnscannedWorkers, planFirstPass, planSecondPass, planWorkerScan } from '../../domain/doctor/read-plan.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import { splitIntoChunks } from '../batches.ts';
@@ -20,28 +23,13 @@ import { selectNodes } from '../selectors.ts';
 import { type ClaimReader, loadAppEvidence } from './app-evidence.ts';
 import type { WorkloadHistoryReader } from './app-histories.ts';
 import { loadHistories } from './app-histories.ts';
-import { DoctorReader, type DoctorReadSources, type ReadScope } from './doctor-reader.ts';
-import { planFullRequests } from './full-requests.ts';
-import {
-  type DoctorReadRequest,
-  listUnscannedWorkers,
-  planDefaultEntries,
-  planDefaultEntriesInTurn,
-  planFirstPass,
-  planNetworkComparison,
-  planPeerComparison,
-  planSecondPass,
-  planWorkerReadings,
-  toLogRequest,
-  withoutWorkerReadings,
-} from './reading-requests.ts';
+import { DoctorReader, type DoctorReadSources, type ReadScope, withoutWorkerReadings } from './doctor-reader.ts';
 import {
   type DoctorState,
   type DoctorStore,
   prepareDiagnosis,
   selectDiagnosedNodes,
   selectDiagnosis,
-  selectLacksDevice,
   selectLogsToRead,
 } from './select-diagnosis.ts';
 import type { CollectedReport, PodSpecReader, ShareSubject } from './share-reads.ts';
@@ -59,7 +47,7 @@ export interface DoctorController {
   readonly store: DoctorStore;
   /** Reads all that the rules need, once. */
   read(signal: AbortSignal, scope?: DoctorReadScope): Promise<void>;
-  readRequested(requests: readonly DoctorReadRequest[], signal: AbortSignal, scope?: ReadScope): Promise<void>;
+  readRequested(requests: readonly DoctorRead[], signal: AbortSignal, scope?: ReadScope): Promise<void>;
   /** Reads Kubernetes' events and pods again, which takes no talosctl. */
   readWarnings(signal: AbortSignal): Promise<void>;
   /** Reads what explains the failing applications. */
@@ -233,12 +221,12 @@ async function loadPodWarnings({
 async function scanWorkers(examination: Examination): Promise<void> {
   const { options, store, signal, scope, reader } = examination;
   const { addresses, scansWorkers } = scope;
-  if (!scansWorkers) return reader.read(addresses ? planWorkerReadings(addresses.slice(0, maxSmallClusterSize)) : []);
+  if (!scansWorkers) return reader.read(addresses ? planWorkerScan(addresses.slice(0, maxSmallClusterSize)) : []);
   const workers = listUnscannedWorkers(selectNodes(options.cluster.getState().nodes)).filter(
     (address) => addresses?.includes(address) ?? true,
   );
   for (const group of splitIntoChunks(workers, maxSmallClusterSize)) {
-    await reader.read(planWorkerReadings(group));
+    await reader.read(planWorkerScan(group));
     await prepareDiagnosis(options.cluster.getState(), store.getState());
     if (signal.aborted) return;
     const kept = [...listUnhealthyNodes(examination)].slice(0, 2 * maxSmallClusterSize);
@@ -253,17 +241,14 @@ async function scanWorkers(examination: Examination): Promise<void> {
 async function readSecondPass(examination: Examination): Promise<void> {
   const { options, store, signal, scope, reader, turn } = examination;
   const { checks } = diagnose(examination);
-  const unhealthy = listUnhealthyNodes(examination);
-  const diagnosedNodes = selectDiagnosedNodes(options.cluster.getState(), store.getState());
-  const lacksDevice = selectLacksDevice(options.cluster.getState(), store.getState());
-  const defaultEntries = isRoutine(scope)
-    ? planDefaultEntriesInTurn(diagnosedNodes, turn)
-    : planDefaultEntries(diagnosedNodes, unhealthy);
-  await reader.read([
-    ...planSecondPass(diagnosedNodes, unhealthy, lacksDevice),
-    ...planFullRequests(diagnosedNodes),
-    ...(options.skipsDefaultEntries ? [] : defaultEntries),
-  ]);
+  const reads = planSecondPass({
+    diagnosedNodes: selectDiagnosedNodes(options.cluster.getState(), store.getState()),
+    unhealthy: listUnhealthyNodes(examination),
+    machines: options.cluster.getState().kubernetesNodes,
+    warnings: store.getState().warnings,
+    routineTurn: isRoutine(scope) ? turn : null,
+  });
+  await reader.read(reads.filter(({ reading }) => !(options.skipsDefaultEntries && reading === 'defaultEntry')));
   if (signal.aborted || !collectFindings(checks).some(isComponentFinding)) return;
   store.setState({ kubernetesRollback: await options.readRollback(signal) });
 }
@@ -271,7 +256,7 @@ async function readSecondPass(examination: Examination): Promise<void> {
 /** A finding's next log is read only if the earlier ones had no error. */
 async function readLogs({ options, store, reader }: Examination): Promise<void> {
   for (let attempt = 0; attempt < maxEvidenceLogs; attempt += 1)
-    await reader.read(selectLogsToRead(options.cluster.getState(), store.getState(), attempt).map(toLogRequest));
+    await reader.read(selectLogsToRead(options.cluster.getState(), store.getState(), attempt).map(toLogRead));
 }
 
 async function examine(examination: Examination): Promise<void> {

@@ -2,9 +2,9 @@ import { hourMs, minuteMs } from '../../domain/base/duration.ts';
 import { isReadWithin, type ReadingName } from '../../domain/base/freshness.ts';
 import { isNotAllowed } from '../../domain/base/loaded.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
-import { findDeclaredRead } from '../../domain/doctor/checks.ts';
 import type { ChangeSource } from '../../domain/doctor/declaration.ts';
 import { toLocalClock } from '../../domain/doctor/finding.ts';
+import { findDeclaredRead } from '../../domain/doctor/read-plan.ts';
 import { getStoredReading, type TabsState } from '../tabs/tab-store.ts';
 import { createReadingLookup } from './select-diagnosis.ts';
 

@@ -4,6 +4,7 @@ import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import { isApplicationFinding } from '../../domain/cluster/status/finding-kinds.ts';
 import type { TrackedFinding } from '../../domain/doctor/confirmation.ts';
 import { isMachineFault, listDecidingReadings } from '../../domain/doctor/deciding-readings.ts';
+import type { DoctorRead } from '../../domain/doctor/declaration.ts';
 import { hasJustBooted } from '../../domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding, FindingSource } from '../../domain/doctor/finding.ts';
 import { onlyFrom } from '../../domain/doctor/node-filters.ts';
@@ -13,7 +14,6 @@ import { selectPlannedWork } from '../planned-work.ts';
 import { selectNodes } from '../selectors.ts';
 import { forCurrentBoot } from '../tabs/tab-store.ts';
 import { isStruggling } from './background-pace.ts';
-import type { DoctorReadRequest } from './reading-requests.ts';
 import type { DoctorState } from './select-diagnosis.ts';
 import { createReadingLookup } from './select-diagnosis.ts';
 
@@ -31,7 +31,7 @@ export function planRereads(
   state: ClusterState,
   findings: readonly DoctorFinding[],
   listReadings: (finding: DoctorFinding) => readonly FindingSource[],
-): readonly DoctorReadRequest[] {
+): readonly DoctorRead[] {
   const reads = new Map<string, { readonly source: FindingSource; readonly addresses: string[] }>();
   for (const finding of findings) {
     for (const source of listReadings(finding)) {
@@ -39,7 +39,11 @@ export function planRereads(
       read.addresses.push(...(source.node === undefined ? selectNodesToExamine(state, finding) : [source.node]));
     }
   }
-  return [...reads.values()].map(({ source, addresses }) => [source.reading, onlyFrom(addresses), source.argument]);
+  return [...reads.values()].map(({ source: { reading, argument }, addresses }) => ({
+    reading,
+    argument,
+    from: onlyFrom(addresses),
+  }));
 }
 
 /** Whether its absence means that the finding is over. */

@@ -1,5 +1,5 @@
 import type { ReadingName, ReadResult } from '../../domain/base/freshness.ts';
-import { findDeclaredRead } from '../../domain/doctor/checks.ts';
+import { findDeclaredRead } from '../../domain/doctor/read-plan.ts';
 import { getStoredReading, type TabsState } from '../tabs/tab-store.ts';
 import { createReadingLookup } from './select-diagnosis.ts';
 

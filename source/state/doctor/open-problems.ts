@@ -3,6 +3,7 @@ import { getLastValue } from '../../domain/base/loaded.ts';
 import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import { isClusterProblem } from '../../domain/doctor/confirmation.ts';
 import { isMachineFault, listEvidenceReadings } from '../../domain/doctor/deciding-readings.ts';
+import type { DoctorRead } from '../../domain/doctor/declaration.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
 import { getFindingId } from '../../domain/doctor/finding.ts';
 import { isGoingDown } from '../../domain/doctor/machine/machine.ts';
@@ -14,7 +15,6 @@ import type { ClusterStore } from '../store.ts';
 import type { DoctorController } from './doctor.ts';
 import type { BackgroundPace } from './doctor-reader.ts';
 import { planRereads } from './finding-nodes.ts';
-import type { DoctorReadRequest } from './reading-requests.ts';
 
 export const rereadIntervalMs = minuteMs;
 
@@ -45,10 +45,13 @@ export async function keepRereading({ cluster, doctor, pace, listConfirmed, sign
     const reported = selectReportedIds(state);
     const open = listConfirmed().filter((finding) => isClusterProblem(finding) && !reported.has(getFindingId(finding)));
     // Only the kernel log shows where a shutdown hangs.
-    const due: DoctorReadRequest[] = [['kernelLog', isGoingDown], ...planRereads(state, open, listEvidenceReadings)];
+    const due: DoctorRead[] = [
+      { reading: 'kernelLog', from: isGoingDown },
+      ...planRereads(state, open, listEvidenceReadings),
+    ];
     const before = election;
     election = selectElection(state);
-    if (before !== '' && election !== before) due.unshift(['etcdLog', isControlPlane]);
+    if (before !== '' && election !== before) due.unshift({ reading: 'etcdLog', from: isControlPlane });
     // They ask for their turns together, so that the round's reads do not come between them.
     await Promise.all([
       ...due.map((request) => doctor.readRequested([request], signal, { pace, isReread: true })),

@@ -1,5 +1,5 @@
 import type { StoreApi } from 'zustand/vanilla';
-import { getLastList, type Loaded } from '../../domain/base/loaded.ts';
+import type { Loaded } from '../../domain/base/loaded.ts';
 import type { PastChange } from '../../domain/cluster/history/history.ts';
 import type { InsecureProbeResult } from '../../domain/cluster/nodes/machine.ts';
 import type { BareMachine } from '../../domain/deploy/machine.ts';
@@ -11,7 +11,6 @@ import type { JobTests } from '../../domain/doctor/jobs/job-tests.ts';
 import { listReplicaLogsToRead } from '../../domain/doctor/jobs/jobs.ts';
 import type { PodNetworkTest } from '../../domain/doctor/jobs/pod-network.ts';
 import type { KubernetesRollback } from '../../domain/doctor/kubernetes/kubernetes.ts';
-import { listUnofferedDevices } from '../../domain/doctor/kubernetes/unoffered-devices.ts';
 import type { NamedSetting } from '../../domain/doctor/leads/setting-names.ts';
 import { type LogToRead, planLogReads } from '../../domain/doctor/logs/evidence-logs.ts';
 import { listStormLogsToRead } from '../../domain/doctor/logs/log-storm.ts';
@@ -144,10 +143,4 @@ export function selectLogsToRead(cluster: ClusterState, read: DoctorState, round
     return name && finding.node ? [{ reading: 'containerLog', name, addresses: [finding.node] }] : [];
   });
   return [...planLogReads(shown, diagnosedNodes, round), ...running, ...replicas, ...sources];
-}
-
-/** Whether a pod waits for a device that no node offers. */
-export function selectLacksDevice(cluster: ClusterState, { warnings }: DoctorState): boolean {
-  const waiting = getLastList(warnings).flatMap(({ held, message }) => (held ? message : []));
-  return listUnofferedDevices(waiting, getLastList(cluster.kubernetesNodes)).length > 0;
 }

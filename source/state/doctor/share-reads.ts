@@ -7,6 +7,7 @@ import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import { isApplicationFinding } from '../../domain/cluster/status/finding-kinds.ts';
 import { isServiceDown } from '../../domain/cluster/status/health.ts';
 import type { FindingGroup } from '../../domain/doctor/causes/finding-groups.ts';
+import type { DoctorRead } from '../../domain/doctor/declaration.ts';
 import type { DoctorFinding, EvidenceLog } from '../../domain/doctor/finding.ts';
 import { getLoggingContainer } from '../../domain/doctor/finding.ts';
 import { isFindingAbout } from '../../domain/doctor/pods/system-pods.ts';
@@ -17,7 +18,6 @@ import type { ClusterState } from '../cluster.ts';
 import { selectNodeVerdict } from '../problems.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
-import type { DoctorReadRequest } from './reading-requests.ts';
 import type { DoctorStore } from './select-diagnosis.ts';
 import { type DoctorState, selectDiagnosis } from './select-diagnosis.ts';
 
@@ -188,15 +188,15 @@ const nodeParts = [
   ...(['disks', 'systemDisk', 'partitions', 'volumes', 'mounts'] as const),
 ];
 
-function planShareReads({ nodes, peers, logs }: ShareScope): readonly DoctorReadRequest[] {
+function planShareReads({ nodes, peers, logs }: ShareScope): readonly DoctorRead[] {
   const isOneOf = (some: readonly { readonly address: string }[]) => (node: NodeRecord) =>
     some.some(({ address }) => address === node.address);
   return [
-    ...nodeParts.map((reading): DoctorReadRequest => [reading, isOneOf(nodes)]),
+    ...nodeParts.map((reading) => ({ reading, from: isOneOf(nodes) })),
     // Any node may be named in the report, and only its serial number shows whether the name must be hidden.
-    ['systemInformation', (node) => isOneOf(nodes)(node) || mayBeNamedAfterSerial(nodeName(node))],
-    ['settings', isOneOf([...nodes, ...peers])],
-    ...logs.map((log): DoctorReadRequest => [sharedLogParts[log.kind], isOneOf([log]), log.name]),
+    { reading: 'systemInformation', from: (node) => isOneOf(nodes)(node) || mayBeNamedAfterSerial(nodeName(node)) },
+    { reading: 'settings', from: isOneOf([...nodes, ...peers]) },
+    ...logs.map((log) => ({ reading: sharedLogParts[log.kind], argument: log.name, from: isOneOf([log]) })),
   ];
 }
 
@@ -217,7 +217,7 @@ export async function collectReport(
   cluster: ClusterStore,
   doctor: DoctorStore,
   subject: ShareSubject,
-  readRequested: (requests: readonly DoctorReadRequest[]) => Promise<void>,
+  readRequested: (requests: readonly DoctorRead[]) => Promise<void>,
   readPodSpec: PodSpecReader,
 ): Promise<CollectedReport> {
   const scope = selectShareScope(cluster.getState(), doctor.getState(), subject);

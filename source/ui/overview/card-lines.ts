@@ -96,7 +96,7 @@ function problemLines({ node, cells: { verdict }, planned, isExplained, columns 
   if (outage) return wrapHanging(`${plannedOutageGlyph} `, outage.text, columns + 1, 'accent');
   if (isExplained) return [];
   // The node's row names its stage.
-  const own = verdict.details.filter(({ key }) => !key.startsWith('stage ')).map(formatHealthReason);
+  const own = verdict.details.filter(({ symptom }) => symptom !== 'stage').map(formatHealthReason);
   const contact = contactProblemText(node, false);
   const reasons = contact === null ? own : [contact, ...(verdict.health === 'degraded' ? own : [])];
   // A node that only responds slowly still counts as healthy.

@@ -67,11 +67,11 @@ function formatPendingBoot({ version, isCertain }: PendingBoot, width: number): 
 
 /** The cause replaces a text that does not fit, or that only names an effect. */
 function describeHealth({ health: text, verdict: { health, details, causeLabel } }: NodeCells, width: number): string {
-  const key = details[0]?.key ?? '';
+  const { key, symptom } = details[0] ?? {};
   const isNotReady = key === 'kubernetes' || key === 'condition nodeReady';
   const label = causeLabel ?? (isNotReady ? 'NotReady' : null);
-  const isVague = isNotReady || key === 'contact' || key.startsWith('condition ') || key.startsWith('service ');
-  if (!label && key.startsWith('service ') && displayWidth(text) > width)
+  const isVague = isNotReady || key === 'contact' || symptom === 'condition' || symptom === 'service';
+  if (!label && symptom === 'service' && displayWidth(text) > width)
     return `${healthGlyphs[health]} ${details[0]?.short}`;
   if (!label && health === 'unknown' && displayWidth(text) > width) return `${healthGlyphs.unknown} unknown`;
   return label && (isVague || displayWidth(text) > width) ? `${healthGlyphs[health]} ${label}` : text;

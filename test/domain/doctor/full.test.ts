@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import type { EtcdStatus } from '../../../source/domain/cluster/nodes/node.ts';
+import { planSecondPass } from '../../../source/domain/doctor/read-plan.ts';
 import type { Process } from '../../../source/domain/tabs/processes.ts';
-import { planFullRequests } from '../../../source/state/doctor/full-requests.ts';
 import { selectDiagnosedNodes } from '../../../source/state/doctor/select-diagnosis.ts';
 import { commandsOf } from '../../helpers/advice.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -23,7 +23,16 @@ const processOf = (command: string, residentBytes = 1e8): Process => ({
 
 function listRequests(wanted: Case): readonly string[] {
   const { cluster, viewState } = doctorInput(wanted);
-  return planFullRequests(selectDiagnosedNodes(cluster, viewState)).map(([reading, , path]) => path ?? reading);
+  const reads = planSecondPass({
+    diagnosedNodes: selectDiagnosedNodes(cluster, viewState),
+    unhealthy: new Set(),
+    machines: cluster.kubernetesNodes,
+    warnings: viewState.warnings,
+    routineTurn: null,
+  });
+  return reads.flatMap(({ reading, argument }) =>
+    ['briefUsage', 'processes'].includes(reading) ? (argument ?? reading) : [],
+  );
 }
 
 it('nothing more is read while nothing is full', () => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
 import { type Loaded, loadingState } from '../../../source/domain/base/loaded.ts';
-import { declaredReads } from '../../../source/domain/doctor/checks.ts';
 import { listDecidingReadings } from '../../../source/domain/doctor/deciding-readings.ts';
+import { declaredReads } from '../../../source/domain/doctor/read-plan.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { readVolumes } from '../../../source/talosctl/parse/disks.ts';
 import { readHostedContainers, readHostedMachines } from '../../../source/talosctl/parse/hosted.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withoutWorkerReadings } from '../../../source/state/doctor/reading-requests.ts';
+import { withoutWorkerReadings } from '../../../source/state/doctor/doctor-reader.ts';
 import type { TabsState } from '../../../source/state/tabs/tab-store.ts';
 import { getReadingKey } from '../../../source/talosctl/readings/table.ts';
 

@@ -106,11 +106,12 @@ async function buildReport(
       const all = Object.values(cluster.getState().nodes.byId);
       const nodes = all.map((node) => {
         const own = requests.filter(
-          ([reading, isRead]) => values[reading] && isRead?.(node, { all, getReading: () => ({ status: 'loading' }) }),
+          ({ reading, from: isRead }) =>
+            values[reading] && isRead?.(node, { all, getReading: () => ({ status: 'loading' }) }),
         );
         const system = { systemInformation: { serial: '7XK2M93' } };
         const source: typeof values = node.address === homelabNode('ryzen').address ? { ...values, ...system } : values;
-        const readings = own.map(([reading, , name]) => [
+        const readings = own.map(({ reading, argument: name }) => [
           getReadingKey({ reading, args: name ? [name] : [] }),
           { loaded: ok(source[name ?? ''] ?? source[reading]), previous: null },
         ]);

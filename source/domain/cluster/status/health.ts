@@ -27,6 +27,7 @@ export interface HealthReason extends Sentence {
   readonly key: string;
   /** The finding that it becomes. What could not be read has none. */
   readonly becomes?: FindingIdentity;
+  readonly symptom?: NodeSymptom['kind'];
   /** The text's first clause, if Talos continues `short` without a break, e.g. "etcd waiting for time sync". */
   readonly clause?: string;
   /** Says all that the text says, in less room. */
@@ -264,6 +265,7 @@ export function assessNodeInDetail(node: NodeRecord): HealthAssessment {
   const isUnread = problem?.kind === 'unread';
   const own = listSymptoms(node).map((symptom) => ({
     ...toSymptomReason(symptom),
+    symptom: symptom.kind,
     becomes: identifySymptom(symptom),
   }));
   const ofServer = isUnread ? [] : apiReasons.map((reason) => ({ ...reason, becomes: apiServerIdentity }));

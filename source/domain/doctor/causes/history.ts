@@ -10,10 +10,11 @@ import { getTalosVersion } from '../../cluster/nodes/node-facts.ts';
 import { getBootTime } from '../../cluster/status/transitions.ts';
 import { describeRunningEntry, identifyDefaultEntry, isLikelyFlashed } from '../../talos/boot-entries.ts';
 import { compareVersions } from '../../talos/versions.ts';
-import type { NodeCheckDeclaration } from '../declaration.ts';
+import type { DoctorRead, FirstPassResult, NodeCheckDeclaration } from '../declaration.ts';
 import { type DiagnosedNode, getUnresponsiveSince } from '../diagnosed-node.ts';
 import { createCheck, type DoctorCheck, type DoctorFinding, type FindingDraft } from '../finding.ts';
 import { isGoingDown } from '../machine/machine.ts';
+import { maxSmallClusterSize, onlyFrom } from '../node-filters.ts';
 
 /** Evictions can be ignored because every drain also records a cordon. */
 const isIgnoredChange = ({ kind }: PastChange): boolean => kind === 'read' || kind === 'evict';
@@ -218,8 +219,25 @@ function checkBootDefault({ node, getReading }: DiagnosedNode, nodeChanges: read
   return createCheck('boot loader', 'get bootedentry', finding);
 }
 
+/**
+ * talosctl reads a file from one node at a time, so in a large cluster only unhealthy nodes are read. Only an installer
+ * changes the entry without a boot, so a routine round reads it once per boot, and from one more node.
+ */
+function planDefaultEntryReads({ diagnosedNodes, unhealthy, routineTurn }: FirstPassResult): readonly DoctorRead[] {
+  const withEntry = diagnosedNodes.filter(({ getReading }) => getLastValue(getReading('bootedEntry')));
+  const isDue = ({ node, getReading }: DiagnosedNode, index: number): boolean =>
+    routineTurn === null
+      ? diagnosedNodes.length <= maxSmallClusterSize || unhealthy.has(node.address)
+      : index === routineTurn % withEntry.length || getReading('defaultEntry').status === 'loading';
+  return withEntry
+    .filter(isDue)
+    .slice(0, maxSmallClusterSize)
+    .map(({ node }) => ({ reading: 'defaultEntry', from: onlyFrom([node.address]) }));
+}
+
 export const bootCheck: NodeCheckDeclaration = {
   reads: [{ reading: 'bootedEntry' }],
+  planSecondPass: planDefaultEntryReads,
   // A boot loader problem replaces the version check, whose advice to upgrade again would delete the working installation.
   run: (diagnosed, { ownChanges }) =>
     checkBootDefault(diagnosed, ownChanges) ?? checkUpgradeApplied(diagnosed, ownChanges),

@@ -8,11 +8,13 @@ import { type ConfigDifference, type ConfigDocuments, formatConfigLocation } fro
 import { getPatternKey } from '../../logs/pattern-key.ts';
 import { shortenText } from '../../logs/shorten-text.ts';
 import { formatFieldKey, getOldPlace, matchSettings } from '../../talos/setting-places.ts';
+import type { DoctorRead } from '../declaration.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { memoizeByLog } from '../kernel/kernel-log.ts';
 import { formatLogQuote, parseEvidenceLine } from '../logs/evidence-line.ts';
 import { isHarmlessMessage } from '../logs/harmless-messages.ts';
 import { findRecurrence } from '../logs/recurring.ts';
+import { onlyFrom, shouldCompareNode } from '../node-filters.ts';
 import type { FoundDifference } from './difference.ts';
 import { describeFields, readFacts } from './facts.ts';
 import { toFactDifferences } from './of-facts.ts';
@@ -183,3 +185,16 @@ export function listOwnErrors(own: DiagnosedNode, peers: readonly DiagnosedNode[
 
 export const isLoggedByPeer = (quotes: readonly string[], peers: readonly DiagnosedNode[]): boolean =>
   quotes.some((text) => peers.flatMap(readCommonLogs).some((log) => log?.has(getPatternKey(text))));
+
+export const planPeerComparison = (addresses: readonly string[]): readonly DoctorRead[] =>
+  (['settings', 'routes', 'configurationAt'] as const).map((reading) => ({ reading, from: onlyFrom(addresses) }));
+
+/** These may show why the pods of one node cannot be reached. */
+export const planNetworkComparison = (addresses: readonly string[]): readonly DoctorRead[] => [
+  {
+    reading: 'addresses',
+    from: (node, context) => addresses.includes(node.address) && !shouldCompareNode(node, context),
+  },
+  { reading: 'linkFeatures', from: onlyFrom(addresses) },
+  { reading: 'firewallRules', from: onlyFrom(addresses) },
+];

@@ -15,6 +15,7 @@ import { getBootTime, maxBootDurationMs } from '../../cluster/status/transitions
 import type { NotedEvent } from '../../timeline/machine-events.ts';
 import { tupprImageUpdateMs } from '../../upgraders/controller.ts';
 import { adviseGoingBack, type UpgradeSources } from '../causes/upgrades.ts';
+import type { RoundRead } from '../declaration.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { DoctorFinding } from '../finding.ts';
 import { type Remedy, toLocalClock } from '../finding.ts';
@@ -220,4 +221,10 @@ export const listOutsideChanges = (
 ): readonly FoundDifference[] => [
   ...findUnexplainedBoot(diagnosed, changes, sources),
   ...findExternalChange(diagnosed, changes),
+];
+
+/** This date also says whether the readings that change with the configuration are due again. */
+export const configurationDateReads: readonly RoundRead[] = [
+  { reading: 'configurationAt', from: (_, { getReading }) => getReading('volumes').status !== 'loading' },
+  { reading: 'configurationAt', when: 'on a problem' },
 ];

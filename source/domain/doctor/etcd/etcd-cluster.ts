@@ -7,6 +7,7 @@ import { hasNoEtcdYet } from '../../cluster/etcd/bootstrap.ts';
 import { type EtcdMember, type EtcdSummary, getFreshEtcdStatus } from '../../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../../cluster/etcd/quorum.ts';
 import { getHostname, getNodeRole, isUnresponsive, nodeName, toStepNode } from '../../cluster/nodes/node.ts';
+import type { CheckDeclaration } from '../declaration.ts';
 import { type DiagnosedNode, hasJustBooted, listKnownHosts, seesLeader } from '../diagnosed-node.ts';
 import {
   buildCheckIfFound,
@@ -17,6 +18,7 @@ import {
   type FindingDraft,
   type Findings,
 } from '../finding.ts';
+import { planProcessReads } from '../machine/largest-users.ts';
 import {
   checkClusterAlarms,
   checkEtcdQuorum,
@@ -28,7 +30,7 @@ import { findEtcdDataProblems } from './etcd-data.ts';
 import { getEtcdLogEntries, getEtcdLogTime, padMemberId } from './etcd-log.ts';
 import { isEtcdOverdueEverywhere } from './etcd-member.ts';
 import { findEtcdPeerProblems } from './etcd-peers.ts';
-import { findEtcdNearQuota } from './etcd-space.ts';
+import { findEtcdNearQuota, findEtcdQuota, isNearDefaultQuota } from './etcd-space.ts';
 
 /** Vote requests older than this are ignored, because a member without a leader sends them every second or two. */
 const maxVoteRequestAgeMs = 60_000;
@@ -165,7 +167,7 @@ function findOrphanedMembers(controlPlanes: readonly DiagnosedNode[], members: r
 }
 
 /** Finds the etcd problems that only appear when the control planes are compared. */
-export function runEtcdClusterChecks(
+function runEtcdClusterChecks(
   diagnosedNodes: readonly DiagnosedNode[],
   etcd: EtcdSummary,
   members: readonly EtcdMember[],
@@ -188,3 +190,17 @@ export function runEtcdClusterChecks(
     ),
   ];
 }
+
+interface EtcdSources {
+  readonly diagnosedNodes: readonly DiagnosedNode[];
+  readonly etcd: EtcdSummary;
+  readonly etcdMembers: readonly EtcdMember[];
+}
+
+export const etcdClusterCheck: CheckDeclaration<[EtcdSources]> = {
+  reads: [],
+  // Only etcd's command line has its quota.
+  planSecondPass: ({ diagnosedNodes }) =>
+    planProcessReads(diagnosedNodes.filter((own) => isNearDefaultQuota(own.node) && findEtcdQuota(own) === null)),
+  run: ({ diagnosedNodes, etcd, etcdMembers }) => runEtcdClusterChecks(diagnosedNodes, etcd, etcdMembers),
+};

@@ -313,6 +313,7 @@ export const kernelLogCheck = declareNodeCheck({
   area: 'kernel log',
   reading: 'kernelLog',
   from: shouldReadKernelLog,
+  scansWorkers: true,
   alsoReads: [
     {
       reading: 'cards',

@@ -2,6 +2,7 @@ import { getLastList, getLastValue } from '../../base/loaded.ts';
 import type { KubernetesMachine } from '../../cluster/inventory/kubernetes-nodes.ts';
 import { devicesByExtension } from '../../cluster/nodes/extension-devices.ts';
 import { normalizeExtension } from '../../talos/schematic-change.ts';
+import type { DoctorRead, FirstPassResult } from '../declaration.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { FindingDraft } from '../finding.ts';
 
@@ -67,4 +68,10 @@ export function findUnofferedDevice(resource: string, { node, getReading }: Diag
       ...(driver ? [{ label: 'extension', text: driver }] : []),
     ],
   };
+}
+
+/** If a pod waits for a device that no node offers, the cards show which node has it. */
+export function planCardReads({ warnings, machines }: FirstPassResult): readonly DoctorRead[] {
+  const waiting = getLastList(warnings).flatMap(({ held, message }) => (held ? message : []));
+  return listUnofferedDevices(waiting, getLastList(machines)).length > 0 ? [{ reading: 'cards' }] : [];
 }

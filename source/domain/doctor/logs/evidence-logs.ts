@@ -1,8 +1,10 @@
 import { formatWholeUnit, minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { isAbout } from '../../cluster/status/finding-subject.ts';
+import type { DoctorRead } from '../declaration.ts';
 import { getReadTime, type NodeContext } from '../diagnosed-node.ts';
 import { type DoctorFinding, type EvidenceLog, forEachNodeFinding } from '../finding.ts';
+import { onlyFrom } from '../node-filters.ts';
 import { findKeyErrorLines } from './log-errors.ts';
 
 const logReadingByKind = { service: 'serviceLog', container: 'containerLog' } as const;
@@ -75,6 +77,12 @@ export interface LogToRead {
   readonly name: string;
   readonly addresses: readonly string[];
 }
+
+export const toLogRead = ({ reading, name, addresses }: LogToRead): DoctorRead => ({
+  reading,
+  argument: name,
+  from: onlyFrom(addresses),
+});
 
 /** A finding refers to at most this many logs. */
 export const maxEvidenceLogs = 3;

@@ -112,9 +112,9 @@ export function checkBusyProcesses(nodes: readonly DiagnosedNode[]): readonly Do
 }
 
 export const busyProcessesCheck: CheckDeclaration<[{ readonly diagnosedNodes: readonly DiagnosedNode[] }]> = {
-  reads: [{ reading: 'processes', from: isKeyNode }],
-  planReads(nodes) {
-    const busy = nodes.filter(isMachinedBusy).map(({ node }) => node.address);
+  reads: [{ reading: 'processes', from: isKeyNode, scansWorkers: true }],
+  planSecondPass({ diagnosedNodes }) {
+    const busy = diagnosedNodes.filter(isMachinedBusy).map(({ node }) => node.address);
     return [{ reading: 'serviceLog', argument: 'controller-runtime', from: onlyFrom(busy) }];
   },
   run: ({ diagnosedNodes }) => checkBusyProcesses(diagnosedNodes),

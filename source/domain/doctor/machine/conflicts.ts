@@ -152,8 +152,8 @@ export const checkConflicts = (nodes: readonly DiagnosedNode[], named: NamedHost
 export const conflictsCheck: CheckDeclaration<[NamedHosts & { readonly diagnosedNodes: readonly DiagnosedNode[] }]> = {
   reads: [{ reading: 'clusterEndpoint', from: shouldCompareNode, changesWith: () => 'configuration' }],
   // The log of a node whose cluster endpoint differs from the others' shows whether that endpoint works.
-  planReads: (nodes) => [
-    { reading: 'serviceLog', argument: 'controller-runtime', from: onlyFrom(findEndpointOutliers(nodes)) },
+  planSecondPass: ({ diagnosedNodes }) => [
+    { reading: 'serviceLog', argument: 'controller-runtime', from: onlyFrom(findEndpointOutliers(diagnosedNodes)) },
   ],
   run: (cluster) => checkConflicts(cluster.diagnosedNodes, cluster),
 };

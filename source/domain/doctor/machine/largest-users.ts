@@ -1,10 +1,14 @@
 import { formatBytes, formatMemory } from '../../base/bytes.ts';
+import { hourMs, minuteMs } from '../../base/duration.ts';
+import type { Loaded } from '../../base/loaded.ts';
 import { getLastList } from '../../base/loaded.ts';
 import type { DiskUsageTree } from '../../tabs/files.ts';
 import type { Process } from '../../tabs/processes.ts';
 import { listFileSystems, type Mount } from '../../talos/file-systems.ts';
+import type { DoctorRead } from '../declaration.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { FindingDraft } from '../finding.ts';
+import { onlyFrom } from '../node-filters.ts';
 
 // Names what fills a disk or the memory.
 
@@ -88,4 +92,30 @@ export function explainFullVar(getReading: DiagnosedNode['getReading']): Explana
     next: 'Delete the pods that write the most, or data that you no longer need. The kubelet deletes unused images by itself.',
     evidence: [{ label: 'largest', text: formatLargest(sizes, formatBytes) }],
   };
+}
+
+/** A read that has failed is not repeated, because it was probably too much for the node. */
+const isReadDue = (loaded: Loaded<unknown>, maxAgeMs: number, now: number): boolean =>
+  loaded.status === 'loading' || (loaded.status === 'ok' && now - loaded.at >= maxAgeMs);
+
+/** A node looks at every file to measure a folder. Further nodes get their turn in the next pass. */
+const maxFoldersPerPass = 4;
+
+/** Returns the reads that explain a full disk. */
+export const planFolderReads = (diagnosedNodes: readonly DiagnosedNode[]): readonly DoctorRead[] =>
+  diagnosedNodes
+    .filter(({ node }) => node.contact.state === 'answering')
+    .flatMap(({ node, now, getReading }) =>
+      listFoldersToMeasure(getLastList(getReading('mounts')))
+        .filter((path) => isReadDue(getReading('briefUsage', path), hourMs, now))
+        .map((path): DoctorRead => ({ reading: 'briefUsage', argument: path, from: onlyFrom([node.address]) })),
+    )
+    .slice(0, maxFoldersPerPass);
+
+export function planProcessReads(diagnosedNodes: readonly DiagnosedNode[]): readonly DoctorRead[] {
+  const due = diagnosedNodes.filter(
+    ({ node, now, getReading }) =>
+      node.contact.state === 'answering' && isReadDue(getReading('processes'), minuteMs, now),
+  );
+  return due.length > 0 ? [{ reading: 'processes', from: onlyFrom(due.map(({ node }) => node.address)) }] : [];
 }

@@ -187,7 +187,10 @@ function listStepStates({ state, steps }: RowContext, step: PlacedStep, mark: No
   if (nodeState.starts === 0) return mainUpgradeSteps.map(() => 'waiting');
   if (nodeState.state === 'done') {
     const isDrained = nodeState.before?.isDrainedFirst || getUpgradeDrainMode(node.command.command) !== 'nobody';
-    return [isDrained ? 'done' : 'not seen', 'done', 'done', verifyStatesByMark[mark] ?? 'done'];
+    return mainUpgradeSteps.map((name) => {
+      if (name === 'verify') return verifyStatesByMark[mark] ?? 'done';
+      return name === 'move pods' && !isDrained ? 'not seen' : 'done';
+    });
   }
   const isInProgress = step.at === state.at && steps.length > 0;
   return isInProgress ? mainUpgradeSteps.map((name) => getMainStepState(steps, name)) : [];

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { PciCard } from '../../../../source/domain/deploy/machine.ts';
-import { planSecondPass } from '../../../../source/state/doctor/reading-requests.ts';
+import { kernelLogCheck } from '../../../../source/domain/doctor/kernel/kernel.ts';
 import { createReadingLookup, selectDiagnosis } from '../../../../source/state/doctor/select-diagnosis.ts';
 import { selectNodes } from '../../../../source/state/selectors.ts';
 import { doctorInput } from '../../../helpers/doctor.ts';
@@ -64,7 +64,7 @@ it('one mute covers the problem and the notice, as a run reads no devices', () =
 
 it('reads the devices only of a node whose driver gave up', () => {
   const { cluster, viewState } = doctorInput({ read: { ryzen: { kernelLog: logFailure('amdgpu') } } });
-  const [, shouldRead] = planSecondPass([], new Set(), false).find(([reading]) => reading === 'cards') ?? [];
+  const shouldRead = kernelLogCheck.reads.find(({ reading }) => reading === 'cards')?.from;
   const all = selectNodes(cluster.nodes);
   const asked = all.filter((node) =>
     shouldRead?.(node, { all, getReading: createReadingLookup(viewState.nodes.get(node.address)) }),
