@@ -1,6 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { createNodeRecord, type FactName, getNodeRole, type NodeRecord } from '../domain/cluster/nodes/node.ts';
-import { isNodeNeeded, type Needs } from '../state/needs.ts';
+import { getNodeRole } from '../domain/cluster/nodes/node.ts';
 import { waitForState } from '../state/pause.ts';
 import type { ListedCluster } from '../state/preflight/all-nodes-read.ts';
 import { type KubernetesAccess, lendKubeconfig } from '../state/preflight/call-kubernetes.ts';
@@ -8,19 +7,16 @@ import { chooseKubeconfigOutput, readKubeconfigFromFirst } from '../state/prefli
 import { keepKubeconfig } from '../state/preflight/kept-kubeconfig.ts';
 import { createKubernetesNodePoller } from '../state/preflight/kubernetes-nodes.ts';
 import type { FailoverChannel } from '../state/reader/channel.ts';
-import type { FirstRoundPlan } from '../state/reader/first-round.ts';
 import { type ClusterReader, createClusterReader } from '../state/reader/reader.ts';
-import { selectNodes } from '../state/selectors.ts';
 import type { ClusterStore } from '../state/store.ts';
 import { getMaxCpuWaitMs } from '../talosctl/child-process.ts';
 import type { TalosClient } from '../talosctl/client.ts';
-import type { ReadingRequest } from '../talosctl/readings/table.ts';
 import { openReadOnlyClient, type TalosClientHandle } from './client.ts';
 import type { ClusterSetup } from './cluster-setup.ts';
 import { openClusterStore, syncJumpHostState } from './cluster-store.ts';
 import { createKubernetesCalls, type KubernetesCalls } from './kubernetes-calls.ts';
-import { recallRespondingNodes, rememberRespondingNodes } from './responding-nodes.ts';
-import { getInitialNodes } from './transport.ts';
+import type { FirstRoundOptions } from './plan-first-round.ts';
+import { planFirstRound, rememberForFirstRound } from './plan-first-round.ts';
 
 /** One reading of the cluster, for a command that prints a table. It has no engine, and can change nothing. */
 export interface ClusterReading extends ListedCluster {
@@ -32,31 +28,7 @@ export interface ClusterReading extends ListedCluster {
   stop(): Promise<void>;
 }
 
-export interface ReadingOptions extends ClusterSetup {
-  readonly needs: Needs;
-  /** Names what the command will read of these nodes, besides their facts. */
-  readonly planRequests?: (nodes: readonly NodeRecord[]) => Pick<FirstRoundPlan, 'parts' | 'samples'>;
-}
-
-/** An endpoint may be a tunnel or a load balancer, so it stands in for the nodes only if none is remembered. */
-function listNodesToAsk(options: ReadingOptions): readonly NodeRecord[] {
-  const remembered = recallRespondingNodes(options);
-  const { nodes, source } = getInitialNodes(options.settings);
-  if (source !== 'configuration' && remembered.length > 0) return remembered;
-  const byAddress = new Map(remembered.map((node) => [node.address, node]));
-  return nodes.map((address) => byAddress.get(address) ?? createNodeRecord(address, []));
-}
-
-/** `etcd status` never returns from a node whose etcd does not run, so it waits for the services. */
-const canAskBlindly = (fact: FactName): boolean => fact !== 'etcdStatus';
-
-function planFirstRound(options: ReadingOptions): FirstRoundPlan {
-  const { needs, planRequests } = options;
-  const nodes = listNodesToAsk(options).filter((node) => isNodeNeeded(needs, node));
-  const { parts = [], samples = [] } = planRequests?.(nodes) ?? {};
-  const facts = needs.facts.filter(canAskBlindly).map((reading): ReadingRequest => ({ reading, args: [] }));
-  return { nodes, parts: [...facts, ...parts], samples, getStarvedMs: getMaxCpuWaitMs };
-}
+export type ReadingOptions = ClusterSetup & FirstRoundOptions;
 
 /** Gets the kubeconfig from a control plane that responds. `askEarly` tries one before that is known. */
 function createKubeconfigSource(setup: ClusterSetup, opened: TalosClientHandle, reader: ClusterReader) {
@@ -107,14 +79,13 @@ async function prepareAfterStarts(calls: KubernetesCalls, { pace }: TalosClient)
 
 /** Clusters with the same secrets are told apart by etcd's members. */
 async function rememberCluster(options: ReadingOptions, store: ClusterStore): Promise<void> {
-  const { settings, identity, needs } = options;
-  const { nodes, etcdMembers } = store.getState();
+  const { settings, identity } = options;
+  const { etcdMembers } = store.getState();
   if (etcdMembers.status === 'ok') {
     const ids = etcdMembers.value.map(({ id }) => id);
     identity?.remember(settings, ids);
   }
-  const isOfAllNodes = needs.workers === 'all' && settings.nodesFrom !== 'configuration';
-  if (isOfAllNodes) await rememberRespondingNodes(options, selectNodes(nodes));
+  await rememberForFirstRound(options, store.getState());
 }
 
 /** Gets the function that stops the reading, before any talosctl is started. */

@@ -4,6 +4,8 @@ import { createHomelabScenario, type Fault, type Scenario } from '../../source/s
 import { type ClusterState, createInitialClusterState } from '../../source/state/cluster.ts';
 import { type ClusterFeed, createClusterFeed } from '../../source/state/feed/feed.ts';
 import type { PollIntervals } from '../../source/state/feed/polls.ts';
+import type { Needs } from '../../source/state/needs.ts';
+import type { FirstRoundPlan } from '../../source/state/reader/first-round.ts';
 import { type ClusterStore, createClusterStore } from '../../source/state/store.ts';
 import { createTalosClient, type TalosClient } from '../../source/talosctl/client.ts';
 import type { CallResult, RunnerCall, TalosctlRunner } from '../../source/talosctl/runner.ts';
@@ -54,6 +56,8 @@ export interface FeedLabOptions {
   /** What talosctl saves is on the disk. */
   readonly writesFiles?: boolean;
   readonly hasCheapLogs?: boolean;
+  /** The feed reads once, as for a command, and begins with this. */
+  readonly once?: { readonly needs: Needs; readonly firstRound: FirstRoundPlan };
 }
 
 /** The whole engine on the practice cluster, in this process: to be run on fake timers. */
@@ -87,6 +91,8 @@ export function startLab(options: FeedLabOptions = {}): FeedLab {
       now: Date.now(),
     }),
   );
+  const { once } = options;
+  if (once) store.setState({ needs: once.needs });
   const client = createTalosClient(
     {
       ...runner,
@@ -102,9 +108,10 @@ export function startLab(options: FeedLabOptions = {}): FeedLab {
     poll,
     fixedNodes: source === 'configuration',
     random: () => 0.5,
+    ...(once && { firstRound: once.firstRound }),
   });
   feed.start();
-  feed.keepUpdated();
+  if (!once) feed.keepUpdated();
   return {
     runner,
     client,

@@ -150,7 +150,7 @@ export async function runNodeAction(job: NodeChangeContext, request: ActionReque
     () => null,
     (service) => formatLogCommandHint(service, target.name, job.setup.commandLines.formatStep),
   );
-  const refusal = actions.begin(request);
+  const refusal = actions.begin(request, job.isJustRead);
   if (refusal !== null) return (await confirmPreview(blockedPreview(refusal))) ?? exitCodes.notHealthy;
   setExitNotice(() => exitNoticeLines(request, job, getActionPhase(actions.getState())));
   const clusterId = await findClusterId(engine);

@@ -192,6 +192,8 @@ export interface Prompter extends Pick<Dialogue, 'print' | 'printedAt' | 'setSta
 export interface NodeChangeContext {
   readonly target: NodeLabel;
   readonly engine: Engine;
+  /** The engine has read all that the change needs, and nothing has happened since. */
+  readonly isJustRead?: boolean;
   readonly setup: ClusterSetup;
   readonly prompter: Prompter;
   /** Resolves with whether the user has typed the word. Null if nobody is asked, as in a script. */

@@ -13,6 +13,7 @@ import { hasNameOrAddress } from '../../domain/cluster/nodes/node-facts.ts';
 import { logsWithoutService } from '../../domain/logs/source.ts';
 import { clusterStateFromSettings } from '../../program/cluster-store.ts';
 import { findClosestName, formatNodeList, pickNodeByName } from '../../program/node-names.ts';
+import { abortableDelay } from '../../state/pause.ts';
 import type { NodeFailure, Reading } from '../../talosctl/reading.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -53,8 +54,10 @@ export interface ChosenNodes {
   readonly missing: string | null;
 }
 
-/** The member list is requested from this many nodes in parallel, and the first response is used. */
+/** The member list is requested from at most this many nodes, and the first response is used. */
 const maxMemberListRequests = 3;
+/** The next node is asked if none has responded after this time. */
+const nextRequestDelayMs = 500;
 
 interface NodeListResult {
   readonly nodes: readonly NodeRecord[];
@@ -68,14 +71,20 @@ async function readMembers(
   nodesToQuery: readonly string[],
 ): Promise<readonly DiscoveryMember[] | NodeFailure> {
   const readings: Reading<readonly DiscoveryMember[]>[] = [];
-  const responses = nodesToQuery.slice(0, maxMemberListRequests).map(async (node) => {
+  async function ask(node: string): Promise<readonly DiscoveryMember[]> {
     const reading = await channel.request(node, client.readOne('members'));
     readings.push(reading);
     const members = reading.values.get(node);
     if (members === undefined) throw new Error(node);
     return members;
-  });
-  const members = await Promise.any(responses).catch(() => null);
+  }
+  const responses: ReturnType<typeof ask>[] = [];
+  const awaitFirst = () => Promise.any(responses).catch(() => null);
+  for (const node of nodesToQuery.slice(0, maxMemberListRequests)) {
+    responses.push(ask(node));
+    if (await Promise.race([awaitFirst(), abortableDelay(nextRequestDelayMs)])) break;
+  }
+  const members = await awaitFirst();
   const [failure] = readings.flatMap(({ errors }) => [...errors.values()]);
   if (members !== null) return members;
   return (

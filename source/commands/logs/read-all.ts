@@ -104,13 +104,10 @@ const maxConcurrentProcesses = 8;
 /** Nodes share a process only if there are more of them than `maxConcurrentProcesses`. */
 const maxNodesPerProcess = 25;
 
-/**
- * Only service logs can share a process. A container is on one node, events never end, and the kernel lines of
- * different nodes may cut into each other (see output-parser.ts).
- */
+/** A container is on one node, and events never end, so only the logs of services and of the kernel can share a process. */
 function groupSourcesByProcess(sources: readonly LogSource[]): readonly (readonly LogSource[])[] {
   const alike = Map.groupBy(sources, (source) =>
-    source.kind === 'service' ? `service ${source.name}` : getLogSourceKey(source),
+    source.kind === 'service' || source.kind === 'kernel' ? `${source.kind} ${source.name}` : getLogSourceKey(source),
   );
   return [...alike.values()].flatMap((group) => {
     if (group.length <= maxConcurrentProcesses) return group.map((source) => [source]);

@@ -2,37 +2,16 @@ import type { Engine } from '../../program/engine.ts';
 import { takeSnapshot } from '../../program/health/snapshot.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { listUncheckedParts } from '../../state/json-snapshot.ts';
-import type { ClusterStore } from '../../state/store.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { formatNodeTable } from './node-table.ts';
-import { canShowPreview, erasePreview, showPreview } from './preview.ts';
+import { followWithPreview } from './preview.ts';
 import { isAnyNodeResponding, type ReadSetup, readClusterOnce } from './read-cluster.ts';
 
-const previewIntervalMs = 100;
-
-/** Shows the table from the first response on, while the verdict is being proved. Returns what ends and erases it. */
-function previewNodes(store: ClusterStore): () => void {
-  let shown = '';
-  let timer: NodeJS.Timeout | undefined;
-  function draw(): void {
-    timer = undefined;
-    const lines = [
-      '○ checking the cluster …',
-      '',
-      ...formatNodeTable(store.getState(), Date.now(), process.stdout.rows),
-    ];
-    if (lines.join('\n') !== shown) showPreview(lines);
-    shown = lines.join('\n');
-  }
-  const unsubscribe = store.subscribe((state) => {
-    if (isAnyNodeResponding(state)) timer ??= setTimeout(draw, shown === '' ? 0 : previewIntervalMs);
-  });
-  return () => {
-    unsubscribe();
-    clearTimeout(timer);
-    erasePreview();
-  };
-}
+const previewLines = (state: ClusterState): readonly string[] => [
+  '○ checking the cluster …',
+  '',
+  ...formatNodeTable(state, Date.now(), process.stdout.rows),
+];
 
 /**
  * `--once` and `health` read the same, so that they give the same verdict.
@@ -45,7 +24,7 @@ export async function readSnapshot(
 ): Promise<{ readonly engine: Engine; readonly state: ClusterState }> {
   using preview = new DisposableStack();
   const onOpen = ({ store }: Engine): void => {
-    if (hasPreview && canShowPreview()) preview.defer(previewNodes(store));
+    if (hasPreview) preview.defer(followWithPreview(store, isAnyNodeResponding, previewLines));
   };
   const engine = await readClusterOnce({ ...setup, showsHealth: true, onOpen }, shutdown);
   onNodesRead?.(engine);

@@ -1,4 +1,5 @@
 import type { ProgramOptions } from '../../program/program-options.ts';
+import type { ClusterState } from '../../state/cluster.ts';
 import { needEtcd } from '../../state/needs.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { createEtcdReport, judgeUnreadQuota } from '../../views/etcd-report.ts';
@@ -13,6 +14,7 @@ export function printEtcd(program: ProgramOptions, part: string | undefined, shu
     names: [],
     isJson: program.json,
     part,
+    isWorthShowing: ({ etcdMembers }: ClusterState) => etcdMembers.status === 'ok',
   };
   return runWithCluster(program, shutdown, (setup) =>
     readTableReport({ ...setup, needs: needEtcd }, request, shutdown),

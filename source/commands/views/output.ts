@@ -1,10 +1,13 @@
 import { pluralize } from '../../domain/base/count-text.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import type { ClusterStore } from '../../state/store.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { formatPlainTable, wrapWords } from '../../text/width.ts';
 import { type DetailLine, splitDetailLines } from '../../views/sheet.ts';
 import type { CommandReport, ReportSection, ViewInput } from '../../views/view.ts';
 import { toIncompleteField, withMissingNodes } from '../shared/missing-nodes.ts';
+import { followWithPreview } from '../shared/preview.ts';
 import { type CommandOutput, formatJson, printWarning } from '../shared/print.ts';
 
 /** Text is wrapped to this width. Values are not wrapped, so that they can be copied. */
@@ -60,6 +63,22 @@ export function buildReportText<Own>(report: CommandReport<Own>, input: ViewInpu
   ];
   const text = blocks.flatMap((lines) => (lines.length === 0 ? [] : [`${lines.join('\n')}\n`])).join('\n');
   return { text, exitCode };
+}
+
+/** Shows the report of all nodes on a terminal, from when `isWorthShowing` holds. Returns what ends and erases it. */
+export function previewReport<Own>(
+  store: ClusterStore,
+  isWorthShowing: (state: ClusterState) => boolean,
+  {
+    report,
+    viewState,
+    part,
+  }: { readonly report: CommandReport<Own>; readonly viewState: Own; readonly part?: string | undefined },
+): () => void {
+  return followWithPreview(store, isWorthShowing, (cluster) => {
+    const { text } = buildReportText(report, { cluster, viewState, nodes: cluster.nodes.ids, now: Date.now() }, part);
+    return text.trimEnd().split('\n');
+  });
 }
 
 /** The fields are listed in docs/json-fields.md. */

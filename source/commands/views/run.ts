@@ -1,3 +1,4 @@
+import { getCurrentApps } from '../../domain/apps/summary.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { findExtraParts, formatMarkdownReport } from '../../domain/share/markdown.ts';
 import { readAppUsages } from '../../program/apps/apps-source.ts';
@@ -10,7 +11,9 @@ import { canTakeBackup } from '../../program/recovery/back-up.ts';
 import { isReadyForRestore } from '../../program/recovery/recovery-context.ts';
 import { openTimeline, readUpgrades } from '../../program/timeline/timeline.ts';
 import { withAllNodes } from '../../program/whole-cluster.ts';
+import type { AppListState } from '../../state/apps/app-list.ts';
 import { initialAppList } from '../../state/apps/app-list.ts';
+import type { ClusterState } from '../../state/cluster.ts';
 import { withFreshReadings } from '../../state/doctor/round-result.ts';
 import type { DoctorState } from '../../state/doctor/select-diagnosis.ts';
 import { doctorTimeoutsMs, getDoctorDeadline } from '../../state/doctor/single-round.ts';
@@ -29,7 +32,7 @@ import { type CommandOutput, printWarning, runWithCluster } from '../shared/prin
 import { readClusterOnce, readNamedNodes } from '../shared/read-cluster.ts';
 import { hasTerminal, usageError } from '../usage.ts';
 import type { ReportName, ReportRequest } from './command.ts';
-import { finishReport } from './output.ts';
+import { finishReport, previewReport } from './output.ts';
 
 /** Reads the folder and compares the nodes with it. */
 async function readDriftState(engine: Engine, setup: ClusterSetup, { nodes = [] }: ReportRequest): Promise<DriftState> {
@@ -59,6 +62,20 @@ async function readDoctorState(engine: Engine, setup: ClusterSetup): Promise<Doc
   if (engine.incidents.record.incidents.length > 0)
     engine.incidents.update(withFreshReadings({ ...engine.store.getState(), isReport: false }, read));
   return read;
+}
+
+/** A terminal shows the list while the CPU usage waits for its second sample. */
+async function readAppList(
+  engine: Engine,
+  setup: ClusterSetup,
+  { apps }: ReportRequest,
+  isJson: boolean,
+): Promise<AppListState> {
+  const viewState = { ...initialAppList, ...apps };
+  using preview = new DisposableStack();
+  const isListed = (state: ClusterState): boolean => getCurrentApps(state) !== null;
+  if (!isJson) preview.defer(previewReport(engine.store, isListed, { report: appsView, viewState }));
+  return { ...viewState, usages: await readAppUsages(engine, () => readUpgrades(engine, setup)) };
 }
 
 /** The exit code is the doctor's. */
@@ -94,7 +111,7 @@ interface ReportDefinition<Own> {
   readonly report: CommandReport<Own>;
   readonly isWhole: boolean;
   readonly needs: Needs;
-  read(engine: Engine, setup: ClusterSetup, request: ReportRequest): Promise<Own>;
+  read(engine: Engine, setup: ClusterSetup, request: ReportRequest, isJson: boolean): Promise<Own>;
 }
 
 const driftNeeds: Needs = {
@@ -108,11 +125,7 @@ const reportsByName = {
     report: appsView,
     needs: { ...needFacts('kubernetes', 'version'), workers: 'responding', controlPlanes: 'responding' },
     isWhole: true,
-    read: async (engine: Engine, setup: ClusterSetup, { apps }: ReportRequest) => ({
-      ...initialAppList,
-      ...apps,
-      usages: await readAppUsages(engine, () => readUpgrades(engine, setup)),
-    }),
+    read: readAppList,
   },
   etcd: { report: etcdView, isWhole: true, needs: needEtcd, read: async () => null },
   drift: { report: driftView, isWhole: true, needs: driftNeeds, read: readDriftState },
@@ -128,7 +141,7 @@ async function printReport(
   engine.store.setState({ isReport: true });
   if (request.isShared)
     return printSharedReport(engine, setup, request.nodes?.length ? request.addresses : [], request.addedParts);
-  const viewState = await read(engine, setup, request);
+  const viewState = await read(engine, setup, request, isJson);
   const input = {
     cluster: engine.store.getState(),
     viewState,

@@ -1,3 +1,4 @@
+import { wholeBootMs } from '../../domain/base/freshness.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { describeUnfinishedRun } from '../../state/run/find-run.ts';
 import type { LateRunDriver } from '../../state/run/late-driver.ts';
@@ -96,6 +97,8 @@ export async function findClusterId({
 }: Pick<Engine, 'store' | 'feed' | 'client'>): Promise<string | null> {
   const node = selectNodes(store.getState().nodes).find(({ contact }) => contact.state === 'answering');
   if (!node) return null;
-  const { values } = await feed.request(node.address, client.readOne('clusterId'));
+  const { values } = await feed.request(node.address, (address, via) =>
+    client.read('clusterId', [address], { ...via, maxAgeMs: wholeBootMs }),
+  );
   return values.get(node.address) ?? null;
 }

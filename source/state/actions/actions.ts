@@ -16,7 +16,7 @@ import type { ActionDependencies } from './options.ts';
 /** Handles one request at a time: plans, checks, confirms, runs and verifies it. */
 export interface ActionRunner extends DataSource<ActionState | null> {
   readonly plan: (request: ActionRequest) => ActionPlan;
-  readonly begin: (request: ActionRequest) => string | null;
+  readonly begin: (request: ActionRequest, isJustRead?: boolean) => string | null;
   readonly confirm: (ticket: number, typed: string) => boolean;
   readonly retry: () => void;
   readonly skip: () => void;
@@ -107,9 +107,10 @@ export function createActionRunner(options: ActionDependencies): ActionRunner {
     if (state !== null && !shutdown.signal.aborted) applyAdvance(reduceActionEvent(state, event, now()));
   }
 
-  function startWithPlan(planned: ActionPlan): void {
+  function startWithPlan(planned: ActionPlan, isJustRead: boolean): void {
     const own = createActionEffects({
       options,
+      isJustRead,
       replan: () => plan(planned.request),
       dispatch: (event) => {
         if (own === effects) dispatch(event);
@@ -146,11 +147,11 @@ export function createActionRunner(options: ActionDependencies): ActionRunner {
       return () => void listeners.delete(listener);
     },
     plan,
-    begin(request) {
+    begin(request, isJustRead = false) {
       const planned = plan(request);
       const reason = findStartBlocker(request, planned);
       if (reason !== null) return reason;
-      startWithPlan(planned);
+      startWithPlan(planned, isJustRead);
       return null;
     },
     confirm(ticket, typed) {

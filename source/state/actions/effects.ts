@@ -55,6 +55,8 @@ export interface ActionEffects {
 
 export interface ActionEffectsOptions {
   readonly options: ActionDependencies;
+  /** Only the first check may use that reading. */
+  readonly isJustRead: boolean;
   readonly replan: () => ActionPlan;
   readonly dispatch: (event: ActionEvent) => void;
   readonly signal: AbortSignal;
@@ -89,6 +91,7 @@ export function createActionEffects(input: ActionEffectsOptions): ActionEffects 
   async function check({ ticket, index }: EffectOfType<'check'>, { request, steps }: ActionPlan): Promise<void> {
     const step = steps[index];
     if (!step) return;
+    const isJustRead = input.isJustRead && checking === null;
     const abort = new AbortController();
     checking = { ticket, abort: () => abort.abort() };
     const signal = AbortSignal.any([abort.signal, ended]);
@@ -96,6 +99,7 @@ export function createActionEffects(input: ActionEffectsOptions): ActionEffects 
       const result = await checkStepAndLease(options, {
         request,
         step,
+        isJustRead,
         replan,
         notify: createReporter(ticket),
         signal,

@@ -116,35 +116,12 @@ export function decodeLogFile(bytes: Buffer): readonly string[] {
   return joinPieces(lines.map(shortenFileLine)).map(decodeLatin1);
 }
 
-/** `talosctl dmesg` prints its prefix before each block that a machine sends, not only before each line. */
-const dmesgBlockBytes = 32_768;
-
-/**
- * Removes the prefix that lands in the middle of a kernel line at a block boundary, as in the recorded line `kern: err:
- * [2026-11-23192.168.1.101: T04:56:44.17Z]: …`.
- */
-function createMidLinePrefixRemover(nodes: readonly string[]) {
-  const taken = nodes.map(() => 0);
-  return (node: number, text: string): string => {
-    const prefix = `${nodes[node] ?? ''}${nodePrefixSeparator}`;
-    const before = taken[node] ?? 0;
-    const blockBoundary = dmesgBlockBytes - (before % dmesgBlockBytes);
-    const repaired = text.startsWith(prefix, blockBoundary)
-      ? text.slice(0, blockBoundary) + text.slice(blockBoundary + prefix.length)
-      : text;
-    taken[node] = before + repaired.length + 1;
-    return repaired;
-  };
-}
-
 /**
  * Splits a process's output, for one or several nodes, into sanitised lines.
  * @param nodes - the nodes as passed to `-n`. talosctl prefixes each line with its node, even if there is only one.
- * @param isKernel - whether the output comes from `dmesg`.
  */
-export function createOutputParser(nodes: readonly string[], onLine: LineHandler, isKernel = false) {
+export function createOutputParser(nodes: readonly string[], onLine: LineHandler) {
   const router = createNodePrefixMatcher(nodes);
-  const removePrefix = isKernel ? createMidLinePrefixRemover(nodes) : null;
   const partialLine = createPartialLineBuffer();
   /** The limit covers a prefix, a line and one more byte, so that truncation can be detected. */
   const maxPartialBytes =
@@ -161,7 +138,7 @@ export function createOutputParser(nodes: readonly string[], onLine: LineHandler
     const text = latin1.slice(start, to);
     const node = router.node();
     printed++;
-    const whole = removePrefix ? removePrefix(node, text) : joiners[node]?.push(text);
+    const whole = joiners[node]?.push(text);
     if (whole === text && (isPlain || !nonPrintablePattern.test(text))) onLine(node, bytes, start, to, text);
     else if (typeof whole === 'string') emitDecoded(node, whole);
   }
@@ -240,11 +217,6 @@ export type LogDispatcher = (chunk: Buffer | null) => void;
 export function createLogDispatcher(tracks: readonly LogTrack[]): LogDispatcher {
   if (tracks[0]?.source.kind === 'events') return createEventDispatcher(tracks);
   const nodes = tracks.map(({ source }) => source.address);
-  const isKernel = tracks[0]?.source.kind === 'kernel';
-  const parser = createOutputParser(
-    nodes,
-    (node, bytes, from, to, text) => tracks[node]?.line(bytes, from, to, text),
-    isKernel,
-  );
+  const parser = createOutputParser(nodes, (node, bytes, from, to, text) => tracks[node]?.line(bytes, from, to, text));
   return (chunk) => (chunk ? parser.push(chunk) : parser.flush());
 }

@@ -253,7 +253,9 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
     );
     const names = read('hostname', filterMissing(addresses, getHostname));
     const members = opened.members ? null : readList('members', isStart);
-    void Promise.all([members, readList('clusterName', isStart)]).then(afterLists);
+    // The status names the boot, for which this response is kept.
+    const clusterName = status.then(() => readList('clusterName', isStart));
+    void Promise.all([members, clusterName]).then(afterLists);
     await roles;
     const state = store.getState();
     const isListKept =

@@ -50,7 +50,8 @@ export interface ActionsSource extends DataSource<ActionState | null> {
    * Checks the first target and then asks for confirmation.
    * @returns the reason why the request cannot start, or null if it started
    */
-  begin(request: ActionRequest): string | null;
+  /** @param isJustRead - the cluster was read for this request, so the first check does not read it again */
+  begin(request: ActionRequest, isJustRead?: boolean): string | null;
   confirm(ticket: number, input: string): boolean;
   /** Tries a failed or refused step again, with new checks and a new confirmation. */
   retry(): void;

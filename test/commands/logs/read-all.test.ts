@@ -56,7 +56,7 @@ async function read(
     calls,
     readings,
     failures: readings.flatMap(({ source, failure }) => (failure ? [`${source.address}: ${failure.message}`] : [])),
-    shown: (node: string) => shownOf(archive, createServiceLogSource(node, 'etcd')),
+    shown: (node: string) => shownOf(archive, sources.find(({ address }) => address === node) ?? expect.unreachable()),
     asked: calls.map((call) => call.nodes.length),
   };
 }
@@ -64,14 +64,27 @@ async function read(
 const bothOf = (node: string): readonly string[] => [`one of ${node}`, `two of ${node}`];
 
 describe('reading the same log from many nodes', () => {
-  it('batches nodes, but uses one process per node for a few nodes or kernel logs', async () => {
+  it('batches nodes, but uses one process per node for a few nodes', async () => {
     const many = await read((call) => ({ stdout: linesOf(call.nodes) }));
     expect(many.asked).toEqual([15, 15]);
     expect(many.failures).toEqual([]);
     for (const node of nodes) expect(many.shown(node)).toEqual(bothOf(node));
     const few = nodes.slice(0, 8).map((node) => createServiceLogSource(node, 'etcd'));
     expect((await read((call) => ({ stdout: linesOf(call.nodes) }), few)).asked).toEqual(Array(8).fill(1));
-    expect((await read(() => ({}), nodes.map(createKernelLogSource))).asked).toEqual(Array(30).fill(1));
+    expect((await read(() => ({}), nodes.map(createKernelLogSource))).asked).toEqual([15, 15]);
+  });
+
+  it('keeps the further lines of a kernel record with its node', async () => {
+    const record = (node: string) => [
+      `kern:    info: [2026-11-23T04:56:44.17Z]: card of ${node}`,
+      ` DEVICE=+pci:${node}`,
+    ];
+    const print = (node: string) => `${node}: ${record(node).join('\n')}\n`;
+    const { shown } = await read(
+      (call) => ({ stdout: call.nodes.map(print).join('') }),
+      nodes.map(createKernelLogSource),
+    );
+    for (const node of nodes) expect(shown(node)).toEqual(record(node));
   });
 
   it('fails only for the nodes that are down', async () => {

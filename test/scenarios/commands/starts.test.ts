@@ -48,11 +48,23 @@ describe('on 100 nodes', () => {
     ['etcd members', 12],
     ['links', 12],
     ['overview', 50],
+    ['logs --dmesg --tail 1', 12],
+    ['restart worker-001 kubelet --dry-run', 20],
     ['reboot worker-001 --dry-run', 90],
   ])('%s starts talosctl at most %i times', async (command, limit) => {
     const { exitCode, starts } = await measure(await openFleet(100), command);
     expect(exitCode).toBe(0);
     expect(starts).toBeLessThanOrEqual(limit);
+  });
+
+  it('a restart reads no other worker, unless no list has the name', async () => {
+    const lab = await openFleet(100);
+    await measure(lab, 'addresses');
+    const last = listAddresses(100).at(-1);
+    const known = await measure(lab, 'restart worker-001 kubelet --dry-run');
+    const unknown = await measure(lab, 'restart nosuch kubelet --dry-run');
+    const asksLast = ({ calls }: typeof known) => calls.some((call) => listAskedNodes(call).includes(last ?? ''));
+    expect([asksLast(known), asksLast(unknown), unknown.exitCode]).toEqual([false, true, 64]);
   });
 
   it('links says that it leaves out the traffic, unless few nodes are named', async () => {

@@ -24,6 +24,7 @@ function commandsOf({ stdout }: Ended): string {
   const at = stdout.indexOf('\n# Before the first node');
   return short(stdout.slice(at + 1))
     .replaceAll(/--talosconfig \S+/g, '--talosconfig FILE')
+    .replaceAll(/(no recording for .*?) -e \S+/g, '$1')
     .replaceAll(/ -e (\S+) -n (?!\1 )/g, ' -e OTHER -n ')
     .replaceAll(/^\S+\/talosctl /gm, 'talosctl ');
 }
@@ -197,9 +198,9 @@ describe('a dry run on recordings', () => {
       risk: the Kubernetes API cannot be reached from here (the Kubernetes API at 127.0.0.1:6443 refused the connection): the nodes (intel, m1mac, ryzen) drain themselves; unknown whether anything blocks that
       risk: intel, m1mac, ryzen: the install image in its configuration, ghcr.io/siderolabs/installer:v1.13.3, is not the running one, so its schematic is pulled from factory.talos.dev
       risk: intel, m1mac, ryzen: unknown whether factory.talos.dev signed its current image
-      risk: could not check the boot loader of intel: replay: no recording for read /proc/cmdline -e 192.168.1.102 -n 192.168.1.102 --talosconfig FILE --context homelab
-      risk: could not check the boot loader of m1mac: replay: no recording for read /proc/cmdline -e OTHER -n 192.168.1.103 --talosconfig FILE --context homelab
-      risk: could not check the boot loader of ryzen: replay: no recording for read /proc/cmdline -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
+      risk: could not check the boot loader of intel: replay: no recording for read /proc/cmdline -n 192.168.1.102 --talosconfig FILE --context homelab
+      risk: could not check the boot loader of m1mac: replay: no recording for read /proc/cmdline -n 192.168.1.103 --talosconfig FILE --context homelab
+      risk: could not check the boot loader of ryzen: replay: no recording for read /proc/cmdline -n 192.168.1.101 --talosconfig FILE --context homelab
       risk: could not check the boot volume of intel, m1mac, ryzen: not reported by Talos before 1.8
       risk: could not check whether the target accepts the configuration of intel, m1mac, ryzen: talosctl ended with exit code 97
       The run should take 11 to 20 min, plus the time for your answers.

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createHomelabScenario } from '../../../source/simulator/practice/practice.ts';
+import { defaultActionTimings } from '../../../source/state/actions/options.ts';
 import { updateStore } from '../../../source/state/store.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { intel, m1mac, ryzen, serviceRequest } from '../../domain/actions/lab.ts';
@@ -19,6 +20,26 @@ const recorded = (scenario: string, ...words: readonly string[]) => {
   if (!found) throw new Error(`no recording of ${words.join(' ')}`);
   return answerOf(found);
 };
+
+it('a cluster that was just read is not read again for the question, but it is for the command', async () => {
+  const lab = await startActionsLab();
+  const readNow = vi.spyOn(lab.feed, 'readNow');
+  expect(lab.actions.begin(restart, true)).toBeNull();
+  const asked = await lab.until('confirming');
+  expect(readNow).not.toHaveBeenCalled();
+  lab.actions.confirm(asked.ticket, 'intel');
+  await lab.until('watching');
+  expect(readNow).toHaveBeenCalledOnce();
+});
+
+it('a question that has expired reads the cluster again, even if the first did not', async () => {
+  const lab = await startActionsLab();
+  lab.actions.begin(restart, true);
+  const asked = await lab.until('confirming');
+  await vi.advanceTimersByTimeAsync(defaultActionTimings.question);
+  expect(lab.actions.confirm(asked.ticket, 'intel')).toBe(false);
+  expect(lab.request().progress[0]).toMatchObject({ state: 'checking', text: 'reading all nodes again' });
+});
 
 it('a restart is rechecked, confirmed, run, watched until healthy, and audit-logged', async () => {
   const lab = await startActionsLab();

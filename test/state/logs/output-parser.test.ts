@@ -100,18 +100,3 @@ describe.each(recordedVersions())('recorded log output of talosctl %s', (version
     }
   });
 });
-
-describe('kernel messages', () => {
-  it.each(recordedVersions())('of %s are reassembled when a node prefix splits a line', (version) => {
-    const dmesg = readRecordings(version, 'healthy').find(({ argv }) => argv[0] === 'dmesg' && !argv.includes('-f'));
-    const printed = dmesg?.stdout ?? '';
-    // A line has its prefix inside: that is what this test is about.
-    expect(printed).toMatch(/^192\.168\.1\.101: kern.*192\.168\.1\.101: /m);
-    const lines: string[] = [];
-    const intake = createOutputParser([ryzen], (_node, _from, _start, _end, text) => lines.push(text), true);
-    for (let at = 0; at < printed.length; at += 1000) intake.push(Buffer.from(printed.slice(at, at + 1000)));
-    expect(lines.length).toBeGreaterThan(300);
-    for (const line of lines) expect(line).toMatch(/^kern: +(info|warning|err): \[[-\d]+T[:.\d]+Z\]: /);
-    expect(lines.join('')).not.toContain(ryzen);
-  });
-});
