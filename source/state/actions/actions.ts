@@ -150,9 +150,8 @@ export function createActionRunner(options: ActionDependencies): ActionRunner {
     begin(request, isJustRead = false) {
       const planned = plan(request);
       const reason = findStartBlocker(request, planned);
-      if (reason !== null) return reason;
-      startWithPlan(planned, isJustRead);
-      return null;
+      if (reason === null) startWithPlan(planned, isJustRead);
+      return reason;
     },
     confirm(ticket, typed) {
       if (state === null || ticket !== state.ticket) return false;
