@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { globSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isProcessRunning } from '../source/simulator/practice/practice-folder.ts';
 
@@ -10,7 +10,9 @@ import { isProcessRunning } from '../source/simulator/practice/practice-folder.t
 
 const marks = 'dist/running';
 /** A build deletes this file first and writes it after the programs, so an interrupted one does not count. */
-const builtAt = statSync('dist/manual.js', { throwIfNoEntry: false })?.mtimeMs;
+const finishedAt = statSync('dist/manual.js', { throwIfNoEntry: false })?.mtimeMs;
+/** Of two builds at once, one may delete the other's programs. */
+const builtAt = existsSync('dist/talos-tui.js') ? finishedAt : undefined;
 
 function listRunning(): readonly string[] {
   for (const pid of readdirSync(marks)) if (!isProcessRunning(Number(pid))) rmSync(join(marks, pid), { force: true });

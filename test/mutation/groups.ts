@@ -302,6 +302,6 @@ export const mutationGroups = [
   glue("Lease's client", ['kubernetes/cluster/lease'], ['kubernetes/cluster/lease']),
   glue('etcd', ['domain/cluster/etcd/etcd'], ['domain/cluster/{etcd/etcd*,status/health}', 'state/etcd-doubt']),
   glue('transport', ['program/{transport,proxy-route}'], ['program/{transport,proxy-route}']),
-  group('first round', ['state/reader/first-round', 'state/needs'], ['state/reader/first-round', 'state/needs'], 60),
+  group('first round', ['state/reader/first-round', 'state/needs'], ['state/reader/first-round', 'state/needs'], 75),
   glue('kept responses', ['talosctl/kept-responses'], ['talosctl/kept-responses']),
 ];

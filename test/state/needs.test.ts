@@ -5,6 +5,7 @@ import {
   isFactNeeded,
   isNodeAwaited,
   isNodeNeeded,
+  isRespondingControlPlane,
   needEtcd,
   needFacts,
 } from '../../source/state/needs.ts';
@@ -79,4 +80,12 @@ it('reads and awaits every worker for a table of all nodes, and lists the nodes 
 it('takes nothing from discovery for a change, which needs everything', () => {
   expect(everything.trustsDiscovery).toBe(false);
   expect(isNodeAwaited(everything, makeNode('worker', 'failing'))).toBe(true);
+});
+
+it.each([
+  ['controlplane', 'answering', true],
+  ['controlplane', 'waiting', false],
+  ['worker', 'answering', false],
+] as const)('a %s that is %s stands in for a silent control plane: %s', (role, state, expected) => {
+  expect(isRespondingControlPlane(makeNode(role, state))).toBe(expected);
 });
