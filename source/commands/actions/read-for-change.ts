@@ -9,21 +9,29 @@ import { waitForAllNodesRead } from '../../state/preflight/all-nodes-read.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import type { ChangeRequest, RequestedChange } from './command.ts';
+import type { FixName } from './fixes.ts';
 
-const drainFacts = everything.facts.filter((fact) => fact !== 'cpu' && fact !== 'memory');
+const planFacts = everything.facts.filter((fact) => fact !== 'cpu' && fact !== 'memory');
 
-/** Any other change takes a machine down or repairs etcd, so it needs everything, and waits for a silent node. */
-const needsByKind: Readonly<Partial<Record<RequestedChange['kind'], Pick<Needs, 'facts' | 'workers'>>>> = {
-  restart: { facts: ['machineStatus', 'services', 'version'], workers: 'none' },
-  uncordon: { facts: ['machineStatus', 'kubernetes'], workers: 'none' },
-  // The plan warns if no other node can take pods.
-  cordon: { facts: ['machineStatus', 'kubernetes'], workers: 'responding' },
-  drain: { facts: drainFacts, workers: 'responding' },
+const forOneNode = { workers: 'none', controlPlanes: 'responding' } as const;
+/** The plan says which other nodes can take pods. */
+const forMovingPods = { workers: 'responding', controlPlanes: 'responding' } as const;
+const forEtcd = { facts: planFacts, workers: 'none' } as const;
+
+/** Any other change takes a machine down, or rests on one being dead. It needs everything, and waits for a silent node. */
+const needsByChange: Readonly<Partial<Record<RequestedChange['kind'] | FixName, Partial<Needs>>>> = {
+  restart: { ...forOneNode, facts: ['machineStatus', 'services', 'version'] },
+  uncordon: { ...forOneNode, facts: ['machineStatus', 'kubernetes'] },
+  cordon: { ...forMovingPods, facts: ['machineStatus', 'kubernetes'] },
+  drain: { ...forMovingPods, facts: planFacts },
+  'in-service': { ...forOneNode, facts: planFacts },
+  defrag: forEtcd,
+  disarm: forEtcd,
 };
 
 function getNeeds({ change, node }: ChangeRequest): Needs {
-  const own = needsByKind[change.kind];
-  return own ? { ...everything, ...own, controlPlanes: 'responding', named: [node] } : everything;
+  const own = needsByChange[change.kind === 'fix' ? change.name : change.kind];
+  return own ? { ...everything, ...own, named: [node] } : everything;
 }
 
 /** Starts the engine, and reads what the change needs. `isJustRead` is false if that has timed out. */
@@ -33,7 +41,7 @@ export async function readForChange(
   shutdown: Shutdown,
   needs = getNeeds(request),
 ): Promise<{ readonly engine: Engine; readonly isJustRead: boolean }> {
-  const keepUpdated = !(request.dryRun && request.change.kind in needsByKind);
+  const keepUpdated = !request.dryRun || needs === everything;
   const engine = startEngine({ ...setup, needs, keepUpdated });
   shutdown.stopOnExit(engine);
   const isJustRead = await waitForAllNodesRead(engine, clusterReadTimeoutMs);

@@ -9,7 +9,8 @@ const canShowPreview = (): boolean => process.stdout.isTTY === true && process.e
 /** Whatever else writes to the terminal calls this first. */
 export function erasePreview(): void {
   if (shownRows === 0) return;
-  process.stdout.write(`\r\u001b[${shownRows}A\u001b[J`);
+  // tmux saves the screen in its history if all of it is erased at once.
+  process.stdout.write(`\r${'\u001b[A\u001b[2K'.repeat(shownRows)}`);
   shownRows = 0;
 }
 

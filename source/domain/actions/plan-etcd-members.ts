@@ -174,11 +174,11 @@ function listRemovalWarnings(
   node: NodeRecord | null,
   rest: KnownEtcdMembers,
 ): readonly string[] {
-  const isUp = node?.contact.state === 'answering';
+  const isUpWithoutEtcd = node?.contact.state === 'answering' && node.facts.etcdStatus.status !== 'ok';
   const voters = rest.voters.filter(({ id }) => id !== member.id);
   const { tolerates } = computeQuorum(voters.length, voters.filter(({ healthy }) => healthy).length);
   return [
-    ...(isUp ? [`${nodeName(node)} responds, but etcd is not running on it`] : []),
+    ...(isUpWithoutEtcd ? [`${nodeName(node)} responds, but etcd is not running on it`] : []),
     ...(tolerates === 0 ? ['etcd cannot lose another member after that'] : []),
   ];
 }

@@ -61,7 +61,8 @@ export function findUncordonBlockers(name: string, nodes: KubernetesReport['node
  * @param includesManualCordons - if false, only a cordon left by a talos-tui run is removed
  */
 export function planUncordon(input: PlanInput, address: string, includesManualCordons: boolean): ActionStep {
-  return planNodeObjectStep(input, 'uncordon', 'cordon of', address, (_, name) => {
+  return planNodeObjectStep(input, 'uncordon', 'cordon of', address, (node, name) => {
+    const isNotReady = getLastValue(node.facts.kubernetes)?.ready === false;
     const isOwn = input.survey.ownCordons.includes(address);
     return {
       instead: input.advise(asPlanned('kubectl', 'uncordon', name)),
@@ -73,6 +74,7 @@ export function planUncordon(input: PlanInput, address: string, includesManualCo
         ...findPermissionBlockers(input, 'uncordon'),
         ...(isOwn || includesManualCordons ? [] : [`${name} was not cordoned by a talos-tui run`]),
       ],
+      warnings: isNotReady ? [`${name} is not Ready, so it gets no pods until it is`] : [],
     };
   });
 }

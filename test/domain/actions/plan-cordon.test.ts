@@ -83,3 +83,11 @@ describe('drain', () => {
     expect(instead).toMatch(/ --force$/);
   });
 });
+
+it.each([
+  [false, ['intel is not Ready, so it gets no pods until it is']],
+  [true, []],
+])('an uncordon of a node whose Ready is %s warns %j', (ready, warnings) => {
+  const node = homelabNode('intel', { kubernetes: { name: 'intel', ready, cordoned: true } });
+  expect(stepOf(uncordon, inputOf({ intel: node })).warnings).toEqual(warnings);
+});

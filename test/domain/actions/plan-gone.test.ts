@@ -40,6 +40,10 @@ describe('removing an etcd member', () => {
     ]);
   });
 
+  it('does not say of a member that reports its status that etcd is not running', () => {
+    expect(stepOf(remove(memberId('m1mac'))).warnings.join()).not.toContain('not running');
+  });
+
   it('is blocked after only one missed response, which may be a lost packet', () => {
     const error = { kind: 'timeout', message: 'no response within 10 s', hint: null } as const;
     const stale = { status: 'stale', value: status('m1mac'), at: 0, error } as const;

@@ -177,14 +177,24 @@ it('processes takes its first sample before it asks for anything else', async ()
 });
 
 describe('while a worker drops every packet', () => {
-  it.each(['etcd members', 'cordon worker-001 --dry-run', 'restart worker-001 kubelet --dry-run'])(
-    '%s does not wait for it',
-    async (command) => {
-      const { exitCode, durationMs } = await measure(await openFleet(6, 'node-blackholed:worker-003'), command);
-      expect(exitCode).toBe(0);
-      expect(durationMs).toBeLessThan(4000);
-    },
-  );
+  it.each([
+    'etcd members',
+    'cordon worker-001 --dry-run',
+    'restart worker-001 kubelet --dry-run',
+    'fix defrag control-2 --dry-run',
+  ])('%s does not wait for it', async (command) => {
+    const { exitCode, durationMs } = await measure(await openFleet(6, 'node-blackholed:worker-003'), command);
+    expect(exitCode).toBe(0);
+    expect(durationMs).toBeLessThan(4000);
+  });
+
+  it('a defragmentation does not wait for it in its last check either', async () => {
+    const command = 'fix defrag control-2 --yes control-2';
+    const usual = await measure(await openFleet(6), command);
+    const { exitCode, durationMs } = await measure(await openFleet(6, 'node-blackholed:worker-003'), command);
+    expect(exitCode).toBe(0);
+    expect(durationMs).toBeLessThan(usual.durationMs + 3000);
+  });
 
   it('a table of all nodes names it, and fails', async () => {
     const { exitCode, stdout } = await measure(await openFleet(6, 'node-blackholed:worker-003'), 'addresses');
