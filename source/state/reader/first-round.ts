@@ -160,7 +160,7 @@ export class FirstRound {
     const silent = own.filter(isSilent);
     contacts.recordAnswers(own.filter((address) => this.#answered.has(address)));
     for (const address of own) if (!silent.includes(address)) arrivals.settle(address);
-    await Promise.all([rollCall.call(silent), this.#overdue]);
+    await Promise.all([rollCall.call(silent, this.#callsByPart.size > 0), this.#overdue]);
     for (const address of own) this.#asked.delete(address);
     if (--this.#openRollCalls === 0) this.#dropHeldUpCalls();
   }

@@ -70,8 +70,11 @@ export async function detectRespondingNodes(
 
 /** Finds out which of many nodes respond, using few calls. */
 export interface RollCall {
-  /** Resolves when every node has responded, has failed or is slow. */
-  call(addresses: readonly string[]): Promise<void>;
+  /**
+   * Resolves when every node has responded, has failed or is slow.
+   * @param wereAskedTogether - a call to all of them has just brought nothing, so it is not repeated
+   */
+  call(addresses: readonly string[], wereAskedTogether?: boolean): Promise<void>;
   /**
    * Rechecks the nodes of a slow batch that have not responded since it started (`since`, in ms since the epoch).
    * Returns true if the batch is not worth waiting for, because a node no longer responds in time or the endpoint has
@@ -110,6 +113,11 @@ const pickSample = (addresses: readonly string[]): readonly string[] =>
 
 async function requestEach(contacts: ContactTracker, addresses: readonly string[]): Promise<void> {
   await Promise.all(addresses.map((address) => contacts.probeUntilSlow(address)));
+}
+
+/** If nothing can be read at all, the first failure applies to every node. */
+function markAllLost(contacts: ContactTracker, addresses: readonly string[], failure: Failure): void {
+  for (const address of addresses) contacts.lost(address, { ...failure, connection: true, isFromNode: false });
 }
 
 /** Reads responding nodes in one call. If that is slow, it is aborted, and the nodes that it has missed get more time. */
@@ -231,23 +239,19 @@ export function createRollCall(options: RollCallOptions): RollCall {
     else await requestSilent();
   }
 
-  async function call(all: readonly string[]): Promise<void> {
+  async function call(all: readonly string[], wereAskedTogether = false): Promise<void> {
     const addresses = all.filter((address) => !waiting.has(address));
     const isOneUp = store.getState().nodes.ids.some((id) => isResponding(id) && !addresses.includes(id));
     const first = isOneUp && addresses.length > maxNodesInFirstRead ? [] : addresses.slice(0, maxNodesInFirstRead);
     const rest = addresses.slice(first.length);
-    const pending = first.every(isNew) ? requestFirstNodes(first) : requestEach(contacts, first);
+    const isWorthOneCall = first.every(isNew) && !(wereAskedTogether && rest.length === 0);
+    const pending = isWorthOneCall ? requestFirstNodes(first) : requestEach(contacts, first);
     if (rest.length === 0) return pending;
     if (!isOneUp) await waitForFirstResponse(first, pending);
     const { accessFailure } = store.getState();
     if (accessFailure === null || isOneUp || first.some(isResponding)) await requestMany(rest);
-    else markAllLost(rest, accessFailure);
+    else markAllLost(contacts, rest, accessFailure);
     await pending;
-  }
-
-  /** If nothing can be read at all, the first failure applies to every node. */
-  function markAllLost(addresses: readonly string[], failure: Failure): void {
-    for (const address of addresses) contacts.lost(address, { ...failure, connection: true, isFromNode: false });
   }
 
   return {
