@@ -107,7 +107,8 @@ export async function openEngineLab(scenario: Partial<Scenario>) {
     const opened = startEngine({ ...own, keepUpdated: false, showsHealth: true });
     await clock.wait(waitForAllNodesRead(opened, clusterReadTimeoutMs));
     const state = await clock.wait(takeSnapshot(opened, own as unknown as ClusterSetup, withoutProcessesAndFiles));
-    await clock.wait(opened.stop());
+    // It writes a file, which the simulated clock cannot wait for.
+    await opened.stop();
     return state;
   }
   const engine = openEngine();
