@@ -25,6 +25,7 @@ async function openCheckout() {
   return {
     prepare,
     change: () => utimesSync(join(cwd, 'dist/manual.js'), 0, 0),
+    removeProgram: () => rmSync(join(cwd, 'dist/talos-tui.js')),
     listMarks: () => readdirSync(join(cwd, 'dist/running')),
     async start() {
       const child = execa(process.execPath, ['bin/talos-tui.cjs'], {
@@ -40,6 +41,12 @@ async function openCheckout() {
 
 it('does not build when nothing has changed', async () => {
   expect(await (await openCheckout()).prepare()).toBe('');
+});
+
+it('builds again if another build has deleted the program', async () => {
+  const { prepare, removeProgram } = await openCheckout();
+  removeProgram();
+  expect(await prepare()).toContain('built');
 });
 
 it('builds after a change only once the running program has ended, however it was started', async () => {

@@ -18,7 +18,7 @@ const forOneNode = { workers: 'none', controlPlanes: 'responding' } as const;
 const forMovingPods = { workers: 'responding', controlPlanes: 'responding' } as const;
 const forEtcd = { facts: planFacts, workers: 'none' } as const;
 
-/** Any other change takes a machine down, or rests on one being dead. It needs everything, and waits for a silent node. */
+/** Any other change needs everything, and waits for every silent node. */
 const needsByChange: Readonly<Partial<Record<RequestedChange['kind'] | FixName, Partial<Needs>>>> = {
   restart: { ...forOneNode, facts: ['machineStatus', 'services', 'version'] },
   uncordon: { ...forOneNode, facts: ['machineStatus', 'kubernetes'] },

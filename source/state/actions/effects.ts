@@ -55,7 +55,7 @@ export interface ActionEffects {
 
 export interface ActionEffectsOptions {
   readonly options: ActionDependencies;
-  /** Only the first check may use that reading. */
+  /** The cluster was read for this request. Only the first check may rely on that. */
   readonly isJustRead: boolean;
   readonly replan: () => ActionPlan;
   readonly dispatch: (event: ActionEvent) => void;

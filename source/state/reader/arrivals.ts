@@ -253,7 +253,7 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
     );
     const names = read('hostname', filterMissing(addresses, getHostname));
     const members = opened.members ? null : readList('members', isStart);
-    // The status names the boot, for which this response is kept.
+    // A response is kept for later reads only once the status has named the node's boot.
     const clusterName = status.then(() => readList('clusterName', isStart));
     void Promise.all([members, clusterName]).then(afterLists);
     await roles;
